@@ -1,4 +1,4 @@
-import type { Check, Finding, MessageView, NodeId, RunView } from 'seedbed'
+import type { Check, Finding, MessageView, Monitor, NodeId, RunView } from 'seedbed'
 
 /** A reply of `serve`, with its request. */
 interface Reply<Q, A> {
@@ -8,24 +8,28 @@ interface Reply<Q, A> {
   readonly answer: A
 }
 
-/** Makes a check of each reply that a server sends. It ignores errors that `serve` has thrown. */
+/** Makes the part of a monitor that judges each reply that a server sends. It ignores errors that `serve` has thrown. */
+export function replies<Q, A>(
+  judge: (reply: Reply<Q, A>) => Finding,
+): Required<Pick<Monitor, 'sent' | 'received'>> {
+  /** By caller and call. */
+  const requests = new Map<NodeId, Map<number | undefined, Q>>()
+  return {
+    received({ from, kind, call, body }: MessageView<Q>) {
+      if (kind !== 'request') return undefined
+      if (!requests.has(from)) requests.set(from, new Map())
+      requests.get(from)!.set(call, body)
+      return undefined
+    },
+    sent({ from: server, to: caller, kind, call, body: answer }: MessageView<A | undefined>) {
+      const request = kind === 'reply' ? requests.get(caller)?.get(call) : undefined
+      return request !== undefined && answer !== undefined && judge({ server, caller, request, answer })
+    },
+  }
+}
+
+/** Makes a check of each reply that a server sends. */
 export const ofReplies = <Q, A>(
   name: string,
   begin: (run: RunView) => (reply: Reply<Q, A>) => Finding,
-): Check => ({
-  name,
-  monitor(run) {
-    const judge = begin(run)
-    const requests = new Map<string, Q>()
-    return {
-      received({ from, to, kind, call, body }: MessageView<Q>) {
-        if (kind === 'request') requests.set(`${from} ${to} ${call}`, body)
-        return undefined
-      },
-      sent({ from: server, to: caller, kind, call, body: answer }: MessageView<A | undefined>) {
-        const request = kind === 'reply' ? requests.get(`${caller} ${server} ${call}`) : undefined
-        return request !== undefined && answer !== undefined && judge({ server, caller, request, answer })
-      },
-    }
-  },
-})
+): Check => ({ name, monitor: (run) => replies(begin(run)) })

@@ -67,7 +67,7 @@ export class FileClient implements ClientProcess<never, FileOperation> {
     return null
   }
 
-  /** Begins a new generation of the block with the replicas that answer. Those that do not will be too old. */
+  /** Begins a new generation of the block with the replicas that answer. Those that do not will be too old. The name node refuses a pipeline that is too short. */
   protected async beginPipeline(open: OpenFile): Promise<boolean> {
     const { file, length } = open
     const stamp = await this.ask<number>({ type: 'stamp', file, writer: this.env.id })
@@ -76,7 +76,7 @@ export class FileClient implements ClientProcess<never, FileOperation> {
     const answers = await Promise.all(open.replicas.map((node) => ask(this.env, node, request, 500)))
     const replicas = open.replicas.filter((_, i) => answers[i] === 'done')
     Object.assign(open, { stamp, replicas })
-    return replicas.length > 0 && this.tell('pipeline', open)
+    return this.tell('pipeline', open)
   }
 
   private async append(open: OpenFile, values: readonly string[], pause: number): Promise<boolean> {
@@ -114,16 +114,19 @@ export class FileClient implements ClientProcess<never, FileOperation> {
   private async read(file: string): Promise<void> {
     const record = await this.ask<FileRecord>({ type: 'locate', file })
     if (record === null) return this.env.ok([])
-    for (const node of record?.replicas ?? []) {
-      const values = await ask<readonly string[] | null>(
-        this.env,
-        node,
-        { type: 'read', file, stamp: record!.stamp },
-        500,
-      )
+    if (record === undefined) return this.env.fail('the name node does not answer')
+    const { stamp, writer, length } = record
+    const request: DataRequest = { type: 'read', file, stamp, length, isOpen: writer !== null }
+    for (const node of this.readFrom(record)) {
+      const values = await ask<readonly string[] | null>(this.env, node, request, 500)
       if (values) return this.env.ok(values)
     }
     this.env.fail('no replica answers')
+  }
+
+  /** Returns the replicas that a read tries, in this order. */
+  protected readFrom({ replicas }: FileRecord): readonly NodeId[] {
+    return replicas
   }
 
   private ask<R>(request: NameRequest): Promise<R | null | undefined> {

@@ -14,7 +14,8 @@ export type DataRequest = { readonly file: string; readonly stamp: number } &
         readonly value: string
         readonly rest: readonly NodeId[]
       }
-    | { readonly type: 'read' }
+    /** Asks for the confirmed values. The name node knows of `length` values. An open file may have more. */
+    | { readonly type: 'read'; readonly length: number; readonly isOpen: boolean }
     /** Makes replicas equal. */
     | { readonly type: 'recover'; readonly members: readonly NodeId[] }
     /** Ends older generations, and asks for the state of the replica. */
@@ -53,11 +54,12 @@ export interface ReplicaEntry {
   readonly value?: string
 }
 
-interface Replica {
+/** A replica in the memory of a data node. @public */
+export interface Replica {
   stamp: number
   least: number
   values: string[]
-  /** The number of values that the rest of the pipeline also has. Unknown after a restart. */
+  /** The number of values that the rest of the pipeline also has. Unknown until the first write after a start. */
   visible: number | undefined
 }
 
@@ -104,9 +106,9 @@ export class DataNode implements Process<DataRequest> {
       case 'write':
         return this.accepts(request.stamp, replica) ? this.write(request, replica) : null
       case 'read':
-        return this.read(request.stamp, replica)
+        return this.read(request, replica)
       case 'recover':
-        return this.recover(request)
+        return this.leads(request, replica) ? this.recover(request) : null
       case 'stop':
         return this.stop(request, replica)
       case 'replace':
@@ -117,10 +119,8 @@ export class DataNode implements Process<DataRequest> {
   }
 
   private begin({ file, stamp, length }: DataRequest & { type: 'begin' }, replica: Replica): 'done' | null {
-    if (replica.stamp === stamp) return 'done'
-    if (stamp <= replica.least || replica.values.length < length) return null
-    this.log.commit({ file, stamp })
-    this.replicaOf(file).visible = Math.max(replica.visible ?? 0, length)
+    if (stamp < replica.least || replica.values.length < length) return null
+    if (stamp > replica.stamp) this.log.commit({ file, stamp })
     return 'done'
   }
 
@@ -135,7 +135,8 @@ export class DataNode implements Process<DataRequest> {
     // The writer repeats a value after a failure.
     if (position === replica.values.length) this.log.commit({ file, value })
     const written = rest.length === 0 ? { failed: null } : await this.forward(request)
-    if (written.failed === null) replica.visible = Math.max(replica.visible ?? 0, position + 1)
+    // A late copy of an earlier write says nothing about the last value.
+    if (written.failed === null && position === replica.values.length - 1) replica.visible = position + 1
     return written
   }
 
@@ -145,8 +146,21 @@ export class DataNode implements Process<DataRequest> {
     return written ?? { failed: next }
   }
 
-  protected read(stamp: number, { stamp: own, values, visible }: Replica): readonly string[] | null {
-    return stamp === own && visible !== undefined ? values.slice(0, visible) : null
+  protected read(
+    { stamp, length, isOpen }: DataRequest & { type: 'read' },
+    replica: Replica,
+  ): readonly string[] | null {
+    const visible = isOpen ? replica.visible : length
+    return stamp === replica.stamp && visible !== undefined
+      ? replica.values.slice(0, Math.max(visible, length))
+      : null
+  }
+
+  /** Begins a recovery, unless its request has arrived before. Two recoveries with one stamp could choose different lengths. */
+  private leads({ file, stamp }: DataRequest, replica: Replica): boolean {
+    if (stamp <= replica.least) return false
+    this.log.commit({ file, least: stamp })
+    return true
   }
 
   /** Makes the replicas of all members that answer equal. A confirmed value is in each of them, so the shortest one has all. */
@@ -188,7 +202,6 @@ export class DataNode implements Process<DataRequest> {
     // A node whose answer to `begin` was lost has the stamp, but was left out of the pipeline.
     if (stamp > replica.stamp || values.length > replica.values.length)
       this.log.commit({ file, stamp, values })
-    this.replicaOf(file).visible = values.length
     return 'done'
   }
 

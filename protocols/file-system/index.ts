@@ -11,19 +11,25 @@ export {
   dataNode,
   type DataRequest,
   type Recovered,
+  type Replica,
   type ReplicaEntry,
   type ReplicaState,
   type Written,
 } from './data-node.js'
 export { FileClient, fileClient, type FileOperation } from './client.js'
 export {
-  blocksAreCopied,
-  confirmedValuesSurvive,
+  appendsAreComplete,
+  closedFilesAreReadable,
   pipelinesAreKnown,
   readsSeeConfirmed,
-  stampsAreStored,
-  replicasAreFenced,
   writersRenewLeases,
 } from './invariants.js'
+export { leasesHold, stampsAreStored } from './lease-invariants.js'
+export {
+  blocksAreCopied,
+  confirmedValuesSurvive,
+  replicasAreCounted,
+  replicasAreFenced,
+} from './replica-invariants.js'
 export { fileSystemSometimes } from './sometimes.js'
 export { fileSystemMutants } from './mutants.js'

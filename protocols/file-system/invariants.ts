@@ -1,8 +1,8 @@
 import type { Check, CheckResult, MessageView, Operation, RunView } from 'seedbed'
-import { Projection, settles } from 'seedbed/protocols/journal'
-import { ofReplies } from '../common/replies.js'
+import { replies } from '../common/replies.js'
 import type { FileOperation } from './client.js'
-import type { DataRequest, ReplicaEntry, Written } from './data-node.js'
+import type { DataRequest, Written } from './data-node.js'
+import { disksOf } from './disks.js'
 import type { FileRecord, NameMessage, NameRequest } from './name-node.js'
 
 /** A value that a pipeline has confirmed to a client. */
@@ -70,89 +70,8 @@ export const readsSeeConfirmed: Check = {
   },
 }
 
-/** The replicas on a disk, by file. */
-type Replicas = Map<string, { stamp: number; values: string[] }>
-
-/** Checks that some data node has all confirmed values of each file, in the newest generation that the name node knows. @public */
-export const confirmedValuesSurvive: Check = {
-  name: 'confirmed-values-survive',
-  monitor(run) {
-    const { confirmed, ...collect } = confirmations(run)
-    const disks = new Projection<ReplicaEntry, Replicas>(
-      'replicas',
-      () => new Map(),
-      (replicas, { file, stamp, values, value }) => {
-        const before = replicas.get(file) ?? { stamp: 0, values: [] }
-        const content = [...(values ?? before.values), ...(value === undefined ? [] : [value])]
-        replicas.set(file, { stamp: stamp ?? before.stamp, values: content })
-      },
-    )
-    return {
-      ...collect,
-      end({ recovery }): CheckResult {
-        // Without a fair phase, nodes may be down that will return.
-        if (recovery === undefined) return { verdict: 'pass' }
-        const records = run.nodes.flatMap((node) => node.readDisk<FileRecord>('files'))
-        const stamps = new Map(records.map(({ file, stamp }) => [file, stamp]))
-        // The disks of dead nodes count too: a pipeline may have lost all its other members.
-        const replicas = run.nodes.map((node) => disks.of(node))
-        const isStored = ({ file, value }: Confirmed): boolean =>
-          replicas.some((one) => {
-            const replica = one.get(file)
-            return (
-              replica !== undefined && replica.stamp >= stamps.get(file)! && replica.values.includes(value)
-            )
-          })
-        const lost = confirmed.find((one) => !isStored(one))
-        if (lost === undefined) return { verdict: 'pass' }
-        return {
-          verdict: 'fail',
-          message: `${lost.value} was confirmed at ${lost.at} ms, and ${lost.file} lacks it`,
-        }
-      },
-    }
-  },
-}
-
-/** Returns the present record of each file, from the disk of the name node. */
-const filesOf = (nodes: RunView['nodes']): ReadonlyMap<string, FileRecord> =>
-  new Map(nodes.flatMap((node) => node.readDisk<FileRecord>('files')).map((record) => [record.file, record]))
-
 /**
- * Checks that a data node has ended older generations on disk before it reports its replica to a recovery. Readers notice a missing fence
- * only if the old writer returns during the recovery.
- * @public
- */
-export const replicasAreFenced: Check = ofReplies<DataRequest, unknown>(
-  'replicas-are-fenced',
-  ({ nodes }) =>
-    ({ server, request: { type, file, stamp }, answer }) => {
-      if (type !== 'stop' || answer === null) return undefined
-      const entries = nodes.find(({ id }) => id === server)!.readDisk<ReplicaEntry>('replicas')
-      const isFenced = entries.some((one) => one.file === file && (one.least ?? one.stamp ?? 0) >= stamp)
-      return (
-        !isFenced &&
-        `${server} reported ${file} to the recovery with stamp ${stamp}, but its disk still allows older generations`
-      )
-    },
-)
-
-/** Checks that a stamp is on the disk of the name node before a writer gets it. Otherwise two generations may have one stamp after a restart. @public */
-export const stampsAreStored: Check = ofReplies<NameRequest, number | null>(
-  'stamps-are-stored',
-  ({ nodes }) =>
-    ({ caller, request: { type, file }, answer }) => {
-      if (type !== 'stamp' || answer === null) return undefined
-      const stored = filesOf(nodes).get(file)?.lastStamp ?? 0
-      return (
-        answer > stored &&
-        `${caller} got the stamp ${answer} for ${file}, but the last one on disk is ${stored}`
-      )
-    },
-)
-
-/**
- * Checks that a client renews its lease as long as it writes. After a pause, one request may come before the renewal.
+ * Checks that a client renews its lease as long as it writes, and not during later operations. After a pause, one request may come before the renewal.
  *
  * @param limit - the time after which others may take over a file, ms
  * @public
@@ -161,9 +80,15 @@ export const writersRenewLeases = (limit: number): Check => ({
   name: 'writers-renew-leases',
   monitor(run) {
     const leases = new Map<string, { readonly renewed: number; overdue?: number }>()
+    /** By client: the file of its present operation, if that is an append. */
+    const present = new Map<string, string | null>()
     return {
       sent({ from, body }: MessageView<DataRequest | NameMessage | NameRequest | null | undefined>) {
         const now = run.now()
+        if (body?.type === 'open' || body?.type === 'locate')
+          present.set(from, body.type === 'open' ? body.file : null)
+        if (body?.type === 'renew' && present.get(from) !== body.file)
+          return `${from} renews its lease of ${body.file}, although it has begun another operation`
         if (body?.type === 'open' || body?.type === 'renew')
           leases.set(`${from} ${body.file}`, { renewed: now })
         if (body?.type !== 'write' && body?.type !== 'close') return undefined
@@ -179,37 +104,109 @@ export const writersRenewLeases = (limit: number): Check => ({
   },
 })
 
-/**
- * Checks that each closed file gets its number of replicas again, if enough data nodes and one replica are left.
- *
- * @param within - the longest time after the faults, ms. It must be longer than the time after which a data node counts as dead
- * @public
- */
-export const blocksAreCopied = (dataNodes: readonly string[], replication: number, within: number): Check =>
-  settles('blocks-are-copied', { within }, (nodes) => {
-    const running = dataNodes.filter((name) => nodes.some(({ id }) => id === name))
-    if (running.length < replication) return undefined
-    const few = [...filesOf(nodes).values()].find(
-      ({ writer, stamp, replicas }) =>
-        writer === null &&
-        stamp > 0 &&
-        replicas.length < replication &&
-        replicas.some((id) => running.includes(id)),
-    )
-    return few && `${few.file} had replicas only on ${few.replicas.join(' and ')}`
-  })
-
 /** Checks that a client writes only to a pipeline that the name node has on disk. A recovery would otherwise ask replicas that were left out. @public */
 export const pipelinesAreKnown: Check = {
   name: 'pipelines-are-known',
-  monitor: ({ nodes }) => ({
+  monitor: (run) => ({
     sent({ from, body }: MessageView<DataRequest | null | undefined>) {
       if (body?.type !== 'write') return undefined
-      const known = filesOf(nodes).get(body.file)?.stamp ?? 0
+      const known = disksOf(run).files().get(body.file)?.stamp ?? 0
       return (
         body.stamp > known &&
         `${from} writes ${body.value} in generation ${body.stamp} of ${body.file}, but the name node knows only generation ${known}`
       )
     },
   }),
+}
+
+/** Checks that an append succeeds only if its client has closed the file with all its values at the end, in their order. @public */
+export const appendsAreComplete: Check = {
+  name: 'appends-are-complete',
+  needsClients: true,
+  monitor(run) {
+    /** The content of a file at each `close` that the name node has accepted. */
+    const closed: (readonly string[])[] = []
+    return {
+      ...replies<NameRequest, unknown>(({ request, answer }) => {
+        if (request.type !== 'close' || answer !== 'done') return undefined
+        const { replicas, file, length } = request
+        closed.push(disksOf(run).replica(replicas[0], file).values.slice(0, length))
+        return undefined
+      }),
+      end({ history }): CheckResult {
+        for (const operation of history) {
+          const input = operation.input as FileOperation
+          if (operation.outcome !== 'ok' || input.f !== 'append') continue
+          const { file, values } = input
+          if (closed.some((content) => values.every((value, i) => content.at(i - values.length) === value)))
+            continue
+          const message = `${operation.process} has appended ${values.join(', ')}, but ${file} was never closed with these values at its end`
+          return { verdict: 'fail', message, details: { operations: [operation] } }
+        }
+        return { verdict: 'pass' }
+      },
+    }
+  },
+}
+
+/** A read that has asked the name node for a file. */
+interface Read {
+  readonly client: string
+  readonly at: number
+  /** The number of this call, until its first answer has arrived. */
+  call: number | undefined
+  /** The answer, if the file is closed. */
+  record?: FileRecord
+  /** By replica: the number of the call to it. */
+  readonly asked: Map<string, number | undefined>
+}
+
+/** Checks that each replica of a closed file answers reads, also after a restart, and that a client asks all replicas before it gives up. @public */
+export const closedFilesAreReadable: Check = {
+  name: 'closed-files-are-readable',
+  needsClients: true,
+  monitor(run) {
+    const reads: Read[] = []
+    const latest = new Map<string, Read>()
+    return {
+      received({ to, kind, call, body }: MessageView<FileRecord | null | undefined>) {
+        const read = latest.get(to)
+        if (kind !== 'reply' || read === undefined || read.call !== call) return undefined
+        read.call = undefined
+        if (body?.writer === null) read.record = body
+        return undefined
+      },
+      sent({ from, to, kind, call, body }: MessageView<DataRequest | NameRequest | null | undefined>) {
+        if (body?.type === 'locate') {
+          reads.push({ client: from, at: run.now(), call, asked: new Map() })
+          latest.set(from, reads.at(-1)!)
+        }
+        if (body?.type === 'read') latest.get(from)?.asked.set(to, call)
+        const { record, asked } = (kind === 'reply' && body === null && latest.get(to)) || {}
+        return (
+          record !== undefined &&
+          asked?.get(from) === call &&
+          disksOf(run).replica(from, record.file).stamp === record.stamp &&
+          `${from} has generation ${record.stamp} of the closed file ${record.file}, but refuses to read it`
+        )
+      },
+      end({ history }): CheckResult {
+        for (const operation of history) {
+          if (operation.outcome !== 'fail') continue
+          const { process, invoked, completed } = operation
+          const read = reads.find(
+            ({ client, at }) => client === String(process).split('.')[0] && at >= invoked && at < completed!,
+          )
+          // An answer that came after its timeout leads to no request at all.
+          const left = read?.asked.size
+            ? read.record?.replicas.find((node) => !read.asked.has(node))
+            : undefined
+          if (left === undefined) continue
+          const message = `${process} has given up a read of ${read!.record!.file} without asking ${left}`
+          return { verdict: 'fail', message, details: { operations: [operation] } }
+        }
+        return { verdict: 'pass' }
+      },
+    }
+  },
 }

@@ -1,7 +1,14 @@
 import { type Mutant, type ProcessFactory, services } from 'seedbed'
 import { mutantsOf } from '../common/mutants-of.js'
 import { FileClient, fileClient, type OpenFile } from './client.js'
-import { DataNode, dataNode, type DataRequest, type ReplicaState, type Written } from './data-node.js'
+import {
+  DataNode,
+  dataNode,
+  type DataRequest,
+  type Replica,
+  type ReplicaState,
+  type Written,
+} from './data-node.js'
 import { type FileRecord, NameNode, nameNode } from './name-node.js'
 
 const mutant = mutantsOf(
@@ -41,7 +48,7 @@ export const fileSystemMutants: readonly Mutant[] = [
       name: 'old-writer-not-refused',
       summary: 'data nodes do not compare stamps: a writer that was replaced still gets confirmations',
       source: `${design}: generation stamps`,
-      caughtBy: 'reads-see-confirmed',
+      caughtBy: 'replicas-are-fenced',
       difficulty: 'd1',
     },
     inDataNodes(
@@ -58,7 +65,7 @@ export const fileSystemMutants: readonly Mutant[] = [
       summary:
         'the first data node confirms a value although the next one has not answered: recovery removes the value',
       source: `${design}: a value is confirmed when the whole pipeline has it`,
-      caughtBy: 'reads-see-confirmed',
+      caughtBy: 'confirmed-values-survive',
       difficulty: 'd1',
     },
     inDataNodes(
@@ -75,7 +82,7 @@ export const fileSystemMutants: readonly Mutant[] = [
       name: 'lease-not-checked',
       summary: 'the name node accepts pipelines from clients without the lease: two clients write one file',
       source: `${design}: a file has one writer`,
-      caughtBy: 'reads-see-confirmed',
+      caughtBy: 'leases-hold',
       difficulty: 'd1',
     },
     {
@@ -94,7 +101,7 @@ export const fileSystemMutants: readonly Mutant[] = [
     scenario: 'file-system-dead-writer',
     summary: 'a client renews the lease of a file after it has given up: no other client can append',
     source: 'apache/logging-flume#127',
-    caughtBy: 'recovers',
+    caughtBy: 'writers-renew-leases',
     difficulty: 'd1',
     client: fileClient.with(
       class extends FileClient {
@@ -188,6 +195,76 @@ export const fileSystemMutants: readonly Mutant[] = [
       class extends FileClient {
         protected override async tell(type: 'pipeline' | 'close', open: OpenFile): Promise<boolean> {
           return (await super.tell(type, open)) || type === 'pipeline'
+        }
+      },
+    ),
+  },
+  mutant(
+    {
+      name: 'pipeline-of-one-node',
+      summary: 'a pipeline may shrink to one data node: if that never returns, the file is lost',
+      source: 'HDFS: dfs.namenode.replication.min',
+      caughtBy: 'replicas-are-counted',
+      difficulty: 'd1',
+    },
+    {
+      'name-node': nameNode.with(
+        class extends NameNode {
+          protected override isSafe(replicas: readonly string[]): boolean {
+            return replicas.length > 0
+          }
+        },
+      ),
+    },
+  ),
+  mutant(
+    {
+      name: 'restart-shows-empty-file',
+      summary:
+        'after a restart, a data node does not know which values are confirmed, and answers as if there were no new ones',
+      source: `${design}: replicas that wait for a recovery are not read`,
+      caughtBy: 'reads-see-confirmed',
+      difficulty: 'd1',
+    },
+    inDataNodes(
+      class extends DataNode {
+        protected override read(
+          request: DataRequest & { type: 'read' },
+          replica: Replica,
+        ): readonly string[] | null {
+          return super.read(request, { ...replica, visible: replica.visible ?? 0 })
+        }
+      },
+    ),
+  ),
+  {
+    family: 'file-system',
+    name: 'reads-only-first-replica',
+    summary: 'a reader gives up if the first replica does not answer',
+    source: 'HDFS Architecture: replica selection',
+    caughtBy: 'closed-files-are-readable',
+    difficulty: 'd1',
+    scenario: 'file-system-dead-writer',
+    client: fileClient.with(
+      class extends FileClient {
+        protected override readFrom({ replicas }: FileRecord): readonly string[] {
+          return replicas.slice(0, 1)
+        }
+      },
+    ),
+  },
+  {
+    family: 'file-system',
+    name: 'failed-close-ignored',
+    summary: 'a client reports success although the name node has not closed its file',
+    source: `${design}: close`,
+    caughtBy: 'appends-are-complete',
+    difficulty: 'd1',
+    scenario: 'file-system-dead-writer',
+    client: fileClient.with(
+      class extends FileClient {
+        protected override async tell(type: 'pipeline' | 'close', open: OpenFile): Promise<boolean> {
+          return (await super.tell(type, open)) || type === 'close'
         }
       },
     ),

@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import { adaptable, type Env, InputError, type NodeId, type Process, type ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
 import type { DataRequest, Recovered } from './data-node.js'
@@ -39,6 +39,8 @@ export interface NameNodeOptions {
   readonly dataNodes: readonly NodeId[]
   /** The number of replicas. Default: 3. */
   readonly replication?: number
+  /** The smallest number of replicas in a pipeline and in a closed file. Default: 2, or 1 if `replication` is 1. */
+  readonly minReplication?: number
   /** After this time without a renewal, another client may take over a file. Default: 60,000. */
   readonly softLimit?: number
   /** After this time without a renewal, the name node closes a file. Default: 1,200,000. */
@@ -91,7 +93,7 @@ export class NameNode implements Process {
     else this.renewed.set(`${from} ${message.file}`, this.env.uptime())
   }
 
-  /** Returns null if the client does not have the lease. */
+  /** Returns null if the client does not have the lease, or if its pipeline is outdated or too short. */
   serve(request: NameRequest): unknown {
     const { file } = request
     const record = this.files.get(file)
@@ -100,8 +102,14 @@ export class NameNode implements Process {
     if (record === undefined || !this.mayWrite(request.writer, record)) return null
     if (request.type === 'stamp') return this.nextStamp(record)
     const { type, stamp, replicas, length } = request
+    if (stamp !== record.lastStamp || !this.isSafe(replicas)) return null
     this.log.commit({ ...record, stamp, replicas, length, writer: type === 'close' ? null : record.writer })
     return 'done'
+  }
+
+  /** Returns whether these replicas are enough. A file with a single one depends on a node that may never return. */
+  protected isSafe(replicas: readonly NodeId[]): boolean {
+    return replicas.length >= this.options.minReplication
   }
 
   protected nextStamp(record: FileRecord): number {
@@ -150,14 +158,15 @@ export class NameNode implements Process {
     const leader = members[stamp % members.length]
     const request: DataRequest = { type: 'recover', file, stamp, members }
     const recovered = await ask<Recovered | null>(this.env, leader, request, 1_000)
-    if (recovered)
-      this.log.commit({
-        ...this.files.get(file)!,
-        stamp,
-        replicas: recovered.members,
-        length: recovered.length,
-        writer: null,
-      })
+    if (!recovered) return
+    const replicas = [...recovered.members]
+    // The other members may never return, so new ones take their places.
+    while (!this.isSafe(replicas)) {
+      const to = this.target(replicas)
+      if (to === undefined || !(await this.copy(file, stamp, replicas[0], to))) return
+      replicas.push(to)
+    }
+    this.log.commit({ ...this.files.get(file)!, stamp, replicas, length: recovered.length, writer: null })
   }
 
   private isAlive(node: NodeId): boolean {
@@ -178,13 +187,10 @@ export class NameNode implements Process {
       if (record.writer !== null || this.hasEnoughReplicas(alive.length)) continue
       const load = (node: NodeId): number => copies.get(node) ?? 0
       const source = alive.filter((node) => load(node) < COPIES).sort((a, b) => load(a) - load(b))[0]
-      const to = this.env
-        .random('copies')
-        .shuffle([...this.options.dataNodes])
-        .find((node) => this.isAlive(node) && !record.replicas.includes(node))
+      const to = this.target(record.replicas)
       if (source === undefined || to === undefined) continue
       copies.set(source, load(source) + 1)
-      started.push(this.copy(record, source, [...alive, to]))
+      started.push(this.addReplica(record, source, [...alive, to]))
     }
     await Promise.all(started)
   }
@@ -193,20 +199,46 @@ export class NameNode implements Process {
     return count >= this.options.replication
   }
 
-  private async copy(record: FileRecord, source: NodeId, replicas: readonly NodeId[]): Promise<void> {
-    const { file, stamp } = record
-    const request: DataRequest = { type: 'copy', file, stamp, to: replicas.at(-1)! }
-    const answer = await ask(this.env, source, request, 1_000)
-    // A client may have opened the file in the meantime.
-    if (answer === 'done' && this.files.get(file) === record) this.log.commit({ ...record, replicas })
+  /** Chooses a data node for another replica. */
+  private target(replicas: readonly NodeId[]): NodeId | undefined {
+    const nodes = this.env.random('copies').shuffle([...this.options.dataNodes])
+    return nodes.find((node) => this.isAlive(node) && !replicas.includes(node))
+  }
+
+  /** Copies a closed file to the last of `replicas`. */
+  private async addReplica(record: FileRecord, source: NodeId, replicas: readonly NodeId[]): Promise<void> {
+    const isCopied = await this.copy(record.file, record.stamp, source, replicas.at(-1)!)
+    if (isCopied && this.isCurrent(record)) this.log.commit({ ...record, replicas })
+  }
+
+  /** A client may open a file while it is copied. */
+  private isCurrent(record: FileRecord): boolean {
+    return this.files.get(record.file) === record
+  }
+
+  private async copy(file: string, stamp: number, source: NodeId, to: NodeId): Promise<boolean> {
+    const request: DataRequest = { type: 'copy', file, stamp, to }
+    return (await ask(this.env, source, request, 1_000)) === 'done'
   }
 }
 
-/** Creates a name node. @public */
+/**
+ * Creates a name node.
+ *
+ * @throws InputError if `minReplication` is not between 1 and `replication`
+ * @public
+ */
 export const nameNode = adaptable(
   'nameNode',
   (options: NameNodeOptions, node: typeof NameNode = NameNode): ProcessFactory => {
-    const filled = { replication: 3, softLimit: 60_000, hardLimit: 1_200_000, deadAfter: 630_000, ...options }
+    const { replication = 3, minReplication = Math.min(2, replication) } = options
+    if (!(minReplication >= 1 && minReplication <= replication))
+      throw new InputError(
+        'nameNode.minReplication',
+        `found ${minReplication}; expected a number from 1 to ${replication}`,
+      )
+    const times = { softLimit: 60_000, hardLimit: 1_200_000, deadAfter: 630_000 }
+    const filled = { ...times, ...options, replication, minReplication }
     return (env: Env) => new node(env, filled)
   },
 )

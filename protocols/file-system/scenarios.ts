@@ -1,9 +1,6 @@
 import {
-  at,
   everyFaultBut,
-  type Fault,
   nemesis,
-  type Nemesis,
   recovers,
   scenario,
   seconds,
@@ -13,59 +10,65 @@ import {
 } from 'seedbed'
 import { fileClient, type FileOperation } from './client.js'
 import { dataNode } from './data-node.js'
+import { briefFaults, dataNodes, deadWriters } from './faults.js'
+import {
+  appendsAreComplete,
+  closedFilesAreReadable,
+  pipelinesAreKnown,
+  readsSeeConfirmed,
+  writersRenewLeases,
+} from './invariants.js'
+import { leasesHold, stampsAreStored } from './lease-invariants.js'
+import { nameNode } from './name-node.js'
 import {
   blocksAreCopied,
   confirmedValuesSurvive,
-  pipelinesAreKnown,
-  readsSeeConfirmed,
-  stampsAreStored,
+  replicasAreCounted,
   replicasAreFenced,
-  writersRenewLeases,
-} from './invariants.js'
-import { nameNode } from './name-node.js'
+} from './replica-invariants.js'
 import { fileSystemSometimes } from './sometimes.js'
-
-const dataNodes = ['data-1', 'data-2', 'data-3', 'data-4']
 
 const { survives } = everyFaultBut('byzantine', 'kill', 'lying-flush', 'lost-record', 'corrupt-record')
 
-/** Writers die, or stop for longer than others wait for them. One data node never comes back. */
-const deadWriters: Nemesis = ({ random, duration, clients }) => {
-  const faults: Fault[] = [
-    { at: random.int(10_000, duration / 2), fault: 'kill', node: random.pick(dataNodes) },
-  ]
-  for (let ms = random.int(5_000, 20_000); ms < duration - 100_000; ms += random.int(20_000, 60_000)) {
-    const writer = random.pick(clients)
-    const lasting = random.int(60_000, 90_000)
-    faults.push(
-      random.chance(0.5) ? at(ms).crash(writer).lasting(lasting) : at(ms).pause(writer).lasting(lasting),
-    )
-  }
-  return faults
-}
+/** The options of the name node. It gives up writers and data nodes much sooner than that of HDFS, so that this happens in each run. */
+const limits = { replication: 3, minReplication: 2, softLimit: 60_000, hardLimit: 100_000, deadAfter: 45_000 }
 
-/** The time between two values of a writer that keeps its file for longer than a lease lasts, ms. */
-const SLOW = 35_000
+/** The number of values in an append, and the time between them, ms. */
+const APPENDS = [
+  [1, 0],
+  [2, 50],
+  [3, 2_000],
+  [6, 1_000],
+] as const
 
-const files = (operations: number, count: number): Workload => ({
-  draw: ({ client, random, duration }) =>
-    Array.from({ length: operations }, () => random.int(0, duration - 1))
+/**
+ * The last two clients only read. Some of the others keep their first file for longer than a lease lasts. Every fourth append creates a file that
+ * no other operation uses, so only the name node can close and repair it.
+ */
+const files = (operations: number, count: number, clients: number): Workload => ({
+  draw: ({ client, random, duration }) => {
+    const isReader = clients > 3 && Number(client.slice(1)) > clients - 2
+    return Array.from({ length: isReader ? 3 * operations : operations }, () => random.int(0, duration - 1))
       .sort((a, b) => a - b)
-      .map((ms, n) => ({
-        at: ms,
-        input: operation(
-          `${client}-${n}`,
-          `f${random.int(1, count)}`,
-          random.chance(0.5),
-          n === 0 && random.chance(0.2) ? SLOW : undefined,
-        ),
-      })),
+      .map((ms, n) => {
+        const file = `f${random.int(1, count)}`
+        if (isReader || random.chance(0.2)) return { at: ms, input: { f: 'read', file } }
+        const name = `${client}-${n}`
+        if (n === 0 && random.chance(0.4)) return { at: ms, input: append(name, file, 40, 2_500) }
+        const [length, pause] = random.pick(APPENDS)
+        return { at: ms, input: append(name, random.chance(0.25) ? name : file, length, pause) }
+      })
+  },
   probe: ({ client, random, asked = 0 }) =>
-    operation(`${client}-probe-${asked}`, `f${random.int(1, count)}`, true),
+    append(`${client}-probe-${asked}`, `f${random.int(1, count)}`, 1, 0),
 })
 
-const operation = (name: string, file: string, appends: boolean, pause = 2_000): FileOperation =>
-  appends ? { f: 'append', file, values: [1, 2, 3].map((n) => `${name}.${n}`), pause } : { f: 'read', file }
+const append = (name: string, file: string, length: number, pause: number): FileOperation => ({
+  f: 'append',
+  file,
+  values: Array.from({ length }, (_, n) => `${name}.${n + 1}`),
+  pause,
+})
 
 /**
  * Writers die while they append to a file. After a minute, others may take over. Before that, the data nodes make their replicas equal, and
@@ -75,19 +78,19 @@ const operation = (name: string, file: string, appends: boolean, pause = 2_000):
 export const fileSystemDeadWriter = scenario({
   name: 'file-system-dead-writer',
   summary: 'HDFS: a writer dies, others take over its file, and all confirmed values remain',
-  parameters: { clients: 4, operations: 20, files: 3, seconds: 300 },
+  parameters: { clients: 6, operations: 12, files: 3, seconds: 300 },
   shrinks: { clients: 2 },
   build: ({ clients, operations, files: count, seconds: length }) => ({
     servers: {
       ...services({
-        'name-node': nameNode({ dataNodes }),
+        'name-node': nameNode({ dataNodes, ...limits }),
         ...Object.fromEntries(dataNodes.map((node) => [node, dataNode()])),
       }),
       quorum: dataNodes.length,
     },
-    clients: { count: clients, process: fileClient(), workload: files(operations, count) },
+    clients: { count: clients, process: fileClient(), workload: files(operations, count, clients) },
     network: { latency: uniform(1, 10) },
-    faults: [nemesis({ only: survives, most: 8 }), deadWriters],
+    faults: [nemesis({ only: survives, most: 8 }), deadWriters, briefFaults],
     faultModel: { survives: [...survives, 'kill'] },
     schedules: false,
     duration: seconds(length),
@@ -95,10 +98,14 @@ export const fileSystemDeadWriter = scenario({
       readsSeeConfirmed,
       confirmedValuesSurvive,
       replicasAreFenced,
+      replicasAreCounted(limits),
       stampsAreStored,
+      leasesHold(limits),
+      appendsAreComplete,
+      closedFilesAreReadable,
       pipelinesAreKnown,
-      writersRenewLeases(seconds(60)),
-      blocksAreCopied(dataNodes, 3, seconds(700)),
+      writersRenewLeases(limits.softLimit),
+      blocksAreCopied(dataNodes, limits.replication, seconds(300)),
       recovers({ within: seconds(300) }),
     ],
     sometimes: fileSystemSometimes,

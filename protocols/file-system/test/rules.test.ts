@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { at, type Env, type Fault, run } from 'seedbed'
 import type { FileOperation } from 'seedbed/protocols/file-system'
-import { DataNode, type ReplicaEntry } from '../data-node.js'
+import { DataNode, type DataRequest, type ReplicaEntry } from '../data-node.js'
+import { nameNode } from '../name-node.js'
 import { fileSystemDeadWriter } from '../scenarios.js'
 
 describe('a writer that dies', () => {
@@ -52,6 +53,31 @@ it('a copy fills a replica that has the newest stamp but missed its values', asy
   const node = new DataNode({ disk } as unknown as Env)
   await node.serve({ type: 'begin', file: 'f', stamp: 5, length: 0 })
   await node.serve({ type: 'replace', file: 'f', stamp: 5, values: ['a', 'b'] })
-  expect(node.serve({ type: 'read', file: 'f', stamp: 5 })).toEqual(['a', 'b'])
+  expect(node.serve({ type: 'read', file: 'f', stamp: 5, length: 2, isOpen: false })).toEqual(['a', 'b'])
   expect(entries.at(-1)).toEqual({ file: 'f', stamp: 5, values: ['a', 'b'] })
+})
+
+it('a late copy of a write does not hide confirmed values after a restart', async () => {
+  const entries: ReplicaEntry[] = [{ file: 'f', stamp: 1, values: ['a', 'b'] }]
+  const env = { disk: { recover: () => entries }, send() {}, setTimer() {} }
+  const node = new DataNode(env as unknown as Env)
+  node.start()
+  await node.serve({ type: 'write', file: 'f', stamp: 1, position: 0, value: 'a', rest: [] })
+  expect(node.serve({ type: 'read', file: 'f', stamp: 1, length: 0, isOpen: true })).toBeNull()
+  expect(node.serve({ type: 'read', file: 'f', stamp: 1, length: 2, isOpen: false })).toEqual(['a', 'b'])
+})
+
+it('a data node leads each recovery once', async () => {
+  const disk = { append() {}, flush() {} }
+  const call = async (_to: string, request: DataRequest) => node.serve(request)
+  const node: DataNode = new DataNode({ disk, call } as unknown as Env)
+  const request: DataRequest = { type: 'recover', file: 'f', stamp: 2, members: ['data-1'] }
+  expect(await node.serve(request)).toEqual({ length: 0, members: ['data-1'] })
+  expect(await node.serve(request)).toBeNull()
+})
+
+it('a name node refuses a minimum above the number of replicas', () => {
+  expect(() => nameNode({ dataNodes: ['data-1'], replication: 1, minReplication: 2 })).toThrow(
+    'found 2; expected a number from 1 to 1',
+  )
 })
