@@ -5,6 +5,7 @@ export {
   callers,
   configure,
   kvWorkload,
+  onDemand,
   scenario,
   services,
   variant,
@@ -24,6 +25,7 @@ export {
   type Scenario,
   type ScenarioOptions,
   type Servers,
+  type Timetable,
   type Workload,
   type WorkloadSite,
 } from './scenario/index.js'

@@ -1,6 +1,6 @@
 import type { Check, RunView } from '../check/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
-import type { Plan } from './plan.js'
+import { fieldsOf, type Plan, planOf } from './plan.js'
 import type { Outcome } from './simulation.js'
 
 /** Changes the parts of a scenario for one run. */
@@ -13,21 +13,22 @@ export type Adapt = (parts: ScenarioOptions) => ScenarioOptions
  */
 export async function withBaselines(
   checks: readonly Check[],
-  { faults, operations, software, startDate }: Plan,
+  plan: Plan,
   simulate: (plan: Plan, adapt: Adapt) => Promise<Outcome>,
 ): Promise<Adapt> {
+  const { faults, operations, software, startDate } = fieldsOf(plan)
   const prepared = new Map<number, (check: Check) => Check['monitor']>()
   for (const [index, { baseline }] of checks.entries()) {
     if (baseline === undefined) continue
     let view: RunView | undefined
     const observer: Check = { ...baseline.check, monitor: (run) => baseline.check.monitor((view = run)) }
     const { violations, undecided } = await simulate(
-      {
+      planOf({
         faults: baseline.faults(faults),
         operations,
         ...(software && { software }),
         ...(startDate !== undefined && { startDate }),
-      },
+      }),
       (parts) => ({ ...parts, checks: [observer], sometimes: [] }),
     )
     const where = 'in the run for comparison, '

@@ -9,7 +9,8 @@ const PAUSE: Micros = 100_000
 export class ClientDriver {
   /** The time of the last answer `ok`, ms. */
   answered: number | null = null
-  private readonly waiting: PlannedOperation[]
+  /** The next operation of the plan; undefined after the last one. */
+  private upcoming: PlannedOperation | undefined
   private open: number | null = null
   private nextProbe: (() => unknown) | null = null
   private probing = false
@@ -28,15 +29,15 @@ export class ClientDriver {
     private readonly world: World,
     private readonly history: HistoryRecorder,
     private readonly node: SimNode,
-    operations: readonly PlannedOperation[],
+    private readonly operations: Iterator<PlannedOperation, void>,
   ) {
-    this.waiting = [...operations]
+    this.advance()
     this.next()
   }
 
   /** Lets the client send only probes from now on, until one is answered `ok`. */
   probe(draw: () => unknown): void {
-    this.waiting.length = 0
+    this.upcoming = undefined
     this.nextProbe = draw
     this.answered = null
     this.due = null
@@ -66,10 +67,14 @@ export class ClientDriver {
     if (this.open !== null) this.completed('info', 'the client crashed')
   }
 
+  private advance(): void {
+    this.upcoming = this.operations.next().value ?? undefined
+  }
+
   private next(): void {
     const { world } = this
     if (this.open !== null || this.due !== null) return
-    const operation = this.waiting[0]
+    const operation = this.upcoming
     if (operation === undefined && this.nextProbe === null) return
     this.beginAt(
       operation === undefined
@@ -90,7 +95,8 @@ export class ClientDriver {
     const { world, node } = this
     this.due = null
     if (!node.up) return this.beginAt(world.now + PAUSE)
-    const operation = this.waiting.shift()
+    const operation = this.upcoming
+    if (operation !== undefined) this.advance()
     this.probing = operation === undefined
     const input = operation === undefined ? this.nextProbe!() : operation.input
     this.begun = world.now

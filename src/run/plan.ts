@@ -4,19 +4,15 @@ import type { Delay, Loss, Schedule } from '../network/index.js'
 import * as v from 'valibot'
 import { InputError, shown, unknownWord } from '../input/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
+import { timetableOf } from '../scenario/workload.js'
+import { PendingOperations, type PlannedOperation } from './pending-operations.js'
 
-/** One operation of a client. It starts at `at` ms, or later when the client's previous operation has ended. @public */
-export interface PlannedOperation {
-  /** Unique in the plan, and increasing for each client. It does not change when other operations are removed. */
-  readonly id: number
-  readonly client: string
-  readonly at: number
-  readonly input: unknown
-}
+export type { PlannedOperation }
 
 /** All decisions made before a run begins. A seed generates the plan. It can be saved, edited, and run again. @public */
 export interface Plan {
   readonly faults: readonly Fault[]
+  /** More than 10,000 operations of a workload with `onDemand` are generated when this field is first read. A run does not read it. */
   readonly operations: readonly PlannedOperation[]
   /**
    * The time during which faults strike and clients send requests, ms. Default and maximum: the duration of the scenario. Delays and losses
@@ -44,6 +40,60 @@ export interface Plan {
   readonly software?: Readonly<Record<string, string>>
   /** The date at which programs see the run begin. Default: that of the scenario, or `2030-01-01` if the scenario has a list. */
   readonly startDate?: string
+}
+
+/** The fields of a plan, with operations that may not have been generated yet. */
+export interface PlanFields extends Omit<Plan, 'operations'> {
+  readonly operations: Plan['operations'] | PendingOperations
+}
+
+/** The largest number of operations that are generated before a run in any case. Their plan is plain data. */
+const FEW = 10_000
+
+/** The operations of plans whose field `operations` is a getter. */
+const behindGetter = new WeakMap<Plan, PlanFields['operations']>()
+
+/** Returns a plan with these fields. Pending operations are generated when `operations` is first read. */
+export function planOf(fields: PlanFields): Plan {
+  if (!(fields.operations instanceof PendingOperations)) return fields as Plan
+  const plan = { ...fields } as Plan
+  const set = (operations: PlanFields['operations']): void => void behindGetter.set(plan, operations)
+  const get = (): unknown => {
+    const operations = behindGetter.get(plan)
+    if (operations instanceof PendingOperations) set(operations.all())
+    return behindGetter.get(plan)
+  }
+  set(fields.operations)
+  return Object.defineProperty(plan, 'operations', { get, set })
+}
+
+/** Returns the fields of a plan. Unlike `{ ...plan }`, it does not generate pending operations. */
+export function fieldsOf(plan: Plan): PlanFields {
+  const operations = behindGetter.get(plan)
+  if (operations === undefined) return plan
+  const fields = Object.getOwnPropertyDescriptors(plan)
+  return Object.defineProperties({} as PlanFields, {
+    ...fields,
+    operations: { value: operations, enumerable: true },
+  })
+}
+
+/**
+ * Returns the operations of each of these clients, in order.
+ *
+ * @throws InputError if an operation has another client, or an invalid time
+ */
+export function operationsByClient(
+  plan: Plan,
+  clients: readonly string[],
+): Iterator<PlannedOperation, void>[] {
+  const { operations } = fieldsOf(plan)
+  if (operations instanceof PendingOperations && operations.belongTo(clients))
+    return clients.map((client) => operations.ofClient(client))
+  validateOperations(plan.operations, clients)
+  const lists = new Map(clients.map((client) => [client, [] as PlannedOperation[]]))
+  for (const operation of plan.operations) lists.get(operation.client)!.push(operation)
+  return clients.map((client) => lists.get(client)!.values())
 }
 
 const whole = v.pipe(
@@ -187,11 +237,11 @@ export function validateOperations(
 export function drawPlan(options: ScenarioOptions, seed: number, evenly = false): Plan {
   const streams = new RandomStreams(seed)
   const { startDate } = options
-  return {
+  return planOf({
     faults: drawFaults(options, streams, evenly),
     operations: drawOperations(options, streams),
     ...(typeof startDate === 'object' && { startDate: streams.get('plan/start-date').pick(startDate) }),
-  }
+  })
 }
 
 function drawFaults(options: ScenarioOptions, streams: RandomStreams, evenly: boolean): readonly Fault[] {
@@ -204,13 +254,21 @@ function drawFaults(options: ScenarioOptions, streams: RandomStreams, evenly: bo
   return faults({ ...nodes, random, streamOf, duration, model: faultModel, evenly })
 }
 
-function drawOperations(options: ScenarioOptions, streams: RandomStreams): PlannedOperation[] {
+function drawOperations(options: ScenarioOptions, streams: RandomStreams): PlanFields['operations'] {
   const { clients, duration } = options
   if (clients === undefined) return []
-  const operations = clientIds(options).flatMap((client) =>
-    clients.workload
-      .draw({ client, random: streams.get(`plan/operations/${client}`), duration })
-      .map(({ at, input }) => ({ client, at, input })),
+  const sites = clientIds(options).map((client) => ({
+    client,
+    random: streams.get(`plan/operations/${client}`),
+    duration,
+  }))
+  const timetable = timetableOf(clients.workload)
+  if (timetable !== undefined) {
+    const pending = PendingOperations.of(new Map(sites.map((site) => [site.client, timetable(site)])))
+    return pending.length > FEW ? pending : pending.all()
+  }
+  const operations = sites.flatMap((site) =>
+    clients.workload.draw(site).map(({ at, input }) => ({ client: site.client, at, input })),
   )
   operations.sort((a, b) => a.at - b.at)
   return operations.map((operation, index) => ({ id: index + 1, ...operation }))

@@ -1,6 +1,6 @@
 import { InputError, shown } from '../input/index.js'
 import { type Adapt, withBaselines } from './baselines.js'
-import type { Plan } from './plan.js'
+import { fieldsOf, type Plan, planOf } from './plan.js'
 import {
   configure,
   type Mutant,
@@ -96,7 +96,7 @@ export async function simulate(
     parameters,
     ...(mutant && { mutant: mutant.name }),
     ...outcome,
-    plan: software === undefined ? plan : { ...plan, software },
+    plan: software === undefined ? plan : planOf({ ...fieldsOf(plan), software }),
   }
 }
 

@@ -30,7 +30,7 @@ import { ClientDriver } from './client-driver.js'
 import { Monitors } from './monitors.js'
 import { clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js'
 import { validateDate } from '../scenario/validate-parts.js'
-import { type Plan, validateDecisions, validateOperations } from './plan.js'
+import { operationsByClient, type Plan, validateDecisions } from './plan.js'
 import { factsOfPrograms, startDateOf } from './programs.js'
 import { type RunResult, ThrownErrors, unusedParts } from './run-result.js'
 
@@ -80,7 +80,7 @@ export class Simulation implements WorldListener {
     this.streams = new RandomStreams(plan.chanceOf ?? seed, plan.overrides)
     const nodes = [...serverIds(parts), ...clientIds(parts)]
     const faults = validateFaults(plan.faults, { nodes, duration })
-    validateOperations(plan.operations, clientIds(parts))
+    const operations = operationsByClient(plan, clientIds(parts))
     validateDecisions(plan, nodes)
     const all: Fault[] = plan.losses?.length ? [...faults, { at: 0, fault: 'loss', rate: 1 }] : [...faults]
     if (!options.outsideModel) refuseOutsideModel(all, faultModel, serverIds(parts))
@@ -125,10 +125,11 @@ export class Simulation implements WorldListener {
     Object.assign(this, this.monitors.messageListeners())
     this.world.start()
     this.injector.plan(faults)
-    for (const id of clientIds(parts)) {
-      const operations = plan.operations.filter(({ client }) => client === id)
-      this.drivers.set(id, new ClientDriver(this.world, this.history, this.world.nodeNamed(id), operations))
-    }
+    for (const [i, id] of clientIds(parts).entries())
+      this.drivers.set(
+        id,
+        new ClientDriver(this.world, this.history, this.world.nodeNamed(id), operations[i]),
+      )
   }
 
   /** Whether a light watch has found something that a close watch should check. */

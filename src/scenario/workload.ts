@@ -1,6 +1,4 @@
-import { refuseUnknownFields } from '../input/index.js'
 import type { RandomStream } from '../kernel/index.js'
-import { simplerKvOperations } from './simpler-kv-operations.js'
 
 /** The operations of clients. @public */
 export interface Workload {
@@ -25,68 +23,40 @@ export interface WorkloadSite {
   readonly asked?: number
 }
 
-/** Options of `kvWorkload`. @public */
-export interface KvWorkloadOptions {
-  /** The number of keys. Default: 3. */
-  readonly keys?: number
-  /** The number of operations of each client. Default: 50. */
-  readonly operations?: number
-  /** The relative frequency of each operation. Default: get 5, put 4, append 0, cas 2, delete 1. */
-  readonly mix?: Partial<Record<'get' | 'put' | 'append' | 'cas' | 'delete', number>>
+/** The operations of one client: the times of all of them, and a function for their inputs. @public */
+export interface Timetable {
+  /** The earliest time of each operation, ms, in ascending order. */
+  readonly times: ArrayLike<number>
+  /** Returns the input of the n-th operation, from 0. It is called in order and at most once for each operation. */
+  readonly input: (n: number) => unknown
 }
 
-const defaultMix = { get: 5, put: 4, append: 0, cas: 2, delete: 1 }
-const operationsKnown: Record<keyof typeof defaultMix, true> = {
-  get: true,
-  put: true,
-  append: true,
-  cas: true,
-  delete: true,
-}
-const known: Record<keyof KvWorkloadOptions, true> = { keys: true, operations: true, mix: true }
+type Draw = Workload['draw'] & { readonly timetable?: (site: WorkloadSite) => Timetable }
 
 /**
- * Creates a workload of operations on a key-value store. Written values are unique, so that each read identifies its write. Times are
- * uniformly distributed. A client with many operations in a short time sends them without a pause.
- *
- * @throws InputError for an unknown option or operation
+ * Creates the method `draw` of a workload whose inputs are generated when clients need them. A run then needs no time or memory for the
+ * inputs of operations that never start. Timetables of different clients must share no variables, because their calls may come in any order.
  *
  * @example
  * ```ts
- * import { kvWorkload } from 'seedbed'
- * kvWorkload({ keys: 2, operations: 20, mix: { get: 1, put: 1, cas: 0, delete: 0 } })
+ * import { onDemand } from 'seedbed'
+ * const workload = {
+ *   draw: onDemand(({ client }) => ({ times: new Float64Array(1_000_000), input: (n) => `${client}-${n}` })),
+ *   probe: () => 'last',
+ * }
  * ```
  * @public
  */
-export function kvWorkload(options: KvWorkloadOptions = {}): Workload {
-  refuseUnknownFields('kvWorkload', options, known)
-  const { keys = 3, operations = 50 } = options
-  refuseUnknownFields('kvWorkload.mix', options.mix ?? {}, operationsKnown)
-  const mix = { ...defaultMix, ...options.mix }
-  const total = Object.values(mix).reduce((sum, weight) => sum + weight, 0)
-  const draw = (value: string, random: RandomStream, recent: Map<string, string>): unknown => {
-    const key = `k${random.int(0, keys - 1)}`
-    let left = total * random.next()
-    const f = (Object.keys(mix) as (keyof typeof mix)[]).find((name) => (left -= mix[name]) < 0) ?? 'get'
-    if (f === 'get' || f === 'delete') return { f, key }
-    const from = recent.get(key) ?? null
-    recent.set(key, value)
-    if (f === 'append') return { f, key, value: `${value} ` }
-    return f === 'put' ? { f, key, value } : { f, key, from, to: value }
+export function onDemand(timetable: (site: WorkloadSite) => Timetable): Workload['draw'] {
+  const draw = (site: WorkloadSite) => {
+    const { times, input } = timetable(site)
+    return Array.from(times, (at, n) => ({ at, input: input(n) }))
   }
-  return {
-    draw({ client, random, duration }) {
-      const times = Array.from({ length: operations }, () => Math.round(duration * random.next())).sort(
-        (a, b) => a - b,
-      )
-      const recent = new Map<string, string>()
-      return times.map((at, n) => ({ at, input: draw(`${client}.${n}`, random, recent) }))
-    },
-    probe: ({ client, random }) => ({
-      f: 'put',
-      key: `k${random.int(0, keys - 1)}`,
-      value: `${client}.probe`,
-    }),
-    simpler: simplerKvOperations,
-  }
+  // The timetable belongs to the method, so a copy of the workload with another `draw` does not keep it.
+  return Object.assign(draw, { timetable })
+}
+
+/** Returns the function that was given to `onDemand`; undefined for any other workload. */
+export function timetableOf(workload: Workload): Draw['timetable'] {
+  return (workload as { readonly draw: Draw }).draw.timetable
 }

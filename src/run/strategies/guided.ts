@@ -3,7 +3,8 @@ import { withoutTooManyDown, withSurvivors } from '../../faults/most-down.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../scenario/index.js'
 import { logUniform } from '../../faults/kinds/kind.js'
 import { type RandomStream, RandomStreams } from '../../kernel/index.js'
-import type { Plan } from '../plan.js'
+import { PendingOperations } from '../pending-operations.js'
+import { fieldsOf, type Plan, type PlanFields, planOf } from '../plan.js'
 import { allowsSchedules, drawSchedule, swarm } from './scheduled.js'
 import type { Lesson, Strategy, StrategySite } from './strategy.js'
 
@@ -42,9 +43,9 @@ type FaultMutation = (faults: readonly Fault[], by: Site) => readonly Fault[]
 function mutatePlan(parent: Lesson, by: Site): Plan {
   const { random, seed, site } = by
   const { parts } = site
-  const { chanceOf = parent.seed, ...rest } = parent.plan
+  const { chanceOf = parent.seed, ...rest } = fieldsOf(parent.plan)
   const keepsChance = random.chance(0.7)
-  let plan: Plan = { ...rest, chanceOf: keepsChance ? chanceOf : seed }
+  let plan: PlanFields = { ...rest, chanceOf: keepsChance ? chanceOf : seed }
   const mixes = typeof parts.faults === 'function' && parts.faults.mixes === true
   if (mixes) {
     let { faults } = plan
@@ -53,23 +54,22 @@ function mutatePlan(parent: Lesson, by: Site): Plan {
   }
   if (allowsSchedules(parts) && random.chance(mixes ? 0.3 : 0.7)) plan = rescheduled(plan, by)
   if (random.chance(mixes ? 0.3 : 0.7)) plan = { ...plan, operations: hurried(plan, by) }
-  return plan
+  return planOf(plan)
 }
 
 /** Replaces or removes the schedule. */
-function rescheduled({ schedule, ...plan }: Plan, { random, site }: Site): Plan {
+function rescheduled({ schedule, ...plan }: PlanFields, { random, site }: Site): PlanFields {
   if (schedule !== undefined && random.chance(0.3)) return plan
   return { ...plan, schedule: drawSchedule(random, site.parts, random.pick(['pct', 'pos'])) }
 }
 
 /** Moves operations closer to one time, because concurrent operations cause contention. Each client keeps its order. */
-function hurried({ operations }: Plan, { random, site }: Site): Plan['operations'] {
+function hurried({ operations }: PlanFields, { random, site }: Site): PlanFields['operations'] {
   const centre = site.parts.duration * random.next()
   const pull = random.between(0.2, 0.9)
-  return operations.map((operation) => ({
-    ...operation,
-    at: Math.round(operation.at + pull * (centre - operation.at)),
-  }))
+  const move = (at: number): number => Math.round(at + pull * (centre - at))
+  if (operations instanceof PendingOperations) return operations.moved(move)
+  return operations.map((operation) => ({ ...operation, at: move(operation.at) }))
 }
 
 /** Draws the distance by which a fault is moved, ms: from a step of the protocol to a large part of the run. */

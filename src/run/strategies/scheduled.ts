@@ -3,6 +3,7 @@ import { defaultFaultModel } from '../../faults/index.js'
 import { type RandomStream, RandomStreams, toMillis } from '../../kernel/index.js'
 import { samplerOf, type Schedule, uniform } from '../../network/index.js'
 import { logUniform } from '../../faults/kinds/kind.js'
+import { fieldsOf, planOf } from '../plan.js'
 import type { Strategy } from './strategy.js'
 
 /** Draws from all families of faults in every run, with equal weights. A nemesis of the scenario's own draws as usual. @public */
@@ -30,7 +31,7 @@ export function scheduled(base: Strategy, kind: Schedule['kind']): Strategy {
       const plan = base.plan(seed, site)
       if (!allowsSchedules(site.parts)) return plan
       const random = new RandomStreams(seed).get('plan/schedule')
-      return { ...plan, schedule: drawSchedule(random, site.parts, kind) }
+      return planOf({ ...fieldsOf(plan), schedule: drawSchedule(random, site.parts, kind) })
     },
   }
 }
