@@ -201,7 +201,7 @@ function withTwins({ world }: Site, links: Iterable<Cut>): Cut[] {
 }
 
 /** Adds a trouble to the links from some nodes to some others. */
-function imposeBetween(
+export function imposeBetween(
   site: Site,
   ends: Pick<OnLinks, 'from' | 'to'>,
   trouble: Trouble,

@@ -2,8 +2,8 @@ import * as v from 'valibot'
 import type { RandomStream } from '../../kernel/index.js'
 import { cutsOf } from '../../network/index.js'
 import { inMs, nodeIds, positive, span, type Drawn, type FaultRecord, type Span } from './kind.js'
-import { impose } from './links.js'
-import { every } from './site.js'
+import { impose, imposeBetween } from './links.js'
+import { every, type Site, type Touch } from './site.js'
 
 /** The intended shapes of partitions. The groups of a partition determine its effect. @public */
 export const partitionShapes = [
@@ -58,11 +58,10 @@ export const partition: FaultRecord<PartitionFault> = {
     // A single server cannot be separated from others.
     servers.length < 2 ? [] : drawPartition(random, random.pick(shapes), servers, clients, span),
   inject(site, fault, touch) {
-    const cuts = cutsOf(fault.groups, fault.oneWay)
-    if (fault.flap === undefined) return impose(site, cuts, { kind: 'cut' }, touch)
+    if (fault.flap === undefined) return cutLinks(site, fault, touch)
     let heal: (() => void) | null = null
     const stop = every(site, fault.flap, (n) => {
-      if (n % 2 === 0) heal = impose(site, cuts, { kind: 'cut' }, touch)
+      if (n % 2 === 0) heal = cutLinks(site, fault, touch)
       else heal?.()
     })
     return () => {
@@ -70,6 +69,17 @@ export const partition: FaultRecord<PartitionFault> = {
       heal?.()
     }
   },
+}
+
+/** Cuts the links of a partition, and returns a function that heals them. Two groups need no list of all pairs of their nodes. */
+function cutLinks(site: Site, { groups, oneWay }: PartitionFault, touch: Touch): () => void {
+  if (groups.length !== 2) return impose(site, cutsOf(groups, oneWay), { kind: 'cut' }, touch)
+  const [first, second] = groups.map((group) => new Set(group))
+  const from = [...first].filter((id) => !second.has(id))
+  const to = [...second].filter((id) => !first.has(id))
+  const directions = [{ from, to }, ...(oneWay ? [] : [{ from: to, to: from }])]
+  const heals = directions.map((ends) => imposeBetween(site, ends, { kind: 'cut' }, touch))
+  return () => heals.forEach((heal) => heal())
 }
 
 /**
