@@ -10,6 +10,7 @@ export default defineConfig({
     explore: 'bench/explore.ts',
     shrink: 'bench/shrink/index.ts',
     services: 'bench/services.ts',
+    causes: 'bench/causes.ts',
     hunt: 'bench/hunt/index.ts',
     plant: 'bench/plant/index.ts',
     'retry-storm': 'bench/retry-storm.ts',

@@ -7,3 +7,4 @@ export {
   runSeedsThere,
   shrinkFailureThere,
 } from './threads/tasks.js'
+export { recordCoverage } from './causes/coverage.js'

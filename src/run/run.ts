@@ -123,6 +123,15 @@ export function seedRunner(
   }
 }
 
+/** Does the same as `seedRunner`, but the returned function only makes the plan of a seed. @internal */
+export function seedPlanner(
+  scenario: Scenario,
+  options: Pick<RunOptions, 'parameters' | 'mutant' | 'strategy'> = {},
+): (seed: number) => Promise<Plan> {
+  const runner = new Runner(() => subjectOf(scenario, options), chosen(options.strategy), true)
+  return (seed) => runner.plan(seed)
+}
+
 /** The number of remembered runs: more than any strategy needs at once. */
 const REMEMBERED = 64
 
@@ -142,13 +151,22 @@ export class Runner {
   ) {}
 
   async run(seed: number, options: SimulateOptions): Promise<RunResult> {
-    const lessons: Lesson[] = []
-    const from = this.strategy.learnsFrom?.(seed) ?? []
-    for (const earlier of from) lessons.push(await this.lesson(earlier))
-    const teaches = this.remembers && from.length === 0 && this.teaches(seed)
+    const lessons = await this.lessonsFor(seed)
+    const teaches = this.remembers && lessons.length === 0 && this.teaches(seed)
     const result = await this.planned(seed, lessons, teaches ? { ...options, coverage: true } : options)
     if (teaches) this.remember(result)
     return { ...result, strategy: memberOf(this.strategy, seed).name }
+  }
+
+  async plan(seed: number): Promise<Plan> {
+    const lessons = await this.lessonsFor(seed)
+    return this.planOf(this.subject(), seed, lessons)
+  }
+
+  private async lessonsFor(seed: number): Promise<Lesson[]> {
+    const lessons: Lesson[] = []
+    for (const earlier of this.strategy.learnsFrom?.(seed) ?? []) lessons.push(await this.lesson(earlier))
+    return lessons
   }
 
   private teaches(seed: number): boolean {
@@ -171,12 +189,15 @@ export class Runner {
 
   private planned(seed: number, lessons: readonly Lesson[], options: SimulateOptions): Promise<RunResult> {
     const subject = this.subject()
-    const { parts } = subject
+    return simulate(subject, this.planOf(subject, seed, lessons), seed, options)
+  }
+
+  private planOf({ parts }: Subject, seed: number, lessons: readonly Lesson[]): Plan {
     const site: StrategySite = {
       parts,
       draw: (of, evenly) => drawPlan(parts, of, evenly),
       lessons,
     }
-    return simulate(subject, this.strategy.plan(seed, site), seed, options)
+    return this.strategy.plan(seed, site)
   }
 }

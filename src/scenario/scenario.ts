@@ -76,7 +76,9 @@ export function scenario<const P extends Parameters>(
   }
   if ('build' in definition) {
     refuseUnknownFields(name, definition, fieldsOfParametric)
-    const { parameters, build, shrinks, choices } = definition
+    const { build, shrinks, choices } = definition
+    // JavaScript does not require the field.
+    const parameters = (definition.parameters as P | undefined) ?? ({} as P)
     return {
       name,
       summary,

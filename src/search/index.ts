@@ -2,6 +2,7 @@ export { campaign, type CampaignOptions, type SeedsRunner, type Signal } from '.
 export { ENOUGH_RUNS, neverReached, unreached, type CampaignResult } from './campaign-result.js'
 export {
   drawPlan,
+  seedPlanner,
   seedRunner,
   summarize,
   validateOperations,

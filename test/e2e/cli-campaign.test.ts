@@ -1,4 +1,12 @@
-import { appendFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { folder, objects, struck, text, warm } from './command.js'
@@ -179,5 +187,19 @@ describe('an undecided run', () => {
     expect(again.stdout).toContain('undecided again: same digest')
     const one = await warm([...args, '--seed', '1'], cwd)
     expect([one.code, objects(one)[0].file]).toEqual([3, 'open/pings-seed-1.json'])
+  })
+})
+
+describe('--causes', () => {
+  it('divides a kind with two causes, joins two kinds with one, and shrinks a failure of each', async () => {
+    copyFileSync(join(import.meta.dirname, 'fixtures/ledger.ts'), join(cwd, 'ledger.ts'))
+    const args = ['run', 'ledger.ts', '--seeds', '60', '--workers', '1', '--causes', '--out', 'causes']
+    const { stdout } = await warm(args, cwd)
+    const causes = stdout.slice(stdout.indexOf('2 likely causes'), stdout.indexOf('violated'))
+    expect(causes).toMatch(
+      /ledger.ts:12 in start · also in 0 % of the passing runs\n +none-\w+ \d+, none-\w+ \d+\n/,
+    )
+    expect(causes).toMatch(/ledger.ts:14 in start · also in 0 % of the passing runs\n +none-lost \d+\n/)
+    expect(causes.match(/\.min\.json/g)).toHaveLength(2)
   })
 })

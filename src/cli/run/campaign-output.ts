@@ -14,7 +14,7 @@ import {
 } from '../output/describe.js'
 import { count, table } from '../output/table.js'
 import { shrunkJson } from '../files/failure-files.js'
-import { kindLines, kindsJson } from './kinds-output.js'
+import { causeLines, causesJson, kindLines, kindsJson } from './kinds-output.js'
 import type { FoundFailures, Kept } from './found-failures.js'
 import { type KeptOutage, outageLines } from './outages.js'
 import type { Job } from './prepare.js'
@@ -68,7 +68,7 @@ function short(value: number): string {
 export function campaignJson(
   job: Job,
   result: CampaignResult,
-  { kept }: FoundFailures,
+  { kept, causes }: FoundFailures,
   course: Course,
 ): string {
   const {
@@ -126,6 +126,7 @@ export function campaignJson(
       return { seed, check, message, ...where, ...(shrunk && { shrunk }) }
     }),
     kinds: kindsJson(result),
+    ...(causes && { causes: causesJson(causes) }),
     ...(open.length > 0 && {
       reasons: open.map(({ seed, undecided: [reason] }) => ({
         seed,
@@ -162,6 +163,7 @@ export function campaignText(
     ...softwareLines(result.software),
     ...timerLines(result.longTimers),
     ...kindLines(job, result, found),
+    ...causeLines(result, found),
     ...undecidedLines(result, found),
     ...courseLines(result, course),
     ...(full === undefined ? firstFailure(result) : ['', ...keptLines(full)]),

@@ -31,6 +31,7 @@ Examples:
   seedbed run raft-kv --budget 5m --resume nightly.journal
   seedbed run raft-kv --seeds 10000 --shard 2/5
   seedbed run raft-kv --seeds 1000000 --queue redis://localhost:6379
+  seedbed run ./shop.ts --seeds 1000 --causes
   seedbed run raft-kv --seeds 10 --verify    checks that each run depends only on its seed
   seedbed run raft-kv --set servers=3 --set seconds=10
   seedbed run raft-kv --mutant votes-twice   a protocol with a known mistake
@@ -99,6 +100,7 @@ export function runCommand(done: (exit: Exit) => void): Command {
       `time limit for shrinking failures and running the first one again, such as 30s or 5m (default: ${RUN_SHRINK_SECONDS}s)`,
       budget('--shrink-for'),
     )
+    .option('--causes', 'repeat the runs to group the failures by the code that probably causes them')
     .option('--bail', 'stop after the first seed that does not pass')
     .option('--verify', 'run each seed twice and report differences')
     .option('--json', 'print one JSON object')
@@ -110,7 +112,7 @@ export function runCommand(done: (exit: Exit) => void): Command {
           ...others,
           ...(trace !== undefined && { trace: trace === true ? LISTED : trace }),
         }
-        const { seed, seeds, from, workers, shard, budget, resume, bail, queue, verify } = options
+        const { seed, seeds, from, workers, shard, budget, resume, bail, queue, verify, causes } = options
         if (queue !== undefined) {
           for (const [name, other] of Object.entries({
             seed,
@@ -130,7 +132,16 @@ export function runCommand(done: (exit: Exit) => void): Command {
             )
         }
         if (seed !== undefined) {
-          for (const [name, other] of Object.entries({ seeds, from, workers, shard, budget, resume, bail })) {
+          for (const [name, other] of Object.entries({
+            seeds,
+            from,
+            workers,
+            shard,
+            budget,
+            resume,
+            bail,
+            causes,
+          })) {
             if (other !== undefined)
               throw new InputError(`--${name}`, 'cannot be used with --seed, which runs one seed')
           }
@@ -149,7 +160,8 @@ export function runCommand(done: (exit: Exit) => void): Command {
             resume,
             report: options.report,
             around: options.around,
-            bail: options.bail,
+            bail,
+            causes,
             history: options.history,
             metrics: options.metrics,
             traces: options.traces,
@@ -160,6 +172,8 @@ export function runCommand(done: (exit: Exit) => void): Command {
             if (other !== undefined) throw new InputError(`--${name}`, 'cannot be used with --verify')
           }
         }
+        if (causes && bail)
+          throw new InputError('--causes', 'cannot be used with --bail, which stops at the first failure')
         if (options.shrinkFor !== undefined && !options.shrink)
           throw new InputError('--shrink-for', 'cannot be used with --no-shrink')
         const part = shard === undefined ? undefined : await readShard(shard)
@@ -185,6 +199,7 @@ export function runCommand(done: (exit: Exit) => void): Command {
             ...(part !== undefined && { shard: part }),
             ...(budget !== undefined && { budget }),
             ...(resume !== undefined && { resume }),
+            ...(causes && { causes }),
           }
           if (queue === undefined) {
             const { runMany } = await import('./many.js')

@@ -9,7 +9,10 @@ import {
   type ShrinkProgress,
   type Signal,
 } from 'seedbed/search'
+import type { Cause } from '../causes/find-causes.js'
 import { keepFailure, keepShrunk, type KeptShrunk, notYetShrunk, shrunkPath } from '../files/failure-files.js'
+import type { Progress } from '../output/progress.js'
+import { count } from '../output/table.js'
 import { type LimitedShrunk, timeToShrink } from '../shrink/shrink-within.js'
 import { tellFound } from '../supervised/known.js'
 import type { Crew, FirstRun } from '../threads/tasks.js'
@@ -20,6 +23,8 @@ import type { Job } from './prepare.js'
 export const MOST_FILES = 20
 /** The number of kinds whose first failure is stored and shrunk. */
 export const MOST_KINDS = 20
+/** The most runs that are repeated to find causes. */
+const MOST_REPEATED = { fail: 3_000, pass: 1_000, undecided: 0 }
 
 /** A failure, and its file if it could be written. */
 export interface Kept {
@@ -40,6 +45,12 @@ export interface Kept {
 export class FoundFailures {
   /** The stored failures by seed. */
   readonly kept = new Map<number, Kept>()
+  /** The likely causes of the first failures, once `findCauses` has found them. */
+  causes: readonly Cause[] | undefined
+  /** The first runs with each verdict. */
+  private readonly sample: Record<RunSummary['verdict'], RunSummary[]> = { fail: [], pass: [], undecided: [] }
+  /** The seeds that are stored and shrunk for a kind or a cause. */
+  private readonly examples = new Set<number>()
   private readonly ended = new Map<number, RunSummary>()
   private readonly working: Promise<unknown>[] = []
   /** The time from the start of this thread to the end of the first run, ms. */
@@ -92,13 +103,35 @@ export class FoundFailures {
 
   private due(summary: RunSummary): void {
     this.ended.delete(summary.seed)
+    const alike = this.sample[summary.verdict]
+    if (alike.length < MOST_REPEATED[summary.verdict]) alike.push(summary)
     if (summary.verdict === 'pass' || (this.job.bail && this.working.length > 0)) return
     const failed = summary.verdict === 'fail'
     const isNewKind = failed && this.kinds.add(summary) && this.kinds.all.length <= MOST_KINDS
     if (!isNewKind && this.working.length >= MOST_FILES) return
     if (failed) this.first ??= summary.seed
+    this.store(summary, isNewKind)
+  }
+
+  /** Groups the failures by their likely causes, and stores an example of each. Call it after all runs have ended. */
+  async findCauses(processes: number, progress: Progress): Promise<void> {
+    await this.settled()
+    const { fail, pass } = this.sample
+    if (fail.length === 0) return
+    const { findCauses } = await import('../causes/find-causes.js')
+    const runs = [...fail, ...pass].sort((a, b) => a.seed - b.seed)
+    const onProgress = (done: number, all: number): void =>
+      progress.show(() => `looking for causes: ${count(done)} of ${count(all)} runs repeated`)
+    const sample = { subject: this.job.subject, runs }
+    this.causes = await findCauses([sample], { processes, signal: this.signal, onProgress })
+    for (const { failures } of this.causes?.slice(0, MOST_KINDS) ?? [])
+      if (!failures.some(({ seed }) => this.examples.has(seed))) this.store(failures[0], true)
+  }
+
+  private store(summary: RunSummary, isExample: boolean): void {
+    if (isExample) this.examples.add(summary.seed)
     const kept = this.keep(summary)
-    const keeping = isNewKind && this.job.shrink ? this.shrinkInTurn(kept) : kept
+    const keeping = isExample && this.job.shrink ? this.shrinkInTurn(kept) : kept
     // `settled` awaits this promise. Until then, this prevents an unhandled rejection.
     keeping.catch(() => undefined)
     this.working.push(keeping)
@@ -173,6 +206,8 @@ export class FoundFailures {
       for (const kept of this.kept.values())
         if (kept.shrunk !== undefined && (kept !== shown || !same)) this.keepWhole(kept, alone.outliving)
     }
+    // Runs that depend on each other cannot be compared.
+    this.causes = undefined
     const failed = found.filter(({ verdict }) => verdict === 'fail')
     const tried = failed.slice(0, this.signal.aborted ? 1 : MOST_FILES)
     const runs = await runFirstOf(

@@ -1,4 +1,5 @@
 import { type CampaignResult, type FailureKind, groupFailures } from 'seedbed/search'
+import type { Cause } from '../causes/find-causes.js'
 import { colour } from '../output/print.js'
 import { quotedPath } from '../output/quoted.js'
 import { count } from '../output/table.js'
@@ -31,7 +32,6 @@ export function kindsJson(result: CampaignResult): object[] {
 export function kindLines({ out }: Job, result: CampaignResult, { kept }: FoundFailures): string[] {
   if (result.failed < 2) return []
   const kinds = kindsOf(result)
-  const more = kinds.length - MOST_KINDS
   const files = [...kept.values()].filter(({ file }) => file !== undefined).length
   const stored = files === result.failures.length ? 'all' : `${files} of them`
   return [
@@ -39,14 +39,68 @@ export function kindLines({ out }: Job, result: CampaignResult, { kept }: FoundF
     `  ${count(result.failed)} failures of ${kinds.length === 1 ? 'one kind' : `${count(kinds.length)} kinds`}` +
       (files === 0 ? '' : `; ${stored} ${files === 1 ? 'is' : 'are'} in ${out}`),
     ...kinds.slice(0, MOST_KINDS).flatMap((kind) => linesOf(kind, result.runs, kept.get(kind.seeds[0]))),
-    ...(more > 0 ? [`  and ${count(more)} rarer ${more === 1 ? 'kind' : 'kinds'}, which --json lists`] : []),
+    ...rarerLines(kinds.length, 'kind'),
   ]
+}
+
+/** Returns the field `causes` of `--json`. */
+export function causesJson(causes: readonly Cause[]): object[] {
+  return causes.map(({ suspect, failures }) => ({
+    suspect: suspect ?? null,
+    checks: checksOf(failures),
+    seeds: failures.map(({ seed }) => seed),
+  }))
+}
+
+/** Lists the likely causes, each with its frequency, its suspect, its seeds and its smallest plan. */
+export function causeLines({ failed }: CampaignResult, { causes, kept }: FoundFailures): string[] {
+  if (causes === undefined) return []
+  const examined = causes.reduce((sum, { failures }) => sum + failures.length, 0)
+  const which = `${examined < failed ? 'the first ' : ''}${count(examined)} ${examined === 1 ? 'failure' : 'failures'}`
+  return [
+    '',
+    `  ${causes.length === 1 ? 'one likely cause' : `${count(causes.length)} likely causes`} of ${which}`,
+    ...causes.slice(0, MOST_KINDS).flatMap((cause) => linesOfCause(cause, kept)),
+    ...rarerLines(causes.length, 'cause'),
+  ]
+}
+
+function linesOfCause({ suspect, failures }: Cause, kept: FoundFailures['kept']): string[] {
+  const seeds = failures.map(({ seed }) => seed)
+  const stored = seeds.flatMap((seed) => kept.get(seed) ?? [])
+  const example = stored.find(({ shrunk }) => shrunk !== undefined) ?? stored.at(0)
+  const also =
+    suspect?.ofPassing === undefined ? '' : ` · also in ${percent(suspect.ofPassing)} of the passing runs`
+  const title = suspect === undefined ? 'no code stands out' : `${colour.bold(suspect.place)}${also}`
+  const checks = Object.entries(checksOf(failures)).map(([check, runs]) => `${check} ${count(runs)}`)
+  return entry(title, checks.join(', '), seeds, example)
+}
+
+/** Counts the failures of each check. */
+function checksOf(failures: Cause['failures']): Record<string, number> {
+  const checks = new Map<string, number>()
+  for (const { violations } of failures)
+    checks.set(violations[0].check, (checks.get(violations[0].check) ?? 0) + 1)
+  return Object.fromEntries([...checks].sort(([, one], [, other]) => other - one))
+}
+
+function rarerLines(all: number, what: string): string[] {
+  const more = all - MOST_KINDS
+  return more > 0 ? [`  and ${count(more)} rarer ${what}${more === 1 ? '' : 's'}, which --json lists`] : []
+}
+
+function percent(share: number): string {
+  return `${Number((100 * share).toPrecision(2))} %`
 }
 
 function linesOf({ violation, seeds }: FailureKind, runs: number, kept: Kept | undefined): string[] {
   const { check, message } = kept?.shrunk?.failure.violation ?? violation
-  const [line] = message.split('\n', 1)
-  const share = `${Number(((100 * seeds.length) / runs).toPrecision(2))} % of the runs`
+  const title = `${colour.bold(check.replaceAll('\n', '\\n'))} · ${percent(seeds.length / runs)} of the runs`
+  return entry(title, message, seeds, kept)
+}
+
+function entry(title: string, text: string, seeds: readonly number[], kept: Kept | undefined): string[] {
+  const [line] = text.split('\n', 1)
   const left = seeds.length - SEEDS
   const listed = `${seeds.slice(0, SEEDS).join(' ')}${left > 0 ? ` and ${count(left)} more` : ''}`
   const file = kept?.shrunk?.file ?? kept?.file
@@ -57,7 +111,7 @@ function linesOf({ violation, seeds }: FailureKind, runs: number, kept: Kept | u
     ...(file === undefined ? [] : [`${size}${quotedPath(file)}`]),
   ]
   return [
-    `${count(seeds.length).padStart(8)} ×  ${colour.bold(check.replaceAll('\n', '\\n'))} · ${share}`,
+    `${count(seeds.length).padStart(8)} ×  ${title}`,
     ...details.map((detail) => `${''.padEnd(12)}${detail}`),
   ]
 }

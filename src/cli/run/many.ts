@@ -42,6 +42,8 @@ export interface Seeds {
   readonly resume?: string
   /** Whether to run the standard outages first. */
   readonly outages?: boolean
+  /** Whether to group the failures by their likely causes. */
+  readonly causes?: boolean
   /** Runs the seeds. Default: threads of this machine. */
   readonly crew?: Crew
   /** Called when runs and shrinking have ended, before the results are printed. */
@@ -61,8 +63,9 @@ export async function runMany(job: Job, asked: Seeds): Promise<Exit> {
   const { from, seeds } = seedsOf(asked)
   const journal = asked.resume === undefined ? undefined : Journal.open(asked.resume, job)
   const known = (journal?.known ?? []).filter(({ seed }) => seed >= from && seed < from + seeds)
-  const wanted = seeds - known.length < WORTH_THREADS ? 1 : Math.min(availableParallelism(), DEFAULT_WORKERS)
-  const crew = asked.crew ?? (await gather(asked.workers ?? wanted))
+  const cores = Math.min(availableParallelism(), DEFAULT_WORKERS)
+  const workers = asked.workers ?? (seeds - known.length < WORTH_THREADS ? 1 : cores)
+  const crew = asked.crew ?? (await gather(workers))
   const interrupt = new Interrupt()
   const progress = new Progress()
   const shrinking = new ShownShrinking()
@@ -119,7 +122,8 @@ export async function runMany(job: Job, asked: Seeds): Promise<Exit> {
         if (crew.remote) return
         progress.show(() => progressLine(all, asked.seeds === undefined ? undefined : seeds, elapsed()))
       },
-      confirm: (failures) => {
+      confirm: async (failures) => {
+        if (asked.causes) await found.findCauses(workers, progress)
         allRun = elapsed()
         tellSoFar()
         progress.clear()

@@ -155,6 +155,7 @@ export interface RunArguments {
   /** The number of events to list. */
   readonly trace?: number
   readonly verify?: boolean
+  readonly causes?: boolean
   /** False with `--no-outages`. */
   readonly outages?: boolean
   /** False with `--no-shrink`. */

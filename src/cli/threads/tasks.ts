@@ -237,7 +237,8 @@ interface Code {
 /** The loaded code. Each thread loads it once. */
 const cache = new Map<string, Promise<Code>>()
 
-async function loaded(
+/** Loads the code of a subject. */
+export async function loaded(
   subject: Subject,
 ): Promise<Code & { readonly parameters: Parameters; readonly strategy: string }> {
   const key = JSON.stringify([subject.reference, subject.mutant])

@@ -1,0 +1,120 @@
+import type { Profiler } from 'node:inspector'
+import { Session } from 'node:inspector/promises'
+import { type Check, run, type Scenario } from 'seedbed'
+import { seedPlanner } from 'seedbed/search'
+import { cannotRun, loaded, type Subject } from '../threads/tasks.js'
+import { Script } from './scripts.js'
+
+/** A run to repeat. */
+export interface Repeated {
+  readonly seed: number
+  /** The time of its violation, ms. The code that runs later is no cause of it. */
+  readonly until?: number | undefined
+}
+
+export interface CoverageTask extends Subject {
+  readonly runs: readonly Repeated[]
+}
+
+/** The functions that a run has called, each with the parts that it has skipped, as offsets of their start and end. */
+export type Calls = Record<string, readonly (readonly [number, number])[]>
+
+export interface Coverage {
+  readonly runs: readonly Calls[]
+  /** For each function, the places of its start and of the parts that a run has skipped, by their offset. */
+  readonly places: Record<string, Record<number, string>>
+}
+
+/**
+ * Repeats runs without their checks, and records which code under test each of them runs. It is called in a new process without V8's optimizer,
+ * because V8 does not report all calls of optimized functions.
+ */
+export async function recordCoverage({ runs, ...subject }: CoverageTask): Promise<Coverage> {
+  const recorder = await Recorder.start()
+  const { scenario, strategy, ...options } = await loaded(subject)
+  const planOf = seedPlanner(scenario, { ...options, strategy })
+  const all: Calls[] = []
+  // The first run is repeated, because it also loads modules.
+  for (const { seed, until } of [runs[0], ...runs]) {
+    const plan = await planOf(seed).catch(cannotRun(seed))
+    await recorder.take()
+    await run(unchecked(scenario, until), { ...options, seed, plan, quiet: true }).catch(cannotRun(seed))
+    all.push(await recorder.take())
+  }
+  return { runs: all.slice(1), places: await recorder.places() }
+}
+
+/** Returns a scenario whose checks only end the run. The code that reports a violation runs in every failure, and would be the first suspect. */
+function unchecked(scenario: Scenario, until = Infinity): Scenario {
+  const idle = ({ name, fairPhase }: Check): Check => ({
+    name,
+    ...(fairPhase !== undefined && { fairPhase }),
+    monitor: (view) => ({ changed: () => view.now() > until && 'the violation has occurred' }),
+  })
+  return {
+    ...scenario,
+    options(parameters) {
+      const parts = scenario.options(parameters)
+      return { ...parts, checks: parts.checks.map(idle), sometimes: [] }
+    },
+  }
+}
+
+interface Seen {
+  readonly script: Script
+  readonly scriptId: string
+  readonly name: string
+  readonly offsets: Set<number>
+}
+
+/** Reads the counters that V8 keeps for each function and branch. */
+class Recorder {
+  private readonly scripts = new Map<string, Script | undefined>()
+  private readonly functions = new Map<string, Seen>()
+
+  private constructor(private readonly session: Session) {}
+
+  /** Only code that is loaded after this call gets counters. */
+  static async start(): Promise<Recorder> {
+    const session = new Session()
+    session.connect()
+    await session.post('Profiler.enable')
+    await session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true })
+    return new Recorder(session)
+  }
+
+  /** Returns the calls since the last time. */
+  async take(): Promise<Calls> {
+    const { result } = await this.session.post('Profiler.takePreciseCoverage')
+    return Object.fromEntries(result.flatMap((coverage) => Object.entries(this.callsIn(coverage))))
+  }
+
+  private callsIn({ url, scriptId, functions }: Profiler.ScriptCoverage): Calls {
+    if (!this.scripts.has(url)) this.scripts.set(url, Script.at(url))
+    const script = this.scripts.get(url)
+    const calls: Calls = {}
+    if (script === undefined) return calls
+    for (const { functionName: name, ranges } of functions) {
+      const [{ startOffset: start, count: called }] = ranges
+      if (called === 0) continue
+      const key = `${url}:${start}`
+      const skipped = ranges.filter(({ count }) => count === 0)
+      const seen = this.functions.get(key) ?? { script, scriptId, name, offsets: new Set([start]) }
+      for (const { startOffset } of skipped) seen.offsets.add(startOffset)
+      this.functions.set(key, seen)
+      calls[key] = skipped.map(({ startOffset, endOffset }) => [startOffset, endOffset])
+    }
+    return calls
+  }
+
+  async places(): Promise<Coverage['places']> {
+    await this.session.post('Debugger.enable')
+    const places: Coverage['places'] = {}
+    for (const [key, { script, scriptId, name, offsets }] of this.functions) {
+      const { scriptSource: code } = await this.session.post('Debugger.getScriptSource', { scriptId })
+      const within = /^[\w$#]/.test(name) ? ` in ${name}` : ''
+      places[key] = Object.fromEntries([...offsets].map((at) => [at, script.placeOf(code, at) + within]))
+    }
+    return places
+  }
+}

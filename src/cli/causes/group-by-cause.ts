@@ -1,0 +1,134 @@
+/**
+ * Explains failures by the branches that their runs have executed. In the model, each suspected branch adds its own rate of failures of each kind
+ * to the runs that execute it. Branches become suspects one at a time, as long as the model then fits much better. A kind with several causes is
+ * thus divided, and kinds with a common cause are joined.
+ */
+import type { Branch } from './branches.js'
+
+/** Runs, by their index in `Branch.ran`. */
+type Runs = readonly number[]
+
+export interface Group {
+  /** Absent if no branch explains these failures. They are then of one kind. */
+  readonly suspect?: Branch
+  readonly runs: Runs
+}
+
+/** The failures per run that each branch causes, for one kind. */
+type Rates = ReadonlyMap<Branch, number>
+
+interface Model {
+  readonly suspects: readonly Branch[]
+  /** One for each kind. */
+  readonly rates: readonly Rates[]
+  /** The log-likelihood of the failures, less the price of the suspects and rates. */
+  readonly score: number
+}
+
+/** The log-likelihood that each rate must add: a bug has few symptoms. */
+const PRICE_OF_RATE = 2
+/** A rate that explains fewer failures than this is dropped. */
+const FEWEST_FAILURES = 0.3
+/** The number of promising branches that are fitted exactly in each step. */
+const TRIED = 4
+const FITTING_ROUNDS = 25
+/** The shares of a kind for which a new branch is tried as the cause. */
+const SHARES = [0.1, 0.3, 0.6, 0.9, 0.99]
+
+/**
+ * Groups failures by their most likely cause.
+ *
+ * @param kinds - the failed runs of each kind
+ * @param runs - the number of runs, including those that passed
+ */
+export function groupByCause(kinds: readonly Runs[], branches: readonly Branch[], runs: number): Group[] {
+  /** Stands for bugs in code that all runs execute. */
+  const common: Branch = { place: '', ran: new Uint8Array(runs).fill(1), runs }
+  // Among many branches, one fits by chance.
+  const priceOfSuspect = Math.log(branches.length + 1)
+  const modelOf = (suspects: readonly Branch[]): Model => {
+    const rates = kinds.map((kind) => fitted(kind, common, suspects))
+    const score = sum(kinds, (kind, i) => scoreOf(kind, rates[i])) - priceOfSuspect * suspects.length
+    return { suspects, rates, score }
+  }
+  /** Adds a suspect, and removes those that it makes unnecessary. */
+  const extended = ({ suspects }: Model, added: Branch): Model =>
+    suspects.reduce(
+      (model, old) => better(model, modelOf(model.suspects.filter((suspect) => suspect !== old))),
+      modelOf([...suspects, added]),
+    )
+  for (let model = modelOf([]); ;) {
+    const tried = promising(kinds, branches, model).map((branch) => extended(model, branch))
+    const next = tried.reduce(better, model)
+    if (next === model) return groupsOf(kinds, model, common)
+    model = next
+  }
+}
+
+function better(one: Model, other: Model): Model {
+  return other.score > one.score + 1e-6 ? other : one
+}
+
+/** Returns the rate at which a run with these branches fails. */
+function rateOf(run: number, rates: Rates): number {
+  let total = 1e-9
+  for (const [{ ran }, rate] of rates) total += rate * ran[run]
+  return total
+}
+
+/** Finds the most likely rates for a kind, by expectation maximization. */
+function fitted(kind: Runs, common: Branch, suspects: readonly Branch[]): Rates {
+  const all = [common, ...suspects.filter(({ ran }) => kind.some((run) => ran[run]))]
+  let rates: Rates = new Map(all.map((branch) => [branch, kind.length / all.length / branch.runs]))
+  for (let round = 0; round < FITTING_ROUNDS; round++) {
+    const totals = kind.map((run) => rateOf(run, rates))
+    const factor = ({ ran, runs }: Branch): number => sum(kind, (run, i) => ran[run] / totals[i]) / runs
+    rates = new Map([...rates].map(([branch, rate]) => [branch, rate * factor(branch)]))
+  }
+  const kept = suspects.filter((branch) => (rates.get(branch) ?? 0) * branch.runs > FEWEST_FAILURES)
+  return kept.length === all.length - 1 ? rates : fitted(kind, common, kept)
+}
+
+function scoreOf(kind: Runs, rates: Rates): number {
+  const expected = [...rates].map(([{ runs }, rate]) => rate * runs)
+  const cost = sum(expected, (failures) => failures + (failures > FEWEST_FAILURES ? PRICE_OF_RATE : 0))
+  return sum(kind, (run) => Math.log(rateOf(run, rates))) - cost
+}
+
+/** Returns the branches that would improve a model most if the other rates kept their proportions. */
+function promising(kinds: readonly Runs[], branches: readonly Branch[], model: Model): Branch[] {
+  const totals = kinds.map((kind, i) => kind.map((run) => rateOf(run, model.rates[i])))
+  const gainOf = ({ ran, runs }: Branch): number =>
+    sum(kinds, (kind, k) => {
+      const gains = SHARES.map((share) =>
+        sum(kind, (run, i) => Math.log(1 - share + (share * kind.length * ran[run]) / runs / totals[k][i])),
+      )
+      return Math.max(0, Math.max(...gains) - PRICE_OF_RATE)
+    })
+  return branches
+    .filter((branch) => !model.suspects.includes(branch))
+    .map((branch) => ({ branch, gain: gainOf(branch) }))
+    .sort((one, other) => other.gain - one.gain)
+    .slice(0, TRIED)
+    .map(({ branch }) => branch)
+}
+
+/** Assigns each failure to the executed branch with the highest rate for its kind. */
+function groupsOf(kinds: readonly Runs[], { rates }: Model, common: Branch): Group[] {
+  const groups = new Map<Branch | Runs, { suspect?: Branch; runs: number[] }>()
+  for (const [i, kind] of kinds.entries()) {
+    const likely = [...rates[i]].sort(([, one], [, other]) => other - one)
+    for (const run of kind) {
+      const [suspect] = likely.find(([{ ran }]) => ran[run])!
+      const key = suspect === common ? kind : suspect
+      const group = groups.get(key) ?? { ...(suspect !== common && { suspect }), runs: [] }
+      groups.set(key, group)
+      group.runs.push(run)
+    }
+  }
+  return [...groups.values()]
+}
+
+function sum<T>(items: readonly T[], valueOf: (item: T, index: number) => number): number {
+  return items.reduce((total, item, index) => total + valueOf(item, index), 0)
+}
