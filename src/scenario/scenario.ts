@@ -32,7 +32,7 @@ export interface PlainScenario extends ScenarioOptions {
 export interface ParametricScenario<P extends Parameters> {
   readonly name: string
   readonly summary?: string
-  readonly parameters: P
+  readonly parameters?: P
   /** Parameters that shrinking may reduce, such as the number of servers, each with its smallest value. */
   readonly shrinks?: { readonly [K in keyof P]?: number }
   /** Parameters that take only some values, with all of these values. Others are rejected. `seedbed compare` compares the values. */
@@ -76,9 +76,7 @@ export function scenario<const P extends Parameters>(
   }
   if ('build' in definition) {
     refuseUnknownFields(name, definition, fieldsOfParametric)
-    const { build, shrinks, choices } = definition
-    // JavaScript does not require the field.
-    const parameters = (definition.parameters as P | undefined) ?? ({} as P)
+    const { parameters = {} as P, build, shrinks, choices } = definition
     return {
       name,
       summary,

@@ -6,21 +6,20 @@ import { groupByCause } from '../../src/cli/causes/group-by-cause.js'
 const RUNS = 600
 const all = Array.from({ length: RUNS }, (_, run) => run)
 
-function branch(place, share) {
+function branch(place: string, share: number) {
   const random = seedrandom(place)
   const ran = Uint8Array.from(all, () => Number(random() < share))
   return { place, ran, runs: ran.filter(Boolean).length }
 }
 
 const innocent = Array.from({ length: 50 }, (_, i) => branch(`innocent ${i}`, (i + 1) / 52))
-const placesOf = (groups) => groups.map(({ suspect }) => suspect?.place)
 
 it('finds two causes of one kind among innocent branches', () => {
   const [first, second] = [branch('first', 0.1), branch('second', 0.2)]
   const kind = all.filter((run) => first.ran[run] || (second.ran[run] && run % 2 === 0))
   const groups = groupByCause([kind], [...innocent, first, second], RUNS)
-  expect(placesOf(groups).sort()).toEqual(['first', 'second'])
-  expect(groups.find(({ suspect }) => suspect === first).runs).toHaveLength(first.runs)
+  expect(groups.map(({ suspect }) => suspect!.place).sort()).toEqual(['first', 'second'])
+  expect(groups.find(({ suspect }) => suspect === first)!.runs).toHaveLength(first.runs)
 })
 
 it('suspects nothing if failures have no branch in common, and keeps their kinds apart', () => {
