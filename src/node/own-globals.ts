@@ -11,8 +11,8 @@ import { outsideHandlers } from '../kernel/guard/index.js'
 
 /** The global variables and process-wide settings of one program. They are in place only while its code runs. */
 export class OwnGlobals {
-  private own: PropertyDescriptorMap = {}
-  private shared: PropertyDescriptorMap = {}
+  private own: Properties = []
+  private shared: Properties = []
   private outside = Outside.now()
   private keys: readonly Key[] = []
   private ownKeys: readonly Key[] = []
@@ -27,9 +27,9 @@ export class OwnGlobals {
     if (outside !== this.outside) this.keys = []
     this.outside = outside
     this.shared = take(this.outside.shared)
-    Object.defineProperties(globalThis, this.own)
+    put(this.own)
     this.before = valuesNow()
-    setAll(this.values)
+    change(this.before, this.values)
   }
 
   /** Removes the program's values after its code has run. */
@@ -40,19 +40,28 @@ export class OwnGlobals {
       this.ownKeys = keys.filter((key) => !this.outside.known.has(key))
     }
     this.own = take(this.ownKeys)
-    Object.defineProperties(globalThis, this.shared)
+    put(this.shared)
     this.values = valuesNow()
-    setAll(this.before)
+    change(this.values, this.before)
   }
 }
 
+type Properties = readonly (readonly [Key, PropertyDescriptor])[]
+
+// The original function. Its replacement for programs is slower, and each event needs it several times.
+const { defineProperty } = Object
+
+function put(properties: Properties): void {
+  for (const [key, property] of properties) defineProperty(globalThis, key, property)
+}
+
 /** Removes properties from the global object. A property that cannot be deleted becomes undefined; a read-only one stays. */
-function take(keys: readonly Key[]): PropertyDescriptorMap {
-  const taken: PropertyDescriptorMap = {}
+function take(keys: readonly Key[]): Properties {
+  const taken: [Key, PropertyDescriptor][] = []
   for (const key of keys) {
     const property = Object.getOwnPropertyDescriptor(globalThis, key)!
     if (property.configurable !== true && property.writable !== true) continue
-    Object.defineProperty(taken, key, { value: property, enumerable: true })
+    taken.push([key, property])
     if (property.configurable === true) delete (globalThis as Record<Key, unknown>)[key]
     else (globalThis as Record<Key, unknown>)[key] = undefined
   }
@@ -126,8 +135,12 @@ const settings: readonly (readonly [holder: object, name: string, first?: () => 
 ]
 
 const valuesNow = (): unknown[] => settings.map(([holder, name]) => Reflect.get(holder, name) as unknown)
-const setAll = (values: readonly unknown[]): void =>
-  settings.forEach(([holder, name], i) => Reflect.set(holder, name, values[i]))
+
+/** Sets the settings that differ. Most programs change none. */
+function change(from: readonly unknown[], to: readonly unknown[]): void {
+  for (let i = 0; i < settings.length; i++)
+    if (from[i] !== to[i]) Reflect.set(settings[i][0], settings[i][1], to[i])
+}
 
 /** The folder of this package's code, built or in source form. */
 const own = path.resolve(fileURLToPath(import.meta.url), '../..')
