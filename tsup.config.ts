@@ -8,10 +8,11 @@ import { pictureScript } from './scripts/picture-script.js'
 const inSrc = presentEntries().filter(({ source }) => source.startsWith('src/'))
 const atRoot = presentEntries().filter(({ source }) => !source.startsWith('src/'))
 
-/** Files that Node starts by path: the process, the thread that runs its command, and those that run seeds. */
+/** Files that Node starts by path: the process, the thread that runs its command, and those that run seeds. The build imports the overview. */
 const started = ['main', 'command', 'worker']
   .map((name) => ({ name, source: `src/cli/${name}.ts` }))
   .concat({ name: 'lab-worker', source: 'src/cli/lab/worker.ts' })
+  .concat({ name: 'overview', source: 'src/cli/list/overview.ts' })
   .filter(({ source }) => existsSync(source))
 
 /** Creates databases, in a process of its own. */

@@ -61,6 +61,14 @@ function dropForeignSources(folder) {
   }
 }
 
+/** Stores what `seedbed list` prints. The scenarios import the package by its name, so the build must already be in dist/. */
+async function storeOverview() {
+  /** @type {{ collectOverview: () => Promise<unknown> }} */
+  const { collectOverview } = await import(new URL('../dist/cli/overview.js', import.meta.url).href)
+  writeFileSync('dist/cli/overview.part', JSON.stringify(await collectOverview()))
+  renameSync('dist/cli/overview.part', 'dist/cli/overview.json')
+}
+
 const fresh =
   existsSync('dist') &&
   existsSync(stamp) &&
@@ -97,6 +105,7 @@ if (force || !fresh) {
   remove(stamp)
   remove('dist')
   renameSync(out, 'dist')
+  await storeOverview()
   mkdirSync('build', { recursive: true })
   writeFileSync(stamp, `${contents}\n`)
   // A source that was edited during the build must count as newer than the build.

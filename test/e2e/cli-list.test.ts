@@ -54,11 +54,16 @@ describe('list', () => {
     expect(stderr).toMatch(/"raft-vk" is not a scenario.*did you mean "raft-kv"\?/)
   })
 
-  it.concurrent('prints one JSON object per line', async () => {
+  it.concurrent('prints one JSON object per line, for the same items as the stored overview', async () => {
     const lines = objects(await seedbed(['list', '--json'], cwd))
     expect(lines[0]).toMatchObject({ scenario: 'raft-kv', parameters: { servers: 5 } })
     expect(lines[0].checks).toContain('linearizable')
     const raft = lines.find(({ family }) => family === 'raft')
     expect(raft.mutants).toContain('votes-twice')
+    const { stdout } = await seedbed(['list'], cwd)
+    const names = [...stdout.matchAll(/^ {2}(\S+)/gm)].map(([, name]) => name)
+    expect(names.filter((name) => name !== 'protocol')).toEqual(
+      lines.map(({ scenario, model, family }) => scenario ?? model ?? family),
+    )
   })
 })

@@ -15,8 +15,8 @@ export function listCommand(done: (exit: Exit) => void): Command {
     .option('--json', 'print one line with a JSON object for each scenario, model and family of mutants')
     .addHelpText('after', help)
     .action(async (names: string[], { json = false }: { json?: boolean }) => {
-      const { list } = await import('./inventory.js')
-      list(names, json)
+      if (names.length === 0 && !json) await (await import('./overview.js')).printOverview()
+      else (await import('./inventory.js')).list(names, json)
       done(Exit.passed)
     })
 }

@@ -4,7 +4,7 @@ import { explorables, mutants, scenarios } from 'seedbed/scenarios'
 import { unknownWord } from '../../input/index.js'
 import { colour, print, printJson } from '../output/print.js'
 import { label } from '../output/describe.js'
-import { table, wrapped } from '../output/table.js'
+import { wrapped } from '../output/table.js'
 
 /** A scenario in the list. */
 export interface ListedScenario {
@@ -102,24 +102,6 @@ function named(those: readonly { readonly name: string }[]): string[] {
 }
 
 const WIDTH = 80
-const NAMES = 23
-
-/** Prints one or two lines for each item. */
-export function printOverview({ scenarios, models, families }: Inventory): void {
-  section('Scenarios', 'seedbed run NAME')
-  printNames(scenarios.map(({ scenario, summary }) => [scenario, summary]))
-  section('Models to explore', 'seedbed explore NAME')
-  printNames(models.map(({ model, summary }) => [model, summary]))
-  section('Mutants', 'seedbed mutants --family NAME')
-  print(
-    table(
-      ['protocol', 'mutants'],
-      families.map(({ family, mutants }) => [family, mutants.length]),
-    ),
-  )
-  print()
-  print('Parameters, checks, required states, mutants: seedbed list NAME')
-}
 
 /** Prints all details of the selected items. */
 export function printDetails({ scenarios, models, families }: Inventory): void {
@@ -142,22 +124,6 @@ export function printDetails({ scenarios, models, families }: Inventory): void {
     }
     print()
   }
-}
-
-function section(title: string, command: string): void {
-  print(`${colour.bold(title)} · ${command}`)
-  print()
-}
-
-/** Prints names with summaries. A name that is too long for its column gets its own line. */
-function printNames(entries: readonly (readonly [name: string, summary: string])[]): void {
-  for (const [name, summary] of entries) {
-    if (name.length + 2 > NAMES) print(`  ${name}`)
-    wrapped(summary.split(' '), WIDTH - 2 - NAMES).forEach((line, i) =>
-      print(`  ${(i === 0 && name.length + 2 <= NAMES ? name : '').padEnd(NAMES)}${line}`),
-    )
-  }
-  print()
 }
 
 function printOne(
@@ -183,13 +149,13 @@ function printPart(part: string, words: readonly string[]): void {
 }
 
 /**
- * Prints an overview of the package, or all details of the named items.
+ * Prints all details of the named items, or of all items if there are no names.
  *
  * @throws InputError for an unknown name
  */
 export function list(names: readonly string[], json: boolean): void {
   const found = inventory(names)
-  if (!json) return names.length === 0 ? printOverview(found) : printDetails(found)
+  if (!json) return printDetails(found)
   found.scenarios.forEach(printJson)
   found.models.forEach(printJson)
   for (const { family, mutants } of found.families)

@@ -12,6 +12,7 @@ import {
   RUN_SHRINK_SECONDS,
   wholeNumber,
 } from '../options.js'
+import { optimiseLater } from '../threads/optimise-later.js'
 import type { Seeds } from './many.js'
 import type { RunArguments } from './prepare.js'
 
@@ -179,6 +180,7 @@ export function runCommand(done: (exit: Exit) => void): Command {
         const part = shard === undefined ? undefined : await readShard(shard)
         const { prepare } = await import('./prepare.js')
         const job = await prepare(scenario, options)
+        optimiseLater()
         if (options.verify) {
           const { verifySeeds } = await import('./verify.js')
           done(await verifySeeds(job, seed ?? from ?? 0, seed === undefined ? (seeds ?? DEFAULT_SEEDS) : 1))

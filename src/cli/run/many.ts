@@ -197,8 +197,7 @@ async function tell(
     reported = await writeCampaignReport(job.report, job, result, summaries, found.kept)
   }
   const files = result.runs > 0 ? await writeFilesOfOne(job, result, found) : []
-  const { retell } = await import('./write-report.js')
-  const shown = full && !job.json ? await retell(job, full, false) : full
+  const shown = full && !job.json ? await (await import('./write-report.js')).retell(job, full, false) : full
   printResult(textOf(job, result, found, course, shown), exitOf(result, course))
   if (job.json) return
   if (reported) print(`report to open: ${job.report}`)

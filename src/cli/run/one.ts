@@ -1,8 +1,6 @@
 import { rmSync } from 'node:fs'
 import { afresh, failureOf, outlives, strategyNamed, summarize, type Failure } from 'seedbed/search'
 import { run, type RunResult } from 'seedbed'
-import { traceLines } from 'seedbed/report'
-import { storyOf } from '../output/story.js'
 import { Exit } from '../exit-code.js'
 import {
   keepFailure,
@@ -31,7 +29,6 @@ import {
 import { count } from '../output/table.js'
 import { type LimitedShrunk, timeToShrink } from '../shrink/shrink-within.js'
 import { ShownShrinking } from '../shrink/shrunk-line.js'
-import { again, isSame, runFirstOf } from '../threads/pool.js'
 import { cannotRun, shrinkFailure } from '../threads/tasks.js'
 import { watchThisThread } from '../threads/watch.js'
 import { printResult, tellFound, tellKnown } from '../supervised/known.js'
@@ -58,7 +55,7 @@ export async function runOne(job: Job, seed: number): Promise<Exit> {
   const found = await run(scenario, options)
     .catch(cannotRun(seed))
     .finally(() => watch(null))
-  if (job.trace !== undefined) printTrace(found, job.trace)
+  if (job.trace !== undefined) await printTrace(found, job.trace)
   if (found.verdict === 'pass' && (await reportSharedVariables(job, seed, 1))) return Exit.failed
   const wallMs = Math.round(performance.now() - begun)
   const textOf = (result: RunResult, kept?: Kept): string =>
@@ -76,7 +73,8 @@ export async function runOne(job: Job, seed: number): Promise<Exit> {
 }
 
 /** Prints the last events of a run. */
-function printTrace({ trace }: RunResult, most: number): void {
+async function printTrace({ trace }: RunResult, most: number): Promise<void> {
+  const { traceLines } = await import('seedbed/report')
   const lines = traceLines(trace, { last: most + 1, width: traceWidth() })
   if (lines.length > most) print(`earlier events are omitted; --trace ${10 * most} lists more`)
   for (const line of lines.slice(-most)) print(line)
@@ -119,8 +117,10 @@ async function writeFiles(job: Job, result: RunResult, kept: Kept | undefined): 
 /** Adds the events that led to the violation. They come from the first run, unless its trace has gaps or the shrunk run is shown instead. */
 async function retold(job: Job, found: RunResult, kept: Kept): Promise<Kept> {
   const { shrunk, failure } = kept
-  if (shrunk === undefined && failure.digest === found.digest && found.trace!.gaps.length === 0)
+  if (shrunk === undefined && failure.digest === found.digest && found.trace!.gaps.length === 0) {
+    const { storyOf } = await import('../output/story.js')
     return { ...kept, story: storyOf(found) }
+  }
   const { retell } = await import('./write-report.js')
   return retell(job, kept, true)
 }
@@ -160,6 +160,7 @@ async function keep(
   const wasFirst =
     shrunk === undefined && (strategyNamed(subject.strategy).learnsFrom?.(found.seed) ?? []).length === 0
   if (wasFirst || interrupt.aborted) return { result: found, kept }
+  const { again, isSame, runFirstOf } = await import('../threads/pool.js')
   const smallest = shrunk?.failure ?? failure
   const [first] = await runFirstOf([again(smallest, subject)])
   if (isSame(smallest, first)) return { result: found, kept }

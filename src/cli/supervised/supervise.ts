@@ -4,7 +4,6 @@ import { Exit } from '../exit-code.js'
 import { oneLine, safeText } from '../output/safe-text.js'
 import { overdue } from '../threads/watch.js'
 import { COMMAND, type Activity, type Given, type Known, type Report } from './supervision.js'
-import { whereThreadIs } from './where.js'
 import { writeWhole } from './output-streams.js'
 
 /** Clears the progress line of a terminal. */
@@ -91,7 +90,8 @@ class Supervisor {
     const { what, patience } = activity ?? {}
     if (what === undefined || patience === undefined) return
     this.overdue = setTimeout(() => {
-      void whereThreadIs(this.thread)
+      void import('./where.js')
+        .then(({ whereThreadIs }) => whereThreadIs(this.thread))
         .catch(() => 'its position could not be determined')
         .then((where) => print(2, overdue(what, patience, `${where}; it is process ${process.pid}`)))
     }, patience)
