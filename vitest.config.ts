@@ -18,13 +18,13 @@ const alias = [
 const rules = ['test/architecture.test.ts', 'test/exports.test.ts']
 
 /** Short files that run for long. Where vitest knows no times yet it begins with large files: these would end on one core, the other idle. */
-const long = /\/(raft\/test\/family|e2e\/sim-test)\.test\.ts$/
+const slow = /\/(raft\/test\/family|e2e\/sim-test)\.test\.ts$/
 
-class LongOnesFirst extends BaseSequencer {
+class SlowOnesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files)
-    const isLong = ({ moduleId }: TestSpecification) => long.test(moduleId)
-    return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))]
+    const isSlow = ({ moduleId }: TestSpecification) => slow.test(moduleId)
+    return [...sorted.filter(isSlow), ...sorted.filter((file) => !isSlow(file))]
   }
 }
 
@@ -37,9 +37,12 @@ const pictureOfReports = {
       : undefined,
 }
 
+/** `npm test` leaves out the tests with this tag, and `npm run test:long` runs them. */
+const tags = [{ name: 'long' }]
+
 export default defineConfig({
   test: {
-    sequence: { sequencer: LongOnesFirst },
+    sequence: { sequencer: SlowOnesFirst },
     // By default one core stays idle, which is half of a small machine.
     maxWorkers: '100%',
     projects: [
@@ -48,6 +51,7 @@ export default defineConfig({
         plugins: [constantImports, pictureOfReports],
         test: {
           name: 'unit',
+          tags,
           include: ['{test,protocols,scenarios,studio}/**/*.test.ts'],
           exclude: ['test/e2e/**', ...rules],
           // Files share a process, as scenarios do in a campaign: what one of them leaves behind fails another.
@@ -67,6 +71,7 @@ export default defineConfig({
         // Runs the packed tarball: no alias, nothing from src/.
         test: {
           name: 'e2e',
+          tags,
           include: ['test/e2e/**/*.test.ts'],
           globalSetup: ['test/e2e/packed.ts'],
           // The files share a process, and with it the one in which `warm` runs the command.

@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest'
 import { run, type Parameters } from 'seedbed'
 import parcels from '../../examples/parcels/parcels.scenario.js'

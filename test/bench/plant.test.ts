@@ -71,7 +71,7 @@ describe('mistakes', () => {
 })
 
 describe("a user's own file", () => {
-  it('is built with mistakes, and its scenario looks for them', async () => {
+  it('is built with mistakes, and its scenario looks for them', { tags: 'long' }, async () => {
     const file = 'test/e2e/fixtures/orders.ts'
     const out = `build/plant-test-${process.pid}`
     const mistakes = await builtWithMistakes([file], out, { orders: file })

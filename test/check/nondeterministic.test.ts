@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest'
 import { checkLinearizability, nondeterministic, verifyResult, type Model } from '../../src/check/index.js'
 import type { Operation } from '../../src/history/index.js'

@@ -24,41 +24,45 @@ describe('lab', () => {
     expect(stdout).toMatch(/method +onRequestVote \(raft.ts:\d+\)/)
   })
 
-  it('grades a folder, with submissions that never end, read files, or are missing', async () => {
-    const submissions = join(cwd, 'submissions')
-    mkdirSync(join(submissions, 'empty'), { recursive: true })
-    const raft = (method: string) =>
-      `export class Raft {\n  constructor(env) {}\n  receive() { ${method} }\n}\n`
-    writeFileSync(
-      join(submissions, 'loops.ts'),
-      `\uFEFF${raft('for (;;) try { continue } catch {}').replaceAll('\n', '\r\n')}`,
-    )
-    writeFileSync(join(submissions, 'exits.ts'), raft('process.exit(0)'))
-    writeFileSync(join(submissions, 'reads.ts'), `import 'node:fs'\n${raft('')}`)
-    writeFileSync(join(submissions, 'Roe, Jane.ts'), raft('if ('))
-    const lab = join(cwd, 'small/lab.ts')
-    mkdirSync(join(cwd, 'small'))
-    writeFileSync(
-      lab,
-      `import { conversation, lab } from 'seedbed/lab'
+  it(
+    'grades a folder, with submissions that never end, read files, or are missing',
+    { tags: 'long' },
+    async () => {
+      const submissions = join(cwd, 'submissions')
+      mkdirSync(join(submissions, 'empty'), { recursive: true })
+      const raft = (method: string) =>
+        `export class Raft {\n  constructor(env) {}\n  receive() { ${method} }\n}\n`
+      writeFileSync(
+        join(submissions, 'loops.ts'),
+        `\uFEFF${raft('for (;;) try { continue } catch {}').replaceAll('\n', '\r\n')}`,
+      )
+      writeFileSync(join(submissions, 'exits.ts'), raft('process.exit(0)'))
+      writeFileSync(join(submissions, 'reads.ts'), `import 'node:fs'\n${raft('')}`)
+      writeFileSync(join(submissions, 'Roe, Jane.ts'), raft('if ('))
+      const lab = join(cwd, 'small/lab.ts')
+      mkdirSync(join(cwd, 'small'))
+      writeFileSync(
+        lab,
+        `import { conversation, lab } from 'seedbed/lab'
       export default lab({ name: 'small', summary: 'one answer', file: 'raft.ts', solution: 'Raft', stages: [{ name: 'all', properties: [
         { name: 'answers', points: 5, rule: 'Each message gets an answer.', test: conversation(async ({ send, next, broken }) => {
           await send('n2', { type: 'ping' })
           if ((await next('n2', 'pong', 10)) === undefined) broken('n1 does not answer')
         }) }] }] })`,
-    )
-    const { code, stdout } = await seedbed(['lab', 'small', '--grade', 'submissions'], cwd)
-    expect(code).toBe(0)
-    expect(stdout).toMatch(/empty +0 +there is no file/)
-    expect(stdout).toMatch(/loops +0 +answers/)
-    expect(stdout).toMatch(/reads +0 +reads.ts imports node:fs; the lab allows seedbed/)
-    const result = (student: string) =>
-      JSON.parse(readFileSync(join(cwd, 'grades', student, 'results.json'), 'utf8'))
-    expect(result('loops').tests[0].output).toMatch(/endless loop[^]*method +receive \(loops.ts:3\)/)
-    expect(existsSync(join(cwd, 'grades/loops/report.html'))).toBe(true)
-    expect(result('Roe, Jane').output).toContain('Roe, Jane.ts:3 has a syntax error')
-    expect(result('Roe, Jane').tests).toMatchObject([{ score: 0, max_score: 5 }])
-    expect(result('exits').tests[0].output).toContain('process.exit is not available to a solution')
-    expect(readFileSync(join(cwd, 'grades/canvas.csv'), 'utf8')).toContain('"Roe, Jane",,,"Roe, Jane",,0\n')
-  })
+      )
+      const { code, stdout } = await seedbed(['lab', 'small', '--grade', 'submissions'], cwd)
+      expect(code).toBe(0)
+      expect(stdout).toMatch(/empty +0 +there is no file/)
+      expect(stdout).toMatch(/loops +0 +answers/)
+      expect(stdout).toMatch(/reads +0 +reads.ts imports node:fs; the lab allows seedbed/)
+      const result = (student: string) =>
+        JSON.parse(readFileSync(join(cwd, 'grades', student, 'results.json'), 'utf8'))
+      expect(result('loops').tests[0].output).toMatch(/endless loop[^]*method +receive \(loops.ts:3\)/)
+      expect(existsSync(join(cwd, 'grades/loops/report.html'))).toBe(true)
+      expect(result('Roe, Jane').output).toContain('Roe, Jane.ts:3 has a syntax error')
+      expect(result('Roe, Jane').tests).toMatchObject([{ score: 0, max_score: 5 }])
+      expect(result('exits').tests[0].output).toContain('process.exit is not available to a solution')
+      expect(readFileSync(join(cwd, 'grades/canvas.csv'), 'utf8')).toContain('"Roe, Jane",,,"Roe, Jane",,0\n')
+    },
+  )
 })

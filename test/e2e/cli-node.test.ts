@@ -40,7 +40,7 @@ describe('seedbed node', () => {
     expect(readFileSync(join(cwd, 'calm/shop.scenario.mjs'), 'utf8')).toContain('// my check')
   })
 
-  it.concurrent('finds an uncaught error, which replays', async () => {
+  it.concurrent('finds an uncaught error, which replays', { tags: 'long' }, async () => {
     const careless = [...both, '--env', 'CARELESS=1', '--ask', 'http://shop:3000/{id}', '--out', 'careless']
     // Shrinking would take hundreds of runs, and nothing is asked of it here.
     const found = await seedbed([...careless, '--seeds', '1', '--no-shrink', '--json'], cwd)

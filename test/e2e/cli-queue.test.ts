@@ -112,45 +112,49 @@ describe.skipIf(!hasRedis)('a queue', () => {
     appendFileSync(join(changed, 'pings.ts'), '// changed\n')
   })
 
-  it('gives the results of one machine, although workers and Redis fail and the user leaves', async () => {
-    const unreachable = seedbed(['campaigns', '--queue', url], here)
-    expect(await unreachable.code).toBe(2)
-    expect(unreachable.stderr).toContain(`Redis at 127.0.0.1:${port} cannot be used`)
-    await startRedis()
-    const asked = ['--set', 'limit=70', '--seeds', '25', '--from', '3', '--shrink-for', '5m', '--json']
-    const first = seedbed([...composed('campaign'), ...asked], here)
-    const other = seedbed(composed('worker'), changed)
-    await until(() => first.stderr.includes('refuses the campaign: pings.ts differs'))
-    expect(other.stderr).toContain('refused, because pings.ts differs')
-    first.child.kill('SIGINT')
-    expect(await first.code).toBe(130)
+  it(
+    'gives the results of one machine, although workers and Redis fail and the user leaves',
+    { tags: 'long' },
+    async () => {
+      const unreachable = seedbed(['campaigns', '--queue', url], here)
+      expect(await unreachable.code).toBe(2)
+      expect(unreachable.stderr).toContain(`Redis at 127.0.0.1:${port} cannot be used`)
+      await startRedis()
+      const asked = ['--set', 'limit=70', '--seeds', '25', '--from', '3', '--shrink-for', '5m', '--json']
+      const first = seedbed([...composed('campaign'), ...asked], here)
+      const other = seedbed(composed('worker'), changed)
+      await until(() => first.stderr.includes('refuses the campaign: pings.ts differs'))
+      expect(other.stderr).toContain('refused, because pings.ts differs')
+      first.child.kill('SIGINT')
+      expect(await first.code).toBe(130)
 
-    const second = seedbed([...composed('campaign'), ...asked], there)
-    await until(() => second.stderr.includes('is in the queue already'))
-    server.child.kill('SIGKILL')
-    await server.code
-    await startRedis()
+      const second = seedbed([...composed('campaign'), ...asked], there)
+      await until(() => second.stderr.includes('is in the queue already'))
+      server.child.kill('SIGKILL')
+      await server.code
+      await startRedis()
 
-    // This worker takes the first job and never finishes it, like one that is killed.
-    const redis = new Redis(url, { maxRetriesPerRequest: null })
-    const [, id] = /campaign (\w+) is/.exec(second.stderr)!
-    const { Worker } = await import('bullmq')
-    const dead = new Worker(id, null, { connection: redis, prefix: 'seedbed', lockDuration: 500 })
-    const taken = await vi.waitUntil(() => dead.getNextJob('token', { block: false }), { timeout: 120_000 })
-    expect(taken.data).toEqual({ from: 3, seeds: 7 })
-    await dead.close()
+      // This worker takes the first job and never finishes it, like one that is killed.
+      const redis = new Redis(url, { maxRetriesPerRequest: null })
+      const [, id] = /campaign (\w+) is/.exec(second.stderr)!
+      const { Worker } = await import('bullmq')
+      const dead = new Worker(id, null, { connection: redis, prefix: 'seedbed', lockDuration: 500 })
+      const taken = await vi.waitUntil(() => dead.getNextJob('token', { block: false }), { timeout: 120_000 })
+      expect(taken.data).toEqual({ from: 3, seeds: 7 })
+      await dead.close()
 
-    const worker = seedbed(composed('worker'), here)
-    expect(await second.code).toBe(1)
-    const [alone] = objects(await warm(['run', 'service.ts', ...asked, '--workers', '1'], here))
-    expect(alone.failures[0].shrunk.minimal).toBe(true)
-    expect({ ...JSON.parse(second.stdout), wallMs: 0 }).toEqual({ ...alone, wallMs: 0 })
-    expect(await redis.hlen('seedbed:campaigns')).toBe(0)
-    redis.disconnect()
-    for (const { child, code } of [worker, other]) {
-      child.kill('SIGKILL')
-      await code
-    }
-    expect(other.stderr).not.toContain('working on')
-  })
+      const worker = seedbed(composed('worker'), here)
+      expect(await second.code).toBe(1)
+      const [alone] = objects(await warm(['run', 'service.ts', ...asked, '--workers', '1'], here))
+      expect(alone.failures[0].shrunk.minimal).toBe(true)
+      expect({ ...JSON.parse(second.stdout), wallMs: 0 }).toEqual({ ...alone, wallMs: 0 })
+      expect(await redis.hlen('seedbed:campaigns')).toBe(0)
+      redis.disconnect()
+      for (const { child, code } of [worker, other]) {
+        child.kill('SIGKILL')
+        await code
+      }
+      expect(other.stderr).not.toContain('working on')
+    },
+  )
 })

@@ -39,7 +39,7 @@ describe('shrink', () => {
     expect((await warm(['replay', result.out], cwd)).stdout).toContain('reproduced: same digest')
   })
 
-  it.concurrent('continues in the same file after the time limit', async () => {
+  it.concurrent('continues in the same file after the time limit', { tags: 'long' }, async () => {
     await warm(failing('stopped', '--seed', '0', '--no-shrink'), cwd)
     const file = 'stopped/raft-elections-votes-for-any-log-seed-0.json'
     const small = file.replace('.json', '.min.json')

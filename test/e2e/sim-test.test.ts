@@ -83,7 +83,7 @@ describe('a project of a user: a bug,', () => {
 })
 
 describe('if no module exports the scenario', () => {
-  it('the printed command runs the test itself, and reproduces the failure', async () => {
+  it('the printed command runs the test itself, and reproduces the failure', { tags: 'long' }, async () => {
     const inline = wrong.replace('export default scenario(', 'const keeping = scenario(')
     project.write(
       'inline.test.ts',

@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest'
 import { createProcess, services, variant, type Env, type Scenario } from 'seedbed'
 import {

@@ -37,41 +37,46 @@ async function runAlone(scenario: Scenario, seed: number): Promise<RunResult> {
 
 /**
  * What holds for every scenario, shown by as few runs as will do: two seeds pass, one of them twice, and more follow only until every
- * promised state has been reached.
+ * promised state has been reached. The tests of all scenarios but the first are long tests.
  */
 export function promises(scenarios: readonly Scenario[]): void {
   const kept = new Map<string, readonly number[]>()
   afterAll(() => keepSeeds(kept))
 
-  it.each(scenarios.map((scenario) => [scenario.name, scenario] as const))(
-    'passes %s, reaches what that promises, and each run is decided by its seed',
-    async (name, scenario) => {
-      const { sometimes = [] } = scenario.options(scenario.parameters)
-      const missing = new Set(sometimes.map((state) => state.name))
-      const reachedBy = new Map<number, readonly string[]>()
-      const judge = (seed: number, { verdict, violations, undecided, reached }: RunResult): void => {
-        expect({ seed, verdict, violations, undecided }).toMatchObject({ verdict: 'pass' })
-        reachedBy.set(seed, reached)
-        for (const state of reached) missing.delete(state)
-      }
+  for (const scenario of scenarios) {
+    const { name } = scenario
+    const tags = scenario === scenarios[0] ? [] : 'long'
+    it(
+      `passes ${name}, reaches what that promises, and each run is decided by its seed`,
+      { tags },
+      async () => {
+        const { sometimes = [] } = scenario.options(scenario.parameters)
+        const missing = new Set(sometimes.map((state) => state.name))
+        const reachedBy = new Map<number, readonly string[]>()
+        const judge = (seed: number, { verdict, violations, undecided, reached }: RunResult): void => {
+          expect({ seed, verdict, violations, undecided }).toMatchObject({ verdict: 'pass' })
+          reachedBy.set(seed, reached)
+          for (const state of reached) missing.delete(state)
+        }
 
-      const [seed, other, ...more] = seedsToTry(name)
-      const alone = await runAlone(scenario, seed)
-      const [again, beside] = await Promise.all(
-        [seed, other].map((one) => run(scenario, { seed: one, trace: one === seed })),
-      )
-      expect(again.plan).toEqual(alone.plan)
-      expect(again.digest).toBe(alone.digest)
-      expect(again.history).toEqual(alone.history)
-      expect(beside.digest).not.toBe(alone.digest)
-      judge(seed, again)
-      judge(other, beside)
-      for (const next of more) {
-        if (missing.size === 0) break
-        judge(next, await run(scenario, { seed: next }))
-      }
-      expect([...missing]).toEqual([])
-      kept.set(name, fewest(reachedBy))
-    },
-  )
+        const [seed, other, ...more] = seedsToTry(name)
+        const alone = await runAlone(scenario, seed)
+        const [again, beside] = await Promise.all(
+          [seed, other].map((one) => run(scenario, { seed: one, trace: one === seed })),
+        )
+        expect(again.plan).toEqual(alone.plan)
+        expect(again.digest).toBe(alone.digest)
+        expect(again.history).toEqual(alone.history)
+        expect(beside.digest).not.toBe(alone.digest)
+        judge(seed, again)
+        judge(other, beside)
+        for (const next of more) {
+          if (missing.size === 0) break
+          judge(next, await run(scenario, { seed: next }))
+        }
+        expect([...missing]).toEqual([])
+        kept.set(name, fewest(reachedBy))
+      },
+    )
+  }
 }

@@ -33,7 +33,7 @@ const limited = (mostDown?: number) =>
   })
 
 describe('at most so many servers are down at once', () => {
-  it('in every run, whichever strategy plans it', async () => {
+  it('in every run, whichever strategy plans it', { tags: 'long' }, async () => {
     const absent = async (mostDown: number | undefined) => {
       const found: number[] = []
       // A guided strategy moves and mixes the faults of other seeds from seed 10 on.

@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest'
 import { run, type Parameters, type Scenario } from 'seedbed'
 import leaders from '../../examples/shipping/leaders.scenario.js'

@@ -148,7 +148,7 @@ it.each([
   expect(violations[0]?.message).toBe(message)
 })
 
-it('the example deletes the volume of a live database', async () => {
+it('the example deletes the volume of a live database', { tags: 'long' }, async () => {
   const { violations } = await run(operator, { seed: 16, parameters: { mistake: 'by-name' } })
   expect(violations[0]?.message).toMatch(
     /^persistentvolumeclaims "c\d-data" was deleted, but the Database "c\d" to which it belongs exists$/,

@@ -152,8 +152,12 @@ describe('checks of mails', () => {
   })
 })
 
-it('finds a service that sends a mail again, and passes if both have the same Message-ID', async () => {
-  const { violations } = await run(receipts, { seed: 10 })
-  expect(violations.map(({ check }) => check)).toEqual(['delivers-no-mail-twice'])
-  expect((await run(receipts, { seed: 10, parameters: { stable: true } })).violations).toEqual([])
-})
+it(
+  'finds a service that sends a mail again, and passes if both have the same Message-ID',
+  { tags: 'long' },
+  async () => {
+    const { violations } = await run(receipts, { seed: 10 })
+    expect(violations.map(({ check }) => check)).toEqual(['delivers-no-mail-twice'])
+    expect((await run(receipts, { seed: 10, parameters: { stable: true } })).violations).toEqual([])
+  },
+)

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { run, type Parameters, type Scenario } from 'seedbed'
 import events from '../../examples/events/events.scenario.js'

@@ -6,9 +6,8 @@ import { standIn } from '../../src/node/stand-ins/index.js'
 import { Lab } from '../lab.js'
 
 describe('connections of a program', () => {
-  it.each(['tcp-connects', 'tcp-ends', 'tcp-flow', 'tcp-servers', 'http-exchanges', 'http-secure'])(
-    'start nothing real in %s',
-    async (name) => {
+  for (const name of ['tcp-connects', 'tcp-ends', 'tcp-flow', 'tcp-servers', 'http-exchanges', 'http-secure'])
+    it(`start nothing real in ${name}`, { tags: /connects|secure/.test(name) ? [] : 'long' }, async () => {
       standIn()
       const file = fileURLToPath(new URL(`programs/${name}.cjs`, import.meta.url))
       const found: string[] = []
@@ -23,6 +22,5 @@ describe('connections of a program', () => {
       expect(lab.events('log').length).toBeGreaterThan(10)
       expect(found).toEqual([])
       expect(lab.uncaught).toEqual([])
-    },
-  )
+    })
 })

@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest'
 import { run } from 'seedbed'
 import orders from '../../examples/orders-db/orders-db.scenario.js'

@@ -42,15 +42,19 @@ async function sentence(server: ProcessFactory): Promise<string> {
 }
 
 describe("a student's Raft, seen through its own fields", () => {
-  it('passes where it is right, and reaches all that a campaign of Raft must reach', async () => {
-    const reached = new Set<string>()
-    for (let seed = 0; seed < 25; seed++) {
-      const { verdict, violations, reached: here } = await run(lab(studentsRaft()), { seed })
-      expect({ seed, verdict, violations }).toEqual({ seed, verdict: 'pass', violations: [] })
-      for (const name of here) reached.add(name)
-    }
-    expect([...reached]).toEqual(expect.arrayContaining(raftSometimes.map(({ name }) => name)))
-  })
+  it(
+    'passes where it is right, and reaches all that a campaign of Raft must reach',
+    { tags: 'long' },
+    async () => {
+      const reached = new Set<string>()
+      for (let seed = 0; seed < 25; seed++) {
+        const { verdict, violations, reached: here } = await run(lab(studentsRaft()), { seed })
+        expect({ seed, verdict, violations }).toEqual({ seed, verdict: 'pass', violations: [] })
+        for (const name of here) reached.add(name)
+      }
+      expect([...reached]).toEqual(expect.arrayContaining(raftSometimes.map(({ name }) => name)))
+    },
+  )
 
   it.each<[Mistake, string]>([
     ['votes-twice', 'election-safety'],

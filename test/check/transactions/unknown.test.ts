@@ -23,20 +23,24 @@ function longChain(length: number) {
   return transactions(...[...chain, ...across].map((steps) => [steps] as const))
 }
 
-it('is the verdict when there may be a cycle that breaks the level, among too many to look through', () => {
-  const history = longChain(1_500)
-  const result = checkListAppend(history, { level: 'snapshot-isolation' })
-  expect(result.verdict).toBe('unknown')
-  expect(result.undecided).toContain('G-single')
-  expect(result.missing).toMatch(/among too many to look through: G-single/)
-  expect(result.anomalies.map(({ kind }) => kind)).toEqual(['G2-item'])
-  expect(verifyTransactions(history, 'list-append', result)).toBeUndefined()
-  expect(verifyTransactions(history, 'list-append', { ...result, verdict: 'ok' })).toMatch(
-    /by the anomalies unknown/,
-  )
-  // What is found breaks stronger levels whatever else there is.
-  expect(checkListAppend(history, { level: 'serializable' }).verdict).toBe('violation')
-})
+it(
+  'is the verdict when there may be a cycle that breaks the level, among too many to look through',
+  { tags: 'long' },
+  () => {
+    const history = longChain(1_500)
+    const result = checkListAppend(history, { level: 'snapshot-isolation' })
+    expect(result.verdict).toBe('unknown')
+    expect(result.undecided).toContain('G-single')
+    expect(result.missing).toMatch(/among too many to look through: G-single/)
+    expect(result.anomalies.map(({ kind }) => kind)).toEqual(['G2-item'])
+    expect(verifyTransactions(history, 'list-append', result)).toBeUndefined()
+    expect(verifyTransactions(history, 'list-append', { ...result, verdict: 'ok' })).toMatch(
+      /by the anomalies unknown/,
+    )
+    // What is found breaks stronger levels whatever else there is.
+    expect(checkListAppend(history, { level: 'serializable' }).verdict).toBe('violation')
+  },
+)
 
 it('is not the verdict when the search comes to its end', () => {
   const result = checkListAppend(longChain(20), { level: 'snapshot-isolation' })

@@ -157,12 +157,16 @@ describe('shrink', () => {
   })
 })
 
-it('a plan that shows a mistake passes without it, also where the mutated protocol would fail in a smaller one', async () => {
-  const [of, mutant] = known('phi-never-starts')
-  const { seed, parameters, plan } = (await shrink(await found(of, mutant, 5), of, { mutant }))!.failure
-  expect(plan.faults.length + plan.operations.length).toBeLessThan(6)
-  expect((await run(of, { seed, parameters, plan, outsideModel: true })).verdict).toBe('pass')
-})
+it(
+  'a plan that shows a mistake passes without it, also where the mutated protocol would fail in a smaller one',
+  { tags: 'long' },
+  async () => {
+    const [of, mutant] = known('phi-never-starts')
+    const { seed, parameters, plan } = (await shrink(await found(of, mutant, 5), of, { mutant }))!.failure
+    expect(plan.faults.length + plan.operations.length).toBeLessThan(6)
+    expect((await run(of, { seed, parameters, plan, outsideModel: true })).verdict).toBe('pass')
+  },
+)
 
 /** Cannot bear to be restarted, each server in its own words. */
 class Fussy implements Process<string> {
