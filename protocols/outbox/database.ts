@@ -12,6 +12,8 @@ export interface PlaceOrder {
   readonly declined?: boolean
   /** The age at which a broker may ask for the outcome, ms. Only for half messages. Default: that of the broker. */
   readonly immunity?: number
+  /** The duration of the transaction, ms. Only for half messages. Default: a random time. */
+  readonly takes?: number
 }
 
 /** The answer to a client. @public */

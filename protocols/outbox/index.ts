@@ -41,9 +41,12 @@ export { LedgerClient, type LogValue } from './ledger-client.js'
 export {
   closedLedgersAreComplete,
   confirmedInLedger,
-  fencesHold,
+  ledgersHaveOneEnd,
   ledgerSometimes,
+  recoveriesFindTheEnd,
 } from './ledger-invariants.js'
+export { bookiesRemember, fencesHold } from './bookie-invariants.js'
+export { checkBacksAreCounted, halvesEnd, reportsAreTrue } from './half-invariants.js'
 export {
   LedgerMetadata,
   type MetadataEntry,
@@ -61,6 +64,7 @@ export {
   answersHold,
   committedArrive,
   deliveredOnce,
+  deliveriesEnd,
   effectsOnce,
   onlyCommittedArrive,
 } from './invariants.js'

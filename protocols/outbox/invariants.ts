@@ -74,3 +74,42 @@ export const answersHold: Check = {
     },
   }),
 }
+
+/** How long nothing must be delivered, ms. It is longer than the pause between two attempts. */
+const QUIET = 1_200
+
+/**
+ * Checks that deliveries end after the faults. A relay that does not record its progress sends all messages again and again.
+ *
+ * @param within - the longest time after the faults, ms
+ * @public
+ */
+export const deliveriesEnd = (within: number): Check => ({
+  name: 'deliveries-end',
+  fairPhase: within,
+  monitor(run) {
+    const delivered = new Set<string>()
+    /** The last message that was delivered again. */
+    let last = { at: 0, order: '' }
+    const isQuiet = (): boolean => run.now() - Math.max(last.at, run.fairPhase?.from ?? 0) >= QUIET
+    return {
+      received({ kind, body }: MessageView<OrderPlaced>) {
+        if (kind !== 'request' || !('message' in body)) return undefined
+        if (delivered.has(body.message)) last = { at: run.now(), order: body.order }
+        delivered.add(body.message)
+        return undefined
+      },
+      waits: () => !isQuiet(),
+      end({ recovery }): CheckResult {
+        if (recovery === undefined || recovery.core.length === 0)
+          return {
+            verdict: 'undecided',
+            reason: 'deliveries-end: the run had no fair phase with all servers',
+          }
+        if (isQuiet() || last.at < recovery.from + within - QUIET) return { verdict: 'pass' }
+        const message = `faults ended at ${recovery.from} ms, yet at ${last.at} ms the message about ${last.order} was delivered again`
+        return { verdict: 'fail', message }
+      },
+    }
+  },
+})

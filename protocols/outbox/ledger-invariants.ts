@@ -1,7 +1,7 @@
 import { type Check, type CheckResult, type MessageView, sometimes, type Sometimes } from 'seedbed'
 import { written } from 'seedbed/protocols/journal'
-import { ofReplies } from '../common/replies.js'
-import type { BookieRecord, BookieRequest } from './bookie.js'
+import { ofReplies, replies } from '../common/replies.js'
+import type { BookieRecord, BookieRequest, ReadAnswer } from './bookie.js'
 import type { MetadataEntry, MetadataRequest } from './ledger-metadata.js'
 import type { Append, Appended } from './ledger-writer.js'
 
@@ -73,43 +73,127 @@ export const confirmedInLedger: Check = {
   },
 }
 
-/** Checks that a bookie that has answered a fencing request stores no more entries of the old writer, also after a restart. @public */
-export const fencesHold: Check = ofReplies<BookieRequest, unknown>('fences-hold', () => {
-  const fenced = new Set<string>()
-  return ({ server, caller, request, answer }) => {
-    if (answer === null) return undefined
-    if (request.type === 'fence' || (request.type === 'read' && request.fence))
-      fenced.add(`${server} ${request.ledger}`)
-    if (request.type !== 'add' || request.isRecovery || answer !== 'stored') return undefined
-    const { ledger, entry } = request.added
-    return (
-      fenced.has(`${server} ${ledger}`) &&
-      `${server} has fenced ledger ${ledger}, and then stored its entry ${entry} for ${caller}`
-    )
-  }
-})
-
 /**
- * Makes a check that an ack quorum has stored each entry of a closed ledger. Otherwise the loss of one disk leaves a gap in the log.
+ * Makes a check that an ack quorum has stored each entry that counts: each entry of a closed ledger, and each one up to an entry that was
+ * confirmed to a client or to a bookie. Otherwise the loss of one disk leaves a gap in the log.
  * @public
  */
 export const closedLedgersAreComplete = (ackQuorum: number): Check =>
-  ofReplies<BookieRequest | MetadataRequest, unknown>('closed-ledgers-are-complete', () => {
-    const copies = new Map<string, Set<string>>()
-    return ({ server, request, answer }) => {
-      if (request.type === 'add' && answer === 'stored') {
-        const key = `${request.added.ledger} ${request.added.entry}`
-        copies.set(key, (copies.get(key) ?? new Set<string>()).add(server))
+  ofReplies<BookieRequest | MetadataRequest | (Append & { readonly type?: undefined }), unknown>(
+    'closed-ledgers-are-complete',
+    () => {
+      const copies = new Map<string, Set<string>>()
+      /** By ledger: the number of its first entries that are on an ack quorum. */
+      const complete = new Map<number, number>()
+      const gap = (ledger: number, last: number, claim: string): string | undefined => {
+        for (let entry = complete.get(ledger) ?? 0; entry <= last; complete.set(ledger, ++entry)) {
+          const count = copies.get(`${ledger} ${entry}`)?.size ?? 0
+          if (count < ackQuorum)
+            return `ledger ${ledger} ${claim} entry ${last}, but ${count} of the bookies had stored entry ${entry} instead of ${ackQuorum}`
+        }
+        return undefined
       }
-      if (request.type !== 'close') return undefined
-      for (let entry = 0; entry <= (answer as number); entry++) {
-        const bookies = [...(copies.get(`${request.ledger} ${entry}`) ?? [])]
-        if (bookies.length < ackQuorum)
-          return `ledger ${request.ledger} was closed with entry ${entry}, which ${bookies.length} of the bookies had stored instead of ${ackQuorum}`
+      return ({ server, request, answer }) => {
+        if (answer === null || answer === 'fenced') return undefined
+        if (request.type === 'close') return gap(request.ledger, answer as number, 'was closed with')
+        if (request.type === 'fence')
+          return gap(request.ledger, answer as number, `is, according to ${server}, confirmed up to`)
+        if (request.type === undefined) {
+          const { ledger, entry } = answer as Exclude<Appended, 'fenced'>
+          return gap(ledger, entry, 'was confirmed to a client up to')
+        }
+        if (request.type !== 'add') return undefined
+        const { ledger, entry, confirmed } = request.added
+        copies.set(`${ledger} ${entry}`, (copies.get(`${ledger} ${entry}`) ?? new Set<string>()).add(server))
+        return gap(ledger, confirmed, `was confirmed to ${server} up to`)
       }
+    },
+  )
+
+/**
+ * Checks that each ledger has one writer and one end. The metadata store creates it once, after all earlier ones are closed, and closes it once,
+ * on disk. Only its creator adds new entries, and each entry has one value.
+ * @public
+ */
+export const ledgersHaveOneEnd: Check = {
+  name: 'ledgers-have-one-end',
+  monitor({ nodes }) {
+    const metadata = nodes.find(({ id }) => id === 'metadata')!
+    const creators = new Map<number, string>()
+    const values = new Map<string, string>()
+    return replies<BookieRequest | MetadataRequest, unknown>(({ caller, request, answer }) => {
+      if (request.type === 'add') {
+        const { ledger, entry, value } = request.added
+        if (!request.isRecovery && creators.get(ledger) !== caller)
+          return `${caller} writes to ledger ${ledger}, which it has not created`
+        const first = values.get(`${ledger} ${entry}`) ?? value
+        values.set(`${ledger} ${entry}`, first)
+        return (
+          first !== value && `entry ${entry} of ledger ${ledger} was written as "${first}" and as "${value}"`
+        )
+      }
+      if (request.type !== 'close' && !(request.type === 'create' && answer === true)) return undefined
+      const { ledger } = request
+      const log = metadata.readDisk<MetadataEntry>('ledgers')
+      const endsOf = (id: number): number[] => [
+        ...new Set(log.flatMap((one) => (one.ledger === id ? (one.last ?? []) : []))),
+      ]
+      if (request.type === 'close') {
+        const ends = endsOf(ledger)
+        return (
+          ends.join() !== String(answer) &&
+          `ledger ${ledger} ends at entry ${answer as number} for ${caller}, but on disk at ${ends.join(' and at ') || 'none'}`
+        )
+      }
+      if (creators.has(ledger))
+        return `ledger ${ledger} was created for ${creators.get(ledger)}, and again for ${caller}`
+      creators.set(ledger, caller)
+      if (log.at(-1)?.ledger !== ledger) return `ledger ${ledger} was created for ${caller}, but not on disk`
+      return (
+        ledger > 0 &&
+        endsOf(ledger - 1).length === 0 &&
+        `ledger ${ledger} was created while ledger ${ledger - 1} was open`
+      )
+    })
+  },
+}
+
+/**
+ * Makes a check that a writer closes a ledger only after enough bookies have answered that they never had the next entry, and have fenced the ledger
+ * before. Then that entry can never be confirmed.
+ *
+ * @param enough - the number of bookies without which no ack quorum is left
+ * @public
+ */
+export const recoveriesFindTheEnd = (enough: number): Check => ({
+  name: 'recoveries-find-the-end',
+  monitor() {
+    const fenced = new Set<string>()
+    /** By writer, ledger and entry: the bookies that have denied it. */
+    const denied = new Map<string, Set<string>>()
+    const answers = replies<BookieRequest, ReadAnswer | null>(({ server, caller, request, answer }) => {
+      if (answer === null || (request.type !== 'fence' && request.type !== 'read')) return undefined
+      if (request.type === 'fence' || request.fence) fenced.add(`${server} ${request.ledger}`)
+      if (request.type !== 'read' || answer.found !== null || !fenced.has(`${server} ${request.ledger}`))
+        return undefined
+      const key = `${caller} ${request.ledger} ${request.entry}`
+      denied.set(key, (denied.get(key) ?? new Set<string>()).add(server))
       return undefined
+    })
+    return {
+      received: answers.received,
+      sent(message: MessageView<MetadataRequest | null | undefined>) {
+        const { from, body } = message
+        if (body?.type !== 'close') return answers.sent(message)
+        const count = denied.get(`${from} ${body.ledger} ${body.last + 1}`)?.size ?? 0
+        return (
+          count < enough &&
+          `${from} closes ledger ${body.ledger} at entry ${body.last}, but only ${count} fenced bookies have denied the next one instead of ${enough}`
+        )
+      },
     }
-  })
+  },
+})
 
 /** States that a campaign with two writers must reach. @public */
 export const ledgerSometimes: readonly Sometimes[] = [

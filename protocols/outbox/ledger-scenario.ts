@@ -11,12 +11,14 @@ import {
   lognormal,
 } from 'seedbed'
 import { bookie } from './bookie.js'
+import { bookiesRemember, fencesHold } from './bookie-invariants.js'
 import { LedgerClient, type LogValue } from './ledger-client.js'
 import {
   closedLedgersAreComplete,
   confirmedInLedger,
-  fencesHold,
+  ledgersHaveOneEnd,
   ledgerSometimes,
+  recoveriesFindTheEnd,
 } from './ledger-invariants.js'
 import { LedgerMetadata } from './ledger-metadata.js'
 import { ledgerWriter } from './ledger-writer.js'
@@ -26,15 +28,21 @@ const ackQuorum = 2
 
 const { survives } = everyFaultBut('byzantine', 'kill', 'lying-flush', 'lost-record', 'corrupt-record')
 
-/** One bookie is down, and another one gets a new disk. With an ack quorum of two, the log survives the loss of one disk. */
+/**
+ * One bookie is down, and another one gets a new disk. With an ack quorum of two, the log survives the loss of one disk. In some runs,
+ * the metadata store restarts before, or the bookie afterwards.
+ */
 const replacedDisk: Nemesis = ({ random, duration }) => {
   const [first, second] = random.shuffle(bookies)
   const from = Math.round(duration * random.next() * 0.7)
+  const replaced = from + random.int(0, 600)
+  const restart = (node: string, ms: number) =>
+    random.chance(0.4) ? [at(ms).crash(node).lasting(random.int(1, 30))] : []
   return [
+    ...restart('metadata', from),
     at(from).crash(first).lasting(random.int(500, 900)),
-    at(from + random.int(0, 600))
-      .fault('new-disk', { node: second })
-      .lasting(random.int(1, 100)),
+    at(replaced).fault('new-disk', { node: second }).lasting(random.int(1, 100)),
+    ...restart(second, replaced + random.int(120, 300)),
   ]
 }
 
@@ -84,6 +92,9 @@ export const ledgerFencing = scenario({
       checks: [
         confirmedInLedger,
         fencesHold,
+        bookiesRemember,
+        ledgersHaveOneEnd,
+        recoveriesFindTheEnd(bookies.length - ackQuorum + 1),
         closedLedgersAreComplete(ackQuorum),
         recovers({ within: seconds(5) }),
       ],

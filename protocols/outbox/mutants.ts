@@ -1,13 +1,26 @@
 import { type Mutant, type ProcessFactory, services } from 'seedbed'
 import { mutantsOf } from '../common/mutants-of.js'
-import { type LocalTransactionState, type OpenHalf, TransactionBroker, transactionBroker } from './broker.js'
-import { type Changes, OutboxDatabase, outboxDatabase, type OutboxRow } from './database.js'
+import {
+  type HalfMessage,
+  type LocalTransactionState,
+  type OpenHalf,
+  TransactionBroker,
+  transactionBroker,
+} from './broker.js'
+import {
+  type Changes,
+  OutboxDatabase,
+  outboxDatabase,
+  type OutboxRow,
+  type RelayRequest,
+} from './database.js'
 import { Bookie, bookie, type BookieRequest, type LedgerEntry } from './bookie.js'
 import { Inbox, inbox, type OrderPlaced } from './inbox.js'
+import { LedgerMetadata } from './ledger-metadata.js'
 import { LedgerWriter, ledgerWriter } from './ledger-writer.js'
 import { TransactionProducer, transactionProducer } from './producer.js'
 import { HighestIdDatabase } from './readers.js'
-import { ChangeCapture, outboxRelay } from './relay.js'
+import { ChangeCapture, OutboxRelay, outboxRelay } from './relay.js'
 
 const mutant = mutantsOf(
   'outbox',
@@ -123,7 +136,7 @@ export const outboxMutants: readonly Mutant[] = [
       summary:
         'the broker counts check-backs that it does not send, because the half message is too young: it drops the message without a question',
       source: 'apache/rocketmq#8311',
-      caughtBy: 'committed-arrive',
+      caughtBy: 'check-backs-are-counted',
       difficulty: 'd1',
       scenario: 'half-message',
     },
@@ -145,7 +158,7 @@ export const outboxMutants: readonly Mutant[] = [
       summary: 'the producer answers each check-back with "commit", also for a transaction that has aborted',
       source:
         'the example in Huawei Cloud, "Sending and Receiving Transactional Messages": check_callback always returns COMMIT',
-      caughtBy: 'only-committed-arrive',
+      caughtBy: 'reports-are-true',
       difficulty: 'd1',
       scenario: 'half-message',
     },
@@ -165,7 +178,7 @@ export const outboxMutants: readonly Mutant[] = [
       summary:
         'a recovery fences only with its first request: if a bookie does not get it, the old writer completes an entry after the recovery has passed it',
       source: 'apache/bookkeeper#2614, fixed by #2616',
-      caughtBy: 'confirmed-in-ledger',
+      caughtBy: 'recoveries-find-the-end',
       difficulty: 'd3',
       scenario: 'ledger-fencing',
     },
@@ -183,7 +196,7 @@ export const outboxMutants: readonly Mutant[] = [
       summary:
         'a bookie with a new disk answers that it never had an entry: the recovery closes the ledger before a confirmed entry',
       source: 'apache/bookkeeper#2612',
-      caughtBy: 'confirmed-in-ledger',
+      caughtBy: 'bookies-remember',
       difficulty: 'd2',
       scenario: 'ledger-fencing',
     },
@@ -230,5 +243,82 @@ export const outboxMutants: readonly Mutant[] = [
         }
       },
     ),
+  ),
+  mutant(
+    {
+      name: 'rows-never-marked',
+      summary: 'the relay does not mark rows as sent: it sends the whole outbox again and again',
+      source: 'Richardson, "Microservices Patterns" (2018), section 3.3',
+      caughtBy: 'deliveries-end',
+      difficulty: 'd0',
+    },
+    {
+      relay: outboxRelay.with(
+        class extends OutboxRelay {
+          protected override async query<R>(request: RelayRequest): Promise<R | undefined> {
+            return request.type === 'sent' ? undefined : super.query(request)
+          }
+        },
+      ),
+    },
+  ),
+  mutant(
+    {
+      name: 'rollback-delivered',
+      summary: 'the broker delivers a half message after any report: an aborted order is shipped',
+      source: 'RocketMQ, transactional messages',
+      caughtBy: 'only-committed-arrive',
+      difficulty: 'd0',
+      scenario: 'half-message',
+    },
+    {
+      broker: transactionBroker.with(
+        class extends TransactionBroker {
+          protected override endTransaction(half: HalfMessage): void {
+            super.endTransaction(half, 'commit')
+          }
+        },
+      ),
+    },
+  ),
+  mutant(
+    {
+      name: 'check-back-timer-runs-once',
+      summary:
+        'the broker asks only in its first round after a start: later half messages without a report stay for ever',
+      source: 'RocketMQ, transactional messages',
+      caughtBy: 'halves-end',
+      difficulty: 'd0',
+      scenario: 'half-message',
+    },
+    {
+      broker: transactionBroker.with(
+        class extends TransactionBroker {
+          override timeout(): void {
+            super.timeout()
+            this.env.cancelTimer('check')
+          }
+        },
+      ),
+    },
+  ),
+  mutant(
+    {
+      name: 'ledger-closed-twice',
+      summary:
+        'a second recovery changes the end of a closed ledger: readers disagree about its last entries',
+      source: 'BookKeeper, protocol.md: closing a ledger',
+      caughtBy: 'ledgers-have-one-end',
+      difficulty: 'd2',
+      scenario: 'ledger-fencing',
+    },
+    {
+      metadata: class extends LedgerMetadata {
+        protected override close(ledger: number, last: number): number {
+          this.log.commit({ ledger, last })
+          return last
+        }
+      },
+    },
   ),
 ]

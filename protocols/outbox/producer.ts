@@ -67,10 +67,10 @@ export class TransactionProducer implements Process {
 
   protected async executeLocalTransaction(
     transaction: string,
-    { order, declined }: PlaceOrder,
+    { order, declined, takes }: PlaceOrder,
   ): Promise<LocalTransactionState> {
     const { env } = this
-    await env.sleep(toMillis(this.duration(env.random('transactions').next())))
+    await env.sleep(takes ?? toMillis(this.duration(env.random('transactions').next())))
     // The request may have arrived twice, in two transactions.
     if (declined || this.orders.has(order)) return 'rollback'
     this.log.commit({ transaction, order })

@@ -7,7 +7,14 @@ import { transactionProducer } from './producer.js'
 import { ChangeCapture, outboxRelay } from './relay.js'
 import { ledgerFencing } from './ledger-scenario.js'
 import { outboxRelays } from './relay-scenario.js'
-import { answersHold, committedArrive, effectsOnce, onlyCommittedArrive } from './invariants.js'
+import {
+  answersHold,
+  committedArrive,
+  deliveriesEnd,
+  effectsOnce,
+  onlyCommittedArrive,
+} from './invariants.js'
+import { checkBacksAreCounted, halvesEnd, reportsAreTrue } from './half-invariants.js'
 import { halfMessageSometimes, outboxSometimes, slotSometimes } from './sometimes.js'
 
 /** Servers must come back, and must keep the data that they have flushed. */
@@ -37,6 +44,7 @@ const outboxChecks = [
   onlyCommittedArrive,
   effectsOnce,
   answersHold,
+  deliveriesEnd(seconds(5)),
   recovers({ within: seconds(3) }),
 ]
 
@@ -84,9 +92,17 @@ export const outboxLostSlot = scenario({
   }),
 })
 
+/** Returns what is special about the n-th order of a client: a late first check-back, a slow transaction, or one that outlasts all check-backs. */
+function unusual(n: number, immunity: number): Partial<PlaceOrder> {
+  if (n % 4 === 0) return { immunity }
+  if (n % 4 === 2) return { takes: seconds(40) }
+  return n % 14 === 1 ? { takes: seconds(600), declined: true } : {}
+}
+
 /**
  * Orders with half messages, and the times of RocketMQ. The producer may die between the half message and the commit, or before it has
- * reported the outcome. Then the broker asks back. It asks late for every fourth order, as for transactions that take minutes.
+ * reported the outcome. Then the broker asks back. It asks late for every fourth order, as for transactions that take minutes. Others
+ * are still running when it asks.
  * @public
  */
 export const halfMessage = scenario({
@@ -96,7 +112,7 @@ export const halfMessage = scenario({
   shrinks: { clients: 1 },
   build: ({ clients, orders, seconds: length, immunity }) => ({
     servers: services({ orders: transactionProducer(), broker: transactionBroker(), shipping: inbox() }),
-    clients: buyers(clients, orders, (n) => (n % 4 === 0 ? { immunity: seconds(immunity) } : {})),
+    clients: buyers(clients, orders, (n) => (n > orders ? {} : unusual(n, seconds(immunity)))),
     network: { latency: uniform(1, 10) },
     faults: [
       nemesis({ most: 10 }),
@@ -110,6 +126,10 @@ export const halfMessage = scenario({
       onlyCommittedArrive,
       effectsOnce,
       answersHold,
+      reportsAreTrue,
+      checkBacksAreCounted({ transactionTimeout: seconds(6), checkMax: 15 }),
+      halvesEnd(seconds(Math.max(immunity, 480) + 120)),
+      deliveriesEnd(seconds(10)),
       recovers({ within: seconds(5) }),
     ],
     sometimes: halfMessageSometimes,

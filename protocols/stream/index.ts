@@ -35,12 +35,20 @@ export {
   streamResults,
 } from './results.js'
 export {
+  attemptsBeginAnew,
   checkpointsAreOfOneAttempt,
+  commitsFollowCheckpoints,
+  confirmedIsStored,
+} from './checkpoint-invariants.js'
+export { windowsFollowWatermarks } from './window-invariants.js'
+export {
   countsAreCorrect,
   type EventTime,
   punctualRecordsCount,
   recordsGetResults,
   resultsAppearOnce,
+  resultsKeepOrder,
+  watermarksFollowRecords,
   windowsEnd,
 } from './invariants.js'
 export { recordDropped, streamSometimes } from './sometimes.js'

@@ -8,7 +8,8 @@ import {
 } from 'seedbed'
 import { settles, written } from 'seedbed/protocols/journal'
 import type { ResultsTransaction } from './results.js'
-import type { CoordinatorMessage, StreamRecord, TaskMessage } from './task.js'
+import type { AppendRecord } from './source.js'
+import type { Restore, StreamRecord, TaskMessage } from './task.js'
 
 /** Checks that readers of committed results see each record once. @public */
 export const resultsAppearOnce: Check = recordInvariant('results-appear-once', (run) => {
@@ -45,27 +46,25 @@ export const countsAreCorrect: Check = recordInvariant('counts-are-correct', (ru
   }
 })
 
-/**
- * Checks that the coordinator reports a checkpoint as complete only if it has received the snapshot of each task in the same attempt. Results
- * show a mixed checkpoint only if the job fails again before the next one.
- * @public
- */
-export const checkpointsAreOfOneAttempt: Check = {
-  name: 'checkpoints-are-of-one-attempt',
-  monitor() {
-    const snapshots = new Set<string>()
-    return {
-      received({ from, body }: MessageView<CoordinatorMessage | null | undefined>) {
-        if (body?.type === 'snapshot') snapshots.add(`${from} ${body.attempt} ${body.checkpoint}`)
-        return undefined
-      },
-      sent: ({ to, body }: MessageView<TaskMessage | null | undefined>) =>
-        body?.type === 'complete' &&
-        !snapshots.has(`${to} ${body.attempt} ${body.checkpoint}`) &&
-        `checkpoint ${body.checkpoint} of attempt ${body.attempt} is complete without a snapshot of ${to} from this attempt`,
+/** Checks that the results of each source follow its log, without a gap. @public */
+export const resultsKeepOrder: Check = recordInvariant('results-keep-order', (run) => {
+  const output = written<ResultsTransaction>(run, 'results')
+  /** By source: the number of its results. */
+  const positions = new Map<string, number>()
+  return (node) => {
+    const { entries, anew } = output.of(node)
+    if (anew) positions.clear()
+    for (const { id } of entries.flatMap(({ results }) => results)) {
+      const source = run.nodes.find(
+        (one) => one.readDisk<StreamRecord>('input')[positions.get(one.id) ?? 0]?.id === id,
+      )
+      if (source === undefined)
+        return `the result of ${id} was committed, but it is not the next record of any source`
+      positions.set(source.id, (positions.get(source.id) ?? 0) + 1)
     }
-  },
-}
+    return undefined
+  }
+})
 
 /**
  * Checks that each record in a source gets a committed result in the end.
@@ -99,7 +98,8 @@ const committedWindows = (nodes: RunView['nodes']): ReadonlyMap<number, number> 
 
 /**
  * Checks that each window contains its punctual records: those that are at most `outOfOrderness` older than an earlier one of their source.
- * Records of a source that was idle before are not judged, because the others have not waited for it.
+ * Records of a source that was idle before are not judged, because the others have not waited for it. No watermark may make a
+ * punctual record late.
  * @public
  */
 export const punctualRecordsCount = ({ size, outOfOrderness }: EventTime): Check => ({
@@ -111,10 +111,15 @@ export const punctualRecordsCount = ({ size, outOfOrderness }: EventTime): Check
       nodes.find((node) => node.id === id)!.readDisk<StreamRecord>('input')
     return {
       sent({ from, body }: MessageView<TaskMessage>) {
-        if (judged.has(from) || body?.type !== 'element' || body.element.type !== 'watermark')
-          return undefined
-        if (body.element.isIdle) judged.set(from, recordsOf(from).length)
-        return undefined
+        if (body?.type !== 'element' || body.element.type !== 'watermark') return undefined
+        const { time, isIdle } = body.element
+        const records = recordsOf(from)
+        if (isIdle && !judged.has(from)) judged.set(from, records.length)
+        const lowest = records.reduce((latest, record) => Math.max(latest, record.time!), 0) - outOfOrderness
+        return (
+          time >= lowest &&
+          `${from} has sent the watermark ${time}, although a record of ${lowest} ms would still be punctual`
+        )
       },
       end(): CheckResult {
         const punctual = new Map<number, number>()
@@ -177,3 +182,50 @@ export function windowsEnd({ size, outOfOrderness }: EventTime, within: number):
     },
   }
 }
+
+/**
+ * Checks that a source does not hold up windows or give them up too soon. Its watermark follows its latest record, and it is idle only after
+ * `idleTimeout` without a record.
+ * @public
+ */
+export const watermarksFollowRecords = ({ outOfOrderness }: EventTime, idleTimeout: number): Check => ({
+  name: 'watermarks-follow-records',
+  monitor({ nodes }) {
+    const nodeOf = (name: string): NodeView => nodes.find(({ id }) => id === name)!
+    /** By source: its clock when the last record arrived, ms. */
+    const arrived = new Map<string, number>()
+    /** By source and attempt: the latest time of a record that it has sent, and its clock when it was last active, ms. */
+    const sources = new Map<string, { latest: number; active: number }>()
+    return {
+      received({ to, body }: MessageView<Restore | AppendRecord | null | undefined>) {
+        if (body?.type === 'append') arrived.set(to, nodeOf(to).monotonic!())
+        if (body?.type !== 'restore' || sources.has(`${to} ${body.attempt}`)) return undefined
+        const read = nodeOf(to).readDisk<StreamRecord>('input').slice(0, Number(body.state))
+        sources.set(`${to} ${body.attempt}`, {
+          latest: Math.max(0, ...read.map(({ time }) => time!)),
+          active: nodeOf(to).monotonic!(),
+        })
+        return undefined
+      },
+      sent({ from, body }: MessageView<TaskMessage | null | undefined>) {
+        const source = body?.type === 'element' ? sources.get(`${from} ${body.attempt}`) : undefined
+        if (body?.type !== 'element' || source === undefined) return undefined
+        const { element } = body
+        if (element.type === 'record') {
+          source.latest = Math.max(source.latest, element.record.time ?? 0)
+          source.active = Math.max(source.active, arrived.get(from) ?? 0)
+        }
+        if (element.type !== 'watermark') return undefined
+        if (element.time < source.latest - outOfOrderness - 1)
+          return `${from} has sent the watermark ${element.time} after a record of ${source.latest} ms`
+        const quiet = Math.round(nodeOf(from).monotonic!() - source.active)
+        // The speed of a clock may change while its timer runs.
+        return (
+          element.isIdle &&
+          quiet < idleTimeout / 2 &&
+          `${from} is idle only ${quiet} ms after its last record`
+        )
+      },
+    }
+  },
+})

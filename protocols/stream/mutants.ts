@@ -1,11 +1,12 @@
 import { type Mutant, type ProcessFactory, services } from 'seedbed'
 import { mutantsOf } from '../common/mutants-of.js'
 import { CheckpointCoordinator, checkpointCoordinator } from './coordinator.js'
-import { StreamCounter, streamCounter } from './counter.js'
-import { StreamResults, streamResults } from './results.js'
+import { type Counts, StreamCounter, streamCounter } from './counter.js'
+import { type ResultsRequest, StreamResults, streamResults } from './results.js'
 import { StreamSink, streamSink } from './sink.js'
+import { StreamSource, streamSource } from './source.js'
 import type { CoordinatorMessage } from './task.js'
-import { TimedSource, timedSource } from './windows.js'
+import { StreamWindows, streamWindows, TimedSource, timedSource, type WindowsState } from './windows.js'
 
 const mutant = mutantsOf(
   'stream',
@@ -26,7 +27,7 @@ export const streamMutants: readonly Mutant[] = [
       summary:
         'the sink commits only the transaction of the checkpoint in the notification: if one is lost, results are missing',
       source: 'apache/flink#6723',
-      caughtBy: 'counts-are-correct',
+      caughtBy: 'commits-follow-checkpoints',
       difficulty: 'd2',
     },
     {
@@ -80,7 +81,7 @@ export const streamMutants: readonly Mutant[] = [
       summary:
         'the sink commits its results at the barrier: if the checkpoint fails, they are computed and committed again',
       source: 'Flink documentation, "An Overview of End-to-End Exactly-Once Processing"',
-      caughtBy: 'results-appear-once',
+      caughtBy: 'commits-follow-checkpoints',
       difficulty: 'd1',
     },
     {
@@ -148,5 +149,116 @@ export const streamMutants: readonly Mutant[] = [
         },
       ),
     },
+  ),
+  mutant(
+    {
+      name: 'counts-survive-restore',
+      summary: 'a task keeps its counts when the job restarts: records that are read again count twice',
+      source: 'Carbone et al., "Lightweight Asynchronous Snapshots for Distributed Dataflows" (2015)',
+      caughtBy: 'counts-are-correct',
+      difficulty: 'd1',
+    },
+    {
+      counter: streamCounter.with(
+        class extends StreamCounter {
+          protected override setState(counts: Counts | null): void {
+            super.setState({ ...counts, ...this.counts })
+          }
+        },
+      ),
+    },
+  ),
+  mutant(
+    {
+      name: 'source-resumes-where-it-was',
+      summary: 'a source ignores its position in the checkpoint: the records since then get no result',
+      source: 'Carbone et al., "Lightweight Asynchronous Snapshots for Distributed Dataflows" (2015)',
+      caughtBy: 'results-keep-order',
+      difficulty: 'd1',
+    },
+    {
+      'source-1': streamSource.with(
+        class extends StreamSource {
+          protected override restore(position: number | null): 'restored' {
+            return super.restore(Math.max(position ?? 0, this.position))
+          }
+        },
+      ),
+    },
+  ),
+  mutant(
+    {
+      name: 'failed-restore-ignored',
+      summary: 'the coordinator begins checkpoints although a task has not confirmed its restore',
+      source: 'Carbone et al., "Lightweight Asynchronous Snapshots for Distributed Dataflows" (2015)',
+      caughtBy: 'attempts-begin-anew',
+      difficulty: 'd1',
+    },
+    {
+      coordinator: checkpointCoordinator.with(
+        class extends CheckpointCoordinator {
+          protected override async restore(): Promise<boolean> {
+            await super.restore()
+            return true
+          }
+        },
+      ),
+    },
+  ),
+  mutant(
+    {
+      name: 'prepared-only-in-memory',
+      summary: 'the results confirm a prepared transaction that is not on disk: a restart loses it',
+      source: 'Flink: TwoPhaseCommitSinkFunction',
+      caughtBy: 'confirmed-is-stored',
+      difficulty: 'd0',
+    },
+    {
+      results: streamResults.with(
+        class extends StreamResults {
+          override serve(request: ResultsRequest): 'done' | 'expired' {
+            if (request.type === 'prepare') this.prepared.set(request.transaction, request)
+            return super.serve(request)
+          }
+        },
+      ),
+    },
+  ),
+  mutant(
+    {
+      name: 'watermark-not-restored',
+      summary:
+        'after a restart, the task with the windows forgets its watermark: a late record opens a window again',
+      source: 'Flink documentation, "Timely Stream Processing"',
+      caughtBy: 'windows-follow-watermarks',
+      difficulty: 'd1',
+      scenario: 'stream-late-data',
+    },
+    {
+      windows: streamWindows.with(
+        class extends StreamWindows {
+          protected override setState(state: WindowsState | null): void {
+            super.setState(state && { ...state, watermark: -1 })
+          }
+        },
+      ),
+    },
+  ),
+  mutant(
+    {
+      name: 'bound-counted-twice',
+      summary: 'a source subtracts the bound for late records twice: each window ends later than it must',
+      source: 'Flink: BoundedOutOfOrdernessWatermarks',
+      caughtBy: 'watermarks-follow-records',
+      difficulty: 'd0',
+      scenario: 'stream-late-data',
+    },
+    inSources(
+      class extends TimedSource {
+        protected override watermark(): number {
+          return super.watermark() - this.options.outOfOrderness
+        }
+      },
+    ),
   ),
 ]

@@ -13,19 +13,27 @@ import {
   seconds,
   services,
   uniform,
+  type Workload,
 } from 'seedbed'
 import { toMillis } from 'seedbed/kernel'
 import { samplerOf } from 'seedbed/network'
 import { ask } from 'seedbed/protocols/service'
+import {
+  attemptsBeginAnew,
+  checkpointsAreOfOneAttempt,
+  commitsFollowCheckpoints,
+  confirmedIsStored,
+} from './checkpoint-invariants.js'
 import { checkpointCoordinator } from './coordinator.js'
 import { streamCounter } from './counter.js'
 import {
-  checkpointsAreOfOneAttempt,
   countsAreCorrect,
   type EventTime,
   punctualRecordsCount,
   recordsGetResults,
   resultsAppearOnce,
+  resultsKeepOrder,
+  watermarksFollowRecords,
   windowsEnd,
 } from './invariants.js'
 import { streamResults } from './results.js'
@@ -33,6 +41,7 @@ import { streamSink } from './sink.js'
 import { recordDropped, streamSometimes } from './sometimes.js'
 import { type AppendRecord, streamSource } from './source.js'
 import type { StreamRecord } from './task.js'
+import { windowsFollowWatermarks } from './window-invariants.js'
 import { streamWindows, timedSource } from './windows.js'
 
 /** Servers must come back, and must keep the data that they have flushed. */
@@ -73,6 +82,38 @@ const lateSnapshots: Nemesis = Object.assign(
   { mixes: true },
 )
 
+/** Each run may have one of these: notifications come after the next barrier, commits and notifications are lost, the sink is down between the two phases, or requests come late and twice. */
+const troubledCommits: Nemesis = ({ random, duration }) => {
+  const from = at(random.int(0, duration / 2))
+  const toTasks = { from: ['coordinator'] }
+  return random.pick([
+    [],
+    [
+      from.rule({ to: 'sink', type: 'complete', action: 'delay', ms: 230 }).lasting(1_500),
+      from.duplicate(0.5, { ...toTasks, to: ['sink'] }).lasting(1_500),
+    ],
+    [
+      from.rule({ to: 'sink', type: 'complete', action: 'drop' }).lasting(500),
+      from.loss(0.2, { from: ['sink'], to: ['results'] }).lasting(2_000),
+    ],
+    [from.crash('sink', { afterEffects: random.int(1, 6) }).lasting(2_000)],
+    [
+      from.duplicate(0.5, toTasks).lasting(1_500),
+      from.fault('reorder', { rate: 0.2, by: 300, ...toTasks }).lasting(1_500),
+    ],
+  ])
+}
+
+/** The checks of each job. */
+const jobChecks = [
+  resultsAppearOnce,
+  checkpointsAreOfOneAttempt,
+  attemptsBeginAnew,
+  commitsFollowCheckpoints,
+  confirmedIsStored,
+  recovers({ within: seconds(5) }),
+]
+
 /**
  * A job counts the records of two sources, and writes the results in transactions. It may fail between the two phases of a commit.
  * @public
@@ -103,24 +144,18 @@ export const streamExactlyOnce = scenario({
       process: Producer,
     },
     network: { latency: uniform(1, 10), fifo: true },
-    faults: [nemesis({ most: 10 }), lateSnapshots],
+    faults: [nemesis({ most: 10 }), lateSnapshots, troubledCommits],
     faultModel,
     duration: seconds(length),
-    checks: [
-      resultsAppearOnce,
-      countsAreCorrect,
-      checkpointsAreOfOneAttempt,
-      recordsGetResults(seconds(5)),
-      recovers({ within: seconds(5) }),
-    ],
+    checks: [...jobChecks, countsAreCorrect, resultsKeepOrder, recordsGetResults(seconds(5))],
     sometimes: streamSometimes,
   }),
 })
 
-/** Sends events that happened a while ago. Their times are rounded to 9, 19, 29 ms and so on, so many are equal, and some are the last ones of a window. */
+/** Sends events that happened a while ago. Their times are rounded to 9, 19, 29 ms and so on, so many are equal, and some are the last ones of a window. Every fourth is 1 ms later, and may be the first one of a window. */
 class Device extends Producer {
   override async invoke({ delay, ...record }: DelayedRecord): Promise<void> {
-    const time = Math.floor(this.env.now() / 10) * 10 + 9
+    const time = Math.floor(this.env.now() / 10) * 10 + (this.env.random('times').chance(0.25) ? 10 : 9)
     await this.env.sleep(delay)
     return super.invoke({ ...record, time })
   }
@@ -135,8 +170,20 @@ const delay = samplerOf(exponential(50))
 
 const eventTime: EventTime = { size: 500, outOfOrderness: 100 }
 
+/** The time after which a source without records is idle, ms. */
+const IDLE = 500
+
+/** Leaves out the events of each source for a while, so that one is idle, then both are, and both return. */
+const withPauses = (workload: Workload): Workload => ({
+  ...workload,
+  draw(site) {
+    const [from, to] = Number(site.client.slice(1)) % 2 === 0 ? [0.4, 0.7] : [0.5, 0.66]
+    return workload.draw(site).filter((one) => one.at < from * site.duration || one.at > to * site.duration)
+  },
+})
+
 /**
- * A job counts events by the time at which they happened. Events may arrive late, and one source has none at all.
+ * A job counts events by the time at which they happened. Events may arrive late, two sources have none for a while, and one source has none at all.
  * @public
  */
 export const streamLateData = scenario({
@@ -146,7 +193,20 @@ export const streamLateData = scenario({
   shrinks: { clients: 2 },
   build: ({ clients, records, seconds: length }) => {
     const inputs = [...SOURCES, 'source-3']
-    const source = timedSource({ output: 'windows', outOfOrderness: eventTime.outOfOrderness })
+    const source = timedSource({
+      output: 'windows',
+      outOfOrderness: eventTime.outOfOrderness,
+      idleTimeout: IDLE,
+    })
+    const devices = callers('source-1', {
+      count: clients,
+      requests: records,
+      request: ({ client, n, random }): DelayedRecord => ({
+        id: `${client}-${n}`,
+        key: 'event',
+        delay: toMillis(delay(random.next())),
+      }),
+    })
     return {
       servers: services({
         coordinator: checkpointCoordinator({ sources: inputs, others: ['sink', 'windows'] }),
@@ -155,27 +215,17 @@ export const streamLateData = scenario({
         sink: streamSink(),
         results: streamResults(),
       }),
-      clients: {
-        ...callers('source-1', {
-          count: clients,
-          requests: records,
-          request: ({ client, n, random }): DelayedRecord => ({
-            id: `${client}-${n}`,
-            key: 'event',
-            delay: toMillis(delay(random.next())),
-          }),
-        }),
-        process: Device,
-      },
+      clients: { ...devices, workload: withPauses(devices.workload), process: Device },
       network: { latency: uniform(1, 10), fifo: true },
-      faults: nemesis({ most: 5 }),
+      faults: [nemesis({ most: 5 }), nemesis({ only: ['crash'], most: 3, restartAfter: 0 })],
       faultModel,
       duration: seconds(length),
       checks: [
-        resultsAppearOnce,
+        ...jobChecks,
         punctualRecordsCount(eventTime),
+        watermarksFollowRecords(eventTime, IDLE),
+        windowsFollowWatermarks(inputs, eventTime.size),
         windowsEnd(eventTime, seconds(5)),
-        recovers({ within: seconds(5) }),
       ],
       sometimes: [recordDropped(eventTime.size)],
     }

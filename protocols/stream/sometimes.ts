@@ -1,6 +1,6 @@
 import { type MessageView, sometimes, type Sometimes } from 'seedbed'
 import type { ResultsRequest, ResultsTransaction } from './results.js'
-import type { Restore, StreamRecord } from './task.js'
+import type { Restore, StreamRecord, TaskMessage } from './task.js'
 
 /** States that a campaign with a sink that commits in two phases must reach. @public */
 export const streamSometimes: readonly Sometimes[] = [
@@ -11,6 +11,16 @@ export const streamSometimes: readonly Sometimes[] = [
         if (kind !== 'request') return false
         if (body.type === 'restore') attempt = Math.max(attempt, body.attempt)
         return body.type === 'commit' && Number.parseInt(body.transaction, 10) < attempt
+      },
+    }
+  }),
+  sometimes('a transaction that was committed before the next checkpoint began', () => {
+    let latest = ''
+    return {
+      sent({ body }: MessageView<Restore | TaskMessage | ResultsRequest | null | undefined>) {
+        if (body?.type === 'trigger') latest = `${body.attempt}.${body.checkpoint}`
+        if (body?.type === 'restore') latest = ''
+        return body?.type === 'commit' && body.transaction === latest
       },
     }
   }),
