@@ -1,4 +1,5 @@
 import { adaptable, type ClientEnv, type NodeId, type ProcessFactory } from 'seedbed'
+import { countStart } from 'seedbed/protocols/journal'
 import { type ClientAnswer, LogClient, type NumberedRequest } from 'seedbed/protocols/replicated-log'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { isBefore, type OpTime, type ReplicaSetAnswer, type ReplicaSetCommand } from './member.js'
@@ -9,6 +10,9 @@ export type ReplicaSetOperation = ReplicaSetCommand & {
   readonly fromSecondary?: boolean
 }
 
+/** The largest number of requests between two starts of a driver. */
+const PER_START = 1_000_000
+
 /**
  * A MongoDB driver with one causal session. It repeats writes without an answer at the next primary, with the same number. Each read
  * contains the latest time that the session has seen.
@@ -16,11 +20,17 @@ export type ReplicaSetOperation = ReplicaSetCommand & {
  */
 export class Driver extends LogClient {
   protected operationTime: OpTime = { term: 0, index: 0 }
+  /** The number of the last request. Each driver counts by itself, so only the client and the number together identify a write. */
+  private serial = 0
 
-  override invoke(input: Json, id: number): void {
+  start(): void {
+    this.serial = PER_START * (countStart(this.env.disk) - 1)
+  }
+
+  override invoke(input: Json): void {
     const { fromSecondary = false, ...command } = input as unknown as ReplicaSetOperation
     if (fromSecondary) this.target = this.env.random('secondary').pick(this.servers)
-    super.invoke(this.inSession(command) as unknown as Json, id)
+    super.invoke(this.inSession(command) as unknown as Json, ++this.serial)
   }
 
   protected inSession(command: ReplicaSetCommand): ReplicaSetCommand {

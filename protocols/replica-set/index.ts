@@ -9,6 +9,7 @@ export {
   type WriteConcern,
 } from './member.js'
 export { Driver, driver, type ReplicaSetOperation } from './driver.js'
+export { answersMatchOplog, readsCarrySessionTime, requestsDoNotWait } from './answer-invariants.js'
 export {
   causalSessions,
   confirmedByEnoughMembers,

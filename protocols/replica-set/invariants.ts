@@ -17,13 +17,13 @@ import { isBefore, type ReplicaSetCommand, type ReplicaSetMember, type WriteConc
 import type { ReplicaSetOperation } from './driver.js'
 
 /** The file with the oplog. */
-const OPLOG = 'log'
+export const OPLOG = 'log'
 
 type Nodes = RunView['nodes']
 
-const serversOf = (nodes: Nodes): Nodes => nodes.filter(({ role }) => role === 'server')
+export const serversOf = (nodes: Nodes): Nodes => nodes.filter(({ role }) => role === 'server')
 
-const majorityOf = (nodes: Nodes): number => Math.floor(serversOf(nodes).length / 2) + 1
+export const majorityOf = (nodes: Nodes): number => Math.floor(serversOf(nodes).length / 2) + 1
 
 /** Returns the writes in the latest oplog. Every later primary has what a majority has confirmed, and so has this one. */
 function latestOplog(nodes: Nodes): readonly LogEntry[] {
@@ -48,7 +48,7 @@ function lost(nodes: Nodes, history: readonly Operation[], counts: (input: Repli
   })
 }
 
-const isMajority = (operation: ReplicaSetOperation): boolean =>
+export const isMajority = (operation: ReplicaSetOperation): boolean =>
   operation.f === 'put' ? operation.w === 'majority' : operation.readConcern !== 'local'
 
 const show = ({ process, input, output }: Operation): string => {

@@ -92,10 +92,10 @@ export class ReplicaSetMember extends Raft {
     else super.timeout(name)
   }
 
-  /** Asks the primary to hand over. The primary first sends all entries that this member lacks. */
+  /** Asks the primary to hand over, unless a better member has become primary since the timer was set. The primary first sends all entries that this member lacks. */
   protected takeOver(): void {
     const { leaderId, env } = this
-    if (leaderId === null || leaderId === env.id) return
+    if (leaderId === null || !this.outranks(leaderId)) return
     env.send(leaderId, { type: 'transferLeadership', client: env.id, serial: 0, to: env.id })
     // The request may be lost, or the election may fail.
     env.setTimer('takeover', this.settings.electionTimeout[0])

@@ -1,8 +1,13 @@
-import type { Mutant } from 'seedbed'
-import { type ClientRequest, raft } from 'seedbed/protocols/raft'
+import type { Mutant, NodeId } from 'seedbed'
+import { type ClientRequest, type Json, raft } from 'seedbed/protocols/raft'
 import { mutantsOf } from '../common/mutants-of.js'
 import { Driver, driver } from './driver.js'
-import { type ReplicaSetCommand, ReplicaSetMember, type WriteConcern } from './member.js'
+import {
+  type ReplicaSetAnswer,
+  type ReplicaSetCommand,
+  ReplicaSetMember,
+  type WriteConcern,
+} from './member.js'
 
 const mutant = mutantsOf('replica-set', 'replica-set-rollback', (member: typeof ReplicaSetMember) =>
   raft.with(member),
@@ -176,4 +181,53 @@ export const replicaSetMutants: readonly Mutant[] = [
       }
     },
   ),
+  mutant(
+    {
+      name: 'write-recognised-by-number-alone',
+      summary: 'a write is taken for the repetition of the write of another client with the same number',
+      source: 'MongoDB specifications, "Retryable Writes": a session and a number identify a write',
+      caughtBy: 'answers-match-oplog',
+      difficulty: 'd0',
+      scenario: 'replica-set-priority',
+    },
+    class extends ReplicaSetMember {
+      protected override positionOf({ serial }: ClientRequest): number | undefined {
+        return this.log.entries.findLast(({ command }) => command?.serial === serial)?.index
+      }
+    },
+  ),
+  mutant(
+    {
+      name: 'write-waits-for-next-write',
+      summary: 'a write is confirmed only when enough members have the entry after it',
+      source: 'MongoDB documentation, "Write Concern"',
+      caughtBy: 'requests-do-not-wait',
+      difficulty: 'd0',
+    },
+    class extends ReplicaSetMember {
+      protected override isReplicated(index: number, w: WriteConcern): boolean {
+        return super.isReplicated(w === 2 ? index + 1 : index, w)
+      }
+    },
+  ),
+  {
+    name: 'session-time-without-term',
+    family: 'replica-set',
+    scenario: 'replica-set-causal-session',
+    summary:
+      'the driver compares times by their index: after a rollback, it ignores the times of the new primary',
+    source: 'MongoDB documentation, "Causal Consistency and Read and Write Concerns"',
+    caughtBy: 'reads-carry-session-time',
+    difficulty: 'd1',
+    client: driver.with(
+      class extends Driver {
+        protected override answered(result: Json, from: NodeId): void {
+          const before = this.operationTime
+          super.answered(result, from)
+          if ((result as unknown as ReplicaSetAnswer).operationTime.index <= before.index)
+            this.operationTime = before
+        }
+      },
+    ),
+  },
 ]

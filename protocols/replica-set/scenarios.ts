@@ -13,11 +13,14 @@ import {
   uniform,
   type Workload,
 } from 'seedbed'
+import { ofOperations } from '../common/workloads.js'
+import { answersMatchOplog, readsCarrySessionTime, requestsDoNotWait } from './answer-invariants.js'
 import { driver, type ReplicaSetOperation } from './driver.js'
 import {
   causalSessions,
   confirmedByEnoughMembers,
   confirmedByMajority,
+  isMajority,
   majorityDataSurvive,
   majorityLinearizable,
   preferredMemberLeads,
@@ -54,11 +57,11 @@ interface Concerns {
 function withConcerns(operations: number, { of, read, fromSecondary }: Concerns): Workload {
   const workload = kvWorkload({ operations, mix: { get: 1, put: 1, cas: 0, delete: 0 } })
   const operation = (client: string, { f, key, value }: KvOperation): ReplicaSetOperation => {
-    const isMajority = of(client) === 'majority'
-    const own = `${isMajority ? 'm' : 'w'}${key}`
+    const isSafe = of(client) === 'majority'
+    const own = `${isSafe ? 'm' : 'w'}${key}`
     return f === 'put'
-      ? { f, key: own, value, w: isMajority ? 'majority' : Number(of(client)) }
-      : { f, key: own, readConcern: isMajority ? read : 'local', ...(fromSecondary && { fromSecondary }) }
+      ? { f, key: own, value, w: isSafe ? 'majority' : Number(of(client)) }
+      : { f, key: own, readConcern: isSafe ? read : 'local', ...(fromSecondary && { fromSecondary }) }
   }
   return {
     draw: (site) =>
@@ -87,6 +90,14 @@ interface RollbackParameters {
 /** The write concerns of c4, c1, c2 and c3. Further clients repeat them. */
 const MIXED = ['majority', '1', 'majority', '2'] as const
 
+const concernOf =
+  (chosen: 'both' | '1' | 'majority'): Concerns['of'] =>
+  (client) =>
+    chosen === 'both' ? MIXED[Number(client.slice(1)) % MIXED.length] : chosen
+
+/** The checks that hold for all concerns. */
+const ofAnswers = [answersMatchOplog, requestsDoNotWait, readsCarrySessionTime]
+
 /**
  * Half of the clients write with w:1 or w:2, the others with w:"majority". A failover rolls back confirmed writes with w:1, which MongoDB does not
  * exclude. `--set tolerated=0` reports how many.
@@ -105,8 +116,7 @@ export const replicaSetRollback = scenario({
       count: clients,
       process: driver(),
       workload: withConcerns(operations, {
-        of: (client) =>
-          writeConcern === 'both' ? MIXED[Number(client.slice(1)) % MIXED.length] : writeConcern,
+        of: concernOf(writeConcern),
         read: 'linearizable',
       }),
     },
@@ -123,39 +133,57 @@ export const replicaSetRollback = scenario({
       writesHappenOnce,
       rollsBackAtMost({ writes: tolerated }),
       recovers({ within: seconds(60) }),
+      ...ofAnswers,
     ],
     sometimes: [...(writeConcern === 'majority' ? [] : [confirmedWriteRolledBack]), twoPrimaries],
   }),
 })
 
+interface SessionParameters extends Pick<RollbackParameters, 'clients' | 'operations' | 'seconds'> {
+  readonly concern: RollbackParameters['writeConcern']
+}
+
 /**
- * Clients write at the primary and read from any member. Their sessions are causal if all reads and writes use "majority". With
- * `--set concern=1` they are not, because a failover rolls back data that a client has seen.
+ * Clients write at the primary and read from any member. Half of them use "majority" for all reads and writes, so their sessions are
+ * causal. With `--set concern=1` no session is, because a failover rolls back data that a client has seen.
  * @public
  */
 export const replicaSetCausalSession = scenario({
   name: 'replica-set-causal-session',
   summary: 'MongoDB: clients read their own writes from secondaries (with --set concern=1 not always)',
-  parameters: { clients: 4, operations: 60, seconds: 120, concern: 'majority' },
+  parameters: {
+    clients: 4,
+    operations: 60,
+    seconds: 120,
+    concern: 'both',
+  },
   shrinks: { clients: 1 },
-  choices: { concern: ['1', 'majority'] },
-  build: ({ clients, operations, seconds: length, concern }) => ({
+  choices: { concern: ['both', '1', 'majority'] },
+  build: ({ clients, operations, seconds: length, concern }: SessionParameters) => ({
     servers: { count: 3, process: replicaSet() },
     clients: {
       count: clients,
       process: driver(),
-      workload: withConcerns(operations, { of: () => concern, read: 'majority', fromSecondary: true }),
+      workload: withConcerns(operations, { of: concernOf(concern), read: 'majority', fromSecondary: true }),
     },
     network: { latency: uniform(1, 10) },
     faults: [nemesis({ most: 10 }), failovers],
     faultModel,
     duration: seconds(length),
-    checks: [causalSessions, majorityDataSurvive, recovers({ within: seconds(60) })],
+    checks: [
+      ofOperations(causalSessions, (input) => concern === '1' || isMajority(input as ReplicaSetOperation)),
+      majorityDataSurvive,
+      confirmedByMajority,
+      confirmedByEnoughMembers,
+      writesHappenOnce,
+      recovers({ within: seconds(60) }),
+      ...ofAnswers,
+    ],
     sometimes: [twoPrimaries],
   }),
 })
 
-/** The preferred member starts late. Messages to it take longer for a while, so it lags behind. Its first requests to take over may be lost. */
+/** The preferred member starts late. Messages to it take longer for a while, so it lags behind. The first requests to take over may be lost. */
 const lateStart: Nemesis = ({ random, duration }) => {
   const starts = random.int(20_000, duration - 60_000)
   return [
@@ -163,15 +191,17 @@ const lateStart: Nemesis = ({ random, duration }) => {
     at(starts)
       .latency(uniform(50, 1_000), { to: [PREFERRED] })
       .lasting(random.int(10_000, 40_000)),
-    at(starts).rule({ type: 'transferLeadership', action: 'drop' }).lasting(random.int(1, 20_000)),
+    at(random.pick([0, starts]))
+      .rule({ type: 'transferLeadership', action: 'drop' })
+      .until(starts + random.int(1, 20_000)),
   ]
 }
 
 const PREFERRED = 'n1'
-const priorities = { [PREFERRED]: 2 }
+const priorities = { [PREFERRED]: 3, n2: 2, n5: 0.5 }
 
 /**
- * A member with a higher priority starts late, and takes over from the primary. No server fails after that, so not even writes with w:1 may
+ * The member with the highest of four priorities starts late, and takes over from the primary. No server fails after that, so not even writes with w:1 may
  * be rolled back.
  * @public
  */
@@ -181,14 +211,14 @@ export const replicaSetPriority = scenario({
   parameters: { clients: 4, operations: 100, seconds: 120 },
   shrinks: { clients: 1 },
   build: ({ clients, operations, seconds: length }) => ({
-    servers: { count: 3, process: replicaSet({ priorities }), quorum: 3 },
+    servers: { count: 5, process: replicaSet({ priorities }), quorum: 5 },
     clients: {
       count: clients,
       process: driver(),
       workload: withConcerns(operations, { of: () => '1', read: 'majority' }),
     },
     network: { latency: uniform(1, 10) },
-    faults: lateStart,
+    faults: [lateStart, nemesis({ only: ['crash'], nodes: ['client'], most: 2 })],
     faultModel: onlyFaults('crash', 'latency', 'rule'),
     schedules: false,
     duration: seconds(length),
@@ -197,6 +227,7 @@ export const replicaSetPriority = scenario({
       preferredMemberLeads(PREFERRED),
       takeoversNeedPriority(priorities),
       recovers({ within: seconds(60) }),
+      ...ofAnswers,
     ],
   }),
 })
