@@ -9,5 +9,11 @@ export {
   paymentsMatchChain,
   paymentsReturn,
 } from './invariants.js'
+export {
+  blocksMatchPower,
+  blocksSurviveCrashes,
+  merchantsWaitForConfirmation,
+  minersFollowTheSteps,
+} from './miner-invariants.js'
 export { chainSometimes } from './sometimes.js'
 export { proofOfWorkMutants } from './mutants.js'

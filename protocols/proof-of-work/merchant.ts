@@ -6,7 +6,7 @@ const RETRY = 1_800_000
 
 /** A merchant, which sends the payment of a customer to all miners and delivers when a miner reports enough confirmations. @public */
 export class Merchant implements ClientProcess<Confirmed, string> {
-  private payment: Payment | null = null
+  protected payment: Payment | null = null
 
   constructor(private readonly env: ClientEnv<ChainMessage>) {}
 
@@ -29,11 +29,11 @@ export class Merchant implements ClientProcess<Confirmed, string> {
   }
 }
 
-/** Returns a workload in which each merchant receives this number of payments. */
+/** Returns a workload in which each merchant receives this number of payments. Every second coin is promised to all merchants, and only one gets it. */
 export const paymentsOf = (count: number): Workload => ({
   draw: ({ client, random, duration }) =>
     Array.from({ length: count }, () => Math.round(duration * random.next()))
       .sort((a, b) => a - b)
-      .map((at, n) => ({ at, input: `${client}-${n + 1}` })),
+      .map((at, n) => ({ at, input: `${n % 2 === 0 ? client : 'shared'}-${n + 1}` })),
   probe: ({ client, asked = 0 }) => `${client}-last-${asked}`,
 })

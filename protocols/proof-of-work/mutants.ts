@@ -1,6 +1,7 @@
 import type { Mutant } from 'seedbed'
 import { mutantsOf } from '../common/mutants-of.js'
-import type { MinedBlock } from './blocks.js'
+import type { Confirmed, MinedBlock, Payment } from './blocks.js'
+import { Merchant } from './merchant.js'
 import { Miner, miner } from './miner.js'
 
 const mutant = mutantsOf('proof-of-work', 'chain-double-spend', (honest: typeof Miner) =>
@@ -82,4 +83,64 @@ export const proofOfWorkMutants: readonly Mutant[] = [
       }
     },
   ),
+  mutant(
+    {
+      name: 'one-payment-in-a-block',
+      summary: 'a miner includes only one of the waiting payments: the others wait for further blocks',
+      source: 'S. Nakamoto (2008), section 5: each node collects new transactions into a block',
+      caughtBy: 'miners-follow-the-steps',
+      difficulty: 'd0',
+    },
+    class extends Miner {
+      protected override nextBlock(parent: MinedBlock, payments: readonly Payment[]): MinedBlock {
+        return super.nextBlock(parent, payments.slice(0, 1))
+      }
+    },
+  ),
+  mutant(
+    {
+      name: 'block-sent-before-stored',
+      summary: 'a miner sends its block before it is on disk: after a crash, it competes with its own block',
+      source: 'S. Nakamoto (2008), section 5: nodes extend the longest chain',
+      caughtBy: 'blocks-survive-crashes',
+      difficulty: 'd1',
+    },
+    class extends Miner {
+      protected override found(block: MinedBlock): void {
+        for (const peer of this.env.peers) this.env.send(peer, { type: 'block', block })
+        this.add(block)
+      }
+    },
+  ),
+  mutant(
+    {
+      name: 'restart-does-not-mine',
+      summary:
+        'a restarted miner follows the chain, but does not mine: an attacker has a larger share of the rest',
+      source: 'S. Nakamoto (2008), section 11: the risk depends on the share of the honest miners',
+      caughtBy: 'blocks-match-power',
+      difficulty: 'd1',
+      scenario: 'chain-mining-power',
+    },
+    class extends Miner {
+      override start(): void {
+        super.start()
+        if (this.tip.height > 0) this.env.cancelTimer('mined')
+      }
+    },
+  ),
+  {
+    family: 'proof-of-work',
+    name: 'any-confirmation-counts',
+    summary: 'a merchant takes a late confirmation of an earlier payment for that of the current one',
+    source: 'S. Nakamoto (2008), section 11: the recipient waits until the transaction is in a block',
+    caughtBy: 'merchants-wait-for-confirmation',
+    difficulty: 'd0',
+    scenario: 'chain-double-spend',
+    client: class extends Merchant {
+      override receive(confirmed: Confirmed): void {
+        super.receive({ ...confirmed, coin: this.payment?.coin ?? confirmed.coin })
+      }
+    },
+  },
 ]

@@ -9,6 +9,12 @@ import {
 } from './invariants.js'
 import { Merchant, paymentsOf } from './merchant.js'
 import { miner } from './miner.js'
+import {
+  blocksMatchPower,
+  blocksSurviveCrashes,
+  merchantsWaitForConfirmation,
+  minersFollowTheSteps,
+} from './miner-invariants.js'
 import { chainSometimes } from './sometimes.js'
 
 const faultModel: FaultModel = onlyFaults('partition', 'crash', 'kill', 'pause', 'loss', 'latency', 'clog')
@@ -20,16 +26,41 @@ const WITHIN = 100 * 600_000
 /** The blocks of one miner arrive two hours late, when they are no longer the highest. Then another miner restarts. */
 const staleBlocks: Nemesis = Object.assign(
   ({ random, duration, servers }: Parameters<Nemesis>[0]) => {
-    const [late, restarts] = random.shuffle(servers)
+    const [late, other] = random.shuffle(servers)
     const arrive = random.int(duration / 4, duration / 2)
     return [
       at(Math.max(0, arrive - 2 * HOUR))
         .fault('clog', { from: [late] })
         .until(arrive),
       at(arrive + 10_000)
-        .crash(restarts)
+        .crash(other)
         .lasting(1_000),
     ]
+  },
+  { mixes: true },
+)
+
+/** Miners crash between two of their effects, and restart at once. */
+const restarts: Nemesis = Object.assign(
+  ({ random, duration, servers }: Parameters<Nemesis>[0]) =>
+    Array.from({ length: random.int(0, 4) }, () =>
+      at(random.int(0, duration - 1))
+        .crash(random.pick(servers), { afterEffects: random.int(1, 12), restartAfter: 0 })
+        .until(duration),
+    ),
+  { mixes: true },
+)
+
+/** A merchant cannot reach some miners, or all of them, for a while. */
+const cutOffMerchant: Nemesis = Object.assign(
+  ({ random, duration, servers, clients }: Parameters<Nemesis>[0]) => {
+    const from = random.int(0, duration - 1)
+    const miners = random.shuffle(servers).slice(0, random.int(1, servers.length))
+    return clients.slice(0, 1).map((merchant) =>
+      at(from)
+        .partition([merchant], miners)
+        .until(Math.min(duration, from + 4 * HOUR)),
+    )
   },
   { mixes: true },
 )
@@ -51,7 +82,7 @@ export const chainDoubleSpend = scenario({
     },
     clients: { count: merchants, process: Merchant, workload: paymentsOf(payments) },
     network: { latency: uniform(50, 2_000) },
-    faults: [nemesis({ most: 6 }), staleBlocks],
+    faults: [nemesis({ most: 6 }), staleBlocks, restarts, cutOffMerchant],
     faultModel,
     duration: hours * HOUR,
     limits: { virtualMs: hours * HOUR + 3 * WITHIN },
@@ -62,10 +93,29 @@ export const chainDoubleSpend = scenario({
       chainsAgree(WITHIN),
       paymentsReturn(WITHIN),
       recovers({ within: WITHIN }),
+      minersFollowTheSteps(depth),
+      blocksSurviveCrashes,
+      merchantsWaitForConfirmation,
     ],
     sometimes: chainSometimes,
   }),
 })
 
+/** Honest miners for two weeks. Each must find its share of the blocks, also after restarts. @public */
+export const chainMiningPower = scenario({
+  name: 'chain-mining-power',
+  summary: 'honest miners find blocks in proportion to their computing power, one in ten minutes',
+  parameters: { miners: 3, share: 0.2, hours: 336 },
+  build: ({ miners, share, hours }) => ({
+    servers: { count: miners, process: miner({ first: share }) },
+    network: { latency: uniform(50, 2_000) },
+    faults: restarts,
+    faultModel: onlyFaults('crash'),
+    duration: hours * HOUR,
+    limits: { virtualMs: 2 * hours * HOUR },
+    checks: [blocksMatchPower(600_000, share), blocksSurviveCrashes],
+  }),
+})
+
 /** All scenarios of proof of work. */
-export const proofOfWorkScenarios = [chainDoubleSpend] as const
+export const proofOfWorkScenarios = [chainDoubleSpend, chainMiningPower] as const
