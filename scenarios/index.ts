@@ -107,12 +107,14 @@ export {
   bftAgreement,
   bftFiveServers,
   bftHotStuff,
+  bftIdleServers,
   bftLockedApart,
+  bftLyingServer,
   bftSlowNetwork,
   bftTwinLeader,
   bftWithheldCertificates,
 } from '../protocols/byzantine/scenarios.js'
-export { chainDoubleSpend } from '../protocols/proof-of-work/scenarios.js'
+export { chainDoubleSpend, chainMiningPower } from '../protocols/proof-of-work/scenarios.js'
 export { streamExactlyOnce, streamLateData } from '../protocols/stream/scenarios.js'
 export { fileSystemDeadWriter } from '../protocols/file-system/scenarios.js'
 export { workQueue, workQueueStalled } from '../protocols/work-queue/scenarios.js'

@@ -76,13 +76,17 @@ export abstract class BlockReplica<
 
   /** Adds the next block to the chain, and answers clients. */
   protected commit(block: B): void {
-    this.env.disk.append('blocks', block)
-    this.env.disk.flush()
+    this.write(block)
     this.add(block)
     for (const transaction of block.transactions) {
       for (const client of this.waiting.get(transaction) ?? []) this.answer(client, transaction)
       this.waiting.delete(transaction)
     }
+  }
+
+  protected write(block: B): void {
+    this.env.disk.append('blocks', block)
+    this.env.disk.flush()
   }
 
   private add(block: B): void {

@@ -1,6 +1,11 @@
 import type { Check, MessageView, NodeId } from 'seedbed'
+import { certificatesAreSigned } from './certificates.js'
+import { answersMatchChain } from './chain-rules.js'
+import type { HotStuffOptions } from './hotstuff.js'
 import type { ChainedBlock, HotStuffMessage } from './hotstuff-messages.js'
-import { agreement, correctServers, quorumOf, votesOnce } from './invariants.js'
+import { votesFollowTheRules } from './hotstuff-rules.js'
+import { viewsKeepTheirTimeouts } from './hotstuff-timeouts.js'
+import { agreement, correctServers, quorumOf, transactionsCommitOnce, votesOnce } from './invariants.js'
 
 type Sent = MessageView<HotStuffMessage>
 
@@ -8,18 +13,18 @@ type Sent = MessageView<HotStuffMessage>
 const viewOf = (message: HotStuffMessage): number | undefined =>
   message.type === 'proposal' ? message.block.view : 'view' in message ? message.view : undefined
 
-const oneVoteInAView = votesOnce((message: HotStuffMessage) => {
+const voteOf = (message: HotStuffMessage) => {
   if (message.type === 'vote') return { on: `vote of view ${message.view}`, vote: message.block }
   if (message.type === 'proposal')
     return { on: `proposal of view ${message.block.view}`, vote: message.block.id }
   return undefined
-})
+}
 
 /** Checks that a correct server signs nothing for an earlier view, and does not vote in a view that it has given up. */
-const viewsIncrease: Check = {
+const viewsIncrease = (byzantine: readonly NodeId[]): Check => ({
   name: 'views-increase',
   monitor(run) {
-    const isCorrect = correctServers(run)
+    const isCorrect = correctServers(run, byzantine)
     const last = new Map<NodeId, { readonly view: number; readonly type: string }>()
     const givenUp = new Map<NodeId, number>()
     return {
@@ -37,7 +42,7 @@ const viewsIncrease: Check = {
       },
     }
   },
-}
+})
 
 /** Checks that a server that has voted for a block does not vote for one whose parent is older than the grandparent of the first. */
 const locksHold = (byzantine: readonly NodeId[]): Check => ({
@@ -94,15 +99,23 @@ const preparedBlocksStay = (byzantine: readonly NodeId[]): Check => ({
 })
 
 /**
- * Returns the checks of HotStuff. They read messages and the committed blocks on disks.
+ * Returns the checks of HotStuff. They read messages and disks.
  *
- * @param byzantine - the servers that do not follow the protocol. Servers with a twin need not be named
+ * @param options - the options of the servers
  * @public
  */
-export const hotStuffInvariants = (byzantine: readonly NodeId[] = []): readonly Check[] => [
-  agreement,
-  oneVoteInAView,
-  viewsIncrease,
-  locksHold(byzantine),
-  preparedBlocksStay(byzantine),
-]
+export function hotStuffInvariants(options: HotStuffOptions = {}): readonly Check[] {
+  const byzantine = Object.keys(options.byzantine ?? {})
+  return [
+    agreement,
+    votesOnce(voteOf, byzantine),
+    viewsIncrease(byzantine),
+    locksHold(byzantine),
+    preparedBlocksStay(byzantine),
+    transactionsCommitOnce,
+    certificatesAreSigned(byzantine),
+    votesFollowTheRules(options.leaders ?? [], byzantine),
+    viewsKeepTheirTimeouts(options, byzantine),
+    answersMatchChain(byzantine),
+  ]
+}

@@ -27,7 +27,7 @@ const BACK_OFF = [1, 1.2, 1.44, 1.728, 2.0736, 2.48832, 2.985984]
 
 /**
  * A server of chained HotStuff (M. Yin, D. Malkhi, M. K. Reiter, G. Golan Gueta and I. Abraham, “HotStuff: BFT Consensus in the Lens of
- * Blockchain”, 2019). The methods are those of the event-driven algorithm. The paper leaves the pacemaker open; here, the timeouts of a quorum
+ * Blockchain”, 2019). The methods are those of Algorithms 4 and 5. The paper leaves the pacemaker open; here, the timeouts of a quorum
  * end a view.
  * @public
  */
@@ -43,7 +43,7 @@ export class HotStuff extends BlockReplica<HotStuffMessage, ChainedBlock> {
   private voted = 0
   /** The proposals of this view and of later ones. */
   private readonly proposals = new Map<number, string>()
-  /** The senders of votes by block, and of timeouts by view. */
+  /** The senders of votes by view and block, and of timeouts by view. */
   private readonly signers = new Map<string | number, Set<NodeId>>()
   /** The view for which the timer runs. */
   private timed: number | null = null
@@ -160,7 +160,7 @@ export class HotStuff extends BlockReplica<HotStuffMessage, ChainedBlock> {
   }
 
   private onReceiveVote(view: number, block: string, from: NodeId): void {
-    const voters = this.count(block, from)
+    const voters = this.count(`${view} ${block}`, from)
     if (voters.length < this.quorum) return
     this.updateQCHigh({ view, block, voters })
     this.fetch(block, from)
@@ -202,7 +202,7 @@ export class HotStuff extends BlockReplica<HotStuffMessage, ChainedBlock> {
     if (certificate.view > this.timedOut.view) this.timedOut = certificate
   }
 
-  private setViewTimer(): void {
+  protected setViewTimer(): void {
     this.timed = this.view
     const late = Math.max(0, this.view - (this.chain.at(-1)?.view ?? 0) - 3)
     this.env.setTimer('view', this.options.timeout * BACK_OFF[Math.min(late, BACK_OFF.length - 1)])
@@ -233,7 +233,7 @@ export class HotStuff extends BlockReplica<HotStuffMessage, ChainedBlock> {
   }
 
   /** Adds the sender of a vote or a timeout, and returns all who have sent the same. */
-  private count(subject: string | number, signer: NodeId): NodeId[] {
+  protected count(subject: string | number, signer: NodeId): NodeId[] {
     const signers = (this.signers.get(subject) ?? new Set()).add(signer)
     this.signers.set(subject, signers)
     return [...signers]

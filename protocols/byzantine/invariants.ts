@@ -1,7 +1,14 @@
-import { type Check, type CheckResult, type MessageView, recordInvariant, type RunView } from 'seedbed'
+import {
+  type Check,
+  type CheckResult,
+  type MessageView,
+  type NodeView,
+  recordInvariant,
+  type RunView,
+} from 'seedbed'
 import { written } from 'seedbed/protocols/journal'
 import type { Block, Committed } from './block-replica.js'
-import type { Vote } from './tendermint-messages.js'
+import type { Stored, Vote } from './tendermint-messages.js'
 
 /** Returns whether a server is correct. A server with a twin is Byzantine, because the two instances contradict each other. */
 export function correctServers({ nodes }: RunView, others: readonly string[] = []): (id: string) => boolean {
@@ -36,13 +43,15 @@ export const agreement: Check = recordInvariant('agreement', (run) => {
  * Checks that correct servers vote once. It reads their messages.
  *
  * @param describe - returns what a message votes on, such as a round, and its vote; undefined for other messages
+ * @param byzantine - the servers that do not follow the protocol
  */
 export const votesOnce = <B>(
   describe: (message: B) => { readonly on: string; readonly vote: string | null } | undefined,
+  byzantine: readonly string[] = [],
 ): Check => ({
   name: 'votes-once',
   monitor(run) {
-    const isCorrect = correctServers(run)
+    const isCorrect = correctServers(run, byzantine)
     const votes = new Map<string, string | null>()
     return {
       sent({ from, body }: MessageView<B>) {
@@ -85,6 +94,14 @@ export const answersHold: Check = {
   },
 }
 
+/** Returns the prevotes on the disk of a crashed server. It may not have sent the last one, which counts after the restart. */
+const unsentPrevotes = (node: NodeView): readonly Vote[] =>
+  node.up
+    ? []
+    : (node.readDisk<Partial<Stored>>('state').at(0)?.sent ?? []).filter(
+        (one): one is Vote => one.type === 'prevote',
+      )
+
 /**
  * Checks that a locked server prevotes only for its lock, until 2f + 1 servers have prevoted for another block in a later round. It counts all
  * prevotes that were sent.
@@ -108,6 +125,11 @@ export const locksHold: Check = {
       return false
     }
     return {
+      wrote(node) {
+        for (const { height, round, block, signer } of unsentPrevotes(node))
+          if (block !== null) voters(height, round, block).add(signer)
+        return undefined
+      },
       sent({ from, body }: MessageView<Vote>) {
         if ((body.type !== 'prevote' && body.type !== 'precommit') || body.block === null) return undefined
         if (body.type === 'prevote') voters(body.height, body.round, body.block).add(from)
@@ -138,10 +160,8 @@ export const precommitsNeedPrevotes: Check = {
     }
     let message: string | undefined
     return {
-      // A server may crash after it has stored its prevote and before it has sent it. The vote counts after the restart.
       wrote(node) {
-        for (const { sent = [] } of node.readDisk<{ readonly sent?: readonly Vote[] }>('state'))
-          for (const vote of sent) if (vote.type === 'prevote') votersOf(vote).add(vote.signer)
+        for (const vote of unsentPrevotes(node)) votersOf(vote).add(vote.signer)
         return undefined
       },
       sent({ from, body: vote }: MessageView<Vote>) {

@@ -1,21 +1,13 @@
 import type { Mutant } from 'seedbed'
 import { mutantsOf } from '../common/mutants-of.js'
 import { BlockClient } from './client.js'
-import { HotStuff, hotStuff } from './hotstuff.js'
-import {
-  genesis,
-  type QuorumCertificate,
-  type StoredView,
-  type TimeoutCertificate,
-} from './hotstuff-messages.js'
+import { hotStuffMutants } from './hotstuff-mutants.js'
 import { Tendermint, tendermint } from './tendermint.js'
-import type { Proposal, Signed, Step, Vote } from './tendermint-messages.js'
+import type { CertifiedBlock, Proposal, Signed, Step, Stored, Vote } from './tendermint-messages.js'
 
 const mutant = mutantsOf('byzantine', 'bft-twin-leader', (server: typeof Tendermint) =>
   tendermint.with(server),
 )
-
-const chained = mutantsOf('byzantine', 'bft-hotstuff', (server: typeof HotStuff) => hotStuff.with(server))
 
 /** Known mistakes in Byzantine agreement. Each mutant changes one method. @public */
 export const byzantineMutants: readonly Mutant[] = [
@@ -140,99 +132,6 @@ export const byzantineMutants: readonly Mutant[] = [
       }
     },
   ),
-  chained(
-    {
-      name: 'commit-without-consecutive-views',
-      summary:
-        'any three certified blocks commit the first: a leader that withholds certificates completes two branches',
-      source: 'relab/hotstuff#249',
-      caughtBy: 'agreement',
-      difficulty: 'd3',
-      scenario: 'bft-withheld-certificates',
-    },
-    class extends HotStuff {
-      protected override isThreeChain(): boolean {
-        return true
-      }
-    },
-  ),
-  chained(
-    {
-      name: 'view-change-drops-prepared-blocks',
-      summary:
-        'the new leader ignores the certificates in timeouts, and proposes another block in place of a prepared one',
-      source: 'dedis/cothority#2080',
-      caughtBy: 'prepared-blocks-stay',
-      difficulty: 'd1',
-    },
-    class extends HotStuff {
-      protected override onReceiveNewView(): void {}
-    },
-  ),
-  chained(
-    {
-      name: 'old-certificate-hides-newer-ones',
-      summary:
-        'the certificate in the last timeout replaces all others: one server can make the new leader ignore a prepared block',
-      source: 'vmware/concord-bft#50, where the certificate is invalid instead of old',
-      caughtBy: 'prepared-blocks-stay',
-      difficulty: 'd2',
-    },
-    class extends HotStuff {
-      protected override onReceiveNewView(qc: QuorumCertificate): void {
-        // The view stays the same, because only the choice of the block is wrong.
-        if (this.timedOut.view >= this.qcHigh.view) this.qcHigh = qc
-        else super.onReceiveNewView(qc)
-      }
-    },
-  ),
-  chained(
-    {
-      name: 'view-change-resets-lock',
-      summary:
-        'a server forgets its lock when a view times out, although another server may have committed that block',
-      source: 'hyperledger-archives/sawtooth-pbft#117',
-      caughtBy: 'locks-hold',
-      difficulty: 'd2',
-      scenario: 'bft-withheld-certificates',
-    },
-    class extends HotStuff {
-      protected override updateTimedOut(certificate: TimeoutCertificate): void {
-        if (certificate.view > this.timedOut.view) this.locked = genesis
-        super.updateTimedOut(certificate)
-      }
-    },
-  ),
-  chained(
-    {
-      name: 'timeout-certificate-not-recovered',
-      summary: 'a restarted server has lost its timeout certificate, and returns to a view that it has left',
-      source: 'radixdlt/babylon-node#243',
-      caughtBy: 'views-increase',
-      difficulty: 'd1',
-    },
-    class extends HotStuff {
-      protected override restore(stored: StoredView): void {
-        super.restore({ ...stored, timedOut: this.timedOut })
-      }
-    },
-  ),
-  chained(
-    {
-      name: 'leader-changes-in-every-view',
-      summary:
-        'each server leads one view: with one silent server of four, there are never four consecutive views with correct leaders',
-      source:
-        'Yin et al. (2019): a commit needs a three-chain and the proposal that carries its last certificate',
-      caughtBy: 'recovers',
-      difficulty: 'd1',
-    },
-    class extends HotStuff {
-      protected override leader(view: number): string {
-        return this.servers[view % this.servers.length]
-      }
-    },
-  ),
   mutant(
     {
       name: 'votes-of-all-rounds-count',
@@ -298,4 +197,71 @@ export const byzantineMutants: readonly Mutant[] = [
       }
     },
   },
+  mutant(
+    {
+      name: 'valid-round-believed',
+      summary:
+        'a server believes the valid round of a proposal without its prevotes: a Byzantine leader can release any lock',
+      source: 'Buchman, Kwon and Milosevic (2018), Algorithm 1, line 28',
+      caughtBy: 'votes-follow-the-rules',
+      difficulty: 'd1',
+      scenario: 'bft-lying-server',
+    },
+    class extends Tendermint {
+      protected override isQuorum(type: Vote['type'], round: number, block: string | null): boolean {
+        return (type === 'prevote' && round < this.round) || super.isQuorum(type, round, block)
+      }
+    },
+  ),
+  mutant(
+    {
+      name: 'restart-without-timeout',
+      summary:
+        'a restarted server sets no timeout, and waits for votes that it has received before the crash',
+      source: 'Buchman, Kwon and Milosevic (2018), Algorithm 1, lines 34 and 47',
+      caughtBy: 'steps-keep-their-timeouts',
+      difficulty: 'd1',
+      scenario: 'bft-slow-network',
+    },
+    class extends Tendermint {
+      override start(): void {
+        super.start()
+        if (this.step !== 'propose') this.env.cancelTimer(this.step)
+      }
+    },
+  ),
+  mutant(
+    {
+      name: 'block-not-flushed',
+      summary: 'a server answers clients before its block is safe on disk',
+      source:
+        'M. Castro and B. Liskov, “Practical Byzantine Fault Tolerance” (1999): a reply follows the commit',
+      caughtBy: 'answers-match-chain',
+      difficulty: 'd1',
+    },
+    class extends Tendermint {
+      protected override write(block: CertifiedBlock): void {
+        this.env.disk.append('blocks', block)
+      }
+    },
+  ),
+  mutant(
+    {
+      name: 'lock-without-its-prevotes',
+      summary:
+        'a restarted server has its lock, but not the prevotes for it: if one of their signers is gone, the others never accept that block',
+      source:
+        'Buchman, Kwon and Milosevic (2018): what one correct server has received must reach all others',
+      caughtBy: 'recovers',
+      difficulty: 'd3',
+      scenario: 'bft-locked-apart',
+    },
+    class extends Tendermint {
+      protected override lastSigned(): Stored | undefined {
+        const stored = super.lastSigned()
+        return stored && { ...stored, proof: [] }
+      }
+    },
+  ),
+  ...hotStuffMutants,
 ]

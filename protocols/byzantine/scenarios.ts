@@ -1,5 +1,4 @@
 import {
-  type Fault,
   onlyFaults,
   everyFaultBut,
   type FaultModel,
@@ -8,13 +7,14 @@ import {
   recovers,
   scenario,
   seconds,
-  twins,
   uniform,
   type Workload,
 } from 'seedbed'
-import { at } from 'seedbed/faults'
+import { commitsAreSigned } from './certificates.js'
+import { answersMatchChain } from './chain-rules.js'
 import { BlockClient, transactionsOf } from './client.js'
-import { hotStuff } from './hotstuff.js'
+import { byzantineServer, lateMessages, lateViews, lostRequests, restarts } from './faults.js'
+import { hotStuff, type HotStuffOptions } from './hotstuff.js'
 import { hotStuffInvariants } from './hotstuff-invariants.js'
 import {
   agreement,
@@ -25,9 +25,13 @@ import {
   transactionsCommitOnce,
   votesOnce,
 } from './invariants.js'
+import { LyingServer } from './lying-server.js'
 import { hotStuffSometimes, lockSometimes, tendermintSometimes, withholdingSometimes } from './sometimes.js'
-import { tendermint } from './tendermint.js'
+import { type ByzantineServers, tendermint } from './tendermint.js'
 import type { TendermintMessage } from './tendermint-messages.js'
+import type { TendermintOptions } from './tendermint-options.js'
+import { votesFollowTheRules } from './tendermint-rules.js'
+import { stepsKeepTheirTimeouts } from './tendermint-timeouts.js'
 import { forkLeaders, WithholdingLeader } from './withholding-leader.js'
 
 /** Disks keep what was flushed. One server may have a twin. */
@@ -37,71 +41,46 @@ const faultModel: FaultModel = {
 
 const network = ['latency', 'loss', 'duplicate', 'reorder', 'clog', 'partition', 'crash', 'pause'] as const
 
-/** One server has a twin. In half of the runs, the server and its twin fall silent at some time. */
-const byzantineServer =
-  (every: readonly [number, number]): Nemesis =>
-  (site) => {
-    const faults = twins({ every })(site)
-    const { random, duration } = site
-    if (random.chance(0.5)) return faults
-    const silent = Math.round(duration * random.between(0.2, 0.9))
-    const [{ node }] = faults as readonly { readonly node: string }[]
-    return [...faults.filter((fault) => fault.at < silent), { at: silent, fault: 'kill', node }]
-  }
+const forClients = [answersHold, clientsNeedEnoughAnswers, recovers({ within: seconds(20) })]
 
-const forClients = [answersHold, recovers({ within: seconds(20) })]
-
-const tendermintChecks = [
-  agreement,
-  votesOnce((message: TendermintMessage) =>
-    message.type === 'prevote' || message.type === 'precommit'
-      ? { on: `${message.type} of height ${message.height}, round ${message.round}`, vote: message.block }
-      : undefined,
-  ),
-  locksHold,
-  precommitsNeedPrevotes,
-  transactionsCommitOnce,
-  clientsNeedEnoughAnswers,
-  ...forClients,
-]
+const voteOf = (message: TendermintMessage) =>
+  message.type === 'prevote' || message.type === 'precommit'
+    ? { on: `${message.type} of height ${message.height}, round ${message.round}`, vote: message.block }
+    : undefined
 
 /** The servers of a protocol with their checks. The timeouts suit a network with latencies up to 20 ms. */
 const protocols = {
-  tendermint: (emptyBlocks = true) => ({
-    process: tendermint({
+  tendermint({
+    emptyBlocks = true,
+    byzantine = {},
+  }: Pick<TendermintOptions, 'emptyBlocks'> & ByzantineServers = {}) {
+    const options = {
       propose: 300,
       vote: 100,
       delta: 50,
       commit: emptyBlocks ? 100 : 0,
       forward: 500,
       emptyBlocks,
-    }),
-    checks: tendermintChecks,
-  }),
-  hotstuff: (emptyBlocks = true) => ({
-    process: hotStuff({ timeout: 100, emptyBlocks }),
-    checks: [...hotStuffInvariants(), ...forClients],
-  }),
-}
-
-/**
- * A proposal reaches one server so late that it prevotes for no block. One of the others gets all prevotes in time, and locks the block. The
- * others miss one prevote until their timeouts.
- */
-const lateMessages: Nemesis = ({ random, duration, servers }) => {
-  const faults: Fault[] = []
-  for (let ms = random.int(0, 500); ms < duration;) {
-    const period = at(ms)
-    ms = Math.min(duration, ms + random.int(400, 800))
-    const late = (type: string, to: string, from: string): void => {
-      faults.push(period.rule({ from, to, type, action: 'delay', ms: random.int(450, 700) }).until(ms))
     }
-    const [locks, misses, ...others] = random.shuffle(servers)
-    for (const from of servers) if (from !== misses) late('proposal', misses, from)
-    for (const to of [misses, ...others])
-      late('prevote', to, random.pick([locks, ...others].filter((id) => id !== to)))
-  }
-  return faults
+    const others = Object.keys(byzantine)
+    const checks = [
+      agreement,
+      votesOnce(voteOf),
+      locksHold,
+      precommitsNeedPrevotes,
+      transactionsCommitOnce,
+      ...forClients,
+      commitsAreSigned(others),
+      votesFollowTheRules(others),
+      stepsKeepTheirTimeouts(options, others),
+      answersMatchChain(others),
+    ]
+    return { process: tendermint({ ...options, byzantine }), checks }
+  },
+  hotstuff(given: HotStuffOptions = {}) {
+    const options = { timeout: 100, ...given }
+    return { process: hotStuff(options), checks: [...forClients, ...hotStuffInvariants(options)] }
+  },
 }
 
 interface Size {
@@ -124,9 +103,16 @@ const parts = ({ servers, clients, transactions }: Size, { process, checks } = p
 const withTwin = (
   { seconds: length, ...size }: Size & { readonly seconds: number },
   protocol = protocols.tendermint(),
+  ...more: readonly Nemesis[]
 ) => ({
   ...parts(size, protocol),
-  faults: [byzantineServer([100, 800]), nemesis({ only: network, most: 6 })],
+  faults: [
+    byzantineServer([100, 800]),
+    nemesis({ only: network, most: 6 }),
+    restarts(),
+    lostRequests,
+    ...more,
+  ],
   faultModel,
   duration: seconds(length),
   sometimes: tendermintSometimes,
@@ -144,12 +130,12 @@ export const bftTwinLeader = scenario({
   build: withTwin,
 })
 
-/** The same with a fifth server. It tolerates no second Byzantine server, and quorums need one more vote. @public */
+/** The same with a fifth server. It tolerates no second Byzantine server, and quorums need one more vote. Servers rest while no transaction waits. @public */
 export const bftFiveServers = scenario({
   name: 'bft-five-servers',
   summary: 'Tendermint on five servers, one of them with a twin: quorums need four votes, not three',
   parameters: { servers: 5, clients: 2, transactions: 10, seconds: 5 },
-  build: withTwin,
+  build: (size) => withTwin(size, protocols.tendermint({ emptyBlocks: false })),
 })
 
 /** Tendermint without a Byzantine server. Delays let servers lock different blocks, and one server stops. The others must agree again. @public */
@@ -159,11 +145,29 @@ export const bftLockedApart = scenario({
   parameters: { servers: 4, clients: 2, transactions: 10, seconds: 5 },
   build: ({ seconds: length, ...size }) => ({
     ...parts(size),
-    faults: [lateMessages, nemesis({ only: ['kill'], most: 1 })],
-    faultModel: onlyFaults('rule', 'kill'),
+    faults: [lateMessages, nemesis({ only: ['kill'], most: 1 }), restarts()],
+    faultModel: onlyFaults('rule', 'kill', 'crash'),
     duration: seconds(length),
     sometimes: lockSometimes,
   }),
+})
+
+/** Tendermint with a Byzantine server that makes claims without proof, while the others lock different blocks. @public */
+export const bftLyingServer = scenario({
+  name: 'bft-lying-server',
+  summary: 'Tendermint, and one server lies: about its turn, valid rounds, commits, and to clients',
+  parameters: { clients: 2, transactions: 10, seconds: 5 },
+  build: ({ seconds: length, ...size }) => {
+    const protocol = protocols.tendermint({ byzantine: { n4: LyingServer } })
+    return {
+      ...parts({ ...size, servers: 4 }, protocol),
+      // n4 stays Byzantine in the fair phase, so all others are needed.
+      servers: { count: 4, process: protocol.process, quorum: 4 },
+      faults: [lateMessages, restarts()],
+      faultModel: onlyFaults('rule', 'crash'),
+      duration: seconds(length),
+    }
+  },
 })
 
 /**
@@ -188,7 +192,18 @@ export const bftHotStuff = scenario({
   name: 'bft-hotstuff',
   summary: 'chained HotStuff, and one leader runs twice with the same key',
   parameters: { servers: 4, clients: 2, transactions: 10, seconds: 4 },
-  build: (size) => ({ ...withTwin(size, protocols.hotstuff()), sometimes: hotStuffSometimes }),
+  build: (size) => ({ ...withTwin(size, protocols.hotstuff(), lateViews), sometimes: hotStuffSometimes }),
+})
+
+/** The same without empty blocks. Servers rest while no transaction waits, and must help those that are behind. @public */
+export const bftIdleServers = scenario({
+  name: 'bft-idle-servers',
+  summary: 'chained HotStuff without empty blocks: servers rest, and a timeout of one wakes the others',
+  parameters: { servers: 4, clients: 2, transactions: 4, seconds: 4 },
+  build: (size) => ({
+    ...withTwin(size, protocols.hotstuff({ emptyBlocks: false })),
+    sometimes: hotStuffSometimes,
+  }),
 })
 
 /** Chained HotStuff with a Byzantine leader that builds two branches. Neither may be committed before their views are consecutive. @public */
@@ -197,13 +212,17 @@ export const bftWithheldCertificates = scenario({
   summary: 'chained HotStuff, and a leader withholds certificates to build two branches',
   parameters: { clients: 2, transactions: 10, seconds: 3 },
   build: ({ seconds: length, ...size }) => {
-    const process = hotStuff({ timeout: 100, leaders: forkLeaders, byzantine: { n4: WithholdingLeader } })
-    const checks = [...hotStuffInvariants(['n4']), ...forClients]
+    const { process, checks } = protocols.hotstuff({
+      leaders: forkLeaders,
+      byzantine: { n4: WithholdingLeader },
+    })
     return {
       ...parts({ ...size, servers: 4 }, { process, checks }),
       // n4 stays Byzantine in the fair phase, so all others are needed.
       servers: { count: 4, process, quorum: 4 },
-      faultModel: onlyFaults(),
+      // The two branches are complete after a second.
+      faults: restarts(seconds(1)),
+      faultModel: onlyFaults('crash'),
       duration: seconds(length),
       sometimes: withholdingSometimes,
     }
@@ -229,7 +248,7 @@ export const bftAgreement = scenario({
   choices: { cluster: Object.keys(clusters) },
   build: ({ cluster, transactions, seconds: length }) => {
     const [protocol, count] = clusters[cluster]
-    const { process, checks } = protocols[protocol](false)
+    const { process, checks } = protocols[protocol]({ emptyBlocks: false })
     const workload: Workload = {
       ...transactionsOf(transactions),
       draw: ({ client, duration }) =>
@@ -256,8 +275,10 @@ export const byzantineScenarios = [
   bftTwinLeader,
   bftFiveServers,
   bftLockedApart,
+  bftLyingServer,
   bftSlowNetwork,
   bftHotStuff,
+  bftIdleServers,
   bftWithheldCertificates,
   bftAgreement,
 ] as const

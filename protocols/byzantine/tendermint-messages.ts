@@ -53,6 +53,8 @@ export interface Stored {
   readonly locked: Prevoted | null
   readonly valid: Prevoted | null
   readonly sent: readonly Signed[]
+  /** The prevotes for the valid block. Others accept that block only with them, and a Byzantine signer will not repeat its own. */
+  readonly proof: readonly Signed[]
 }
 
 /** The messages of one height. A server that votes for two blocks counts for both. */
@@ -86,6 +88,10 @@ export class MessagesOfHeight {
       (one) => one.type === type && one.round === round && (block === undefined || one.block === block),
     )
     return new Set(votes.map(({ signer }) => signer))
+  }
+
+  prevotesFor({ block, round }: Prevoted): readonly Signed[] {
+    return this.all.filter((one) => one.type === 'prevote' && one.round === round && one.block === block.id)
   }
 
   /** Returns a later round in which this number of servers have sent messages. */

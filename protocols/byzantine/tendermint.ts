@@ -61,8 +61,10 @@ export class Tendermint extends BlockReplica<TendermintMessage, CertifiedBlock> 
       valid: stored.valid,
     })
     this.sent = [...stored.sent]
-    for (const message of stored.sent) this.messages.add(message)
+    for (const message of [...stored.sent, ...stored.proof]) this.messages.add(message)
+    // The votes of others are lost, so the timeout does not wait for them.
     this.env.setTimer(this.step, this.timeoutOf(this.step))
+    this.applyRules()
   }
 
   protected lastSigned(): Stored | undefined {
@@ -252,7 +254,10 @@ export class Tendermint extends BlockReplica<TendermintMessage, CertifiedBlock> 
   protected store(message: Signed): void {
     this.sent.push(message)
     const { height, round, step, locked, valid, sent } = this
-    this.env.disk.replace('state', [{ height, round, step, locked, valid, sent: [...sent] } satisfies Stored])
+    const proof = valid === null ? [] : this.messages.prevotesFor(valid)
+    this.env.disk.replace('state', [
+      { height, round, step, locked, valid, sent: [...sent], proof } satisfies Stored,
+    ])
     this.env.disk.flush()
   }
 
@@ -290,6 +295,12 @@ export class Tendermint extends BlockReplica<TendermintMessage, CertifiedBlock> 
   }
 }
 
+/** The servers that do not follow Tendermint. @public */
+export interface ByzantineServers {
+  /** Servers that run another class. Default: none. */
+  readonly byzantine?: Readonly<Record<NodeId, typeof Tendermint>>
+}
+
 /**
  * Makes servers of Tendermint.
  *
@@ -302,8 +313,12 @@ export class Tendermint extends BlockReplica<TendermintMessage, CertifiedBlock> 
  */
 export const tendermint = adaptable(
   'tendermint',
-  (options: TendermintOptions = {}, server: typeof Tendermint = Tendermint): ProcessFactory => {
+  (
+    options: TendermintOptions & ByzantineServers = {},
+    server: typeof Tendermint = Tendermint,
+  ): ProcessFactory => {
     const filled = { ...cometBft, ...options }
-    return (env: Env<TendermintMessage | Submit | Committed>) => new server(env, filled)
+    return (env: Env<TendermintMessage | Submit | Committed>) =>
+      new (options.byzantine?.[env.id] ?? server)(env, filled)
   },
 )

@@ -41,6 +41,18 @@ export class WithholdingLeader extends HotStuff {
     this.send([...to, this.env.id], proposal)
   }
 
+  /** After the schedule, it sometimes signs a vote with a wrong view, and proposes in a view of another leader. */
+  protected override send(receivers: readonly NodeId[], message: HotStuffMessage): void {
+    if (message.type !== 'vote' || message.view <= forkLeaders.length || this.env.random('lies').chance(0.8))
+      return super.send(receivers, message)
+    const { height, justify } = this.tree.get(message.block)!
+    const view = message.view + 1
+    if (this.leader(view) === this.env.id) return super.send(receivers, message)
+    const block = { ...this.newBlock(height, view), transactions: [], view, justify }
+    super.send(this.env.peers, { type: 'proposal', block, timedOut: this.timedOut })
+    super.send(receivers, { ...message, view })
+  }
+
   protected override safeNode(): boolean {
     return true
   }

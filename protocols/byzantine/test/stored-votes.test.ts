@@ -3,5 +3,5 @@ import { run } from 'seedbed'
 import { bftTwinLeader } from '../scenarios.js'
 
 it('a prevote counts that was stored before a crash and never sent', async () => {
-  expect((await run(bftTwinLeader, { seed: 2076 })).violations).toEqual([])
+  expect((await run(bftTwinLeader, { seed: 8 })).violations).toEqual([])
 })
