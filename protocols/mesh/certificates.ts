@@ -82,7 +82,7 @@ export const certificateAuthority = adaptable(
       new authority(env),
 )
 
-/** A request to a service. Other services show their certificates, visitors have none. @public */
+/** A request to a service. Other services show their certificates, visitors need none. @public */
 export interface SecuredRequest {
   readonly certificate?: Certificate
 }

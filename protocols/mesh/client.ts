@@ -1,6 +1,6 @@
 import type { ClientEnv, ClientProcess } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
-import type { SecuredAnswer } from './certificates.js'
+import type { SecuredAnswer, SecuredRequest } from './certificates.js'
 import type { WebAnswer, WebRequest } from './config.js'
 
 /** How long a client waits for an answer, ms. */
@@ -27,12 +27,14 @@ export class MeshClient implements ClientProcess {
 /** The time between two requests of a visitor after a refusal, ms. */
 const PAUSE = 10_000
 
-/** Calls the service `shop`, without a certificate. @public */
+/** Calls the service `shop`. It shows a certificate only if its operation has one. @public */
 export class SecuredVisitor implements ClientProcess {
   constructor(private readonly env: ClientEnv) {}
 
-  async invoke(): Promise<void> {
-    const answer = await ask<SecuredAnswer>(this.env, 'shop', {}, TIMEOUT)
+  async invoke(request: SecuredRequest | null): Promise<void> {
+    const answer = await this.env
+      .call<SecuredAnswer>('shop', request ?? {}, { timeout: TIMEOUT })
+      .catch(() => undefined)
     if (answer === undefined) return this.env.info('no answer')
     if (!('refused' in answer)) return this.env.ok()
     await this.env.sleep(PAUSE)

@@ -22,12 +22,11 @@ export interface RolloutState {
   readonly timeout: number
 }
 
-/** Commands of users. @public */
-export interface MeshCommands {
-  readonly release: { readonly version: string; readonly steps: readonly number[] }
-  readonly abort: null
-  readonly tune: { readonly timeout: number }
-}
+/** A command of users. @public */
+export type MeshCommand =
+  | { readonly type: 'release'; readonly version: string; readonly steps: readonly number[] }
+  | { readonly type: 'abort' }
+  | { readonly type: 'tune'; readonly timeout: number }
 
 /** Options of `controlPlane`. @public */
 export interface ControlPlaneOptions {
@@ -45,7 +44,7 @@ const DRAIN = 1_000
 const TIMEOUTS = { proxy: 200, host: 1_000 }
 
 /** Rolls out new versions of an application, and tells proxies which versions get how many requests. @public */
-export class ControlPlane implements Process<Subscribe> {
+export class ControlPlane implements Process<Subscribe | MeshCommand> {
   protected state: RolloutState = {
     stable: 'v1',
     latest: 'v1',
@@ -87,17 +86,16 @@ export class ControlPlane implements Process<Subscribe> {
     this.connections.set(proxy, { connection, config: {} })
   }
 
-  operate<C extends keyof MeshCommands>(command: C, given: MeshCommands[C]): void {
-    const { stable, latest } = this.state
-    if (command === 'abort') this.log.commit({ aborted: true })
-    else if (command === 'tune') this.log.commit(given as MeshCommands['tune'])
-    else if (stable === latest) {
-      const {
-        version,
-        steps: [percent, ...steps],
-      } = given as MeshCommands['release']
-      this.log.commit({ latest: version, percent, steps })
-    }
+  /** Carries out a command of users. Returns false for a release during a rollout, or of a version that still runs. */
+  serve(command: MeshCommand): boolean {
+    const { stable, latest, running } = this.state
+    if (command.type === 'abort') this.log.commit({ aborted: true })
+    else if (command.type === 'tune') this.log.commit({ timeout: command.timeout })
+    else if (stable === latest && !running.includes(command.version)) {
+      const [percent, ...steps] = command.steps
+      this.log.commit({ latest: command.version, percent, steps, aborted: false })
+    } else return false
+    return true
   }
 
   // Rollouts.
@@ -181,7 +179,7 @@ export class ControlPlane implements Process<Subscribe> {
     }
   }
 
-  private weights(): readonly Weight[] {
+  protected weights(): readonly Weight[] {
     const { stable, latest, percent, aborted } = this.state
     if (aborted || latest === stable) return [{ cluster: stable, percent: 100 }]
     return [
@@ -203,13 +201,17 @@ export class ControlPlane implements Process<Subscribe> {
         config: { [part]: config[part] },
       }
       if (!(await ask<boolean>(this.env, proxy, update, TIMEOUTS.proxy))) {
-        // Nobody knows what the proxy has applied.
-        known.config = {}
+        known.config = this.afterSilence(known.config)
         return false
       }
     }
     known.config = config
     return true
+  }
+
+  /** Returns what a proxy is known to have after an update without an answer: nothing, because it may have applied the update. */
+  protected afterSilence(_before: Partial<MeshConfig>): Partial<MeshConfig> {
+    return {}
   }
 
   /** Returns the order in which each part refers only to parts that the proxy already has. */

@@ -1,7 +1,7 @@
 import type { Env, Process } from 'seedbed'
 import type { WebAnswer } from './config.js'
 
-/** The versions of the application that a host is to run. */
+/** The versions of the application that a host is to run. @public */
 export interface RunVersions {
   readonly type: 'run'
   /** Increases with each request. A host ignores late ones. */
@@ -36,10 +36,14 @@ export class MeshHost implements Process<HostRequest> {
   private async run(wanted: RunVersions): Promise<true> {
     if (wanted.versions.some((version) => !this.running.versions.includes(version)))
       await this.env.sleep(STARTUP)
-    if (wanted.number <= this.running.number) return true
+    if (this.isLate(wanted)) return true
     this.running = wanted
     this.env.disk.replace(FILE, [wanted])
     this.env.disk.flush()
     return true
+  }
+
+  protected isLate({ number }: RunVersions): boolean {
+    return number <= this.running.number
   }
 }

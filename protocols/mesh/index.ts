@@ -5,12 +5,12 @@ export {
   ControlPlane,
   controlPlane,
   type ControlPlaneOptions,
-  type MeshCommands,
+  type MeshCommand,
   type RolloutState,
 } from './control-plane.js'
-export { type HostRequest, MeshHost } from './host.js'
-export * from './invariants.js'
-export { meshMutants } from './mutants.js'
+export { type HostRequest, MeshHost, type RunVersions } from './host.js'
+export * from './invariants/index.js'
+export { meshMutants } from './mutants/index.js'
 export { MeshProxy, meshProxy } from './proxy.js'
 export * from './releases.js'
 export * from './schema.js'

@@ -72,7 +72,7 @@ export class MeshProxy implements Process<WebRequest | ConfigUpdate> {
 
   /** Applies an update. Returns false if it belongs to another connection or came too late. */
   private configure({ connection, number, config }: ConfigUpdate): boolean {
-    if (connection !== this.connection || this.isLate(number)) return false
+    if (!this.isOwn(connection) || this.isLate(number)) return false
     this.last = number
     if (config.clusters) this.changeClusters(config.clusters)
     for (const [name, hosts] of Object.entries(config.endpoints ?? {})) {
@@ -82,6 +82,10 @@ export class MeshProxy implements Process<WebRequest | ConfigUpdate> {
     this.listeners = config.listeners ?? this.listeners
     this.routes = config.routes ?? this.routes
     return true
+  }
+
+  protected isOwn(connection: string): boolean {
+    return connection === this.connection
   }
 
   protected isLate(number: number): boolean {

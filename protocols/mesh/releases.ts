@@ -74,8 +74,13 @@ export class CustomerProgram implements Process<ProgramRequest> {
     this.release = release
     this.env.disk.replace(RELEASE, [release])
     this.env.disk.flush()
-    await this.env.sleep(DRAIN)
+    await this.drain()
     return true
+  }
+
+  /** Waits for the queries of the previous release. */
+  protected drain(): Promise<void> {
+    return this.env.sleep(DRAIN)
   }
 
   private async query(query: Query): Promise<string | null> {
@@ -103,13 +108,18 @@ interface Deployed {
   readonly newest: number
 }
 
+/** Users deploy the next release, or return from the newest one to the one before. @public */
+export interface PipelineCommand {
+  readonly type: 'deploy' | 'roll-back'
+}
+
 /** Options of `releasePipeline`. @public */
 export interface ReleasePipelineOptions {
   readonly programs: readonly NodeId[]
 }
 
 /** Deploys releases: first their migrations, then one program after the other. @public */
-export class ReleasePipeline implements Process {
+export class ReleasePipeline implements Process<PipelineCommand> {
   protected state: Deployed
   private readonly log: Journal<Partial<Deployed>>
 
@@ -133,14 +143,16 @@ export class ReleasePipeline implements Process {
     return this.state.programs < this.options.programs.length
   }
 
-  /** Users deploy the next release, or return from the newest one to the one before. */
-  operate(command: 'deploy' | 'roll-back'): void {
+  /** Carries out a command of users. Returns false if it is not possible now. */
+  serve({ type }: PipelineCommand): boolean {
     const { release, newest } = this.state
-    if (this.isBusy) return
-    if (command === 'deploy' && release + 1 < releases.length)
+    if (this.isBusy) return false
+    if (type === 'deploy' && release + 1 < releases.length)
       this.log.commit({ release: release + 1, newest: Math.max(newest, release + 1), programs: 0 })
-    if (command === 'roll-back' && release === newest && release > 0)
+    else if (type === 'roll-back' && release === newest && release > 0)
       this.log.commit({ release: release - 1, programs: 0 })
+    else return false
+    return true
   }
 
   private async deploy(): Promise<void> {

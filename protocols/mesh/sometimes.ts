@@ -37,8 +37,8 @@ export const rolloutSometimes: readonly Sometimes[] = [
 /** States that a campaign with outages of the authority must reach. @public */
 export const certificateSometimes: readonly Sometimes[] = [
   sometimes('a certificate that has expired', () => ({
-    sent: ({ kind, body }: MessageView<Partial<SecuredAnswer> | null | undefined>) =>
-      kind === 'reply' && !!body && 'refused' in body,
+    sent: ({ from, body }: MessageView<Partial<SecuredAnswer> | null | undefined>) =>
+      from === 'payments' && !!body && 'refused' in body,
   })),
   sometimes('a certificate of a second issuer', () => {
     const issuers = new Set<number>()

@@ -40,7 +40,7 @@ describe('an outage of the authority', () => {
 const release = (ms: number): Fault => ({
   at: ms,
   fault: 'operate',
-  node: 'control',
+  node: 'users',
   command: 'release',
   given: { version: 'v2', steps: [100] },
 })

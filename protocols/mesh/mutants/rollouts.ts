@@ -1,19 +1,9 @@
 import { type Mutant, type ProcessFactory, services } from 'seedbed'
-import { mutantsOf } from '../common/mutants-of.js'
-import {
-  CertificateAuthority,
-  certificateAuthority,
-  type IssuerCertificate,
-  type SecuredAnswer,
-  SecuredService,
-  securedService,
-  type SigningRequest,
-} from './certificates.js'
-import type { ConfigPart, MeshConfig, Subscribe, Weight } from './config.js'
-import { ControlPlane, controlPlane, differs } from './control-plane.js'
-import { MeshProxy, meshProxy } from './proxy.js'
-import { CustomerProgram, customerProgram, ReleasePipeline, releasePipeline } from './releases.js'
-import type { Migration, Row } from './schema.js'
+import { mutantsOf } from '../../common/mutants-of.js'
+import type { ConfigPart, MeshConfig, Subscribe, Weight } from '../config.js'
+import { ControlPlane, controlPlane, differs } from '../control-plane.js'
+import { MeshHost } from '../host.js'
+import { MeshProxy, meshProxy } from '../proxy.js'
 
 const mutant = mutantsOf('mesh', 'mesh-partial-config', (changed: Readonly<Record<string, ProcessFactory>>) =>
   services.with(changed),
@@ -24,14 +14,19 @@ const inProxies = (proxy: typeof MeshProxy): Readonly<Record<string, ProcessFact
   return { 'proxy-1': changed, 'proxy-2': changed }
 }
 
-/** Well-known mistakes in meshes and deployments, each a small change to one method. @public */
-export const meshMutants: readonly Mutant[] = [
+const inHosts = (host: typeof MeshHost): Readonly<Record<string, ProcessFactory>> => ({
+  'host-1': host,
+  'host-2': host,
+})
+
+/** Mistakes of control planes, proxies and hosts. */
+export const rolloutMutants: readonly Mutant[] = [
   mutant(
     {
       name: 'routes-before-clusters',
       summary: 'a proxy gets a new route before the cluster that it names, and answers 503 in between',
       source: 'envoyproxy/envoy#13910',
-      caughtBy: 'requests-find-a-host',
+      caughtBy: 'steps-wait-for-confirmations',
       difficulty: 'd0',
     },
     {
@@ -68,7 +63,7 @@ export const meshMutants: readonly Mutant[] = [
       name: 'old-version-removed-early',
       summary: 'the old version loses its hosts when the new one has started, while it still gets requests',
       source: 'argoproj/argo-rollouts#2050, #4390',
-      caughtBy: 'requests-find-a-host',
+      caughtBy: 'steps-wait-for-confirmations',
       difficulty: 'd0',
     },
     {
@@ -88,7 +83,7 @@ export const meshMutants: readonly Mutant[] = [
       summary:
         'an abort removes the latest version: without a rollout that is the stable one, and the application has no hosts',
       source: 'argoproj/argo-rollouts#1292',
-      caughtBy: 'requests-find-a-host',
+      caughtBy: 'steps-wait-for-confirmations',
       difficulty: 'd0',
     },
     {
@@ -101,91 +96,6 @@ export const meshMutants: readonly Mutant[] = [
         },
       ),
     },
-  ),
-  mutant(
-    {
-      name: 'renewed-issuer-not-loaded',
-      summary:
-        'the authority goes on to sign with the issuer certificate that it has read at its start: all certificates end with it, although it was renewed in time',
-      source: 'linkerd/linkerd2#15109',
-      caughtBy: 'outages-stay-unnoticed',
-      difficulty: 'd0',
-      scenario: 'mesh-expired-certificates',
-    },
-    {
-      authority: certificateAuthority.with(
-        class extends CertificateAuthority {
-          private loaded: IssuerCertificate | undefined
-
-          protected override issuer(): IssuerCertificate {
-            return (this.loaded ??= super.issuer())
-          }
-        },
-      ),
-    },
-  ),
-  mutant(
-    {
-      name: 'renewal-needs-a-certificate',
-      summary:
-        'a service proves its identity to the authority by its present certificate: when that has expired, it never gets another one',
-      source: 'istio/istio#14516',
-      caughtBy: 'outages-stay-unnoticed',
-      difficulty: 'd1',
-      scenario: 'mesh-expired-certificates',
-    },
-    {
-      payments: securedService.with(
-        class extends SecuredService {
-          protected override signingRequest(): SigningRequest {
-            return { proof: this.certificate ?? 'token' }
-          }
-        },
-      ),
-    },
-  ),
-  mutant(
-    {
-      name: 'column-dropped-at-once',
-      summary:
-        'a column is dropped in the release that stops using it: the old programs that still run need it, and a rollback does, too',
-      source: 'LerianStudio/midaz#1615',
-      caughtBy: 'schema-fits-programs',
-      difficulty: 'd0',
-      scenario: 'deploy-schema-change',
-    },
-    {
-      pipeline: releasePipeline.with(
-        class extends ReleasePipeline {
-          protected override migrationsOf(release: number): readonly Migration[] {
-            return super.migrationsOf(release === 3 ? 4 : release)
-          }
-        },
-      ),
-    },
-  ),
-  mutant(
-    {
-      name: 'writes-the-new-column-only',
-      summary:
-        'the first release that reads the new column no longer writes the old one: programs of the previous release read old values',
-      source: 'M. Fowler, "ParallelChange" (2014); GitLab, "Avoiding downtime in migrations"',
-      caughtBy: 'linearizable',
-      difficulty: 'd0',
-      scenario: 'deploy-schema-change',
-    },
-    Object.fromEntries(
-      ['web-1', 'web-2', 'web-3'].map((name) => [
-        name,
-        customerProgram.with(
-          class extends CustomerProgram {
-            protected override rowOf(value: string, release: number): Row {
-              return super.rowOf(value, release === 2 ? 3 : release)
-            }
-          },
-        ),
-      ]),
-    ),
   ),
   mutant(
     {
@@ -209,7 +119,7 @@ export const meshMutants: readonly Mutant[] = [
       summary:
         'a rollout continues when one proxy has the routes: the other one sends requests to a stopped version',
       source: 'Envoy documentation, xDS protocol',
-      caughtBy: 'requests-find-a-host',
+      caughtBy: 'routes-follow-commands',
       difficulty: 'd1',
     },
     {
@@ -274,21 +184,90 @@ export const meshMutants: readonly Mutant[] = [
   ),
   mutant(
     {
-      name: 'expired-caller-accepted',
-      summary: 'a service does not check the certificate of its caller',
-      source: 'RFC 5280, section 6: path validation',
-      caughtBy: 'expired-certificates-are-refused',
+      name: 'silence-means-not-applied',
+      summary:
+        'an update without an answer counts as not applied: after an abort, the proxy keeps the route to the canary',
+      source: 'Envoy documentation, xDS protocol',
+      caughtBy: 'steps-wait-for-confirmations',
       difficulty: 'd1',
-      scenario: 'mesh-expired-certificates',
     },
     {
-      payments: securedService.with(
-        class extends SecuredService {
-          override serve(): Promise<SecuredAnswer> {
-            return super.serve({})
+      control: controlPlane.with(
+        class extends ControlPlane {
+          protected override afterSilence(before: Partial<MeshConfig>): Partial<MeshConfig> {
+            return before
           }
         },
       ),
     },
+  ),
+  mutant(
+    {
+      name: 'weights-swapped',
+      summary: 'a canary gets the share of the stable version',
+      source: 'Envoy documentation, traffic splitting',
+      caughtBy: 'routes-follow-commands',
+      difficulty: 'd0',
+    },
+    {
+      control: controlPlane.with(
+        class extends ControlPlane {
+          protected override weights(): readonly Weight[] {
+            const route = super.weights()
+            return route.map(({ cluster }, n) => ({ cluster, percent: route.at(-1 - n)!.percent }))
+          }
+        },
+      ),
+    },
+  ),
+  mutant(
+    {
+      name: 'old-versions-stay',
+      summary: 'versions without requests keep their hosts for ever',
+      source: 'Argo Rollouts documentation, scaleDownDelaySeconds',
+      caughtBy: 'rollouts-end',
+      difficulty: 'd0',
+    },
+    {
+      control: controlPlane.with(
+        class extends ControlPlane {
+          protected override neededVersions(): readonly string[] {
+            return [...new Set([...this.state.running, ...super.neededVersions()])]
+          }
+        },
+      ),
+    },
+  ),
+  mutant(
+    {
+      name: 'update-for-an-old-connection',
+      summary: 'a restarted proxy accepts a part that was made for the configuration that it had before',
+      source: 'Envoy documentation, xDS protocol',
+      caughtBy: 'proxies-use-their-configuration',
+      difficulty: 'd1',
+    },
+    inProxies(
+      class extends MeshProxy {
+        protected override isOwn(): boolean {
+          return true
+        }
+      },
+    ),
+  ),
+  mutant(
+    {
+      name: 'late-command-applied',
+      summary: 'a host carries out a command that a later one has overtaken',
+      source: 'M. Kleppmann, "How to do distributed locking" (2016): fencing tokens',
+      caughtBy: 'hosts-keep-their-versions',
+      difficulty: 'd1',
+    },
+    inHosts(
+      class extends MeshHost {
+        protected override isLate(): boolean {
+          return false
+        }
+      },
+    ),
   ),
 ]

@@ -1,0 +1,5 @@
+export * from './certificates.js'
+export * from './control-plane.js'
+export * from './proxies.js'
+export * from './releases.js'
+export * from './rollouts.js'

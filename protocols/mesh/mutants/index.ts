@@ -1,0 +1,7 @@
+import type { Mutant } from 'seedbed'
+import { certificateMutants } from './certificates.js'
+import { releaseMutants } from './releases.js'
+import { rolloutMutants } from './rollouts.js'
+
+/** Well-known mistakes in meshes and deployments, each a small change to one method. @public */
+export const meshMutants: readonly Mutant[] = [...rolloutMutants, ...certificateMutants, ...releaseMutants]
