@@ -62,7 +62,13 @@ const requests = (
   probe: () => null,
 })
 
-const command = (ms: number, name: string, given?: object): Fault => at(ms).operate('users', name, given)
+const command = (ms: number, name: string, given: object | null = null): Fault => ({
+  at: ms,
+  fault: 'operate',
+  node: 'users',
+  command: name,
+  given,
+})
 
 const proxies = ['proxy-1', 'proxy-2']
 const hosts = ['host-1', 'host-2']

@@ -10,11 +10,11 @@ export type MeshMessage = ConfigUpdate | Subscribe | WebRequest | HostRequest | 
 
 /** A monitor that sees each request when it is sent, when it arrives, and when it is answered. */
 export interface RequestMonitor<Q> extends Omit<Monitor, 'sent' | 'received'> {
-  asks?(request: Q, message: MessageView): Finding
-  arrives?(request: Q, message: MessageView): Finding
-  answers?(request: Q, answer: unknown, server: NodeId): Finding
+  readonly asks?: (request: Q, message: MessageView) => Finding
+  readonly arrives?: (request: Q, message: MessageView) => Finding
+  readonly answers?: (request: Q, answer: unknown, server: NodeId) => Finding
   /** Returns what is still missing after the faults. */
-  unsettled?(): string | undefined
+  readonly unsettled?: () => string | undefined
 }
 
 /**
@@ -40,8 +40,9 @@ export const ofRequests = <Q>(
     return {
       ...others,
       ...(unsettled && within !== undefined && settles(name, { within }, unsettled).monitor(run)),
-      sent: (message) => (message.kind === 'reply' ? replies.sent!(message) : asks?.(message.body, message)),
-      received: (message) =>
+      sent: (message: MessageView<Q>) =>
+        message.kind === 'reply' ? replies.sent!(message) : asks?.(message.body, message),
+      received: (message: MessageView<Q>) =>
         message.kind !== 'reply' && (replies.received!(message) || arrives?.(message.body, message)),
     }
   },
