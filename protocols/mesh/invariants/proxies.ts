@@ -85,14 +85,14 @@ export const proxiesUseTheirConfiguration: Check = ofMesh(
     /** By proxy. A changed cluster takes effect with its endpoints. */
     const timeouts = new Map<NodeId, number>()
     const streaks = new Map<NodeId, { readonly host: NodeId; readonly odds: number }>()
-    /** By proxy: the times of its clock at which the requests to hosts may end without an answer. */
-    const deadlines = new Map<NodeId, WeakMap<object, number>>()
+    /** By proxy and request: the timeout, and both clocks at the arrival. */
+    const arrivals = new Map<NodeId, WeakMap<object, { timeout: number; at: number; clock: number }>>()
     const clockOf = (proxy: NodeId): number => run.nodes.find(({ id }) => id === proxy)!.monotonic!()
     return {
       arrives(request, { to }) {
         if (request.type !== 'get') return undefined
-        if (!deadlines.has(to)) deadlines.set(to, new WeakMap())
-        deadlines.get(to)!.set(request, clockOf(to) + (timeouts.get(to) ?? 0))
+        if (!arrivals.has(to)) arrivals.set(to, new WeakMap())
+        arrivals.get(to)!.set(request, { timeout: timeouts.get(to) ?? 0, at: run.now(), clock: clockOf(to) })
         return undefined
       },
       asks(request, { from, to }) {
@@ -121,8 +121,15 @@ export const proxiesUseTheirConfiguration: Check = ofMesh(
         const { status } = answer as WebAnswer
         if (status === 'refused' && config.routes?.[config.listeners?.[request.port] ?? ''])
           return `${proxy} refused a connection, although it has a listener and a route`
-        const left = status === 504 ? Math.floor(deadlines.get(proxy)!.get(request)! - clockOf(proxy)) : 0
-        return left > 0 && `${proxy} answered 504 ${left} ms before its timeout`
+        if (status !== 504) return undefined
+        const { timeout, at, clock } = arrivals.get(proxy)!.get(request)!
+        const waited = run.now() - at
+        const hasDrifted = Math.abs(clockOf(proxy) - clock - waited) > 0.01
+        return (
+          !hasDrifted &&
+          waited < timeout - 1 &&
+          `${proxy} answered 504 after ${Math.round(waited)} ms, although its timeout is ${timeout} ms`
+        )
       },
     }
   },

@@ -15,7 +15,7 @@ interface Released {
 
 /** What users have asked for. */
 class Commands {
-  readonly releases: Released[] = [{ version: 'v1', steps: [100], isAccepted: true }]
+  readonly releases: Released[] = [{ version: 'v1', steps: [], isAccepted: true }]
   /** The timeouts that may be in effect; undefined before the first confirmed change. */
   timeouts: number[] | undefined
 
@@ -32,7 +32,7 @@ class Commands {
     if (request.type === 'tune') this.timeouts = [request.timeout]
     if (request.type === 'release' && answer === false) this.releases.pop()
     if (request.type === 'release' && answer === true) last.isAccepted = true
-    if (request.type === 'abort' && last.steps.length > 0 && this.releases.length > 1) last.aborted = 'surely'
+    if (request.type === 'abort' && last.steps.length > 0) last.aborted = 'surely'
   }
 
   /** Returns the last accepted release, and later ones without an answer. */
@@ -84,10 +84,10 @@ export const routesFollowCommands = (pause: number): Check =>
       const isEarly = (proxy: NodeId): boolean => run.now() - (last.accepted.get(proxy) ?? Infinity) < pause
       const behind = release === last.release && proxies.find(isEarly)
       if (behind) return `${behind} has not had the last step for ${pause} ms`
-      const share = isBack ? 100 : release.steps.shift()
+      const share = isBack ? 100 : (release.steps.shift() ?? 100)
       const isRight = ({ cluster, percent }: Weight): boolean =>
-        percent === (cluster === release.version ? share : 100 - share!)
-      return !route.every(isRight) && `the next share of ${release.version} is ${share ?? 100} %`
+        percent === (cluster === release.version ? share : 100 - share)
+      return !route.every(isRight) && `the next share of ${release.version} is ${share} %`
     }
 
     return {
