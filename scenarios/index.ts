@@ -77,6 +77,7 @@ export {
 } from '../protocols/load-balancer/scenarios.js'
 export { heartbeats, swim } from '../protocols/failure-detection/scenarios.js'
 export {
+  orchestratorAutoscaling,
   orchestratorControlPlaneOutage,
   orchestratorCronJobs,
   orchestratorDrain,

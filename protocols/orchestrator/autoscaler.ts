@@ -46,7 +46,7 @@ export class Autoscaler extends ClusterController {
   }
 
   /** Returns the highest recommendation of the last minutes, so that a short pause stops no pods. */
-  private stabilized({ name, replicas }: Scaled, recommended: number): number {
+  protected stabilized({ name, replicas }: Scaled, recommended: number): number {
     const now = this.env.uptime()
     const before = this.recommendations.get(name) ?? [{ at: now, replicas }]
     const recent = before.filter(({ at }) => now - at < autoscalerTimes.stabilization)

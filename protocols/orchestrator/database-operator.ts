@@ -34,10 +34,15 @@ export class DatabaseOperator extends Follower {
   }
 
   protected async tearDown(database: Database): Promise<void> {
-    await this.env.sleep(STOP)
+    await this.stop()
     for (const part of this.partsOf(database)) if (!(await this.isRemoved(part))) return
     const { kind, name, uid } = database
     await this.api.remove({ kind, name, uid, now: true })
+  }
+
+  /** Waits until a database has stopped. */
+  protected stop(): Promise<void> {
+    return this.env.sleep(STOP)
   }
 
   /** Returns the parts of a database with their uids. A later database with the same name has others. */

@@ -28,6 +28,7 @@ export {
   silentMachinesAreLeft,
 } from './outage-invariants.js'
 export * from './update-invariants.js'
+export * from './rules/index.js'
 export { controllerTrial, type ControllerTrialOptions } from './trial/controller-trial.js'
 export { Declarations, type UserRequests, withFields } from './trial/declarations.js'
 export type { TrialChange, TrialObjects } from './trial/outcome.js'

@@ -90,7 +90,7 @@ export const staleUpdatesAreRefused: Check = ofAnswers<KubeObject, Change>(
   },
 )
 
-/** Checks that the answers to watches contain each change, in order. A server that does not know a change must answer 410. @public */
+/** Checks that the answers to watches contain each change once, in order. A server that does not know a change must answer 410. @public */
 export const watchesHaveNoGaps: Check = ofAnswers<WatchQuery, Changes>('watches-have-no-gaps', (run) => {
   const written = changesIn(run)
   return ({ service, caller, method, input, result }) => {
@@ -100,7 +100,10 @@ export const watchesHaveNoGaps: Check = ofAnswers<WatchQuery, Changes>('watches-
       .slice(input.since, revision)
       .filter(({ object }) => input.kinds.includes(object.kind))
     const missing = expected.find((change, n) => changes[n]?.revision !== change.revision)
-    if (missing === undefined) return undefined
+    if (missing === undefined)
+      return changes.length > expected.length || revision < input.since
+        ? `${service} sent ${caller} changes that are not between revision ${input.since} and ${revision}`
+        : undefined
     return `${service} sent ${caller} the changes from revision ${input.since} to ${revision} without ${missing.revision}: ${nameOf(missing.object)}`
   }
 })

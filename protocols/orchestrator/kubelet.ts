@@ -51,12 +51,16 @@ export const kubeletTimes = {
 /** The number of failed probes after which a pod is no longer ready. */
 const FAILURES = 3
 
+/** The results of the probes of a `flaky` pod, which repeat. */
+const FLAKY = [true, false, false, true, false, false, false]
+
 /** A running pod. */
 interface Container {
   readonly pod: Pod
   isStarted: boolean
   isStopping: boolean
   ready: boolean
+  probes: number
   failures: number
 }
 
@@ -79,10 +83,14 @@ export class Kubelet extends Follower {
 
   protected async sync(): Promise<void> {
     const pods = this.objects.all('Pod').filter(({ node }) => node === this.env.id)
-    // Somebody has removed the object of a running pod by force.
+    this.stopOthers(pods)
+    for (const pod of pods) await this.reconcile(pod)
+  }
+
+  /** Stops pods whose objects somebody has removed by force. */
+  protected stopOthers(pods: readonly Pod[]): void {
     for (const uid of this.containers.keys())
       if (!pods.some((pod) => pod.uid === uid)) this.containers.delete(uid)
-    for (const pod of pods) await this.reconcile(pod)
   }
 
   private async reconcile(pod: Pod): Promise<void> {
@@ -109,7 +117,7 @@ export class Kubelet extends Follower {
   // Pods.
 
   private run(pod: Pod): void {
-    const container = { pod, isStarted: false, isStopping: false, ready: false, failures: 0 }
+    const container = { pod, isStarted: false, isStopping: false, ready: false, probes: 0, failures: 0 }
     this.containers.set(pod.uid, container)
     this.env.setTimer(`probe ${pod.uid}`, kubeletTimes.startup)
     if (pod.stateful) this.write(container)
@@ -119,7 +127,7 @@ export class Kubelet extends Follower {
     const { pod } = container
     container.isStarted = true
     this.env.setTimer(`probe ${pod.uid}`, kubeletTimes.probe)
-    const isReady = await this.isReady(pod)
+    const isReady = await this.isReady(pod, container.probes++)
     container.failures = isReady ? 0 : container.failures + 1
     const ready = isReady || (container.ready && container.failures < FAILURES)
     if (ready === container.ready) return
@@ -127,9 +135,9 @@ export class Kubelet extends Follower {
     this.env.setTimer('sync', 0)
   }
 
-  /** Asks a pod whether it can serve requests. Revisions whose name begins with `bad` never can. */
-  protected async isReady({ revision }: Pod): Promise<boolean> {
-    return !revision.startsWith('bad')
+  /** Asks a pod whether it can serve requests. Revisions whose name begins with `bad` never can, and `flaky` ones at times. */
+  protected async isReady({ revision }: Pod, probe = 0): Promise<boolean> {
+    return revision.startsWith('flaky') ? FLAKY[probe % FLAKY.length] : !revision.startsWith('bad')
   }
 
   /** Begins the end of a pod. It still serves requests during its preStop hook, because proxies learn of its deletion later. */

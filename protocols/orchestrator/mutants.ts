@@ -11,6 +11,8 @@ import { NodeLifecycle } from './node-lifecycle.js'
 import type { Change, KubeObject, ObjectOf, ObjectRef } from './objects.js'
 import { StatefulSetController } from './stateful-sets.js'
 import { maintenanceMutants } from './maintenance/mutants.js'
+import { clusterMutants } from './rules/cluster-mutants.js'
+import { serviceMutants } from './rules/service-mutants.js'
 import { trialMutants } from './trial/mutants.js'
 import { mutantsOf } from '../common/mutants-of.js'
 
@@ -222,7 +224,8 @@ export const orchestratorMutants: readonly Mutant[] = [
       lifecycle: class extends NodeLifecycle {
         protected override async evict(node: string): Promise<void> {
           for (const pod of this.objects.all('Pod'))
-            if (pod.node === node) await this.api.remove({ kind: 'Pod', name: pod.name, now: true })
+            if (pod.node === node)
+              await this.api.remove({ kind: 'Pod', name: pod.name, uid: pod.uid, now: true })
         }
       },
     },
@@ -279,5 +282,7 @@ export const orchestratorMutants: readonly Mutant[] = [
     },
   ),
   ...maintenanceMutants,
+  ...clusterMutants,
+  ...serviceMutants,
   ...trialMutants,
 ]

@@ -40,7 +40,7 @@ export class NodeLifecycle extends ClusterController {
       if (now - since >= nodeTimes.toleration) await this.evict(name)
   }
 
-  private isSilent(name: string, now: number): boolean {
+  protected isSilent(name: string, now: number): boolean {
     const seen = this.renewals.get(name) ?? { renewals: -1, at: now }
     this.renewals.set(name, seen)
     return now - seen.at > nodeTimes.grace

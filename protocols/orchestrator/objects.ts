@@ -162,7 +162,9 @@ export class ObjectMap {
   }
 
   all<K extends Kind>(kind: K): readonly ObjectOf<K>[] {
-    return this.snapshot([kind]).objects as unknown as readonly ObjectOf<K>[]
+    const found: KubeObject[] = []
+    for (const object of this.objects.values()) if (object.kind === kind) found.push(object)
+    return found as unknown as readonly ObjectOf<K>[]
   }
 
   /** Returns the objects of some kinds. Default: all. */

@@ -1,9 +1,11 @@
 import type { Check, MessageView, RunView } from 'seedbed'
 import type { ServiceRequest } from 'seedbed/protocols/service'
-import { changesAfter, ofChanges } from './invariants.js'
+import type { ListQuery } from './api-server.js'
+import { ofChanges } from './invariants.js'
 import type { VolumeWrite } from './kubelet.js'
+import { electionTimes } from './leader-election.js'
 import { nodeTimes } from './node-lifecycle.js'
-import { type Change, type KubeObject, ObjectMap, type ObjectOf } from './objects.js'
+import type { Change, KubeObject, ObjectMap, ObjectOf, ObjectRef } from './objects.js'
 
 /**
  * Checks that each volume has one writer at a time: a pod writes only after the last write of its predecessor with the same name. It reads the
@@ -31,48 +33,57 @@ export const onePodPerIdentity: Check = {
   },
 }
 
-/** The requests that change objects. */
-const writes = ['create', 'update', 'remove']
-
 /**
- * Checks that the controllers of one process act at a time: a process changes nothing after another one has become the leader. Kubernetes promises this only while
- * processes are not paused and clocks run at the same rate.
+ * Checks that the controllers of one process act at a time: a process takes the lead only when the lease of its predecessor has ended, and sends
+ * requests only during its own. Kubernetes promises this only while processes are not paused and clocks run at the same rate.
  * @public
  */
 export const oneActingLeader: Check = {
   name: 'one-acting-leader',
-  monitor() {
-    const objects = new ObjectMap()
+  monitor(run) {
     const candidates = new Set<string>()
+    let lease = { holder: '', until: -Infinity }
+    const renewals = ofChanges('renewals', () => ({ object }) => {
+      if (object.kind !== 'Leadership') return undefined
+      const { holder, until } = lease
+      lease = { holder: object.holder, until: run.now() + electionTimes.lease }
+      return (
+        object.holder !== holder &&
+        run.now() < until &&
+        `${object.holder} took the lead, although the lease of ${holder} lasts until ${until} ms`
+      )
+    })
     return {
-      wrote(node) {
-        for (const change of changesAfter(objects, node)) objects.apply(change)
-        const leader = objects.get('Leadership', 'controllers')
-        if (leader !== undefined) candidates.add(nodeOf(leader))
-        return undefined
-      },
+      ...renewals.monitor(run),
       sent({ from, kind, body }: MessageView<Partial<ServiceRequest> | null | undefined>) {
-        const leader = objects.get('Leadership', 'controllers')
-        if (kind !== 'request' || leader === undefined || !candidates.has(from) || nodeOf(leader) === from)
+        if (kind !== 'request' || from.startsWith('api')) return undefined
+        const input = body?.input as Partial<ListQuery & ObjectRef> | undefined
+        if ((input?.kind ?? input?.kinds?.[0]) === 'Leadership') return void candidates.add(from)
+        if (!candidates.has(from) || (lease.holder.startsWith(`${from}/`) && run.now() <= lease.until))
           return undefined
-        const { method = '', input } = body ?? {}
-        const object = input as KubeObject
-        if (!writes.includes(method) || object.kind === 'Leadership') return undefined
-        return `${from} sent ${method} ${object.kind} ${object.name}, although ${nodeOf(leader)} was the leader`
+        return `${from} sent ${body?.method} ${input?.kind ?? 'for its controllers'}, although the last lease is that of ${lease.holder} until ${lease.until} ms`
       },
     }
   },
 }
-
-const nodeOf = ({ holder }: ObjectOf<'Leadership'>): string => holder.split('/')[0]
 
 /** Follows the leases in the store. */
 class Witnesses {
   /** By machine: when another machine renewed its lease first after the last renewal of this one, ms. Infinity if none has. */
   readonly silentSince = new Map<string, number>()
 
+  /** By machine: its last renewal, and the silence that this has ended. */
+  private readonly ended = new Map<string, { readonly at: number; readonly since: number }>()
+
+  /** Returns for how long a machine has been silent. A renewal in the last second may have crossed a decision of the controller. */
+  silenceOf(machine: string, now: number): number {
+    const ended = this.ended.get(machine)
+    return now - (ended && now - ended.at < 1_000 ? ended.since : (this.silentSince.get(machine) ?? Infinity))
+  }
+
   read({ object }: Change, now: number): void {
     if (object.kind !== 'Lease') return
+    this.ended.set(object.name, { at: now, since: this.silentSince.get(object.name) ?? Infinity })
     for (const [machine, since] of this.silentSince)
       if (machine !== object.name && since === Infinity) this.silentSince.set(machine, now)
     this.silentSince.set(object.name, Infinity)
@@ -99,7 +110,7 @@ export const evictionsNeedAWitness: Check = ofChanges('evictions-need-a-witness'
     witnesses.read(change, run.now())
     const pod = evicted(change.object, before)
     if (pod === undefined) return undefined
-    const silence = run.now() - (witnesses.silentSince.get(pod.node!) ?? Infinity)
+    const silence = witnesses.silenceOf(pod.node!, run.now())
     if (silence >= nodeTimes.toleration) return undefined
     return `${pod.name} was evicted from ${pod.node}, although no other machine had reported ${nodeTimes.toleration} ms before`
   }
@@ -124,7 +135,9 @@ export const silentMachinesAreLeft: Check = ofChanges('silent-machines-are-left'
       steadyFrom = now
     if (object.kind !== 'Lease') return undefined
     const startsNow = startsOf(run, witnesses)
-    if (now - last > STEADY || starts !== startsNow) steadyFrom = now
+    // Nothing is evicted while more than two machines are silent.
+    const silent = [...witnesses.silentSince.values()].filter((since) => now - since > STEADY).length
+    if (now - last > STEADY || starts !== startsNow || silent > 2) steadyFrom = now
     ;[last, starts] = [now, startsNow]
     for (const [machine, since] of witnesses.silentSince) {
       if (now - Math.max(since, steadyFrom) <= EVICTED) continue

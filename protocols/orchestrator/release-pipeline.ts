@@ -104,7 +104,7 @@ export class CanaryPipeline implements Process<ErrorReport> {
   }
 
   /** Watches the errors of a revision for a time. */
-  private async isGood(revision: string, old: string): Promise<boolean> {
+  protected async isGood(revision: string, old: string): Promise<boolean> {
     for (let time = 0; time < WATCH; time += REPORT) {
       await this.env.sleep(REPORT)
       const [one, other] = [this.counts.get(revision), this.counts.get(old)]

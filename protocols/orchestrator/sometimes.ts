@@ -84,3 +84,21 @@ export const jobFailed: Sometimes = sometimes('a job that needs a second pod', (
     },
   }
 })
+
+/** A step of the autoscaler downwards. */
+export const replicasReduced: Sometimes = sometimes('a deployment that gets fewer replicas', () => {
+  const objects = new ObjectMap()
+  return {
+    wrote(node) {
+      let found = false
+      for (const change of changesAfter(objects, node)) {
+        const { object } = change
+        found ||=
+          object.kind === 'Deployment' &&
+          object.replicas < (objects.get('Deployment', object.name)?.replicas ?? 0)
+        objects.apply(change)
+      }
+      return found
+    },
+  }
+})

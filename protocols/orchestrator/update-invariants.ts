@@ -1,10 +1,16 @@
 import type { Check, MessageView, NodeView, RunView } from 'seedbed'
 import { ofChanges, settles } from './invariants.js'
 import type { ObjectMap, ObjectOf } from './objects.js'
-import { rollingLimits } from './rolling-limits.js'
 
 const podsOf = (objects: ObjectMap, app: string): readonly ObjectOf<'Pod'>[] =>
   objects.all('Pod').filter((pod) => pod.app === app && !pod.deleting)
+
+/** Returns the most pods and the fewest ready ones. It does not use `rollingLimits`, so that a mistake there shows. */
+function boundsOf({ replicas, maxSurge = 25, maxUnavailable = 25 }: ObjectOf<'Deployment'>) {
+  const most = Math.ceil((replicas * (100 + maxSurge)) / 100)
+  const least = Math.ceil((replicas * (100 - maxUnavailable)) / 100)
+  return { most, least: least === most ? least - 1 : least }
+}
 
 /** Checks that an update never has more pods than allowed. Pods that are being deleted do not count. @public */
 export const podsStayWithinSurge: Check = ofChanges('pods-stay-within-surge', () => ({ object }, before) => {
@@ -12,11 +18,11 @@ export const podsStayWithinSurge: Check = ofChanges('pods-stay-within-surge', ()
   const deployment = before.get('Deployment', object.app)
   if (deployment === undefined) return undefined
   const count = podsOf(before, object.app).length + 1
-  const most = deployment.replicas + rollingLimits(deployment).surge
+  const { most } = boundsOf(deployment)
   return count > most && `${object.app} had ${count} pods, although at most ${most} are allowed`
 })
 
-/** Checks that a deployment deletes no pod that it needs: enough others must be ready. @public */
+/** Checks that a deployment deletes no pod that it needs: enough others must be ready, unless it has `recreate`. @public */
 export const enoughPodsAreAvailable: Check = ofChanges(
   'enough-pods-are-available',
   () =>
@@ -24,9 +30,9 @@ export const enoughPodsAreAvailable: Check = ofChanges(
       const pod = object.kind === 'Pod' ? before.get('Pod', object.name) : undefined
       if (pod === undefined || !pod.ready || pod.deleting || !object.deleting) return undefined
       const deployment = before.get('Deployment', pod.app)
-      if (deployment === undefined) return undefined
+      if (deployment === undefined || deployment.recreate) return undefined
       const left = podsOf(before, pod.app).filter(({ ready }) => ready).length - 1
-      const least = deployment.replicas - rollingLimits(deployment).unavailable
+      const { least } = boundsOf(deployment)
       return left < least && `${pod.name} was deleted: ${left} pods were ready, and at least ${least} must be`
     },
 )

@@ -17,7 +17,7 @@ export class CronJobController extends Follower {
 
   protected async sync(): Promise<void> {
     for (const cronJob of this.objects.all('CronJob')) {
-      const time = cronJob.suspended ? undefined : this.nextTime(cronJob)
+      const time = this.isSuspended(cronJob) ? undefined : this.nextTime(cronJob)
       if (time === undefined) continue
       const [, name] = partsOf(cronJob.name)
       const started = await this.api.create({
@@ -30,6 +30,10 @@ export class CronJobController extends Follower {
       })
       if (this.exists(started)) await this.api.update({ ...cronJob, last: time })
     }
+  }
+
+  protected isSuspended({ suspended }: CronJob): boolean {
+    return suspended
   }
 
   /** Returns whether a job exists after the request to create it. After a crash, it may have existed before. */
@@ -69,22 +73,26 @@ export class JobController extends Follower {
   }
 
   private async run(job: Job): Promise<void> {
-    const { retries, backOff, longestBackOff } = jobLimits
-    const isComplete = await this.runPod()
+    const { retries } = jobLimits
+    const isComplete = await this.runPod(job)
     const failures = job.failures + (isComplete ? 0 : 1)
     const state = isComplete ? 'complete' : failures > retries ? 'failed' : 'running'
     const written = await this.api.update({ ...job, failures, state })
     if (written.ok && state === 'running') {
-      await this.env.sleep(Math.min(backOff * 2 ** (failures - 1), longestBackOff))
+      await this.env.sleep(this.backOff(failures))
       return this.run(written.value.object as Job)
     }
     this.running.delete(job.uid)
   }
 
-  /** Runs one pod. Returns whether it succeeds. */
-  protected async runPod(): Promise<boolean> {
+  protected backOff(failures: number): number {
+    return Math.min(jobLimits.backOff * 2 ** (failures - 1), jobLimits.longestBackOff)
+  }
+
+  /** Runs one pod. Returns whether it succeeds, which it never does if the name of the job contains `broken`. */
+  protected async runPod({ name }: Job): Promise<boolean> {
     await this.env.sleep(2_000)
-    return this.env.random('jobs').chance(0.9)
+    return this.env.random('jobs').chance(0.9) && !name.includes('broken')
   }
 }
 
@@ -98,10 +106,13 @@ export class GarbageCollector extends Follower {
   }
 
   protected async sync(): Promise<void> {
-    for (const job of this.objects.all('Job'))
-      if (!this.hasOwner(job)) await this.api.remove({ kind: 'Job', name: job.name, uid: job.uid })
+    for (const job of this.objects.all('Job')) if (!this.hasOwner(job)) await this.remove(job)
     // Kinds arrive separately, so after a start a job may be seen before its owner.
     this.known = new Set(this.objects.all('CronJob').map(({ uid }) => uid))
+  }
+
+  protected async remove({ kind, name, uid }: Job): Promise<void> {
+    await this.api.remove({ kind, name, uid })
   }
 
   /** Looks for an unknown owner by its name, in the namespace of the job. */

@@ -34,7 +34,7 @@ export class Drainer implements Process {
   }
 
   /** Evicts all pods of a machine. Returns whether there were none. */
-  private async isEmptied(machine: NodeId): Promise<boolean> {
+  protected async isEmptied(machine: NodeId): Promise<boolean> {
     const found = await this.api.list({ kinds: ['Pod'] })
     if (!found.ok) return false
     const pods = (found.value.objects as readonly ObjectOf<'Pod'>[]).filter(({ node }) => node === machine)

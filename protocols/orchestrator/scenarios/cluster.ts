@@ -1,5 +1,20 @@
-import { type Fault, type Workload } from 'seedbed'
-import { controllerManager, type Kind, type Manifest, orchestratorApi, orchestratorStore } from '../index.js'
+import { type Check, type Fault, type Workload } from 'seedbed'
+import {
+  apiInvariants,
+  clientsAskRightly,
+  controllerManager,
+  type Kind,
+  listsAreFresh,
+  type Manifest,
+  oneActingLeader,
+  orchestratorApi,
+  orchestratorStore,
+  partsReactInTime,
+  podsFollowTheirDeployment,
+  podsGetAFittingMachine,
+  probesDecideReadiness,
+  writesKeepTheirConditions,
+} from '../index.js'
 
 /** Calls at random times. The first pods start within 10 s. */
 export const calls = (operations: number): Workload => ({
@@ -9,6 +24,24 @@ export const calls = (operations: number): Workload => ({
     ),
   probe: () => null,
 })
+
+/** The rules for API servers and their clients. */
+export const apiChecks: readonly Check[] = [
+  ...apiInvariants,
+  listsAreFresh,
+  writesKeepTheirConditions,
+  clientsAskRightly,
+]
+
+/** The rules for each cluster with machines. */
+export const clusterChecks: readonly Check[] = [
+  ...apiChecks,
+  oneActingLeader,
+  podsFollowTheirDeployment,
+  podsGetAFittingMachine,
+  probesDecideReadiness,
+  partsReactInTime,
+]
 
 /** The machines of a cluster. */
 export const machines = ['node-1', 'node-2', 'node-3', 'node-4'] as const

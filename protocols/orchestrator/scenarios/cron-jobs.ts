@@ -1,17 +1,20 @@
 import { at, type Fault, type Nemesis, onlyFaults, scenario, seconds, services, uniform } from 'seedbed'
 import {
-  apiInvariants,
   CronJobController,
   cronJobsRun,
   cronTimesHaveJobs,
   GarbageCollector,
   JobController,
+  jobsBackOff,
+  jobsFollowTheirSchedule,
+  jobsRunInTime,
   orchestratorApi,
   orchestratorStore,
   orphansDisappear,
   ownedJobsAreKept,
 } from '../index.js'
 import { jobFailed } from '../sometimes.js'
+import { apiChecks } from './cluster.js'
 
 /** The time between two jobs, ms. Kubernetes allows one minute or more. */
 const PERIOD = 5_000
@@ -19,7 +22,17 @@ const PERIOD = 5_000
 const backup = { kind: 'CronJob', name: 'shop/backup', period: PERIOD, suspended: false } as const
 const report = { ...backup, name: 'shop/report' } as const
 
-/** Users suspend a cron job for long, and delete and create the other one. Controllers and an API server restart. */
+/** All its pods fail. */
+const broken = {
+  kind: 'Job',
+  name: 'shop/broken',
+  owner: { name: 'backup', uid: 'shop/backup#1' },
+  time: 0,
+  failures: 0,
+  state: 'running',
+} as const
+
+/** Users suspend a cron job for long, and delete and create the other one. Controllers and an API server restart, and answers are lost. */
 const changes: Nemesis = ({ random, duration }) => {
   const command = (ms: number, name: string, given: object): Fault => ({
     at: ms,
@@ -35,6 +48,13 @@ const changes: Nemesis = ({ random, duration }) => {
   ]
   for (let ms = random.int(40_000, 100_000); ms < duration; ms += random.int(100_000, 300_000)) {
     faults.push(command(ms, 'delete', report), command(ms + random.int(1_000, 30_000), 'create', report))
+    // The collector may miss the time without an owner.
+    if (random.chance(0.3))
+      faults.push(
+        at(ms - 1_000)
+          .crash('collector')
+          .lasting(32_000),
+      )
     faults.push(
       at(ms + random.int(30_000, 80_000))
         .crash(random.pick(['cron', 'jobs', 'collector']))
@@ -42,6 +62,12 @@ const changes: Nemesis = ({ random, duration }) => {
     )
   }
   faults.push(at(random.int(0, duration)).crash('api-2').lasting(20_000))
+  // The controllers do not learn whether their requests have succeeded.
+  faults.push(
+    at(random.int(0, duration - 20_000))
+      .oneWay(['api-1', 'api-2'], [random.pick(['cron', 'jobs'])])
+      .lasting(random.int(3_000, 8_000)),
+  )
   return faults.filter((fault) => fault.at < duration).sort((one, other) => one.at - other.at)
 }
 
@@ -55,7 +81,7 @@ export const orchestratorCronJobs = scenario({
   parameters: { seconds: 700 },
   build: ({ seconds: length }) => ({
     servers: services({
-      store: orchestratorStore({ manifests: [backup, report] }),
+      store: orchestratorStore({ manifests: [backup, report, broken] }),
       'api-1': orchestratorApi(),
       'api-2': orchestratorApi(),
       cron: CronJobController,
@@ -64,11 +90,14 @@ export const orchestratorCronJobs = scenario({
     }),
     network: { latency: uniform(1, 10) },
     faults: changes,
-    faultModel: onlyFaults('crash'),
+    faultModel: onlyFaults('crash', 'partitions'),
     schedules: false,
     duration: seconds(length),
     checks: [
-      ...apiInvariants,
+      ...apiChecks,
+      jobsFollowTheirSchedule,
+      jobsBackOff,
+      jobsRunInTime,
       ownedJobsAreKept,
       cronTimesHaveJobs,
       orphansDisappear(seconds(30)),

@@ -1,19 +1,20 @@
 import { at, type Fault, type Nemesis, onlyFaults, scenario, seconds, services, uniform } from 'seedbed'
 import {
-  apiInvariants,
   appsAreComplete,
   CapacityScheduler,
   controllerManager,
   Drainer,
+  drainsAreComplete,
   drainsEnd,
   enoughPodsAreAvailable,
   kubelet,
   machinesAreNotOvercommitted,
   orchestratorApi,
   podsAreAccepted,
+  podsAreAdmitted,
 } from '../index.js'
 import { podEvicted } from '../sometimes.js'
-import { apply, controlPlane, machines } from './cluster.js'
+import { apply, clusterChecks, controlPlane, machines } from './cluster.js'
 
 /** The number of pods of a machine. */
 const CAPACITY = 3
@@ -21,8 +22,15 @@ const CAPACITY = 3
 /** Users drain machines, and release revisions of `reports`, which do not work. They correct it in the end. */
 const maintenance: Nemesis = ({ random, duration }) => {
   const faults: Fault[] = []
-  for (let ms = random.int(30_000, 60_000); ms < duration; ms += random.int(60_000, 100_000))
+  for (let ms = random.int(30_000, 60_000); ms < duration; ms += random.int(10_000, 100_000))
     faults.push({ at: ms, fault: 'operate', node: 'drainer', command: 'drain', given: random.pick(machines) })
+  // Requests of the drainer and of the scheduler get no answer.
+  if (faults.length > 0 && random.chance(0.5))
+    faults.push(
+      at(faults[0].at + random.int(100, 3_000))
+        .crash(random.pick(['api-1', 'api-2']))
+        .lasting(6_000),
+    )
   if (random.chance(0.7))
     for (let ms = random.int(30_000, 60_000); ms < duration; ms += random.int(20_000, 60_000))
       faults.push(apply(ms, 'api-1', 'Deployment', 'reports', `bad${ms}`))
@@ -76,10 +84,12 @@ export const orchestratorDrain = scenario({
       schedules: false,
       duration: seconds(length),
       checks: [
-        ...apiInvariants,
+        ...clusterChecks,
         machinesAreNotOvercommitted,
         podsAreAccepted,
         enoughPodsAreAvailable,
+        podsAreAdmitted('webhook'),
+        drainsAreComplete,
         drainsEnd(seconds(120)),
         appsAreComplete(seconds(240)),
       ],

@@ -1,3 +1,4 @@
+import { orchestratorAutoscaling } from './autoscaling.js'
 import { orchestratorControlPlaneOutage } from './outage.js'
 import { orchestratorCronJobs } from './cron-jobs.js'
 import { orchestratorDrain } from './drain.js'
@@ -7,6 +8,7 @@ import { orchestratorTimeTravel } from './time-travel.js'
 import { orchestratorTrial } from './trial.js'
 
 export {
+  orchestratorAutoscaling,
   orchestratorControlPlaneOutage,
   orchestratorCronJobs,
   orchestratorDrain,
@@ -25,4 +27,5 @@ export const orchestratorScenarios = [
   orchestratorStrategies,
   orchestratorDrain,
   orchestratorCronJobs,
+  orchestratorAutoscaling,
 ] as const

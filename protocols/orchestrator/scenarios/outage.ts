@@ -10,24 +10,28 @@ import {
   uniform,
 } from 'seedbed'
 import {
-  apiInvariants,
   appsAreComplete,
   evictionsNeedAWitness,
   kubelet,
-  oneActingLeader,
+  machinesGetTheirTime,
+  membersAreReplacedInOrder,
   onePodPerIdentity,
+  podsStayWithinSurge,
   silentMachinesAreLeft,
 } from '../index.js'
 import { podEvicted } from '../sometimes.js'
-import { apply, controlPlane, machines } from './cluster.js'
+import { apply, clusterChecks, controlPlane, machines } from './cluster.js'
 
-/** The length of an episode with one kind of trouble, ms. */
+/** The length of an episode, ms. */
 const EPISODE = 600_000
 
 const controlPlaneNodes = ['store', 'api-1', 'api-2', 'controllers-1', 'controllers-2'] as const
 
-/** Each returns the faults of an episode that begins at `ms`. */
-const episodes: readonly ((ms: number, random: RandomStream) => readonly Fault[])[] = [
+/** Returns the faults of a trouble that begins at `ms`. */
+type Trouble = (ms: number, random: RandomStream) => readonly Fault[]
+
+/** Each fills an episode. */
+const longTroubles: readonly Trouble[] = [
   function apiServersDown(ms, random) {
     const long = random.int(60_000, 500_000)
     return [
@@ -53,6 +57,39 @@ const episodes: readonly ((ms: number, random: RandomStream) => readonly Fault[]
   },
   function machineDown(ms, random) {
     return [at(ms).crash(random.pick(machines)).lasting(random.int(300_000, 500_000))]
+  },
+  function twoMachinesDown(ms, random) {
+    return random
+      .shuffle(machines)
+      .slice(2)
+      .map((machine) => at(ms).crash(machine).lasting(random.int(400_000, 500_000)))
+  },
+  function mostMachinesDown(ms, random) {
+    const [last, ...others] = random.shuffle(machines).slice(1)
+    const length = random.pick([90_000, 450_000])
+    return [
+      at(ms).crash(last).lasting(520_000),
+      ...others.map((machine) => at(ms).crash(machine).lasting(length)),
+    ]
+  },
+]
+
+/** The time between two short troubles, ms. */
+const SHORT = 110_000
+
+/** All of them fit into one episode. */
+const shortTroubles: readonly Trouble[] = [
+  function answersAreLost(ms, random) {
+    return [
+      apply(ms, 'api-1', 'Deployment', 'web', `v${ms}`),
+      at(ms + random.int(30, 60))
+        .oneWay(['api-1', 'api-2'], ['controllers-1', 'controllers-2'])
+        .lasting(4_000),
+      apply(ms, 'api-1', 'StatefulSet', 'db', `v${ms}`),
+      at(ms + random.int(0, 20_000))
+        .oneWay(['api-1', 'api-2'], [random.pick(machines)])
+        .lasting(random.int(10_000, 40_000)),
+    ]
   },
   function machineRestartsDuringUpdate(ms, random) {
     const lagging = random.pick(['api-1', 'api-2'])
@@ -92,9 +129,11 @@ const episodes: readonly ((ms: number, random: RandomStream) => readonly Fault[]
 /** One episode every 10 minutes. */
 const outages: Nemesis = ({ random, duration }) => {
   const count = Math.floor(duration / EPISODE)
-  return Array.from({ length: count }, (_, n) =>
-    random.pick(episodes)(n * EPISODE + random.int(40_000, 60_000), random),
-  ).flat()
+  return Array.from({ length: count }, (_, n) => {
+    const ms = n * EPISODE + random.int(40_000, 60_000)
+    if (random.chance(0.7)) return random.pick(longTroubles)(ms, random)
+    return random.shuffle(shortTroubles).flatMap((trouble, k) => trouble(ms + k * SHORT, random))
+  }).flat()
 }
 
 /**
@@ -122,11 +161,13 @@ export const orchestratorControlPlaneOutage = scenario({
     schedules: false,
     duration: seconds(length),
     checks: [
-      ...apiInvariants,
-      oneActingLeader,
+      ...clusterChecks,
+      podsStayWithinSurge,
       onePodPerIdentity,
       evictionsNeedAWitness,
       silentMachinesAreLeft,
+      machinesGetTheirTime,
+      membersAreReplacedInOrder,
       appsAreComplete(seconds(300)),
     ],
     sometimes: [podEvicted],

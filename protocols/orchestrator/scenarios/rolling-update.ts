@@ -10,7 +10,6 @@ import {
   uniform,
 } from 'seedbed'
 import {
-  apiInvariants,
   appsAreComplete,
   constantLoadKeepsReplicas,
   enoughPodsAreAvailable,
@@ -21,7 +20,7 @@ import {
   somePodsStayReady,
 } from '../index.js'
 import { deletedPodCalled } from '../sometimes.js'
-import { apply, calls, controlPlane, machines } from './cluster.js'
+import { apply, calls, clusterChecks, controlPlane, machines } from './cluster.js'
 
 /** Users roll out new revisions. Some do not work, and are replaced. A process of the control plane may crash, and the database may be slow. */
 const rollouts: Nemesis = ({ random, duration }) => {
@@ -40,6 +39,8 @@ const rollouts: Nemesis = ({ random, duration }) => {
         `${random.chance(0.2) ? 'bad' : 'v'}${n}`,
       ),
     )
+  const updates = faults.map((fault) => fault.at)
+  faults.push(apply(random.int(20_000, duration), 'api-2', 'Deployment', 'admin', 'v2'))
   faults.push(apply(duration - 1, 'api-1', 'Deployment', 'web', 'last'))
   if (random.chance(0.5)) {
     const begin = random.int(20_000, duration - 60_000)
@@ -47,7 +48,12 @@ const rollouts: Nemesis = ({ random, duration }) => {
   }
   if (random.chance(0.5))
     faults.push(
-      at(random.int(10_000, duration - 20_000))
+      // The first requests of an update are under way after about 50 ms.
+      at(
+        updates.length > 0 && random.chance(0.6)
+          ? random.pick(updates) + random.int(30, 90)
+          : random.int(10_000, duration - 20_000),
+      )
         .crash(random.pick(['controllers-1', 'controllers-2', 'api-1', 'api-2']))
         .lasting(random.int(2_000, 10_000)),
     )
@@ -63,13 +69,17 @@ export const orchestratorRollingUpdate = scenario({
   name: 'orchestrator-rolling-update',
   summary:
     'Kubernetes: requests during rolling updates, with proxies that learn late which pods are being deleted',
-  parameters: { replicas: 4, clients: 3, operations: 60, preStop: 5_000, proxyDelay: 1_000, seconds: 180 },
+  parameters: { replicas: 5, clients: 3, operations: 60, preStop: 5_000, proxyDelay: 1_000, seconds: 180 },
   build: ({ replicas, clients, operations, preStop, proxyDelay, seconds: length }) => {
     const autoscale = { load: 50 * replicas, target: 50 }
     const machine = kubelet({ preStop, database: 'database' })
     return {
       servers: services({
-        ...controlPlane([{ kind: 'Deployment', name: 'web', replicas, revision: 'v1', autoscale }]),
+        ...controlPlane([
+          { kind: 'Deployment', name: 'web', replicas, revision: 'v1', autoscale },
+          // A single pod needs a surge.
+          { kind: 'Deployment', name: 'admin', replicas: 1, revision: 'v1' },
+        ]),
         database: () => ({ serve: () => 'a row' }),
         ...Object.fromEntries(machines.map((name) => [name, machine])),
       }),
@@ -84,7 +94,7 @@ export const orchestratorRollingUpdate = scenario({
       schedules: false,
       duration: seconds(length),
       checks: [
-        ...apiInvariants,
+        ...clusterChecks,
         podsStayWithinSurge,
         enoughPodsAreAvailable,
         somePodsStayReady,

@@ -10,18 +10,20 @@ import {
   uniform,
 } from 'seedbed'
 import {
-  apiInvariants,
+  appsAreComplete,
+  CanaryPipeline,
+  enoughPodsAreAvailable,
   kubelet,
   type Manifest,
   MeasuredKubelet,
   noRequestIsRefused,
   podsStayWithinSurge,
   proxyClient,
-  CanaryPipeline,
+  releasesAreJudged,
   somePodsStayReady,
 } from '../index.js'
 import { releaseWithdrawn } from '../sometimes.js'
-import { calls, controlPlane, machines } from './cluster.js'
+import { apply, calls, clusterChecks, controlPlane, machines } from './cluster.js'
 
 /** Ways to replace the pods of a deployment. */
 const strategies = {
@@ -30,6 +32,8 @@ const strategies = {
   'rolling-without-sleep': { preStop: 0 },
   canary: { canaries: 1 },
 } as const
+
+const worker: Manifest = { kind: 'Deployment', name: 'worker', replicas: 2, revision: 'v1', recreate: true }
 
 /** The time between two releases, ms. */
 const RELEASES = 90_000
@@ -40,7 +44,10 @@ const releases: Nemesis = ({ random, duration }) => {
   const first = random.pick(['v', 'wrong'])
   for (let ms = random.int(25_000, 35_000), n = 2; ms < duration; ms += RELEASES, n++) {
     const quality = n % 2 === 0 ? first : first === 'v' ? 'wrong' : 'v'
-    faults.push({ at: ms, fault: 'operate', node: 'pipeline', command: 'release', given: `${quality}${n}` })
+    faults.push(
+      { at: ms, fault: 'operate', node: 'pipeline', command: 'release', given: `${quality}${n}` },
+      apply(ms, 'api-1', 'Deployment', 'worker', `v${n}`),
+    )
   }
   return faults
 }
@@ -54,7 +61,7 @@ export const orchestratorStrategies = scenario({
   name: 'orchestrator-strategies',
   summary: 'Kubernetes: releases by several strategies, half of them with a mistake that only requests show',
   parameters: {
-    strategy: 'rolling',
+    strategy: 'canary',
     replicas: 4,
     maxSurge: 25,
     maxUnavailable: 25,
@@ -93,7 +100,8 @@ export const orchestratorStrategies = scenario({
     }
     return {
       servers: services({
-        ...controlPlane([web]),
+        // A worker must never run in two revisions, so it has outages.
+        ...controlPlane(tolerated ? [web, worker] : [web]),
         pipeline: (env: Env) => new CanaryPipeline(env, canaries),
         ...Object.fromEntries(machines.map((name) => [name, machine])),
       }),
@@ -104,7 +112,10 @@ export const orchestratorStrategies = scenario({
       schedules: false,
       duration: seconds(length),
       checks: [
-        ...apiInvariants,
+        ...clusterChecks,
+        enoughPodsAreAvailable,
+        releasesAreJudged('web', canaries),
+        appsAreComplete(seconds(120)),
         podsStayWithinSurge,
         recovers({ within: seconds(60) }),
         ...(tolerated ? [] : [somePodsStayReady, noRequestIsRefused]),

@@ -10,15 +10,16 @@ import {
   uniform,
 } from 'seedbed'
 import {
-  apiInvariants,
   databaseOperator,
   databasesAreComplete,
+  databasesEndInOrder,
   deletedDatabasesDisappear,
   liveVolumesAreKept,
   orchestratorApi,
   orchestratorStore,
 } from '../index.js'
 import { wentBackInTime } from '../sometimes.js'
+import { apiChecks } from './cluster.js'
 
 /**
  * Users delete a database and create it again. In the meantime an API server may lose its connection to the store, and the operator may
@@ -82,8 +83,9 @@ export const orchestratorTimeTravel = scenario({
     schedules: false,
     duration: seconds(length),
     checks: [
-      ...apiInvariants,
+      ...apiChecks,
       liveVolumesAreKept,
+      databasesEndInOrder(2_000),
       databasesAreComplete(seconds(60)),
       deletedDatabasesDisappear(seconds(60)),
     ],

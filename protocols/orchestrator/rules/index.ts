@@ -1,0 +1,7 @@
+export * from './api.js'
+export * from './duties.js'
+export * from './jobs.js'
+export * from './machines.js'
+export * from './pods.js'
+export * from './releases.js'
+export * from './scaling.js'
