@@ -20,7 +20,8 @@ export const replicasFollowTheLoad: Check = ofChanges('replicas-follow-the-load'
   const loads = new Map<string, { readonly load: number; readonly from: number; until: number }[]>()
   return ({ object }, before) => {
     if (object.kind !== 'Deployment' || object.autoscale === undefined) return undefined
-    const [{ name, replicas, autoscale }, now] = [object, run.now()]
+    const { name, replicas, autoscale } = object
+    const now = run.now()
     const { load, target, hasBehavior } = autoscale
     const history = loads.get(name) ?? []
     loads.set(name, history)

@@ -25,13 +25,19 @@ import {
 import { releaseWithdrawn } from '../sometimes.js'
 import { apply, calls, clusterChecks, controlPlane, machines } from './cluster.js'
 
+interface Strategy {
+  readonly recreate?: boolean
+  readonly preStop?: number
+  readonly canaries?: number
+}
+
 /** Ways to replace the pods of a deployment. */
-const strategies = {
+const strategies: Readonly<Record<string, Strategy>> = {
   recreate: { recreate: true },
   rolling: {},
   'rolling-without-sleep': { preStop: 0 },
   canary: { canaries: 1 },
-} as const
+}
 
 const worker: Manifest = { kind: 'Deployment', name: 'worker', replicas: 2, revision: 'v1', recreate: true }
 
@@ -81,13 +87,7 @@ export const orchestratorStrategies = scenario({
     seconds: length,
     tolerated,
   }) => {
-    const {
-      recreate = false,
-      preStop = 5_000,
-      canaries = replicas,
-    }: { readonly recreate?: boolean; readonly preStop?: number; readonly canaries?: number } = strategies[
-      strategy
-    ]
+    const { recreate = false, preStop = 5_000, canaries = replicas } = strategies[strategy]
     const machine = kubelet({ preStop }, MeasuredKubelet)
     const web: Manifest = {
       kind: 'Deployment',
