@@ -48,7 +48,7 @@ export const ofRequests = <Q>(
   },
 })
 
-/** What proxies and hosts have confirmed. */
+/** The updates and commands that proxies and hosts have confirmed. */
 export class Confirmations {
   /** By proxy: its present connection. */
   readonly connections = new Map<NodeId, string>()

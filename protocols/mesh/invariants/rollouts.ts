@@ -13,7 +13,7 @@ interface Released {
   aborted?: 'maybe' | 'surely'
 }
 
-/** What users have asked for. */
+/** The commands of users so far. */
 class Commands {
   readonly releases: Released[] = [{ version: 'v1', steps: [], isAccepted: true }]
   /** The timeouts that may be in effect; undefined before the first confirmed change. */
@@ -78,7 +78,7 @@ export const routesFollowCommands = (pause: number): Check =>
       const before = last.release ?? release
       const isBack = releases.indexOf(release) < releases.indexOf(before)
       if (release !== before && !before.aborted && (isBack || before.steps.length > 0))
-        return `nobody has aborted ${before.version}`
+        return `${before.version} was not aborted`
       const rest = route.find(({ cluster }) => isBack || cluster !== release.version)
       if (rest && !commands.mayBeStable(rest.cluster)) return `${rest.cluster} is not the stable version`
       const isEarly = (proxy: NodeId): boolean => run.now() - (last.accepted.get(proxy) ?? Infinity) < pause

@@ -76,7 +76,7 @@ export const releaseMutants: readonly Mutant[] = [
   mutant(
     {
       name: 'values-not-copied',
-      summary: 'programs read the new column, although nobody has copied the old values into it',
+      summary: 'programs read the new column, although the old values were not copied into it',
       source: 'M. Fowler, "ParallelChange" (2014)',
       caughtBy: 'releases-go-step-by-step',
       difficulty: 'd0',

@@ -15,7 +15,7 @@ const REACTION = 8_000
  */
 export const partsReactInTime: Check = inTime('parts-react-in-time', function* (objects) {
   const version = objects.get('Leadership', 'controllers')?.resourceVersion ?? 0
-  yield { text: `nobody renewed version ${version} of the leadership`, within: electionTimes.deadline }
+  yield { text: `version ${version} of the leadership was not renewed`, within: electionTimes.deadline }
   const [nodes, pods] = [objects.all('Node'), objects.all('Pod')]
   const hasRoom = nodes.some(({ ready, capacity }) => ready && capacity === undefined)
   for (const node of nodes) yield* ofMachine(node, pods, objects)

@@ -42,6 +42,16 @@ const recreations: Nemesis = ({ random, duration }) => {
           .partition(['store'], [server])
           .lasting(random.int(20_000, 40_000)),
       )
+    // Both servers forget their changes, so a watch must begin again.
+    if (random.chance(0.25))
+      faults.push(
+        at(ms - 200)
+          .crash(server)
+          .lasting(100),
+        at(ms + 1_000)
+          .crash(other)
+          .lasting(100),
+      )
     const down = random.int(1_000, 5_000)
     if (random.chance(0.5))
       faults.push(
@@ -57,6 +67,24 @@ const recreations: Nemesis = ({ random, duration }) => {
       )
   }
   return faults
+}
+
+/** An API server stops following the store between the creation of a database and that of its parts. The operator restarts after its deletion. */
+const shortLife: Nemesis = ({ random, duration }) => {
+  if (duration < 60_000 || random.chance(0.5)) return []
+  const ms = random.int(0, duration - 40_000)
+  const [lagging, node] = random.shuffle(['api-1', 'api-2'])
+  const given = { kind: 'Database', name: 'users', size: 1 }
+  return [
+    { at: ms, fault: 'operate', node, command: 'create', given },
+    at(ms + random.int(15, 25))
+      .partition(['store'], [lagging])
+      .lasting(30_000),
+    { at: ms + 3_000, fault: 'operate', node, command: 'delete', given },
+    at(ms + 10_000)
+      .crash('operator')
+      .lasting(1_000),
+  ]
 }
 
 /**
@@ -78,7 +106,7 @@ export const orchestratorTimeTravel = scenario({
       operator: databaseOperator({ firstRead }),
     }),
     network: { latency: uniform(1, 10) },
-    faults: [recreations, nemesis({ only: ['crash'], most: 3 })],
+    faults: [recreations, shortLife, nemesis({ only: ['crash'], most: 3 })],
     faultModel: onlyFaults('crash', 'partitions', 'latency'),
     schedules: false,
     duration: seconds(length),
