@@ -180,7 +180,7 @@ export function runCommand(done: (exit: Exit) => void): Command {
         const part = shard === undefined ? undefined : await readShard(shard)
         const { prepare } = await import('./prepare.js')
         const job = await prepare(scenario, options)
-        optimiseLater()
+        if (budget === undefined && (seeds ?? DEFAULT_SEEDS) <= DEFAULT_SEEDS) optimiseLater()
         if (options.verify) {
           const { verifySeeds } = await import('./verify.js')
           done(await verifySeeds(job, seed ?? from ?? 0, seed === undefined ? (seeds ?? DEFAULT_SEEDS) : 1))
