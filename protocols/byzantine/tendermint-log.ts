@@ -15,6 +15,10 @@ export const blockOf = (message: Signed): string | null =>
 export const shown = (message: Signed): string =>
   `${message.type} for ${blockOf(message) ?? 'no block'} in round ${message.round} of height ${message.height}`
 
+/** A Byzantine leader may propose one block with two valid rounds. */
+const contentOf = (message: Signed): string =>
+  `${message.type} ${message.round} ${blockOf(message)}${message.type === 'proposal' ? ` ${message.validRound}` : ''}`
+
 /** Counts the messages of one height for checks, which must not rely on the counting of the servers. */
 export class Tally {
   readonly messages: Signed[] = []
@@ -32,14 +36,14 @@ export class Tally {
   ) {}
 
   has(message: Signed): boolean {
-    return this.signers.has(`${message.type} ${message.round} ${blockOf(message)}`, message.signer)
+    return this.signers.has(contentOf(message), message.signer)
   }
 
   add(message: Signed): void {
     if (this.has(message)) return
     const { type, round, signer } = message
     this.messages.push(message)
-    const equal = this.signers.add(`${type} ${round} ${blockOf(message)}`, signer)
+    const equal = this.signers.add(contentOf(message), signer)
     this.signers.add(`${type} ${round}`, signer)
     this.signers.add(round, signer)
     if (round > this.joined && this.isJoined(round)) this.joined = round

@@ -64,7 +64,7 @@ export class MessagesOfHeight {
 
   add(message: Signed): void {
     const { type, round, signer, block } = message
-    const id = typeof block === 'string' || block === null ? block : block.id
+    const id = type === 'proposal' ? `${block.id} ${message.validRound}` : block
     const key = `${type} ${round} ${signer} ${id}`
     if (this.known.has(key)) return
     this.known.add(key)
