@@ -6,7 +6,7 @@ import type { NameMessage, NameNodeOptions, NameRequest } from './name-node.js'
 
 /**
  * Checks that each stamp is given out once, and is on the disk of the name node before. Otherwise two generations may have one stamp. The
- * stamps and the length in the record of a file never decrease, and the name node answers only what it has stored.
+ * stamps and the length in the record of a file never decrease, and the name node stores a pipeline before it accepts it.
  * @public
  */
 export const stampsAreStored: Check = {

@@ -102,7 +102,8 @@ export class NameNode implements Process {
     if (record === undefined || !this.mayWrite(request.writer, record)) return null
     if (request.type === 'stamp') return this.nextStamp(record)
     const { type, stamp, replicas, length } = request
-    if (stamp !== record.lastStamp || !this.isSafe(replicas)) return null
+    // A late copy of a request may arrive after its client has closed the file and opened it again.
+    if (stamp !== record.lastStamp || length < record.length || !this.isSafe(replicas)) return null
     this.log.commit({ ...record, stamp, replicas, length, writer: type === 'close' ? null : record.writer })
     return 'done'
   }

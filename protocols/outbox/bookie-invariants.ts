@@ -36,7 +36,7 @@ export const fencesHold: Check = {
   },
 }
 
-/** What a bookie has answered. */
+/** The answers of a bookie so far. */
 interface Answered {
   /** Its entries, as `ledger/entry`. */
   readonly stored: Set<string>

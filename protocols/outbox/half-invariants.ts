@@ -50,7 +50,7 @@ export const reportsAreTrue: Check = {
   },
 }
 
-/** What the broker has done about a half message. */
+/** The check-backs for a half message. */
 interface Questions {
   /** The earliest time for a check-back, by the broker's clock, ms. */
   readonly from: number

@@ -173,7 +173,7 @@ const eventTime: EventTime = { size: 500, outOfOrderness: 100 }
 /** The time after which a source without records is idle, ms. */
 const IDLE = 500
 
-/** Leaves out the events of each source for a while, so that one is idle, then both are, and both return. */
+/** Leaves out the events of each source for a while, so that first one source is idle, and then both sources. */
 const withPauses = (workload: Workload): Workload => ({
   ...workload,
   draw(site) {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { at, type Env, type Fault, run } from 'seedbed'
 import type { FileOperation } from 'seedbed/protocols/file-system'
 import { DataNode, type DataRequest, type ReplicaEntry } from '../data-node.js'
-import { nameNode } from '../name-node.js'
+import { NameNode, nameNode } from '../name-node.js'
 import { fileSystemDeadWriter } from '../scenarios.js'
 
 describe('a writer that dies', () => {
@@ -80,4 +80,24 @@ it('a name node refuses a minimum above the number of replicas', () => {
   expect(() => nameNode({ dataNodes: ['data-1'], replication: 1, minReplication: 2 })).toThrow(
     'found 2; expected a number from 1 to 1',
   )
+})
+
+it('a late copy of a pipeline does not shorten a file that its client has opened again', () => {
+  const replicas = ['data-1', 'data-2']
+  const env = {
+    disk: { append() {}, flush() {} },
+    uptime: () => 0,
+    random: () => ({ shuffle: () => replicas }),
+  }
+  const limits = { replication: 2, minReplication: 2, softLimit: 1, hardLimit: 1, deadAfter: 1 }
+  const node = new NameNode(env as unknown as Env, { dataNodes: replicas, ...limits })
+  const lease = { file: 'f', writer: 'c1' }
+  const pipeline = { ...lease, type: 'pipeline', stamp: 1, replicas, length: 0 } as const
+  node.serve({ ...lease, type: 'open' })
+  node.serve({ ...lease, type: 'stamp' })
+  expect(node.serve(pipeline)).toBe('done')
+  node.serve({ ...pipeline, type: 'close', length: 2 })
+  node.serve({ ...lease, type: 'open' })
+  expect(node.serve(pipeline)).toBeNull()
+  expect(node.serve({ type: 'locate', file: 'f' })).toMatchObject({ length: 2 })
 })
