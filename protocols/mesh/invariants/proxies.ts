@@ -92,7 +92,10 @@ export const proxiesUseTheirConfiguration: Check = ofMesh(
       arrives(request, { to }) {
         if (request.type !== 'get') return undefined
         if (!arrivals.has(to)) arrivals.set(to, new WeakMap())
-        arrivals.get(to)!.set(request, { timeout: timeouts.get(to) ?? 0, at: run.now(), clock: clockOf(to) })
+        // A duplicated request has the time of its first copy.
+        const first = arrivals.get(to)!.get(request)
+        const timeout = Math.min(timeouts.get(to) ?? 0, first?.timeout ?? Infinity)
+        arrivals.get(to)!.set(request, { at: run.now(), clock: clockOf(to), ...first, timeout })
         return undefined
       },
       asks(request, { from, to }) {
