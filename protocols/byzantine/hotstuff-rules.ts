@@ -102,7 +102,10 @@ class HotStuffRules extends HotStuffLog {
     const { view } = this.held
     if (this.known.view > view || (this.stored?.voted ?? 0) >= view) return undefined
     const isSafe = (id: string): boolean => (this.tree.get(id)?.justify.view ?? -1) >= this.locked
-    return this.proposals.get(view)?.every(isSafe) && `has a safe proposal in view ${view}, and does not vote`
+    return (
+      this.proposals.get(view)?.every(isSafe) &&
+      `has a safe proposal in view ${view}, and has stored no vote for it`
+    )
   }
 
   protected override crashed(): Finding {

@@ -19,7 +19,7 @@ export const stepsWaitForConfirmations: Check = ofMesh('steps-wait-for-confirmat
       if (request.number <= before) return `${from} sent ${to} the number ${request.number} after ${before}`
       const wrong =
         request.type === 'run' ? earlyStop(request, confirmed) : earlyUpdate(request, confirmed, hosts)
-      return wrong && `${from} told ${to} to ${wrong}`
+      return wrong && `${from} asked ${to} to ${wrong}`
     },
   }
 })
