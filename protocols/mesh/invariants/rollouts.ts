@@ -15,41 +15,39 @@ interface Released {
 
 /** The commands of users so far. */
 class Commands {
-  readonly releases: Released[] = [{ version: 'v1', steps: [], isAccepted: true }]
+  readonly asked: Released[] = [{ version: 'v1', steps: [], isAccepted: true }]
   /** The timeouts that may be in effect; undefined before the first confirmed change. */
   timeouts: number[] | undefined
 
   arrives(request: MeshMessage): undefined {
-    const { releases } = this
+    const { asked } = this
     if (request.type === 'tune') this.timeouts?.push(request.timeout)
     if (request.type === 'release')
-      releases.push({ version: request.version, steps: [...request.steps], isAccepted: false })
+      asked.push({ version: request.version, steps: [...request.steps], isAccepted: false })
     if (request.type === 'abort') for (const release of this.current()) release.aborted ??= 'maybe'
   }
 
   answers(request: MeshMessage, answer: unknown): undefined {
-    const last = this.releases.at(-1)!
+    const last = this.asked.at(-1)!
     if (request.type === 'tune') this.timeouts = [request.timeout]
-    if (request.type === 'release' && answer === false) this.releases.pop()
+    if (request.type === 'release' && answer === false) this.asked.pop()
     if (request.type === 'release' && answer === true) last.isAccepted = true
     if (request.type === 'abort' && last.steps.length > 0) last.aborted = 'surely'
   }
 
   /** Returns the last accepted release, and later ones without an answer. */
   current(): readonly Released[] {
-    return this.releases.slice(this.releases.findLastIndex(({ isAccepted }) => isAccepted))
+    return this.asked.slice(this.asked.findLastIndex(({ isAccepted }) => isAccepted))
   }
 
   /** Returns the last release of one of these versions. */
   newest(versions: readonly string[]): Released | undefined {
-    return this.releases.findLast(({ version }) => versions.includes(version))
+    return this.asked.findLast(({ version }) => versions.includes(version))
   }
 
   /** Returns whether a version may get the requests that no canary gets. */
   mayBeStable(version: string): boolean {
-    return this.releases.some(
-      (one) => one.version === version && !one.steps.length && one.aborted !== 'surely',
-    )
+    return this.asked.some((one) => one.version === version && !one.steps.length && one.aborted !== 'surely')
   }
 }
 
@@ -74,9 +72,9 @@ export const routesFollowCommands = (pause: number): Check =>
     }
 
     const mistakeIn = (route: readonly Weight[], release: Released): string | false => {
-      const { releases } = commands
+      const { asked } = commands
       const before = last.release ?? release
-      const isBack = releases.indexOf(release) < releases.indexOf(before)
+      const isBack = asked.indexOf(release) < asked.indexOf(before)
       if (release !== before && !before.aborted && (isBack || before.steps.length > 0))
         return `${before.version} was not aborted`
       const rest = route.find(({ cluster }) => isBack || cluster !== release.version)
@@ -142,9 +140,9 @@ function unfinished(
   confirmed: Confirmations,
   proxies: readonly NodeId[],
 ): string | undefined {
-  const { releases, timeouts } = commands
-  const oldest = releases.findLastIndex(({ isAccepted, aborted }) => isAccepted && !aborted)
-  const wanted = releases.slice(Math.max(0, oldest)).filter(({ aborted }) => aborted !== 'surely')
+  const { asked, timeouts } = commands
+  const oldest = asked.findLastIndex(({ isAccepted, aborted }) => isAccepted && !aborted)
+  const wanted = asked.slice(Math.max(0, oldest)).filter(({ aborted }) => aborted !== 'surely')
   const [version] = routedBy(confirmed.configOf(proxies[0]))
   if (!wanted.some((one) => one.version === version))
     return `${proxies[0]} sent requests to ${version ?? 'no version'}, and not to ${wanted.at(-1)?.version}`

@@ -173,6 +173,13 @@ export const votesInOwnTerm: Check = reportedLast({
   },
 })
 
+/** A vote, with the time of the voter's own clock. */
+interface Vote {
+  readonly at: number
+  readonly incarnation: number
+  readonly to: string
+}
+
 /**
  * Checks that a follower that grants its vote waits for a whole election timeout before it starts an election itself (§5.2, Figure 2, Rules
  * for Followers). Otherwise, it competes with the candidate that it has just elected. The check reads the messages and the clock of the voter.
@@ -185,22 +192,24 @@ export const votersWait = ({ timeout }: { readonly timeout: number }): Check =>
     name: 'voters-wait',
     monitor: ({ nodes }: RunView) => {
       const servers = new Map(nodes.map((node) => [node.id, node]))
-      /** The last vote of each server, by its own clock. */
-      const votes = new Map<
-        string,
-        { readonly at: number; readonly incarnation: number; readonly to: string }
-      >()
+      /** The first arrival of each request for a vote. A slow disk delays the reply, but not the timer. */
+      const requests = new Map<string, Vote>()
+      /** The last vote of each server. */
+      const votes = new Map<string, Vote | undefined>()
       /** The last term in which each server has started an election, or a pre-vote. */
       const started = new Map<string, number>()
       return {
-        received({ to, body }: MessageView<RaftMessage | undefined>) {
+        received({ from, to, body }: MessageView<RaftMessage | undefined>) {
           if (body?.type === 'timeoutNow') votes.delete(to)
+          if (body?.type !== 'requestVote') return
+          const node = servers.get(to)!
+          const key = `${to} ${from} ${body.term}`
+          if (requests.get(key)?.incarnation !== node.incarnation)
+            requests.set(key, { at: node.monotonic!(), incarnation: node.incarnation, to: from })
         },
         sent({ from, to, body }: MessageView<RaftMessage | undefined>) {
-          if (body?.type === 'requestVoteReply' && body.voteGranted) {
-            const node = servers.get(from)!
-            votes.set(from, { at: node.monotonic!(), incarnation: node.incarnation, to })
-          }
+          if (body?.type === 'requestVoteReply' && body.voteGranted)
+            votes.set(from, requests.get(`${from} ${to} ${body.term}`))
           if (body?.type !== 'requestVote' && body?.type !== 'preVote') return undefined
           // A pre-vote uses up no term: the election that follows it is the same one.
           const term = body.type === 'preVote' ? body.term : body.term - 1

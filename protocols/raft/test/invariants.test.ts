@@ -10,6 +10,7 @@ import {
   stateMachineSafety,
   steadyLeader,
   termMonotone,
+  votersWait,
   type LogEntry,
   type RaftView,
 } from 'seedbed/protocols/raft'
@@ -286,4 +287,24 @@ describe('the invariants of Figure 3', () => {
       expect(monitor.changed?.(client)).toBeUndefined()
     }
   })
+})
+
+it.each([
+  [150, undefined],
+  [
+    140,
+    'n1 started an election 140 ms after it had voted for n2, and should have waited for at least 150 ms',
+  ],
+])('a voter waits from the request on, even if a slow disk delays its reply: %i ms', (election, message) => {
+  let now = 0
+  const place = { id: 'n1', role: 'server', incarnation: 1, version: 0 }
+  const voter = { ...place, up: true, process: {}, readDisk: () => [], monotonic: () => now }
+  const monitor = votersWait({ timeout: 150 }).monitor({ nodes: [voter], now: () => now })
+  const toCandidate = { from: 'n1', to: 'n2', kind: 'message' } as const
+  monitor.received!({ from: 'n2', to: 'n1', kind: 'message', body: { type: 'requestVote', term: 2 } })
+  now = 100
+  monitor.sent!({ ...toCandidate, body: { type: 'requestVoteReply', term: 2, voteGranted: true } })
+  now = election
+  monitor.sent!({ ...toCandidate, body: { type: 'requestVote', term: 3 } })
+  expect((monitor.end!({ history: [], faults: {} }) as { message?: string }).message).toBe(message)
 })
