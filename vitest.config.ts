@@ -17,8 +17,11 @@ const alias = [
 /** What oxlint, tsc and dependency-cruiser must refuse, and what exports must say. */
 const rules = ['test/architecture.test.ts', 'test/exports.test.ts']
 
+/** Playwright makes Node track all promises until the process ends. That slows later runs, and disables the light watch of the guard. */
+const inBrowser = 'studio/test/studio.test.ts'
+
 /** Short files that run for long. Where vitest knows no times yet it begins with large files: these would end on one core, the other idle. */
-const slow = /\/(raft\/test\/family|e2e\/sim-test)\.test\.ts$/
+const slow = /\/(studio|sim-test)\.test\.ts$/
 
 class SlowOnesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -53,7 +56,7 @@ export default defineConfig({
           name: 'unit',
           tags,
           include: ['{test,protocols,scenarios,studio}/**/*.test.ts'],
-          exclude: ['test/e2e/**', ...rules],
+          exclude: ['test/e2e/**', inBrowser, ...rules],
           // Files share a process, as scenarios do in a campaign: what one of them leaves behind fails another.
           // Loading the library anew for each cost more than most of them.
           isolate: false,
@@ -62,6 +65,11 @@ export default defineConfig({
           // A busy machine is no reason to fail: no test is timed.
           testTimeout: 240_000,
         },
+      },
+      {
+        resolve: { alias },
+        plugins: [constantImports, pictureOfReports],
+        test: { name: 'browser', tags, include: [inBrowser], testTimeout: 240_000 },
       },
       {
         // `npm run check:static` runs these beside oxlint and tsc.

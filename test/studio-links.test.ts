@@ -1,3 +1,4 @@
+// @module-tag long
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { afterAll, expect, it } from 'vitest'
 import { configure, run, type RunResult, type Scenario } from 'seedbed'

@@ -31,13 +31,19 @@ describe('shrink', () => {
     expect(again.code).toBe(1)
   })
 
-  it.concurrent('ends at the limit of runs, and reports that the plan may not be minimal', async () => {
-    await warm(failing('few', '--seed', '0', '--no-shrink'), cwd)
-    const file = 'few/raft-elections-votes-for-any-log-seed-0.json'
-    const [result] = objects(await warm(['shrink', file, '--runs', '5', '--out', 'five.json', '--json'], cwd))
-    expect(result).toMatchObject({ minimal: false, runs: 5, out: 'five.json' })
-    expect((await warm(['replay', result.out], cwd)).stdout).toContain('reproduced: same digest')
-  })
+  it.concurrent(
+    'ends at the limit of runs, and reports that the plan may not be minimal',
+    { tags: 'long' },
+    async () => {
+      await warm(failing('few', '--seed', '0', '--no-shrink'), cwd)
+      const file = 'few/raft-elections-votes-for-any-log-seed-0.json'
+      const [result] = objects(
+        await warm(['shrink', file, '--runs', '5', '--out', 'five.json', '--json'], cwd),
+      )
+      expect(result).toMatchObject({ minimal: false, runs: 5, out: 'five.json' })
+      expect((await warm(['replay', result.out], cwd)).stdout).toContain('reproduced: same digest')
+    },
+  )
 
   it.concurrent('continues in the same file after the time limit', { tags: 'long' }, async () => {
     await warm(failing('stopped', '--seed', '0', '--no-shrink'), cwd)

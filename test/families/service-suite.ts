@@ -15,7 +15,7 @@ const ofTheLiving = ['timeout', 'wake', 'invoke', 'complete', 'write', 'flush', 
 /** What every scenario of services passes: what a service awaits ends when its node crashes. */
 export function serviceSuite({ scenario, seeds = [0, 1, 2, 3, 4] }: ServicesUnderTest): void {
   describe(`${scenario.name}: the suite of services that wait`, { timeout: 120_000 }, () => {
-    it('has no promise that outlives a crash and acts', async () => {
+    it('has no promise that outlives a crash and acts', { tags: 'long' }, async () => {
       let crashesWhileWaiting = 0
       for (const seed of seeds) {
         const { trace } = await run(scenario, { seed, trace: true })

@@ -71,7 +71,7 @@ describe('an event of a message has the number by which a plan loses the message
   const traced = async (of: Scenario, options: Parameters<typeof run>[1]) =>
     run(of, { ...options, trace: true, outsideModel: true })
 
-  it.each([raftKv, sagaOrders, small])('in $name', async (of) => {
+  it.each([raftKv, sagaOrders, small])('in $name', { tags: 'long' }, async (of) => {
     for (const seed of [1, 2, 3]) {
       const { plan, trace } = await traced(of, { seed })
       const messages = [...trace!].filter(({ n, at }) => n !== undefined && at < 1_000)

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { checkLinearizability, explain } from '../../../src/check/index.js'
 import { historyLines, readHistory } from '../../../src/history/index.js'
