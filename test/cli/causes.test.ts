@@ -22,6 +22,18 @@ it('finds two causes of one kind among innocent branches', () => {
   expect(groups.find(({ suspect }) => suspect === first)!.runs).toHaveLength(first.runs)
 })
 
+it('joins a branch that only selects the symptom of another', () => {
+  const root = branch('root', 0.3)
+  const [one, other] = [0, 1].map((rest) => all.filter((run) => root.ran[run] && run % 2 === rest))
+  const inner = {
+    place: 'inner',
+    ran: Uint8Array.from(all, (run) => Number(one.includes(run))),
+    runs: one.length,
+  }
+  const groups = groupByCause([one, other], [...innocent, root, inner], RUNS)
+  expect(groups).toEqual([{ suspect: root, runs: [...one, ...other] }])
+})
+
 it('suspects nothing if failures have no branch in common, and keeps their kinds apart', () => {
   const kinds = [0, 1].map((rest) => all.filter((run) => run % 7 === rest))
   expect(groupByCause(kinds, innocent, RUNS)).toEqual(kinds.map((runs) => ({ runs })))

@@ -31,6 +31,8 @@ const PRICE_OF_RATE = 2
 const FEWEST_FAILURES = 0.3
 /** The number of promising branches that are fitted exactly in each step. */
 const TRIED = 4
+/** If this share of the runs of a suspect fails, it needs no other cause. */
+const SUFFICIENT = 0.9
 const FITTING_ROUNDS = 25
 /** The shares of a kind for which a new branch is tried as the cause. */
 const SHARES = [0.1, 0.3, 0.6, 0.9, 0.99]
@@ -114,12 +116,14 @@ function promising(kinds: readonly Runs[], branches: readonly Branch[], model: M
 }
 
 /** Assigns each failure to the executed branch with the highest rate for its kind. */
-function groupsOf(kinds: readonly Runs[], { rates }: Model, common: Branch): Group[] {
+function groupsOf(kinds: readonly Runs[], { suspects, rates }: Model, common: Branch): Group[] {
+  const roots = rootsOf(suspects, kinds.flat())
   const groups = new Map<Branch | Runs, { suspect?: Branch; runs: number[] }>()
   for (const [i, kind] of kinds.entries()) {
     const likely = [...rates[i]].sort(([, one], [, other]) => other - one)
     for (const run of kind) {
-      const [suspect] = likely.find(([{ ran }]) => ran[run])!
+      const [branch] = likely.find(([{ ran }]) => ran[run])!
+      const suspect = roots.get(branch) ?? branch
       const key = suspect === common ? kind : suspect
       const group = groups.get(key) ?? { ...(suspect !== common && { suspect }), runs: [] }
       groups.set(key, group)
@@ -127,6 +131,16 @@ function groupsOf(kinds: readonly Runs[], { rates }: Model, common: Branch): Gro
     }
   }
   return [...groups.values()]
+}
+
+/** Finds suspects that run only together with a suspect that nearly always fails. They select its symptom, and are no causes of their own. */
+function rootsOf(suspects: readonly Branch[], failed: Runs): ReadonlyMap<Branch, Branch | undefined> {
+  const sufficient = suspects
+    .filter(({ ran, runs }) => sum(failed, (run) => ran[run]) >= SUFFICIENT * runs)
+    .sort((one, other) => other.runs - one.runs)
+  const rootOf = (suspect: Branch): Branch | undefined =>
+    sufficient.find(({ ran }) => suspect.ran.every((executed, run) => executed <= ran[run]))
+  return new Map(suspects.map((suspect) => [suspect, rootOf(suspect)]))
 }
 
 function sum<T>(items: readonly T[], valueOf: (item: T, index: number) => number): number {
