@@ -133,18 +133,27 @@ export const reservationsLast = (hold: number): Check =>
   ofStock('reservations-last', (run) => {
     /** The monotonic time at which the stock was first active after the end of a reservation, ms. */
     const overdue = new Map<BookedOrder, number>()
+    /** The reservations that the last event has released. A slow disk makes an event last, so they are judged when the next one begins. */
+    let released: { readonly reserved: BookedOrder; readonly at: number }[] = []
+    const tooShort = (reserved: BookedOrder, node: NodeView): string | undefined => {
+      const isSameClock = reserved.incarnation === node.incarnation
+      const lasted = isSameClock ? node.monotonic!() - reserved.since : run.now() - reserved.at
+      return lasted < (isSameClock ? hold : hold * SLOWEST) - 1
+        ? `the reservation of ${reserved.order} had ended after ${lasted.toFixed(0)} ms; it lasts ${hold} ms`
+        : undefined
+    }
     return {
-      entry({ f, order }, { orders }, node) {
+      entry({ f, order }, { orders }) {
         const reserved = orders.get(order)
-        if (f !== 'released' || reserved?.f !== 'reserved' || paymentOf(run, order) === 'declined')
-          return undefined
-        const isSameClock = reserved.incarnation === node.incarnation
-        const lasted = isSameClock ? node.monotonic!() - reserved.since : run.now() - reserved.at
-        return lasted < (isSameClock ? hold : hold * SLOWEST) - 1
-          ? `the reservation of ${order} ended after ${lasted.toFixed(0)} ms; it lasts ${hold} ms`
-          : undefined
+        if (f === 'released' && reserved?.f === 'reserved' && paymentOf(run, order) !== 'declined')
+          released.push({ reserved, at: run.now() })
+        return undefined
       },
       holds({ orders }, node) {
+        const due = released.filter(({ at }) => at < run.now())
+        released = released.slice(due.length)
+        const early = due.map(({ reserved }) => tooShort(reserved, node)).find(Boolean)
+        if (early !== undefined) return early
         const now = node.monotonic!()
         for (const order of orders.values()) {
           if (order.f !== 'reserved' || order.incarnation !== node.incarnation || now - order.since <= hold)

@@ -144,8 +144,8 @@ export class SaleStock extends Service {
 
   private async expire(): Promise<void> {
     for (;;) {
-      for (const order of this.orders.values())
-        if (this.isOpen(order) && this.isOver(order)) this.enter({ f: 'released', order: order.order })
+      const expired = [...this.orders.values()].filter((order) => this.isOpen(order) && this.isOver(order))
+      for (const { order } of expired) this.enter({ f: 'released', order })
       await this.env.sleep(PAUSE)
     }
   }

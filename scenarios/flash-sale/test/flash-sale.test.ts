@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { run, scenario, services, type Env } from 'seedbed'
 import { Context, remote, Service } from 'seedbed/protocols/service'
+import { flashSale } from 'seedbed/scenarios'
 import { paymentServer } from '../payment-provider.js'
 import { type SaleOrder } from '../stock.js'
 import { stockServer, type SaleStock } from '../stock.js'
@@ -69,4 +70,8 @@ describe('the stock of a flash sale', () => {
       b: 'reserved',
     })
   })
+})
+
+it('releases no reservation early while its disk is slow', async () => {
+  expect((await run(flashSale, { seed: 1_000_140 })).violations).toEqual([])
 })
