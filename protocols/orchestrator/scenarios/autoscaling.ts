@@ -1,4 +1,4 @@
-import { at, type Fault, type Nemesis, onlyFaults, scenario, seconds, services, uniform } from 'seedbed'
+import { at, type Nemesis, onlyFaults, scenario, seconds, services, uniform } from 'seedbed'
 import {
   appsAreComplete,
   enoughPodsAreAvailable,
@@ -10,7 +10,7 @@ import {
   replicasFollowTheLoad,
 } from '../index.js'
 import { replicasReduced } from '../sometimes.js'
-import { clusterChecks, controlPlane, machines } from './cluster.js'
+import { clusterChecks, command, controlPlane, machines } from './cluster.js'
 
 /** The wanted usage of a pod, in percent. */
 const TARGET = 50
@@ -21,13 +21,6 @@ const loaded = (name: string, load: number) =>
 
 /** The load rises, wavers and falls. A user removes a pod by force, and a controller manager may crash. */
 const loads: Nemesis = ({ random, duration }) => {
-  const command = (ms: number, name: string, given: object): Fault => ({
-    at: ms,
-    fault: 'operate',
-    node: 'api-1',
-    command: name,
-    given,
-  })
   const faults = ['web', 'search'].flatMap((name) => {
     const [high, low] = [random.int(5, 9) * TARGET, random.int(1, 3) * TARGET]
     return [

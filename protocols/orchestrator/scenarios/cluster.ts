@@ -52,14 +52,18 @@ export const nodes: readonly Extract<Manifest, { kind: 'Node' }>[] = machines.ma
   ready: true,
 }))
 
-/** Makes a command of a user to an API server, which changes the revision of an application. */
-export const apply = (ms: number, node: string, kind: Kind, name: string, revision: string): Fault => ({
+/** Makes a command of a user to an API server. */
+export const command = (ms: number, name: string, given: object, node = 'api-1'): Fault => ({
   at: ms,
   fault: 'operate',
   node,
-  command: 'apply',
-  given: { kind, name, revision },
+  command: name,
+  given,
 })
+
+/** Makes a command that changes the revision of an application. */
+export const apply = (ms: number, node: string, kind: Kind, name: string, revision: string): Fault =>
+  command(ms, 'apply', { kind, name, revision }, node)
 
 /**
  * Returns the processes of the control plane, with these objects and the machines.

@@ -1,4 +1,4 @@
-import { at, type Fault, type Nemesis, onlyFaults, scenario, seconds, services, uniform } from 'seedbed'
+import { at, type Nemesis, onlyFaults, scenario, seconds, services, uniform } from 'seedbed'
 import {
   CronJobController,
   cronJobsRun,
@@ -14,7 +14,7 @@ import {
   ownedJobsAreKept,
 } from '../index.js'
 import { jobFailed } from '../sometimes.js'
-import { apiChecks } from './cluster.js'
+import { apiChecks, command } from './cluster.js'
 
 /** The time between two jobs, ms. Kubernetes allows one minute or more. */
 const PERIOD = 5_000
@@ -34,13 +34,6 @@ const broken = {
 
 /** Users suspend a cron job for long, and delete and create the other one. Controllers and an API server restart, and answers are lost. */
 const changes: Nemesis = ({ random, duration }) => {
-  const command = (ms: number, name: string, given: object): Fault => ({
-    at: ms,
-    fault: 'operate',
-    node: 'api-1',
-    command: name,
-    given,
-  })
   const suspended = random.int(10_000, 50_000)
   const faults = [
     command(suspended, 'apply', { ...backup, suspended: true }),
