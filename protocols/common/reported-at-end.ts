@@ -1,5 +1,28 @@
 import type { Check, CheckResult, Finding, Monitor, RunView } from 'seedbed'
 
+/** The functions of a monitor that judge single events. */
+type Judges = Pick<Monitor, 'sent' | 'received' | 'changed' | 'wrote'>
+
+/** Returns the same functions, but they pass their first finding to `keep` instead of ending the run. After it, they judge nothing more. */
+export function withheld(judges: Judges, keep: (finding: string) => void): Judges {
+  let hasFound = false
+  const noting =
+    <T>(judge: (event: T) => Finding) =>
+    (event: T): undefined => {
+      const finding = !hasFound && judge.call(judges, event)
+      if (!finding) return
+      hasFound = true
+      keep(finding)
+    }
+  const { sent, received, changed, wrote } = judges
+  return {
+    ...(sent && { sent: noting(sent) }),
+    ...(received && { received: noting(received) }),
+    ...(changed && { changed: noting(changed) }),
+    ...(wrote && { wrote: noting(wrote) }),
+  }
+}
+
 /** The faults that make a timer fire at another time than the one for which it was set. */
 const MOVE_TIMERS = ['pause', 'slow', 'disk-slow', 'clock-drift']
 
@@ -11,24 +34,14 @@ const MOVE_TIMERS = ['pause', 'slow', 'disk-slow', 'clock-drift']
  */
 export const reportedAtEnd = (
   name: string,
-  begin: (run: RunView) => Pick<Monitor, 'sent' | 'received' | 'changed' | 'wrote'>,
+  begin: (run: RunView) => Judges,
   { ofTimers = false } = {},
 ): Check => ({
   name,
   monitor(run) {
-    const { sent, received, changed, wrote } = begin(run)
     let message: string | undefined
-    const noting =
-      <T>(judge: (event: T) => Finding) =>
-      (event: T): undefined => {
-        const finding = message === undefined && judge(event)
-        if (finding) message = `at ${run.now()} ms, ${finding}`
-      }
     return {
-      ...(sent && { sent: noting(sent) }),
-      ...(received && { received: noting(received) }),
-      ...(changed && { changed: noting(changed) }),
-      ...(wrote && { wrote: noting(wrote) }),
+      ...withheld(begin(run), (finding) => (message = `at ${run.now()} ms, ${finding}`)),
       end: ({ faults }): CheckResult =>
         message === undefined || (ofTimers && MOVE_TIMERS.some((kind) => kind in faults))
           ? { verdict: 'pass' }

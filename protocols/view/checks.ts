@@ -2,13 +2,13 @@ import { PASS, type SometimesMonitor } from 'seedbed/check'
 import {
   type Check,
   type CheckResult,
-  type Finding,
   type Monitor,
   type NodeView,
   type RunView,
   sometimes,
   type Sometimes,
 } from 'seedbed'
+import { withheld } from '../common/reported-at-end.js'
 import { Unreadable } from './process-reader.js'
 
 /** Runs in which a check has already reported an unreadable process. Other checks would report the same. */
@@ -98,7 +98,7 @@ export function readingSometimes(name: string, monitor: (run: RunView) => Someti
 
 /**
  * Returns the same check, but it reports its violation only at the end of the run. Use it for a broken rule whose
- * consequences other checks find: they end the run first, and describe the damage.
+ * consequences other checks find: they end the run first, and describe the damage. Findings of `wrote` still end the run at once.
  * @public
  */
 export function reportedLast(check: Check): Check {
@@ -107,18 +107,13 @@ export function reportedLast(check: Check): Check {
     monitor(run) {
       const watching = check.monitor(run)
       let found: string | undefined
-      const keep = (finding: Finding): undefined => {
-        found ??= finding || undefined
-      }
-      const monitor: Monitor = {
+      return {
         ...watching,
-        ...(watching.changed && { changed: (node) => keep(watching.changed!(node)) }),
-        ...(watching.sent && { sent: (message) => keep(watching.sent!(message)) }),
-        ...(watching.received && { received: (message) => keep(watching.received!(message)) }),
+        ...withheld(watching, (finding) => (found = finding)),
+        ...(watching.wrote && { wrote: watching.wrote }),
         end: (end): CheckResult =>
           found === undefined ? (watching.end?.(end) ?? PASS) : { verdict: 'fail', message: found },
       }
-      return monitor
     },
   }
 }
