@@ -60,7 +60,7 @@ export class Tally {
     return this.signers.count(round) > (this.servers.length - 1) / 3
   }
 
-  /** Returns whether a quorum has voted: for one block, for none (null), or for anything (undefined). */
+  /** Returns whether a quorum has cast the same kind of vote. `block` selects the votes: an id, null for nil votes, or undefined to count all. */
   isQuorum(type: Vote['type'], round: number, block?: string | null): boolean {
     return (
       this.signers.count(block === undefined ? `${type} ${round}` : `${type} ${round} ${block}`) >=

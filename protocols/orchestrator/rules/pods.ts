@@ -157,7 +157,7 @@ export const membersAreReplacedInOrder: Check = ofDecisions('members-are-replace
 
 const ordinalOf = ({ name, app }: Pod): number => Number(name.slice(app.length + 1))
 
-/** Checks that one machine at a time is drained, and that a machine gets pods again only after it was empty. @public */
+/** Checks that the drainer works on one machine at a time, and empties that machine before the scheduler may use it again. @public */
 export const drainsAreComplete: Check = ofDecisions('drains-are-complete', () => {
   const emptied = new Set<NodeId>()
   return {
