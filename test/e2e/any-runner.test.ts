@@ -56,13 +56,10 @@ test('counts', () => assertPasses(counting, { seeds: 5 }))
     expect((await project.shell('node --test counting.test.js')).code).toBe(0)
   })
 
-  it(
-    'separates the failures of two scenarios with the same name, in CommonJS',
-    { tags: 'long' },
-    async () => {
-      project.write(
-        'two.test.cjs',
-        `const test = require('node:test')
+  it('separates the failures of two scenarios with the same name, in CommonJS', async () => {
+    project.write(
+      'two.test.cjs',
+      `const test = require('node:test')
 const { invariant, nemesis, scenario } = require('seedbed')
 const { assertPasses } = require('seedbed/test')
 {${counting(1)}
@@ -70,19 +67,16 @@ test('one', () => assertPasses(counting, { name: 'one' })) }
 {${counting(0)}
 test('other', (t) => assertPasses(counting, { name: 'other', skip: (reason) => t.skip(reason) })) }
 `,
-      )
-      const files = ['counting-2-seed-0.json', 'counting-3-seed-0.json']
-      // Found again, each goes into its own file.
-      for (let time = 0; time < 2; time++) {
-        const { text } = await project.shell('node --test two.test.cjs')
-        expect([...text.matchAll(/^ +file +seedbed-failures\/(.*)$/gm)].map(([, file]) => file)).toEqual(
-          files,
-        )
-        expect(replayOf(text)).toBe('run this test again: it begins with this failure')
-      }
-      expect(project.read('seedbed-failures/counting-2-seed-0.json')).toContain('more than 1')
-    },
-  )
+    )
+    const files = ['counting-2-seed-0.json', 'counting-3-seed-0.json']
+    // Found again, each goes into its own file.
+    for (let time = 0; time < 2; time++) {
+      const { text } = await project.shell('node --test two.test.cjs')
+      expect([...text.matchAll(/^ +file +seedbed-failures\/(.*)$/gm)].map(([, file]) => file)).toEqual(files)
+      expect(replayOf(text)).toBe('run this test again: it begins with this failure')
+    }
+    expect(project.read('seedbed-failures/counting-2-seed-0.json')).toContain('more than 1')
+  })
 
   it('prints a failure even if its files cannot be written, and the reason', async () => {
     project.write(
