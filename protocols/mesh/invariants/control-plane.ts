@@ -43,7 +43,7 @@ function earlyUpdate(
   const after = { ...before, ...config }
   for (const version of routedBy(after)) {
     if (!after.clusters?.some(({ name }) => name === version) || !after.endpoints?.[version])
-      return `have a route to ${version} without its cluster or its endpoints`
+      return `route requests to ${version} without its cluster or its endpoints`
     const host = hosts.find((one) => !confirmed.hosts.get(one)?.versions.includes(version))
     if (host) return `send requests to ${version}, which ${host} has not confirmed`
   }
