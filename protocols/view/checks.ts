@@ -110,7 +110,7 @@ export function reportedLast(check: Check): Check {
       return {
         ...watching,
         ...withheld(watching, (finding) => (found = finding)),
-        ...(watching.wrote && { wrote: watching.wrote }),
+        ...(watching.wrote && { wrote: (node: NodeView) => watching.wrote!(node) }),
         end: (end): CheckResult =>
           found === undefined ? (watching.end?.(end) ?? PASS) : { verdict: 'fail', message: found },
       }
