@@ -159,7 +159,10 @@ const forbidden = [
       dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'],
       // What adapters stand on is there already: a peer.
       dependencyTypesNot: ['type-only', 'npm-peer'],
-      pathNot: 'node_modules/(mnemonist|luaparse|@stdlib|@noble|@scure|bson|mingo|rfc6902)/',
+      pathNot: [
+        'node_modules/(mnemonist|luaparse|@stdlib|@noble|@scure|bson|mingo|rfc6902)/',
+        'node_modules/(cli-table3|commander|edn-data|fastest-levenshtein|lossless-json|picocolors)/',
+      ],
     },
   },
   {

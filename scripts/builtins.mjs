@@ -1,7 +1,7 @@
 import { builtinModules } from 'node:module'
 
 /**
- * Lets CommonJS packages that are bundled into an ES module `require` modules of Node, by importing these modules.
+ * Lets CommonJS packages that are bundled into an ES module `require` modules of Node. An `import` would be slower, because it reads every export.
  *
  * @type {import('esbuild').Plugin}
  */
@@ -13,7 +13,7 @@ export const builtinsPlugin = {
       kind === 'require-call' ? { path: path.replace('node:', ''), namespace: 'builtin' } : undefined,
     )
     bundler.onLoad({ filter: /.*/, namespace: 'builtin' }, ({ path }) => ({
-      contents: `export * from 'node:${path}'; export { default } from 'node:${path}'`,
+      contents: `module.exports = process.getBuiltinModule('node:${path}')`,
     }))
   },
 }

@@ -98,13 +98,13 @@ describe('the packed library in an empty project', () => {
   })
 
   it('bundles only the libraries in THIRD-PARTY-NOTICES.md', () => {
-    const noticed =
-      /^(mnemonist|obliterator|luaparse|@stdlib\/.*|@noble\/.*|@scure\/base|bson|mingo|rfc6902)$/
+    const notices = text('THIRD-PARTY-NOTICES.md')
+    const noticed = new Set(notices.replaceAll(/[`,:]|\.$/gm, ' ').split(/\s+/))
     const sources = published
       .filter((file) => file.endsWith('.map'))
       .flatMap((file) => (JSON.parse(text(file)) as { sources: string[] }).sources)
     const bundled = sources.flatMap((source) => /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(source)?.[1] ?? [])
-    expect(bundled.filter((name) => !noticed.test(name))).toEqual([])
+    expect(bundled.filter((name) => !noticed.has(name.replace(/^@stdlib\/.*/, '@stdlib/*')))).toEqual([])
   })
 
   it('names no path of the machine that built it', () => {

@@ -2,8 +2,7 @@ import { isatty } from 'node:tty'
 import { SHARE_ENV, Worker } from 'node:worker_threads'
 import { Exit } from '../exit-code.js'
 import { oneLine, safeText } from '../output/safe-text.js'
-import { overdue } from '../threads/watch.js'
-import { COMMAND, type Activity, type Given, type Known, type Report } from './supervision.js'
+import { COMMAND, overdue, type Activity, type Given, type Known, type Report } from './supervision.js'
 import { writeWhole } from './output-streams.js'
 
 /** Clears the progress line of a terminal. */

@@ -30,6 +30,11 @@ export interface Activity {
   readonly patience?: number
 }
 
+/** Returns the message about work that may never end, such as `seed 7 of shop`. */
+export function overdue(what: string, after: number, where: string): string {
+  return `seedbed: ${what} has run for ${after / 1000} s and has not ended: ${where}\n`
+}
+
 /** A message from the thread of a command to the main thread. */
 export type Report =
   | { readonly known: Known }

@@ -1,5 +1,5 @@
 import { wholeNumber } from '../options.js'
-import { supervision } from '../supervised/supervision.js'
+import { overdue, supervision } from '../supervised/supervision.js'
 import type { Crew } from './tasks.js'
 
 const DEFAULT = 30_000
@@ -13,11 +13,6 @@ const DAY = 86_400_000
 export function patience(): number {
   const { SEEDBED_PATIENCE: asked } = process.env
   return asked ? wholeNumber('SEEDBED_PATIENCE', 1, DAY)(asked) : DEFAULT
-}
-
-/** Returns the message about a run that may never end, such as `seed 7 of shop`. */
-export function overdue(what: string, after: number, where: string): string {
-  return `seedbed: ${what} has run for ${after / 1000} s and has not ended: ${where}\n`
 }
 
 /** Called with the seed that runs now, or null. Reports a seed that does not end. */
