@@ -8,14 +8,17 @@ import process from 'node:process'
 import crypto from 'node:crypto'
 import { createRequire, isBuiltin } from 'node:module'
 import { outsideHandlers } from '../kernel/guard/index.js'
+import { type GlobalName, GlobalNames } from './global-names.js'
 
 /** The global variables and process-wide settings of one program. They are in place only while its code runs. */
 export class OwnGlobals {
   private own: Properties = []
   private shared: Properties = []
-  private outside = Outside.now()
-  private keys: readonly Key[] = []
-  private ownKeys: readonly Key[] = []
+  // A full listing, so that nothing that happened before this program counts as its own.
+  private outside = Outside.list()
+  /** The global names at the end of the program's last event. */
+  private names: GlobalNames | undefined
+  private ownKeys: readonly GlobalName[] = []
   private values = settings.map(([holder, name, first]) =>
     first ? first() : (Reflect.get(holder, name) as unknown),
   )
@@ -24,7 +27,7 @@ export class OwnGlobals {
   /** Installs the program's values before its code runs. */
   bring(): void {
     const outside = Outside.now()
-    if (outside !== this.outside) this.keys = []
+    if (outside !== this.outside) this.names = undefined
     this.outside = outside
     this.shared = take(this.outside.shared)
     put(this.own)
@@ -34,10 +37,9 @@ export class OwnGlobals {
 
   /** Removes the program's values after its code has run. */
   takeAway(): void {
-    const keys = Reflect.ownKeys(globalThis)
-    if (!alike(keys, this.keys)) {
-      this.keys = keys
-      this.ownKeys = keys.filter((key) => !this.outside.known.has(key))
+    if (this.names?.areComplete() !== true) {
+      this.names = new GlobalNames()
+      this.ownKeys = this.names.all.filter((key) => !this.outside.known.has(key))
     }
     this.own = take(this.ownKeys)
     put(this.shared)
@@ -46,7 +48,7 @@ export class OwnGlobals {
   }
 }
 
-type Properties = readonly (readonly [Key, PropertyDescriptor])[]
+type Properties = readonly (readonly [GlobalName, PropertyDescriptor])[]
 
 // The original function. Its replacement for programs is slower, and each event needs it several times.
 const { defineProperty } = Object
@@ -56,47 +58,39 @@ function put(properties: Properties): void {
 }
 
 /** Removes properties from the global object. A property that cannot be deleted becomes undefined; a read-only one stays. */
-function take(keys: readonly Key[]): Properties {
-  const taken: [Key, PropertyDescriptor][] = []
+function take(keys: readonly GlobalName[]): Properties {
+  const taken: [GlobalName, PropertyDescriptor][] = []
   for (const key of keys) {
-    const property = Object.getOwnPropertyDescriptor(globalThis, key)!
-    if (property.configurable !== true && property.writable !== true) continue
+    const property = Object.getOwnPropertyDescriptor(globalThis, key)
+    if (property?.configurable !== true && property?.writable !== true) continue
     taken.push([key, property])
-    if (property.configurable === true) delete (globalThis as Record<Key, unknown>)[key]
-    else (globalThis as Record<Key, unknown>)[key] = undefined
+    if (property.configurable === true) delete (globalThis as Record<GlobalName, unknown>)[key]
+    else (globalThis as Record<GlobalName, unknown>)[key] = undefined
   }
   return taken
 }
 
-type Key = string | symbol
-
 /** Globals that all copies of undici in a process share, such as the agent whose connections `fetch` uses. */
-const SHARED_BY_COPIES = /^Symbol\(undici\./
+const isShared = (key: GlobalName): boolean =>
+  typeof key === 'symbol' && /^Symbol\(undici\./.test(String(key))
 
-/** The properties of the global object while no program runs. They are cached as long as the names stay the same, because each event reads them twice. */
+/** The properties of the global object while no program runs. */
 class Outside {
-  private static last = new Outside([])
+  private static last: Outside | undefined
 
+  /** Returns the last listing, unless there are new names. */
   static now(): Outside {
-    const keys = Reflect.ownKeys(globalThis)
-    return alike(keys, this.last.keys) ? this.last : (this.last = new Outside(keys))
+    return this.last?.names.areComplete() === true ? this.last : this.list()
   }
 
+  static list(): Outside {
+    return (this.last = new Outside())
+  }
+
+  private readonly names = new GlobalNames()
   /** Properties that all copies of undici share. */
-  readonly shared: readonly Key[]
-  readonly known: ReadonlySet<Key>
-
-  private constructor(readonly keys: readonly Key[]) {
-    const isShared = (key: Key): boolean => typeof key === 'symbol' && SHARED_BY_COPIES.test(String(key))
-    this.shared = keys.filter(isShared)
-    this.known = new Set(keys.filter((key) => !isShared(key)))
-  }
-}
-
-function alike(one: readonly Key[], other: readonly Key[]): boolean {
-  if (one.length !== other.length) return false
-  for (let i = 0; i < one.length; i++) if (one[i] !== other[i]) return false
-  return true
+  readonly shared = this.names.all.filter(isShared)
+  readonly known: ReadonlySet<GlobalName> = new Set(this.names.all.filter((key) => !isShared(key)))
 }
 
 const agent = { keepAlive: true, scheduling: 'lifo' as const, timeout: 5000 }

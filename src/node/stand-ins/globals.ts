@@ -1,4 +1,5 @@
 import { classesOfFetch } from '../fetch-globals.js'
+import { globalDefined } from '../global-names.js'
 import { current, type Life } from '../life.js'
 import { type AnyFunction, route } from './route.js'
 import { AsyncLocalStorage } from 'node:async_hooks'
@@ -15,16 +16,23 @@ function routeDefinitions(): void {
   const { defineProperty, defineProperties } = Object
   const removable = (property: PropertyDescriptor): PropertyDescriptor =>
     Object.create(property, { configurable: { value: true } }) as PropertyDescriptor
-  const isOwnGlobal = (target: unknown): boolean => target === globalThis && current() !== null
-  const ownOrGiven = (target: unknown, key: PropertyKey, property: PropertyDescriptor): PropertyDescriptor =>
-    isOwnGlobal(target) && Object.getOwnPropertyDescriptor(globalThis, key)?.configurable !== false
-      ? removable(property)
-      : property
+  const ownOrGiven = (
+    target: unknown,
+    key: PropertyKey,
+    property: PropertyDescriptor,
+  ): PropertyDescriptor => {
+    if (target !== globalThis) return property
+    globalDefined()
+    const isOwn =
+      current() !== null && Object.getOwnPropertyDescriptor(globalThis, key)?.configurable !== false
+    return isOwn ? removable(property) : property
+  }
   // Plain functions, because a proxy would be too slow for these.
   const defines: Pick<ObjectConstructor, 'defineProperty' | 'defineProperties'> = {
     defineProperty: (target, key, property) => defineProperty(target, key, ownOrGiven(target, key, property)),
     defineProperties(target, properties) {
-      if (!isOwnGlobal(target)) return defineProperties(target, properties)
+      if (target === globalThis) globalDefined()
+      if (target !== globalThis || current() === null) return defineProperties(target, properties)
       for (const key of Reflect.ownKeys(properties)) Object.defineProperty(target, key, properties[key])
       return target
     },
@@ -144,21 +152,26 @@ export function routeObjectUrls(): void {
   route(buffer, { resolveObjectURL: (life, url: string) => blobs.get(life)?.get(url) })
 }
 
+const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null
+
 /** Hides the garbage collector, whose times are not deterministic. Weakly referenced objects stay alive until the program ends. */
 export function routeCollector(realm: Realm): void {
   const { WeakRef, FinalizationRegistry } = realm
   route(realm, {
     WeakRef(_life, kept: object) {
-      // Throws for values that cannot have weak references.
-      new WeakRef(kept)
+      // Throws for values that cannot have weak references. An object can, and a real reference is slow.
+      if (!isObject(kept)) new WeakRef(kept)
       return Object.create(WeakRef.prototype, { deref: { value: () => kept } }) as object
     },
     FinalizationRegistry(_life, act: () => void) {
       const real = new FinalizationRegistry<unknown>(act)
       const tokens = new WeakSet()
       const register = (kept: object, held: unknown, token?: object): void => {
-        real.register(kept, held, real)
-        real.unregister(real)
+        // The real registry throws the errors for wrong arguments.
+        if (!isObject(kept) || kept === held) {
+          real.register(kept, held, real)
+          real.unregister(real)
+        }
         if (token !== undefined) tokens.add(token)
       }
       return Object.create(FinalizationRegistry.prototype, {

@@ -95,6 +95,9 @@ function routeDateHeader(): void {
   })
 }
 
+/** The property in which Node keeps the headers of a response. */
+let kept: symbol | undefined
+
 /** Returns headers as pairs of name and value. Accepts all forms that `writeHead` takes, and Node's internal one. */
 function pairsOf(response: http.ServerResponse, headers: Headers): [name: string, value: unknown][] {
   if (!headers) return []
@@ -103,7 +106,7 @@ function pairsOf(response: http.ServerResponse, headers: Headers): [name: string
     // Node itself rejects a name without a value.
     return headers.flatMap((name: string, i) => (i % 2 === 0 ? [[name, headers[i + 1] as unknown]] : []))
   }
-  const kept = Object.getOwnPropertySymbols(response).find(({ description }) => description === 'kOutHeaders')
+  kept ??= Object.getOwnPropertySymbols(response).find(({ description }) => description === 'kOutHeaders')
   const isKept = kept !== undefined && Reflect.get(response, kept) === headers
   return isKept ? Object.values(headers as Record<string, [string, unknown]>) : Object.entries(headers)
 }
