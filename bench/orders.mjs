@@ -2,14 +2,16 @@ import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
+import { median } from 'simple-statistics'
 
 /**
  * Measures orders per second of CPU time: a client and three services with express, three HTTP requests for each order. They run hosted,
  * and in one process of plain Node on loopback. Each way has its own process, and the first half of its orders is a
- * warm-up. `npm run bench:orders`
+ * warm-up. The ways take turns, and the median of each is printed. `npm run bench:orders`
  */
 const program = fileURLToPath(new URL('clients/orders.cjs', import.meta.url))
 const ORDERS = 900
+const ROUNDS = 5
 
 /** @typedef {() => Promise<number>} Batch Sends orders, and returns their number. */
 
@@ -63,12 +65,15 @@ const ways = {
 
 const [way] = process.argv.slice(2)
 if (way === undefined) {
-  let base
-  for (const name of Object.keys(ways)) {
-    const speed = Number(execFileSync(process.execPath, [fileURLToPath(import.meta.url), name]))
-    base ??= speed
-    console.log(`${name.padEnd(28)} ${speed.toFixed(0).padStart(5)} orders/s  ${(speed / base).toFixed(2)}`)
-  }
+  const names = Object.keys(ways)
+  const measure = (/** @type {string} */ name) =>
+    Number(execFileSync(process.execPath, [fileURLToPath(import.meta.url), name]))
+  const rounds = Array.from({ length: ROUNDS }, () => names.map(measure))
+  const speeds = names.map((_, i) => median(rounds.map((round) => round[i])))
+  for (const [i, name] of names.entries())
+    console.log(
+      `${name.padEnd(28)} ${speeds[i].toFixed(0).padStart(5)} orders/s  ${(speeds[i] / speeds[0]).toFixed(2)}`,
+    )
 } else {
   const batch = await ways[way]()
   const send = async () => {
