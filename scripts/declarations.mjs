@@ -3,64 +3,36 @@
 //   - paths have no `src/`, as in package.json;
 //   - CommonJS gets its own copy, `.d.cts`, whose relative imports end in `.cjs`.
 // It does not check types: `npm run typecheck` does that.
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, posix } from 'node:path'
 import ts from 'typescript'
 import { presentEntries, root } from './entries.mjs'
 
-const options = {
-  noEmit: false,
-  declaration: true,
-  emitDeclarationOnly: true,
-  noCheck: true,
-  rootDir: root,
-  outDir: root,
-}
-
-/** @param {ts.Diagnostic | readonly ts.Diagnostic[]} diagnostics */
-function fail(diagnostics) {
-  throw new Error(
-    ts.formatDiagnostics([diagnostics].flat(), {
-      getCanonicalFileName: (name) => name,
-      getCurrentDirectory: () => root,
-      getNewLine: () => '\n',
-    }),
-  )
-}
-
-/** Returns the compiler for the public entries, with the options of tsconfig.json. */
-function program() {
-  const config = ts.getParsedCommandLineOfConfigFile(`${root}tsconfig.json`, options, {
-    ...ts.sys,
-    onUnRecoverableConfigFileDiagnostic: fail,
-  })
-  if (config === undefined) throw new Error('tsconfig.json cannot be read')
-  return ts.createProgram(
-    presentEntries().map(({ source }) => root + source),
-    config.options,
-  )
-}
-
 /**
- * Returns a function that emits the declarations of a module. Each module is emitted once.
+ * Writes the compiler's own declarations of the public entries and their imports into a folder. TypeScript 7 does this several times faster.
  *
- * @param {ts.Program} compiler
- * @returns {(module: string) => string} Takes the path from the root without extension, such as `src/check/index`.
+ * @param {string} folder
  */
-function emitter(compiler) {
-  /** @type {Map<string, string>} */
-  const emitted = new Map()
-  return (module) => {
-    const known = emitted.get(module)
-    if (known !== undefined) return known
-    const file = compiler.getSourceFile(`${root}${module}.ts`)
-    if (file === undefined) throw new Error(`declarations: ${module}.ts is not among the compiler's files`)
-    let text = ''
-    const { diagnostics } = compiler.emit(file, (_path, content) => (text = content), undefined, true)
-    if (diagnostics.length > 0) fail(diagnostics)
-    emitted.set(module, text)
-    return text
+function compileInto(folder) {
+  const config = {
+    extends: `${root}tsconfig.json`,
+    compilerOptions: {
+      noEmit: false,
+      declaration: true,
+      emitDeclarationOnly: true,
+      noCheck: true,
+      rootDir: root,
+      outDir: '.',
+    },
+    files: presentEntries().map(({ source }) => root + source),
+    include: [],
   }
+  mkdirSync(folder, { recursive: true })
+  writeFileSync(`${folder}/tsconfig.json`, JSON.stringify(config))
+  execFileSync(process.execPath, [`${root}node_modules/typescript-7/bin/tsc`, '-p', folder], {
+    stdio: ['ignore', 2, 2],
+  })
 }
 
 /** Returns the path of a module in the package: `check/index` for `src/check/index`. @param {string} module */
@@ -68,7 +40,7 @@ const published = (module) => module.replace(/^src\//, '')
 
 /**
  * @param {string} out Folder to write into.
- * @param {(module: string) => string} emit
+ * @param {(module: string) => string} emit Returns the declarations for a path from the root without extension, such as `src/check/index`.
  * @param {readonly string[]} entries
  * @param {'js' | 'cjs'} extension The extension of the code that the declarations describe.
  */
@@ -95,9 +67,12 @@ function write(out, emit, entries, extension) {
 
 /** @param {string} out Folder to write into. */
 export function writeDeclarations(out) {
-  const emit = emitter(program())
+  const compiled = `${out}/compiled`
+  compileInto(compiled)
+  const emit = (/** @type {string} */ module) => readFileSync(`${compiled}/${module}.d.ts`, 'utf8')
   const modules = presentEntries().map(({ source }) => source.replace(/\.ts$/, ''))
   write(out, emit, modules, 'js')
   // The adapter for vitest has no CommonJS code, because vitest loads the ES module. TypeScript still needs its types.
   write(out, emit, modules, 'cjs')
+  rmSync(compiled, { recursive: true })
 }

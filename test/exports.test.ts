@@ -25,7 +25,10 @@ it('each exported name says whether it is @public, @internal or @deprecated, and
   })!
   const entries = presentEntries()
   const files = entries.map(({ source }) => root + source)
-  const program = ts.createProgram(files, options)
+  // Names and comments need no types of other packages, and reading these would take most of the time.
+  const host = ts.createCompilerHost(options)
+  host.fileExists = (file) => !file.includes('/node_modules/') && ts.sys.fileExists(file)
+  const program = ts.createProgram(files, { ...options, noLib: true, types: [] }, host)
   const exported = entries.map(({ specifier, source }) => [specifier, exportsOf(program, source)] as const)
   const unmarked = exported.flatMap(([specifier, names]) =>
     names.filter(({ marks }) => marks.length === 0).map(({ name }) => `${specifier}: ${name}`),
