@@ -53,7 +53,7 @@ const shared: Options = {
     /^luaparse$/,
     /^(bson|mingo|mingo\/core|rfc6902)$/,
     // Every command loads these, and starts faster if it need not find and read their files. valibot stays a dependency for its types.
-    /^(cli-table3|commander|edn-data|fastest-levenshtein|lossless-json|picocolors|valibot)$/,
+    /^(cli-table3|commander|fastest-levenshtein|lossless-json|picocolors|valibot)$/,
   ],
   esbuildPlugins: [mnemonistPlugin, builtinsPlugin],
   define: pictureScript,

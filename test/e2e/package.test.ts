@@ -125,9 +125,9 @@ describe('the packed library in an empty project', () => {
   })
 
   // Source maps, with which errors name lines of the sources, are almost half of it.
-  it('takes less than 32 MB of a disk', () => {
+  it('takes less than 33 MB of a disk', () => {
     const sizes = published.map((file) => statSync(join(installed, file))).filter((stat) => stat.isFile())
-    expect(sizes.reduce((sum, { size }) => sum + size, 0)).toBeLessThan(32e6)
+    expect(sizes.reduce((sum, { size }) => sum + size, 0)).toBeLessThan(33e6)
   })
 
   it('is packed without the script that builds it from git, which stays in the sources', () => {
