@@ -88,7 +88,10 @@ export class Program implements Life, HostHooks, ClientProcess {
       getBuiltinModule: (name: string) => (isBuiltin(name) ? builtin(nodeName(name)) : undefined),
     })
     const refused = 'a simulation cannot look into native code. Load another module with the option replace'
-    this.#graph = new Graph(builtin, (file) => refusal(this, `require of ${file}`, refused), options.replace)
+    // The name of a native file depends on the machine and on the version of Node.
+    const refuseNative = (file: string): Error =>
+      refusal(this, `require of ${file}`, refused, 'require of a native add-on')
+    this.#graph = new Graph(builtin, refuseNative, options.replace)
     this.#globals = Object.assign(fetchGlobals(this.#graph), own)
     this.#idleness = new Idleness(this, process)
     begin(this)
@@ -284,7 +287,7 @@ export class Program implements Life, HostHooks, ClientProcess {
   #die(error: unknown): never {
     const text = error instanceof Error ? (error.stack ?? String(error)) : String(error)
     for (const line of text.split('\n')) this.line('stderr', line)
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = portable(error instanceof Error ? error.message : String(error))
     this.#failure = { reason, ...(this.options.mayFail !== true && { error }) }
     this.#attempt(() => this.#tellOfExit(1))
     return this.#leave(reason)

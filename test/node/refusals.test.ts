@@ -1,6 +1,9 @@
 import { ChildProcess, exec } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { inProgram, written } from './stand-ins.lab.js'
 
 const processes = 'a simulation has no other processes'
@@ -60,6 +63,21 @@ describe('a function that is not simulated', () => {
     const { lines } = await written('uses-refused.cjs', { args: ['at once', name] })
     expect(lines[1]).toBe(
       `Error: shop called ${name.replace('global.', '')} (uses-refused.cjs:20): ${because}`,
+    )
+  })
+
+  it('names native code in the error, and keeps its folder and its file out of the digest', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'seedbed-native-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const requiring = (name: string, how: string) => {
+      writeFileSync(join(folder, name), '')
+      return written('uses-native.cjs', { args: [join(folder, name), how] })
+    }
+    const linux = await requiring('linux.node', 'silently')
+    expect(linux.lines).toEqual([expect.stringMatching(/^! shop called require of a native add-on \(/)])
+    expect(await requiring('darwin.node', 'silently')).toEqual(linux)
+    expect((await requiring('linux.node', 'aloud')).lines[1]).toMatch(
+      /^shop called require of .*linux\.node /,
     )
   })
 

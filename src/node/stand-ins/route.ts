@@ -1,5 +1,6 @@
 import { inContext } from '../effects.js'
 import { current, type Life } from '../life.js'
+import { portable } from '../own-globals.js'
 import { reportUnavailable } from '../../kernel/guard/context.js'
 import { atLine, programLine } from '../../kernel/guard/index.js'
 
@@ -144,11 +145,13 @@ export function promiseLater<T>(life: Life, make: () => T): Promise<T> {
  *
  * @param call - the call as written in code
  * @param because - the reason, and an alternative if there is one
+ * @param logged - the call as the log names it. The log is part of the digest, so it must be the same on every machine
  */
-export function refusal(life: Life, call: string, because: string): Error {
+export function refusal(life: Life, call: string, because: string, logged = call): Error {
   const { effects, node } = life
-  const sentence = `${node} called ${call}${atLine(programLine())}: ${because}`
-  effects.attempt(() => effects.env.log(`! ${sentence}`), undefined)
+  const rest = `${atLine(programLine())}: ${because}`
+  const sentence = portable(`${node} called ${call}${rest}`)
+  effects.attempt(() => effects.env.log(portable(`! ${node} called ${logged}${rest}`)), undefined)
   if (!effects.over && effects.uptime() > 0) reportUnavailable(sentence)
   return Object.assign(new Error(sentence), { code: 'ERR_FEATURE_UNAVAILABLE_ON_PLATFORM' })
 }
