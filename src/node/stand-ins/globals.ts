@@ -1,7 +1,7 @@
 import { classesOfFetch } from '../fetch-globals.js'
 import { globalDefined } from '../global-names.js'
 import { current, type Life } from '../life.js'
-import { type AnyFunction, route } from './route.js'
+import { type AnyFunction, isObject, route } from './route.js'
 import { AsyncLocalStorage } from 'node:async_hooks'
 import util from 'node:util'
 import buffer from 'node:buffer'
@@ -151,8 +151,6 @@ export function routeObjectUrls(): void {
   })
   route(buffer, { resolveObjectURL: (life, url: string) => blobs.get(life)?.get(url) })
 }
-
-const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null
 
 /** Hides the garbage collector, whose times are not deterministic. Weakly referenced objects stay alive until the program ends. */
 export function routeCollector(realm: Realm): void {

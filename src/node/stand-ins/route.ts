@@ -6,6 +6,8 @@ import { atLine, programLine } from '../../kernel/guard/index.js'
 
 export type AnyFunction = (this: unknown, ...given: any[]) => unknown
 
+export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
+
 /**
  * The replacement of one of Node's functions or classes. `this` is the object on which the program called it. Programs also see the properties of the
  * replacement, such as `util.promisify.custom`.

@@ -3,7 +3,7 @@ import tls from 'node:tls'
 import type { Life } from '../life.js'
 import type { Socket } from '../tcp/handle.js'
 import { normalized } from '../tcp/internals.js'
-import { refusal, route } from './route.js'
+import { isObject, refusal, route } from './route.js'
 
 type Known = 'ALPNProtocols' | 'host' | 'servername' | 'timeout'
 
@@ -95,8 +95,6 @@ export function routeTls(): void {
     setTicketKeys: () => undefined,
   })
 }
-
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
 
 function secure(socket: net.Socket, { ALPNProtocols, servername, host }: Options): Socket {
   const known = Array.isArray(ALPNProtocols) && (ALPNProtocols as unknown[]).includes('http/1.1')
