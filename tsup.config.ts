@@ -52,7 +52,7 @@ const shared: Options = {
     /^@(noble|scure)\//,
     /^luaparse$/,
     /^(bson|mingo|mingo\/core|rfc6902)$/,
-    // Every command loads these, and starts faster if it need not find and read their files. valibot stays a dependency for its types.
+    // Every command loads these libraries. Bundling them makes it start faster. valibot stays a dependency for its types.
     /^(cli-table3|commander|fastest-levenshtein|lossless-json|picocolors|valibot)$/,
   ],
   esbuildPlugins: [mnemonistPlugin, builtinsPlugin],
