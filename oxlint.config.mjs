@@ -144,7 +144,15 @@ export default defineConfig({
       rules: {
         'no-restricted-globals': 'off',
         'no-restricted-imports': 'off',
-        'no-restricted-properties': 'off',
+        'no-restricted-properties': [
+          'error',
+          ...['mock', 'doMock', 'resetModules'].map((property) => ({
+            object: 'vi',
+            property,
+            message:
+              'Test files share their modules, so this depends on their order. Pass the replacement as an argument.',
+          })),
+        ],
         'no-console': 'off',
         'max-lines': 'off',
         'typescript/no-unsafe-assignment': 'off',

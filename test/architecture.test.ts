@@ -154,6 +154,8 @@ const written: [file: string, source: string, rules: string[]][] = [
   // The host's event loop is left to one file of the kernel, and the clock to the command.
   ['src/kernel/macrotask.ts', 'setImmediate(() => {})', []],
   ['src/cli/clock.ts', 'export const x = Date.now()', []],
+  // Test files share their modules.
+  ['test/mock.test.ts', "import { vi } from 'vitest'\nvi.mock('./x.js')", ['no-restricted-properties']],
   // What needs types.
   ['src/kernel/floating.ts', 'async function later() {}\nlater()', ['no-floating-promises']],
 ]

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
 import { run } from 'seedbed'
 import { logLines } from 'seedbed/report'
 import { campaign, failureOf, recordFailure, replay, shrink } from 'seedbed/search'
@@ -6,6 +6,7 @@ import { shop } from './shop.js'
 
 const printed = vi.spyOn(console, 'log').mockImplementation(() => undefined)
 afterEach(() => printed.mockClear())
+afterAll(() => printed.mockRestore())
 
 const calm = { late: false }
 

@@ -14,7 +14,6 @@ import { keepFailure, keepShrunk, type KeptShrunk, notYetShrunk, shrunkPath } fr
 import type { Progress } from '../output/progress.js'
 import { count } from '../output/table.js'
 import { type LimitedShrunk, timeToShrink } from '../shrink/shrink-within.js'
-import { tellFound } from '../supervised/known.js'
 import type { Crew, FirstRun } from '../threads/tasks.js'
 import { again, isSame, runFirstOf } from '../threads/pool.js'
 import type { Job } from './prepare.js'
@@ -36,6 +35,15 @@ export interface Kept {
   readonly unshrunk?: string
   /** The events that led to the violation, one per line. */
   readonly story?: readonly string[]
+}
+
+/** What a campaign learns about its failures while it runs. */
+interface Listener {
+  /** A run has failed. Its file is written later. */
+  readonly onFound: (found: Pick<Failure, 'scenario' | 'seed' | 'violation'>) => void
+  /** There is new information about a stored failure. */
+  readonly onKept: () => void
+  readonly onShrinking: (sofar: ShrinkProgress) => void
 }
 
 /**
@@ -68,16 +76,13 @@ export class FoundFailures {
   /**
    * @param next - the first seed of the campaign
    * @param signal - ends shrinking with the smallest plan so far when it is aborted
-   * @param onProgress - called with the progress of shrinking
-   * @param onKept - called when there is new information about a failure
    */
   constructor(
     private readonly job: Job,
     private readonly crew: Crew,
     private next: number,
     private readonly signal: Signal,
-    private readonly onProgress: (sofar: ShrinkProgress) => void,
-    private readonly onKept: () => void,
+    private readonly listener: Listener,
   ) {}
 
   look(summary: RunSummary): void {
@@ -92,7 +97,7 @@ export class FoundFailures {
   private report({ verdict, seed, violations }: RunSummary): void {
     if (verdict !== 'fail' || this.reported === MOST_FILES) return
     this.reported++
-    tellFound({ scenario: this.job.scenario.name, seed, violation: violations[0] })
+    this.listener.onFound({ scenario: this.job.scenario.name, seed, violation: violations[0] })
   }
 
   /** Resolves when all failures found so far are on disk. Does not wait for unfinished seeds. */
@@ -142,7 +147,7 @@ export class FoundFailures {
     if (recorded === undefined) return undefined
     const kept = this.keepFile(recorded)
     this.kept.set(seed, kept)
-    this.onKept()
+    this.listener.onKept()
     return kept
   }
 
@@ -161,7 +166,7 @@ export class FoundFailures {
     const isFirst = seed === this.first
     const keepSmall = (shrunk: LimitedShrunk): void => {
       this.kept.set(seed, { ...kept, shrunk: keepShrunk(shrunk, kept, reference) })
-      this.onKept()
+      this.listener.onKept()
     }
     // On this machine, all kinds share the time limit once the runs have ended.
     const used = isFirst ? 0 : Math.max(0, performance.now() - this.allRun)
@@ -170,7 +175,7 @@ export class FoundFailures {
     const task = { reference, failure, time, ...(mutant !== undefined && { mutant }) }
     keepSmall(notYetShrunk(failure))
     if (this.signal.aborted) return
-    const watch = { interrupt: this.signal, onRun: this.onProgress, onSmaller: keepSmall }
+    const watch = { interrupt: this.signal, onRun: this.listener.onShrinking, onSmaller: keepSmall }
     const shrunk = await this.crew.shrinkFailure(task, watch)
     if (shrunk !== null) return keepSmall(shrunk)
     this.kept.set(seed, kept)

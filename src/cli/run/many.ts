@@ -12,7 +12,7 @@ import { Interrupt } from '../supervised/supervision.js'
 import { print, printable } from '../output/print.js'
 import { Progress } from '../output/progress.js'
 import { ShownShrinking } from '../shrink/shrunk-line.js'
-import { printResult, tellKnown } from '../supervised/known.js'
+import { printResult, tellFound, tellKnown } from '../supervised/known.js'
 import { gather } from '../threads/pool.js'
 import type { Crew } from '../threads/tasks.js'
 import {
@@ -91,11 +91,15 @@ export async function runMany(job: Job, asked: Seeds): Promise<Exit> {
     // The text of a large campaign takes longer to make. It gets 2 % of the time at most.
     nextReport = now + Math.max(TELL_EVERY_MS, 50 * (elapsed() - now))
   }
-  const shown = (progress: ShrinkProgress): void => {
+  const onShrinking = (progress: ShrinkProgress): void => {
     // A terminal has one progress line. It shows the campaign until all runs have ended.
     if (allRun !== undefined || !process.stderr.isTTY) shrinking.show(progress)
   }
-  const found = new FoundFailures(job, crew, from, interrupt, shown, tellSoFar)
+  const found = new FoundFailures(job, crew, from, interrupt, {
+    onFound: tellFound,
+    onKept: tellSoFar,
+    onShrinking,
+  })
   const summaries: RunSummary[] = job.report === undefined ? [] : [...known]
   const begun = performance.now()
   const elapsed = (): number => performance.now() - begun
