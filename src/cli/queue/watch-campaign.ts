@@ -61,7 +61,7 @@ async function showProgress(board: Board, order: Order, signal: AbortSignal): Pr
     const now = performance.now()
     const line = [
       `${count(done)}/${count(order.seeds)} runs`,
-      ...(done === order.seeds ? ['shrinking failures'] : pace.describe(done, order.seeds, now)),
+      ...(done === order.seeds ? ['examining failures'] : pace.describe(done, order.seeds, now)),
       willing === 0
         ? 'waiting for `seedbed worker`'
         : `${count(willing)} ${willing === 1 ? 'worker' : 'workers'}`,
