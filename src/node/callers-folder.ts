@@ -3,8 +3,9 @@ import { fileURLToPath } from 'node:url'
 import { existsSync } from 'node:fs'
 import { InputError, shown } from '../input/index.js'
 
-/** The folder of this package's code: `dist` after a build, `src` in its own tests. */
-const own = path.dirname(fileURLToPath(import.meta.url)).replace(/(?<=[\\/]src)[\\/]node$/, '')
+/** The folder of this package's code: `dist` after a build, `src` in its own tests. It ends with a separator. */
+export const OWN_CODE =
+  path.dirname(fileURLToPath(import.meta.url)).replace(/(?<=[\\/](?:src|dist))[\\/]node$/, '') + path.sep
 
 /**
  * Returns the folder of the module that called this package, from the stack trace. Returns the working directory if the stack does not show it. `src/test`
@@ -16,7 +17,7 @@ export function callersFolder(): string {
     const place = /(?:\(|at )(?:async )?((?:file:\/\/|\/|[A-Za-z]:\\)[^()]*?):\d+:\d+\)?$/.exec(frame)?.[1]
     if (place === undefined) continue
     const file = place.startsWith('file:') ? fileURLToPath(place) : place
-    if (!file.startsWith(own + path.sep)) return path.dirname(file.replace(/\?.*$/, ''))
+    if (!file.startsWith(OWN_CODE)) return path.dirname(file.replace(/\?.*$/, ''))
   }
   return process.cwd()
 }

@@ -1,14 +1,12 @@
-import path from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { EventEmitter } from 'node:events'
 import http from 'node:http'
 import https from 'node:https'
 import stream from 'node:stream'
-import process from 'node:process'
 import crypto from 'node:crypto'
 import { createRequire, isBuiltin } from 'node:module'
 import { outsideHandlers } from '../kernel/guard/index.js'
 import { type GlobalName, GlobalNames } from './global-names.js'
+import { portableStack, STACK_DEPTH } from './portable.js'
 
 /** The global variables and process-wide settings of one program. They are in place only while its code runs. */
 export class OwnGlobals {
@@ -121,7 +119,7 @@ const settings: readonly (readonly [holder: object, name: string, first?: () => 
   [streams, 'bytes', () => 65_536],
   [streams, 'objects'],
   [EventEmitter, 'defaultMaxListeners'],
-  [Error, 'stackTraceLimit', () => DEPTH],
+  [Error, 'stackTraceLimit', () => STACK_DEPTH],
   [Error, 'prepareStackTrace', () => portableStack],
   ...['fetch', 'WebSocket', 'Promise', 'setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask']
     .filter((name) => name in globalThis)
@@ -134,48 +132,6 @@ const valuesNow = (): unknown[] => settings.map(([holder, name]) => Reflect.get(
 function change(from: readonly unknown[], to: readonly unknown[]): void {
   for (let i = 0; i < settings.length; i++)
     if (from[i] !== to[i]) Reflect.set(settings[i][0], settings[i][1], to[i])
-}
-
-/** The folder of this package's code, built or in source form. */
-const own = path.resolve(fileURLToPath(import.meta.url), '../..')
-
-/** The number of stack frames that are captured, and how many of the program's own are shown by default. */
-const DEPTH = 50
-const SHOWN = 10
-
-/**
- * Returns the stack trace of an error with the program's own frames only. Frames inside Node differ between its versions, and frames of this package would
- * reveal the simulation.
- */
-function portableStack(error: Error, frames: readonly NodeJS.CallSite[]): string {
-  const { stackTraceLimit } = Error
-  const shown = frames
-    .filter((frame) => !isOutside(frame.getFileName()))
-    .slice(0, stackTraceLimit === DEPTH ? SHOWN : stackTraceLimit)
-  return [headOf(error), ...shown.map((frame) => `    at ${frame as unknown as string}`)].join('\n')
-}
-
-function isOutside(file: string | null | undefined): boolean {
-  if (file === null || file === undefined) return true
-  return file.startsWith('node:') || (file.startsWith('file:') ? fileURLToPath(file) : file).startsWith(own)
-}
-
-/** Returns the first line of a stack trace. The message of an error may be a getter that throws. */
-function headOf(error: Error): string {
-  try {
-    return Error.prototype.toString.call(error)
-  } catch {
-    return 'Error'
-  }
-}
-
-// The original function, because `process.cwd()` of a program may return another folder.
-const cwd = process.cwd.bind(process)
-
-/** Removes the working directory from a log line. Log lines are part of the digest of a run, which must be the same on every machine. */
-export function portable(text: string): string {
-  const folder = cwd()
-  return text.replaceAll(`file://${folder}/`, '').replaceAll(`${folder}/`, '')
 }
 
 const require = createRequire(import.meta.url)

@@ -9,9 +9,9 @@ export interface Written {
   readonly digest: string
 }
 
-/** Runs one of the programs for tests, as the only node `shop`. */
-export async function written(name: string, options: ProgramOptions = {}): Promise<Written> {
-  const file = fileURLToPath(new URL(`programs/${name}`, import.meta.url))
+/** Runs one of the programs for tests, or the program at a URL, as the only node `shop`. */
+export async function written(name: string | URL, options: ProgramOptions = {}): Promise<Written> {
+  const file = fileURLToPath(new URL(name, new URL('programs/', import.meta.url)))
   const shop = scenario({
     name: 'one-program',
     servers: programs({ shop: file }, { restartAfter: 60_000, ...options }),

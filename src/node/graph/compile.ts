@@ -1,10 +1,10 @@
 import fs from 'node:fs'
 import path from 'node:path'
-import { pathToFileURL } from 'node:url'
 import vm from 'node:vm'
 import type { Jiti } from 'jiti'
 import { outsideHandlers } from '../../kernel/guard/index.js'
 import { createJiti } from '../jiti.js'
+import { cacheFolder } from '../own-package.js'
 import { withAnnouncedVersion } from './announced-version.js'
 import { importedNames, type ImportedNames } from './resolve.js'
 
@@ -136,7 +136,9 @@ function script(filename: string, head: string, code: string): Body {
 
 /** Compiles ES modules and TypeScript to CommonJS. Lines are kept, so that errors and breakpoints have the right positions. */
 function transform(filename: string, source: string, async: boolean): string {
-  compiler ??= createJiti(pathToFileURL(filename).href, { interopDefault: false, sourceMaps: false })
+  // By default the cache is beside the first program, whose folder may be removed before the next program is compiled.
+  const fsCache = path.join(cacheFolder(), 'programs')
+  compiler ??= createJiti(import.meta.url, { fsCache, interopDefault: false, sourceMaps: false })
   const ts = /\.[cm]?tsx?$/.test(filename)
   const code = compiler.transform({ filename, source, ts, async, retainLines: true, interopDefault: false })
   const [, wrong] = /^exports\.__JITI_ERROR__ = (\{.*\})\s*$/.exec(code) ?? []

@@ -1,6 +1,6 @@
 import { inContext } from '../effects.js'
 import { current, type Life } from '../life.js'
-import { portable } from '../own-globals.js'
+import { portable } from '../portable.js'
 import { reportUnavailable } from '../../kernel/guard/context.js'
 import { atLine, programLine } from '../../kernel/guard/index.js'
 

@@ -1,0 +1,79 @@
+/** Keeps the folders of a machine out of stack traces and log lines. Log lines are part of the digest of a run, which must be the same everywhere. */
+import fs from 'node:fs'
+import path from 'node:path'
+import process from 'node:process'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import { OWN_CODE } from './callers-folder.js'
+
+/** The number of stack frames that are captured. */
+export const STACK_DEPTH = 50
+/** How many of the program's own frames are shown by default. */
+const SHOWN = 10
+
+/**
+ * Returns the stack trace of an error with the program's own frames only. Frames inside Node differ between its versions, and frames of this package would
+ * reveal the simulation.
+ */
+export function portableStack(error: Error, frames: readonly NodeJS.CallSite[]): string {
+  const { stackTraceLimit } = Error
+  const shown = frames
+    .filter((frame) => !isOutside(frame.getFileName()))
+    .slice(0, stackTraceLimit === STACK_DEPTH ? SHOWN : stackTraceLimit)
+  return [headOf(error), ...shown.map((frame) => `    at ${frame as unknown as string}`)].join('\n')
+}
+
+function isOutside(file: string | null | undefined): boolean {
+  if (file === null || file === undefined) return true
+  return file.startsWith('node:') || pathOf(file).startsWith(OWN_CODE)
+}
+
+/** Returns the first line of a stack trace. The message of an error may be a getter that throws. */
+function headOf(error: Error): string {
+  try {
+    return Error.prototype.toString.call(error)
+  } catch {
+    return 'Error'
+  }
+}
+
+// The original functions, because a program has its own working directory and its own files.
+const cwd = process.cwd.bind(process)
+const { existsSync } = fs
+
+/** An absolute path or a file URL in a stack frame, before its line and column. */
+const IN_FRAME = /(?<=\(|\bat (?:async )?)(?:file:\/\/)?\/[^:"\n]{1,1000}(?=:\d+:\d+)/g
+const PACKAGES = '/node_modules/'
+
+/** Returns a log line with relative paths in place of absolute ones. */
+export function portable(text: string): string {
+  if (!text.includes('/')) return text
+  const folder = cwd()
+  const relative = text.replace(IN_FRAME, (file) => portableFile(file, folder))
+  if (folder === '/') return relative
+  const names = [pathToFileURL(folder).href, `file://${folder}`, folder]
+  return names.reduce((line, name) => without(`${name}/`, line), relative)
+}
+
+/** Names a file of code. Where a package is installed depends on the package manager, so its name begins with the last `node_modules`. */
+function portableFile(name: string, folder: string): string {
+  const file = pathOf(name)
+  if (file.includes(PACKAGES)) return file.slice(file.lastIndexOf(PACKAGES) + 1)
+  return existsSync(file) ? path.relative(folder, file) : name
+}
+
+/** Removes a folder from the beginning of paths. The folder `/app/` does not begin a path in `http://app/orders` or in `/api/app/orders`. */
+function without(folder: string, line: string): string {
+  return line.replaceAll(folder, (_, at: number) => {
+    const before = line.slice(Math.max(0, at - 8), at)
+    // In JSON and in colours, a line break or an escape sequence ends with a letter.
+    return /[\w./-]$/.test(before) && !/(\\[nrt]|\[[\d;]*m)$/.test(before) ? folder : ''
+  })
+}
+
+function pathOf(file: string): string {
+  try {
+    return file.startsWith('file:') ? fileURLToPath(file) : file
+  } catch {
+    return file
+  }
+}

@@ -1,0 +1,84 @@
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { portable } from '../../src/node/portable.js'
+import { written } from './stand-ins.lab.js'
+
+/** Makes a folder the working directory until the test ends. */
+function workIn(folder: string): void {
+  const before = process.cwd()
+  process.chdir(folder)
+  onTestFinished(() => process.chdir(before))
+}
+
+function newFolder(): string {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'seedbed-layout-')))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  return folder
+}
+
+/** Runs a program that logs the stack trace of an error from a package, through a module beside its project. */
+function installed(project: string, parser: string) {
+  const root = newFolder()
+  const files = {
+    [`${parser}/index.js`]: "module.exports = () => new Error('no')",
+    [`${project}/../library/parse.cjs`]: 'module.exports = (parser) => parser()',
+    [`${project}/shop.mjs`]: `import parser from 'parser'
+import parse from '../library/parse.cjs'
+console.log(parse(parser).stack)
+console.log(JSON.stringify(parse(parser).stack))
+console.log(import.meta.url)`,
+  }
+  for (const [name, code] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, name)), { recursive: true })
+    writeFileSync(join(root, name), code)
+  }
+  if (parser.includes('.pnpm')) symlinkSync(join(root, parser), join(root, project, 'node_modules/parser'))
+  workIn(join(root, project))
+  return written(pathToFileURL(join(root, project, 'shop.mjs')))
+}
+
+describe('a program that logs stack traces', () => {
+  it('names its files from the working directory, and packages from node_modules', async () => {
+    const { lines } = await installed('shop', 'shop/node_modules/parser')
+    expect(
+      lines
+        .join('\n')
+        .match(/[^\s(]+(?=:\d+:\d+)/g)!
+        .slice(0, 3),
+    ).toEqual(['node_modules/parser/index.js', '../library/parse.cjs', 'shop.mjs'])
+    expect(lines.at(-1)).toBe('shop.mjs')
+  })
+
+  it.each([
+    ['in a workspace', 'packages/shop', 'node_modules/parser'],
+    ['with pnpm', 'shop', 'shop/node_modules/.pnpm/parser@1.0.0/node_modules/parser'],
+    ['in a folder with spaces', 'my projects (new)/shöp', 'my projects (new)/node_modules/parser'],
+  ])('has the same log and digest %s', async (_where, project, parser) => {
+    const plain = await installed('shop', 'shop/node_modules/parser')
+    expect(await installed(project, parser)).toEqual(plain)
+  })
+})
+
+describe('a log line', () => {
+  it('loses the working directory only where it begins a path', () => {
+    const folder = newFolder()
+    workIn(folder)
+    for (const before of ['', 'open ', "'", '=', '\\n', '\u001b[32m', 'file://'])
+      expect(portable(`${before}${folder}/a.json`)).toBe(`${before.replace('file://', '')}a.json`)
+    for (const before of ['http:/', '/api', 'http://shop:3000'])
+      expect(portable(`${before}${folder}/orders`)).toBe(`${before}${folder}/orders`)
+  })
+
+  it('keeps its slashes if the working directory is the root', () => {
+    workIn('/')
+    expect(portable('GET http://shop/orders')).toBe('GET http://shop/orders')
+  })
+
+  it('keeps the frames of files that are not on this machine', () => {
+    const reported = 'at render (/static/page.js:1:200)'
+    expect(portable(reported)).toBe(reported)
+  })
+})
