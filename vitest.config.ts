@@ -61,7 +61,13 @@ export default defineConfig({
           // Loading the library anew for each cost more than most of them.
           isolate: false,
           // Most tests run a function a few times only. V8 optimizes it after more calls than by default, which saves a tenth of the CPU time.
-          execArgv: ['--interrupt-budget=600000'],
+          // A larger young generation, collected by one thread, saves another 5 %.
+          execArgv: [
+            '--interrupt-budget=600000',
+            '--min-semi-space-size=64',
+            '--max-semi-space-size=128',
+            '--single-threaded-gc',
+          ],
           // A busy machine is no reason to fail: no test is timed.
           testTimeout: 240_000,
         },
