@@ -43,15 +43,23 @@ const { existsSync } = fs
 /** An absolute path or a file URL in a stack frame, before its line and column. */
 const IN_FRAME = /(?<=\(|\bat (?:async )?)(?:file:\/\/)?\/[^:"\n]{1,1000}(?=:\d+:\d+)/g
 const PACKAGES = '/node_modules/'
+const STORE_OF_PNPM = /node_modules\/\.pnpm\/[^/\s]+\/(?=node_modules\/)/g
 
 /** Returns a log line with relative paths in place of absolute ones. */
 export function portable(text: string): string {
   if (!text.includes('/')) return text
   const folder = cwd()
-  const relative = text.replace(IN_FRAME, (file) => portableFile(file, folder))
-  if (folder === '/') return relative
-  const names = [pathToFileURL(folder).href, `file://${folder}`, folder]
-  return names.reduce((line, name) => without(`${name}/`, line), relative)
+  let line = text.replace(IN_FRAME, (file) => portableFile(file, folder))
+  if (line.includes(PACKAGES)) {
+    // Such as "Cannot find module … imported from …". In a workspace, packages are installed above the project.
+    line = line.replace(STORE_OF_PNPM, '')
+    for (let above = path.dirname(folder); above !== path.dirname(above); above = path.dirname(above))
+      line = line.replaceAll(above + PACKAGES, folder + PACKAGES)
+  }
+  if (folder === '/') return line
+  for (const name of [pathToFileURL(folder).href, `file://${folder}`, folder])
+    line = without(`${name}/`, line)
+  return line
 }
 
 /** Names a file of code. Where a package is installed depends on the package manager, so its name begins with the last `node_modules`. */

@@ -23,7 +23,8 @@ function newFolder(): string {
 function installed(project: string, parser: string) {
   const root = newFolder()
   const files = {
-    [`${parser}/index.js`]: "module.exports = () => new Error('no')",
+    [`${parser}/index.js`]: `module.exports = () => new Error('no')
+import('missing').catch((error) => console.log(error.message))`,
     [`${project}/../library/parse.cjs`]: 'module.exports = (parser) => parser()',
     [`${project}/shop.mjs`]: `import parser from 'parser'
 import parse from '../library/parse.cjs'
@@ -49,7 +50,10 @@ describe('a program that logs stack traces', () => {
         .match(/[^\s(]+(?=:\d+:\d+)/g)!
         .slice(0, 3),
     ).toEqual(['node_modules/parser/index.js', '../library/parse.cjs', 'shop.mjs'])
-    expect(lines.at(-1)).toBe('shop.mjs')
+    expect(lines.slice(-2)).toEqual([
+      'shop.mjs',
+      "Cannot find package 'missing' imported from node_modules/parser/index.js",
+    ])
   })
 
   it.each([
