@@ -37,7 +37,7 @@ export interface Kept {
   readonly story?: readonly string[]
 }
 
-/** What a campaign learns about its failures while it runs. */
+/** Callbacks for news about the failures of a running campaign. */
 interface Listener {
   /** A run has failed. Its file is written later. */
   readonly onFound: (found: Pick<Failure, 'scenario' | 'seed' | 'violation'>) => void
