@@ -25,7 +25,7 @@ const home = /^(.*\/)(?:src|dist)\//.exec(framesOf(new Error())[0]?.path ?? '')?
  */
 export function thrownAt(error: unknown): ThrownAt | undefined {
   const outside = framesOf(error).filter(
-    ({ path }) => !/^node:|\/node_modules\//.test(path) && !isIn(path, ['src', 'dist']),
+    ({ path }) => !/^node:|(^|\/)node_modules\//.test(path) && !isIn(path, ['src', 'dist']),
   )
   const users = outside.filter(({ path }) => !isIn(path, ['protocols', 'scenarios']))
   const frames = users.length > 0 ? users : outside

@@ -1,5 +1,4 @@
 /** Keeps the folders of a machine out of stack traces and log lines. Log lines are part of the digest of a run, which must be the same everywhere. */
-import fs from 'node:fs'
 import path from 'node:path'
 import process from 'node:process'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -12,14 +11,19 @@ const SHOWN = 10
 
 /**
  * Returns the stack trace of an error with the program's own frames only. Frames inside Node differ between its versions, and frames of this package would
- * reveal the simulation.
+ * reveal the simulation. Paths are relative, because programs send stack traces in answers too.
  */
 export function portableStack(error: Error, frames: readonly NodeJS.CallSite[]): string {
   const { stackTraceLimit } = Error
   const shown = frames
     .filter((frame) => !isOutside(frame.getFileName()))
     .slice(0, stackTraceLimit === STACK_DEPTH ? SHOWN : stackTraceLimit)
-  return [headOf(error), ...shown.map((frame) => `    at ${frame as unknown as string}`)].join('\n')
+  return [headOf(error), ...shown.map((frame) => `    at ${textOf(frame)}`)].join('\n')
+}
+
+function textOf(frame: NodeJS.CallSite): string {
+  const name = frame.getFileName()!
+  return (frame as { toString(): string }).toString().replace(name, () => portableFile(name, cwd()))
 }
 
 function isOutside(file: string | null | undefined): boolean {
@@ -36,12 +40,9 @@ function headOf(error: Error): string {
   }
 }
 
-// The original functions, because a program has its own working directory and its own files.
+// The original function, because a program has its own working directory.
 const cwd = process.cwd.bind(process)
-const { existsSync } = fs
 
-/** An absolute path or a file URL in a stack frame, before its line and column. */
-const IN_FRAME = /(?<=\(|\bat (?:async )?)(?:file:\/\/)?\/[^:"\n]{1,1000}(?=:\d+:\d+)/g
 const PACKAGES = '/node_modules/'
 const STORE_OF_PNPM = /node_modules\/\.pnpm\/[^/\s]+\/(?=node_modules\/)/g
 
@@ -49,7 +50,7 @@ const STORE_OF_PNPM = /node_modules\/\.pnpm\/[^/\s]+\/(?=node_modules\/)/g
 export function portable(text: string): string {
   if (!text.includes('/')) return text
   const folder = cwd()
-  let line = text.replace(IN_FRAME, (file) => portableFile(file, folder))
+  let line = text
   if (line.includes(PACKAGES)) {
     // Such as "Cannot find module … imported from …". In a workspace, packages are installed above the project.
     line = line.replace(STORE_OF_PNPM, '')
@@ -66,7 +67,7 @@ export function portable(text: string): string {
 function portableFile(name: string, folder: string): string {
   const file = pathOf(name)
   if (file.includes(PACKAGES)) return file.slice(file.lastIndexOf(PACKAGES) + 1)
-  return existsSync(file) ? path.relative(folder, file) : name
+  return path.isAbsolute(file) ? path.relative(folder, file) : name
 }
 
 /** Removes a folder from the beginning of paths. The folder `/app/` does not begin a path in `http://app/orders` or in `/api/app/orders`. */

@@ -83,7 +83,8 @@ function checkedCode(code: unknown): unknown {
 
 /** Returns the `console` of one incarnation, which writes to its `process`. */
 export function consoleOf({ stdout, stderr }: NodeJS.Process): Console {
-  return Object.assign(new Console({ stdout, stderr }), { Console })
+  // By default, `FORCE_COLOR` in the shell of the simulation would decide.
+  return Object.assign(new Console({ stdout, stderr, colorMode: false }), { Console })
 }
 
 /** Returns a stream that passes on complete lines. */

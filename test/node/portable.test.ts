@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { portable } from '../../src/node/portable.js'
 import { written } from './stand-ins.lab.js'
 
@@ -26,10 +26,12 @@ function installed(project: string, parser: string) {
     [`${parser}/index.js`]: `module.exports = () => new Error('no')
 import('missing').catch((error) => console.log(error.message))`,
     [`${project}/../library/parse.cjs`]: 'module.exports = (parser) => parser()',
-    [`${project}/shop.mjs`]: `import parser from 'parser'
+    [`${project}/shop.mjs`]: `import { inspect } from 'node:util'
+import parser from 'parser'
 import parse from '../library/parse.cjs'
 console.log(parse(parser).stack)
 console.log(JSON.stringify(parse(parser).stack))
+console.log(parse(parser).stack.length, inspect(parse(parser), { colors: true }))
 console.log(import.meta.url)`,
   }
   for (const [name, code] of Object.entries(files)) {
@@ -80,9 +82,12 @@ describe('a log line', () => {
     workIn('/')
     expect(portable('GET http://shop/orders')).toBe('GET http://shop/orders')
   })
+})
 
-  it('keeps the frames of files that are not on this machine', () => {
-    const reported = 'at render (/static/page.js:1:200)'
-    expect(portable(reported)).toBe(reported)
-  })
+it('FORCE_COLOR in the shell does not colour the log of a program', async () => {
+  const file = join(newFolder(), 'shop.cjs')
+  writeFileSync(file, "console.log({ sold: 1 }, require('node:util').styleText('red', 'late'))")
+  vi.stubEnv('FORCE_COLOR', '1')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  expect((await written(pathToFileURL(file))).lines).toEqual(['{ sold: 1 } late'])
 })

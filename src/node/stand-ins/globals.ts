@@ -96,7 +96,13 @@ export function routeContexts(): void {
 export function routeUtil(): void {
   hidePromiseNumbers()
   const known = new WeakMap<Life, Set<string>>()
+  const { styleText } = util as { styleText: AnyFunction }
   route(util, {
+    // A program writes to no terminal. Node would look at the terminal and at `FORCE_COLOR` of the simulation.
+    styleText(_life, format: unknown, text: unknown, options?: { validateStream?: boolean }) {
+      const styled: unknown = Reflect.apply(styleText, util, [format, text, { validateStream: false }])
+      return options?.validateStream === false ? styled : text
+    },
     // Node prints the warning for each code once per process.
     deprecate(life, act: AnyFunction, message: string, code?: string) {
       const codes = known.get(life) ?? new Set()
