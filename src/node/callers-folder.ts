@@ -2,6 +2,7 @@ import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { existsSync } from 'node:fs'
 import { InputError, shown } from '../input/index.js'
+import { reportUse } from './used-files.js'
 
 /** The folder of this package's code: `dist` after a build, `src` in its own tests. It ends with a separator. */
 export const OWN_CODE =
@@ -35,5 +36,6 @@ export function located(field: string, file: string | URL, folder: string): stri
   const found =
     file instanceof URL || file.startsWith('file:') ? fileURLToPath(file) : path.resolve(folder, file)
   if (!existsSync(found)) throw new InputError(field, `there is no file ${found}`)
+  reportUse({ path: found })
   return found
 }

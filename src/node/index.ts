@@ -24,4 +24,3 @@ export {
   type StubResponse,
 } from './stub.js'
 export { visitors, type VisitorRequest, type VisitorsOptions } from './visitors.js'
-export { compiledFiles } from './graph/compile.js'

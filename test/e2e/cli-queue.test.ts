@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { Redis } from 'ioredis'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { parse } from 'yaml'
@@ -157,4 +157,64 @@ describe.skipIf(!hasRedis)('a queue', () => {
       expect(other.stderr).not.toContain('working on')
     },
   )
+
+  describe('with files that only some seeds use', () => {
+    const shop = {
+      'package.json': '{}',
+      'shop.ts': `import { scenario } from 'seedbed'
+import { programs } from 'seedbed/node'
+export default scenario({ name: 'shop', servers: programs({ shop: './shop.cjs' }), duration: 50, checks: [] })`,
+      'shop.cjs': `setInterval(() => {}, 1000)
+if (Math.random() < 0.2 && require('./policy.cjs') + require('retries') + JSON.parse(require('fs').readFileSync('limit.json')) === 3)
+  throw new Error('charged twice')`,
+      'policy.cjs': 'module.exports = 1',
+      'limit.json': '1',
+      'node_modules/retries/package.json': '{ "version": "1.0.0" }',
+      'node_modules/retries/index.js': 'module.exports = 1',
+    }
+    function project(changes: Record<string, string> = {}): string {
+      const path = folder()
+      folders.push(path)
+      for (const [name, text] of Object.entries({ ...shop, ...changes })) {
+        mkdirSync(dirname(join(path, name)), { recursive: true })
+        writeFileSync(join(path, name), text)
+      }
+      return path
+    }
+    const asked = ['run', 'shop.ts', '--seeds', '20', '--no-shrink', '--no-outages', '--json']
+    const worker = (path: string) => seedbed(['worker', '--queue', url, '--workers', '1'], path)
+
+    async function discards(changes: Record<string, string>, refusal: string) {
+      if (server === undefined) await startRedis()
+      const own = project()
+      const [alone] = objects(await warm([...asked, '--workers', '1'], own))
+      expect(alone.failures[0].seed).toBeGreaterThan(0)
+      const wrong = worker(project(changes))
+      const watcher = seedbed([...asked, '--queue', url], own)
+      await until(() => wrong.stderr.includes('refused') || watcher.child.exitCode !== null)
+      expect(wrong.stderr).toContain(refusal)
+      expect(watcher.stderr).toContain('these results are discarded')
+      const right = worker(project())
+      expect(await watcher.code).toBe(1)
+      expect({ ...JSON.parse(watcher.stdout), wallMs: 0 }).toEqual({ ...alone, wallMs: 0 })
+      for (const { child } of [wrong, right]) child.kill('SIGKILL')
+    }
+
+    it('discards the results of a worker with other data, and the worker then refuses', () =>
+      discards({ 'limit.json': '0' }, 'limit.json differs'))
+
+    it('does so for other code', { tags: 'long' }, () =>
+      discards({ 'policy.cjs': 'module.exports = 0' }, 'policy.cjs differs'),
+    )
+
+    it('does so for another version of a package', { tags: 'long' }, () =>
+      discards(
+        {
+          'node_modules/retries/package.json': '{ "version": "2.0.0" }',
+          'node_modules/retries/index.js': 'module.exports = 0',
+        },
+        'the campaign needs retries 1.0.0, and this is retries 2.0.0',
+      ),
+    )
+  })
 })

@@ -85,6 +85,13 @@ export class Board {
     return (await this.redis.hsetnx(CAMPAIGNS, order.id, JSON.stringify(order))) === 1
   }
 
+  /** Replaces the samples of a listed campaign by those of `order`. */
+  async revise({ id, samples }: Order): Promise<void> {
+    const listed = await this.redis.hget(CAMPAIGNS, id)
+    if (listed !== null)
+      await this.redis.hset(CAMPAIGNS, id, JSON.stringify({ ...(JSON.parse(listed) as Order), samples }))
+  }
+
   async campaigns(): Promise<Order[]> {
     return (await this.redis.hvals(CAMPAIGNS)).sort().map((text) => JSON.parse(text) as Order)
   }

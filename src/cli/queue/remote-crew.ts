@@ -1,8 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { RunSummary, Signal } from 'seedbed/search'
 import { InputError } from '../../input/index.js'
+import { printNote } from '../output/print.js'
 import type { LimitedShrunk, ShrinkWatch } from '../shrink/shrink-within.js'
-import { type Crew, recordSeed, type SeedsTask, type ShrinkTask } from '../threads/tasks.js'
+import {
+  type Crew,
+  type NotedSummary,
+  recordSeed,
+  type SeedsTask,
+  type ShrinkTask,
+} from '../threads/tasks.js'
+import { Audit } from './audit.js'
 import type { Board } from './board.js'
 import { batchesFrom, batchOf, idOf, unpacked, type Work } from './jobs.js'
 import type { Order } from './order.js'
@@ -10,6 +18,10 @@ import type { Order } from './order.js'
 const POLL_MS = 200
 /** The number of jobs that are added with one request. */
 const BULK = 1_000
+/** The time in which workers notice a new sample, ms. */
+const NOTICE_MS = 2_000
+/** How often the results of one job may be rejected. */
+const MOST_REJECTIONS = 5
 
 /**
  * Lets the workers of a queue run the seeds of a campaign and shrink its failures. All seeds are in the queue from the start, so the workers go on
@@ -21,15 +33,20 @@ export class RemoteCrew implements Crew {
   readonly recordSeed = recordSeed
   /** The results of the batch that was read last, by seed. */
   private results = new Map<number, RunSummary>()
+  private readonly audit: Audit
 
   constructor(
     private readonly board: Board,
-    private readonly order: Order,
-  ) {}
+    private order: Order,
+  ) {
+    this.audit = new Audit(order)
+  }
 
   /** Adds the jobs that the queue does not have yet. Returns whether the campaign is new. */
   async submit(works: readonly Work[] = batchesFrom(this.order, this.order.from)): Promise<boolean> {
     const isNew = await this.board.announce(this.order)
+    // The files of later seeds may have changed since the campaign was listed.
+    if (!isNew) await this.board.revise(this.order)
     const jobs = works.map((data) => {
       const shrinks = 'failure' in data
       // A failure is shrunk before further seeds run. A second attempt helps if only one worker has a problem.
@@ -47,10 +64,9 @@ export class RemoteCrew implements Crew {
   async runSeeds({ seeds }: SeedsTask, onRun: (summary: RunSummary) => void, signal: Signal): Promise<void> {
     for (const seed of seeds) {
       if (!this.results.has(seed)) {
-        const rest = (): Work[] => batchesFrom(this.order, seed)
-        const summaries = await this.resultOf<RunSummary[]>(batchOf(this.order, seed), rest, signal)
+        const summaries = await this.auditedRuns(seed, signal)
         if (summaries === undefined) return
-        this.results = new Map(summaries.map((summary) => [summary.seed, summary]))
+        this.results = new Map(summaries.map(({ files: _, ...summary }) => [summary.seed, summary]))
       }
       onRun(this.results.get(seed)!)
     }
@@ -65,6 +81,39 @@ export class RemoteCrew implements Crew {
   }
 
   async dismiss(): Promise<void> {}
+
+  /**
+   * Waits for the runs of the batch that contains a seed. If a worker has used other files than this machine has, the batch runs again.
+   *
+   * @throws InputError when this happens again and again
+   */
+  private async auditedRuns(seed: number, signal: Signal): Promise<NotedSummary[] | undefined> {
+    const rest = (): Work[] => batchesFrom(this.order, seed)
+    for (let rejections = 1; ; rejections++) {
+      const runs = await this.resultOf<NotedSummary[]>(batchOf(this.order, seed), rest, signal)
+      const found = runs && (await this.audit.examine(runs))
+      if (found === undefined) return runs
+      const { sample, reason } = found
+      if (rejections === MOST_REJECTIONS) throw new InputError('--queue', `${reason}, ${rejections} times`)
+      printNote(`${reason}; these results are discarded, and their seeds run again`)
+      this.order = { ...this.order, samples: [...this.order.samples, sample] }
+      await this.board.revise(this.order)
+      await sleep(NOTICE_MS)
+      await this.repeatRejected(rest())
+    }
+  }
+
+  /** Adds the jobs again whose results come from files that are known to differ. */
+  private async repeatRejected(works: readonly Work[]): Promise<void> {
+    const rejected: Work[] = []
+    for (const work of works) {
+      const job = await this.board.queueOf(this.order).getJob(idOf(work))
+      if (typeof job?.returnvalue !== 'string' || !this.audit.rejects(unpacked(job.returnvalue))) continue
+      await job.remove()
+      rejected.push(work)
+    }
+    await this.submit(rejected)
+  }
 
   /**
    * Waits for the result of a job. Returns undefined if the signal is aborted before.

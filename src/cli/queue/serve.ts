@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { availableParallelism, hostname } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
 import { Exit } from '../exit-code.js'
 import { printNote } from '../output/print.js'
 import { count } from '../output/table.js'
@@ -20,6 +21,8 @@ export interface WorkerArguments {
 }
 
 const ROUND_MS = 1_000
+/** The time after which a worker repeats the samples of a campaign that it has refused, ms. */
+const AGAIN_MS = 15_000
 /** The interval at which the worker looks for an interrupt. It has less than a second to return its jobs. */
 const GLANCE_MS = 50
 
@@ -37,8 +40,9 @@ export async function serve({
   printNote(`worker ${machine.name} is ready, with ${workers} ${workers === 1 ? 'thread' : 'threads'}`)
   try {
     let lastWork = performance.now()
-    while (!interrupt.aborted && performance.now() - lastWork < idle) {
+    while (!interrupt.aborted) {
       if (await machine.round()) lastWork = performance.now()
+      else if (performance.now() - lastWork >= idle) break
       for (let ms = 0; ms < ROUND_MS && !interrupt.aborted; ms += GLANCE_MS) await sleep(GLANCE_MS)
     }
     return Exit.passed
@@ -55,8 +59,8 @@ class Machine {
   readonly name = `${hostname()}-${randomUUID().slice(0, 4)}`
   private readonly shifts = new Map<string, Shift>()
   private readonly refusals = new Map<string, string>()
-  /** By campaign: the result of `otherResult`, or the error with which the first seed has ended. */
-  private readonly probes = new Map<string, string | undefined>()
+  /** By campaign: the result of `otherResult` or its error, and the time until which it holds. */
+  private readonly probes = new Map<string, { order: Order; reason: string | undefined; until: number }>()
 
   constructor(
     private readonly board: Board,
@@ -72,7 +76,9 @@ class Machine {
     const wanted: Order[] = []
     for (const order of orders)
       if ((await this.board.progressOf(order)).open > 0 && (await this.accepts(order))) wanted.push(order)
-    for (const id of this.shifts.keys()) if (!wanted.some((order) => order.id === id)) await this.endShift(id)
+    // A campaign with a new sample needs new threads, because the old ones may hold outdated code.
+    for (const [id, shift] of this.shifts)
+      if (!wanted.some((order) => isDeepStrictEqual(order, shift.order))) await this.endShift(id)
     for (const order of wanted.filter(({ id }) => !this.shifts.has(id))) {
       printNote(`campaign ${order.id}: working on ${order.scenario}`)
       this.shifts.set(order.id, await Shift.begin(this.board, order, this.threads))
@@ -91,17 +97,26 @@ class Machine {
 
   private async accepts(order: Order): Promise<boolean> {
     const { id } = order
-    let reason = otherCode(order)
-    if (reason === undefined) {
-      if (!this.probes.has(id)) this.probes.set(id, await otherResult(order).catch(sentence))
-      reason = this.probes.get(id)
-    }
+    const reason = otherCode(order) ?? (await this.probe(order))
     if (reason === undefined) this.refusals.delete(id)
     else if (this.refusals.get(id) !== reason) {
       this.refusals.set(id, reason)
       printNote(`campaign ${id}: refused, because ${reason}`)
     }
     return reason === undefined
+  }
+
+  private async probe(order: Order): Promise<string | undefined> {
+    const last = this.probes.get(order.id)
+    if (last !== undefined && performance.now() < last.until && isDeepStrictEqual(order, last.order))
+      return last.reason
+    const reason = await otherResult(order).catch(sentence)
+    this.probes.set(order.id, {
+      order,
+      reason,
+      until: reason === undefined ? Infinity : performance.now() + AGAIN_MS,
+    })
+    return reason
   }
 
   private async endShift(id: string): Promise<void> {

@@ -1,12 +1,12 @@
 import type { Job, Worker } from 'bullmq'
-import type { RunSummary } from 'seedbed/search'
 import { printNote } from '../output/print.js'
 import { storable } from '../run/journal.js'
 import { sentence } from '../sentence.js'
 import { pool } from '../threads/pool.js'
-import type { Crew } from '../threads/tasks.js'
+import type { Crew, NotedSummary } from '../threads/tasks.js'
 import { patience } from '../threads/watch.js'
 import type { Board } from './board.js'
+import { keyOf } from './file-states.js'
 import { packed, type Work } from './jobs.js'
 import { type Order, subjectOf } from './order.js'
 
@@ -28,7 +28,7 @@ export class Shift {
 
   private constructor(
     private readonly board: Board,
-    private readonly order: Order,
+    readonly order: Order,
     private readonly crew: Crew,
   ) {
     this.worker = new board.bullmq.Worker<Work, string>(order.id, (job, token) => this.take(job, token), {
@@ -68,10 +68,14 @@ export class Shift {
     const subject = subjectOf(this.order)
     if ('failure' in work) return this.crew.shrinkFailure({ ...subject, ...work }, {})
     const seeds = Array.from({ length: work.seeds }, (_, i) => work.from + i)
-    const summaries: RunSummary[] = []
-    await this.crew.runSeeds({ ...subject, seeds }, (summary) => summaries.push(storable(summary)), {
-      aborted: false,
-    })
+    const summaries: NotedSummary[] = []
+    // The files of the first seed are part of the campaign's id. Only other files need a check.
+    const known = new Set(this.order.samples[0].files.map(keyOf))
+    const keep = ({ files = [], ...summary }: NotedSummary): void => {
+      const others = files.filter((file) => !known.has(keyOf(file)))
+      summaries.push({ ...storable(summary), ...(others.length > 0 && { files: others }) })
+    }
+    await this.crew.runSeeds({ ...subject, seeds, notesFiles: true }, keep, { aborted: false })
     this.runs += seeds.length
     return summaries
   }

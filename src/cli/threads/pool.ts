@@ -5,7 +5,16 @@ import { Tinypool } from 'tinypool'
 import { InputError } from '../../input/index.js'
 import { builtFile } from '../../node/own-package.js'
 import type { LimitedShrunk } from '../shrink/shrink-within.js'
-import type { Crew, FirstRun, FirstTask, LocalCrew, Probe, SeedTask, ShrinkNews, Subject } from './tasks.js'
+import type {
+  Crew,
+  FirstRun,
+  FirstTask,
+  LocalCrew,
+  NotedSummary,
+  SeedTask,
+  ShrinkNews,
+  Subject,
+} from './tasks.js'
 import { watchAnother, watched } from './watch.js'
 
 /** Creates a crew of worker threads. Each loads the scenario itself. */
@@ -114,8 +123,8 @@ async function inNewThreads(tasks: readonly FirstTask[]): Promise<FirstRun[]> {
   return runs
 }
 
-/** Runs a seed in a new thread, and returns its result and the files of its code. @throws InputError when it cannot be run */
-export function probeOf(task: SeedTask): Promise<Probe> {
+/** Runs a seed in a new thread, and returns its result and the files that it has used. @throws InputError when it cannot be run */
+export function probeOf(task: SeedTask): Promise<NotedSummary> {
   return inNewThread('probe', task)
 }
 

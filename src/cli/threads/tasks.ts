@@ -15,6 +15,7 @@ import {
 import { usersModules } from '../load/module.js'
 import { loadMutant } from '../load/mutant.js'
 import { loadScenario } from '../load/scenario.js'
+import type { FileState } from '../queue/file-states.js'
 import type { Reference } from '../load/reference.js'
 import { type LimitedShrunk, type ShrinkWatch, shrinkWithin } from '../shrink/shrink-within.js'
 import { refused } from '../bad-input.js'
@@ -40,6 +41,12 @@ export interface FirstTask extends SeedTask {
 
 export interface SeedsTask extends Subject {
   readonly seeds: readonly number[]
+  /** Whether each result lists the files that its run has used, unless an earlier run of the task has. */
+  readonly notesFiles?: true
+}
+
+export interface NotedSummary extends RunSummary {
+  readonly files?: readonly FileState[]
 }
 
 /** A failure to be shrunk. Its parameters are those of the failure. */
@@ -69,17 +76,30 @@ export interface HuntOutcome {
 
 /** Runs seeds one after the other. Reports each result immediately. */
 export async function runSeeds(
-  { seeds, ...subject }: SeedsTask,
-  onRun: (summary: RunSummary) => void,
+  { seeds, notesFiles, ...subject }: SeedsTask,
+  onRun: (summary: NotedSummary) => void,
   signal: Signal,
 ): Promise<void> {
-  const { scenario, ...options } = await loaded(subject)
-  const runSeed = seedRunner(scenario, options)
-  for (const seed of seeds) {
-    // Let signals and timers be handled between runs. A run with synchronous handlers never yields the thread.
-    await new Promise((resolve) => setImmediate(resolve))
-    if (signal.aborted) return
-    onRun(await runSeed(seed).catch(cannotRun(seed)))
+  const { file } = subject.reference
+  // The code of seedbed's own scenarios is part of its version.
+  const recorder =
+    notesFiles && file !== undefined
+      ? new (await import('../queue/file-states.js')).FileRecorder()
+      : undefined
+  try {
+    const { scenario, ...options } = await loaded(subject)
+    const runSeed = seedRunner(scenario, options)
+    for (const seed of seeds) {
+      // Let signals and timers be handled between runs. A run with synchronous handlers never yields the thread.
+      await new Promise((resolve) => setImmediate(resolve))
+      if (signal.aborted) return
+      const summary = await runSeed(seed).catch(cannotRun(seed))
+      onRun(
+        recorder === undefined ? summary : { ...summary, files: recorder.take([file!, ...usersModules()]) },
+      )
+    }
+  } finally {
+    recorder?.stop()
   }
 }
 
@@ -155,25 +175,13 @@ async function runOneFirst({ seed, plan, ...subject }: FirstTask): Promise<First
   return { plan: result.plan, summary: summarize(result), ...(failure && { failure }), outliving }
 }
 
-/** The code that a scenario consists of, and the result of one of its runs. */
-export interface Probe {
-  /** The absolute paths of the modules that the scenario and its programs have loaded. */
-  readonly files: readonly string[]
-  readonly summary: RunSummary
-}
-
-/** Runs one seed to find out which code it needs. It is called in a new thread. */
-export async function probe({ seed, ...subject }: SeedTask): Promise<Probe> {
-  const { scenario, ...options } = await loaded(subject)
-  const result = await run(scenario, { ...options, seed, quiet: true }).catch(cannotRun(seed))
-  const { file } = subject.reference
-  const files = file === undefined ? [] : [file, ...usersModules(), ...(await programFiles())]
-  return { files, summary: summarize(result) }
-}
-
-async function programFiles(): Promise<readonly string[]> {
-  const { compiledFiles } = await import('seedbed/node')
-  return compiledFiles()
+/** Runs one seed to find out which files it needs. It is called in a new thread. */
+export async function probe({ seed, ...subject }: SeedTask): Promise<NotedSummary> {
+  const summaries: NotedSummary[] = []
+  await runSeeds({ ...subject, seeds: [seed], notesFiles: true }, (summary) => summaries.push(summary), {
+    aborted: false,
+  })
+  return summaries[0]
 }
 
 /** Shrinks a failure. Returns null if the same violation does not occur any more. */
@@ -259,7 +267,7 @@ export interface Crew {
   readonly size: number
   /** Whether other machines do the work. It then waits in a queue, for a time that no limit covers. */
   readonly remote?: true
-  runSeeds(task: SeedsTask, onRun: (summary: RunSummary) => void, signal: Signal): Promise<void>
+  runSeeds(task: SeedsTask, onRun: (summary: NotedSummary) => void, signal: Signal): Promise<void>
   recordSeed(task: SeedTask): Promise<Omit<Failure, 'scenario'> | undefined>
   shrinkFailure(task: ShrinkTask, watch: ShrinkWatch): Promise<LimitedShrunk | null>
   /** Ends its threads. It may be called several times. */

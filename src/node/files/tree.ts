@@ -4,6 +4,7 @@ import { outsideHandlers } from '../../kernel/guard/index.js'
 import { hashString } from '../../kernel/index.js'
 import { Device, File, Folder, Link, type Inode } from './inodes.js'
 import { Failure } from '../errors.js'
+import { reportUse } from '../used-files.js'
 
 /** The modification time of all project files: a day before the run begins. Real times would differ between machines. */
 const BUILT = Date.UTC(2029, 11, 31)
@@ -104,6 +105,7 @@ export class Tree {
     if (known !== undefined || folder.real === undefined || folder.removed.has(name)) return known
     const { path: above, whole } = folder.real
     if (!whole && !names.includes(PACKAGES)) return undefined
+    if (whole) reportUse({ path: path.join(above, name) })
     const found = outsideHandlers(() => this.ofProject(path.join(above, name), whole || name === PACKAGES))
     if (found !== undefined) folder.entries.set(name, found)
     return found

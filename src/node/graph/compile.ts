@@ -46,11 +46,6 @@ export function compile(file: string): Compiled {
   return known
 }
 
-/** Lists the files of code that programs have loaded in this thread. @internal */
-export function compiledFiles(): readonly string[] {
-  return [...compiled.keys()]
-}
-
 /** Compiles text as the content of a file. The compiler's own calls are not simulated. */
 export const compileText = (file: string, text: string): Compiled => outsideHandlers(() => read(file, text))
 

@@ -1,6 +1,7 @@
 import path from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { nodeError } from '../errors.js'
+import { reportUse } from '../used-files.js'
 import { compile, compileText, compileToWait, textOf } from './compile.js'
 import { isOfNode, missingExport, resolve } from './resolve.js'
 import { type Module, moduleClassFor, namespaceOf, type Require } from './module-class.js'
@@ -151,6 +152,7 @@ export class Graph {
   private moduleFor(file: string, parent: Module | undefined): Module {
     const { Module } = this.own
     const module = new Module(file, parent)
+    reportUse({ path: file })
     if (this.main === undefined) {
       this.main = module
       module.id = '.'

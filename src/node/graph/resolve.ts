@@ -6,6 +6,7 @@ import type { Jiti } from 'jiti'
 import { outsideHandlers } from '../../kernel/guard/index.js'
 import { createJiti } from '../jiti.js'
 import { nodeError } from '../errors.js'
+import { reportUse } from '../used-files.js'
 
 const found = new Map<string, string>()
 const resolvers = new Map<string, Jiti>()
@@ -32,7 +33,12 @@ export const nodeName = (id: string): string => (isOfNode(id) ? id : `node:${id}
 function find(from: string, id: string, by: 'import' | 'require'): string {
   if (isBuiltin(id)) return nodeName(id)
   if (isOfNode(id)) throw nodeError(Error, 'ERR_UNKNOWN_BUILTIN_MODULE', `No such built-in module: ${id}`)
-  return outsideHandlers(() => (by === 'require' ? required(from, id) : imported(from, id)))
+  try {
+    return outsideHandlers(() => (by === 'require' ? required(from, id) : imported(from, id)))
+  } catch (error) {
+    reportUse({ notFound: id })
+    throw error
+  }
 }
 
 function required(from: string, id: string): string {

@@ -1,0 +1,48 @@
+import type { NotedSummary } from '../threads/tasks.js'
+import { difference, type FileState, keyOf, stateHere } from './file-states.js'
+import { type Order, type Sample, sampleOf, subjectOf } from './order.js'
+
+/**
+ * Checks that workers have used the same files as this machine would. A worker compares the files of the first seed before it begins, but later
+ * seeds may load other code or read other data.
+ */
+export class Audit {
+  /** The keys of files that are known to be the same here. */
+  private readonly same: Set<string>
+  /** The keys of files that are known to differ. */
+  private readonly different = new Set<string>()
+
+  constructor(private readonly order: Order) {
+    this.same = new Set(order.samples.flatMap(({ files }) => files.map(keyOf)))
+  }
+
+  /** Returns whether these runs have used a file that is already known to differ. */
+  rejects(runs: readonly NotedSummary[]): boolean {
+    return runs.some(({ files = [] }) => files.some((file) => this.different.has(keyOf(file))))
+  }
+
+  /** Returns a run of this machine that shows a difference to these runs, and its description. Returns undefined if there is none. */
+  async examine(runs: readonly NotedSummary[]): Promise<{ sample: Sample; reason: string } | undefined> {
+    for (const { seed, digest, files = [] } of runs) {
+      const unknown = files.filter((file) => !this.same.has(keyOf(file)) && !isSameHere(file))
+      if (unknown.length === 0) continue
+      // Only a run shows which installed package a program loads.
+      const own = await sampleOf(subjectOf(this.order), seed)
+      const more = unknown.filter(({ kind }) => kind === 'project').map(({ name }) => stateHere(name))
+      const sample = { ...own, files: [...own.files, ...more] }
+      const changed = unknown.filter((file) => difference(sample.files, [file]) !== undefined)
+      if (changed.length > 0 || digest !== own.digest) {
+        for (const file of changed.length > 0 ? changed : unknown) this.different.add(keyOf(file))
+        const reason =
+          changed.length > 0 ? `with another version of ${changed[0].name}` : 'with another result'
+        return { sample, reason: `a worker has run seed ${seed} ${reason} than this machine` }
+      }
+      for (const file of unknown) this.same.add(keyOf(file))
+    }
+    return undefined
+  }
+}
+
+function isSameHere({ kind, name, hash }: FileState): boolean {
+  return kind === 'project' && stateHere(name).hash === hash
+}
