@@ -165,6 +165,7 @@ describe.skipIf(!hasRedis)('a queue', () => {
 import { programs } from 'seedbed/node'
 export default scenario({ name: 'shop', servers: programs({ shop: './shop.cjs' }), duration: 50, checks: [] })`,
       'shop.cjs': `setInterval(() => {}, 1000)
+try { require(__dirname + '/optional.cjs') } catch {}
 if (Math.random() < 0.2 && require('./policy.cjs') + require('retries') + JSON.parse(require('fs').readFileSync('limit.json')) === 3)
   throw new Error('charged twice')`,
       'policy.cjs': 'module.exports = 1',
@@ -216,5 +217,15 @@ if (Math.random() < 0.2 && require('./policy.cjs') + require('retries') + JSON.p
         'the campaign needs retries 1.0.0, and this is retries 2.0.0',
       ),
     )
+
+    it('is one campaign in every copy of the project', { tags: 'long' }, async () => {
+      if (server === undefined) await startRedis()
+      for (const state of ['has started', 'is in the queue already']) {
+        const watcher = seedbed([...asked, '--from', '100', '--queue', url], project())
+        await until(() => watcher.stderr.includes('campaign'))
+        watcher.child.kill('SIGKILL')
+        expect(watcher.stderr).toContain(state)
+      }
+    })
   })
 })

@@ -51,7 +51,9 @@ export async function orderOf(subject: Subject, from: number, seeds: number): Pr
   const first = await sampleOf(subject, from)
   const scenario = writeReference(reference, process.cwd())
   const campaign = { scenario, ...settings, from, seeds, seedbed: ownBuild() }
-  const id = hashOf(JSON.stringify([campaign, first.digest, first.files.map(keyOf).sort()])).slice(0, 12)
+  // The name of a missing module may contain the folder of this machine.
+  const files = first.files.filter(({ kind }) => kind !== 'not found').map(keyOf)
+  const id = hashOf(JSON.stringify([campaign, first.digest, files.sort()])).slice(0, 12)
   return { id, ...campaign, node: process.versions.node, samples: [first] }
 }
 
