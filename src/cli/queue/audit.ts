@@ -34,8 +34,10 @@ export class Audit {
       if (changed.length > 0 || digest !== own.digest) {
         for (const file of changed.length > 0 ? changed : unknown) this.different.add(keyOf(file))
         const reason =
-          changed.length > 0 ? `with another version of ${changed[0].name}` : 'with another result'
-        return { sample, reason: `a worker has run seed ${seed} ${reason} than this machine` }
+          changed.length > 0
+            ? `a worker ran seed ${seed} with a different version of ${changed[0].name}`
+            : `seed ${seed} has a different result on a worker than on this machine`
+        return { sample, reason }
       }
       for (const file of unknown) this.same.add(keyOf(file))
     }
