@@ -161,6 +161,12 @@ export interface Monitor {
 /** A state that at least one run of a campaign must reach. Otherwise the campaign has not tested what it claims to test. @public */
 export interface Sometimes {
   readonly name: string
+  /** With `conformance`, only the scenario's own processes must reach it. Default: `guarantee`. */
+  readonly kind?: Check['kind']
+  /** As in `Check`. @internal */
+  readonly writtenFor?: Check['writtenFor']
+  /** Whether a campaign need not reach it, because it was written for other processes. @internal */
+  readonly isOptional?: boolean
   /** Whether the processes may be others than those that it was written for. If it reads notes, a campaign then need not reach it. */
   readonly notesMayLack?: boolean
   monitor(run: RunView): SometimesMonitor
@@ -182,6 +188,13 @@ export interface SometimesMonitor {
 export interface Check {
   /** The name of the property in kebab case, such as `election-safety`. */
   readonly name: string
+  /**
+   * A guarantee is what users of a system rely on, and judges every implementation. A conformance rule describes how one implementation
+   * achieves it, and does not judge processes that replace those of its scenario. Default: `guarantee`.
+   */
+  readonly kind?: 'guarantee' | 'conformance'
+  /** The processes that a conformance rule judges without a request. Absent until a scenario or a list of checks contains it. @internal */
+  readonly writtenFor?: readonly unknown[]
   /** Requests a fair phase of at least this length after the faults have ended, ms; see `recovers`. */
   readonly fairPhase?: number
   /**
@@ -204,6 +217,8 @@ export interface Check {
 /** A violation of a check: its time, its node, and a sentence that describes it. @public */
 export interface Violation {
   readonly check: string
+  /** Present if the check is a conformance rule: the processes may still keep every guarantee. */
+  readonly kind?: 'conformance'
   readonly message: string
   /** ms of virtual time; absent for a property of the whole run. */
   readonly at?: number

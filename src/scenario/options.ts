@@ -51,6 +51,13 @@ export interface ScenarioOptions {
    */
   readonly startDate?: string | readonly string[]
   readonly checks: readonly Check[]
+  /**
+   * The conformance rules that judge the processes: all, none, or those with these names. Default: the rules that `checks` lists one by one,
+   * but not those from a protocol's list, such as `raftInvariants`.
+   */
+  readonly conformance?: boolean | readonly string[]
+  /** The conformance rules that were removed from `checks`, because they were written for other processes. @internal */
+  readonly skippedRules?: readonly Check[]
   /** States that a campaign must reach. */
   readonly sometimes?: readonly Sometimes[]
   /**

@@ -1,4 +1,5 @@
 import { InputError, refuseUnknownFields, shown, unknownWord } from '../input/index.js'
+import { withChosenRules } from './conformance.js'
 import { withDefaultChecks } from './default-checks.js'
 import { withSettledFaults } from './settled-faults.js'
 import { validateParts } from './validate-parts.js'
@@ -172,5 +173,5 @@ function checked(
   named?: Readonly<Record<string, true>>,
 ): ScenarioOptions {
   validateParts(parts, name, named)
-  return withDefaultChecks(withSettledFaults(parts))
+  return withDefaultChecks(withChosenRules(withSettledFaults(parts), `${name}.conformance`))
 }

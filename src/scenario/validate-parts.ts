@@ -16,6 +16,8 @@ const fields: Record<keyof ScenarioOptions, true> = {
   duration: true,
   startDate: true,
   checks: true,
+  conformance: true,
+  skippedRules: true,
   sometimes: true,
   defaultChecks: true,
   limits: true,

@@ -2,6 +2,7 @@ import type { Sometimes } from '../check/index.js'
 import { InputError, refuseUnknownFields } from '../input/index.js'
 import type { ClientFactory, ProcessFactory } from '../kernel/index.js'
 import { adapted } from './adaptable.js'
+import { isRule, withChosenRules } from './conformance.js'
 import type { Parameters, ScenarioOptions } from './options.js'
 import { configure, type Scenario } from './scenario.js'
 import { withSettledFaults } from './settled-faults.js'
@@ -19,7 +20,15 @@ export interface Replacement {
   readonly faults?: ScenarioOptions['faults']
   /** The checks. */
   readonly checks?: ScenarioOptions['checks']
-  /** The states that a campaign must reach. Default: those of the scenario; with another server or client, those that read no notes. */
+  /**
+   * The conformance rules that judge the variant: all, none, or those with these names. Default: those of the scenario. With another server or
+   * client, only those that `checks` lists one by one.
+   */
+  readonly conformance?: ScenarioOptions['conformance']
+  /**
+   * The states that a campaign must reach. Default: those of the scenario. Another server or client need not reach those that read notes or
+   * have the kind `conformance`.
+   */
   readonly sometimes?: ScenarioOptions['sometimes']
   /** New defaults for some parameters. */
   readonly parameters?: Parameters
@@ -32,6 +41,7 @@ const known: Record<keyof Replacement, true> = {
   workload: true,
   faults: true,
   checks: true,
+  conformance: true,
   sometimes: true,
   parameters: true,
 }
@@ -39,6 +49,7 @@ const known: Record<keyof Replacement, true> = {
 /**
  * Replaces parts of a scenario: its processes, workload, faults, checks, states to reach or parameters. A server or client can be your own
  * implementation, or contain a deliberate mistake. Processes created by `with`, as in `raft.with(Class)`, keep the options of the scenario.
+ * Only guarantees judge other processes, unless you ask for `conformance` rules.
  *
  * @throws InputError for an unknown field or parameter
  *
@@ -63,21 +74,38 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
     name,
     parameters,
     options(given) {
-      const parts = replaced(scenario.options({ ...parameters, ...given }), replacement)
+      const own = scenario.options({ ...parameters, ...given })
+      const conformance = replacement.conformance ?? rulesOfNewChecks(own, replacement)
+      const parts = withChosenRules(
+        { ...replaced(own, replacement), ...(conformance !== undefined && { conformance }) },
+        'variant.conformance',
+      )
       const { server, client, sometimes } = replacement
-      if (sometimes !== undefined || (server ?? client) === undefined) return parts
+      if (sometimes !== undefined) return { ...parts, sometimes: sometimes.map(required) }
+      if ((server ?? client) === undefined) return parts
       return { ...parts, sometimes: (parts.sometimes ?? []).map(withOptionalNotes) }
     },
   }
 }
 
+/** Returns true if a variant has new checks for the same processes, and all conformance rules have judged these before. */
+function rulesOfNewChecks(own: ScenarioOptions, { server, client, checks }: Replacement): true | undefined {
+  const areJudged = own.checks.some(isRule) && (own.skippedRules ?? []).length === 0
+  return checks !== undefined && (server ?? client) === undefined && areJudged ? true : undefined
+}
+
+/** Returns a state that a campaign must reach, because the variant lists it. */
+function required(state: Sometimes): Sometimes {
+  return isRule(state) ? { name: state.name, monitor: (run) => state.monitor(run) } : state
+}
+
 /** Returns a state for processes that may write other notes, or none. */
 function withOptionalNotes(state: Sometimes): Sometimes {
-  return { name: state.name, monitor: (run) => state.monitor(run), notesMayLack: true }
+  return { ...state, name: state.name, monitor: (run) => state.monitor(run), notesMayLack: true }
 }
 
 /**
- * Returns the parts of a scenario with replacements.
+ * Returns the parts of a scenario with replacements. The conformance rules stay as they are, as mutants need it.
  *
  * @throws InputError if a process was created by `with` of another protocol, or if a client or workload is given for a scenario without
  * clients
@@ -91,7 +119,7 @@ export function replaced(
     throw new InputError(client === undefined ? 'workload' : 'client', 'the scenario has no clients')
   return {
     ...(faults === undefined ? parts : withSettledFaults({ ...parts, faults })),
-    ...(checks && { checks }),
+    ...(checks && { checks, skippedRules: [] }),
     ...(sometimes && { sometimes }),
     servers: { ...servers, process: adapted(servers.process, server) },
     ...(clients && {

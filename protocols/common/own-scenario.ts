@@ -1,0 +1,24 @@
+import {
+  scenario,
+  type Parameters,
+  type ParametricScenario,
+  type PlainScenario,
+  type Scenario,
+  type ScenarioOptions,
+} from 'seedbed'
+
+/**
+ * Defines a scenario of our own classes: all conformance rules judge them, and they must reach all states. Servers that replace them must
+ * reach only the states that are marked with `guarantee`.
+ */
+export function ownScenario<const P extends Parameters>(
+  definition: PlainScenario | ParametricScenario<P>,
+): Scenario {
+  if (!('build' in definition)) return scenario(own(definition))
+  return scenario({ ...definition, build: (parameters: P) => own(definition.build(parameters)) })
+}
+
+function own<T extends ScenarioOptions>(parts: T): T {
+  const sometimes = (parts.sometimes ?? []).map((state) => ({ kind: 'conformance', ...state }))
+  return { ...parts, conformance: true, sometimes }
+}

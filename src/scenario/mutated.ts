@@ -1,0 +1,16 @@
+import { isRule, withChosenRules } from './conformance.js'
+import type { Mutant } from './mutant.js'
+import type { ScenarioOptions } from './options.js'
+import { replaced } from './variant.js'
+
+/**
+ * Returns the parts of a scenario with a mutant. The conformance rules of the scenario judge it, and so does the rule that it names.
+ *
+ * @throws InputError if the mutant belongs to another protocol
+ */
+export function mutated(parts: ScenarioOptions, { server, client, caughtBy }: Mutant): ScenarioOptions {
+  const mistaken = replaced(parts, { server, client })
+  if (!parts.skippedRules?.some(({ name }) => name === caughtBy)) return mistaken
+  const conformance = [...parts.checks.filter(isRule).map(({ name }) => name), caughtBy]
+  return withChosenRules({ ...mistaken, conformance }, 'caughtBy')
+}
