@@ -29,6 +29,8 @@ export interface HostHooks {
   readonly timeZone?: string | undefined
   /** Long timers of the program, such as `a timer of 1440 min at report.js:8`, and whether they have fired. */
   readonly longTimers?: ReadonlyMap<string, boolean>
+  /** The number of modules that the program has loaded. @internal */
+  readonly loadedModules?: number
   /**
    * Called when an event of this process has ended and its promises have settled. Effects of this call belong to the event. They have no
    * effect if the process went down during the event.

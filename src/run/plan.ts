@@ -36,6 +36,8 @@ export interface Plan {
   readonly chanceOf?: number
   /** Whether clients send requests in the fair phase, after the operations of the plan. Default: true. */
   readonly probes?: boolean
+  /** Whether this is the smoke test of a campaign of programs. It judges only whether they start and answer; see `smokeTest`. Default: false. */
+  readonly smoke?: boolean
   /** The versions of installed programs that the nodes use, such as `{ db: 'PostgreSQL 15.18' }`. Default: the preferred ones. */
   readonly software?: Readonly<Record<string, string>>
   /** The date at which programs see the run begin. Default: that of the scenario, or `2030-01-01` if the scenario has a list. */
@@ -168,6 +170,7 @@ export const planSchema = v.strictObject({
   operations: v.array(operation, 'a list of operations'),
   duration: v.optional(window),
   probes: v.optional(v.boolean('true or false')),
+  smoke: v.optional(v.boolean('true or false')),
   software: v.optional(v.record(v.string(), v.string('the name and version of a program'))),
   startDate: v.optional(v.string('a date')),
   ...decisionSchemas,

@@ -60,6 +60,11 @@ export function shortened(parts: ScenarioOptions, { duration }: Plan, field = 'd
   )
 }
 
+/** Returns whether ordinary programs run on the nodes. Their runs cost much more than those of processes that use `Env`. */
+export function hostsPrograms({ servers, clients }: ScenarioOptions): boolean {
+  return isHosting(servers.process) || isHosting(clients?.process)
+}
+
 /** The data to keep in addition to the verdict, and the faults that the plan may contain. */
 export interface SimulateOptions {
   readonly trace?: boolean
@@ -121,6 +126,8 @@ async function watched(
   seed: number,
   options: SimulateOptions,
 ): Promise<Outcome> {
+  // A second run of programs costs more than recording the places of calls.
+  if (hostsPrograms(subject.parts)) return asFits(subject, plan, seed, { ...options, placesOfCalls: true })
   const outcome = await asFits(subject, plan, seed, options)
   if (options.trace !== true || !outcome.violations.some(hasNoPlace)) return outcome
   const again = subjectOf(subject.scenario, subject)
@@ -145,9 +152,8 @@ async function asFits(subject: Subject, plan: Plan, seed: number, options: Watch
   const once = (watch: Watch, of: Subject, quiet = options.quiet): Simulation =>
     simulationOf(of, plan, seed, watch, { ...options, ...(quiet !== undefined && { quiet }) })
   if (options.guard === false) return once('none', subject).run()
-  const { servers, clients } = subject.parts
-  const hosts = isHosting(servers.process) || isHosting(clients?.process)
-  if (hosts || innocent.has(scenario) || !lightWatchWorks()) return once('close', subject).run()
+  if (hostsPrograms(subject.parts) || innocent.has(scenario) || !lightWatchWorks())
+    return once('close', subject).run()
   const lightly = once('light', subject)
   const first = await outcomeOf(lightly)
   if (first !== undefined && !lightly.suspected) return first
