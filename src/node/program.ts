@@ -107,6 +107,10 @@ export class Program implements Life, HostHooks, ClientProcess {
     return this.#timers.long
   }
 
+  get loadedModules(): number {
+    return this.#graph.size
+  }
+
   get leftovers(): Set<{ disable(): void }> {
     return this.#leftovers
   }

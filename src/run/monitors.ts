@@ -167,7 +167,7 @@ export class Monitors {
     for (const state of sometimes) {
       const { name } = state
       const monitor = beginWatching('sometimes', state, run)
-      if (monitor.noted && state.notesMayLack) this.optionalStates.push(name)
+      if (state.isOptional || (monitor.noted && state.notesMayLack)) this.optionalStates.push(name)
       if (monitor.changed) {
         const asked = { name, call: monitor.changed.bind(monitor) }
         this.hopedChanged.push(asked)

@@ -13,16 +13,19 @@ export function startDateOf(parts: ScenarioOptions, plan: Plan): string | undefi
 export function factsOfPrograms(
   nodes: readonly SimNode[],
   startDate: string | undefined,
-): Pick<RunResult, 'startDate' | 'timeZones' | 'longTimers'> {
+): Pick<RunResult, 'startDate' | 'timeZones' | 'longTimers' | 'loadedModules'> {
   const timeZones: Record<string, string> = {}
   const longTimers: Record<string, boolean> = {}
-  for (const { id, lastEnv } of nodes) {
-    const { timeZone, longTimers: own = [] } = lastEnv?.host ?? {}
+  let loadedModules = 0
+  for (const { id, lastEnv, incarnation } of nodes) {
+    const { timeZone, longTimers: own = [], loadedModules: ofStart = 0 } = lastEnv?.host ?? {}
+    loadedModules += incarnation * ofStart
     if (timeZone !== undefined) timeZones[id] = timeZone
     for (const [timer, fired] of own) longTimers[`${timer} of ${id}`] = fired
   }
   return {
     ...(startDate !== undefined && { startDate, timeZones }),
     ...(Object.keys(longTimers).length > 0 && { longTimers }),
+    ...(loadedModules > 0 && { loadedModules }),
   }
 }

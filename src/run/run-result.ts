@@ -33,13 +33,17 @@ export interface RunResult {
   readonly longTimers?: Readonly<Record<string, boolean>>
   /** The time zones of programs, by node, if the run has a start date. Default: UTC. */
   readonly timeZones?: Readonly<Record<string, string>>
+  /** The number of modules that programs loaded, counted at each start. It estimates the cost of the run. @internal */
+  readonly loadedModules?: number
   readonly faults: FaultCounts
   /** The kinds of faults in the plan that the protocol does not claim to survive. Consider them when you read the verdict. */
   readonly outsideModel: readonly FaultKind[]
   /** The names of the `sometimes` states that were reached. */
   readonly reached: readonly string[]
-  /** The states that are recognised by notes, if a variant has replaced the processes that write them. A campaign need not reach these. */
+  /** The states that were written for other processes than those of this run. A campaign need not reach these. */
   readonly optionalStates?: readonly string[]
+  /** The conformance rules that did not judge this run, because they were written for other processes; absent if there are none. */
+  readonly skippedRules?: readonly string[]
   readonly history: readonly Operation[]
   /** Errors of service methods that their callers received as failures, by the line that threw them; absent if there were none. */
   readonly thrown?: readonly ThrownError[]
@@ -85,6 +89,8 @@ export interface RunSummary {
   /** As in `RunResult`. */
   readonly optionalStates?: readonly string[]
   /** As in `RunResult`. */
+  readonly skippedRules?: readonly string[]
+  /** As in `RunResult`. */
   readonly thrown?: readonly ThrownError[]
   readonly silenced?: true
   /** The installed programs that nodes used, such as `{ db: 'PostgreSQL 15.18' }`. */
@@ -113,6 +119,7 @@ export function summarize(result: RunResult): RunSummary {
     faults,
     reached,
     optionalStates,
+    skippedRules,
     history,
     strategy,
     thrown,
@@ -134,6 +141,7 @@ export function summarize(result: RunResult): RunSummary {
     faults,
     reached,
     ...(optionalStates && { optionalStates }),
+    ...(skippedRules && { skippedRules }),
     ...(thrown && { thrown }),
     ...(silenced && { silenced }),
     ...(software && { software }),

@@ -1,4 +1,4 @@
-import type { FairPhase, Recovery, RecoveryRequest, RunEnd, ServerState } from '../check/index.js'
+import type { FairPhase, Recovery, RecoveryRequest, RunEnd, ServerState, Violation } from '../check/index.js'
 import {
   defaultFaultModel,
   Injector,
@@ -146,9 +146,14 @@ export class Simulation implements WorldListener {
     const { missing, used } = this.world.software
     if (missing !== undefined) throw new InputError('plan.software', missing)
     const { counts: thrown } = this.thrown
+    const { checks, skippedRules = [] } = this.parts
+    const withKind = (violation: Violation): Violation =>
+      checks.some(({ name, kind }) => name === violation.check && kind === 'conformance')
+        ? { ...violation, kind: 'conformance' }
+        : violation
     return {
       verdict: violations.length > 0 ? 'fail' : undecided.length > 0 ? 'undecided' : 'pass',
-      violations,
+      violations: violations.map(withKind),
       undecided,
       digest: this.recorder.digest.toString(),
       events: this.world.events,
@@ -159,6 +164,7 @@ export class Simulation implements WorldListener {
       outsideModel: this.outside,
       reached: [...reached],
       ...(optionalStates.length > 0 && { optionalStates }),
+      ...(skippedRules.length > 0 && { skippedRules: skippedRules.map(({ name }) => name) }),
       history: this.history.operations(),
       ...(thrown.length > 0 && { thrown }),
       ...(this.world.silence?.dropped && { silenced: true as const }),

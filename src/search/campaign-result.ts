@@ -18,8 +18,10 @@ export interface CampaignResult {
   faults: FaultCounts
   /** The number of runs that reached each `sometimes` state. */
   readonly reached: Record<string, number>
-  /** The states that need not be reached, because they are recognised by notes of processes that a variant has replaced. */
+  /** The states that need not be reached, because they were written for other processes. */
   optionalStates?: readonly string[]
+  /** The conformance rules that did not judge the runs, because they were written for other processes. */
+  skippedRules?: readonly string[]
   readonly operations: { ok: number; fail: number; info: number; open: number }
   /** Errors of service methods that their callers received as failures, summed over all runs. */
   thrown: readonly ThrownError[]
@@ -95,6 +97,7 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   }
   result.thrown = addThrown(result.thrown, summary.thrown ?? [])
   if (summary.optionalStates) result.optionalStates = summary.optionalStates
+  if (summary.skippedRules) result.skippedRules = summary.skippedRules
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }
   for (const [timer, fired] of Object.entries(summary.longTimers ?? {}))

@@ -12,6 +12,7 @@ import {
   timerLines,
   violationLines,
 } from '../output/describe.js'
+import { describeSkipped } from '../../scenario/index.js'
 import { count, table } from '../output/table.js'
 import { shrunkJson } from '../files/failure-files.js'
 import { causeLines, causesJson, kindLines, kindsJson } from './kinds-output.js'
@@ -109,6 +110,7 @@ export function campaignJson(
     operations,
     reached,
     unreached: unreached(result),
+    ...(result.skippedRules && { skippedRules: result.skippedRules }),
     strategies,
     thrown,
     software: result.software,
@@ -119,11 +121,11 @@ export function campaignJson(
     ended,
     interrupted: ended === 'interrupt',
     failures: fails.map(({ seed, violations }) => {
-      const { check, message, at, node, place, stack } = violations[0]
+      const { check, kind, message, at, node, place, stack } = violations[0]
       const found = kept.get(seed)
       const shrunk = found?.shrunk && shrunkJson(found.shrunk)
       const where = { at, node, place, stack, file: found?.file ?? null }
-      return { seed, check, message, ...where, ...(shrunk && { shrunk }) }
+      return { seed, check, kind, message, ...where, ...(shrunk && { shrunk }) }
     }),
     kinds: kindsJson(result),
     ...(causes && { causes: causesJson(causes) }),
@@ -162,6 +164,7 @@ export function campaignText(
     `${label('digests')}${result.digests}`,
     ...softwareLines(result.software),
     ...timerLines(result.longTimers),
+    ...(result.skippedRules ? [`${label('skipped')}${describeSkipped(result.skippedRules)}`] : []),
     ...kindLines(job, result, found),
     ...causeLines(result, found),
     ...undecidedLines(result, found),
@@ -231,7 +234,7 @@ function stateLines(result: CampaignResult): string[] {
     lines.push(
       '',
       `  ${colour.yellow(`not observed: ${unseen.join('; ')}`)}`,
-      '  these states are recognised by notes of the replaced processes, so the campaign cannot tell whether it has reached them',
+      '  these states were written for the replaced processes, so yours need not reach them',
     )
   const missing = neverReached(result).filter((name) => !unseen.includes(name))
   if (missing.length === 0) return lines

@@ -38,6 +38,11 @@ export class Graph {
     })
   }
 
+  /** The number of loaded modules. */
+  get size(): number {
+    return Object.keys(this.own.Module._cache).length
+  }
+
   /** Runs a program from its first file. Returns its exports, or a promise of them if a module has a top-level `await`. */
   start(file: string): unknown {
     return this.waits(file) ? this.importLater(file) : this.load(file)
