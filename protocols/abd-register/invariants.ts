@@ -13,6 +13,7 @@ import type { Json } from 'seedbed/protocols/state-machines'
 import { requestsAreAnswered as answersTo } from '../common/answers.js'
 import type { RegisterInput } from 'seedbed/check'
 import { noted } from '../common/noted.js'
+import { checkList } from '../common/kinds.js'
 
 const compareTimestamps = compareBy<Timestamp>('counter', 'server')
 
@@ -91,6 +92,7 @@ function newestWith(value: Json, values: readonly StampedValue[]): StampedValue 
  */
 export const answersAreKept: Check = {
   name: 'answers-are-kept',
+  kind: 'conformance',
   monitor({ nodes }) {
     const servers = nodes.filter(({ role }) => role === 'server').map(({ id }) => id)
     const confirmed = new Confirmed()
@@ -139,6 +141,7 @@ class Confirmed {
  */
 export const replicasNeverGoBack: Check = {
   name: 'replicas-never-go-back',
+  kind: 'guarantee',
   monitor() {
     const confirmed = new Confirmed()
     /** The timestamp that a replica had confirmed when it first received a query. */
@@ -164,6 +167,7 @@ export const replicasNeverGoBack: Check = {
 /** Checks that no two writes have the same timestamp. Otherwise each replica would keep the value that arrived first. @public */
 export const oneValuePerTimestamp: Check = {
   name: 'one-value-per-timestamp',
+  kind: 'guarantee',
   monitor() {
     const known = new Map<string, { readonly from: NodeId; readonly held: StampedValue }>()
     return {
@@ -187,7 +191,11 @@ const show = ({ timestamp, value }: StampedValue): string =>
   `${JSON.stringify(value)}, written as ${showTimestamp(timestamp)}`
 
 /** The claims of the papers, except linearizability. They hold after every event. @public */
-export const abdInvariants: readonly Check[] = [answersAreKept, replicasNeverGoBack, oneValuePerTimestamp]
+export const abdInvariants: readonly Check[] = checkList([
+  answersAreKept,
+  replicasNeverGoBack,
+  oneValuePerTimestamp,
+])
 
 /**
  * Checks that a server answers each request once a majority can be reached, even if many messages were lost or the client has

@@ -4,7 +4,6 @@ import {
   linearizable,
   nemesis,
   recovers,
-  scenario,
   seconds,
   uniform,
   type Nemesis,
@@ -14,6 +13,7 @@ import { register } from 'seedbed/check'
 import { abdInvariants, abdRegister as server, abdSometimes, requestsAreAnswered } from './index.js'
 import { RegisterClient, registerClient, type RegisterMessage } from 'seedbed/protocols/register'
 import { together } from '../common/faults.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Random reads and writes. Some values are written repeatedly, so that different writes have the same value. */
 const readsAndWrites = (operations: number): Workload => ({
@@ -88,7 +88,7 @@ const build = ({ servers, clients, operations, seconds: length, oneRoundReads }:
 })
 
 /** One register on five servers, read and written by all clients, under all faults that it claims to survive. @public */
-export const abdRegister = scenario({
+export const abdRegister = ownScenario({
   name: 'abd-register',
   summary: 'one register on five servers, read and written through majorities, without consensus',
   parameters,
@@ -96,7 +96,7 @@ export const abdRegister = scenario({
 })
 
 /** The same register with reads that take one round if all answers agree. @public */
-export const abdRegisterOneRound = scenario({
+export const abdRegisterOneRound = ownScenario({
   name: 'abd-register-one-round',
   summary: 'the same register, whose reads skip the second round if a majority has the same value',
   parameters: { ...parameters, oneRoundReads: true },

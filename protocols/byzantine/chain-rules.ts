@@ -1,6 +1,7 @@
 import type { Check, Finding, MessageView, NodeId } from 'seedbed'
 import type { Committed } from './block-replica.js'
 import { ofServers, ServerLog } from './server-log.js'
+import { conformance } from '../common/kinds.js'
 
 class ChainRules extends ServerLog<never> {
   private readonly committed = new Set<string>()
@@ -42,4 +43,4 @@ class ChainRules extends ServerLog<never> {
  * @public
  */
 export const answersMatchChain = (byzantine: readonly NodeId[] = []): Check =>
-  ofServers('answers-match-chain', byzantine, (node, run) => new ChainRules(node, run))
+  conformance(ofServers('answers-match-chain', byzantine, (node, run) => new ChainRules(node, run)))

@@ -6,6 +6,7 @@ import type { ChainedBlock, HotStuffMessage } from './hotstuff-messages.js'
 import { votesFollowTheRules } from './hotstuff-rules.js'
 import { viewsKeepTheirTimeouts } from './hotstuff-timeouts.js'
 import { agreement, correctServers, quorumOf, transactionsCommitOnce, votesOnce } from './invariants.js'
+import { checkList } from '../common/kinds.js'
 
 type Sent = MessageView<HotStuffMessage>
 
@@ -23,6 +24,7 @@ const voteOf = (message: HotStuffMessage) => {
 /** Checks that a correct server signs nothing for an earlier view, and does not vote in a view that it has given up. */
 const viewsIncrease = (byzantine: readonly NodeId[]): Check => ({
   name: 'views-increase',
+  kind: 'conformance',
   monitor(run) {
     const isCorrect = correctServers(run, byzantine)
     const last = new Map<NodeId, { readonly view: number; readonly type: string }>()
@@ -47,6 +49,7 @@ const viewsIncrease = (byzantine: readonly NodeId[]): Check => ({
 /** Checks that a server that has voted for a block does not vote for one whose parent is older than the grandparent of the first. */
 const locksHold = (byzantine: readonly NodeId[]): Check => ({
   name: 'locks-hold',
+  kind: 'conformance',
   monitor(run) {
     const isCorrect = correctServers(run, byzantine)
     const blocks = new Map<string, ChainedBlock>()
@@ -72,6 +75,7 @@ const locksHold = (byzantine: readonly NodeId[]): Check => ({
 /** Checks that a leader extends the block of the last view, or a block that is as new as the certificates in the timeouts of a quorum. */
 const preparedBlocksStay = (byzantine: readonly NodeId[]): Check => ({
   name: 'prepared-blocks-stay',
+  kind: 'conformance',
   monitor(run) {
     const isCorrect = correctServers(run, byzantine)
     const quorum = quorumOf(run)
@@ -106,7 +110,7 @@ const preparedBlocksStay = (byzantine: readonly NodeId[]): Check => ({
  */
 export function hotStuffInvariants(options: HotStuffOptions = {}): readonly Check[] {
   const byzantine = Object.keys(options.byzantine ?? {})
-  return [
+  return checkList([
     agreement,
     votesOnce(voteOf, byzantine),
     viewsIncrease(byzantine),
@@ -117,5 +121,5 @@ export function hotStuffInvariants(options: HotStuffOptions = {}): readonly Chec
     votesFollowTheRules(options.leaders ?? [], byzantine),
     viewsKeepTheirTimeouts(options, byzantine),
     answersMatchChain(byzantine),
-  ]
+  ])
 }

@@ -2,6 +2,7 @@ import type { Check, Finding, NodeId } from 'seedbed'
 import { HotStuffLog } from './hotstuff-log.js'
 import { type ChainedBlock, genesis, type HotStuffMessage } from './hotstuff-messages.js'
 import { ofServers } from './server-log.js'
+import { conformance } from '../common/kinds.js'
 
 class HotStuffRules extends HotStuffLog {
   /** By view: the blocks that its leader has proposed to this server since its start. */
@@ -136,4 +137,6 @@ class HotStuffRules extends HotStuffLog {
  * certificate, and commits exactly the three-chains. It also stores what it signs, and asks for missing blocks.
  */
 export const votesFollowTheRules = (leaders: readonly NodeId[], byzantine: readonly NodeId[]): Check =>
-  ofServers('votes-follow-the-rules', byzantine, (node, run) => new HotStuffRules(node, run, leaders))
+  conformance(
+    ofServers('votes-follow-the-rules', byzantine, (node, run) => new HotStuffRules(node, run, leaders)),
+  )

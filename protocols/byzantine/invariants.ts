@@ -9,6 +9,7 @@ import {
 import { written } from 'seedbed/protocols/journal'
 import type { Block, Committed } from './block-replica.js'
 import type { Stored, Vote } from './tendermint-messages.js'
+import { guarantee } from '../common/kinds.js'
 
 /** Returns whether a server is correct. A server with a twin is Byzantine, because the two instances contradict each other. */
 export function correctServers({ nodes }: RunView, others: readonly string[] = []): (id: string) => boolean {
@@ -23,21 +24,23 @@ export function quorumOf({ nodes }: RunView): number {
 }
 
 /** Checks that no two correct servers have different blocks at one height. @public */
-export const agreement: Check = recordInvariant('agreement', (run) => {
-  const isCorrect = correctServers(run)
-  const blocks = written<Block>(run, 'blocks')
-  const first = new Map<number, { readonly id: string; readonly node: string }>()
-  return (node) => {
-    if (!isCorrect(node.id)) return undefined
-    for (const { height, id } of blocks.of(node).entries) {
-      const known = first.get(height) ?? { id, node: node.id }
-      first.set(height, known)
-      if (known.id !== id)
-        return `${known.node} has committed ${known.id} at height ${height}, and ${node.id} has committed ${id}`
+export const agreement: Check = guarantee(
+  recordInvariant('agreement', (run) => {
+    const isCorrect = correctServers(run)
+    const blocks = written<Block>(run, 'blocks')
+    const first = new Map<number, { readonly id: string; readonly node: string }>()
+    return (node) => {
+      if (!isCorrect(node.id)) return undefined
+      for (const { height, id } of blocks.of(node).entries) {
+        const known = first.get(height) ?? { id, node: node.id }
+        first.set(height, known)
+        if (known.id !== id)
+          return `${known.node} has committed ${known.id} at height ${height}, and ${node.id} has committed ${id}`
+      }
+      return undefined
     }
-    return undefined
-  }
-})
+  }),
+)
 
 /**
  * Checks that correct servers vote once. It reads their messages.
@@ -50,6 +53,7 @@ export const votesOnce = <B>(
   byzantine: readonly string[] = [],
 ): Check => ({
   name: 'votes-once',
+  kind: 'guarantee',
   monitor(run) {
     const isCorrect = correctServers(run, byzantine)
     const votes = new Map<string, string | null>()
@@ -71,6 +75,7 @@ export const votesOnce = <B>(
 /** Checks that a transaction is in the chain at the height that f + 1 servers have reported to its client. @public */
 export const answersHold: Check = {
   name: 'answers-hold',
+  kind: 'guarantee',
   needsClients: true,
   monitor(run) {
     const isCorrect = correctServers(run)
@@ -109,6 +114,7 @@ const unsentPrevotes = (node: NodeView): readonly Vote[] =>
  */
 export const locksHold: Check = {
   name: 'locks-hold',
+  kind: 'conformance',
   monitor(run) {
     const isCorrect = correctServers(run)
     const quorum = quorumOf(run)
@@ -150,6 +156,7 @@ export const locksHold: Check = {
 /** Checks that a correct server precommits a block only after a quorum has prevoted for it in the same round. @public */
 export const precommitsNeedPrevotes: Check = {
   name: 'precommits-need-prevotes',
+  kind: 'guarantee',
   monitor(run) {
     const isCorrect = correctServers(run)
     const quorum = quorumOf(run)
@@ -179,25 +186,28 @@ export const precommitsNeedPrevotes: Check = {
 }
 
 /** Checks that the chain of a correct server contains each transaction once. @public */
-export const transactionsCommitOnce: Check = recordInvariant('transactions-commit-once', (run) => {
-  const isCorrect = correctServers(run)
-  const blocks = written<Block>(run, 'blocks')
-  const heights = new Map<string, number>()
-  return (node) => {
-    if (!isCorrect(node.id)) return undefined
-    for (const { height, transactions } of blocks.of(node).entries)
-      for (const transaction of transactions) {
-        const first = heights.get(transaction) ?? height
-        heights.set(transaction, first)
-        if (first !== height) return `${transaction} was committed at the heights ${first} and ${height}`
-      }
-    return undefined
-  }
-})
+export const transactionsCommitOnce: Check = guarantee(
+  recordInvariant('transactions-commit-once', (run) => {
+    const isCorrect = correctServers(run)
+    const blocks = written<Block>(run, 'blocks')
+    const heights = new Map<string, number>()
+    return (node) => {
+      if (!isCorrect(node.id)) return undefined
+      for (const { height, transactions } of blocks.of(node).entries)
+        for (const transaction of transactions) {
+          const first = heights.get(transaction) ?? height
+          heights.set(transaction, first)
+          if (first !== height) return `${transaction} was committed at the heights ${first} and ${height}`
+        }
+      return undefined
+    }
+  }),
+)
 
 /** Checks that a client believes a height only after f + 1 servers have reported it. A twin does not lie, so `answersHold` cannot show this. @public */
 export const clientsNeedEnoughAnswers: Check = {
   name: 'clients-need-enough-answers',
+  kind: 'guarantee',
   needsClients: true,
   monitor(run) {
     const servers = run.nodes.filter(({ role, twinOf }) => role === 'server' && twinOf === undefined).length

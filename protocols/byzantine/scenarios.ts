@@ -5,7 +5,6 @@ import {
   type Nemesis,
   nemesis,
   recovers,
-  scenario,
   seconds,
   uniform,
   type Workload,
@@ -33,6 +32,7 @@ import type { TendermintOptions } from './tendermint-options.js'
 import { votesFollowTheRules } from './tendermint-rules.js'
 import { stepsKeepTheirTimeouts } from './tendermint-timeouts.js'
 import { forkLeaders, WithholdingLeader } from './withholding-leader.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Disks keep what was flushed. One server may have a twin. */
 const faultModel: FaultModel = {
@@ -123,7 +123,7 @@ const withTwin = (
  * differ. With four servers, agreement holds.
  * @public
  */
-export const bftTwinLeader = scenario({
+export const bftTwinLeader = ownScenario({
   name: 'bft-twin-leader',
   summary: 'Tendermint, and one leader runs twice with the same key: two proposals, two votes, one chain',
   parameters: { servers: 4, clients: 2, transactions: 10, seconds: 5 },
@@ -131,7 +131,7 @@ export const bftTwinLeader = scenario({
 })
 
 /** The same with a fifth server. It tolerates no second Byzantine server, and quorums need one more vote. Servers rest while no transaction waits. @public */
-export const bftFiveServers = scenario({
+export const bftFiveServers = ownScenario({
   name: 'bft-five-servers',
   summary: 'Tendermint on five servers, one of them with a twin: quorums need four votes, not three',
   parameters: { servers: 5, clients: 2, transactions: 10, seconds: 5 },
@@ -139,7 +139,7 @@ export const bftFiveServers = scenario({
 })
 
 /** Tendermint without a Byzantine server. Delays let servers lock different blocks, and one server stops. The others must agree again. @public */
-export const bftLockedApart = scenario({
+export const bftLockedApart = ownScenario({
   name: 'bft-locked-apart',
   summary: 'Tendermint with late votes: servers lock different blocks, and must release these locks',
   parameters: { servers: 4, clients: 2, transactions: 10, seconds: 5 },
@@ -153,7 +153,7 @@ export const bftLockedApart = scenario({
 })
 
 /** Tendermint with a Byzantine server that makes claims without proof, while the others lock different blocks. @public */
-export const bftLyingServer = scenario({
+export const bftLyingServer = ownScenario({
   name: 'bft-lying-server',
   summary: 'Tendermint, and one server lies: about its turn, valid rounds, commits, and to clients',
   parameters: { clients: 2, transactions: 10, seconds: 5 },
@@ -174,7 +174,7 @@ export const bftLyingServer = scenario({
  * Tendermint on a network whose latency exceeds the first timeouts, also after the faults. Servers restart while clients repeat their transactions.
  * @public
  */
-export const bftSlowNetwork = scenario({
+export const bftSlowNetwork = ownScenario({
   name: 'bft-slow-network',
   summary: 'Tendermint on a network that is slower than its timeouts: they must grow with each round',
   parameters: { servers: 4, clients: 2, transactions: 3, seconds: 15 },
@@ -188,7 +188,7 @@ export const bftSlowNetwork = scenario({
 })
 
 /** Chained HotStuff with a Byzantine server that has a twin. @public */
-export const bftHotStuff = scenario({
+export const bftHotStuff = ownScenario({
   name: 'bft-hotstuff',
   summary: 'chained HotStuff, and one leader runs twice with the same key',
   parameters: { servers: 4, clients: 2, transactions: 10, seconds: 4 },
@@ -196,7 +196,7 @@ export const bftHotStuff = scenario({
 })
 
 /** The same without empty blocks. Servers rest while no transaction waits, and must help those that are behind. @public */
-export const bftIdleServers = scenario({
+export const bftIdleServers = ownScenario({
   name: 'bft-idle-servers',
   summary: 'chained HotStuff without empty blocks: servers rest, and a timeout of one wakes the others',
   parameters: { servers: 4, clients: 2, transactions: 4, seconds: 4 },
@@ -207,7 +207,7 @@ export const bftIdleServers = scenario({
 })
 
 /** Chained HotStuff with a Byzantine leader that builds two branches. Neither may be committed before their views are consecutive. @public */
-export const bftWithheldCertificates = scenario({
+export const bftWithheldCertificates = ownScenario({
   name: 'bft-withheld-certificates',
   summary: 'chained HotStuff, and a leader withholds certificates to build two branches',
   parameters: { clients: 2, transactions: 10, seconds: 3 },
@@ -241,7 +241,7 @@ const clusters = {
  * operation is that of one block and of the client's messages.
  * @public
  */
-export const bftAgreement = scenario({
+export const bftAgreement = ownScenario({
   name: 'bft-agreement',
   summary: 'Tendermint and HotStuff with four and seven servers: messages and time for one block',
   parameters: { cluster: 'hotstuff-4', transactions: 10, seconds: 10 },

@@ -2,6 +2,7 @@ import type { Check, Finding, NodeId } from 'seedbed'
 import { ofServers } from './server-log.js'
 import { blockOf, type HeightLog, shown, TendermintLog } from './tendermint-log.js'
 import type { Proposal, Signed, Stored, TendermintMessage, Vote } from './tendermint-messages.js'
+import { conformance } from '../common/kinds.js'
 
 const STEPS = ['proposal', 'prevote', 'precommit']
 
@@ -174,4 +175,4 @@ class TendermintRules extends TendermintLog {
  * @public
  */
 export const votesFollowTheRules = (byzantine: readonly NodeId[] = []): Check =>
-  ofServers('votes-follow-the-rules', byzantine, (node, run) => new TendermintRules(node, run))
+  conformance(ofServers('votes-follow-the-rules', byzantine, (node, run) => new TendermintRules(node, run)))

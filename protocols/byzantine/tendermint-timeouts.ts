@@ -3,6 +3,7 @@ import { Deadline, ofServers } from './server-log.js'
 import { type HeightLog, shown, TendermintLog } from './tendermint-log.js'
 import type { Signed } from './tendermint-messages.js'
 import { cometBft, type TendermintOptions } from './tendermint-options.js'
+import { conformance } from '../common/kinds.js'
 
 class TendermintTimeouts extends TendermintLog {
   private readonly deadline = new Deadline()
@@ -99,9 +100,11 @@ export const stepsKeepTheirTimeouts = (
   options: TendermintOptions,
   byzantine: readonly NodeId[] = [],
 ): Check =>
-  ofServers(
-    'steps-keep-their-timeouts',
-    byzantine,
-    (node, run) => new TendermintTimeouts(node, run, { ...cometBft, ...options }),
-    { ofTimers: true },
+  conformance(
+    ofServers(
+      'steps-keep-their-timeouts',
+      byzantine,
+      (node, run) => new TendermintTimeouts(node, run, { ...cometBft, ...options }),
+      { ofTimers: true },
+    ),
   )

@@ -10,6 +10,7 @@ import {
   type InvalidationNote,
 } from './messages.js'
 import { cacheSettings, type ReadThroughCacheOptions } from './options.js'
+import { checkList, conformance, guarantee } from '../common/kinds.js'
 
 /** Makes a check of notes that keeps a separate memory for each incarnation of each node. @internal */
 export function ofLives<N, Memory>(
@@ -41,33 +42,37 @@ export function ofLives<N, Memory>(
  * This includes stale answers.
  * @public
  */
-export const freshAfterInvalidation: Check = ofLives(
-  'fresh-after-invalidation',
-  ['cache-invalidated', 'cache-answer'],
-  () => new Map<string, InvalidationNote[]>(),
-  (kind, note: InvalidationNote | CacheAnswerNote, invalidations) => {
-    const handled = invalidations.get(note.key) ?? []
-    if (kind === 'cache-invalidated') {
-      invalidations.set(note.key, [...handled, note])
-      return undefined
-    }
-    const { key, version, asked, at } = note as CacheAnswerNote
-    const newer = handled.find((one) => one.at < asked && one.version > version)
-    if (newer === undefined) return undefined
-    return `version ${version} of ${key} was the answer at ${at} ms, although the invalidation of version ${newer.version} had been handled at ${newer.at} ms`
-  },
+export const freshAfterInvalidation: Check = guarantee(
+  ofLives(
+    'fresh-after-invalidation',
+    ['cache-invalidated', 'cache-answer'],
+    () => new Map<string, InvalidationNote[]>(),
+    (kind, note: InvalidationNote | CacheAnswerNote, invalidations) => {
+      const handled = invalidations.get(note.key) ?? []
+      if (kind === 'cache-invalidated') {
+        invalidations.set(note.key, [...handled, note])
+        return undefined
+      }
+      const { key, version, asked, at } = note as CacheAnswerNote
+      const newer = handled.find((one) => one.at < asked && one.version > version)
+      if (newer === undefined) return undefined
+      return `version ${version} of ${key} was the answer at ${at} ms, although the invalidation of version ${newer.version} had been handled at ${newer.at} ms`
+    },
+  ),
 )
 
 /** Checks that a cache never has more than one running load of a key. @public */
-export const oneLoadAtATime: Check = ofLives(
-  'one-load-at-a-time',
-  ['cache-load'],
-  () => new Map<string, number>(),
-  (_kind, { key, event }: CacheLoadNote, loads) => {
-    const underWay = (loads.get(key) ?? 0) + (event === 'begin' ? 1 : -1)
-    loads.set(key, underWay)
-    return underWay > 1 ? `${underWay} loads of ${key} run at the same time` : undefined
-  },
+export const oneLoadAtATime: Check = conformance(
+  ofLives(
+    'one-load-at-a-time',
+    ['cache-load'],
+    () => new Map<string, number>(),
+    (_kind, { key, event }: CacheLoadNote, loads) => {
+      const underWay = (loads.get(key) ?? 0) + (event === 'begin' ? 1 : -1)
+      loads.set(key, underWay)
+      return underWay > 1 ? `${underWay} loads of ${key} run at the same time` : undefined
+    },
+  ),
 )
 
 /**
@@ -76,20 +81,22 @@ export const oneLoadAtATime: Check = ofLives(
  * @public
  */
 export const failedLoadsSpaced = ({ retryAfter }: { readonly retryAfter: number }): Check =>
-  ofLives(
-    'failed-loads-spaced',
-    ['cache-load'],
-    () => new Map<string, number>(),
-    (_kind, { key, event, at, failed }: CacheLoadNote, failures) => {
-      if (event === 'end') {
-        if (failed) failures.set(key, at)
-        else failures.delete(key)
-        return undefined
-      }
-      const since = at - (failures.get(key) ?? -Infinity)
-      if (since > retryAfter - CLOCK_GRAIN) return undefined
-      return `${key} is loaded again ${since.toFixed(1)} ms after a failed load; the pause must be at least ${retryAfter} ms`
-    },
+  conformance(
+    ofLives(
+      'failed-loads-spaced',
+      ['cache-load'],
+      () => new Map<string, number>(),
+      (_kind, { key, event, at, failed }: CacheLoadNote, failures) => {
+        if (event === 'end') {
+          if (failed) failures.set(key, at)
+          else failures.delete(key)
+          return undefined
+        }
+        const since = at - (failures.get(key) ?? -Infinity)
+        if (since > retryAfter - CLOCK_GRAIN) return undefined
+        return `${key} is loaded again ${since.toFixed(1)} ms after a failed load; the pause must be at least ${retryAfter} ms`
+      },
+    ),
   )
 
 /**
@@ -104,25 +111,27 @@ export const answersWithinTtl = ({
   readonly ttl: number
   readonly staleFor?: number
 }): Check =>
-  ofLives(
-    'answers-within-ttl',
-    ['cache-load', 'cache-answer'],
-    () => new Map<string, { began: number; version?: number; since: number }>(),
-    (kind, note: CacheLoadNote | CacheAnswerNote, loads) => {
-      const load = loads.get(note.key) ?? { began: note.at, since: note.at }
-      loads.set(note.key, load)
-      if (kind === 'cache-load') {
-        const { event, at, version } = note as CacheLoadNote
-        if (event === 'begin') load.began = at
-        // The value of a late fill is used only for waiting readers. The value in the cache keeps its age.
-        else if (version !== undefined) Object.assign(load, { version, since: load.began })
-        return undefined
-      }
-      const { key, at, stale } = note as CacheAnswerNote
-      const [age, most] = [at - load.since, ttl + (stale ? staleFor : 0)]
-      if (age <= most + CLOCK_GRAIN) return undefined
-      return `the answer for ${key} was ${age.toFixed(1)} ms old; the limit is ${most} ms`
-    },
+  conformance(
+    ofLives(
+      'answers-within-ttl',
+      ['cache-load', 'cache-answer'],
+      () => new Map<string, { began: number; version?: number; since: number }>(),
+      (kind, note: CacheLoadNote | CacheAnswerNote, loads) => {
+        const load = loads.get(note.key) ?? { began: note.at, since: note.at }
+        loads.set(note.key, load)
+        if (kind === 'cache-load') {
+          const { event, at, version } = note as CacheLoadNote
+          if (event === 'begin') load.began = at
+          // The value of a late fill is used only for waiting readers. The value in the cache keeps its age.
+          else if (version !== undefined) Object.assign(load, { version, since: load.began })
+          return undefined
+        }
+        const { key, at, stale } = note as CacheAnswerNote
+        const [age, most] = [at - load.since, ttl + (stale ? staleFor : 0)]
+        if (age <= most + CLOCK_GRAIN) return undefined
+        return `the answer for ${key} was ${age.toFixed(1)} ms old; the limit is ${most} ms`
+      },
+    ),
   )
 
 /**
@@ -130,16 +139,18 @@ export const answersWithinTtl = ({
  * the store would get all loads at once.
  * @public
  */
-export const expiriesSpread: Check = ofLives(
-  'expiries-spread',
-  ['cache-fill'],
-  (): { lifetime: number; times: number } => ({ lifetime: 0, times: 0 }),
-  (_kind, { lifetime }: CacheFillNote, last) => {
-    last.times = lifetime === last.lifetime ? last.times + 1 : 1
-    last.lifetime = lifetime
-    if (last.times < ROW) return undefined
-    return `${ROW} entries in a row have a lifetime of ${lifetime} ms: entries that were loaded together expire together`
-  },
+export const expiriesSpread: Check = conformance(
+  ofLives(
+    'expiries-spread',
+    ['cache-fill'],
+    (): { lifetime: number; times: number } => ({ lifetime: 0, times: 0 }),
+    (_kind, { lifetime }: CacheFillNote, last) => {
+      last.times = lifetime === last.lifetime ? last.times + 1 : 1
+      last.lifetime = lifetime
+      if (last.times < ROW) return undefined
+      return `${ROW} entries in a row have a lifetime of ${lifetime} ms: entries that were loaded together expire together`
+    },
+  ),
 )
 
 /** The number of equal lifetimes in a row that cannot be a coincidence. */
@@ -160,6 +171,7 @@ export function readsAreRecent(options: ReadThroughCacheOptions = {}): Check {
   const most = ALLOWANCE * (ttl + staleFor)
   return {
     name: 'reads-are-recent',
+    kind: 'guarantee',
     needsClients: true,
     monitor: () => ({
       end({ history }) {
@@ -204,12 +216,12 @@ export function readsAreRecent(options: ReadThroughCacheOptions = {}): Check {
  */
 export function cacheInvariants(options: ReadThroughCacheOptions = {}): readonly Check[] {
   const settings = cacheSettings(options)
-  return [
+  return checkList([
     oneLoadAtATime,
     failedLoadsSpaced(settings),
     answersWithinTtl(settings),
     ...(settings.jitter > 0 ? [expiriesSpread] : []),
-  ]
+  ])
 }
 
 const answered = (name: string, is: (note: CacheAnswerNote) => boolean): Sometimes =>

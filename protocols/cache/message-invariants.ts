@@ -6,6 +6,7 @@ import type { CacheInvalidation } from './messages.js'
 import type { CachedValue } from './read-through-cache.js'
 import { cacheSettings, type ReadThroughCacheOptions } from './options.js'
 import { CLOCK_GRAIN } from './messages.js'
+import { conformance, guarantee } from '../common/kinds.js'
 
 /** An answer of the store to a cache. Times by the monotonic clock of the cache, ms. */
 interface Loaded {
@@ -176,19 +177,21 @@ export function answersComeFromTheStore(
   options: ReadThroughCacheOptions = {},
 ): Check {
   const { ttl, staleFor } = cacheSettings(options)
-  return ofAnswers('answers-come-from-the-store', caches, () => ({ cache, key, answer, deadline }, log) => {
-    const { loaded, unanswered } = log.key(cache, key)
-    const load = newest(loaded, answer)
-    const shown = `${JSON.stringify(answer.value)} for ${key}`
-    if (load === undefined) return `${shown}, which the store had not given it`
-    const now = cache.monotonic!()
-    const age = now - load.begun
-    // After its deadline, no client waits for the answer.
-    if (age <= ttl + SLACK || now >= deadline) return undefined
-    if (age > ttl + staleFor + SLACK) return `${shown}, ${age.toFixed(0)} ms old; the limit is ${ttl} ms`
-    if (unanswered > load.begun) return undefined
-    return `${shown}, ${age.toFixed(0)} ms old, although no load had failed; the limit is ${ttl} ms`
-  })
+  return conformance(
+    ofAnswers('answers-come-from-the-store', caches, () => ({ cache, key, answer, deadline }, log) => {
+      const { loaded, unanswered } = log.key(cache, key)
+      const load = newest(loaded, answer)
+      const shown = `${JSON.stringify(answer.value)} for ${key}`
+      if (load === undefined) return `${shown}, which the store had not given it`
+      const now = cache.monotonic!()
+      const age = now - load.begun
+      // After its deadline, no client waits for the answer.
+      if (age <= ttl + SLACK || now >= deadline) return undefined
+      if (age > ttl + staleFor + SLACK) return `${shown}, ${age.toFixed(0)} ms old; the limit is ${ttl} ms`
+      if (unanswered > load.begun) return undefined
+      return `${shown}, ${age.toFixed(0)} ms old, although no load had failed; the limit is ${ttl} ms`
+    }),
+  )
 }
 
 /**
@@ -200,27 +203,31 @@ export function staleAnswersAreMarked(
   options: ReadThroughCacheOptions = {},
 ): Check {
   const { ttl } = cacheSettings(options)
-  return ofAnswers('stale-answers-are-marked', caches, () => ({ cache, key, answer, deadline }, log) => {
-    const load = newest(log.key(cache, key).loaded, answer)
-    const now = cache.monotonic!()
-    if (answer.stale || load === undefined || now >= deadline) return undefined
-    const age = now - load.begun
-    return age > ttl + SLACK
-      ? `${JSON.stringify(answer.value)} for ${key} as a current value, although it was ${age.toFixed(0)} ms old; the limit is ${ttl} ms`
-      : undefined
-  })
+  return guarantee(
+    ofAnswers('stale-answers-are-marked', caches, () => ({ cache, key, answer, deadline }, log) => {
+      const load = newest(log.key(cache, key).loaded, answer)
+      const now = cache.monotonic!()
+      if (answer.stale || load === undefined || now >= deadline) return undefined
+      const age = now - load.begun
+      return age > ttl + SLACK
+        ? `${JSON.stringify(answer.value)} for ${key} as a current value, although it was ${age.toFixed(0)} ms old; the limit is ${ttl} ms`
+        : undefined
+    }),
+  )
 }
 
 /** Checks that a cache that has received an invalidation gives no older version to later reads. @public */
 export const toldCachesAreFresh = (caches: readonly NodeId[]): Check =>
-  ofAnswers(
-    'told-caches-are-fresh',
-    caches,
-    () =>
-      ({ key, answer, invalidated }) =>
-        answer.version < invalidated
-          ? `version ${answer.version} of ${key}, although it had received an invalidation with version ${invalidated} before the read`
-          : undefined,
+  guarantee(
+    ofAnswers(
+      'told-caches-are-fresh',
+      caches,
+      () =>
+        ({ key, answer, invalidated }) =>
+          answer.version < invalidated
+            ? `version ${answer.version} of ${key}, although it had received an invalidation with version ${invalidated} before the read`
+            : undefined,
+    ),
   )
 
 /**
@@ -233,21 +240,23 @@ export function failedLoadsAreRetried(
   options: ReadThroughCacheOptions = {},
 ): Check {
   const { retryAfter } = cacheSettings(options)
-  return ofReplies('failed-loads-are-retried', caches, () => {
-    /** The last load of each key, and the time of the first error after it, ms. */
-    const errors = new Map<KeyLog, { readonly load: number; readonly at: number }>()
-    return ({ cache, key, asked, deadline, result }, log) => {
-      const now = cache.monotonic!()
-      // The client of such a request no longer waits, so the reply says nothing about the load.
-      if (result.ok || result.code === 'cancelled' || now >= deadline - CLOCK_GRAIN) return undefined
-      const keyLog = log.key(cache, key)
-      const first = errors.get(keyLog)
-      if (first?.load !== keyLog.begun) errors.set(keyLog, { load: keyLog.begun, at: now })
-      else if (asked > first.at + retryAfter + CLOCK_GRAIN)
-        return `a read of ${key} with "${result.code}" ${(asked - first.at).toFixed(0)} ms after the last load had failed; it must load the key again after ${retryAfter} ms`
-      return undefined
-    }
-  })
+  return conformance(
+    ofReplies('failed-loads-are-retried', caches, () => {
+      /** The last load of each key, and the time of the first error after it, ms. */
+      const errors = new Map<KeyLog, { readonly load: number; readonly at: number }>()
+      return ({ cache, key, asked, deadline, result }, log) => {
+        const now = cache.monotonic!()
+        // The client of such a request no longer waits, so the reply says nothing about the load.
+        if (result.ok || result.code === 'cancelled' || now >= deadline - CLOCK_GRAIN) return undefined
+        const keyLog = log.key(cache, key)
+        const first = errors.get(keyLog)
+        if (first?.load !== keyLog.begun) errors.set(keyLog, { load: keyLog.begun, at: now })
+        else if (asked > first.at + retryAfter + CLOCK_GRAIN)
+          return `a read of ${key} with "${result.code}" ${(asked - first.at).toFixed(0)} ms after the last load had failed; it must load the key again after ${retryAfter} ms`
+        return undefined
+      }
+    }),
+  )
 }
 
 /**
@@ -256,26 +265,29 @@ export function failedLoadsAreRetried(
  * @public
  */
 export const keepsToCapacity = (caches: readonly NodeId[], capacity: number): Check =>
-  ofAnswers('keeps-to-capacity', caches, () => {
-    const held = new Map<string, Map<string, { from: number; until: number }>>()
-    return ({ cache, key, asked, answer }, log) => {
-      const load = newest(log.key(cache, key).loaded, answer)
-      if (load === undefined || load.at >= asked) return undefined
-      const life = `${cache.id}/${cache.incarnation}`
-      const keys = held.get(life) ?? new Map<string, { from: number; until: number }>()
-      held.set(life, keys)
-      keys.set(key, { from: load.at, until: asked })
-      const values = [...keys.values()]
-      const most = Math.max(
-        ...values.map(({ from }) => values.filter((one) => one.from <= from && from < one.until).length),
-      )
-      return most > capacity ? `${most} keys from memory, but its capacity is ${capacity}` : undefined
-    }
-  })
+  conformance(
+    ofAnswers('keeps-to-capacity', caches, () => {
+      const held = new Map<string, Map<string, { from: number; until: number }>>()
+      return ({ cache, key, asked, answer }, log) => {
+        const load = newest(log.key(cache, key).loaded, answer)
+        if (load === undefined || load.at >= asked) return undefined
+        const life = `${cache.id}/${cache.incarnation}`
+        const keys = held.get(life) ?? new Map<string, { from: number; until: number }>()
+        held.set(life, keys)
+        keys.set(key, { from: load.at, until: asked })
+        const values = [...keys.values()]
+        const most = Math.max(
+          ...values.map(({ from }) => values.filter((one) => one.from <= from && from < one.until).length),
+        )
+        return most > capacity ? `${most} keys from memory, but its capacity is ${capacity}` : undefined
+      }
+    }),
+  )
 
 /** Checks that the store sends an invalidation to every cache for each write that it confirms. @public */
 export const everyCacheIsTold = (store: NodeId, caches: readonly NodeId[]): Check => ({
   name: 'every-cache-is-told',
+  kind: 'conformance',
   monitor(run) {
     const node = run.nodes.find(({ id }) => id === store)!
     const writes = new Map<string, { readonly key: string; readonly at: number }>()

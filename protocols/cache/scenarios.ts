@@ -3,7 +3,6 @@ import {
   kvWorkload,
   onlyFaults,
   recovers,
-  scenario,
   seconds,
   services,
   sometimes,
@@ -33,6 +32,7 @@ import {
   toldCachesAreFresh,
   type ReadThroughCacheOptions,
 } from './index.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** The ways in which caches learn of writes, and handle loads that an invalidation has overtaken. */
 const ways = {
@@ -58,7 +58,7 @@ const beyond = ['byzantine', 'kill', 'lying-flush', 'lost-record', 'corrupt-reco
  * invalidations alone, and with a time to live alone.
  * @public
  */
-export const cachedStore = scenario({
+export const cachedStore = ownScenario({
   name: 'cached-store',
   summary: 'two read-through caches in front of a store: leases, versions, invalidations or a time to live',
   parameters: {
@@ -132,7 +132,7 @@ const oldValueIsBack = sometimes('an old value that is back after its invalidati
  * it expires. With `--set lateFills=leases` or `versions` the cache detects this.
  * @public
  */
-export const cachedStoreLateFill = scenario({
+export const cachedStoreLateFill = ownScenario({
   name: 'cached-store-late-fill',
   summary:
     'an invalidation overtakes a load, and the old value stays in the cache (expected; --set lateFills=leases prevents it, --set tolerated=false shows the moment)',
@@ -177,7 +177,7 @@ const lag: Nemesis = ({ random, duration }) =>
  * remote markers of Facebook (Nishtala et al., NSDI 2013).
  * @public
  */
-export const cachedStoreReplica = scenario({
+export const cachedStoreReplica = ownScenario({
   name: 'cached-store-replica',
   summary: 'a cache that loads from a replica, and after an invalidation from the store itself',
   parameters: { ttl: 1_000, clients: 3, operations: 60, seconds: 4 },

@@ -1,13 +1,4 @@
-import {
-  everyFaultBut,
-  kvWorkload,
-  linearizable,
-  nemesis,
-  recovers,
-  scenario,
-  seconds,
-  uniform,
-} from 'seedbed'
+import { everyFaultBut, kvWorkload, linearizable, nemesis, recovers, seconds, uniform } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
 import { everyoneTakesPart, headAnswersRetries, viewsFollowPings } from 'seedbed/protocols/primary-backup'
 import { everyKindAnswered } from 'seedbed/protocols/replicated-log'
@@ -22,6 +13,7 @@ import {
   type ChainReplicationSettings,
 } from './index.js'
 import { lateMessages, together } from '../common/faults.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Answers of the tail that arrive when the client has already asked again. */
 const lateVersions = lateMessages({ type: 'version', by: [50, 300], every: [100, 500] })
@@ -37,7 +29,7 @@ interface Chain {
 }
 
 const store = (name: string, summary: string, parameters: Chain) =>
-  scenario({
+  ownScenario({
     name,
     summary,
     parameters: { ...parameters },

@@ -14,6 +14,7 @@ import { sameValue } from 'seedbed/check'
 import type { CommitTimestamp, TransactionDecision, TransactionRequest } from './transactions/messages.js'
 import { requestsAreAnswered } from '../common/answers.js'
 import { noted } from '../common/noted.js'
+import { conformance, guarantee } from '../common/kinds.js'
 
 /** Noted by a client when its transaction is answered. */
 interface Acknowledged {
@@ -48,6 +49,7 @@ function predecessors(): (kind: string, noted: Acknowledged) => Acknowledged | u
  */
 export const timestampsFollowTime: Check = {
   name: 'timestamps-follow-time',
+  kind: 'guarantee',
   monitor() {
     const predecessor = predecessors()
     return {
@@ -138,21 +140,26 @@ const describeRead = ({ client, key, at, value }: AnsweredRead): string =>
  * server, may miss it.
  * @public
  */
-export const seenWhenPassed: Check = checkOfReads('seen-when-passed', (read, newest, before) => {
-  if (newest === undefined || newest.timestamp < read.answered) return undefined
-  // Otherwise the read may have seen an earlier transaction.
-  if (!sameValue(read.value, newest.value) || sameValue(before?.value ?? null, newest.value)) return undefined
-  const { transaction, timestamp } = newest
-  return `${describeRead(read)} at ${read.answered} ms: it saw transaction ${transaction}, whose timestamp ${timestamp} had not passed`
-})
+export const seenWhenPassed: Check = conformance(
+  checkOfReads('seen-when-passed', (read, newest, before) => {
+    if (newest === undefined || newest.timestamp < read.answered) return undefined
+    // Otherwise the read may have seen an earlier transaction.
+    if (!sameValue(read.value, newest.value) || sameValue(before?.value ?? null, newest.value))
+      return undefined
+    const { transaction, timestamp } = newest
+    return `${describeRead(read)} at ${read.answered} ms: it saw transaction ${transaction}, whose timestamp ${timestamp} had not passed`
+  }),
+)
 
 /** Checks that a snapshot read at a timestamp sees exactly the transactions up to it. @public */
-export const snapshotsComplete: Check = checkOfReads('snapshots-complete', (read, newest) => {
-  if (sameValue(read.value, newest?.value ?? null)) return undefined
-  if (newest === undefined) return `${describeRead(read)}, and no transaction up to then had written it`
-  const { transaction, timestamp, value } = newest
-  return `${describeRead(read)}, but transaction ${transaction} with timestamp ${timestamp} had made it ${JSON.stringify(value)}`
-})
+export const snapshotsComplete: Check = guarantee(
+  checkOfReads('snapshots-complete', (read, newest) => {
+    if (sameValue(read.value, newest?.value ?? null)) return undefined
+    if (newest === undefined) return `${describeRead(read)}, and no transaction up to then had written it`
+    const { transaction, timestamp, value } = newest
+    return `${describeRead(read)}, but transaction ${transaction} with timestamp ${timestamp} had made it ${JSON.stringify(value)}`
+  }),
+)
 
 /**
  * Checks that a coordinator that answers a client has sent the outcome to all participants that had to prepare. A participant
@@ -161,6 +168,7 @@ export const snapshotsComplete: Check = checkOfReads('snapshots-complete', (read
  */
 export const participantsTold: Check = {
   name: 'participants-told',
+  kind: 'conformance',
   monitor({ nodes }) {
     /** The participants that had to prepare and have not got the outcome, by coordinator, incarnation and transaction. */
     const untold = new Map<string, Set<string>>()

@@ -9,7 +9,6 @@ import {
   nemesis,
   onlyFaults,
   recovers,
-  scenario,
   seconds,
   uniform,
   type Workload,
@@ -36,6 +35,7 @@ import { bank, kv } from 'seedbed/check'
 import type { AccountOperation } from 'seedbed/protocols/shards'
 import { freeLocksToOldest, locksLostToOlder } from './transactions/lock-invariants.js'
 import { oneBank } from '../shards/scenarios.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Crashes servers just after a write and restarts them at once, so that the timestamp of the transaction has not passed. */
 const restartsAfterCommits: Nemesis = Object.assign(
@@ -78,7 +78,7 @@ const clocksWithinBounds = everyFaultBut(
 )
 
 /** Keys on three servers with separate clocks. `seedbed compare commit-wait` compares runs with and without the wait. @public */
-export const commitWait = scenario({
+export const commitWait = ownScenario({
   name: 'commit-wait',
   summary: 'transactions ordered by the clocks of three servers, as in Spanner',
   parameters: { wait: true, clients: 4, keys: 4, operations: 25, seconds: 4, bound: 20, error: 20 },
@@ -131,7 +131,7 @@ function transfersAndAudits(accounts: readonly string[], operations: number): Wo
 }
 
 /** Transfers between accounts on several servers with separate clocks, and audits without locks. @public */
-export const commitWaitTransfers = scenario({
+export const commitWaitTransfers = ownScenario({
   name: 'commit-wait-transfers',
   summary: 'transactions over several servers, as in Spanner: every audit sees the whole sum, without locks',
   parameters: {
@@ -225,6 +225,7 @@ type Write = Extract<Request, { f: 'write' }>
  */
 const noCausalReverse: Check = {
   name: 'no-causal-reverse',
+  kind: 'guarantee',
   needsClients: true,
   monitor: () => ({
     end({ history }) {
@@ -260,7 +261,7 @@ const noCausalReverse: Check = {
  * writes without the first. A store that only promises serializability may do this. Commit wait prevents it.
  * @public
  */
-export const commitWaitCausalReverse = scenario({
+export const commitWaitCausalReverse = ownScenario({
   name: 'commit-wait-causal-reverse',
   summary: 'YugabyteDB, 2024: a snapshot shows a write without the one before it (--set wait=false shows it)',
   parameters: {

@@ -37,6 +37,7 @@ export const requestsAreAnswered = <B>({
   answered,
 }: RequestsAreAnsweredOptions<B>): Check => ({
   name: 'requests-are-answered',
+  kind: 'conformance',
   fairPhase: within,
   monitor(run) {
     const open = new Map<string, OpenRequest>()

@@ -13,6 +13,7 @@ import type { PhiAccrualOptions } from './failure-detector.js'
 import type { Heartbeat } from './heartbeats.js'
 import type { MemberEvidence } from './swim/messages.js'
 import type { Swim } from './swim/swim.js'
+import { guarantee } from '../common/kinds.js'
 
 /** A change in a detector's view of a node. */
 interface Opinion {
@@ -67,6 +68,7 @@ export const adaptsToLoss = ({
   samples = 1_000,
 }: Pick<PhiAccrualOptions, 'pause' | 'samples'> = {}): Check => ({
   name: 'adapts-to-loss',
+  kind: 'conformance',
   monitor(run) {
     const arrivals = new Map<string, Arrivals>()
     const changesOf = opinions(run)
@@ -136,6 +138,7 @@ interface Stretch {
  */
 export const failuresNoticed = (within: number): Check => ({
   name: 'failures-noticed',
+  kind: 'conformance',
   monitor(run: RunView) {
     const down = new Map<string, Stretch>()
     const awake = new Map<string, Stretch>()
@@ -182,6 +185,7 @@ const NOTICED_PAUSE = 400
  */
 export const noFalseAlarms = (latency: number): Check => ({
   name: 'no-false-alarms',
+  kind: 'guarantee',
   monitor(run) {
     /** The time at which each heartbeat was sent, by sender, incarnation and number. */
     const sent = new Map<string, number>()
@@ -239,15 +243,17 @@ export const noFalseAlarms = (latency: number): Check => ({
  * @public
  */
 export const viewsComeTrue = (within: number): Check =>
-  settles('views-come-true', { within }, (reached: readonly NodeView<DetectorServer>[]) => {
-    const ids = new Set(reached.map(({ id }) => id))
-    for (const { id, process } of reached) {
-      const { detector } = process!
-      const wrong = detector.nodes.find((node) => detector.isUp(node) !== ids.has(node))
-      if (wrong !== undefined) return `${id} considers ${wrong} ${ids.has(wrong) ? 'down' : 'up'}`
-    }
-    return undefined
-  })
+  guarantee(
+    settles('views-come-true', { within }, (reached: readonly NodeView<DetectorServer>[]) => {
+      const ids = new Set(reached.map(({ id }) => id))
+      for (const { id, process } of reached) {
+        const { detector } = process!
+        const wrong = detector.nodes.find((node) => detector.isUp(node) !== ids.has(node))
+        if (wrong !== undefined) return `${id} considers ${wrong} ${ids.has(wrong) ? 'down' : 'up'}`
+      }
+      return undefined
+    }),
+  )
 
 const isUp = (nodes: readonly NodeView[], node: string): boolean =>
   nodes.find(({ id }) => id === node)?.up ?? false

@@ -4,7 +4,6 @@ import {
   nemesis,
   onlyFaults,
   recovers,
-  scenario,
   seconds,
   uniform,
   type Workload,
@@ -25,6 +24,7 @@ import {
   swimInvariants,
   swimSometimes,
 } from './index.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 const detectors = {
   fixed: { detector: FixedTimeout, notices: seconds(7) },
@@ -61,7 +61,7 @@ const SAMPLES = 40
  * compares a fixed timeout with φ.
  * @public
  */
-export const heartbeats = scenario({
+export const heartbeats = ownScenario({
   name: 'heartbeats',
   summary: 'servers that watch each other by heartbeats, with a fixed timeout or by φ; clients ask who is up',
   parameters: {
@@ -103,7 +103,7 @@ export const heartbeats = scenario({
 })
 
 /** Servers that probe each other, and report the results to the others. @public */
-export const swim = scenario({
+export const swim = ownScenario({
   name: 'swim',
   summary: 'a group that detects failed members by probes and gossip, like memberlist',
   parameters: { servers: 5, seconds: 90 },

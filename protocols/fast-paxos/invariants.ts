@@ -13,6 +13,7 @@ import {
 } from 'seedbed/protocols/paxos'
 import { isFast, same } from './fast-paxos.js'
 import { noted } from '../common/noted.js'
+import { checkList, guarantee } from '../common/kinds.js'
 
 /** The voters for a value under a ballot. */
 interface Tally {
@@ -28,51 +29,54 @@ const show = ({ proposal: { client, id, value }, ballot }: Acceptance): string =
  * higher rounds are for it ("Fast Paxos", §2.2.1). In each classic round, all votes must be for one value.
  * @public
  */
-export const fastVotesSafe = readingInvariant('fast-votes-safe', (run: RunView) => {
-  const servers = run.nodes.filter(({ role }) => role === 'server').length
-  const majority = Math.floor(servers / 2) + 1
-  // Any two fast quorums and any majority have an acceptor in common.
-  let fastQuorum = majority
-  while (2 * fastQuorum + majority <= 2 * servers) fastQuorum++
-  const enough = ({ vote }: Tally): number => (isFast(vote.ballot) ? fastQuorum : majority)
-  const written = new WrittenVotes()
-  const registers = new Map<string, Tally[]>()
+export const fastVotesSafe = guarantee(
+  readingInvariant('fast-votes-safe', (run: RunView) => {
+    const servers = run.nodes.filter(({ role }) => role === 'server').length
+    const majority = Math.floor(servers / 2) + 1
+    // Any two fast quorums and any majority have an acceptor in common.
+    let fastQuorum = majority
+    while (2 * fastQuorum + majority <= 2 * servers) fastQuorum++
+    const enough = ({ vote }: Tally): number => (isFast(vote.ballot) ? fastQuorum : majority)
+    const written = new WrittenVotes()
+    const registers = new Map<string, Tally[]>()
 
-  const conflict = (tallies: readonly Tally[], changed: Tally): string | undefined => {
-    for (const other of tallies) {
-      if (same(other.vote.proposal, changed.vote.proposal)) continue
-      const order = compareBallots(other.vote.ballot, changed.vote.ballot)
-      const [low, high] = order < 0 ? [other, changed] : [changed, other]
-      if (order === 0 ? isFast(low.vote.ballot) : low.voters.size < enough(low)) continue
-      return `${[...low.voters].join(', ')} have voted for ${show(low.vote)}, and ${[...high.voters].join(', ')} for ${show(high.vote)}`
+    const conflict = (tallies: readonly Tally[], changed: Tally): string | undefined => {
+      for (const other of tallies) {
+        if (same(other.vote.proposal, changed.vote.proposal)) continue
+        const order = compareBallots(other.vote.ballot, changed.vote.ballot)
+        const [low, high] = order < 0 ? [other, changed] : [changed, other]
+        if (order === 0 ? isFast(low.vote.ballot) : low.voters.size < enough(low)) continue
+        return `${[...low.voters].join(', ')} have voted for ${show(low.vote)}, and ${[...high.voters].join(', ')} for ${show(high.vote)}`
+      }
+      return undefined
     }
-    return undefined
-  }
 
-  return (node): string | void => {
-    for (const [register, { accepted: vote }] of written.update(node)) {
-      const tallies = registers.get(register) ?? []
-      registers.set(register, tallies)
-      let tally = tallies.find(
-        (one) => compareBallots(one.vote.ballot, vote.ballot) === 0 && same(one.vote.proposal, vote.proposal),
-      )
-      if (tally === undefined) tallies.push((tally = { vote, voters: new Set() }))
-      tally.voters.add(node.id)
-      const found = conflict(tallies, tally)
-      if (found !== undefined) return `of ${register}, ${found}`
+    return (node): string | void => {
+      for (const [register, { accepted: vote }] of written.update(node)) {
+        const tallies = registers.get(register) ?? []
+        registers.set(register, tallies)
+        let tally = tallies.find(
+          (one) =>
+            compareBallots(one.vote.ballot, vote.ballot) === 0 && same(one.vote.proposal, vote.proposal),
+        )
+        if (tally === undefined) tallies.push((tally = { vote, voters: new Set() }))
+        tally.voters.add(node.id)
+        const found = conflict(tallies, tally)
+        if (found !== undefined) return `of ${register}, ${found}`
+      }
     }
-  }
-})
+  }),
+)
 
 /** The safety properties of the paper, for every register. Each must hold after every event. @public */
-export const fastPaxosInvariants: readonly Check[] = [
+export const fastPaxosInvariants: readonly Check[] = checkList([
   agreement,
   validity,
   fastVotesSafe,
   promisesKept,
   majoritiesAnswered,
   votesKept,
-]
+])
 
 /** States that a campaign of Fast Paxos must reach to test it well. @public */
 export const fastPaxosSometimes: readonly Sometimes[] = [

@@ -1,16 +1,17 @@
-import { everyFaultBut, linearizable, recovers, scenario, seconds, uniform } from 'seedbed'
+import { everyFaultBut, linearizable, recovers, seconds, uniform } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
 import { fastPaxosInvariants, fastPaxosRegisters as registers, fastPaxosSometimes } from './index.js'
 import { registersClient, requestsPursued } from 'seedbed/protocols/paxos'
 import { electionStorm } from '../common/faults.js'
 import { contended } from '../common/workloads.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /**
  * The registers of `paxos-registers`, each decided by Fast Paxos: mostly in the fast round, and after collisions in a
  * later one.
  * @public
  */
-export const fastPaxosRegisters = scenario({
+export const fastPaxosRegisters = ownScenario({
   name: 'fast-paxos-registers',
   summary: 'registers written once on five servers, each decided by Fast Paxos',
   parameters: { servers: 5, clients: 6, keys: 90, operations: 100, seconds: 6 },

@@ -34,6 +34,7 @@ function confirmations(run: RunView) {
 /** Checks that each read returns all values that were confirmed before it, and that a file only grows. @public */
 export const readsSeeConfirmed: Check = {
   name: 'reads-see-confirmed',
+  kind: 'guarantee',
   needsClients: true,
   monitor(run) {
     const { confirmed, ...collect } = confirmations(run)
@@ -78,6 +79,7 @@ export const readsSeeConfirmed: Check = {
  */
 export const writersRenewLeases = (limit: number): Check => ({
   name: 'writers-renew-leases',
+  kind: 'conformance',
   monitor(run) {
     const leases = new Map<string, { readonly renewed: number; overdue?: number }>()
     /** By client: the file of its present operation, if that is an append. */
@@ -107,6 +109,7 @@ export const writersRenewLeases = (limit: number): Check => ({
 /** Checks that a client writes only to a pipeline that the name node has on disk. A recovery would otherwise ask replicas that were left out. @public */
 export const pipelinesAreKnown: Check = {
   name: 'pipelines-are-known',
+  kind: 'conformance',
   monitor: (run) => ({
     sent({ from, body }: MessageView<DataRequest | null | undefined>) {
       if (body?.type !== 'write') return undefined
@@ -122,6 +125,7 @@ export const pipelinesAreKnown: Check = {
 /** Checks that an append succeeds only if its client has closed the file with all its values at the end, in their order. @public */
 export const appendsAreComplete: Check = {
   name: 'appends-are-complete',
+  kind: 'guarantee',
   needsClients: true,
   monitor(run) {
     /** The content of a file at each `close` that the name node has accepted. */
@@ -164,6 +168,7 @@ interface Read {
 /** Checks that each replica of a closed file answers reads, also after a restart, and that a client asks all replicas before it gives up. @public */
 export const closedFilesAreReadable: Check = {
   name: 'closed-files-are-readable',
+  kind: 'conformance',
   needsClients: true,
   monitor(run) {
     const reads: Read[] = []

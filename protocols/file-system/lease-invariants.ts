@@ -11,6 +11,7 @@ import type { NameMessage, NameNodeOptions, NameRequest } from './name-node.js'
  */
 export const stampsAreStored: Check = {
   name: 'stamps-are-stored',
+  kind: 'conformance',
   monitor(run) {
     const changes = changesOfFiles()
     const given = new Map<string, number>()
@@ -76,6 +77,7 @@ export const leasesHold = ({
   hardLimit,
 }: Required<Pick<NameNodeOptions, 'softLimit' | 'hardLimit'>>): Check => ({
   name: 'leases-hold',
+  kind: 'conformance',
   monitor(run) {
     const { nameNode, files } = disksOf(run)
     const changes = changesOfFiles()

@@ -4,6 +4,7 @@ import { replies } from '../common/replies.js'
 import type { DataRequest, ReplicaEntry, ReplicaState, Written } from './data-node.js'
 import { changesOfFiles, disksOf } from './disks.js'
 import type { FileRecord, NameNodeOptions } from './name-node.js'
+import { guarantee } from '../common/kinds.js'
 
 /**
  * Checks that each replica that the name node lists has all values that a client has read or got a confirmation for, each at its place. The
@@ -12,6 +13,7 @@ import type { FileRecord, NameNodeOptions } from './name-node.js'
  */
 export const confirmedValuesSurvive: Check = {
   name: 'confirmed-values-survive',
+  kind: 'guarantee',
   monitor(run) {
     const disks = disksOf(run)
     /** By file: the values that clients know of. */
@@ -70,6 +72,7 @@ const CHANGES: ReadonlySet<string> = new Set(['begin', 'write', 'stop', 'replace
  */
 export const replicasAreFenced: Check = {
   name: 'replicas-are-fenced',
+  kind: 'conformance',
   monitor(run) {
     /** By node and file: the newest generation that it has answered. */
     const fences = new Map<string, number>()
@@ -126,6 +129,7 @@ export const replicasAreCounted = ({
   deadAfter,
 }: Required<Pick<NameNodeOptions, 'replication' | 'minReplication' | 'deadAfter'>>): Check => ({
   name: 'replicas-are-counted',
+  kind: 'conformance',
   monitor(run) {
     const { nameNode, files } = disksOf(run)
     const copies = new Map<string, number>()
@@ -185,5 +189,8 @@ export function blocksAreCopied(dataNodes: readonly string[], replication: numbe
       }
       return undefined
     })
-  return { ...check(() => []), monitor: (run) => check(() => disksOf(run).files().values()).monitor(run) }
+  return guarantee({
+    ...check(() => []),
+    monitor: (run) => check(() => disksOf(run).files().values()).monitor(run),
+  })
 }

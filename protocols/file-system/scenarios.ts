@@ -1,13 +1,4 @@
-import {
-  everyFaultBut,
-  nemesis,
-  recovers,
-  scenario,
-  seconds,
-  services,
-  uniform,
-  type Workload,
-} from 'seedbed'
+import { everyFaultBut, nemesis, recovers, seconds, services, uniform, type Workload } from 'seedbed'
 import { fileClient, type FileOperation } from './client.js'
 import { dataNode } from './data-node.js'
 import { briefFaults, dataNodes, deadWriters } from './faults.js'
@@ -27,6 +18,7 @@ import {
   replicasAreFenced,
 } from './replica-invariants.js'
 import { fileSystemSometimes } from './sometimes.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 const { survives } = everyFaultBut('byzantine', 'kill', 'lying-flush', 'lost-record', 'corrupt-record')
 
@@ -75,7 +67,7 @@ const append = (name: string, file: string, length: number, pause: number): File
  * refuse the old writer from then on.
  * @public
  */
-export const fileSystemDeadWriter = scenario({
+export const fileSystemDeadWriter = ownScenario({
   name: 'file-system-dead-writer',
   summary: 'HDFS: a writer dies, others take over its file, and all confirmed values remain',
   parameters: { clients: 6, operations: 12, files: 3, seconds: 300 },

@@ -7,6 +7,7 @@ import type { ApiRequest, BackendCallNote, ConnectionReply } from './api-gateway
 import { settingOf } from '../common/setting-of.js'
 import { readToken } from './tokens.js'
 import type { CallLimitOptions, CountedCallNote } from './limits.js'
+import { checkList, conformance, guarantee } from '../common/kinds.js'
 
 /** Makes a check of the answers that clients get. */
 const ofAnswers = (
@@ -21,59 +22,67 @@ const ofAnswers = (
 })
 
 /** Checks that no request with a forged token, or a token for another service, succeeds. @public */
-export const forgedTokensRefused: Check = ofAnswers(
-  'forged-tokens-refused',
-  ({ forgery, code, path }, client) =>
+export const forgedTokensRefused: Check = guarantee(
+  ofAnswers('forged-tokens-refused', ({ forgery, code, path }, client) =>
     forgery !== undefined && code === 'ok'
       ? `${client} got an answer for ${path} with a forged token (${forgery})`
       : undefined,
+  ),
 )
 
 /** Checks that a bad token is rejected and does not cause an internal error of the gateway. @public */
-export const badTokensNoErrors: Check = ofAnswers(
-  'bad-tokens-no-errors',
-  ({ forgery, code, reason }, client) =>
+export const badTokensNoErrors: Check = guarantee(
+  ofAnswers('bad-tokens-no-errors', ({ forgery, code, reason }, client) =>
     forgery !== undefined && code === 'internal'
       ? `a bad token of ${client} (${forgery}) ended in an error of the gateway: ${reason}`
       : undefined,
+  ),
 )
 
 /** Checks that each client gets the answers to its own requests, made for itself or for all. @public */
-export const ownAnswers: Check = ofAnswers('own-answers', ({ path, input, answer }, client) => {
-  if (answer === undefined) return undefined
-  if (answer.input !== undefined && !sameValue(answer.input, input))
-    return `${client} asked for ${path} with ${JSON.stringify(input)}, and got the answer for ${JSON.stringify(answer.input)}`
-  if (answer.path === path && (answer.user ?? client) === client) return undefined
-  return `${client} asked for ${path}, and got the answer for ${answer.path} that was made for ${answer.user ?? 'everybody'}`
-})
+export const ownAnswers: Check = guarantee(
+  ofAnswers('own-answers', ({ path, input, answer }, client) => {
+    if (answer === undefined) return undefined
+    if (answer.input !== undefined && !sameValue(answer.input, input))
+      return `${client} asked for ${path} with ${JSON.stringify(input)}, and got the answer for ${JSON.stringify(answer.input)}`
+    if (answer.path === path && (answer.user ?? client) === client) return undefined
+    return `${client} asked for ${path}, and got the answer for ${answer.path} that was made for ${answer.user ?? 'everybody'}`
+  }),
+)
 
 /** Checks that a client that still waits never gets the error `cancelled`, because only the client itself may cancel. @public */
-export const waitersIndependent: Check = ofAnswers('waiters-independent', ({ code, wanted, path }, client) =>
-  code === 'cancelled' && wanted
-    ? `${client} still waited for ${path}, but the call was cancelled by another client`
-    : undefined,
+export const waitersIndependent: Check = guarantee(
+  ofAnswers('waiters-independent', ({ code, wanted, path }, client) =>
+    code === 'cancelled' && wanted
+      ? `${client} still waited for ${path}, but the call was cancelled by another client`
+      : undefined,
+  ),
 )
 
 /**
  * Checks that the gateway accepts a token that a client has just got. This holds if clocks differ by less than the leeway.
  * @public
  */
-export const newTokensAccepted: Check = ofAnswers('new-tokens-accepted', ({ reason, path }, client) =>
-  reason === 'token-not-yet-valid'
-    ? `${client} asked for ${path} with a new token, which the gateway rejected as not yet valid`
-    : undefined,
+export const newTokensAccepted: Check = guarantee(
+  ofAnswers('new-tokens-accepted', ({ reason, path }, client) =>
+    reason === 'token-not-yet-valid'
+      ? `${client} asked for ${path} with a new token, which the gateway rejected as not yet valid`
+      : undefined,
+  ),
 )
 
 /** Checks that a gateway makes only one call at a time for equal requests, on routes with `coalesced`. @public */
-export const oneCallForMany: Check = ofLives(
-  'one-call-for-many',
-  ['backend-call'],
-  () => new Map<string, number>(),
-  (_kind, { key, event, coalesced }: BackendCallNote, calls) => {
-    const underWay = (calls.get(key) ?? 0) + (event === 'begin' ? 1 : -1)
-    calls.set(key, underWay)
-    return coalesced && underWay > 1 ? `${underWay} calls for ${key} run at the same time` : undefined
-  },
+export const oneCallForMany: Check = conformance(
+  ofLives(
+    'one-call-for-many',
+    ['backend-call'],
+    () => new Map<string, number>(),
+    (_kind, { key, event, coalesced }: BackendCallNote, calls) => {
+      const underWay = (calls.get(key) ?? 0) + (event === 'begin' ? 1 : -1)
+      calls.set(key, underWay)
+      return coalesced && underWay > 1 ? `${underWay} calls for ${key} run at the same time` : undefined
+    },
+  ),
 )
 
 /** A request whose token may be verified at any time until the answer. */
@@ -94,6 +103,7 @@ interface FetchInProgress {
  */
 export const tokensInTime: Check = {
   name: 'tokens-in-time',
+  kind: 'guarantee',
   monitor({ nodes }) {
     const fetches = new Map<string, FetchInProgress>()
     const nodeOf = (name: string): NodeView => nodes.find(({ id }) => id === name)!
@@ -142,6 +152,7 @@ export const tokensInTime: Check = {
  */
 export const answersAreNew: Check = {
   name: 'answers-are-new',
+  kind: 'guarantee',
   monitor(run) {
     let events = 0
     const arrivals = new Map<string, { readonly event: number; readonly at: number }>()
@@ -180,17 +191,19 @@ export const answersAreNew: Check = {
  * @public
  */
 export const limitKept = (limit: CallLimitOptions): Check =>
-  ofLives(
-    'limit-kept',
-    ['call-counted'],
-    () => new Map<string, number[]>(),
-    (_kind, { client, at }: CountedCallNote, calls) => {
-      const times = [...(calls.get(client) ?? []), at]
-      calls.set(client, times)
-      return isWithin(limit, times)
-        ? undefined
-        : `${client} had more calls than its limit allows, the last at ${at} ms`
-    },
+  conformance(
+    ofLives(
+      'limit-kept',
+      ['call-counted'],
+      () => new Map<string, number[]>(),
+      (_kind, { client, at }: CountedCallNote, calls) => {
+        const times = [...(calls.get(client) ?? []), at]
+        calls.set(client, times)
+        return isWithin(limit, times)
+          ? undefined
+          : `${client} had more calls than its limit allows, the last at ${at} ms`
+      },
+    ),
   )
 
 /** A request that a gateway has answered with success. Times in ms. */
@@ -209,6 +222,7 @@ interface AnsweredRequest {
  */
 export const answeredWithinLimit = (limit: CallLimitOptions, counters?: NodeId): Check => ({
   name: 'answered-within-limit',
+  kind: 'guarantee',
   monitor(run) {
     const arrivals = new Map<string, { readonly arrived: number; readonly counts: string }>()
     const answered = new Map<string, AnsweredRequest[]>()
@@ -257,6 +271,7 @@ function isAbove(limit: CallLimitOptions, requests: readonly AnsweredRequest[], 
  */
 export const refusedForOwnRequests = (limit: CallLimitOptions): Check => ({
   name: 'refused-for-own-requests',
+  kind: 'guarantee',
   monitor() {
     const allowed = limit.kind === 'token-bucket' ? limit.burst : limit.limit
     const requests = new Map<string, number>()
@@ -295,7 +310,7 @@ function isWithin(limit: CallLimitOptions, times: readonly number[]): boolean {
 }
 
 /** The checks that hold with any limits. `limitKept` checks the limits themselves. @public */
-export const gatewayInvariants: readonly Check[] = [
+export const gatewayInvariants: readonly Check[] = checkList([
   forgedTokensRefused,
   badTokensNoErrors,
   tokensInTime,
@@ -303,7 +318,7 @@ export const gatewayInvariants: readonly Check[] = [
   waitersIndependent,
   oneCallForMany,
   answersAreNew,
-]
+])
 
 const answered = (name: string, is: (note: ApiAnswerNote) => boolean): Sometimes =>
   sometimes(name, () => ({ kinds: ['api-answer'], noted: (_node, _kind, note) => is(note as ApiAnswerNote) }))

@@ -1,7 +1,6 @@
 import {
   onlyFaults,
   recovers,
-  scenario,
   seconds,
   services,
   sometimes,
@@ -31,6 +30,7 @@ import {
   rateCounters,
   type CallLimitOptions,
 } from './index.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Signs the tokens of the shop. */
 const own: TokenKey = { kid: 'shop', alg: 'HS256', k: 'YSBzZWNyZXQgb2YgdGhlIHNob3A' }
@@ -78,7 +78,7 @@ const gateways = ['gateway-1', 'gateway-2']
  * before they get an answer, and some requests have forged tokens.
  * @public
  */
-export const gateway = scenario({
+export const gateway = ownScenario({
   name: 'gateway',
   summary: 'two gateways with tokens, wrong clocks, a limit for each client, and shared calls',
   parameters: {
@@ -145,7 +145,7 @@ const othersAreCancelled = sometimes(
  * the call does not depend on any client.
  * @public
  */
-export const gatewayCancelledLeader = scenario({
+export const gatewayCancelledLeader = ownScenario({
   name: 'gateway-cancelled-leader',
   summary:
     'the first client of a shared call leaves, and all others get an error (expected; --set detached=true prevents it, --set tolerated=false shows the moment)',
@@ -189,7 +189,7 @@ const issuerAhead: Nemesis = ({ duration }) => [
  * leeway=500` the gateway accepts such tokens.
  * @public
  */
-export const gatewayEarlyToken = scenario({
+export const gatewayEarlyToken = ownScenario({
   name: 'gateway-early-token',
   summary:
     'the clock of the issuer is 300 ms ahead, and new tokens are refused (expected; --set leeway=500 prevents it, --set tolerated=false shows the moment)',
@@ -226,7 +226,7 @@ export const gatewayEarlyToken = scenario({
  * users of ChatGPT saw data of others because of such a connection. The mutant `orphaned-reply` reproduces it.
  * @public
  */
-export const gatewaySharedConnection = scenario({
+export const gatewaySharedConnection = ownScenario({
   name: 'gateway-shared-connection',
   summary: 'one connection for the requests of all users, some of whom leave before their reply arrives',
   parameters: { clients: 5, operations: 30, seconds: 4 },

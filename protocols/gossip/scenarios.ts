@@ -4,7 +4,6 @@ import {
   everyFaultBut,
   nemesis,
   recovers,
-  scenario,
   seconds,
   uniform,
   type Check,
@@ -25,6 +24,7 @@ import {
   shoppingListInvariants,
   shoppingListSometimes,
 } from './index.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** The requests of clients. Each has a unique text. */
 interface Requests {
@@ -58,7 +58,7 @@ interface Parts {
  * answers alone.
  */
 function gossipScenario({ name, summary, process, asks, checks, sometimes }: Parts): Scenario {
-  return scenario({
+  return ownScenario({
     name,
     summary,
     parameters: { servers: 5, clients: 4, operations: 25, seconds: 4 },

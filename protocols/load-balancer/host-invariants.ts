@@ -49,6 +49,7 @@ function hostsWithout(most: number) {
  */
 export const idleHostsGetRequests: Check = {
   name: 'idle-hosts-get-requests',
+  kind: 'conformance',
   monitor(run) {
     const announcements = announcementsIn(run)
     const starving = hostsWithout(PASSED_BY / 2)
@@ -83,6 +84,7 @@ export const idleHostsGetRequests: Check = {
  */
 export const requestsFollowTheList: Check = {
   name: 'requests-follow-the-list',
+  kind: 'conformance',
   monitor(run) {
     const announcements = announcementsIn(run)
     const starving = hostsWithout(PASSED_BY)
@@ -130,6 +132,7 @@ const MOST_TO_THE_SAME = 0.9
  */
 export const retriesReachOtherHosts: Check = {
   name: 'retries-reach-other-hosts',
+  kind: 'conformance',
   monitor(run) {
     const announcements = announcementsIn(run)
     /** The open requests of each front end, by their input. */
@@ -207,6 +210,7 @@ export function failingHostsAreSpared(options: OutlierOptions): Check {
   const tolerated = consecutiveFailures
   return {
     name: 'failing-hosts-are-spared',
+    kind: 'conformance',
     monitor(run) {
       const announcements = announcementsIn(run)
       const open = new Map<string, OpenCall>()

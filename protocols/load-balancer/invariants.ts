@@ -32,20 +32,23 @@ import {
 import { PASS } from 'seedbed/check'
 import type { ServiceRequest } from 'seedbed/protocols/service'
 import { AnsweredCalls } from '../common/answers.js'
+import { checkList, conformance, guarantee } from '../common/kinds.js'
 
 /** Checks that the number of ejected hosts, including the last one, stays within the limit. @public */
 export function ejectionsAreLimited(options: OutlierOptions): Check {
   const { maxEjected, alwaysEjectOne } = outlierSettings(options)
-  return ofBalancers(
-    'ejections-are-limited',
-    ['outlier'],
-    () => null,
-    (_kind, note: OutlierNote) => {
-      if (note.event !== 'ejected') return undefined
-      const { ejected, hosts } = note
-      if (ejected / hosts <= maxEjected || (alwaysEjectOne && ejected === 1)) return undefined
-      return `${ejected} of ${hosts} hosts were ejected; at most ${(maxEjected * 100).toFixed(0)} % may be`
-    },
+  return conformance(
+    ofBalancers(
+      'ejections-are-limited',
+      ['outlier'],
+      () => null,
+      (_kind, note: OutlierNote) => {
+        if (note.event !== 'ejected') return undefined
+        const { ejected, hosts } = note
+        if (ejected / hosts <= maxEjected || (alwaysEjectOne && ejected === 1)) return undefined
+        return `${ejected} of ${hosts} hosts were ejected; at most ${(maxEjected * 100).toFixed(0)} % may be`
+      },
+    ),
   )
 }
 
@@ -62,25 +65,27 @@ interface Ejections {
  */
 export function ejectionsGrow(options: OutlierOptions): Check {
   const { baseEjection, maxEjection, interval } = outlierSettings(options)
-  return ofBalancers(
-    'ejections-grow',
-    ['outlier'],
-    () => new Map<string, Ejections>(),
-    (_kind, note: OutlierNote, hosts) => {
-      const { host, at } = note
-      const known = hosts.get(host)
-      if (note.event === 'left') hosts.delete(host)
-      if (note.event === 'ejected') {
-        const sweeps = known === undefined ? 0 : Math.floor((at - known.since + CLOCK_GRAIN) / interval)
-        hosts.set(host, { times: Math.max(0, (known?.times ?? 0) - sweeps) + 1, since: at, out: true })
-      }
-      if (note.event !== 'returned' || known === undefined) return undefined
-      hosts.set(host, { times: known.times, since: at, out: false })
-      const due = Math.min(baseEjection * known.times, Math.max(baseEjection, maxEjection))
-      const was = at - known.since
-      if (was >= due - CLOCK_GRAIN && was <= due + interval + CLOCK_GRAIN) return undefined
-      return `${host} was ejected for ${was.toFixed(0)} ms, for the ${known.times}. time in a row; expected are ${due} ms, and up to ${interval} ms more until the next sweep`
-    },
+  return conformance(
+    ofBalancers(
+      'ejections-grow',
+      ['outlier'],
+      () => new Map<string, Ejections>(),
+      (_kind, note: OutlierNote, hosts) => {
+        const { host, at } = note
+        const known = hosts.get(host)
+        if (note.event === 'left') hosts.delete(host)
+        if (note.event === 'ejected') {
+          const sweeps = known === undefined ? 0 : Math.floor((at - known.since + CLOCK_GRAIN) / interval)
+          hosts.set(host, { times: Math.max(0, (known?.times ?? 0) - sweeps) + 1, since: at, out: true })
+        }
+        if (note.event !== 'returned' || known === undefined) return undefined
+        hosts.set(host, { times: known.times, since: at, out: false })
+        const due = Math.min(baseEjection * known.times, Math.max(baseEjection, maxEjection))
+        const was = at - known.since
+        if (was >= due - CLOCK_GRAIN && was <= due + interval + CLOCK_GRAIN) return undefined
+        return `${host} was ejected for ${was.toFixed(0)} ms, for the ${known.times}. time in a row; expected are ${due} ms, and up to ${interval} ms more until the next sweep`
+      },
+    ),
   )
 }
 
@@ -94,22 +99,24 @@ const isFailure = ({ code }: BalancedEndNote): boolean =>
 /** Checks that a host is ejected for failures in a row only after enough of them. @public */
 export function ejectedForCause(options: OutlierOptions): Check {
   const { consecutiveFailures } = outlierSettings(options)
-  return ofBalancers(
-    'ejected-for-cause',
-    ['balanced-ended', 'outlier'],
-    () => new Map<string, number>(),
-    (kind, note: BalancedEndNote | OutlierNote, failures) => {
-      const inARow = failures.get(note.host) ?? 0
-      if (kind === 'balanced-ended') {
-        const ended = note as BalancedEndNote
-        if (ended.code !== 'cancelled') failures.set(note.host, isFailure(ended) ? inARow + 1 : 0)
-        return undefined
-      }
-      const { event, cause } = note as OutlierNote & { cause?: string }
-      if (event !== 'ejected' || cause !== 'consecutive-failures' || inARow >= consecutiveFailures)
-        return undefined
-      return `${note.host} was ejected after ${inARow} failures in a row; ${consecutiveFailures} are required`
-    },
+  return conformance(
+    ofBalancers(
+      'ejected-for-cause',
+      ['balanced-ended', 'outlier'],
+      () => new Map<string, number>(),
+      (kind, note: BalancedEndNote | OutlierNote, failures) => {
+        const inARow = failures.get(note.host) ?? 0
+        if (kind === 'balanced-ended') {
+          const ended = note as BalancedEndNote
+          if (ended.code !== 'cancelled') failures.set(note.host, isFailure(ended) ? inARow + 1 : 0)
+          return undefined
+        }
+        const { event, cause } = note as OutlierNote & { cause?: string }
+        if (event !== 'ejected' || cause !== 'consecutive-failures' || inARow >= consecutiveFailures)
+          return undefined
+        return `${note.host} was ejected after ${inARow} failures in a row; ${consecutiveFailures} are required`
+      },
+    ),
   )
 }
 
@@ -129,31 +136,36 @@ export function failingHostsAreEjected(options: OutlierOptions): Check {
   const { consecutiveFailures, maxEjected, alwaysEjectOne } = outlierSettings(options)
   const mayEject = ({ out, members }: Watched): boolean =>
     (alwaysEjectOne && out.size === 0) || (out.size + 1) / members.size <= maxEjected
-  return ofBalancers(
-    'failing-hosts-are-ejected',
-    ['balanced', 'balanced-ended', 'outlier'],
-    (): Watched => ({ failures: new Map(), out: new Set(), members: new Set() }),
-    (kind, note: BalancedNote | BalancedEndNote | OutlierNote, watched) => {
-      const { failures, out } = watched
-      if (kind === 'balanced') {
-        const due = [...failures].find(([, count]) => count >= consecutiveFailures)
-        watched.members = new Set((note as BalancedNote).members.map(({ id }) => id))
-        if (due === undefined) return undefined
-        return `${due[0]} has failed ${due[1]} times in a row, but is not ejected`
-      }
-      const ended = note as BalancedEndNote
-      const { host } = ended
-      if (kind === 'outlier') {
-        failures.delete(host)
-        if ((note as OutlierNote).event === 'ejected') out.add(host)
-        else out.delete(host)
-      } else if (watched.members.has(host) && ended.code !== 'cancelled') {
-        const count = isFailure(ended) ? (failures.get(host) ?? 0) + 1 : 0
-        // If no more hosts may be ejected, the count starts again.
-        failures.set(host, out.has(host) || (count >= consecutiveFailures && !mayEject(watched)) ? 0 : count)
-      }
-      return undefined
-    },
+  return conformance(
+    ofBalancers(
+      'failing-hosts-are-ejected',
+      ['balanced', 'balanced-ended', 'outlier'],
+      (): Watched => ({ failures: new Map(), out: new Set(), members: new Set() }),
+      (kind, note: BalancedNote | BalancedEndNote | OutlierNote, watched) => {
+        const { failures, out } = watched
+        if (kind === 'balanced') {
+          const due = [...failures].find(([, count]) => count >= consecutiveFailures)
+          watched.members = new Set((note as BalancedNote).members.map(({ id }) => id))
+          if (due === undefined) return undefined
+          return `${due[0]} has failed ${due[1]} times in a row, but is not ejected`
+        }
+        const ended = note as BalancedEndNote
+        const { host } = ended
+        if (kind === 'outlier') {
+          failures.delete(host)
+          if ((note as OutlierNote).event === 'ejected') out.add(host)
+          else out.delete(host)
+        } else if (watched.members.has(host) && ended.code !== 'cancelled') {
+          const count = isFailure(ended) ? (failures.get(host) ?? 0) + 1 : 0
+          // If no more hosts may be ejected, the count starts again.
+          failures.set(
+            host,
+            out.has(host) || (count >= consecutiveFailures && !mayEject(watched)) ? 0 : count,
+          )
+        }
+        return undefined
+      },
+    ),
   )
 }
 
@@ -168,6 +180,7 @@ const LEAST_REQUESTS = 200
 export function mostAreAnswered(share: number): Check {
   return {
     name: 'most-are-answered',
+    kind: 'guarantee',
     monitor(run) {
       const calls = new AnsweredCalls(run)
       return {
@@ -191,35 +204,39 @@ export function mostAreAnswered(share: number): Check {
 }
 
 /** Checks that each request gets a host if there is one, and none that is ejected or not on the list. @public */
-export const hostsServe: Check = ofBalancers(
-  'hosts-serve',
-  ['balanced'],
-  () => null,
-  (_kind, { host, hosts, picker }: BalancedNote) => {
-    if (host === undefined)
-      return hosts.length > 0
-        ? `${picker} found no host for a request, although ${hosts.length} were there`
-        : undefined
-    return hosts.some(({ id }) => id === host)
-      ? undefined
-      : `${picker} chose ${host}, which may get no requests: it is ejected, or no longer on the list`
-  },
+export const hostsServe: Check = guarantee(
+  ofBalancers(
+    'hosts-serve',
+    ['balanced'],
+    () => null,
+    (_kind, { host, hosts, picker }: BalancedNote) => {
+      if (host === undefined)
+        return hosts.length > 0
+          ? `${picker} found no host for a request, although ${hosts.length} were there`
+          : undefined
+      return hosts.some(({ id }) => id === host)
+        ? undefined
+        : `${picker} chose ${host}, which may get no requests: it is ejected, or no longer on the list`
+    },
+  ),
 )
 
 /** Checks that only healthy hosts get requests, or all hosts when the share of healthy ones is below the threshold. @public */
 export function panicUsesAll({ panicThreshold = 0.5 }: { panicThreshold?: number } = {}): Check {
-  return ofBalancers(
-    'panic-uses-all',
-    ['balanced'],
-    () => null,
-    (_kind, { hosts, members }: BalancedNote) => {
-      const healthy = members.filter((member) => member.healthy)
-      const panic = healthy.length < panicThreshold * members.length
-      if (setOf(hosts) === setOf(panic ? members : healthy)) return undefined
-      return `${healthy.length} of ${members.length} hosts were healthy, and requests went to ${hosts.length}: ${
-        panic ? 'all must share the load' : 'only the healthy may have any'
-      }`
-    },
+  return conformance(
+    ofBalancers(
+      'panic-uses-all',
+      ['balanced'],
+      () => null,
+      (_kind, { hosts, members }: BalancedNote) => {
+        const healthy = members.filter((member) => member.healthy)
+        const panic = healthy.length < panicThreshold * members.length
+        if (setOf(hosts) === setOf(panic ? members : healthy)) return undefined
+        return `${healthy.length} of ${members.length} hosts were healthy, and requests went to ${hosts.length}: ${
+          panic ? 'all must share the load' : 'only the healthy may have any'
+        }`
+      },
+    ),
   )
 }
 
@@ -230,20 +247,22 @@ export function panicUsesAll({ panicThreshold = 0.5 }: { panicThreshold?: number
 const PASSED_BY = 100
 
 /** Checks that a new host soon gets its first request. Pickers that hash are exempt. @public */
-export const newHostsGetRequests: Check = ofBalancers(
-  'new-hosts-get-requests',
-  ['balanced'],
-  () => new Map<string, number>(),
-  (_kind, { host, hosts, key, picker }: BalancedNote, passedBy) => {
-    if (BY_KEY.has(picker)) return undefined
-    for (const id of passedBy.keys()) if (!hosts.some((one) => one.id === id)) passedBy.delete(id)
-    for (const { id } of hosts) passedBy.set(id, id === host ? -Infinity : (passedBy.get(id) ?? 0) + 1)
-    const starving = [...passedBy].find(([, requests]) => requests > PASSED_BY)
-    return (
-      starving &&
-      `${starving[0]} got none of the last ${starving[1]} requests, the last of which was for ${key}`
-    )
-  },
+export const newHostsGetRequests: Check = conformance(
+  ofBalancers(
+    'new-hosts-get-requests',
+    ['balanced'],
+    () => new Map<string, number>(),
+    (_kind, { host, hosts, key, picker }: BalancedNote, passedBy) => {
+      if (BY_KEY.has(picker)) return undefined
+      for (const id of passedBy.keys()) if (!hosts.some((one) => one.id === id)) passedBy.delete(id)
+      for (const { id } of hosts) passedBy.set(id, id === host ? -Infinity : (passedBy.get(id) ?? 0) + 1)
+      const starving = [...passedBy].find(([, requests]) => requests > PASSED_BY)
+      return (
+        starving &&
+        `${starving[0]} got none of the last ${starving[1]} requests, the last of which was for ${key}`
+      )
+    },
+  ),
 )
 
 const BY_KEY: ReadonlySet<string> = new Set(['client-address', 'ring-hash', 'maglev'])
@@ -276,6 +295,7 @@ interface Balancing {
  */
 export const notesMatchMessages: Check = {
   name: 'notes-match-messages',
+  kind: 'conformance',
   monitor(run) {
     const { nodes } = run
     const now = (): number => run.now()
@@ -348,7 +368,7 @@ export { balancersAgree, clientsStay, keysAreSpread, loadsAreBounded }
 export { neverTheBusiest, roundRobinIsEven, slowStartEnds, slowStartHasAFloor, weightsAreKept }
 
 /** The checks of balancers and pickers. The checks of one picker ignore the others. @public */
-export const balancerInvariants: readonly Check[] = [
+export const balancerInvariants: readonly Check[] = checkList([
   notesMatchMessages,
   requestsFollowTheList,
   hostsServe,
@@ -361,20 +381,21 @@ export const balancerInvariants: readonly Check[] = [
   keysAreSpread,
   loadsAreBounded,
   clientsStay,
-]
+])
 
 /** The checks of outlier detection and panic mode. @public */
 export const outlierInvariants = (
   outliers: OutlierOptions,
   panic: { readonly panicThreshold?: number } = {},
-): readonly Check[] => [
-  panicUsesAll(panic),
-  ejectionsAreLimited(outliers),
-  ejectionsGrow(outliers),
-  ejectedForCause(outliers),
-  failingHostsAreEjected(outliers),
-  failingHostsAreSpared(outliers),
-]
+): readonly Check[] =>
+  checkList([
+    panicUsesAll(panic),
+    ejectionsAreLimited(outliers),
+    ejectionsGrow(outliers),
+    ejectedForCause(outliers),
+    failingHostsAreEjected(outliers),
+    failingHostsAreSpared(outliers),
+  ])
 
 /** States that a campaign must reach. @public */
 export const balancerSometimes: readonly Sometimes[] = [

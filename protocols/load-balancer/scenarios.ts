@@ -1,14 +1,4 @@
-import {
-  at,
-  nemesis,
-  type Nemesis,
-  onlyFaults,
-  recovers,
-  scenario,
-  seconds,
-  services,
-  uniform,
-} from 'seedbed'
+import { at, nemesis, type Nemesis, onlyFaults, recovers, seconds, services, uniform } from 'seedbed'
 import {
   balancerInvariants,
   balancerSometimes,
@@ -26,6 +16,7 @@ import {
   upstreamServer,
 } from './index.js'
 import { goodputRecovers } from 'seedbed/protocols/resilience'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Short times, so that hosts are ejected and return within a run. Two of five hosts may be ejected. */
 const outliers: OutlierOptions = {
@@ -44,7 +35,7 @@ const byKeyOrLatency: ReadonlySet<string> = new Set([...byKey, 'peak-ewma'])
 const SLOW_START = seconds(2)
 
 /** One server is twice as large, one is slow, one fails at times, one joins later. @public */
-export const balancedCalls = scenario({
+export const balancedCalls = ownScenario({
   name: 'balanced-calls',
   summary: 'unequal servers behind two front ends, with any way to choose a server for a request',
   parameters: { picker: 'least-request', clients: 10, operations: 60, seconds: 6 },
@@ -114,7 +105,7 @@ const trigger: Nemesis = ({ random, duration }) => {
  * ejected ones.
  * @public
  */
-export const balancedPanic = scenario({
+export const balancedPanic = ownScenario({
   name: 'balanced-panic',
   summary:
     'three servers of five fail for a while; without panic mode the others are overloaded, and stay so afterwards (--set panicThreshold=0)',
@@ -144,7 +135,7 @@ export const balancedPanic = scenario({
 })
 
 /** One of five servers has become slow. A balancer that ignores this makes every fifth user wait in its queue. @public */
-export const balancedSlowHost = scenario({
+export const balancedSlowHost = ownScenario({
   name: 'balanced-slow-host',
   summary:
     'one server of five is slow: two choices avoid it, and round robin loses a tenth of the requests (--set picker=round-robin)',
@@ -179,7 +170,7 @@ export const balancedSlowHost = scenario({
  * (https://github.com/envoyproxy/gateway/issues/8140).
  * @public
  */
-export const balancedSmallCluster = scenario({
+export const balancedSmallCluster = ownScenario({
   name: 'balanced-small-cluster',
   summary:
     "one server of five is broken; with Envoy's default limit it is never ejected (--set alwaysEjectOne=false)",

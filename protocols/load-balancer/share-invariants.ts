@@ -1,5 +1,6 @@
 import type { Check, NodeView } from 'seedbed'
 import type { BalancedNote } from './balancer.js'
+import { conformance } from '../common/kinds.js'
 
 /** The rounding of clocks, which count whole microseconds, ms. */
 export const CLOCK_GRAIN = 0.002
@@ -40,22 +41,24 @@ export const setOf = (hosts: readonly { readonly id: string }[]): string =>
  * a host leaves and returns between two requests.
  * @public
  */
-export const roundRobinIsEven: Check = ofBalancers(
-  'round-robin-is-even',
-  ['balanced'],
-  () => ({ order: '', counts: new Map<string, number>() }),
-  (_kind, { picker, host, hosts }: BalancedNote, epoch) => {
-    if (picker !== 'round-robin' || host === undefined) return undefined
-    const order = hosts.map(({ id }) => id).join()
-    if (order !== epoch.order) {
-      epoch.order = order
-      epoch.counts = new Map(hosts.map(({ id }) => [id, 0]))
-    }
-    epoch.counts.set(host, epoch.counts.get(host)! + 1)
-    const counts = [...epoch.counts.values()]
-    if (Math.max(...counts) - Math.min(...counts) <= 2) return undefined
-    return `of ${[...epoch.counts].map(([id, count]) => `${id} ${count}`).join(', ')} requests: they differ by more than two`
-  },
+export const roundRobinIsEven: Check = conformance(
+  ofBalancers(
+    'round-robin-is-even',
+    ['balanced'],
+    () => ({ order: '', counts: new Map<string, number>() }),
+    (_kind, { picker, host, hosts }: BalancedNote, epoch) => {
+      if (picker !== 'round-robin' || host === undefined) return undefined
+      const order = hosts.map(({ id }) => id).join()
+      if (order !== epoch.order) {
+        epoch.order = order
+        epoch.counts = new Map(hosts.map(({ id }) => [id, 0]))
+      }
+      epoch.counts.set(host, epoch.counts.get(host)! + 1)
+      const counts = [...epoch.counts.values()]
+      if (Math.max(...counts) - Math.min(...counts) <= 2) return undefined
+      return `of ${[...epoch.counts].map(([id, count]) => `${id} ${count}`).join(', ')} requests: they differ by more than two`
+    },
+  ),
 )
 
 /**
@@ -63,54 +66,60 @@ export const roundRobinIsEven: Check = ofBalancers(
  * updated. After a change of hosts, the schedule may still owe each host one request at the beginning and one at the end.
  * @public
  */
-export const weightsAreKept: Check = ofBalancers(
-  'weights-are-kept',
-  ['balanced'],
-  () => ({ set: '', due: new Map<string, number>() }),
-  (_kind, { picker, host, hosts }: BalancedNote, epoch) => {
-    if (picker !== 'weighted-round-robin' || host === undefined) return undefined
-    const set = setOf(hosts)
-    if (set !== epoch.set) {
-      epoch.set = set
-      epoch.due = new Map()
-    }
-    const all = hosts.reduce((sum, { weight }) => sum + weight, 0)
-    for (const { id, weight } of hosts)
-      epoch.due.set(id, (epoch.due.get(id) ?? 0) + weight / all - (id === host ? 1 : 0))
-    const off = [...epoch.due].find(([, due]) => Math.abs(due) > 2)
-    if (off === undefined) return undefined
-    const [id, due] = off
-    return `${id} got ${Math.abs(due).toFixed(1)} requests ${due > 0 ? 'less' : 'more'} than its share by weight`
-  },
+export const weightsAreKept: Check = conformance(
+  ofBalancers(
+    'weights-are-kept',
+    ['balanced'],
+    () => ({ set: '', due: new Map<string, number>() }),
+    (_kind, { picker, host, hosts }: BalancedNote, epoch) => {
+      if (picker !== 'weighted-round-robin' || host === undefined) return undefined
+      const set = setOf(hosts)
+      if (set !== epoch.set) {
+        epoch.set = set
+        epoch.due = new Map()
+      }
+      const all = hosts.reduce((sum, { weight }) => sum + weight, 0)
+      for (const { id, weight } of hosts)
+        epoch.due.set(id, (epoch.due.get(id) ?? 0) + weight / all - (id === host ? 1 : 0))
+      const off = [...epoch.due].find(([, due]) => Math.abs(due) > 2)
+      if (off === undefined) return undefined
+      const [id, due] = off
+      return `${id} got ${Math.abs(due).toFixed(1)} requests ${due > 0 ? 'less' : 'more'} than its share by weight`
+    },
+  ),
 )
 
 /** Checks that two choices never select the one host with the most active requests. @public */
-export const neverTheBusiest: Check = ofBalancers(
-  'never-the-busiest',
-  ['balanced'],
-  () => null,
-  (_kind, { picker, host, hosts }: BalancedNote) => {
-    if (picker !== 'two-choices' || hosts.length < 2) return undefined
-    const taken = hosts.find(({ id }) => id === host)
-    if (taken === undefined || hosts.some((other) => other !== taken && other.active >= taken.active))
-      return undefined
-    return `a request went to ${taken.id}, which had ${taken.active} active requests, more than any other host`
-  },
+export const neverTheBusiest: Check = conformance(
+  ofBalancers(
+    'never-the-busiest',
+    ['balanced'],
+    () => null,
+    (_kind, { picker, host, hosts }: BalancedNote) => {
+      if (picker !== 'two-choices' || hosts.length < 2) return undefined
+      const taken = hosts.find(({ id }) => id === host)
+      if (taken === undefined || hosts.some((other) => other !== taken && other.active >= taken.active))
+        return undefined
+      return `a request went to ${taken.id}, which had ${taken.active} active requests, more than any other host`
+    },
+  ),
 )
 
 /** Checks that a new host has at least a tenth of its weight from the beginning. @public */
-export const slowStartHasAFloor: Check = ofBalancers(
-  'slow-start-has-a-floor',
-  ['balanced'],
-  () => null,
-  (_kind, { hosts, members }: BalancedNote) => {
-    const starved = hosts.find(
-      ({ id, weight }) => weight < 0.1 * members.find((one) => one.id === id)!.weight,
-    )
-    return (
-      starved && `${starved.id} had a weight of ${starved.weight.toFixed(3)}, less than a tenth of its own`
-    )
-  },
+export const slowStartHasAFloor: Check = conformance(
+  ofBalancers(
+    'slow-start-has-a-floor',
+    ['balanced'],
+    () => null,
+    (_kind, { hosts, members }: BalancedNote) => {
+      const starved = hosts.find(
+        ({ id, weight }) => weight < 0.1 * members.find((one) => one.id === id)!.weight,
+      )
+      return (
+        starved && `${starved.id} had a weight of ${starved.weight.toFixed(3)}, less than a tenth of its own`
+      )
+    },
+  ),
 )
 
 /**
@@ -120,21 +129,23 @@ export const slowStartHasAFloor: Check = ofBalancers(
  * @public
  */
 export const slowStartEnds = (window: number): Check =>
-  ofBalancers(
-    'slow-start-ends',
-    ['balanced'],
-    () => new Map<string, number>(),
-    (_kind, { hosts, members, at }: BalancedNote, joined) => {
-      for (const id of joined.keys()) if (!members.some((member) => member.id === id)) joined.delete(id)
-      for (const { id } of members) if (!joined.has(id)) joined.set(id, at)
-      for (const { id, weight } of hosts) {
-        const age = at - joined.get(id)!
-        const full = members.find((member) => member.id === id)!.weight
-        if (weight <= full + ROUNDING && (age < window + CLOCK_GRAIN || weight >= full - ROUNDING)) continue
-        return `${id} has a weight of ${weight.toFixed(3)}, ${age.toFixed(0)} ms after it joined; its full weight is ${full}, which it has from ${window} ms on`
-      }
-      return undefined
-    },
+  conformance(
+    ofBalancers(
+      'slow-start-ends',
+      ['balanced'],
+      () => new Map<string, number>(),
+      (_kind, { hosts, members, at }: BalancedNote, joined) => {
+        for (const id of joined.keys()) if (!members.some((member) => member.id === id)) joined.delete(id)
+        for (const { id } of members) if (!joined.has(id)) joined.set(id, at)
+        for (const { id, weight } of hosts) {
+          const age = at - joined.get(id)!
+          const full = members.find((member) => member.id === id)!.weight
+          if (weight <= full + ROUNDING && (age < window + CLOCK_GRAIN || weight >= full - ROUNDING)) continue
+          return `${id} has a weight of ${weight.toFixed(3)}, ${age.toFixed(0)} ms after it joined; its full weight is ${full}, which it has from ${window} ms on`
+        }
+        return undefined
+      },
+    ),
   )
 
 /** Rounding of weights. */
@@ -156,6 +167,7 @@ const isAtHome = (note: BalancedNote): boolean =>
 /** Checks that balancers with the same hosts send a key to the same host, even if their lists have a different order. @public */
 export const balancersAgree: Check = {
   name: 'balancers-agree',
+  kind: 'guarantee',
   monitor() {
     const homes = new Map<string, string>()
     return {
@@ -179,6 +191,7 @@ export const balancersAgree: Check = {
  */
 export const keysAreSpread: Check = {
   name: 'keys-are-spread',
+  kind: 'conformance',
   monitor() {
     const sets = new Map<string, Map<string, string>>()
     return {
@@ -202,16 +215,18 @@ export const keysAreSpread: Check = {
 const LEAST_KEYS = 50
 
 /** Checks that a host has no more active requests than the bound allows when it gets a request by its ring. @public */
-export const loadsAreBounded: Check = ofBalancers(
-  'loads-are-bounded',
-  ['balanced'],
-  () => null,
-  (_kind, note: BalancedNote) => {
-    if (note.picker !== 'ring-hash') return undefined
-    const { active = 0 } = note.hosts.find(({ id }) => id === note.host) ?? {}
-    if (active + 1 <= boundFor(note)) return undefined
-    return `${note.host} has ${active + 1} active requests; the bound is ${boundFor(note)}`
-  },
+export const loadsAreBounded: Check = conformance(
+  ofBalancers(
+    'loads-are-bounded',
+    ['balanced'],
+    () => null,
+    (_kind, note: BalancedNote) => {
+      if (note.picker !== 'ring-hash') return undefined
+      const { active = 0 } = note.hosts.find(({ id }) => id === note.host) ?? {}
+      if (active + 1 <= boundFor(note)) return undefined
+      return `${note.host} has ${active + 1} active requests; the bound is ${boundFor(note)}`
+    },
+  ),
 )
 
 /**
@@ -221,6 +236,7 @@ export const loadsAreBounded: Check = ofBalancers(
  */
 export const clientsStay: Check = {
   name: 'clients-stay',
+  kind: 'conformance',
   monitor() {
     const homes = new Map<string, string>()
     return {

@@ -1,6 +1,7 @@
 import { type MessageView, type RunView, type Check, type NodeView, invariant } from 'seedbed'
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
 import type { LeaseRequest, Fence, StorageAnswer, StorageRequest } from './messages.js'
+import { guarantee } from '../common/kinds.js'
 
 /** A process that works under locks. `holds` is the lock that it may use now, by its own clock. @public */
 export interface Holder {
@@ -16,12 +17,14 @@ export const heldBy = ({ process }: NodeView): string | undefined =>
  * event of its own. At these times the check compares it with the other nodes, each by its own clock.
  * @public
  */
-export const oneHolder = invariant('one-holder', ({ nodes }) => (node): string | void => {
-  const lock = heldBy(node)
-  if (lock === undefined) return
-  const other = nodes.find((one) => one.id !== node.id && heldBy(one) === lock)
-  if (other !== undefined) return `${node.id} and ${other.id} both hold the lock ${lock}`
-})
+export const oneHolder = guarantee(
+  invariant('one-holder', ({ nodes }) => (node): string | void => {
+    const lock = heldBy(node)
+    if (lock === undefined) return
+    const other = nodes.find((one) => one.id !== node.id && heldBy(one) === lock)
+    if (other !== undefined) return `${node.id} and ${other.id} both hold the lock ${lock}`
+  }),
+)
 
 /**
  * Checks that the storage accepts no write of an earlier holder after it has answered a later one. This includes restarts of the
@@ -31,6 +34,7 @@ export const oneHolder = invariant('one-holder', ({ nodes }) => (node): string |
  */
 export const oldHoldersRefused: Check = {
   name: 'old-holders-refused',
+  kind: 'guarantee',
   monitor: () => {
     const requests = new Map<string, StorageRequest>()
     const newest = new Map<string, Fence>()

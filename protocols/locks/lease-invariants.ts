@@ -1,5 +1,6 @@
 import { type MessageView, type RunView, type Check, type NodeView } from 'seedbed'
 import type { LeaseAnswer, LeaseRequest } from './messages.js'
+import { guarantee } from '../common/kinds.js'
 
 /** The last grant of a lock by a lease server since its start. */
 interface Granted {
@@ -76,26 +77,30 @@ const ofLeaseAnswers = (
  * distinguish old holders from new ones.
  * @public
  */
-export const tokensGrow: Check = ofLeaseAnswers('tokens-grow', () => {
-  const last = new Map<string, number>()
-  return ({ server: { id }, request: { f, lock }, answer: { done, token } }) => {
-    if (f !== 'acquire' || !done || token === undefined) return undefined
-    const before = last.get(id) ?? -Infinity
-    last.set(id, token)
-    return token > before ? undefined : `${id} granted ${lock} with token ${token}, after token ${before}`
-  }
-})
+export const tokensGrow: Check = guarantee(
+  ofLeaseAnswers('tokens-grow', () => {
+    const last = new Map<string, number>()
+    return ({ server: { id }, request: { f, lock }, answer: { done, token } }) => {
+      if (f !== 'acquire' || !done || token === undefined) return undefined
+      const before = last.get(id) ?? -Infinity
+      last.set(id, token)
+      return token > before ? undefined : `${id} granted ${lock} with token ${token}, after token ${before}`
+    }
+  }),
+)
 
 /**
  * Checks that a released lock is free at once: the server does not refuse the next request because of the released lease.
  * @public
  */
-export const releasedIsFree: Check = ofLeaseAnswers('released-is-free', () => (answered) => {
-  const { server, request, granted } = answered
-  return isRefusal(answered) && granted?.released
-    ? `${server.id} refused the lock ${request.lock}, which its holder had released`
-    : undefined
-})
+export const releasedIsFree: Check = guarantee(
+  ofLeaseAnswers('released-is-free', () => (answered) => {
+    const { server, request, granted } = answered
+    return isRefusal(answered) && granted?.released
+      ? `${server.id} refused the lock ${request.lock}, which its holder had released`
+      : undefined
+  }),
+)
 
 /**
  * Checks that a client releases a lock before it requests it again. Otherwise its own lease blocks all clients until the TTL
@@ -104,6 +109,7 @@ export const releasedIsFree: Check = ofLeaseAnswers('released-is-free', () => (a
  */
 export const locksGivenBack: Check = {
   name: 'locks-given-back',
+  kind: 'conformance',
   monitor(run) {
     const answers = new LeaseAnswers(run)
     /** The order of the first requests of all owners, and the incarnation of the client. */
@@ -157,6 +163,7 @@ export function freeAfterTtl({ ttl, clockError }: FreeAfterTtlOptions): Check {
   const most = (ttl * (1 + TOLERANCE)) / (1 - clockError)
   return {
     name: 'free-after-ttl',
+    kind: 'conformance',
     monitor: (run: RunView) => {
       const answers = new LeaseAnswers(run)
       const started = new Map<string, { readonly incarnation: number; readonly at: number }>()

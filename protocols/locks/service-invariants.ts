@@ -26,6 +26,7 @@ export function lockDelayKept({ lockDelay, clockError }: LockDelayKeptOptions): 
   const least = lockDelay / (1 + clockError)
   return {
     name: 'lock-delay-kept',
+    kind: 'conformance',
     monitor: (run: RunView) => {
       const holders = new LastHolders(run)
       return {
@@ -70,6 +71,7 @@ export function freeAfterFailure({ ttl, lockDelay }: FreeAfterFailureOptions): C
   const most = TIMES * (ttl + lockDelay)
   return {
     name: 'free-after-failure',
+    kind: 'conformance',
     monitor(run) {
       const answers = new CellAnswers(run)
       /**
@@ -123,6 +125,7 @@ interface Waiting {
  */
 export const servedInTurn: Check = {
   name: 'served-in-turn',
+  kind: 'conformance',
   monitor(run) {
     const answers = new CellAnswers(run)
     const waiting = new Map<number, Waiting>()

@@ -9,7 +9,6 @@ import {
   onlyFaults,
   type RandomStream,
   recovers,
-  scenario,
   seconds,
   services,
   uniform,
@@ -49,6 +48,7 @@ import { CustomerClient, customerProgram, releasePipeline } from './releases.js'
 import { SchemaDatabase } from './schema.js'
 import { certificateSometimes, releaseSometimes, rolloutSometimes } from './sometimes.js'
 import { usersOf } from './users.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Makes requests at random times. */
 const requests = (
@@ -122,7 +122,7 @@ const lagging: Nemesis = Object.assign(
  * go last.
  * @public
  */
-export const meshPartialConfig = scenario({
+export const meshPartialConfig = ownScenario({
   name: 'mesh-partial-config',
   summary: 'proxies get their configuration in parts during rollouts, and must never miss a cluster',
   parameters: { clients: 4, operations: 60, seconds: 40 },
@@ -203,7 +203,7 @@ const visit = (ms: number, random: RandomStream): unknown =>
  * The authority that signs the certificates of services stops. Nothing happens for half a day. Then the certificates expire, one after the other.
  * @public
  */
-export const meshExpiredCertificates = scenario({
+export const meshExpiredCertificates = ownScenario({
   name: 'mesh-expired-certificates',
   summary: 'a certificate authority stops, and nothing happens for hours',
   parameters: { operations: 100, days: 5 },
@@ -253,7 +253,7 @@ const deployments: Nemesis = Object.assign(
  * Releases rename a column while programs of two releases run on one schema. Each release can be rolled back.
  * @public
  */
-export const deploySchemaChange = scenario({
+export const deploySchemaChange = ownScenario({
   name: 'deploy-schema-change',
   summary: 'five releases rename a column, with two versions of a program on one schema, and rollbacks',
   parameters: { clients: 4, keys: 4, operations: 60, seconds: 20 },

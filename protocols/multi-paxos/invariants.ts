@@ -5,6 +5,7 @@ import { PerNode, replicatedLogInvariants } from 'seedbed/protocols/replicated-l
 import { sameValue, showValue, type Value, type Vote, VOTES } from './storage.js'
 import type { Role } from './leader.js'
 import { Configurations, isMembershipChange, type MembershipChange } from './configurations.js'
+import { guarantee } from '../common/kinds.js'
 
 export { PerNode }
 
@@ -190,25 +191,27 @@ class Electorate {
  * @public
  */
 export function learnedIsChosen(options: ElectorateOptions = {}): Check {
-  return invariant('learned-is-chosen', (run: RunView) => {
-    const electorate = new Electorate(run, options)
-    const votes = new CastVotes()
-    const box = new BallotBox()
-    const values = new LearnedValues()
-    return (node): string | void => {
-      electorate.update(node)
-      for (const vote of votes.update(node).cast) box.add(node.id, vote)
-      return values.each(node, (slot, value) => {
-        const tallies = box.talliesIn(slot).filter((tally) => sameValue(tally.value, value))
-        if (tallies.some(({ voters }) => electorate.chooses(slot, voters))) return undefined
-        const most = Math.max(0, ...tallies.map(({ voters }) => electorate.votersIn(slot, voters)))
-        return (
-          `in slot ${slot}, ${node.id} has learned ${showValue(value)}, for which no more than ${most} acceptors have voted ` +
-          `under one ballot; ${electorate.enoughIn(slot)} are enough`
-        )
-      })
-    }
-  })
+  return guarantee(
+    invariant('learned-is-chosen', (run: RunView) => {
+      const electorate = new Electorate(run, options)
+      const votes = new CastVotes()
+      const box = new BallotBox()
+      const values = new LearnedValues()
+      return (node): string | void => {
+        electorate.update(node)
+        for (const vote of votes.update(node).cast) box.add(node.id, vote)
+        return values.each(node, (slot, value) => {
+          const tallies = box.talliesIn(slot).filter((tally) => sameValue(tally.value, value))
+          if (tallies.some(({ voters }) => electorate.chooses(slot, voters))) return undefined
+          const most = Math.max(0, ...tallies.map(({ voters }) => electorate.votersIn(slot, voters)))
+          return (
+            `in slot ${slot}, ${node.id} has learned ${showValue(value)}, for which no more than ${most} acceptors have voted ` +
+            `under one ballot; ${electorate.enoughIn(slot)} are enough`
+          )
+        })
+      }
+    }),
+  )
 }
 
 /**
@@ -221,6 +224,7 @@ export function learnedIsChosen(options: ElectorateOptions = {}): Check {
 export function noEndlessDuel({ within }: { readonly within: number }): Check {
   return {
     name: 'no-endless-duel',
+    kind: 'guarantee',
     fairPhase: within,
     monitor: (run) => {
       const ballots = new Map<string, number>()
@@ -259,23 +263,25 @@ export function noEndlessDuel({ within }: { readonly within: number }): Check {
  * numbers ("Paxos Made Simple", §2.2; PMMC, invariant A4).
  * @public
  */
-export const oneValuePerBallot = invariant('one-value-per-ballot', () => {
-  const votes = new CastVotes()
-  const box = new BallotBox()
-  return (node): string | void => {
-    for (const vote of votes.update(node).cast) {
-      const tally = box.add(node.id, vote)
-      const other = box
-        .talliesIn(vote.slot)
-        .find((one) => one !== tally && sameBallot(one.ballot, vote.ballot))
-      if (other !== undefined)
-        return (
-          `in slot ${vote.slot}, under ballot ${showBallot(vote.ballot)}, ${[...other.voters].join(', ')} voted for ` +
-          `${showValue(other.value)} and ${node.id} for ${showValue(vote.value)}`
-        )
+export const oneValuePerBallot = guarantee(
+  invariant('one-value-per-ballot', () => {
+    const votes = new CastVotes()
+    const box = new BallotBox()
+    return (node): string | void => {
+      for (const vote of votes.update(node).cast) {
+        const tally = box.add(node.id, vote)
+        const other = box
+          .talliesIn(vote.slot)
+          .find((one) => one !== tally && sameBallot(one.ballot, vote.ballot))
+        if (other !== undefined)
+          return (
+            `in slot ${vote.slot}, under ballot ${showBallot(vote.ballot)}, ${[...other.voters].join(', ')} voted for ` +
+            `${showValue(other.value)} and ${node.id} for ${showValue(vote.value)}`
+          )
+      }
     }
-  }
-})
+  }),
+)
 
 /**
  * Checks that the ballot of an acceptor never decreases, not even after a restart, and that it never votes under a
@@ -283,63 +289,67 @@ export const oneValuePerBallot = invariant('one-value-per-ballot', () => {
  * begun another event since. A vote is also a promise.
  * @public
  */
-export const promisesKept = invariant('promises-kept', () => {
-  const promises = new PerNode(() => ({ incarnation: 0, written: LOWEST, latest: LOWEST }))
-  const votes = new CastVotes()
-  return (node): string | void => {
-    const server = serverOn(node)
-    const { cast } = votes.update(node)
-    if (server === null) return
-    const seen = promises.get(node.id)
-    const restarted = seen.incarnation !== node.incarnation
-    const least = restarted ? seen.written : seen.latest
-    const { promised } = server
-    if (compareBallots(promised, least) < 0)
-      return (
-        `${node.id} has promised ${showBallot(least)}, and${restarted ? ' after a restart' : ''} its ballot is ` +
-        showBallot(promised)
-      )
-    for (const { slot, ballot } of restarted ? [] : cast) {
-      if (compareBallots(ballot, least) < 0)
-        return `${node.id} had promised ${showBallot(least)}, and votes in slot ${slot} under ${showBallot(ballot)}`
-      if (compareBallots(promised, ballot) < 0)
-        return `${node.id} votes in slot ${slot} under ${showBallot(ballot)}, but has promised only ${showBallot(promised)}`
+export const promisesKept = guarantee(
+  invariant('promises-kept', () => {
+    const promises = new PerNode(() => ({ incarnation: 0, written: LOWEST, latest: LOWEST }))
+    const votes = new CastVotes()
+    return (node): string | void => {
+      const server = serverOn(node)
+      const { cast } = votes.update(node)
+      if (server === null) return
+      const seen = promises.get(node.id)
+      const restarted = seen.incarnation !== node.incarnation
+      const least = restarted ? seen.written : seen.latest
+      const { promised } = server
+      if (compareBallots(promised, least) < 0)
+        return (
+          `${node.id} has promised ${showBallot(least)}, and${restarted ? ' after a restart' : ''} its ballot is ` +
+          showBallot(promised)
+        )
+      for (const { slot, ballot } of restarted ? [] : cast) {
+        if (compareBallots(ballot, least) < 0)
+          return `${node.id} had promised ${showBallot(least)}, and votes in slot ${slot} under ${showBallot(ballot)}`
+        if (compareBallots(promised, ballot) < 0)
+          return `${node.id} votes in slot ${slot} under ${showBallot(ballot)}, but has promised only ${showBallot(promised)}`
+      }
+      seen.incarnation = node.incarnation
+      seen.written = restarted ? promised : seen.latest
+      seen.latest = promised
     }
-    seen.incarnation = node.incarnation
-    seen.written = restarted ? promised : seen.latest
-    seen.latest = promised
-  }
-})
+  }),
+)
 
 /**
  * Checks that an acceptor remembers its votes, also after crashes ("Paxos Made Simple", §2.5), until it votes under a
  * higher ballot in the same slot, or a snapshot covers the slot.
  * @public
  */
-export const votesKept = invariant('votes-kept', () => {
-  const casts = new CastVotes()
-  const written = new PerNode(() => ({ incarnation: 0, votes: new Map<number, Vote>() }))
-  return (node): string | void => {
-    const { firm } = casts.update(node)
-    const server = serverOn(node)
-    if (server === null) return
-    const kept = written.get(node.id)
-    for (const vote of firm) {
-      const before = kept.votes.get(vote.slot)
-      if (before === undefined || compareBallots(vote.ballot, before.ballot) > 0)
-        kept.votes.set(vote.slot, vote)
+export const votesKept = guarantee(
+  invariant('votes-kept', () => {
+    const casts = new CastVotes()
+    const written = new PerNode(() => ({ incarnation: 0, votes: new Map<number, Vote>() }))
+    return (node): string | void => {
+      const { firm } = casts.update(node)
+      const server = serverOn(node)
+      if (server === null) return
+      const kept = written.get(node.id)
+      for (const vote of firm) {
+        const before = kept.votes.get(vote.slot)
+        if (before === undefined || compareBallots(vote.ballot, before.ballot) > 0)
+          kept.votes.set(vote.slot, vote)
+      }
+      for (const slot of kept.votes.keys()) if (slot <= server.snapshotSlot) kept.votes.delete(slot)
+      if (kept.incarnation === node.incarnation) return
+      kept.incarnation = node.incarnation
+      const latest = new Map(server.votes.votes.map((vote) => [vote.slot, vote]))
+      for (const { slot, ballot, value } of kept.votes.values()) {
+        const now = latest.get(slot)
+        if (now !== undefined && compareBallots(now.ballot, ballot) >= 0) continue
+        return `${node.id} had voted in slot ${slot} for ${showValue(value)} under ${showBallot(ballot)}, and does not know this vote after a restart`
+      }
     }
-    for (const slot of kept.votes.keys()) if (slot <= server.snapshotSlot) kept.votes.delete(slot)
-    if (kept.incarnation === node.incarnation) return
-    kept.incarnation = node.incarnation
-    const latest = new Map(server.votes.votes.map((vote) => [vote.slot, vote]))
-    for (const { slot, ballot, value } of kept.votes.values()) {
-      const now = latest.get(slot)
-      if (now !== undefined && compareBallots(now.ballot, ballot) >= 0) continue
-      return `${node.id} had voted in slot ${slot} for ${showValue(value)} under ${showBallot(ballot)}, and does not know this vote after a restart`
-    }
-  }
-})
+  }),
+)
 
 /**
  * Checks that after a value is chosen, all votes under higher ballots in that slot are for it ("Paxos Made Simple",
@@ -347,46 +357,49 @@ export const votesKept = invariant('votes-kept', () => {
  * @public
  */
 export function votesSafe(options: ElectorateOptions = {}): Check {
-  return invariant('votes-safe', (run: RunView) => {
-    const electorate = new Electorate(run, options)
-    const votes = new CastVotes()
-    const written = new BallotBox()
-    const cast = new BallotBox()
-    const chosen: (Tally | undefined)[] = []
+  return guarantee(
+    invariant('votes-safe', (run: RunView) => {
+      const electorate = new Electorate(run, options)
+      const votes = new CastVotes()
+      const written = new BallotBox()
+      const cast = new BallotBox()
+      const chosen: (Tally | undefined)[] = []
 
-    const unsafe = (slot: number): string | undefined => {
-      const choice = chosen[slot]
-      if (choice === undefined) return undefined
-      for (const other of cast.talliesIn(slot)) {
-        if (compareBallots(other.ballot, choice.ballot) <= 0 || sameValue(other.value, choice.value)) continue
-        return (
-          `in slot ${slot}, ${[...choice.voters].join(', ')} have chosen ${showValue(choice.value)} under ballot ` +
-          `${showBallot(choice.ballot)}, and ${[...other.voters].join(', ')} voted for ${showValue(other.value)} under ` +
-          showBallot(other.ballot)
-        )
+      const unsafe = (slot: number): string | undefined => {
+        const choice = chosen[slot]
+        if (choice === undefined) return undefined
+        for (const other of cast.talliesIn(slot)) {
+          if (compareBallots(other.ballot, choice.ballot) <= 0 || sameValue(other.value, choice.value))
+            continue
+          return (
+            `in slot ${slot}, ${[...choice.voters].join(', ')} have chosen ${showValue(choice.value)} under ballot ` +
+            `${showBallot(choice.ballot)}, and ${[...other.voters].join(', ')} voted for ${showValue(other.value)} under ` +
+            showBallot(other.ballot)
+          )
+        }
+        return undefined
       }
-      return undefined
-    }
 
-    return (node): string | void => {
-      electorate.update(node)
-      const { cast: fresh, firm } = votes.update(node)
-      for (const vote of firm) {
-        const tally = written.add(node.id, vote)
-        if (!electorate.chooses(vote.slot, tally.voters)) continue
-        const known = chosen[vote.slot]
-        if (known !== undefined && compareBallots(known.ballot, tally.ballot) <= 0) continue
-        chosen[vote.slot] = tally
-        const found = unsafe(vote.slot)
-        if (found !== undefined) return found
+      return (node): string | void => {
+        electorate.update(node)
+        const { cast: fresh, firm } = votes.update(node)
+        for (const vote of firm) {
+          const tally = written.add(node.id, vote)
+          if (!electorate.chooses(vote.slot, tally.voters)) continue
+          const known = chosen[vote.slot]
+          if (known !== undefined && compareBallots(known.ballot, tally.ballot) <= 0) continue
+          chosen[vote.slot] = tally
+          const found = unsafe(vote.slot)
+          if (found !== undefined) return found
+        }
+        for (const vote of fresh) {
+          cast.add(node.id, vote)
+          const found = unsafe(vote.slot)
+          if (found !== undefined) return found
+        }
       }
-      for (const vote of fresh) {
-        cast.add(node.id, vote)
-        const found = unsafe(vote.slot)
-        if (found !== undefined) return found
-      }
-    }
-  })
+    }),
+  )
 }
 
 /**

@@ -22,6 +22,7 @@ interface Leadership {
  */
 export const requestsProposed: Check = {
   name: 'requests-proposed',
+  kind: 'conformance',
   monitor(run) {
     const leaders = new Map<string, Leadership>()
     /** By client: the serial number of its last request. */

@@ -4,6 +4,7 @@ import { type Snapshot, SNAPSHOT, type Vote, VOTES } from './storage.js'
 /** Checks that a new snapshot replaces the votes on disk for its slots. Otherwise disk and memory grow without limit. */
 export const votesDropped: Check = {
   name: 'votes-dropped',
+  kind: 'conformance',
   monitor() {
     const slots = new Map<string, number>()
     return {

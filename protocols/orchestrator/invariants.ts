@@ -3,6 +3,7 @@ import { ofAnswers } from '../common/answers.js'
 import type { WatchQuery } from './api-server.js'
 import { type Change, keyOf, type KubeObject, ObjectMap } from './objects.js'
 import type { Changes } from './store.js'
+import { guarantee } from '../common/kinds.js'
 
 /** Returns the changes on the disk of the store that `known` lacks. No process can hide a change from a check that reads them. */
 export const changesAfter = (known: ObjectMap, node: NodeView): readonly Change[] =>
@@ -74,9 +75,8 @@ function changesIn(run: RunView): () => readonly Change[] {
 }
 
 /** Checks that an update changes the version that its sender has read. Otherwise it would undo the changes of others. @public */
-export const staleUpdatesAreRefused: Check = ofAnswers<KubeObject, Change>(
-  'stale-updates-are-refused',
-  (run) => {
+export const staleUpdatesAreRefused: Check = guarantee(
+  ofAnswers<KubeObject, Change>('stale-updates-are-refused', (run) => {
     const changes = changesIn(run)
     return ({ caller, method, input, result }) => {
       if (method !== 'update' || !result.ok) return undefined
@@ -87,26 +87,28 @@ export const staleUpdatesAreRefused: Check = ofAnswers<KubeObject, Change>(
       if (before?.revision === input.resourceVersion) return undefined
       return `${caller} has updated version ${input.resourceVersion} of ${nameOf(input)}, although its version was ${before?.revision}`
     }
-  },
+  }),
 )
 
 /** Checks that the answers to watches contain each change once, in order. A server that does not know a change must answer 410. @public */
-export const watchesHaveNoGaps: Check = ofAnswers<WatchQuery, Changes>('watches-have-no-gaps', (run) => {
-  const written = changesIn(run)
-  return ({ service, caller, method, input, result }) => {
-    if (method !== 'watch' || !result.ok || !('kinds' in input)) return undefined
-    const { revision, changes } = result.value
-    const expected = written()
-      .slice(input.since, revision)
-      .filter(({ object }) => input.kinds.includes(object.kind))
-    const missing = expected.find((change, n) => changes[n]?.revision !== change.revision)
-    if (missing === undefined)
-      return changes.length > expected.length || revision < input.since
-        ? `${service} sent ${caller} changes that are not between revision ${input.since} and ${revision}`
-        : undefined
-    return `${service} sent ${caller} the changes from revision ${input.since} to ${revision} without ${missing.revision}: ${nameOf(missing.object)}`
-  }
-})
+export const watchesHaveNoGaps: Check = guarantee(
+  ofAnswers<WatchQuery, Changes>('watches-have-no-gaps', (run) => {
+    const written = changesIn(run)
+    return ({ service, caller, method, input, result }) => {
+      if (method !== 'watch' || !result.ok || !('kinds' in input)) return undefined
+      const { revision, changes } = result.value
+      const expected = written()
+        .slice(input.since, revision)
+        .filter(({ object }) => input.kinds.includes(object.kind))
+      const missing = expected.find((change, n) => changes[n]?.revision !== change.revision)
+      if (missing === undefined)
+        return changes.length > expected.length || revision < input.since
+          ? `${service} sent ${caller} changes that are not between revision ${input.since} and ${revision}`
+          : undefined
+      return `${service} sent ${caller} the changes from revision ${input.since} to ${revision} without ${missing.revision}: ${nameOf(missing.object)}`
+    }
+  }),
+)
 
 /** Checks of the store and the API servers. @public */
 export const apiInvariants: readonly Check[] = [staleUpdatesAreRefused, watchesHaveNoGaps]

@@ -6,6 +6,7 @@ import type { VolumeWrite } from './kubelet.js'
 import { electionTimes } from './leader-election.js'
 import { nodeTimes } from './node-lifecycle.js'
 import type { Change, KubeObject, ObjectMap, ObjectOf, ObjectRef } from './objects.js'
+import { conformance, guarantee } from '../common/kinds.js'
 
 /**
  * Checks that each volume has one writer at a time: a pod writes only after the last write of its predecessor with the same name. It reads the
@@ -14,6 +15,7 @@ import type { Change, KubeObject, ObjectMap, ObjectOf, ObjectRef } from './objec
  */
 export const onePodPerIdentity: Check = {
   name: 'one-pod-per-identity',
+  kind: 'guarantee',
   monitor() {
     const writers = new Map<string, string[]>()
     return {
@@ -40,6 +42,7 @@ export const onePodPerIdentity: Check = {
  */
 export const oneActingLeader: Check = {
   name: 'one-acting-leader',
+  kind: 'conformance',
   monitor(run) {
     const candidates = new Set<string>()
     let lease = { holder: '', until: -Infinity }
@@ -104,17 +107,19 @@ export function evicted(object: KubeObject, before: ObjectMap): ObjectOf<'Pod'> 
  * plane, and all pods may be well.
  * @public
  */
-export const evictionsNeedAWitness: Check = ofChanges('evictions-need-a-witness', (run) => {
-  const witnesses = new Witnesses()
-  return (change, before) => {
-    witnesses.read(change, run.now())
-    const pod = evicted(change.object, before)
-    if (pod === undefined) return undefined
-    const silence = witnesses.silenceOf(pod.node!, run.now())
-    if (silence >= nodeTimes.toleration) return undefined
-    return `${pod.name} was evicted from ${pod.node}, although no other machine had reported ${nodeTimes.toleration} ms before`
-  }
-})
+export const evictionsNeedAWitness: Check = guarantee(
+  ofChanges('evictions-need-a-witness', (run) => {
+    const witnesses = new Witnesses()
+    return (change, before) => {
+      witnesses.read(change, run.now())
+      const pod = evicted(change.object, before)
+      if (pod === undefined) return undefined
+      const silence = witnesses.silenceOf(pod.node!, run.now())
+      if (silence >= nodeTimes.toleration) return undefined
+      return `${pod.name} was evicted from ${pod.node}, although no other machine had reported ${nodeTimes.toleration} ms before`
+    }
+  }),
+)
 
 /** The longest time from the silence of a machine to the eviction of its pods, with 25 s for ticks and requests, ms. */
 const EVICTED = nodeTimes.grace + nodeTimes.toleration + 25_000
@@ -123,30 +128,32 @@ const EVICTED = nodeTimes.grace + nodeTimes.toleration + 25_000
 const STEADY = 20_000
 
 /** Checks that the pods of a silent machine are evicted in time while the control plane works and the others report. @public */
-export const silentMachinesAreLeft: Check = ofChanges('silent-machines-are-left', (run) => {
-  const witnesses = new Witnesses()
-  let [last, steadyFrom, starts] = [0, 0, '']
-  return (change, before) => {
-    const now = run.now()
-    witnesses.read(change, now)
-    // A new leader has seen no machine yet.
-    const { object } = change
-    if (object.kind === 'Leadership' && before.get('Leadership', object.name)?.holder !== object.holder)
-      steadyFrom = now
-    if (object.kind !== 'Lease') return undefined
-    const startsNow = startsOf(run, witnesses)
-    // Nothing is evicted while more than two machines are silent.
-    const silent = [...witnesses.silentSince.values()].filter((since) => now - since > STEADY).length
-    if (now - last > STEADY || starts !== startsNow || silent > 2) steadyFrom = now
-    ;[last, starts] = [now, startsNow]
-    for (const [machine, since] of witnesses.silentSince) {
-      if (now - Math.max(since, steadyFrom) <= EVICTED) continue
-      const pod = before.all('Pod').find(({ node, deleting }) => node === machine && !deleting)
-      if (pod) return `${pod.name} was not evicted from ${machine}, which has been silent since ${since} ms`
+export const silentMachinesAreLeft: Check = conformance(
+  ofChanges('silent-machines-are-left', (run) => {
+    const witnesses = new Witnesses()
+    let [last, steadyFrom, starts] = [0, 0, '']
+    return (change, before) => {
+      const now = run.now()
+      witnesses.read(change, now)
+      // A new leader has seen no machine yet.
+      const { object } = change
+      if (object.kind === 'Leadership' && before.get('Leadership', object.name)?.holder !== object.holder)
+        steadyFrom = now
+      if (object.kind !== 'Lease') return undefined
+      const startsNow = startsOf(run, witnesses)
+      // Nothing is evicted while more than two machines are silent.
+      const silent = [...witnesses.silentSince.values()].filter((since) => now - since > STEADY).length
+      if (now - last > STEADY || starts !== startsNow || silent > 2) steadyFrom = now
+      ;[last, starts] = [now, startsNow]
+      for (const [machine, since] of witnesses.silentSince) {
+        if (now - Math.max(since, steadyFrom) <= EVICTED) continue
+        const pod = before.all('Pod').find(({ node, deleting }) => node === machine && !deleting)
+        if (pod) return `${pod.name} was not evicted from ${machine}, which has been silent since ${since} ms`
+      }
+      return undefined
     }
-    return undefined
-  }
-})
+  }),
+)
 
 /** Returns how often each process of the control plane has started, and whether it is up. */
 const startsOf = ({ nodes }: RunView, { silentSince }: Witnesses): string =>

@@ -12,6 +12,7 @@ const ledgerOf = (request: BookieRequest): number =>
  */
 export const fencesHold: Check = {
   name: 'fences-hold',
+  kind: 'conformance',
   monitor({ nodes }) {
     const fenced = new Set<string>()
     return replies<BookieRequest, unknown>(({ server, caller, request, answer }) => {
@@ -52,6 +53,7 @@ interface Answered {
  */
 export const bookiesRemember: Check = {
   name: 'bookies-remember',
+  kind: 'conformance',
   monitor({ nodes }) {
     const answered = new Map(
       nodes.map(({ id }): [string, Answered] => [

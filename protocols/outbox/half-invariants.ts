@@ -8,6 +8,7 @@ import type {
   TransactionBrokerOptions,
 } from './broker.js'
 import type { LocalTransaction } from './producer.js'
+import { guarantee } from '../common/kinds.js'
 
 /**
  * Checks the reports of a producer. It reports `commit` only for a transaction on its disk, commits none that it has reported as aborted or
@@ -16,6 +17,7 @@ import type { LocalTransaction } from './producer.js'
  */
 export const reportsAreTrue: Check = {
   name: 'reports-are-true',
+  kind: 'guarantee',
   monitor({ nodes }) {
     const producer = nodes.find(({ id }) => id === 'orders')!
     const reported = new Map<string, string>()
@@ -72,6 +74,7 @@ export const checkBacksAreCounted = ({
   checkMax,
 }: Required<Pick<TransactionBrokerOptions, 'transactionTimeout' | 'checkMax'>>): Check => ({
   name: 'check-backs-are-counted',
+  kind: 'conformance',
   monitor({ nodes }) {
     const broker = nodes.find(({ id }) => id === 'broker')!
     const halves = new Map<string, Questions>()
@@ -125,10 +128,12 @@ export const checkBacksAreCounted = ({
  * @public
  */
 export const halvesEnd = (within: number): Check =>
-  settles('halves-end', { within }, (nodes) => {
-    const open = new Set<string>()
-    for (const { type, transaction } of nodes.flatMap((node) => node.readDisk<BrokerEntry>('halves')))
-      if (type === 'ended') open.delete(transaction)
-      else open.add(transaction)
-    return open.size === 0 ? undefined : `transaction ${[...open][0]} was still open at the broker`
-  })
+  guarantee(
+    settles('halves-end', { within }, (nodes) => {
+      const open = new Set<string>()
+      for (const { type, transaction } of nodes.flatMap((node) => node.readDisk<BrokerEntry>('halves')))
+        if (type === 'ended') open.delete(transaction)
+        else open.add(transaction)
+      return open.size === 0 ? undefined : `transaction ${[...open][0]} was still open at the broker`
+    }),
+  )

@@ -3,6 +3,7 @@ import { leadsToRecord, recordedOnce } from 'seedbed/check'
 import { written } from 'seedbed/protocols/journal'
 import type { Placed, PlaceOrder } from './database.js'
 import type { InboxEntry, OrderPlaced } from './inbox.js'
+import { guarantee } from '../common/kinds.js'
 
 /** A record of a service or a consumer with the ID of an order. */
 interface OfOrder {
@@ -12,17 +13,19 @@ interface OfOrder {
 const orderOf = ({ order }: OfOrder): string | undefined => order
 
 /** Checks that a consumer processes a message only after its transaction has committed, and never if it aborts. @public */
-export const onlyCommittedArrive: Check = recordInvariant('only-committed-arrive', (run) => {
-  const inbox = written<InboxEntry>(run, 'inbox')
-  const isCommitted = (node: NodeView, order: string): boolean =>
-    node.readDisk<OfOrder>('orders').some((entry) => entry.order === order)
-  return (node) => {
-    for (const { order } of inbox.of(node).entries)
-      if (order !== undefined && !run.nodes.some((other) => isCommitted(other, order)))
-        return `${node.id} has processed a message about ${order}, whose transaction has not committed`
-    return undefined
-  }
-})
+export const onlyCommittedArrive: Check = guarantee(
+  recordInvariant('only-committed-arrive', (run) => {
+    const inbox = written<InboxEntry>(run, 'inbox')
+    const isCommitted = (node: NodeView, order: string): boolean =>
+      node.readDisk<OfOrder>('orders').some((entry) => entry.order === order)
+    return (node) => {
+      for (const { order } of inbox.of(node).entries)
+        if (order !== undefined && !run.nodes.some((other) => isCommitted(other, order)))
+          return `${node.id} has processed a message about ${order}, whose transaction has not committed`
+      return undefined
+    }
+  }),
+)
 
 /**
  * Checks that the message of each committed transaction is processed in the end.
@@ -33,14 +36,20 @@ export const onlyCommittedArrive: Check = recordInvariant('only-committed-arrive
 export const committedArrive = (within: number): Check => ({
   ...leadsToRecord<OfOrder>('orders', 'inbox', { key: orderOf, within }),
   name: 'committed-arrive',
+  kind: 'guarantee',
 })
 
 /** Checks that each message has one effect, however often it is delivered. @public */
-export const effectsOnce: Check = { ...recordedOnce<OfOrder>('inbox', orderOf), name: 'effects-once' }
+export const effectsOnce: Check = {
+  ...recordedOnce<OfOrder>('inbox', orderOf),
+  name: 'effects-once',
+  kind: 'guarantee',
+}
 
 /** Checks that no message is delivered twice. No relay keeps this promise if it can crash. @public */
 export const deliveredOnce: Check = {
   name: 'delivered-once',
+  kind: 'guarantee',
   monitor() {
     const delivered = new Set<string>()
     return {
@@ -57,6 +66,7 @@ export const deliveredOnce: Check = {
 /** Checks the answers to clients: each placed order is on disk, and only orders with a declined payment are refused. @public */
 export const answersHold: Check = {
   name: 'answers-hold',
+  kind: 'guarantee',
   needsClients: true,
   monitor: ({ nodes }) => ({
     end({ history }): CheckResult {
@@ -86,6 +96,7 @@ const QUIET = 1_200
  */
 export const deliveriesEnd = (within: number): Check => ({
   name: 'deliveries-end',
+  kind: 'guarantee',
   fairPhase: within,
   monitor(run) {
     const delivered = new Set<string>()

@@ -4,6 +4,7 @@ import { ofReplies, replies } from '../common/replies.js'
 import type { BookieRecord, BookieRequest, ReadAnswer } from './bookie.js'
 import type { MetadataEntry, MetadataRequest } from './ledger-metadata.js'
 import type { Append, Appended } from './ledger-writer.js'
+import { guarantee } from '../common/kinds.js'
 
 /** A value whose writer has confirmed it to a client. */
 interface Confirmed {
@@ -23,6 +24,7 @@ const show = ({ value, ledger, entry, writer }: Confirmed): string =>
  */
 export const confirmedInLedger: Check = {
   name: 'confirmed-in-ledger',
+  kind: 'guarantee',
   monitor(run) {
     const metadata = written<MetadataEntry>(run, 'ledgers')
     const closed = new Map<number, number>()
@@ -79,35 +81,40 @@ export const confirmedInLedger: Check = {
  * @public
  */
 export const closedLedgersAreComplete = (ackQuorum: number): Check =>
-  ofReplies<BookieRequest | MetadataRequest | (Append & { readonly type?: undefined }), unknown>(
-    'closed-ledgers-are-complete',
-    () => {
-      const copies = new Map<string, Set<string>>()
-      /** By ledger: the number of its first entries that are on an ack quorum. */
-      const complete = new Map<number, number>()
-      const gap = (ledger: number, last: number, claim: string): string | undefined => {
-        for (let entry = complete.get(ledger) ?? 0; entry <= last; complete.set(ledger, ++entry)) {
-          const count = copies.get(`${ledger} ${entry}`)?.size ?? 0
-          if (count < ackQuorum)
-            return `ledger ${ledger} ${claim} entry ${last}, but ${count} of the bookies had stored entry ${entry} instead of ${ackQuorum}`
+  guarantee(
+    ofReplies<BookieRequest | MetadataRequest | (Append & { readonly type?: undefined }), unknown>(
+      'closed-ledgers-are-complete',
+      () => {
+        const copies = new Map<string, Set<string>>()
+        /** By ledger: the number of its first entries that are on an ack quorum. */
+        const complete = new Map<number, number>()
+        const gap = (ledger: number, last: number, claim: string): string | undefined => {
+          for (let entry = complete.get(ledger) ?? 0; entry <= last; complete.set(ledger, ++entry)) {
+            const count = copies.get(`${ledger} ${entry}`)?.size ?? 0
+            if (count < ackQuorum)
+              return `ledger ${ledger} ${claim} entry ${last}, but ${count} of the bookies had stored entry ${entry} instead of ${ackQuorum}`
+          }
+          return undefined
         }
-        return undefined
-      }
-      return ({ server, request, answer }) => {
-        if (answer === null || answer === 'fenced') return undefined
-        if (request.type === 'close') return gap(request.ledger, answer as number, 'was closed with')
-        if (request.type === 'fence')
-          return gap(request.ledger, answer as number, `is, according to ${server}, confirmed up to`)
-        if (request.type === undefined) {
-          const { ledger, entry } = answer as Exclude<Appended, 'fenced'>
-          return gap(ledger, entry, 'was confirmed to a client up to')
+        return ({ server, request, answer }) => {
+          if (answer === null || answer === 'fenced') return undefined
+          if (request.type === 'close') return gap(request.ledger, answer as number, 'was closed with')
+          if (request.type === 'fence')
+            return gap(request.ledger, answer as number, `is, according to ${server}, confirmed up to`)
+          if (request.type === undefined) {
+            const { ledger, entry } = answer as Exclude<Appended, 'fenced'>
+            return gap(ledger, entry, 'was confirmed to a client up to')
+          }
+          if (request.type !== 'add') return undefined
+          const { ledger, entry, confirmed } = request.added
+          copies.set(
+            `${ledger} ${entry}`,
+            (copies.get(`${ledger} ${entry}`) ?? new Set<string>()).add(server),
+          )
+          return gap(ledger, confirmed, `was confirmed to ${server} up to`)
         }
-        if (request.type !== 'add') return undefined
-        const { ledger, entry, confirmed } = request.added
-        copies.set(`${ledger} ${entry}`, (copies.get(`${ledger} ${entry}`) ?? new Set<string>()).add(server))
-        return gap(ledger, confirmed, `was confirmed to ${server} up to`)
-      }
-    },
+      },
+    ),
   )
 
 /**
@@ -117,6 +124,7 @@ export const closedLedgersAreComplete = (ackQuorum: number): Check =>
  */
 export const ledgersHaveOneEnd: Check = {
   name: 'ledgers-have-one-end',
+  kind: 'conformance',
   monitor({ nodes }) {
     const metadata = nodes.find(({ id }) => id === 'metadata')!
     const creators = new Map<number, string>()
@@ -167,6 +175,7 @@ export const ledgersHaveOneEnd: Check = {
  */
 export const recoveriesFindTheEnd = (enough: number): Check => ({
   name: 'recoveries-find-the-end',
+  kind: 'conformance',
   monitor() {
     const fenced = new Set<string>()
     /** By writer, ledger and entry: the bookies that have denied it. */

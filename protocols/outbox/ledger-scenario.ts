@@ -5,7 +5,6 @@ import {
   everyFaultBut,
   nemesis,
   recovers,
-  scenario,
   seconds,
   services,
   lognormal,
@@ -22,6 +21,7 @@ import {
 } from './ledger-invariants.js'
 import { LedgerMetadata } from './ledger-metadata.js'
 import { ledgerWriter } from './ledger-writer.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 const bookies = ['bookie-1', 'bookie-2', 'bookie-3']
 const ackQuorum = 2
@@ -58,7 +58,7 @@ const lostRequests: Nemesis = ({ random, duration }) => [
  * writes. One bookie may lose its disk.
  * @public
  */
-export const ledgerFencing = scenario({
+export const ledgerFencing = ownScenario({
   name: 'ledger-fencing',
   summary: 'two writers of one log: the second one fences the ledger of the first and closes it',
   parameters: { clients: 6, values: 30, seconds: 4 },

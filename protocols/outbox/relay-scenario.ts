@@ -6,7 +6,6 @@ import {
   recovers,
   type RequestSite,
   callers,
-  scenario,
   seconds,
   services,
   uniform,
@@ -24,6 +23,7 @@ import {
 import { GapCheckDatabase, HighestIdDatabase } from './readers.js'
 import { ChangeCapture, OutboxRelay, outboxRelay } from './relay.js'
 import { deliveredAgain } from './sometimes.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** The ways in which a relay finds the rows that it has not sent. */
 const relays = {
@@ -74,7 +74,7 @@ class Buyer implements ClientProcess {
  * `--set tolerated=false`, lost messages and repeated ones are failures.
  * @public
  */
-export const outboxRelays = scenario({
+export const outboxRelays = ownScenario({
   name: 'outbox-relays',
   summary: 'four ways in which a relay finds new rows of an outbox: lost and repeated messages, and delays',
   parameters: { relay: 'marked-rows', clients: 6, orders: 30, seconds: 6, tolerated: true },

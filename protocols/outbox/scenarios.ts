@@ -1,4 +1,4 @@
-import { callers, everyFaultBut, nemesis, recovers, scenario, seconds, services, uniform } from 'seedbed'
+import { callers, everyFaultBut, nemesis, recovers, seconds, services, uniform } from 'seedbed'
 import type { Clients, FaultModel, RequestSite } from 'seedbed'
 import { inbox } from './inbox.js'
 import { outboxDatabase, type PlaceOrder } from './database.js'
@@ -16,6 +16,7 @@ import {
 } from './invariants.js'
 import { checkBacksAreCounted, halvesEnd, reportsAreTrue } from './half-invariants.js'
 import { halfMessageSometimes, outboxSometimes, slotSometimes } from './sometimes.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Servers must come back, and must keep the data that they have flushed. */
 const faultModel: FaultModel = everyFaultBut(
@@ -53,7 +54,7 @@ const outboxChecks = [
  * `relay-stores-highest-id` never sends such rows.
  * @public
  */
-export const outboxSkippedRow = scenario({
+export const outboxSkippedRow = ownScenario({
   name: 'outbox-skipped-row',
   summary: 'a relay polls an outbox whose rows do not commit in the order of their ids',
   parameters: { clients: 4, orders: 15, seconds: 5 },
@@ -71,7 +72,7 @@ export const outboxSkippedRow = scenario({
 })
 
 /** Orders with an outbox that is read from the log of the database. Each failover of the database loses the replication slot. @public */
-export const outboxLostSlot = scenario({
+export const outboxLostSlot = ownScenario({
   name: 'outbox-lost-slot',
   summary: 'change capture reads an outbox, and a failover of the database loses its replication slot',
   parameters: { clients: 4, orders: 15, seconds: 5 },
@@ -105,7 +106,7 @@ function unusual(n: number, immunity: number): Partial<PlaceOrder> {
  * are still running when it asks.
  * @public
  */
-export const halfMessage = scenario({
+export const halfMessage = ownScenario({
   name: 'half-message',
   summary: 'a producer dies between half message and commit, and the broker asks for the outcome',
   parameters: { clients: 4, orders: 15, seconds: 120, immunity: 480 },

@@ -3,6 +3,7 @@ import { compareBallots, LOWEST, showBallot, type Ballot } from 'seedbed/protoco
 import { type Started, bodyOf } from 'seedbed/protocols/atomic-commit'
 import type { AcceptorRecord, Attempt, CommitAcceptor, Instances } from './acceptor.js'
 import type { Acceptance } from './messages.js'
+import { checkList, conformance, guarantee } from '../common/kinds.js'
 
 /** Returns the running acceptor on a server; null if there is none. */
 function acceptorOn({ process }: NodeView): CommitAcceptor | null {
@@ -75,45 +76,47 @@ class Acceptor {
  * if the acceptor has begun another event since.
  * @public
  */
-export const acceptorsKeepTheirWord = invariant('acceptors-keep-their-word', () => {
-  const acceptors = new Map<string, Acceptor>()
-  const restarted = (
-    id: string,
-    all: Acceptor,
-    instances: ReadonlyMap<string, Instances>,
-  ): string | undefined => {
-    all.latest.clear()
-    for (const [transaction, word] of all.written) {
-      const now = instances.get(transaction)
-      const broken = now?.outcome ? undefined : brokenBy(word, now === undefined ? NOTHING : wordOf(now))
-      if (broken !== undefined) return `of transaction ${transaction}, ${id} ${broken} after a restart`
+export const acceptorsKeepTheirWord = guarantee(
+  invariant('acceptors-keep-their-word', () => {
+    const acceptors = new Map<string, Acceptor>()
+    const restarted = (
+      id: string,
+      all: Acceptor,
+      instances: ReadonlyMap<string, Instances>,
+    ): string | undefined => {
+      all.latest.clear()
+      for (const [transaction, word] of all.written) {
+        const now = instances.get(transaction)
+        const broken = now?.outcome ? undefined : brokenBy(word, now === undefined ? NOTHING : wordOf(now))
+        if (broken !== undefined) return `of transaction ${transaction}, ${id} ${broken} after a restart`
+      }
+      return
     }
-    return
-  }
-  return (node: NodeView): string | undefined => {
-    const acceptor = acceptorOn(node)
-    if (acceptor === null) return
-    let all = acceptors.get(node.id)
-    if (all === undefined) acceptors.set(node.id, (all = new Acceptor()))
-    if (all.incarnation !== node.incarnation) {
-      all.incarnation = node.incarnation
-      const broken = restarted(node.id, all, acceptor.instances)
-      if (broken !== undefined) return broken
+    return (node: NodeView): string | undefined => {
+      const acceptor = acceptorOn(node)
+      if (acceptor === null) return
+      let all = acceptors.get(node.id)
+      if (all === undefined) acceptors.set(node.id, (all = new Acceptor()))
+      if (all.incarnation !== node.incarnation) {
+        all.incarnation = node.incarnation
+        const broken = restarted(node.id, all, acceptor.instances)
+        if (broken !== undefined) return broken
+      }
+      for (const [transaction, word] of all.latest) all.written.set(transaction, word)
+      all.latest.clear()
+      for (const instances of all.open.next(acceptor)) {
+        const { transaction } = instances
+        const before = all.written.get(transaction) ?? NOTHING
+        if (isOf(before, instances)) continue
+        const now = wordOf(instances)
+        const broken = brokenBy(before, now)
+        if (broken !== undefined) return `of transaction ${transaction}, ${node.id} ${broken}`
+        all.latest.set(transaction, now)
+      }
+      return
     }
-    for (const [transaction, word] of all.latest) all.written.set(transaction, word)
-    all.latest.clear()
-    for (const instances of all.open.next(acceptor)) {
-      const { transaction } = instances
-      const before = all.written.get(transaction) ?? NOTHING
-      if (isOf(before, instances)) continue
-      const now = wordOf(instances)
-      const broken = brokenBy(before, now)
-      if (broken !== undefined) return `of transaction ${transaction}, ${node.id} ${broken}`
-      all.latest.set(transaction, now)
-    }
-    return
-  }
-})
+  }),
+)
 
 function wordOf({ promised, accepted }: Instances): Word {
   return { promised, accepted: new Map(accepted) }
@@ -146,63 +149,67 @@ function brokenBy(before: Word, now: Word): string | undefined {
  * (Gray & Lamport (2006), §4.1, phase 2a).
  * @public
  */
-export const ballotsAreLedByMajorities = invariant('ballots-are-led-by-majorities', () => {
-  const promises = new Map<string, Ballot>()
-  const open = new OpenInstancesByNode()
-  const count = (transaction: string, id: string, ballot: Ballot): void => {
-    const key = `${transaction} ${id}`
-    const highest = promises.get(key)
-    if (highest === undefined || compareBallots(ballot, highest) > 0) promises.set(key, ballot)
-  }
-  return (node: NodeView): string | undefined => {
-    // The acceptor may have crashed right after its promise.
-    if (!node.up) {
-      for (const record of node.readDisk<AcceptorRecord | Started>('acceptor'))
-        if (record.type === 'promised' || record.type === 'accepted')
-          count(record.transaction, node.id, record.ballot)
+export const ballotsAreLedByMajorities = conformance(
+  invariant('ballots-are-led-by-majorities', () => {
+    const promises = new Map<string, Ballot>()
+    const open = new OpenInstancesByNode()
+    const count = (transaction: string, id: string, ballot: Ballot): void => {
+      const key = `${transaction} ${id}`
+      const highest = promises.get(key)
+      if (highest === undefined || compareBallots(ballot, highest) > 0) promises.set(key, ballot)
+    }
+    return (node: NodeView): string | undefined => {
+      // The acceptor may have crashed right after its promise.
+      if (!node.up) {
+        for (const record of node.readDisk<AcceptorRecord | Started>('acceptor'))
+          if (record.type === 'promised' || record.type === 'accepted')
+            count(record.transaction, node.id, record.ballot)
+        return
+      }
+      const acceptor = acceptorOn(node)
+      if (acceptor === null) return
+      for (const { transaction, promised, attempt } of open.next(node)) {
+        count(transaction, node.id, promised)
+        if (!attempt?.choices) continue
+        const { ballot } = attempt
+        const led = `${node.id} proposes in ballot ${showBallot(ballot)} of transaction ${transaction}`
+        if (2 * attempt.promises.size <= acceptor.acceptors.length)
+          return `${led} with ${attempt.promises.size} promises`
+        for (const id of attempt.promises.keys()) {
+          const highest = promises.get(`${transaction} ${id}`)
+          if (highest === undefined || compareBallots(highest, ballot) < 0)
+            return `${led} with an answer of ${id}, which has not promised it`
+        }
+      }
       return
     }
-    const acceptor = acceptorOn(node)
-    if (acceptor === null) return
-    for (const { transaction, promised, attempt } of open.next(node)) {
-      count(transaction, node.id, promised)
-      if (!attempt?.choices) continue
-      const { ballot } = attempt
-      const led = `${node.id} proposes in ballot ${showBallot(ballot)} of transaction ${transaction}`
-      if (2 * attempt.promises.size <= acceptor.acceptors.length)
-        return `${led} with ${attempt.promises.size} promises`
-      for (const id of attempt.promises.keys()) {
-        const highest = promises.get(`${transaction} ${id}`)
-        if (highest === undefined || compareBallots(highest, ballot) < 0)
-          return `${led} with an answer of ${id}, which has not promised it`
-      }
-    }
-    return
-  }
-})
+  }),
+)
 
 /**
  * Checks that a leader begins each ballot with a higher number, also after a restart. It must remember the highest one
  * on disk (L. Lamport, "Paxos Made Simple" (2001), §2.5).
  * @public
  */
-export const ballotsBeginOnce = invariant('ballots-begin-once', () => {
-  /** The last ballot by node and transaction. */
-  const latest = new Map<string, Attempt>()
-  const open = new OpenInstancesByNode()
-  return (node): string | undefined => {
-    for (const { transaction, attempt } of open.next(node)) {
-      if (attempt === null) continue
-      const key = `${node.id} ${transaction}`
-      const before = latest.get(key)
-      if (before === attempt) continue
-      latest.set(key, attempt)
-      if (before !== undefined && compareBallots(attempt.ballot, before.ballot) <= 0)
-        return `${node.id} begins ballot ${showBallot(attempt.ballot)} of transaction ${transaction} after it had begun ${showBallot(before.ballot)}`
+export const ballotsBeginOnce = conformance(
+  invariant('ballots-begin-once', () => {
+    /** The last ballot by node and transaction. */
+    const latest = new Map<string, Attempt>()
+    const open = new OpenInstancesByNode()
+    return (node): string | undefined => {
+      for (const { transaction, attempt } of open.next(node)) {
+        if (attempt === null) continue
+        const key = `${node.id} ${transaction}`
+        const before = latest.get(key)
+        if (before === attempt) continue
+        latest.set(key, attempt)
+        if (before !== undefined && compareBallots(attempt.ballot, before.ballot) <= 0)
+          return `${node.id} begins ballot ${showBallot(attempt.ballot)} of transaction ${transaction} after it had begun ${showBallot(before.ballot)}`
+      }
+      return
     }
-    return
-  }
-})
+  }),
+)
 
 /** The acceptors of each vote of one participant, in one ballot. */
 type Acceptances = Map<string, Set<string>>
@@ -215,6 +222,7 @@ type Acceptances = Map<string, Set<string>>
  */
 export const decidedIsChosen: Check = {
   name: 'decided-is-chosen',
+  kind: 'guarantee',
   monitor: () => {
     const participants = new Map<string, readonly string[]>()
     const instances = new Map<string, Map<string, Acceptances>>()
@@ -308,9 +316,9 @@ export const decidedIsChosen: Check = {
 }
 
 /** The rules of the paper for acceptors and leaders, in addition to the checks of every commit protocol. @public */
-export const paxosCommitInvariants: readonly Check[] = [
+export const paxosCommitInvariants: readonly Check[] = checkList([
   acceptorsKeepTheirWord,
   ballotsAreLedByMajorities,
   ballotsBeginOnce,
   decidedIsChosen,
-]
+])

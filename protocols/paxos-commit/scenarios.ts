@@ -1,14 +1,4 @@
-import {
-  scenario,
-  seconds,
-  uniform,
-  everyFaultBut,
-  recovers,
-  sometimes,
-  at,
-  type Nemesis,
-  nemesis,
-} from 'seedbed'
+import { seconds, uniform, everyFaultBut, recovers, sometimes, at, type Nemesis, nemesis } from 'seedbed'
 import {
   commitInvariants,
   nobodyWaitsInVain,
@@ -26,13 +16,14 @@ import {
 } from './index.js'
 import { transfers } from '../common/workloads.js'
 import { crashesBetweenEffects, together } from '../common/faults.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /**
  * No faults: ballot 0 must suffice, and no server may ask for a decision. The participant that works last votes without
  * being asked, as Gray and Lamport assume when they count messages.
  * @public
  */
-export const paxosCommitCalm = scenario({
+export const paxosCommitCalm = ownScenario({
   name: 'paxos-commit-calm',
   summary: 'Paxos Commit without faults: each transaction ends in ballot 0',
   parameters: { f: 1, participants: 3, records: 3, clients: 3, operations: 12, seconds: 4 },
@@ -66,7 +57,7 @@ export const paxosCommitCalm = scenario({
  * their answers from another acceptor.
  * @public
  */
-export const paxosCommitLeaderDies = scenario({
+export const paxosCommitLeaderDies = ownScenario({
   name: 'paxos-commit-leader-dies',
   summary: 'the leader crashes between votes and decision: another acceptor completes each transaction',
   parameters: { participants: 3, records: 3, clients: 3, operations: 40, seconds: 4 },
@@ -158,7 +149,7 @@ const hasAllVotes = ({ participants, accepted }: Instances): boolean =>
  * n1 has all votes for a commit, but n2 and n3 have aborted the transaction. The acceptor in both majorities decides.
  * @public
  */
-export const paxosCommitTwoMajorities = scenario({
+export const paxosCommitTwoMajorities = ownScenario({
   name: 'paxos-commit-two-majorities',
   summary: 'one acceptor has all votes, the others abort in a higher ballot; then delayed messages arrive',
   parameters: { participants: 3, records: 8, clients: 6, operations: 30, seconds: 5 },
@@ -208,7 +199,7 @@ interface Acceptor {
  * survive.
  * @public
  */
-export const paxosCommit = scenario({
+export const paxosCommit = ownScenario({
   name: 'paxos-commit',
   summary: 'transactions over several participants, each of whose votes is chosen by Paxos',
   parameters: { f: 1, coordinators: 1, participants: 3, records: 3, clients: 3, operations: 25, seconds: 6 },

@@ -4,6 +4,7 @@ import { compareBy } from '../common/compare-by.js'
 import { type Acceptance, type Ballot, LOWEST, showBallot } from './messages.js'
 import { ballotKey, registersOn, sameProposal, show, type Vote, WrittenVotes } from './paxos-view.js'
 import type { Check, MessageView, RunView } from 'seedbed'
+import { guarantee } from '../common/kinds.js'
 
 const compareBallots = compareBy<Ballot>('round', 'node')
 
@@ -19,28 +20,30 @@ interface Seen {
  * ("Paxos Made Simple", §2.5). A promise must survive a crash if the acceptor has begun another event since.
  * @public
  */
-export const promisesKept = readingInvariant('promises-kept', () => {
-  const nodes = new Map<string, Map<string, Seen>>()
-  return (node): string | void => {
-    let promises = nodes.get(node.id)
-    if (promises === undefined) nodes.set(node.id, (promises = new Map<string, Seen>()))
-    for (const [register, state] of registersOn(node)) {
-      const promised = ballotOf(state)
-      const { chosen } = state
-      const seen = promises.get(register)
-      const restarted = seen?.incarnation !== node.incarnation
-      if (!restarted && seen.latest === promised && seen.written === promised) continue
-      const least = restarted ? seen?.written : seen.latest
-      if (least && chosen === null && compareBallots(promised, least) < 0)
-        return (
-          `of ${register}, ${node.id} has promised ${showBallot(least)}, and${restarted ? ' after a restart' : ''} its ballot is ` +
-          showBallot(promised)
-        )
-      const written = restarted ? promised : seen.latest
-      promises.set(register, { incarnation: node.incarnation, written, latest: promised })
+export const promisesKept = guarantee(
+  readingInvariant('promises-kept', () => {
+    const nodes = new Map<string, Map<string, Seen>>()
+    return (node): string | void => {
+      let promises = nodes.get(node.id)
+      if (promises === undefined) nodes.set(node.id, (promises = new Map<string, Seen>()))
+      for (const [register, state] of registersOn(node)) {
+        const promised = ballotOf(state)
+        const { chosen } = state
+        const seen = promises.get(register)
+        const restarted = seen?.incarnation !== node.incarnation
+        if (!restarted && seen.latest === promised && seen.written === promised) continue
+        const least = restarted ? seen?.written : seen.latest
+        if (least && chosen === null && compareBallots(promised, least) < 0)
+          return (
+            `of ${register}, ${node.id} has promised ${showBallot(least)}, and${restarted ? ' after a restart' : ''} its ballot is ` +
+            showBallot(promised)
+          )
+        const written = restarted ? promised : seen.latest
+        promises.set(register, { incarnation: node.incarnation, written, latest: promised })
+      }
     }
-  }
-})
+  }),
+)
 
 /** Returns the ballot that binds an acceptor. An acceptance is also a promise. */
 function ballotOf({ promised, accepted }: AcceptorState): Ballot {
@@ -60,46 +63,49 @@ interface VoteReport {
  * that were sent before the restart with the state after it.
  * @public
  */
-export const votesKept: Check = reportedLast({
-  name: 'votes-kept',
-  monitor(run) {
-    /** By server and register: the highest ballot of a reported vote. */
-    const reported = new Map<string, Map<string, Ballot>>()
-    /** By server: the votes that are still to be compared with its state after the restart. */
-    const unchecked = new Map<string, Map<string, Ballot>>()
-    const incarnations = new Map<string, number>()
-    return readingMonitor(run, {
-      sent({ from, body }: MessageView<VoteReport | undefined>) {
-        if (body?.type !== 'accepted' && body?.type !== 'voted') return undefined
-        const { register = 'the register', ballot = LOWEST } = body
-        const votes = reported.get(from) ?? new Map<string, Ballot>()
-        reported.set(from, votes)
-        const known = votes.get(register)
-        if (known === undefined || compareBallots(ballot, known) > 0) votes.set(register, ballot)
-        return undefined
-      },
-      changed(node) {
-        if (node.process === null || !reported.has(node.id)) return undefined
-        if (incarnations.get(node.id) !== node.incarnation) {
-          incarnations.set(node.id, node.incarnation)
-          unchecked.set(node.id, new Map(reported.get(node.id)))
-        }
-        const votes = unchecked.get(node.id)!
-        if (votes.size === 0) return undefined
-        const registers = registersOn(node)
-        for (const [register, ballot] of votes) {
-          const state = registers.get(register)
-          if (state === undefined) continue
-          votes.delete(register)
-          const { accepted, chosen } = state
-          if (chosen !== null || (accepted !== null && compareBallots(accepted.ballot, ballot) >= 0)) continue
-          return `of ${register}, ${node.id} had reported a vote under ballot ${showBallot(ballot)}, and after a restart it does not know that vote`
-        }
-        return undefined
-      },
-    })
-  },
-})
+export const votesKept: Check = guarantee(
+  reportedLast({
+    name: 'votes-kept',
+    monitor(run) {
+      /** By server and register: the highest ballot of a reported vote. */
+      const reported = new Map<string, Map<string, Ballot>>()
+      /** By server: the votes that are still to be compared with its state after the restart. */
+      const unchecked = new Map<string, Map<string, Ballot>>()
+      const incarnations = new Map<string, number>()
+      return readingMonitor(run, {
+        sent({ from, body }: MessageView<VoteReport | undefined>) {
+          if (body?.type !== 'accepted' && body?.type !== 'voted') return undefined
+          const { register = 'the register', ballot = LOWEST } = body
+          const votes = reported.get(from) ?? new Map<string, Ballot>()
+          reported.set(from, votes)
+          const known = votes.get(register)
+          if (known === undefined || compareBallots(ballot, known) > 0) votes.set(register, ballot)
+          return undefined
+        },
+        changed(node) {
+          if (node.process === null || !reported.has(node.id)) return undefined
+          if (incarnations.get(node.id) !== node.incarnation) {
+            incarnations.set(node.id, node.incarnation)
+            unchecked.set(node.id, new Map(reported.get(node.id)))
+          }
+          const votes = unchecked.get(node.id)!
+          if (votes.size === 0) return undefined
+          const registers = registersOn(node)
+          for (const [register, ballot] of votes) {
+            const state = registers.get(register)
+            if (state === undefined) continue
+            votes.delete(register)
+            const { accepted, chosen } = state
+            if (chosen !== null || (accepted !== null && compareBallots(accepted.ballot, ballot) >= 0))
+              continue
+            return `of ${register}, ${node.id} had reported a vote under ballot ${showBallot(ballot)}, and after a restart it does not know that vote`
+          }
+          return undefined
+        },
+      })
+    },
+  }),
+)
 
 /**
  * Returns an error message if two acceptors accepted different values under one ballot: different proposals have
@@ -117,22 +123,24 @@ export function acceptedOther(one: Vote, other: Vote): string | undefined {
 }
 
 /** Checks that all acceptors accept the same value under one ballot, in every register. @public */
-export const oneValuePerBallot = readingInvariant('one-value-per-ballot', () => {
-  const judged = new WeakSet<Acceptance>()
-  const votes = new Map<string, Vote>()
-  return (node): string | void => {
-    for (const [register, { accepted }] of registersOn(node)) {
-      if (accepted === null || judged.has(accepted)) continue
-      judged.add(accepted)
-      const key = `${register}/${ballotKey(accepted.ballot)}`
-      const vote = { node: node.id, accepted }
-      const first = votes.get(key) ?? vote
-      votes.set(key, first)
-      const found = acceptedOther(first, vote)
-      if (found !== undefined) return `of ${register}, ${found}`
+export const oneValuePerBallot = guarantee(
+  readingInvariant('one-value-per-ballot', () => {
+    const judged = new WeakSet<Acceptance>()
+    const votes = new Map<string, Vote>()
+    return (node): string | void => {
+      for (const [register, { accepted }] of registersOn(node)) {
+        if (accepted === null || judged.has(accepted)) continue
+        judged.add(accepted)
+        const key = `${register}/${ballotKey(accepted.ballot)}`
+        const vote = { node: node.id, accepted }
+        const first = votes.get(key) ?? vote
+        votes.set(key, first)
+        const found = acceptedOther(first, vote)
+        if (found !== undefined) return `of ${register}, ${found}`
+      }
     }
-  }
-})
+  }),
+)
 
 /**
  * Collects the votes for one register, and checks P2a: if a value is chosen, every accepted proposal with a higher
@@ -171,16 +179,18 @@ export class Votes {
 }
 
 /** Checks P2a for every register. @public */
-export const votesSafe = readingInvariant('votes-safe', (run: RunView) => {
-  const servers = run.nodes.filter(({ role }) => role === 'server').length
-  const registers = new Map<string, Votes>()
-  const written = new WrittenVotes()
-  return (node): string | void => {
-    for (const [register, vote] of written.update(node)) {
-      const votes = registers.get(register) ?? new Votes(servers)
-      registers.set(register, votes)
-      const found = votes.add(vote)
-      if (found !== undefined) return `of ${register}, ${found}`
+export const votesSafe = guarantee(
+  readingInvariant('votes-safe', (run: RunView) => {
+    const servers = run.nodes.filter(({ role }) => role === 'server').length
+    const registers = new Map<string, Votes>()
+    const written = new WrittenVotes()
+    return (node): string | void => {
+      for (const [register, vote] of written.update(node)) {
+        const votes = registers.get(register) ?? new Votes(servers)
+        registers.set(register, votes)
+        const found = votes.add(vote)
+        if (found !== undefined) return `of ${register}, ${found}`
+      }
     }
-  }
-})
+  }),
+)

@@ -12,6 +12,7 @@ import type { Check, MessageView } from 'seedbed'
 import { settles } from 'seedbed/protocols/journal'
 import type { RegisterRequest } from 'seedbed/protocols/register'
 import { oneValuePerBallot, promisesKept, votesKept, votesSafe } from './acceptor-invariants.js'
+import { checkList, guarantee } from '../common/kinds.js'
 
 /** A value that a server knows to be chosen. @internal */
 export interface Learned {
@@ -30,21 +31,23 @@ export function learnedOther(one: Learned, other: Learned): string | undefined {
 }
 
 /** Checks that only a single value is chosen in every register. @public */
-export const agreement = readingInvariant('agreement', () => {
-  const judged = new WeakSet<Proposal>()
-  const learned = new Map<string, Learned>()
-  return (node): string | void => {
-    for (const [register, { chosen }] of registersOn(node)) {
-      if (chosen === null || judged.has(chosen)) continue
-      judged.add(chosen)
-      const now = { node: node.id, chosen }
-      const first = learned.get(register) ?? now
-      learned.set(register, first)
-      const found = learnedOther(first, now)
-      if (found !== undefined) return `of ${register}, ${found}`
+export const agreement = guarantee(
+  readingInvariant('agreement', () => {
+    const judged = new WeakSet<Proposal>()
+    const learned = new Map<string, Learned>()
+    return (node): string | void => {
+      for (const [register, { chosen }] of registersOn(node)) {
+        if (chosen === null || judged.has(chosen)) continue
+        judged.add(chosen)
+        const now = { node: node.id, chosen }
+        const first = learned.get(register) ?? now
+        learned.set(register, first)
+        const found = learnedOther(first, now)
+        if (found !== undefined) return `of ${register}, ${found}`
+      }
     }
-  }
-})
+  }),
+)
 
 type Ballots = PromiseMessage | Accepted | Chosen
 
@@ -62,6 +65,7 @@ const NEEDED = {
  */
 export const majoritiesAnswered: Check = {
   name: 'majorities-answered',
+  kind: 'conformance',
   monitor({ nodes }) {
     const majority = Math.floor(nodes.filter(({ role }) => role === 'server').length / 2) + 1
     /** The acceptors that have answered, by ballot and type of answer. */
@@ -119,6 +123,7 @@ interface Open {
  */
 export const requestsPursued: Check = {
   name: 'requests-pursued',
+  kind: 'conformance',
   fairPhase: 5_000,
   monitor(run) {
     const servers = new Map(run.nodes.filter(({ role }) => role === 'server').map((node) => [node.id, node]))
@@ -147,40 +152,42 @@ export const requestsPursued: Check = {
 }
 
 /** Checks that every chosen value was proposed by a client ("Paxos Made Simple", §2.1). @public */
-export const validity = readingInvariant('validity', () => {
-  const judged = new WeakSet<Proposal>()
-  const wished = new Set<string>()
-  /**
-   * The number of clients that have crashed. If a client crashes right after sending a request, the check does not see
-   * that request.
-   */
-  let hidden = 0
-  const wish = (client: string, id: number, value: unknown): string =>
-    `${client}/${id}/${JSON.stringify(value)}`
-  return (node): string | void => {
-    if (node.role === 'client') {
-      if (node.process === null) hidden++
-      const request = (node.process as { request?: RegisterRequest | null } | null)?.request
-      if (request?.type === 'put') {
-        wished.add(wish(node.id, request.id, request.value))
-        wished.add(wish('', 0, request.value))
+export const validity = guarantee(
+  readingInvariant('validity', () => {
+    const judged = new WeakSet<Proposal>()
+    const wished = new Set<string>()
+    /**
+     * The number of clients that have crashed. If a client crashes right after sending a request, the check does not see
+     * that request.
+     */
+    let hidden = 0
+    const wish = (client: string, id: number, value: unknown): string =>
+      `${client}/${id}/${JSON.stringify(value)}`
+    return (node): string | void => {
+      if (node.role === 'client') {
+        if (node.process === null) hidden++
+        const request = (node.process as { request?: RegisterRequest | null } | null)?.request
+        if (request?.type === 'put') {
+          wished.add(wish(node.id, request.id, request.value))
+          wished.add(wish('', 0, request.value))
+        }
+      }
+      for (const [register, { chosen }] of registersOn(node)) {
+        if (chosen === null || judged.has(chosen)) continue
+        judged.add(chosen)
+        const { client, id, value } = chosen
+        if (wished.has(wish(client, id, value))) continue
+        if (hidden > 0) {
+          hidden--
+          wished.add(wish(client, id, value)).add(wish('', 0, value))
+        } else return `of ${register}, ${node.id} has learned ${show(chosen)}, which no client has asked for`
       }
     }
-    for (const [register, { chosen }] of registersOn(node)) {
-      if (chosen === null || judged.has(chosen)) continue
-      judged.add(chosen)
-      const { client, id, value } = chosen
-      if (wished.has(wish(client, id, value))) continue
-      if (hidden > 0) {
-        hidden--
-        wished.add(wish(client, id, value)).add(wish('', 0, value))
-      } else return `of ${register}, ${node.id} has learned ${show(chosen)}, which no client has asked for`
-    }
-  }
-})
+  }),
+)
 
 /** The safety properties of the paper, for every register. Each must hold after every event. @public */
-export const paxosInvariants: readonly Check[] = [
+export const paxosInvariants: readonly Check[] = checkList([
   agreement,
   validity,
   oneValuePerBallot,
@@ -188,4 +195,4 @@ export const paxosInvariants: readonly Check[] = [
   promisesKept,
   majoritiesAnswered,
   votesKept,
-]
+])

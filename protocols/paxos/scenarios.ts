@@ -1,14 +1,4 @@
-import {
-  everyFaultBut,
-  linearizable,
-  nemesis,
-  recovers,
-  scenario,
-  seconds,
-  uniform,
-  at,
-  type Nemesis,
-} from 'seedbed'
+import { everyFaultBut, linearizable, nemesis, recovers, seconds, uniform, at, type Nemesis } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
 import {
   paxosInvariants,
@@ -19,12 +9,13 @@ import {
 } from './index.js'
 import { contended } from '../common/workloads.js'
 import { slowInboxes } from '../common/faults.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /**
  * Registers that are written once, each decided by single-decree Paxos, under every fault that it claims to survive.
  * @public
  */
-export const paxosRegisters = scenario({
+export const paxosRegisters = ownScenario({
   name: 'paxos-registers',
   summary: 'registers written once on five servers, each decided by single-decree Paxos',
   parameters: { servers: 5, clients: 4, keys: 30, operations: 60, seconds: 6 },
@@ -64,7 +55,7 @@ const crossingMajorities: Nemesis = ({ random, duration, servers }) =>
 const EPISODE = 350
 
 /** Registers that are written once, while two majorities with one server in common decide in turn. @public */
-export const paxosTwoMajorities = scenario({
+export const paxosTwoMajorities = ownScenario({
   name: 'paxos-two-majorities',
   summary: 'two majorities overlap in one server, which crashes and restarts between them',
   parameters: { clients: 4, keys: 30, operations: 60, seconds: 4 },

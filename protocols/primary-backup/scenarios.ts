@@ -9,7 +9,6 @@ import {
   operator,
   recovers,
   type RunView,
-  scenario,
   seconds,
   sometimes,
   uniform,
@@ -32,6 +31,7 @@ import {
 import { everyKindAnswered, logClient } from 'seedbed/protocols/replicated-log'
 import { kv } from 'seedbed/protocols/state-machines'
 import { kv as kvModel } from 'seedbed/check'
+import { ownScenario } from '../common/own-scenario.js'
 
 /**
  * Returns a partition: the primary, a backup and half of the clients are on one coast, the view service and all others
@@ -62,7 +62,7 @@ const bothSides = sometimes('writes acknowledged on both sides of the cut', () =
  * needed a day to merge the two. With `--set replication=synchronous`, no write is lost.
  * @public
  */
-export const primaryBackup43Seconds = scenario({
+export const primaryBackup43Seconds = ownScenario({
   name: 'primary-backup-43-seconds',
   summary:
     'GitHub, 21 October 2018: a cut of 43 s, a failover, and writes on both sides (expected; --set tolerated=0 counts the lost ones)',
@@ -94,7 +94,7 @@ export const primaryBackup43Seconds = scenario({
  * acknowledged during one message delay. This is expected. `--set tolerated=0` reports how many.
  * @public
  */
-export const primaryBackupAsync = scenario({
+export const primaryBackupAsync = ownScenario({
   name: 'primary-backup-async',
   summary:
     'asynchronous backups: a failover loses acknowledged writes (expected; --set tolerated=0 counts them)',
@@ -154,7 +154,7 @@ const quickRestart: Nemesis = ({ random, duration }) => [
  * empty, and its replicas delete their copies to match it. With `--set persistence=true`, no write is lost.
  * @public
  */
-export const primaryBackupEmptyRestart = scenario({
+export const primaryBackupEmptyRestart = ownScenario({
   name: 'primary-backup-empty-restart',
   summary:
     'Redis without persistence: a primary restarts empty, and its replicas delete what they have (expected; --set tolerated=0 counts it)',
@@ -211,7 +211,7 @@ const primaryDies: Nemesis = ({ random, duration }) => {
  * The primary waits for one of two backups. Whether a write survives the primary depends on which backup replaces it.
  * @public
  */
-export const primaryBackupSemiSync = scenario({
+export const primaryBackupSemiSync = ownScenario({
   name: 'primary-backup-semi-sync',
   summary: 'the primary waits for one backup and dies: the one that has most must take its place',
   parameters: { clients: 4, keys: 3, operations: 150, seconds: 3 },
@@ -248,7 +248,7 @@ export const primaryBackupSemiSync = scenario({
  * survive.
  * @public
  */
-export const primaryBackup = scenario({
+export const primaryBackup = ownScenario({
   name: 'primary-backup',
   summary: 'a key-value store with a primary and synchronous backups: no acknowledged write is ever lost',
   parameters: { replicas: 3, clients: 4, keys: 3, operations: 60, seconds: 10, failover: 'automatic' },

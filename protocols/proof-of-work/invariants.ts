@@ -10,6 +10,7 @@ import {
   type Payment,
 } from './blocks.js'
 import { DoubleSpender } from './double-spender.js'
+import { guarantee } from '../common/kinds.js'
 
 /** Returns the chain of a miner, from its disk. */
 function chainOf(node: NodeView): {
@@ -28,14 +29,16 @@ const textOf = (payments: readonly Payment[]): string =>
     .join(', ')
 
 /** Checks that the payments of a miner are those of its chain, also after a reorganisation. @public */
-export const paymentsMatchChain: Check = recordInvariant('payments-match-chain', () => (node) => {
-  if (node.role !== 'server') return undefined
-  const { chain, payments } = chainOf(node)
-  const [expected, found] = [textOf(chain.flatMap((block) => block.payments)), textOf(payments)]
-  return expected === found
-    ? undefined
-    : `the chain of ${node.id} has the payments ${expected || 'none'}, and its state has ${found || 'none'}`
-})
+export const paymentsMatchChain: Check = guarantee(
+  recordInvariant('payments-match-chain', () => (node) => {
+    if (node.role !== 'server') return undefined
+    const { chain, payments } = chainOf(node)
+    const [expected, found] = [textOf(chain.flatMap((block) => block.payments)), textOf(payments)]
+    return expected === found
+      ? undefined
+      : `the chain of ${node.id} has the payments ${expected || 'none'}, and its state has ${found || 'none'}`
+  }),
+)
 
 /**
  * Checks that the miners have one chain after the faults. Their last blocks may differ.
@@ -44,15 +47,17 @@ export const paymentsMatchChain: Check = recordInvariant('payments-match-chain',
  * @public
  */
 export const chainsAgree = (within: number): Check =>
-  settles('chains-agree', { within }, (nodes) => {
-    const miners = nodes
-      .filter(({ role }) => role === 'server')
-      .map((node) => ({ id: node.id, ...chainOf(node) }))
-    const least = Math.min(...miners.map(({ chain }) => chain.length))
-    const [first, ...others] = miners
-    const other = others.find(({ chain }) => chain[least - 1]?.id !== first.chain[least - 1]?.id)
-    return other && `${first.id} and ${other.id} had different blocks at height ${least}`
-  })
+  guarantee(
+    settles('chains-agree', { within }, (nodes) => {
+      const miners = nodes
+        .filter(({ role }) => role === 'server')
+        .map((node) => ({ id: node.id, ...chainOf(node) }))
+      const least = Math.min(...miners.map(({ chain }) => chain.length))
+      const [first, ...others] = miners
+      const other = others.find(({ chain }) => chain[least - 1]?.id !== first.chain[least - 1]?.id)
+      return other && `${first.id} and ${other.id} had different blocks at height ${least}`
+    }),
+  )
 
 /**
  * Checks that payments of abandoned blocks return to the chain after the faults, unless their coins are spent. A `DoubleSpender` includes
@@ -62,19 +67,21 @@ export const chainsAgree = (within: number): Check =>
  * @public
  */
 export const paymentsReturn = (within: number): Check =>
-  settles('payments-return', { within }, (nodes) => {
-    for (const node of nodes) {
-      if (node.process instanceof DoubleSpender) continue
-      const spent = new Set(chainOf(node).payments.map(({ coin }) => coin))
-      const lost = node
-        .readDisk<MinedBlock>('blocks')
-        .flatMap(({ payments }) => payments)
-        .find(({ coin }) => !spent.has(coin))
-      if (lost !== undefined)
-        return `${node.id} knew the payment ${textOf([lost])} from a block, and its chain did not contain it`
-    }
-    return undefined
-  })
+  guarantee(
+    settles('payments-return', { within }, (nodes) => {
+      for (const node of nodes) {
+        if (node.process instanceof DoubleSpender) continue
+        const spent = new Set(chainOf(node).payments.map(({ coin }) => coin))
+        const lost = node
+          .readDisk<MinedBlock>('blocks')
+          .flatMap(({ payments }) => payments)
+          .find(({ coin }) => !spent.has(coin))
+        if (lost !== undefined)
+          return `${node.id} knew the payment ${textOf([lost])} from a block, and its chain did not contain it`
+      }
+      return undefined
+    }),
+  )
 
 /** Returns the first block with the greatest height. */
 const highestOf = (blocks: readonly MinedBlock[]): MinedBlock =>
@@ -88,6 +95,7 @@ const highestOf = (blocks: readonly MinedBlock[]): MinedBlock =>
  */
 export const confirmationsAreDeep = (depth: number): Check => ({
   name: 'confirmations-are-deep',
+  kind: 'guarantee',
   monitor: ({ nodes }) => ({
     sent({ from, body }: MessageView<ChainMessage | Confirmed>) {
       if (body.type !== 'confirmed') return undefined
@@ -105,6 +113,7 @@ export const confirmationsAreDeep = (depth: number): Check => ({
 /** Checks that the new block of an honest miner is higher than all blocks that it had on disk before. @public */
 export const minersExtendTheLongestChain: Check = {
   name: 'miners-extend-the-longest-chain',
+  kind: 'conformance',
   monitor({ nodes }) {
     const known = new Set<string>()
     return {

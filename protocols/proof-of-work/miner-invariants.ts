@@ -9,6 +9,7 @@ import {
   type MinedBlock,
 } from './blocks.js'
 import { DoubleSpender } from './double-spender.js'
+import { conformance } from '../common/kinds.js'
 
 type Message = MessageView<ChainMessage | Confirmed>
 
@@ -126,50 +127,57 @@ class MinerLog {
  * @public
  */
 export const minersFollowTheSteps = (depth: number): Check =>
-  reportedAtEnd('miners-follow-the-steps', ({ nodes }) => {
-    const miners = nodes.filter(({ role }) => role === 'server').map(({ id }) => id)
-    const logs = new Map<NodeId, MinerLog>()
-    return {
-      received: (message: Message) => void logs.get(message.to)?.receive(message),
-      sent: (message: Message) => void logs.get(message.from)?.send(message),
-      changed(node: NodeView<unknown>) {
-        const { id, role, up, process } = node
-        if (!up || role !== 'server' || process instanceof DoubleSpender) return void logs.delete(id)
-        const peers = miners.filter((one) => one !== id)
-        const wrong = logs.has(id)
-          ? logs.get(id)!.mistake()
-          : void logs.set(id, new MinerLog(node, peers, depth))
-        return wrong && `${id} ${wrong}`
-      },
-    }
-  })
+  conformance(
+    reportedAtEnd('miners-follow-the-steps', ({ nodes }) => {
+      const miners = nodes.filter(({ role }) => role === 'server').map(({ id }) => id)
+      const logs = new Map<NodeId, MinerLog>()
+      return {
+        received: (message: Message) => void logs.get(message.to)?.receive(message),
+        sent: (message: Message) => void logs.get(message.from)?.send(message),
+        changed(node: NodeView<unknown>) {
+          const { id, role, up, process } = node
+          if (!up || role !== 'server' || process instanceof DoubleSpender) return void logs.delete(id)
+          const peers = miners.filter((one) => one !== id)
+          const wrong = logs.has(id)
+            ? logs.get(id)!.mistake()
+            : void logs.set(id, new MinerLog(node, peers, depth))
+          return wrong && `${id} ${wrong}`
+        },
+      }
+    }),
+  )
 
 /** Checks that a crash takes no block from a miner that it had stored or sent before. @public */
-export const blocksSurviveCrashes: Check = reportedAtEnd('blocks-survive-crashes', () => {
-  const kept = new Map<NodeId, { readonly blocks: number; readonly height: number }>()
-  const sent = new Map<NodeId, string>()
-  return {
-    sent: ({ from, body }: Message) =>
-      void (body.type === 'block' && body.block.id !== GENESIS.id && sent.set(from, body.block.id)),
-    wrote(node) {
-      const blocks = node.readDisk<MinedBlock>('blocks')
-      const tip = node.readDisk<ChainState>('state').at(0)?.tip
-      const height = blocks.findLast(({ id }) => id === tip)?.height ?? 0
-      const before = kept.get(node.id)
-      if (node.up) return void kept.set(node.id, { blocks: blocks.length, height })
-      if (before !== undefined && (blocks.length < before.blocks || height < before.height))
-        return `${node.id} has lost the end of its chain in a crash`
-      const last = sent.get(node.id)
-      return (
-        last && !blocks.some(({ id }) => id === last) && `${node.id} has sent ${last}, and lost it in a crash`
-      )
-    },
-  }
-})
+export const blocksSurviveCrashes: Check = conformance(
+  reportedAtEnd('blocks-survive-crashes', () => {
+    const kept = new Map<NodeId, { readonly blocks: number; readonly height: number }>()
+    const sent = new Map<NodeId, string>()
+    return {
+      sent: ({ from, body }: Message) =>
+        void (body.type === 'block' && body.block.id !== GENESIS.id && sent.set(from, body.block.id)),
+      wrote(node) {
+        const blocks = node.readDisk<MinedBlock>('blocks')
+        const tip = node.readDisk<ChainState>('state').at(0)?.tip
+        const height = blocks.findLast(({ id }) => id === tip)?.height ?? 0
+        const before = kept.get(node.id)
+        if (node.up) return void kept.set(node.id, { blocks: blocks.length, height })
+        if (before !== undefined && (blocks.length < before.blocks || height < before.height))
+          return `${node.id} has lost the end of its chain in a crash`
+        const last = sent.get(node.id)
+        return (
+          last &&
+          !blocks.some(({ id }) => id === last) &&
+          `${node.id} has sent ${last}, and lost it in a crash`
+        )
+      },
+    }
+  }),
+)
 
 /** Checks that a merchant delivers only when a miner has confirmed its coin, and reports the receiver that the miner has named. @public */
 export const merchantsWaitForConfirmation: Check = {
   name: 'merchants-wait-for-confirmation',
+  kind: 'guarantee',
   needsClients: true,
   monitor(run) {
     const confirmed = new Set<string>()
@@ -202,6 +210,7 @@ const DEVIATIONS = 6.5
  */
 export const blocksMatchPower = (interval: number, first: number): Check => ({
   name: 'blocks-match-power',
+  kind: 'guarantee',
   monitor(run) {
     const miners = run.nodes.filter(({ role }) => role === 'server')
     const known = new Set<string>()

@@ -1,4 +1,4 @@
-import { at, type FaultModel, type Nemesis, nemesis, onlyFaults, recovers, scenario, uniform } from 'seedbed'
+import { at, type FaultModel, type Nemesis, nemesis, onlyFaults, recovers, uniform } from 'seedbed'
 import { DoubleSpender } from './double-spender.js'
 import {
   chainsAgree,
@@ -16,6 +16,7 @@ import {
   minersFollowTheSteps,
 } from './miner-invariants.js'
 import { chainSometimes } from './sometimes.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 const faultModel: FaultModel = onlyFaults('partition', 'crash', 'kill', 'pause', 'loss', 'latency', 'clog')
 
@@ -70,7 +71,7 @@ const cutOffMerchant: Nemesis = Object.assign(
  * chain before the merchant delivers, the rarer the attack succeeds.
  * @public
  */
-export const chainDoubleSpend = scenario({
+export const chainDoubleSpend = ownScenario({
   name: 'chain-double-spend',
   summary:
     'a miner with 30 % of the computing power pays, waits for the delivery, and takes the payment back',
@@ -102,7 +103,7 @@ export const chainDoubleSpend = scenario({
 })
 
 /** Honest miners for two weeks. Each must find its share of the blocks, also after restarts. @public */
-export const chainMiningPower = scenario({
+export const chainMiningPower = ownScenario({
   name: 'chain-mining-power',
   summary: 'honest miners find blocks in proportion to their computing power, one in ten minutes',
   parameters: { miners: 3, share: 0.2, hours: 336 },

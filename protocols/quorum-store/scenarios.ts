@@ -8,7 +8,6 @@ import {
   onlyFaults,
   operator,
   recovers,
-  scenario,
   seconds,
   uniform,
   type Workload,
@@ -36,6 +35,7 @@ import {
 import { withTimeFor } from './invariants/convergence.js'
 import { setFull } from 'seedbed/check'
 import { crashesBetweenEffects } from '../common/faults.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Adds a random quorum size to some of the operations on a key-value store. */
 function ownQuorums(operations: Workload, n: number): Workload {
@@ -51,7 +51,7 @@ function ownQuorums(operations: Workload, n: number): Workload {
 }
 
 /** A store with quorums in which the last write wins, under all faults that it claims to survive. @public */
-export const quorumStore = scenario({
+export const quorumStore = ownScenario({
   name: 'quorum-store',
   summary: 'a key-value store with quorums, like Dynamo and Cassandra: the last write wins',
   parameters: { servers: 5, clients: 4, keys: 2, operations: 60, seconds: 2, n: 3, r: 2, w: 2 },
@@ -86,7 +86,7 @@ export const quorumStore = scenario({
  * made elsewhere.
  * @public
  */
-export const quorumStoreSloppy = scenario({
+export const quorumStoreSloppy = ownScenario({
   name: 'quorum-store-sloppy',
   summary: 'a sloppy quorum with hinted handoff: always writable, but reads may miss writes',
   parameters: { servers: 5, clients: 4, keys: 5, operations: 60, seconds: 3, n: 3, r: 2, w: 2 },
@@ -112,7 +112,7 @@ export const quorumStoreSloppy = scenario({
  * miss them for a while.
  * @public
  */
-export const quorumStoreMembers = scenario({
+export const quorumStoreMembers = ownScenario({
   name: 'quorum-store-members',
   summary: 'a quorum store whose servers join and leave: records move, and none is lost',
   parameters: { servers: 6, members: 4, clients: 4, keys: 6, operations: 60, seconds: 3 },
@@ -163,7 +163,7 @@ function shopping(operations: number): Workload {
  * Several clients fill one cart, which is a single record. No client removes items of others by writing at the same time.
  * @public
  */
-export const quorumStoreSiblings = scenario({
+export const quorumStoreSiblings = ownScenario({
   name: 'quorum-store-siblings',
   summary: 'a shopping cart on quorums that keeps concurrent versions: no item is lost',
   parameters: { servers: 5, clients: 4, operations: 25, seconds: 3, n: 3, r: 2, w: 2 },
@@ -253,7 +253,7 @@ const repairs = (every: number): Nemesis =>
  * missed a deletion restores the record. By default repairs are frequent enough; `--set repair=4000` shows the accident.
  * @public
  */
-export const deletedRecordReturns = scenario({
+export const deletedRecordReturns = ownScenario({
   name: 'deleted-record-returns',
   summary: 'purged tombstones: a deleted record returns if repairs are too rare (--set repair=4000 shows it)',
   parameters: { clients: 4, records: 4, seconds: 9, grace: 3_000, repair: 1_000 },

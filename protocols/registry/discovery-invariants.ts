@@ -4,6 +4,7 @@ import type { NameAnswer } from './messages.js'
 import { Discovery } from './discovery.js'
 import type { NameNote } from './name-resolver.js'
 import { RegistryCatalogue } from './catalogue.js'
+import { guarantee } from '../common/kinds.js'
 
 export const catalogueOf = ({ nodes }: Moment): RegistryCatalogue | undefined =>
   nodes
@@ -30,9 +31,11 @@ function discoveriesAgree(moment: Moment): boolean {
  * @public
  */
 export const discoveriesReachTheCatalogue = (within: number): Check =>
-  leadsTo('discoveries-reach-the-catalogue', (moment) => !discoveriesAgree(moment), discoveriesAgree, {
-    within,
-  })
+  guarantee(
+    leadsTo('discoveries-reach-the-catalogue', (moment) => !discoveriesAgree(moment), discoveriesAgree, {
+      within,
+    }),
+  )
 
 /** Rounding of times, ms. */
 const ROUNDING = 0.01
@@ -65,10 +68,12 @@ const lifeFalls = (name: string, isJudged: (note: NameNote) => boolean): Check =
  * Answers that are marked as stale are exempt.
  * @public
  */
-export const ttlOnlyFalls: Check = lifeFalls('ttl-only-falls', ({ found }) => found)
+export const ttlOnlyFalls: Check = guarantee(lifeFalls('ttl-only-falls', ({ found }) => found))
 
 /** Checks that the answer "no such service" is not given after its own TTL. @public */
-export const notFoundIsForgotten: Check = lifeFalls('not-found-is-forgotten', ({ found }) => !found)
+export const notFoundIsForgotten: Check = guarantee(
+  lifeFalls('not-found-is-forgotten', ({ found }) => !found),
+)
 
 /** The answers for one name that an incarnation of a cache has received, and the newest that it has given. */
 interface AnswersForName {
@@ -84,6 +89,7 @@ interface AnswersForName {
  */
 export const newestAnswerIsUsed: Check = {
   name: 'newest-answer-is-used',
+  kind: 'conformance',
   monitor({ nodes }) {
     const answers = new Map<string, AnswersForName>()
     /** The requests by caller and call: the name, and the newest answer that the cache had given when the request arrived. */
@@ -129,6 +135,7 @@ const SOON = 100
 /** Checks that a watch sends one request for each change, and one for each wait that ends without a change. @public */
 export const watchesWait: Check = {
   name: 'watches-wait',
+  kind: 'conformance',
   monitor(run: RunView) {
     const last = new Map<string, { readonly index: number; readonly times: readonly number[] }>()
     return {

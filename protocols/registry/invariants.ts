@@ -28,6 +28,7 @@ import {
 import type { RegisteredInstance } from './instance.js'
 import type { NameNote } from './name-resolver.js'
 import { noted } from '../common/noted.js'
+import { checkList, conformance, guarantee } from '../common/kinds.js'
 
 /** Returns a memory for each incarnation of a node. Clocks and memory start again with each incarnation. */
 function saidInThisLife<T>(): (node: NodeView) => Map<string, T> {
@@ -52,6 +53,7 @@ interface Watched extends Omit<HealthNote, 'since'> {
  */
 export const criticalInstancesLeaveInTime: Check = {
   name: 'critical-instances-leave-in-time',
+  kind: 'conformance',
   monitor() {
     const healthIn = saidInThisLife<Watched>()
     const deregistered = (node: NodeView, { id, why }: DeregisteredNote, now: number): string | undefined => {
@@ -93,6 +95,7 @@ export const criticalInstancesLeaveInTime: Check = {
  */
 export const deregisteredStaysRemoved: Check = {
   name: 'deregistered-stays-removed',
+  kind: 'guarantee',
   monitor() {
     const gone = new Map<string, DeregisteredNote>()
     /** The instances that an agent may no longer list, by agent. */
@@ -148,6 +151,7 @@ export const deregisteredStaysRemoved: Check = {
  */
 export const leftInstancesStayAway: Check = {
   name: 'left-instances-stay-away',
+  kind: 'guarantee',
   monitor: ({ nodes }) => ({
     sent({ from, to, kind, body }: MessageView<ServiceRequest>) {
       if (kind !== 'request' || body.method !== 'register') return undefined
@@ -183,7 +187,7 @@ function listsAgree(moment: Moment): boolean {
  * @public
  */
 export const agentsListWins = (within: number): Check =>
-  leadsTo('agents-list-wins', (moment) => !listsAgree(moment), listsAgree, { within })
+  guarantee(leadsTo('agents-list-wins', (moment) => !listsAgree(moment), listsAgree, { within }))
 
 /**
  * Checks that an agent stays listed while it renews its lease. The check reads the renewals from messages, not from notes of the
@@ -194,6 +198,7 @@ export const agentsListWins = (within: number): Check =>
  */
 export const liveAgentsStayListed = ({ lease = 900 }: { readonly lease?: number } = {}): Check => ({
   name: 'live-agents-stay-listed',
+  kind: 'guarantee',
   monitor(run) {
     const now = (): number => run.now()
     const renewed = new Map<NodeId, number>()
@@ -233,6 +238,7 @@ interface Contact {
  */
 export const agentsRenewInTime = ({ lease = 900 }: { readonly lease?: number } = {}): Check => ({
   name: 'agents-renew-in-time',
+  kind: 'conformance',
   monitor(run) {
     const contacts = new Map<NodeId, Contact>()
     const incarnationOf = (id: NodeId): number => run.nodes.find((node) => node.id === id)!.incarnation
@@ -301,27 +307,31 @@ const afterEviction = (
 })
 
 /** Checks that no agent whose lease is over remains after the catalogue has looked for silent agents. @public */
-export const silentAgentsLeaveInTime = afterEviction(
-  'silent-agents-leave-in-time',
-  ({ agents, settings: { lease } }, silence, preserves): string | void => {
-    const late = [...agents.keys()].find((agent) => silence(agent) > lease)
-    if (late !== undefined && !preserves)
-      return `${late} is still listed, ${silence(late)} ms after its last message; the lease is ${lease} ms`
-  },
+export const silentAgentsLeaveInTime = conformance(
+  afterEviction(
+    'silent-agents-leave-in-time',
+    ({ agents, settings: { lease } }, silence, preserves): string | void => {
+      const late = [...agents.keys()].find((agent) => silence(agent) > lease)
+      if (late !== undefined && !preserves)
+        return `${late} is still listed, ${silence(late)} ms after its last message; the lease is ${lease} ms`
+    },
+  ),
 )
 
 /** Checks that the catalogue keeps silent agents only while they are a large share of the listed ones. @public */
-export const selfPreservationEnds = afterEviction(
-  'self-preservation-ends',
-  ({ agents, settings: { lease, preserveBelow } }, silence, preserves): string | void => {
-    const alive = [...agents.keys()].filter((agent) => silence(agent) <= lease).length
-    if (preserves && alive >= preserveBelow * agents.size)
-      return `the catalogue keeps silent agents, although ${alive} of the ${agents.size} that it lists are alive`
-  },
+export const selfPreservationEnds = conformance(
+  afterEviction(
+    'self-preservation-ends',
+    ({ agents, settings: { lease, preserveBelow } }, silence, preserves): string | void => {
+      const alive = [...agents.keys()].filter((agent) => silence(agent) <= lease).length
+      if (preserves && alive >= preserveBelow * agents.size)
+        return `the catalogue keeps silent agents, although ${alive} of the ${agents.size} that it lists are alive`
+    },
+  ),
 )
 
 /** The checks that hold at every moment, whatever faults occur. @public */
-export const registryInvariants: readonly Check[] = [
+export const registryInvariants: readonly Check[] = checkList([
   criticalInstancesLeaveInTime,
   silentAgentsLeaveInTime,
   liveAgentsStayListed(),
@@ -335,7 +345,7 @@ export const registryInvariants: readonly Check[] = [
   callersGetLiveInstances,
   healthyInstancesAreListed,
   knownInstancesAreKept,
-]
+])
 
 /** States that a campaign must reach. @public */
 export const registrySometimes: readonly Sometimes[] = [

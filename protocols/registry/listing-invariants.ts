@@ -37,6 +37,7 @@ const CATCHING_UP = 20
  */
 export const callersGetLiveInstances: Check = {
   name: 'callers-get-live-instances',
+  kind: 'guarantee',
   monitor(run) {
     const listings = new Map<NodeId, Listing>()
     const of = (node: NodeView): Listing => {
@@ -119,6 +120,7 @@ interface Health {
  */
 export const healthyInstancesAreListed: Check = {
   name: 'healthy-instances-are-listed',
+  kind: 'guarantee',
   monitor(run) {
     const known = new Map<string, Health>()
     const reports = new Map<string, Health>()
@@ -200,6 +202,7 @@ interface Caller {
  */
 export const knownInstancesAreKept: Check = {
   name: 'known-instances-are-kept',
+  kind: 'guarantee',
   monitor(run) {
     const callers = new Map<NodeId, Caller>()
     const of = (id: NodeId): Caller => {

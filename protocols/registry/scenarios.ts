@@ -1,7 +1,6 @@
 import {
   at,
   onlyFaults,
-  scenario,
   seconds,
   services,
   sometimes,
@@ -29,6 +28,7 @@ import {
   registrySometimes,
   staleNameServed,
 } from './index.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 const instances = ['web-1', 'web-2', 'web-3'] as const
 
@@ -116,7 +116,7 @@ const build = ({ discovery: by, trouble, clients, operations, seconds: length, t
  * trouble=instances` shows how soon clients stop calling a dead instance.
  * @public
  */
-export const registry = scenario({
+export const registry = ownScenario({
   name: 'registry',
   summary: 'a service registry: instances start, stop, crash and return, and clients find one and call it',
   parameters: { discovery: 'watch', trouble: 'everywhere', ...parameters },
@@ -126,7 +126,7 @@ export const registry = scenario({
 })
 
 /** The same registry, used through DNS with two caches. @public */
-export const registryDns = scenario({
+export const registryDns = ownScenario({
   name: 'registry-dns',
   summary: 'the same registry seen through DNS: two caches in a row, each with the remaining TTL',
   parameters,
@@ -155,7 +155,7 @@ const scaleDown: Nemesis = ({ random, duration }) =>
  * switched off one after the other must not trigger this.
  * @public
  */
-export const registryScaleDown = scenario({
+export const registryScaleDown = ownScenario({
   name: 'registry-scale-down',
   summary: 'agents are switched off one after the other, and a catalogue with self-preservation removes each',
   parameters: { seconds: 10 },
@@ -221,7 +221,7 @@ const cameBack = sometimes('an instance that came back from the dead', () => {
  * agent, and the service stays removed.
  * @public
  */
-export const registryZombie = scenario({
+export const registryZombie = ownScenario({
   name: 'registry-zombie',
   summary:
     'a deregistered service comes back with the next sync (expected; --set list=agent removes it from the right list, --set tolerated=false shows the moment)',

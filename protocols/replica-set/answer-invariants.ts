@@ -3,6 +3,7 @@ import type { ClientReply, LogEntry, RaftMessage } from 'seedbed/protocols/raft'
 import { reportedAtEnd } from '../common/reported-at-end.js'
 import { majorityOf, OPLOG, serversOf } from './invariants.js'
 import type { OpTime, ReplicaSetAnswer, ReplicaSetCommand } from './member.js'
+import { conformance } from '../common/kinds.js'
 
 type Message = MessageView<RaftMessage>
 
@@ -29,54 +30,63 @@ const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.s
  * concern and its session.
  * @public
  */
-export const answersMatchOplog: Check = reportedAtEnd('answers-match-oplog', ({ nodes }) => {
-  const servers = serversOf(nodes)
-  const commands = new Map<string, ReplicaSetCommand>()
-  /** By member and request: the end of the oplog when the request first arrived. */
-  const arrivals = new Map<string, OpTime>()
-  const memberOf = (id: NodeId): NodeView => servers.find((node) => node.id === id)!
-  const mistake = (node: NodeView, command: ReplicaSetCommand, answer: ReplicaSetAnswer, arrival: OpTime) => {
-    const { value, operationTime: time } = answer
-    const oplog = oplogOf(node)
-    if (!has(node, time)) return 'its oplog has no such entry'
-    if (command.f === 'put')
-      return !isSame(inputOf(oplog[time.index - 1]), command) && 'that is another entry'
-    const last = inputOf(
-      oplog.findLast((one) => one.index <= time.index && inputOf(one)?.key === command.key),
-    )
-    const expected = last?.f === 'put' ? last.value : null
-    if (!isSame(value, expected))
-      return `the value was ${JSON.stringify(expected)}, not ${JSON.stringify(value)}`
-    const { afterClusterTime = START, readConcern } = command
-    if (isEarlier(time, afterClusterTime)) return `the session has seen ${shown(afterClusterTime)}`
-    if (readConcern === 'linearizable' && isEarlier(time, arrival))
-      return `it had ${shown(arrival)} before the read`
-    if (readConcern === 'local') return time.index < oplog.length && 'it has newer entries'
-    return servers.filter((one) => has(one, time)).length < majorityOf(nodes) && 'no majority has that entry'
-  }
-  return {
-    received({ to, body }: Message) {
-      if (body.type !== 'clientRequest') return undefined
-      const request = `${body.client} ${body.serial}`
-      commands.set(request, body.command as unknown as ReplicaSetCommand)
-      if (!arrivals.has(`${to} ${request}`))
-        arrivals.set(`${to} ${request}`, oplogOf(memberOf(to)).at(-1) ?? START)
-      return undefined
-    },
-    sent({ from, to, body }: Message) {
-      if (body.type !== 'clientReply') return undefined
-      const command = commands.get(`${to} ${body.serial}`)
-      const answer = answerOf(body)
-      const wrong =
-        command &&
-        mistake(memberOf(from), command, answer, arrivals.get(`${from} ${to} ${body.serial}`) ?? START)
-      return (
-        wrong &&
-        `${from} answered the ${command.f} of ${command.key} by ${to} with ${shown(answer.operationTime)}, but ${wrong}`
+export const answersMatchOplog: Check = conformance(
+  reportedAtEnd('answers-match-oplog', ({ nodes }) => {
+    const servers = serversOf(nodes)
+    const commands = new Map<string, ReplicaSetCommand>()
+    /** By member and request: the end of the oplog when the request first arrived. */
+    const arrivals = new Map<string, OpTime>()
+    const memberOf = (id: NodeId): NodeView => servers.find((node) => node.id === id)!
+    const mistake = (
+      node: NodeView,
+      command: ReplicaSetCommand,
+      answer: ReplicaSetAnswer,
+      arrival: OpTime,
+    ) => {
+      const { value, operationTime: time } = answer
+      const oplog = oplogOf(node)
+      if (!has(node, time)) return 'its oplog has no such entry'
+      if (command.f === 'put')
+        return !isSame(inputOf(oplog[time.index - 1]), command) && 'that is another entry'
+      const last = inputOf(
+        oplog.findLast((one) => one.index <= time.index && inputOf(one)?.key === command.key),
       )
-    },
-  }
-})
+      const expected = last?.f === 'put' ? last.value : null
+      if (!isSame(value, expected))
+        return `the value was ${JSON.stringify(expected)}, not ${JSON.stringify(value)}`
+      const { afterClusterTime = START, readConcern } = command
+      if (isEarlier(time, afterClusterTime)) return `the session has seen ${shown(afterClusterTime)}`
+      if (readConcern === 'linearizable' && isEarlier(time, arrival))
+        return `it had ${shown(arrival)} before the read`
+      if (readConcern === 'local') return time.index < oplog.length && 'it has newer entries'
+      return (
+        servers.filter((one) => has(one, time)).length < majorityOf(nodes) && 'no majority has that entry'
+      )
+    }
+    return {
+      received({ to, body }: Message) {
+        if (body.type !== 'clientRequest') return undefined
+        const request = `${body.client} ${body.serial}`
+        commands.set(request, body.command as unknown as ReplicaSetCommand)
+        if (!arrivals.has(`${to} ${request}`))
+          arrivals.set(`${to} ${request}`, oplogOf(memberOf(to)).at(-1) ?? START)
+        return undefined
+      },
+      sent({ from, to, body }: Message) {
+        if (body.type !== 'clientReply') return undefined
+        const command = commands.get(`${to} ${body.serial}`)
+        const answer = answerOf(body)
+        const wrong =
+          command &&
+          mistake(memberOf(from), command, answer, arrivals.get(`${from} ${to} ${body.serial}`) ?? START)
+        return (
+          wrong &&
+          `${from} answered the ${command.f} of ${command.key} by ${to} with ${shown(answer.operationTime)}, but ${wrong}`
+        )
+      },
+    }
+  }),
+)
 
 /** A request that a member has neither answered nor redirected. */
 interface Open {
@@ -121,58 +131,62 @@ class Inbox {
  * the driver hide such delays from `recovers`.
  * @public
  */
-export const requestsDoNotWait: Check = reportedAtEnd('requests-do-not-wait', ({ nodes }) => {
-  const majority = majorityOf(nodes)
-  const inboxes = new Map(serversOf(nodes).map(({ id }) => [id, new Inbox()]))
-  return {
-    received({ from, to, body }: Message) {
-      const inbox = inboxes.get(to)
-      if (inbox === undefined) return undefined
-      if (body.type === 'appendEntries') {
-        inbox.term = Math.max(inbox.term, body.term)
-        inbox.offered = Math.min(body.leaderCommit, body.prevLogIndex + body.entries.length)
-      }
-      if (body.type === 'appendEntriesReply' && body.success) {
-        const time = { term: body.term, index: body.matchIndex }
-        if (isEarlier(inbox.acknowledged.get(from) ?? START, time)) inbox.acknowledged.set(from, time)
-      }
-      if (body.type !== 'clientRequest') return undefined
-      const { client, serial, command } = body
-      if (!inbox.open.has(`${client} ${serial}`))
-        inbox.open.set(`${client} ${serial}`, { client, command: command as unknown as ReplicaSetCommand })
-      return undefined
-    },
-    sent({ from, to, body }: Message) {
-      const inbox = inboxes.get(from)
-      if (inbox === undefined) return undefined
-      if (body.type === 'appendEntries') {
-        inbox.term = inbox.led = body.term
-        inbox.committed = body.leaderCommit
-      }
-      if (body.type === 'appendEntriesReply' && body.success)
-        inbox.committed = Math.max(inbox.committed, inbox.offered)
-      if ('serial' in body) inbox.open.delete(`${'client' in body ? body.client : to} ${body.serial}`)
-      return undefined
-    },
-    changed(node) {
-      const inbox = inboxes.get(node.id)
-      if (inbox === undefined) return undefined
-      if (!node.up) return void inboxes.set(node.id, new Inbox())
-      const end = oplogOf(node).at(-1) ?? START
-      if (inbox.led === inbox.term && end.term < inbox.led)
-        return `${node.id} has written no entry in its term ${inbox.led}, so earlier entries wait for their commit`
-      for (const open of inbox.open.values()) {
-        const reason = inbox.dueBecause(open, oplogOf(node), majority)
-        if (reason) return `${node.id} lets the ${open.command.f} of ${open.client} wait, although ${reason}`
-      }
-      return undefined
-    },
-  }
-})
+export const requestsDoNotWait: Check = conformance(
+  reportedAtEnd('requests-do-not-wait', ({ nodes }) => {
+    const majority = majorityOf(nodes)
+    const inboxes = new Map(serversOf(nodes).map(({ id }) => [id, new Inbox()]))
+    return {
+      received({ from, to, body }: Message) {
+        const inbox = inboxes.get(to)
+        if (inbox === undefined) return undefined
+        if (body.type === 'appendEntries') {
+          inbox.term = Math.max(inbox.term, body.term)
+          inbox.offered = Math.min(body.leaderCommit, body.prevLogIndex + body.entries.length)
+        }
+        if (body.type === 'appendEntriesReply' && body.success) {
+          const time = { term: body.term, index: body.matchIndex }
+          if (isEarlier(inbox.acknowledged.get(from) ?? START, time)) inbox.acknowledged.set(from, time)
+        }
+        if (body.type !== 'clientRequest') return undefined
+        const { client, serial, command } = body
+        if (!inbox.open.has(`${client} ${serial}`))
+          inbox.open.set(`${client} ${serial}`, { client, command: command as unknown as ReplicaSetCommand })
+        return undefined
+      },
+      sent({ from, to, body }: Message) {
+        const inbox = inboxes.get(from)
+        if (inbox === undefined) return undefined
+        if (body.type === 'appendEntries') {
+          inbox.term = inbox.led = body.term
+          inbox.committed = body.leaderCommit
+        }
+        if (body.type === 'appendEntriesReply' && body.success)
+          inbox.committed = Math.max(inbox.committed, inbox.offered)
+        if ('serial' in body) inbox.open.delete(`${'client' in body ? body.client : to} ${body.serial}`)
+        return undefined
+      },
+      changed(node) {
+        const inbox = inboxes.get(node.id)
+        if (inbox === undefined) return undefined
+        if (!node.up) return void inboxes.set(node.id, new Inbox())
+        const end = oplogOf(node).at(-1) ?? START
+        if (inbox.led === inbox.term && end.term < inbox.led)
+          return `${node.id} has written no entry in its term ${inbox.led}, so earlier entries wait for their commit`
+        for (const open of inbox.open.values()) {
+          const reason = inbox.dueBecause(open, oplogOf(node), majority)
+          if (reason)
+            return `${node.id} lets the ${open.command.f} of ${open.client} wait, although ${reason}`
+        }
+        return undefined
+      },
+    }
+  }),
+)
 
 /** Checks that each read that any member may answer contains the latest time that its session has seen. @public */
 export const readsCarrySessionTime: Check = {
   name: 'reads-carry-session-time',
+  kind: 'conformance',
   needsClients: true,
   monitor(run) {
     const clients = new Map(run.nodes.filter(({ role }) => role === 'client').map((node) => [node.id, node]))

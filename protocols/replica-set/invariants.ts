@@ -15,6 +15,7 @@ import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
 import { ofOperations } from '../common/workloads.js'
 import { isBefore, type ReplicaSetCommand, type ReplicaSetMember, type WriteConcern } from './member.js'
 import type { ReplicaSetOperation } from './driver.js'
+import { guarantee } from '../common/kinds.js'
 
 /** The file with the oplog. */
 export const OPLOG = 'log'
@@ -61,6 +62,7 @@ const show = ({ process, input, output }: Operation): string => {
 /** Checks that no failover rolls back what a client has written or read with the concern "majority". @public */
 export const majorityDataSurvive: Check = {
   name: 'majority-data-survive',
+  kind: 'guarantee',
   needsClients: true,
   monitor: ({ nodes }) => ({
     end({ history }): CheckResult {
@@ -81,6 +83,7 @@ export function rollsBackAtMost({ writes: most }: { readonly writes: number }): 
   checkWholeNumber('writes', most, 0)
   return {
     name: 'rolls-back-few-writes',
+    kind: 'guarantee',
     needsClients: true,
     monitor: ({ nodes }) => ({
       end({ history }): CheckResult {
@@ -120,12 +123,13 @@ const confirmedByDisks = (name: string, counts: (w: WriteConcern) => boolean): C
 })
 
 /** Checks that a majority of the disks has each write that a primary confirms with w:"majority". @public */
-export const confirmedByMajority: Check = confirmedByDisks('confirmed-by-majority', (w) => w === 'majority')
+export const confirmedByMajority: Check = guarantee(
+  confirmedByDisks('confirmed-by-majority', (w) => w === 'majority'),
+)
 
 /** Checks that n disks have each write that a primary confirms with w:n. @public */
-export const confirmedByEnoughMembers: Check = confirmedByDisks(
-  'confirmed-by-enough-members',
-  (w) => w !== 'majority',
+export const confirmedByEnoughMembers: Check = guarantee(
+  confirmedByDisks('confirmed-by-enough-members', (w) => w !== 'majority'),
 )
 
 /**
@@ -135,6 +139,7 @@ export const confirmedByEnoughMembers: Check = confirmedByDisks(
  */
 export const readsAskAMajority: Check = {
   name: 'reads-ask-a-majority',
+  kind: 'conformance',
   monitor(run) {
     const servers = serversOf(run.nodes).map(({ id }) => id)
     /** By member, client and number: the first arrival of a read, ms. */
@@ -168,6 +173,7 @@ export const readsAskAMajority: Check = {
 /** Makes a check that a member asks to take over only from a primary with a lower priority. Otherwise primaries change for ever. @public */
 export const takeoversNeedPriority = (priorities: Readonly<Record<NodeId, number>>): Check => ({
   name: 'takeovers-need-priority',
+  kind: 'conformance',
   monitor: () => ({
     sent: ({ from, to, body }: MessageView<{ readonly type: string }>) =>
       body.type === 'transferLeadership' &&
@@ -179,6 +185,7 @@ export const takeoversNeedPriority = (priorities: Readonly<Record<NodeId, number
 /** Checks that a write that the driver repeats takes effect once. @public */
 export const writesHappenOnce: Check = {
   name: 'writes-happen-once',
+  kind: 'guarantee',
   monitor: ({ nodes }) => ({
     end(): CheckResult {
       const known = new Set<unknown>()
@@ -205,6 +212,7 @@ export const majorityLinearizable: Check = ofOperations(linearizable(kv()), (inp
 /** Checks that each client sees its own writes, and everything on which the data that it has read depend. @public */
 export const causalSessions: Check = {
   name: 'causal-sessions',
+  kind: 'guarantee',
   needsClients: true,
   monitor: () => ({
     end({ history }): CheckResult {
@@ -217,11 +225,13 @@ export const causalSessions: Check = {
 
 /** Checks that the member with the highest priority becomes primary after the faults. @public */
 export const preferredMemberLeads = (preferred: NodeId): Check =>
-  settles('preferred-member-leads', { within: 60_000 }, (nodes) => {
-    const primary = (nodes as readonly NodeView<ReplicaSetMember>[]).find(
-      ({ process }) => process!.role === 'leader',
-    )
-    return primary?.id === preferred
-      ? undefined
-      : `${primary?.id ?? 'no member'} was the primary instead of ${preferred}`
-  })
+  guarantee(
+    settles('preferred-member-leads', { within: 60_000 }, (nodes) => {
+      const primary = (nodes as readonly NodeView<ReplicaSetMember>[]).find(
+        ({ process }) => process!.role === 'leader',
+      )
+      return primary?.id === preferred
+        ? undefined
+        : `${primary?.id ?? 'no member'} was the primary instead of ${preferred}`
+    }),
+  )

@@ -8,7 +8,6 @@ import {
   nemesis,
   onlyFaults,
   recovers,
-  scenario,
   seconds,
   uniform,
   type Workload,
@@ -31,6 +30,7 @@ import {
 } from './invariants.js'
 import { replicaSet } from './member.js'
 import { confirmedWriteRolledBack, twoPrimaries } from './sometimes.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Cuts off one member at a time, with half of the clients, until the others have elected a primary. */
 const failovers: Nemesis = ({ random, duration, servers, clients }) => {
@@ -103,7 +103,7 @@ const ofAnswers = [answersMatchOplog, requestsDoNotWait, readsCarrySessionTime]
  * exclude. `--set tolerated=0` reports how many.
  * @public
  */
-export const replicaSetRollback = scenario({
+export const replicaSetRollback = ownScenario({
   name: 'replica-set-rollback',
   summary:
     'MongoDB: a failover rolls back confirmed writes with w:1 (expected; --set tolerated=0 counts them), and none with "majority"',
@@ -148,7 +148,7 @@ interface SessionParameters extends Pick<RollbackParameters, 'clients' | 'operat
  * causal. With `--set concern=1` no session is, because a failover rolls back data that a client has seen.
  * @public
  */
-export const replicaSetCausalSession = scenario({
+export const replicaSetCausalSession = ownScenario({
   name: 'replica-set-causal-session',
   summary: 'MongoDB: clients read their own writes from secondaries (with --set concern=1 not always)',
   parameters: {
@@ -205,7 +205,7 @@ const priorities = { [PREFERRED]: 3, n2: 2, n5: 0.5 }
  * be rolled back.
  * @public
  */
-export const replicaSetPriority = scenario({
+export const replicaSetPriority = ownScenario({
   name: 'replica-set-priority',
   summary: 'MongoDB: the member with the highest priority comes back and takes over, without losing a write',
   parameters: { clients: 4, operations: 100, seconds: 120 },

@@ -2,6 +2,7 @@ import { type Check, invariant, type NodeView } from 'seedbed'
 import { describe, nameOf, readingInvariant, Unreadable } from 'seedbed/protocols/view'
 import type { LogCommand, ReplicatedLog } from './replicated-log.js'
 import { sameJson, type StateMachine } from 'seedbed/protocols/state-machines'
+import { guarantee } from '../common/kinds.js'
 
 /** Returns the log of a running server. */
 export function logOn<P extends ReplicatedLog>(node: NodeView<P>): P | null {
@@ -21,31 +22,33 @@ export function logOn<P extends ReplicatedLog>(node: NodeView<P>): P | null {
  * runs.
  * @public
  */
-export const agreement = readingInvariant<ReplicatedLog>('log-agreement', () => {
-  const chosen: ({ readonly command: LogCommand | null; readonly node: string } | undefined)[] = []
-  const seen = new Map<string, { incarnation: number; chosenIndex: number }>()
-  return (node): string | void => {
-    const { id, incarnation } = node
-    const process = logOn(node)
-    if (process === null) return
-    const before = seen.get(id)
-    const known = before?.incarnation === incarnation ? before.chosenIndex : 0
-    const { chosenIndex, appliedIndex } = process
-    if (chosenIndex < known)
-      return `${id} knew the log to be chosen up to ${known}, and now up to ${chosenIndex}`
-    if (appliedIndex > chosenIndex)
-      return `${id} has applied index ${appliedIndex}, and knows the log to be chosen up to ${chosenIndex}`
-    if (chosenIndex === known) return
-    for (let index = known + 1; index <= chosenIndex; index++) {
-      const command = process.chosen(index)
-      if (command === undefined) continue
-      const other = (chosen[index - 1] ??= { command, node: id })
-      if (other.command !== command && !sameCommand(other.command, command))
-        return `at index ${index}, ${other.node} has ${show(other.command)} chosen and ${id} has ${show(command)}`
+export const agreement = guarantee(
+  readingInvariant<ReplicatedLog>('log-agreement', () => {
+    const chosen: ({ readonly command: LogCommand | null; readonly node: string } | undefined)[] = []
+    const seen = new Map<string, { incarnation: number; chosenIndex: number }>()
+    return (node): string | void => {
+      const { id, incarnation } = node
+      const process = logOn(node)
+      if (process === null) return
+      const before = seen.get(id)
+      const known = before?.incarnation === incarnation ? before.chosenIndex : 0
+      const { chosenIndex, appliedIndex } = process
+      if (chosenIndex < known)
+        return `${id} knew the log to be chosen up to ${known}, and now up to ${chosenIndex}`
+      if (appliedIndex > chosenIndex)
+        return `${id} has applied index ${appliedIndex}, and knows the log to be chosen up to ${chosenIndex}`
+      if (chosenIndex === known) return
+      for (let index = known + 1; index <= chosenIndex; index++) {
+        const command = process.chosen(index)
+        if (command === undefined) continue
+        const other = (chosen[index - 1] ??= { command, node: id })
+        if (other.command !== command && !sameCommand(other.command, command))
+          return `at index ${index}, ${other.node} has ${show(other.command)} chosen and ${id} has ${show(command)}`
+      }
+      seen.set(id, { incarnation, chosenIndex })
     }
-    seen.set(id, { incarnation, chosenIndex })
-  }
-})
+  }),
+)
 
 function sameCommand(a: LogCommand | null, b: LogCommand | null): boolean {
   if (a === null || b === null) return a === b
@@ -60,9 +63,8 @@ function show(command: LogCommand | null): string {
  * Checks validity: a client has requested every chosen command. Clients must show their current request as `request`.
  * @public
  */
-export const validity = invariant<ReplicatedLog & { request?: { serial: number } | null }>(
-  'log-validity',
-  () => {
+export const validity = guarantee(
+  invariant<ReplicatedLog & { request?: { serial: number } | null }>('log-validity', () => {
     const asked = new Set<string>()
     /**
      * Clients that have crashed. If a client crashes right after sending a request, the check does not see that
@@ -96,7 +98,7 @@ export const validity = invariant<ReplicatedLog & { request?: { serial: number }
       }
       seen.set(id, { incarnation, chosenIndex })
     }
-  },
+  }),
 )
 
 /**
@@ -115,24 +117,26 @@ export const validity = invariant<ReplicatedLog & { request?: { serial: number }
  * @public
  */
 export function integrity(stateMachine: () => StateMachine): Check {
-  return readingInvariant<ReplicatedLog>('log-integrity', () => {
-    const states = new States(stateMachine())
-    const looked = new Map<string, { readonly incarnation: number; readonly appliedIndex: number }>()
-    return (node): string | void => {
-      const { id, incarnation } = node
-      const process = logOn(node)
-      if (process === null) return
-      states.learnFrom(process)
-      const { appliedIndex } = process
-      const before = looked.get(id)
-      if (before?.appliedIndex === appliedIndex && before.incarnation === incarnation) return
-      looked.set(id, { incarnation, appliedIndex })
-      const should = states.after(appliedIndex)
-      const is = JSON.stringify(process.stateMachine.snapshot())
-      if (should !== undefined && should !== is)
-        return `${id} has applied the log up to index ${appliedIndex} and is in state ${is}; the chosen commands result in ${should}`
-    }
-  })
+  return guarantee(
+    readingInvariant<ReplicatedLog>('log-integrity', () => {
+      const states = new States(stateMachine())
+      const looked = new Map<string, { readonly incarnation: number; readonly appliedIndex: number }>()
+      return (node): string | void => {
+        const { id, incarnation } = node
+        const process = logOn(node)
+        if (process === null) return
+        states.learnFrom(process)
+        const { appliedIndex } = process
+        const before = looked.get(id)
+        if (before?.appliedIndex === appliedIndex && before.incarnation === incarnation) return
+        looked.set(id, { incarnation, appliedIndex })
+        const should = states.after(appliedIndex)
+        const is = JSON.stringify(process.stateMachine.snapshot())
+        if (should !== undefined && should !== is)
+          return `${id} has applied the log up to index ${appliedIndex} and is in state ${is}; the chosen commands result in ${should}`
+      }
+    }),
+  )
 }
 
 /** The state after each index, computed from the commands that servers show as chosen. */
@@ -170,25 +174,27 @@ class States {
  * snapshots, because a server that installs one adopts its state.
  * @public
  */
-export const replicasAgree = readingInvariant<ReplicatedLog>('replicas-agree', () => {
-  const states = new Map<number, { readonly node: string; readonly state: string }>()
-  const looked = new Map<string, { readonly incarnation: number; readonly appliedIndex: number }>()
-  return (node): string | void => {
-    const { id, incarnation } = node
-    const process = logOn(node)
-    if (process === null) return
-    const { appliedIndex, stateMachine, sessions } = process
-    const before = looked.get(id)
-    if (before?.appliedIndex === appliedIndex && before.incarnation === incarnation) return
-    looked.set(id, { incarnation, appliedIndex })
-    const state = JSON.stringify([stateMachine.snapshot(), sessions.snapshot()])
-    const other = states.get(appliedIndex)
-    if (other === undefined) states.set(appliedIndex, { node: id, state })
-    else if (other.state !== state) {
-      return `${other.node} and ${id} have applied the log up to index ${appliedIndex}, and are in states ${other.state} and ${state}`
+export const replicasAgree = guarantee(
+  readingInvariant<ReplicatedLog>('replicas-agree', () => {
+    const states = new Map<number, { readonly node: string; readonly state: string }>()
+    const looked = new Map<string, { readonly incarnation: number; readonly appliedIndex: number }>()
+    return (node): string | void => {
+      const { id, incarnation } = node
+      const process = logOn(node)
+      if (process === null) return
+      const { appliedIndex, stateMachine, sessions } = process
+      const before = looked.get(id)
+      if (before?.appliedIndex === appliedIndex && before.incarnation === incarnation) return
+      looked.set(id, { incarnation, appliedIndex })
+      const state = JSON.stringify([stateMachine.snapshot(), sessions.snapshot()])
+      const other = states.get(appliedIndex)
+      if (other === undefined) states.set(appliedIndex, { node: id, state })
+      else if (other.state !== state) {
+        return `${other.node} and ${id} have applied the log up to index ${appliedIndex}, and are in states ${other.state} and ${state}`
+      }
     }
-  }
-})
+  }),
+)
 
 /** The safety properties of every replicated log, for any protocol. @public */
 export const replicatedLogInvariants: readonly Check[] = [agreement, validity, replicasAgree]

@@ -4,6 +4,7 @@ import { PASS } from 'seedbed/check'
 import type { NumberedRequest } from './messages.js'
 import { fieldsOf, readingInvariant } from 'seedbed/protocols/view'
 import { logOn } from './invariants.js'
+import { conformance } from '../common/kinds.js'
 
 /** Options of `catchesUp`. @public */
 export interface CatchesUpOptions {
@@ -26,6 +27,7 @@ export interface CatchesUpOptions {
 export function catchesUp({ within }: CatchesUpOptions): Check {
   return {
     name: 'replicas-catch-up',
+    kind: 'guarantee',
     fairPhase: within,
     monitor: (run: RunView) => {
       let chosen = 0
@@ -89,6 +91,7 @@ interface Count {
  */
 export const everyKindAnswered: Check = {
   name: 'every-kind-answered',
+  kind: 'guarantee',
   needsClients: true,
   monitor: () => ({
     end({ history }): CheckResult {
@@ -160,6 +163,7 @@ interface Ignored {
 export function retriesAnswered({ within, carriedOut = bySession }: RetriesAnsweredOptions): Check {
   return {
     name: 'retries-answered',
+    kind: 'conformance',
     monitor: (run: RunView) => {
       const servers = new Map(
         run.nodes.filter(({ role }) => role === 'server').map((node) => [node.id, node]),
@@ -229,17 +233,19 @@ const EVENTS = 20
  * @public
  */
 export const logStaysShort = ({ entries }: { readonly entries: number }): Check =>
-  readingInvariant<ReplicatedLog>('log-stays-short', () => {
-    const long = new PerNode(() => ({ events: 0 }))
-    return (node): string | void => {
-      const server = logOn(node)
-      const seen = long.get(node.id)
-      const index = (server?.appliedIndex ?? 0) - entries
-      seen.events = index > 0 && server!.chosen(index) !== undefined ? seen.events + 1 : 0
-      if (seen.events > EVENTS)
-        return `${node.id} has applied the log up to index ${server!.appliedIndex}, and still keeps the entry at index ${index}: no snapshot has replaced it`
-    }
-  })
+  conformance(
+    readingInvariant<ReplicatedLog>('log-stays-short', () => {
+      const long = new PerNode(() => ({ events: 0 }))
+      return (node): string | void => {
+        const server = logOn(node)
+        const seen = long.get(node.id)
+        const index = (server?.appliedIndex ?? 0) - entries
+        seen.events = index > 0 && server!.chosen(index) !== undefined ? seen.events + 1 : 0
+        if (seen.events > EVENTS)
+          return `${node.id} has applied the log up to index ${server!.appliedIndex}, and still keeps the entry at index ${index}: no snapshot has replaced it`
+      }
+    }),
+  )
 
 /** Returns the leader of the core after the faults; undefined if no server leads, or several do. @public */
 export function leaderOfCore({ nodes, fairPhase }: RunView): NodeView | undefined {
@@ -279,6 +285,7 @@ export interface LeaderStaysOptions {
 export function leaderStays({ lasting, within }: LeaderStaysOptions): Check {
   return {
     name: 'leader-stays',
+    kind: 'guarantee',
     fairPhase: within,
     monitor: (run: RunView) => {
       let leader: string | undefined

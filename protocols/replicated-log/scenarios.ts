@@ -8,7 +8,6 @@ import {
   onlyFaults,
   type ProcessFactory,
   recovers,
-  scenario,
   seconds,
 } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
@@ -22,6 +21,7 @@ import {
 } from 'seedbed/protocols/primary-backup'
 import { raft, raftInvariants } from 'seedbed/protocols/raft'
 import { kv } from 'seedbed/protocols/state-machines'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Cuts off a minority of the servers and half of the clients for the middle half of the run. */
 const cutInTwo: Nemesis = ({ random, duration, servers, clients }) => {
@@ -50,7 +50,7 @@ const modes = {
  * answering, the other stays consistent.
  * @public
  */
-export const cap = scenario({
+export const cap = ownScenario({
   name: 'cap',
   summary: 'one store in two modes, and a partition: `seedbed compare cap` shows what each gives up',
   parameters: { mode: 'consistent', clients: 4, keys: 3, operations: 60, seconds: 8 },
@@ -124,7 +124,7 @@ const stores = {
  * compares them.
  * @public
  */
-export const replicatedKv = scenario({
+export const replicatedKv = ownScenario({
   name: 'replicated-kv',
   summary: 'one store, replicated in several ways, and a partition: for `seedbed compare`',
   parameters: {

@@ -1,14 +1,4 @@
-import {
-  at,
-  onlyFaults,
-  recovers,
-  scenario,
-  seconds,
-  sometimes,
-  uniform,
-  nemesis,
-  type Nemesis,
-} from 'seedbed'
+import { at, onlyFaults, recovers, seconds, sometimes, uniform, nemesis, type Nemesis } from 'seedbed'
 import type { HedgingNote } from 'seedbed/protocols/hedging'
 import {
   behindGateway,
@@ -20,9 +10,10 @@ import {
   storm,
   type StormNote,
 } from './index.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** A gateway that calls its backend through all policies, under all faults that affect calls. @public */
-export const resilientCalls = scenario({
+export const resilientCalls = ownScenario({
   name: 'resilient-calls',
   summary:
     'a gateway, its backend, and between them retry, breaker, rate limiter, bulkhead, hedging, deadlines',
@@ -59,7 +50,7 @@ const EPISODE = 200
  * with the same numbers.
  * @public
  */
-export const lateCancels = scenario({
+export const lateCancels = ownScenario({
   name: 'late-cancels',
   summary: 'a restarted gateway: cancellations of its requests before the crash arrive late',
   parameters: { clients: 4, operations: 60, seconds: 6 },
@@ -111,7 +102,7 @@ const trigger: Nemesis = ({ random }) => {
 }
 
 /** A fault of a few seconds. The retries of the clients can turn it into an overload that never ends. @public */
-export const retryStorm = scenario({
+export const retryStorm = ownScenario({
   name: 'retry-storm',
   summary:
     'an overload that outlives its trigger, unless retries have a budget or the server sheds load (--set budget=false --set shedding=false)',

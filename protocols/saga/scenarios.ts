@@ -3,7 +3,6 @@ import {
   everyFaultBut,
   nemesis,
   recovers,
-  scenario,
   seconds,
   uniform,
   type Check,
@@ -30,6 +29,7 @@ import {
   backwardSometimes,
 } from './index.js'
 import { lastUnitsAreSold } from './invariants/outcomes.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Orders as orchestrated sagas. A saga is aborted and undone if a step does not answer. @public */
 export const sagaOrders = sagaScenario({
@@ -112,7 +112,7 @@ function sagaScenario(story: SagaStory): Scenario {
   } = story
   const first = orchestrated ? 2 : 1
   const nodes = Array.from({ length: 4 }, (_, i) => `n${i + first}`)
-  return scenario({
+  return ownScenario({
     name,
     summary,
     parameters: { units: byDefault, clients: 3, operations: story.operations ?? 20, seconds: 6 },

@@ -16,6 +16,7 @@ import type { GroupMember } from './group-member.js'
 import type { ShardController } from './controller-server.js'
 import type { ShardStore } from './shard-store.js'
 import type { ShardClient } from './client.js'
+import { checkList, guarantee } from '../common/kinds.js'
 
 /**
  * Checks that each configuration is a valid successor of the previous one. When groups join or leave, the shards must be spread
@@ -25,6 +26,7 @@ import type { ShardClient } from './client.js'
  */
 export const shardsBalanced: Check = {
   name: 'shards-balanced',
+  kind: 'conformance',
   monitor() {
     const configurations = new Map<number, ShardConfiguration>()
     return {
@@ -127,22 +129,24 @@ function machineOn<M>({ role, process }: NodeView, property: keyof M): M | null 
  * request.
  * @public
  */
-export const oneGroupAShard = invariant('one-group-a-shard', () => {
-  const serving = new Map<string, GroupId>()
-  return (node): string | void => {
-    const store = storeOn(node)
-    if (store === null) return
-    const { number, owners } = store.configuration
-    for (const shard of owners.keys()) {
-      if (!store.serves(shard)) continue
-      const key = `${number} ${shard}`
-      const other = serving.get(key) ?? store.group
-      serving.set(key, store.group)
-      if (other !== store.group)
-        return `${other} and ${store.group} both serve shard ${shard} in configuration ${number}`
+export const oneGroupAShard = guarantee(
+  invariant('one-group-a-shard', () => {
+    const serving = new Map<string, GroupId>()
+    return (node): string | void => {
+      const store = storeOn(node)
+      if (store === null) return
+      const { number, owners } = store.configuration
+      for (const shard of owners.keys()) {
+        if (!store.serves(shard)) continue
+        const key = `${number} ${shard}`
+        const other = serving.get(key) ?? store.group
+        serving.set(key, store.group)
+        if (other !== store.group)
+          return `${other} and ${store.group} both serve shard ${shard} in configuration ${number}`
+      }
     }
-  }
-})
+  }),
+)
 
 /** Options of `shardsArrive`. @public */
 export interface ShardsArriveOptions {
@@ -164,6 +168,7 @@ export interface ShardsArriveOptions {
 export function shardsArrive({ within }: ShardsArriveOptions): Check {
   return {
     name: 'shards-arrive',
+    kind: 'guarantee',
     fairPhase: within,
     monitor: (run: RunView) => ({
       waits: () => run.now() < run.fairPhase!.from + within && missing(run) !== undefined,
@@ -198,12 +203,12 @@ function missing(run: RunView): string | undefined {
 }
 
 /** The checks that hold after every event, with any protocol for the logs. @public */
-export const shardInvariants: readonly Check[] = [
+export const shardInvariants: readonly Check[] = checkList([
   oneGroupAShard,
   shardsBalanced,
   ofEachGroup(agreement),
   ofEachGroup(replicasAgree),
-]
+])
 
 /** Reached when the store of some server is in a certain state. */
 const ofStore = (name: string, watch: () => (store: StoreView) => boolean): Sometimes =>

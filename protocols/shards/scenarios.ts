@@ -5,7 +5,6 @@ import {
   onlyFaults,
   operator,
   recovers,
-  scenario,
   seconds,
   uniform,
   type Nemesis,
@@ -30,6 +29,7 @@ import {
   transferClient,
 } from './index.js'
 import { lateMessages } from '../common/faults.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Returns the number of servers for the groups and their controller, and the groups for plans. */
 function serversOf(groups: number, replicas: number) {
@@ -65,7 +65,7 @@ const lostAnswers: Nemesis = Object.assign(
 )
 
 /** A key-value store in shards that constantly move between groups, under all faults that it claims to survive. @public */
-export const shardedKv = scenario({
+export const shardedKv = ownScenario({
   name: 'sharded-kv',
   summary: 'a key-value store in shards, each on a group of servers, while shards move between groups',
   parameters: { groups: 3, replicas: 3, shards: 5, clients: 4, keys: 4, operations: 60, seconds: 5 },
@@ -159,7 +159,7 @@ const finished = (outcome: string, commit: boolean) =>
  * middle of transactions.
  * @public
  */
-export const shardedBank = scenario({
+export const shardedBank = ownScenario({
   name: 'sharded-bank',
   summary:
     'transfers across shards that move: money is conserved, and transactions are strictly serializable',
@@ -229,7 +229,7 @@ const lateCopies = lateMessages({ type: 'shard', by: [300, 900], every: [100, 40
  * removes-by-shard-alone` shows the accident.
  * @public
  */
-export const shardMovedBack = scenario({
+export const shardMovedBack = ownScenario({
   name: 'shard-moved-back',
   summary:
     'Dgraph, 2023: a shard is unreadable after it was moved away and back (--mutant removes-by-shard-alone shows it)',

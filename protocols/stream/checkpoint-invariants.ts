@@ -27,6 +27,7 @@ const lastCheckpoint = (run: RunView): Checkpoint | undefined =>
  */
 export const checkpointsAreOfOneAttempt: Check = {
   name: 'checkpoints-are-of-one-attempt',
+  kind: 'conformance',
   monitor(run) {
     const snapshots = new Map<string, unknown>()
     return {
@@ -56,6 +57,7 @@ export const checkpointsAreOfOneAttempt: Check = {
  */
 export const attemptsBeginAnew: Check = {
   name: 'attempts-begin-anew',
+  kind: 'conformance',
   monitor(run) {
     /** By task: the last attempt that it was asked to begin, and the last one that it has begun. */
     const asked = new Map<string, number>()
@@ -108,6 +110,7 @@ export const attemptsBeginAnew: Check = {
  */
 export const commitsFollowCheckpoints: Check = {
   name: 'commits-follow-checkpoints',
+  kind: 'conformance',
   monitor(run) {
     /** The transactions of all complete checkpoints, in their order. */
     const due: string[] = []
@@ -147,6 +150,7 @@ export const commitsFollowCheckpoints: Check = {
 /** Checks that a record or a transaction is on disk before a source or the results confirm it. @public */
 export const confirmedIsStored: Check = {
   name: 'confirmed-is-stored',
+  kind: 'guarantee',
   monitor: (run) =>
     replies<AppendRecord | ResultsRequest, unknown>(({ server, request, answer }) => {
       if (answer !== 'stored' && answer !== 'done') return undefined

@@ -10,61 +10,68 @@ import { settles, written } from 'seedbed/protocols/journal'
 import type { ResultsTransaction } from './results.js'
 import type { AppendRecord } from './source.js'
 import type { Restore, StreamRecord, TaskMessage } from './task.js'
+import { guarantee } from '../common/kinds.js'
 
 /** Checks that readers of committed results see each record once. @public */
-export const resultsAppearOnce: Check = recordInvariant('results-appear-once', (run) => {
-  const output = written<ResultsTransaction>(run, 'results')
-  const known = new Map<string, string>()
-  return (node) => {
-    const { entries, anew } = output.of(node)
-    if (anew) known.clear()
-    for (const { transaction, results } of entries)
-      for (const { id } of results) {
-        const first = known.get(id)
-        if (first !== undefined)
-          return `the result of ${id} was committed twice: in the transactions ${first} and ${transaction}`
-        known.set(id, transaction)
-      }
-    return undefined
-  }
-})
+export const resultsAppearOnce: Check = guarantee(
+  recordInvariant('results-appear-once', (run) => {
+    const output = written<ResultsTransaction>(run, 'results')
+    const known = new Map<string, string>()
+    return (node) => {
+      const { entries, anew } = output.of(node)
+      if (anew) known.clear()
+      for (const { transaction, results } of entries)
+        for (const { id } of results) {
+          const first = known.get(id)
+          if (first !== undefined)
+            return `the result of ${id} was committed twice: in the transactions ${first} and ${transaction}`
+          known.set(id, transaction)
+        }
+      return undefined
+    }
+  }),
+)
 
 /** Checks that the counts of each key are 1, 2, 3 and so on. Otherwise the recovered state lacks a record, or contains one twice. @public */
-export const countsAreCorrect: Check = recordInvariant('counts-are-correct', (run) => {
-  const output = written<ResultsTransaction>(run, 'results')
-  const counts = new Map<string, number>()
-  return (node) => {
-    const { entries, anew } = output.of(node)
-    if (anew) counts.clear()
-    for (const { id, key, count } of entries.flatMap(({ results }) => results)) {
-      const expected = (counts.get(key) ?? 0) + 1
-      if (count !== expected)
-        return `${id} is result ${expected} with the key ${key}, but its count is ${count}`
-      counts.set(key, count)
+export const countsAreCorrect: Check = guarantee(
+  recordInvariant('counts-are-correct', (run) => {
+    const output = written<ResultsTransaction>(run, 'results')
+    const counts = new Map<string, number>()
+    return (node) => {
+      const { entries, anew } = output.of(node)
+      if (anew) counts.clear()
+      for (const { id, key, count } of entries.flatMap(({ results }) => results)) {
+        const expected = (counts.get(key) ?? 0) + 1
+        if (count !== expected)
+          return `${id} is result ${expected} with the key ${key}, but its count is ${count}`
+        counts.set(key, count)
+      }
+      return undefined
     }
-    return undefined
-  }
-})
+  }),
+)
 
 /** Checks that the results of each source follow its log, without a gap. @public */
-export const resultsKeepOrder: Check = recordInvariant('results-keep-order', (run) => {
-  const output = written<ResultsTransaction>(run, 'results')
-  /** By source: the number of its results. */
-  const positions = new Map<string, number>()
-  return (node) => {
-    const { entries, anew } = output.of(node)
-    if (anew) positions.clear()
-    for (const { id } of entries.flatMap(({ results }) => results)) {
-      const source = run.nodes.find(
-        (one) => one.readDisk<StreamRecord>('input')[positions.get(one.id) ?? 0]?.id === id,
-      )
-      if (source === undefined)
-        return `the result of ${id} was committed, but it is not the next record of any source`
-      positions.set(source.id, (positions.get(source.id) ?? 0) + 1)
+export const resultsKeepOrder: Check = guarantee(
+  recordInvariant('results-keep-order', (run) => {
+    const output = written<ResultsTransaction>(run, 'results')
+    /** By source: the number of its results. */
+    const positions = new Map<string, number>()
+    return (node) => {
+      const { entries, anew } = output.of(node)
+      if (anew) positions.clear()
+      for (const { id } of entries.flatMap(({ results }) => results)) {
+        const source = run.nodes.find(
+          (one) => one.readDisk<StreamRecord>('input')[positions.get(one.id) ?? 0]?.id === id,
+        )
+        if (source === undefined)
+          return `the result of ${id} was committed, but it is not the next record of any source`
+        positions.set(source.id, (positions.get(source.id) ?? 0) + 1)
+      }
+      return undefined
     }
-    return undefined
-  }
-})
+  }),
+)
 
 /**
  * Checks that each record in a source gets a committed result in the end.
@@ -73,14 +80,17 @@ export const resultsKeepOrder: Check = recordInvariant('results-keep-order', (ru
  * @public
  */
 export const recordsGetResults = (within: number): Check =>
-  settles('records-get-results', { within }, (nodes) => {
-    const read = <E>(file: string): readonly E[] => nodes.flatMap((node: NodeView) => node.readDisk<E>(file))
-    const known = new Set(
-      read<ResultsTransaction>('results').flatMap(({ results }) => results.map(({ id }) => id)),
-    )
-    const lacking = read<StreamRecord>('input').find(({ id }) => !known.has(id))
-    return lacking && `${lacking.id} had no committed result`
-  })
+  guarantee(
+    settles('records-get-results', { within }, (nodes) => {
+      const read = <E>(file: string): readonly E[] =>
+        nodes.flatMap((node: NodeView) => node.readDisk<E>(file))
+      const known = new Set(
+        read<ResultsTransaction>('results').flatMap(({ results }) => results.map(({ id }) => id)),
+      )
+      const lacking = read<StreamRecord>('input').find(({ id }) => !known.has(id))
+      return lacking && `${lacking.id} had no committed result`
+    }),
+  )
 
 /** The windows and the watermarks of a scenario. Times in ms. @public */
 export interface EventTime {
@@ -104,6 +114,7 @@ const committedWindows = (nodes: RunView['nodes']): ReadonlyMap<number, number> 
  */
 export const punctualRecordsCount = ({ size, outOfOrderness }: EventTime): Check => ({
   name: 'punctual-records-count',
+  kind: 'guarantee',
   monitor({ nodes }) {
     /** By source: the number of records until it was idle for the first time. */
     const judged = new Map<string, number>()
@@ -161,7 +172,7 @@ export function windowsEnd({ size, outOfOrderness }: EventTime, within: number):
         .find((window) => (window + 1) * size <= end && !known.has(window))
       return open === undefined ? undefined : `the window from ${open * size} ms had no result`
     })
-  return {
+  return guarantee({
     ...without(new Set()),
     monitor(run) {
       /** The records that arrived after a watermark beyond their window. A window with only such records has no result. */
@@ -180,7 +191,7 @@ export function windowsEnd({ size, outOfOrderness }: EventTime, within: number):
         },
       }
     },
-  }
+  })
 }
 
 /**
@@ -190,6 +201,7 @@ export function windowsEnd({ size, outOfOrderness }: EventTime, within: number):
  */
 export const watermarksFollowRecords = ({ outOfOrderness }: EventTime, idleTimeout: number): Check => ({
   name: 'watermarks-follow-records',
+  kind: 'conformance',
   monitor({ nodes }) {
     const nodeOf = (name: string): NodeView => nodes.find(({ id }) => id === name)!
     /** By source: its clock when the last record arrived, ms. */

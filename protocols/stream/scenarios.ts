@@ -9,7 +9,6 @@ import {
   type Nemesis,
   nemesis,
   recovers,
-  scenario,
   seconds,
   services,
   uniform,
@@ -43,6 +42,7 @@ import { type AppendRecord, streamSource } from './source.js'
 import type { StreamRecord } from './task.js'
 import { windowsFollowWatermarks } from './window-invariants.js'
 import { streamWindows, timedSource } from './windows.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Servers must come back, and must keep the data that they have flushed. */
 const faultModel: FaultModel = everyFaultBut(
@@ -118,7 +118,7 @@ const jobChecks = [
  * A job counts the records of two sources, and writes the results in transactions. It may fail between the two phases of a commit.
  * @public
  */
-export const streamExactlyOnce = scenario({
+export const streamExactlyOnce = ownScenario({
   name: 'stream-exactly-once',
   summary: 'Flink: a job fails between the two phases of a commit, and each record still has one result',
   parameters: { clients: 4, records: 30, seconds: 5 },
@@ -186,7 +186,7 @@ const withPauses = (workload: Workload): Workload => ({
  * A job counts events by the time at which they happened. Events may arrive late, two sources have none for a while, and one source has none at all.
  * @public
  */
-export const streamLateData = scenario({
+export const streamLateData = ownScenario({
   name: 'stream-late-data',
   summary: 'Flink: windows of event time, with records that arrive late and a source that has none',
   parameters: { clients: 8, records: 40, seconds: 5 },

@@ -77,6 +77,7 @@ class ExpectedWindows {
  */
 export const windowsFollowWatermarks = (inputs: readonly NodeId[], size: number): Check => ({
   name: 'windows-follow-watermarks',
+  kind: 'conformance',
   monitor({ nodes }) {
     const task = nodes.find(({ id }) => id === 'windows')!
     let present:

@@ -2,6 +2,7 @@ import { type NodeView, type RunView, type Check, type MessageView, recordInvari
 import { written, type WrittenReader, doneAsAsked, settles, JournalReader } from 'seedbed/protocols/journal'
 import { branchKey, type FenceRecord, type TccResource } from './resource.js'
 import type { Branch, BranchReply, BranchRequest, LogEntry, Outcome, TccTransaction } from './messages.js'
+import { checkList, guarantee } from '../common/kinds.js'
 
 /** The part of a participant that the invariants read. */
 interface ParticipantView {
@@ -42,6 +43,7 @@ export function logOf(run: RunView): WrittenReader<LogEntry> {
  */
 export const answersHold: Check = {
   name: 'answers-hold',
+  kind: 'guarantee',
   monitor: (run) => {
     const answers = new Map<string, Outcome>()
     const ended = new Map<string, FenceRecord>()
@@ -75,114 +77,131 @@ export const answersHold: Check = {
 }
 
 /** Checks that one Confirm or one Cancel takes effect for each branch, and only once. @public */
-export const confirmCancelAtMostOnce: Check = recordInvariant('confirm-cancel-at-most-once', (run) => {
-  const ended = new Map<string, Map<string, string>>()
-  const fences = fencesOf(run)
-  return (node) => {
-    const { entries, anew } = fences.of(node)
-    if (anew) ended.delete(node.id)
-    for (const record of entries) {
-      if (record.status === 'tried') continue
-      let ofNode = ended.get(node.id)
-      if (ofNode === undefined) ended.set(node.id, (ofNode = new Map<string, string>()))
-      const key = branchKey(record)
-      const before = ofNode.get(key)
-      if (before !== undefined)
-        return `${node.id} made branch ${key} ${record.status} when it already was ${before}`
-      ofNode.set(key, record.status)
+export const confirmCancelAtMostOnce: Check = guarantee(
+  recordInvariant('confirm-cancel-at-most-once', (run) => {
+    const ended = new Map<string, Map<string, string>>()
+    const fences = fencesOf(run)
+    return (node) => {
+      const { entries, anew } = fences.of(node)
+      if (anew) ended.delete(node.id)
+      for (const record of entries) {
+        if (record.status === 'tried') continue
+        let ofNode = ended.get(node.id)
+        if (ofNode === undefined) ended.set(node.id, (ofNode = new Map<string, string>()))
+        const key = branchKey(record)
+        const before = ofNode.get(key)
+        if (before !== undefined)
+          return `${node.id} made branch ${key} ${record.status} when it already was ${before}`
+        ofNode.set(key, record.status)
+      }
+      return undefined
     }
-    return undefined
-  }
-})
+  }),
+)
 
 /**
  * Checks that each participant has used exactly what clients requested: every branch of a confirmed transaction once, and nothing
  * else.
  * @public
  */
-export const bookedAsAsked: Check = doneAsAsked<readonly Branch[], Outcome>('booked-as-asked', {
-  asked: (branches) => branches.map(({ participant, wants }) => ({ node: participant, change: wants })),
-  succeeded: (outcome) => outcome === 'confirmed',
-  done(node) {
-    const last = new Map(node.readDisk<FenceRecord>('fences').map((record) => [branchKey(record), record]))
-    return [...last.values()].filter(({ status }) => status === 'confirmed').map(({ wants }) => wants)
-  },
-})
+export const bookedAsAsked: Check = guarantee(
+  doneAsAsked<readonly Branch[], Outcome>('booked-as-asked', {
+    asked: (branches) => branches.map(({ participant, wants }) => ({ node: participant, change: wants })),
+    succeeded: (outcome) => outcome === 'confirmed',
+    done(node) {
+      const last = new Map(node.readDisk<FenceRecord>('fences').map((record) => [branchKey(record), record]))
+      return [...last.values()].filter(({ status }) => status === 'confirmed').map(({ wants }) => wants)
+    },
+  }),
+)
 
 /** Checks that no branch of a transaction is confirmed while another one is cancelled. @public */
-export const branchesAgree: Check = recordInvariant('branches-agree', (run) => {
-  const confirmed = new Map<string, string>()
-  const cancelled = new Map<string, string>()
-  const fences = fencesOf(run)
-  return (node) => {
-    for (const record of fences.of(node).entries) {
-      if (record.status === 'tried') continue
-      const { transaction } = record
-      const [same, other] = record.status === 'confirmed' ? [confirmed, cancelled] : [cancelled, confirmed]
-      same.set(transaction, branchKey(record))
-      const against = other.get(transaction)
-      if (against !== undefined) {
-        const [yes, no] = same === confirmed ? [branchKey(record), against] : [against, branchKey(record)]
-        return `transaction ${transaction} has the confirmed branch ${yes} and the cancelled branch ${no}`
+export const branchesAgree: Check = guarantee(
+  recordInvariant('branches-agree', (run) => {
+    const confirmed = new Map<string, string>()
+    const cancelled = new Map<string, string>()
+    const fences = fencesOf(run)
+    return (node) => {
+      for (const record of fences.of(node).entries) {
+        if (record.status === 'tried') continue
+        const { transaction } = record
+        const [same, other] = record.status === 'confirmed' ? [confirmed, cancelled] : [cancelled, confirmed]
+        same.set(transaction, branchKey(record))
+        const against = other.get(transaction)
+        if (against !== undefined) {
+          const [yes, no] = same === confirmed ? [branchKey(record), against] : [against, branchKey(record)]
+          return `transaction ${transaction} has the confirmed branch ${yes} and the cancelled branch ${no}`
+        }
       }
+      return undefined
     }
-    return undefined
-  }
-})
+  }),
+)
 
 /** Checks that after the faults nothing stays reserved. @public */
-export const noOrphanReservation: Check = settles('no-orphan-reservation', { within: 5_000 }, (nodes) => {
-  for (const node of nodes)
-    for (const fence of participantOn(node)?.fences.values() ?? [])
-      if (fence.status === 'tried')
-        return `${node.id} still holds the reservation of branch ${branchKey(fence)}`
-  return undefined
-})
+export const noOrphanReservation: Check = guarantee(
+  settles('no-orphan-reservation', { within: 5_000 }, (nodes) => {
+    for (const node of nodes)
+      for (const fence of participantOn(node)?.fences.values() ?? [])
+        if (fence.status === 'tried')
+          return `${node.id} still holds the reservation of branch ${branchKey(fence)}`
+    return undefined
+  }),
+)
 
 /** Checks that after the faults every transaction has ended in all branches. @public */
-export const everyTransactionEnds: Check = settles('every-transaction-ends', { within: 5_000 }, (nodes) => {
-  for (const node of nodes)
-    for (const { id, decision, ended } of coordinatorOn(node)?.transactions.values() ?? [])
-      if (!ended) return `transaction ${id} has not ended (${decision ?? 'undecided'})`
-  return undefined
-})
+export const everyTransactionEnds: Check = guarantee(
+  settles('every-transaction-ends', { within: 5_000 }, (nodes) => {
+    for (const node of nodes)
+      for (const { id, decision, ended } of coordinatorOn(node)?.transactions.values() ?? [])
+        if (!ended) return `transaction ${id} has not ended (${decision ?? 'undecided'})`
+    return undefined
+  }),
+)
 
 /** Checks that a transaction is confirmed only if every branch has been tried successfully. @public */
-export const confirmedOnlyIfTried: Check = recordInvariant('confirmed-only-if-tried', (run) => {
-  const tried = new Set<string>()
-  const branches = new Map<string, number>()
-  const fences = fencesOf(run)
-  const log = logOf(run)
-  /** A participant may have crashed after it recorded the Try and answered. */
-  const onSomeDisk = (key: string): boolean =>
-    run.nodes.some((node) => node.readDisk<FenceRecord>('fences').some((record) => branchKey(record) === key))
-  return (node) => {
-    for (const record of fences.of(node).entries) if (record.status === 'tried') tried.add(branchKey(record))
-    for (const entry of log.of(node).entries) {
-      const { transaction } = entry
-      if (entry.type === 'begun') branches.set(transaction, entry.branches.length)
-      if (entry.type !== 'decided' || entry.decision !== 'confirm') continue
-      for (let branch = 0; branch < branches.get(transaction)!; branch++) {
-        const key = branchKey({ transaction, branch })
-        if (!tried.has(key) && !onSomeDisk(key))
-          return `the coordinator confirms ${transaction}, but branch ${key} was never tried`
+export const confirmedOnlyIfTried: Check = guarantee(
+  recordInvariant('confirmed-only-if-tried', (run) => {
+    const tried = new Set<string>()
+    const branches = new Map<string, number>()
+    const fences = fencesOf(run)
+    const log = logOf(run)
+    /** A participant may have crashed after it recorded the Try and answered. */
+    const onSomeDisk = (key: string): boolean =>
+      run.nodes.some((node) =>
+        node.readDisk<FenceRecord>('fences').some((record) => branchKey(record) === key),
+      )
+    return (node) => {
+      for (const record of fences.of(node).entries)
+        if (record.status === 'tried') tried.add(branchKey(record))
+      for (const entry of log.of(node).entries) {
+        const { transaction } = entry
+        if (entry.type === 'begun') branches.set(transaction, entry.branches.length)
+        if (entry.type !== 'decided' || entry.decision !== 'confirm') continue
+        for (let branch = 0; branch < branches.get(transaction)!; branch++) {
+          const key = branchKey({ transaction, branch })
+          if (!tried.has(key) && !onSomeDisk(key))
+            return `the coordinator confirms ${transaction}, but branch ${key} was never tried`
+        }
       }
+      return undefined
     }
-    return undefined
-  }
-})
+  }),
+)
 
 /** Checks that nothing is created or lost: the free, held and used units of each resource match the fence records. @public */
-export const conservation: Check = recordInvariant('conservation', (run) => {
-  const fences = fencesOf(run)
-  return (node) => {
-    if (fences.of(node).entries.length === 0) return
-    const participant = participantOn(node)
-    if (participant === null) return
-    const wrong = participant.resource.audit(participant.state, participant.fences.values())
-    return wrong === undefined ? undefined : `${node.id}: ${wrong}`
-  }
-})
+export const conservation: Check = guarantee(
+  recordInvariant('conservation', (run) => {
+    const fences = fencesOf(run)
+    return (node) => {
+      if (fences.of(node).entries.length === 0) return
+      const participant = participantOn(node)
+      if (participant === null) return
+      const wrong = participant.resource.audit(participant.state, participant.fences.values())
+      return wrong === undefined ? undefined : `${node.id}: ${wrong}`
+    }
+  }),
+)
 
 /**
  * Checks that no transaction is cancelled in the fair phase unless a Try was refused, because then every Try gets an answer. Only
@@ -191,6 +210,7 @@ export const conservation: Check = recordInvariant('conservation', (run) => {
  */
 export const cancelledOnlyForCause: Check = {
   name: 'cancelled-only-for-cause',
+  kind: 'guarantee',
   monitor(run) {
     const log = new JournalReader<LogEntry>('log', () => undefined)
     /** The number of refusals before each transaction began. */
@@ -222,6 +242,7 @@ export const cancelledOnlyForCause: Check = {
 /** Checks that a Try is refused only if the resource does not permit it. @public */
 export const refusedOnlyForCause: Check = {
   name: 'refused-only-for-cause',
+  kind: 'conformance',
   monitor: () => ({
     noted(node, kind, data: { transaction: string; wants: unknown }) {
       const participant = kind === 'try-refused' ? participantOn(node) : null
@@ -238,6 +259,7 @@ export const refusedOnlyForCause: Check = {
  */
 export const lastUnitsAreSold = (units: number): Check => ({
   name: 'last-units-are-sold',
+  kind: 'guarantee',
   monitor(run) {
     const tries = new Map<string, BranchRequest<number>>()
     return {
@@ -264,7 +286,7 @@ export const lastUnitsAreSold = (units: number): Check => ({
 })
 
 /** The guarantees of TCC. @public */
-export const tccInvariants: readonly Check[] = [
+export const tccInvariants: readonly Check[] = checkList([
   conservation,
   confirmCancelAtMostOnce,
   branchesAgree,
@@ -275,4 +297,4 @@ export const tccInvariants: readonly Check[] = [
   noOrphanReservation,
   everyTransactionEnds,
   bookedAsAsked,
-]
+])

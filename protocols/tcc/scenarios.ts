@@ -1,9 +1,10 @@
-import { everyFaultBut, nemesis, recovers, scenario, seconds, uniform, type Workload } from 'seedbed'
+import { everyFaultBut, nemesis, recovers, seconds, uniform, type Workload } from 'seedbed'
 import { stock, tcc, tccClient, tccInvariants, tccSometimes, type Branch } from './index.js'
 import { lastUnitsAreSold } from './invariants.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Journeys that are booked at three participants with TCC, under every fault that it should survive. @public */
-export const tccBookings = scenario({
+export const tccBookings = ownScenario({
   name: 'tcc-bookings',
   summary: 'journeys with several bookings, all or none, with try, confirm and cancel',
   parameters: { participants: 3, units: 40, clients: 3, operations: 20, seconds: 6 },

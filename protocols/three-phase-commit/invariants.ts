@@ -23,6 +23,7 @@ const FORBIDDEN: Readonly<Record<Outcome, ReadonlySet<BranchStatus>>> = {
  */
 export const nobodyIsUncertain: Check = {
   name: 'nobody-is-uncertain',
+  kind: 'conformance',
   monitor: (run) => ({
     kinds: ['decided'],
     noted({ id }, _kind, { transaction, outcome }: { transaction: string; outcome: Outcome }) {
@@ -49,6 +50,7 @@ function hasBeenDown({ process }: NodeView, transaction: string): boolean {
  */
 export const precommitsKept: Check = {
   name: 'precommits-kept',
+  kind: 'conformance',
   monitor() {
     /** The transactions that each participant has acknowledged. */
     const acknowledged = new Map<string, Set<string>>()

@@ -1,14 +1,4 @@
-import {
-  at,
-  everyFaultBut,
-  scenario,
-  seconds,
-  sometimes,
-  uniform,
-  nemesis,
-  onlyFaults,
-  recovers,
-} from 'seedbed'
+import { at, everyFaultBut, seconds, sometimes, uniform, nemesis, onlyFaults, recovers } from 'seedbed'
 import {
   commitOnlyIfAllVotedYes,
   decisionsAreFinal,
@@ -26,6 +16,7 @@ import {
 } from './index.js'
 import { transfers } from '../common/workloads.js'
 import { crashesBetweenEffects, powerFailure, together } from '../common/faults.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /**
  * Three-phase commit assumes that a silent server is down. If a partition begins between the votes and the second
@@ -33,7 +24,7 @@ import { crashesBetweenEffects, powerFailure, together } from '../common/faults.
  * but it is expected, and no check reports it.
  * @public
  */
-export const threePhaseCommitSplit = scenario({
+export const threePhaseCommitSplit = ownScenario({
   name: 'three-phase-commit-split',
   summary:
     'a partition between votes and second phase: one side commits, the other aborts (expected: the protocol assumes no partitions)',
@@ -81,7 +72,7 @@ export const threePhaseCommitSplit = scenario({
 const EPISODE = 600
 
 /** Transactions with three participants, with crashes as the only faults, and with all messages in time. @public */
-export const threePhaseCommit = scenario({
+export const threePhaseCommit = ownScenario({
   name: 'three-phase-commit',
   summary: 'transactions over several participants in three phases: crashes alone, and messages in time',
   parameters: { participants: 3, records: 3, clients: 3, operations: 25, seconds: 6 },

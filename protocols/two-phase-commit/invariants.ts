@@ -12,15 +12,18 @@ import type { HeuristicCoordinator } from './xa/heuristic-coordinator.js'
 import type { XaResourceManager } from './xa/xa-resource-manager.js'
 import { heuristicCode } from './xa/codes.js'
 import type { CoordinatorRecord } from './messages.js'
+import { conformance, guarantee } from '../common/kinds.js'
 
 /** Checks that the coordinator keeps no ended transactions after the faults. For servers with presumptions. @public */
-export const allIsForgotten: Check = settles('all-is-forgotten', { within: 5_000 }, (nodes) => {
-  for (const { id, process } of nodes)
-    for (const transaction of (process as Coordinator).transactions?.values() ?? [])
-      if (transaction.outcome !== null)
-        return `${id} still remembered transaction ${transaction.id}, because not all participants had acknowledged it`
-  return undefined
-})
+export const allIsForgotten: Check = conformance(
+  settles('all-is-forgotten', { within: 5_000 }, (nodes) => {
+    for (const { id, process } of nodes)
+      for (const transaction of (process as Coordinator).transactions?.values() ?? [])
+        if (transaction.outcome !== null)
+          return `${id} still remembered transaction ${transaction.id}, because not all participants had acknowledged it`
+    return undefined
+  }),
+)
 
 interface Coordinator {
   readonly transactions?: ReadonlyMap<string, Transaction>
@@ -59,6 +62,7 @@ export interface AsksInTimeOptions {
 export function asksInTime({ within }: AsksInTimeOptions): Check {
   return {
     name: 'asks-in-time',
+    kind: 'conformance',
     monitor(run) {
       const nodes = new Map(run.nodes.map((node) => [node.id, node]))
       const waits = new Map<string, { incarnation: number; readonly of: Map<string, Wait> }>()
@@ -147,6 +151,7 @@ function heuristicCoordinatorOn({ process }: NodeView): HeuristicCoordinator | n
  */
 export const heuristicsAreKept: Check = {
   name: 'heuristics-are-kept',
+  kind: 'guarantee',
   monitor: () => {
     const made = new HeuristicsMade()
     /** The coordinator writes down which decisions an operator has seen. */
@@ -178,6 +183,7 @@ const within = 5_000
  */
 export const heuristicsAreReported: Check = {
   name: 'heuristics-are-reported',
+  kind: 'guarantee',
   fairPhase: within,
   monitor(run) {
     const made = new HeuristicsMade()
@@ -206,9 +212,11 @@ export const heuristicsAreReported: Check = {
  * all own decisions are forgotten.
  * @public
  */
-export const nothingStaysInDoubt: Check = settles('nothing-stays-in-doubt', { within: 5_000 }, (nodes) => {
-  for (const node of nodes)
-    for (const { global } of resourceManagerOn(node)?.recover() ?? [])
-      return `${node.id} still has transaction ${global} in doubt, or has not received "forget" for it`
-  return undefined
-})
+export const nothingStaysInDoubt: Check = guarantee(
+  settles('nothing-stays-in-doubt', { within: 5_000 }, (nodes) => {
+    for (const node of nodes)
+      for (const { global } of resourceManagerOn(node)?.recover() ?? [])
+        return `${node.id} still has transaction ${global} in doubt, or has not received "forget" for it`
+    return undefined
+  }),
+)

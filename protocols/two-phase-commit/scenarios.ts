@@ -1,7 +1,6 @@
 import {
   at,
   everyFaultBut,
-  scenario,
   seconds,
   sometimes,
   uniform,
@@ -40,6 +39,7 @@ import {
 } from './index.js'
 import { transfers } from '../common/workloads.js'
 import { crashesBetweenEffects, lateMessages, together } from '../common/faults.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Returns whether the coordinator is down and participants that have voted yes know no outcome. */
 const blocked = ({ nodes }: RunView): boolean =>
@@ -52,7 +52,7 @@ const blocked = ({ nodes }: RunView): boolean =>
  * and no check reports it.
  * @public
  */
-export const twoPhaseCommitBlocked = scenario({
+export const twoPhaseCommitBlocked = ownScenario({
   name: 'two-phase-commit-blocked',
   summary: 'the coordinator crashes between votes and decision: participants block (expected)',
   parameters: { participants: 3, records: 3, clients: 3, operations: 40, seconds: 4 },
@@ -141,7 +141,7 @@ const EPISODE = 1_500
  * from the coordinator's, which violates AC1. The checks require that each difference is reported.
  * @public
  */
-export const twoPhaseCommitHeuristic = scenario({
+export const twoPhaseCommitHeuristic = ownScenario({
   name: 'two-phase-commit-heuristic',
   summary: 'heuristic decisions: participants in doubt decide alone, and mismatches are reported',
   parameters: { participants: 3, records: 3, clients: 3, operations: 25, seconds: 6, heuristicAfter: 4 },
@@ -197,7 +197,7 @@ interface Variant {
 function variantOf({ name, summary, options, sometimes, faults = () => [] }: Variant): Scenario {
   /** The number of nodes that only coordinate. */
   const coordinators = options.colocated === true ? 0 : 1
-  return scenario({
+  return ownScenario({
     name,
     summary,
     parameters: { participants: 3, records: 3, clients: 3, operations: 25, seconds: 6 },
@@ -275,7 +275,7 @@ export const twoPhaseCommitColocated = variantOf({
 })
 
 /** Transactions with three participants, under every fault that two-phase commit claims to survive. @public */
-export const twoPhaseCommit = scenario({
+export const twoPhaseCommit = ownScenario({
   name: 'two-phase-commit',
   summary: 'transactions over several participants, committed by all or by none, in two phases',
   parameters: { participants: 3, records: 3, clients: 3, operations: 25, seconds: 6 },

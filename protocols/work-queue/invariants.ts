@@ -11,6 +11,7 @@ import type {
   PublisherConfirm,
 } from './messages.js'
 import { BrokerMessages, isDelivery } from './broker-messages.js'
+import { checkList, conformance } from '../common/kinds.js'
 
 /** The time limit for confirmed messages after the end of the faults, ms. */
 const KEPT_WITHIN = 10_000
@@ -23,6 +24,7 @@ const KEPT_WITHIN = 10_000
  */
 export const confirmedMessagesKept: Check = {
   name: 'confirmed-messages-kept',
+  kind: 'guarantee',
   fairPhase: KEPT_WITHIN,
   monitor(run) {
     const owed = new Set<string>()
@@ -77,6 +79,7 @@ const HANDLING = 10
  */
 export const deliveredInTurn: Check = {
   name: 'delivered-in-turn',
+  kind: 'conformance',
   monitor(run) {
     const messages = new BrokerMessages(run)
     /** The time when each request arrived, by client and call. */
@@ -129,6 +132,7 @@ export const deliveredInTurn: Check = {
  */
 export const redeliveredForCause: Check = {
   name: 'redelivered-for-cause',
+  kind: 'conformance',
   monitor(run) {
     const messages = new BrokerMessages(run)
     return {
@@ -160,6 +164,7 @@ export const redeliveredForCause: Check = {
  */
 export const deadLettersForCause = (isPoison: (job: QueuedJob) => boolean = () => false): Check => ({
   name: 'dead-letters-for-cause',
+  kind: 'guarantee',
   monitor(run) {
     const messages = new BrokerMessages(run)
     let judged = 0
@@ -196,6 +201,7 @@ export const deadLettersForCause = (isPoison: (job: QueuedJob) => boolean = () =
  */
 export const prefetchKept: Check = {
   name: 'prefetch-kept',
+  kind: 'guarantee',
   monitor(run) {
     const messages = new BrokerMessages(run)
     return {
@@ -217,6 +223,7 @@ export const prefetchKept: Check = {
  */
 export const silentWorkersGivenUp: Check = {
   name: 'silent-workers-given-up',
+  kind: 'conformance',
   monitor(run) {
     const messages = new BrokerMessages(run)
     return {
@@ -242,32 +249,35 @@ export const silentWorkersGivenUp: Check = {
  * because the broker forgets the job.
  * @public
  */
-export const resultsReported: Check = reportedLast({
-  name: 'results-reported',
-  monitor() {
-    /** The jobs that workers have received, by worker and tag. */
-    const deliveries = new Map<string, QueueDelivery>()
-    const reported = new Set<string>()
-    return {
-      received(message: MessageView<QueueDelivery>) {
-        if (isDelivery(message)) deliveries.set(`${message.to} ${message.body.tag}`, message.body)
-      },
-      sent({ from, to, kind, body }: MessageView<Settlement | JobDone>) {
-        if (kind !== 'message') return undefined
-        if (body.type === 'done') reported.add(`${from} ${to} ${body.job}`)
-        if (body.type !== 'settle' || body.outcome !== 'acknowledge') return undefined
-        const delivery = deliveries.get(`${from} ${body.tag}`)
-        if (delivery === undefined || reported.has(`${from} ${delivery.client} ${delivery.job}`))
-          return undefined
-        return `${from} acknowledged job ${delivery.job}, but had not sent its result to ${delivery.client}`
-      },
-    }
-  },
-})
+export const resultsReported: Check = conformance(
+  reportedLast({
+    name: 'results-reported',
+    monitor() {
+      /** The jobs that workers have received, by worker and tag. */
+      const deliveries = new Map<string, QueueDelivery>()
+      const reported = new Set<string>()
+      return {
+        received(message: MessageView<QueueDelivery>) {
+          if (isDelivery(message)) deliveries.set(`${message.to} ${message.body.tag}`, message.body)
+        },
+        sent({ from, to, kind, body }: MessageView<Settlement | JobDone>) {
+          if (kind !== 'message') return undefined
+          if (body.type === 'done') reported.add(`${from} ${to} ${body.job}`)
+          if (body.type !== 'settle' || body.outcome !== 'acknowledge') return undefined
+          const delivery = deliveries.get(`${from} ${body.tag}`)
+          if (delivery === undefined || reported.has(`${from} ${delivery.client} ${delivery.job}`))
+            return undefined
+          return `${from} acknowledged job ${delivery.job}, but had not sent its result to ${delivery.client}`
+        },
+      }
+    },
+  }),
+)
 
 /** Checks that only the first delivery of a message has no flag. @public */
 export const redeliveriesFlagged: Check = {
   name: 'redeliveries-flagged',
+  kind: 'guarantee',
   monitor() {
     const unflagged = new Map<string, string>()
     return {
@@ -286,6 +296,7 @@ export const redeliveriesFlagged: Check = {
 /** Checks that a message is delivered at most once more than the delivery limit. @public */
 export const deliveryLimitKept: Check = {
   name: 'delivery-limit-kept',
+  kind: 'guarantee',
   monitor(run) {
     const messages = new BrokerMessages(run)
     const times = new Map<string, number>()
@@ -320,7 +331,7 @@ export const jobsDoneOnce: Check = recordedOnce('effects', ({ job }: QueuedJob) 
  * applies too.
  * @public
  */
-export const workQueueInvariants: readonly Check[] = [
+export const workQueueInvariants: readonly Check[] = checkList([
   prefetchKept,
   redeliveriesFlagged,
   deliveryLimitKept,
@@ -328,4 +339,4 @@ export const workQueueInvariants: readonly Check[] = [
   deliveredInTurn,
   silentWorkersGivenUp,
   resultsReported,
-]
+])

@@ -3,7 +3,6 @@ import {
   kvWorkload,
   onlyFaults,
   recovers,
-  scenario,
   seconds,
   services,
   sometimes,
@@ -29,6 +28,7 @@ import {
   jobLost,
   workQueueSometimes,
 } from './index.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** Servers must come back, and must keep the data that they have flushed. */
 const beyond = ['byzantine', 'kill', 'lying-flush', 'lost-record', 'corrupt-record'] as const
@@ -108,7 +108,7 @@ const lateHeartbeats: Nemesis = ({ random, duration }) => {
  * guarantee: jobs that are done twice, or not at all.
  * @public
  */
-export const workQueue = scenario({
+export const workQueue = ownScenario({
   name: 'work-queue',
   summary:
     'workers do jobs at least once, effectively once or at most once (--set tolerated=false checks that none is lost and none is done twice)',
@@ -176,7 +176,7 @@ const twoWorkers = sometimes('a job that two workers completed', () => {
  * worker. The first worker continues, and both complete the job. With `--set idempotent=true` the store recognizes the job.
  * @public
  */
-export const workQueueStalled = scenario({
+export const workQueueStalled = ownScenario({
   name: 'work-queue-stalled',
   summary:
     'a worker is paused, and another one does the same job (expected; --set idempotent=true prevents it, --set tolerated=false reports it)',

@@ -5,6 +5,7 @@ import { compareBy } from '../common/compare-by.js'
 import { type History, NO_ZXID, showZxid, type Transaction, type Zxid } from './history.js'
 import type { ServerState, ZabMessage } from './messages.js'
 import type { ChannelEnd } from './channel.js'
+import { guarantee } from '../common/kinds.js'
 
 const compareZxids = compareBy<Zxid>('epoch', 'counter')
 
@@ -66,19 +67,21 @@ class Deliveries {
  * adopted history.
  * @public
  */
-export const epochsKept = invariant('epochs-kept', () => {
-  const seen = new PerNode(() => ({ acceptedEpoch: 0, currentEpoch: 0 }))
-  return (node): string | void => {
-    const server = serverOn(node)
-    if (server === null) return
-    const before = seen.get(node.id)
-    for (const name of ['acceptedEpoch', 'currentEpoch'] as const) {
-      if (server[name] < before[name])
-        return `the ${name} of ${node.id} was ${before[name]}, and is ${server[name]} now`
-      before[name] = server[name]
+export const epochsKept = guarantee(
+  invariant('epochs-kept', () => {
+    const seen = new PerNode(() => ({ acceptedEpoch: 0, currentEpoch: 0 }))
+    return (node): string | void => {
+      const server = serverOn(node)
+      if (server === null) return
+      const before = seen.get(node.id)
+      for (const name of ['acceptedEpoch', 'currentEpoch'] as const) {
+        if (server[name] < before[name])
+          return `the ${name} of ${node.id} was ${before[name]}, and is ${server[name]} now`
+        before[name] = server[name]
+      }
     }
-  }
-})
+  }),
+)
 
 /**
  * Checks that a follower promises each epoch to one leader, and no epoch below a promised one. Otherwise, two leaders
@@ -87,6 +90,7 @@ export const epochsKept = invariant('epochs-kept', () => {
  */
 export const epochsPromisedOnce: Check = {
   name: 'epochs-promised-once',
+  kind: 'guarantee',
   monitor: () => {
     /** The last epoch that each leader has proposed to each follower. */
     const proposed = new Map<string, number>()
@@ -118,19 +122,21 @@ const nameOf = ({ life, opened }: ChannelEnd): string => `${life}/${opened}`
  * primary of epoch e).
  * @public
  */
-export const oneLeaderPerEpoch = invariant('one-leader-per-epoch', () => {
-  const leaders = new Map<number, { readonly id: string; readonly incarnation: number }>()
-  return (node): string | void => {
-    const { id, incarnation } = node
-    const server = serverOn(node)
-    if (server === null || !leadsEpoch(server)) return
-    const { currentEpoch } = server
-    const leader = leaders.get(currentEpoch)
-    if (leader === undefined) leaders.set(currentEpoch, { id, incarnation })
-    else if (leader.id !== id || leader.incarnation !== incarnation)
-      return `${id} leads epoch ${currentEpoch}, which ${leader.id === id ? 'it had led before a restart' : `${leader.id} has led`}`
-  }
-})
+export const oneLeaderPerEpoch = guarantee(
+  invariant('one-leader-per-epoch', () => {
+    const leaders = new Map<number, { readonly id: string; readonly incarnation: number }>()
+    return (node): string | void => {
+      const { id, incarnation } = node
+      const server = serverOn(node)
+      if (server === null || !leadsEpoch(server)) return
+      const { currentEpoch } = server
+      const leader = leaders.get(currentEpoch)
+      if (leader === undefined) leaders.set(currentEpoch, { id, incarnation })
+      else if (leader.id !== id || leader.incarnation !== incarnation)
+        return `${id} leads epoch ${currentEpoch}, which ${leader.id === id ? 'it had led before a restart' : `${leader.id} has led`}`
+    }
+  }),
+)
 
 /** A server that a quorum has promised an epoch. @public */
 export interface Led {
@@ -178,56 +184,60 @@ export function lackedBy(leader: Led, { id, index, zxid, epoch }: Delivered): st
  * server ever delivers. When a quorum has promised its epoch, its history already contains all committed ones.
  * @public
  */
-export const primaryIntegrity = invariant('primary-integrity', () => {
-  const deliveries = new Deliveries()
-  const leaders = new Map<number, Led>()
-  /** For each index, the transaction that was delivered in the earliest epoch. */
-  const delivered: Delivered[] = []
-  return (node): string | void => {
-    const server = serverOn(node)
-    if (server === null) return
-    const { id } = node
-    const known = leaders.get(server.currentEpoch)
-    const leader = known?.established ? undefined : ledBy(id, server)
-    if (leader !== undefined && known?.established !== leader.established) {
-      leaders.set(leader.epoch, leader)
-      for (const one of delivered.slice(leader.length)) {
-        const lacked = lackedBy(leader, one)
-        if (lacked !== undefined) return lacked
+export const primaryIntegrity = guarantee(
+  invariant('primary-integrity', () => {
+    const deliveries = new Deliveries()
+    const leaders = new Map<number, Led>()
+    /** For each index, the transaction that was delivered in the earliest epoch. */
+    const delivered: Delivered[] = []
+    return (node): string | void => {
+      const server = serverOn(node)
+      if (server === null) return
+      const { id } = node
+      const known = leaders.get(server.currentEpoch)
+      const leader = known?.established ? undefined : ledBy(id, server)
+      if (leader !== undefined && known?.established !== leader.established) {
+        leaders.set(leader.epoch, leader)
+        for (const one of delivered.slice(leader.length)) {
+          const lacked = lackedBy(leader, one)
+          if (lacked !== undefined) return lacked
+        }
       }
+      return deliveries.each(node, ({ zxid }, index) => {
+        const one = { id, index, zxid, epoch: server.currentEpoch }
+        if (one.epoch < (delivered[index - 1]?.epoch ?? Infinity)) delivered[index - 1] = one
+        for (const leader of leaders.values()) {
+          const lacked = lackedBy(leader, one)
+          if (lacked !== undefined) return lacked
+        }
+        return undefined
+      })
     }
-    return deliveries.each(node, ({ zxid }, index) => {
-      const one = { id, index, zxid, epoch: server.currentEpoch }
-      if (one.epoch < (delivered[index - 1]?.epoch ?? Infinity)) delivered[index - 1] = one
-      for (const leader of leaders.values()) {
-        const lacked = lackedBy(leader, one)
-        if (lacked !== undefined) return lacked
-      }
-      return undefined
-    })
-  }
-})
+  }),
+)
 
 /**
  * Checks primary order. Local order: a server that delivers a transaction has delivered everything that its leader had
  * proposed before. Global order: transactions of earlier leaders are delivered before those of later ones.
  * @public
  */
-export const primaryOrder = invariant('primary-order', () => {
-  const deliveries = new Deliveries()
-  return (node): string | void => {
-    const server = serverOn(node)
-    return deliveries.each(node, ({ zxid }, index) => {
-      const before = index === 1 ? NO_ZXID : server!.history.zxidAt(index - 1)
-      const told = `${node.id} has delivered ${showZxid(zxid)} after ${showZxid(before)}`
-      if (compareZxids(before, zxid) >= 0) return `${told}, which comes later`
-      const expected = before.epoch === zxid.epoch ? before.counter + 1 : 1
-      return zxid.counter === expected
-        ? undefined
-        : `${told}, and not what its leader had proposed between them`
-    })
-  }
-})
+export const primaryOrder = guarantee(
+  invariant('primary-order', () => {
+    const deliveries = new Deliveries()
+    return (node): string | void => {
+      const server = serverOn(node)
+      return deliveries.each(node, ({ zxid }, index) => {
+        const before = index === 1 ? NO_ZXID : server!.history.zxidAt(index - 1)
+        const told = `${node.id} has delivered ${showZxid(zxid)} after ${showZxid(before)}`
+        if (compareZxids(before, zxid) >= 0) return `${told}, which comes later`
+        const expected = before.epoch === zxid.epoch ? before.counter + 1 : 1
+        return zxid.counter === expected
+          ? undefined
+          : `${told}, and not what its leader had proposed between them`
+      })
+    }
+  }),
+)
 
 /** The safety properties of every replicated log, and those of the paper. Each must hold after every event. @public */
 export const zabInvariants: readonly Check[] = [

@@ -4,7 +4,6 @@ import {
   linearizable,
   nemesis,
   recovers,
-  scenario,
   seconds,
   sometimesFault,
   uniform,
@@ -21,9 +20,10 @@ import {
 import { kv } from 'seedbed/protocols/state-machines'
 import { zab, zabInvariants, zabSometimes, impatient } from './index.js'
 import { electionStorm } from '../common/faults.js'
+import { ownScenario } from '../common/own-scenario.js'
 
 /** The key-value store of `raft-kv` on ZAB, with the same clients and checks. @public */
-export const zabKv = scenario({
+export const zabKv = ownScenario({
   name: 'zab-kv',
   summary: 'a key-value store on five ZAB servers, linearizable under every fault that ZAB claims to survive',
   parameters: { servers: 5, clients: 4, keys: 3, operations: 50, seconds: 30, snapshots: 40 },
@@ -55,7 +55,7 @@ export const zabKv = scenario({
 })
 
 /** Leaders change so often that each finds different histories. @public */
-export const zabLeaders = scenario({
+export const zabLeaders = ownScenario({
   name: 'zab-leaders',
   summary: 'five ZAB servers whose limits are too short: leaders change constantly',
   parameters: { servers: 5, clients: 4, keys: 2, operations: 100, seconds: 15, latency: 10 },

@@ -18,6 +18,7 @@ import type { ZooKeeperStore } from './store-client.js'
 import type { NodeEvent, Stat } from './data-tree.js'
 import { sessionsLastTheirTimeout } from './session-invariants.js'
 import type { ZooKeeperProcess } from './zookeeper-process.js'
+import { checkList, guarantee } from '../common/kinds.js'
 
 /** The note of a client about an answer. */
 interface Answered {
@@ -35,6 +36,7 @@ interface Answered {
  */
 export const clientOrder: Check = {
   name: 'client-order',
+  kind: 'guarantee',
   monitor: () => {
     const clients = new PerNode(() => ({ incarnation: 0, session: 0, serial: 0, zxid: 0 }))
     return {
@@ -65,30 +67,32 @@ export function serverOn({ role, process }: NodeView): ZooKeeperServer | null {
  * This must hold on every server at any time.
  * @public
  */
-export const ephemeralsWithTheirSessions = invariant('ephemerals-with-their-sessions', () => {
-  const seen = new PerNode(() => ({
-    incarnation: 0,
-    zxid: 0,
-    ephemerals: new Map() as ReadonlyMap<string, number>,
-  }))
-  const deletions = new Deletions()
-  return (node): string | void => {
-    const server = serverOn(node)
-    if (server === null) return
-    const { id, incarnation } = node
-    const { zxid, sessions, ephemerals } = server.tree
-    const before = seen.get(id)
-    if (before.incarnation === incarnation && before.zxid === zxid) return
-    const known = before.incarnation === incarnation ? before.ephemerals : []
-    const deleted = deletions.between(server, before.zxid, zxid)
-    Object.assign(before, { incarnation, zxid, ephemerals })
-    for (const [path, session] of ephemerals)
-      if (!sessions.has(session)) return `${id} still has ${path} of session ${session}, which has ended`
-    for (const [path, session] of known)
-      if (!ephemerals.has(path) && sessions.has(session) && !deleted(path))
-        return `${path} is missing on ${id}, although its session ${session} is open`
-  }
-})
+export const ephemeralsWithTheirSessions = guarantee(
+  invariant('ephemerals-with-their-sessions', () => {
+    const seen = new PerNode(() => ({
+      incarnation: 0,
+      zxid: 0,
+      ephemerals: new Map() as ReadonlyMap<string, number>,
+    }))
+    const deletions = new Deletions()
+    return (node): string | void => {
+      const server = serverOn(node)
+      if (server === null) return
+      const { id, incarnation } = node
+      const { zxid, sessions, ephemerals } = server.tree
+      const before = seen.get(id)
+      if (before.incarnation === incarnation && before.zxid === zxid) return
+      const known = before.incarnation === incarnation ? before.ephemerals : []
+      const deleted = deletions.between(server, before.zxid, zxid)
+      Object.assign(before, { incarnation, zxid, ephemerals })
+      for (const [path, session] of ephemerals)
+        if (!sessions.has(session)) return `${id} still has ${path} of session ${session}, which has ended`
+      for (const [path, session] of known)
+        if (!ephemerals.has(path) && sessions.has(session) && !deleted(path))
+          return `${path} is missing on ${id}, although its session ${session} is open`
+    }
+  }),
+)
 
 /**
  * The nodes that clients have deleted themselves. They are read from the writes in the logs, because a server that received a
@@ -126,6 +130,7 @@ function deletedBy(command: ZooKeeperCommand | undefined): readonly string[] {
  */
 export const laterClientsRefused: Check = {
   name: 'later-clients-refused',
+  kind: 'conformance',
   monitor({ nodes }) {
     /** The last transaction that the client of each connection had seen. */
     const seen = new Map<string, number>()
@@ -151,6 +156,7 @@ export const laterClientsRefused: Check = {
 export const linearizableWrites: Check = {
   ...linearizable(kv()),
   name: 'linearizable-writes',
+  kind: 'guarantee',
   monitor(run) {
     const monitor = linearizable(kv()).monitor(run)
     const isWrite = ({ input }: RunEnd['history'][number]): boolean => (input as { f: string }).f !== 'get'
@@ -165,6 +171,7 @@ export const linearizableWrites: Check = {
  */
 export const lockExcludes: Check = {
   name: 'lock-excludes',
+  kind: 'guarantee',
   monitor: ({ nodes }: RunView) => {
     const ended = new Set<number>()
     const holders = (): readonly (HeldLock & { readonly id: string })[] =>
@@ -190,17 +197,19 @@ export const lockExcludes: Check = {
 }
 
 /** Checks that a client which believes it is a member has its node, as long as its session is open. @public */
-export const membersListed = invariant('members-listed', ({ nodes }) => (node): string | void => {
-  const server = serverOn(node)
-  if (server === null) return
-  const { tree } = server
-  for (const { id, role, process } of nodes as readonly NodeView<ZooKeeperStore>[]) {
-    const joined = role === 'client' ? process?.joined : undefined
-    if (!joined || joined.zxid > tree.zxid || !tree.sessions.has(joined.session)) continue
-    if (tree.stat(joined.node) === undefined)
-      return `${id} believes it is a member, but ${joined.node} is not on ${node.id}, although its session ${joined.session} is open`
-  }
-})
+export const membersListed = guarantee(
+  invariant('members-listed', ({ nodes }) => (node): string | void => {
+    const server = serverOn(node)
+    if (server === null) return
+    const { tree } = server
+    for (const { id, role, process } of nodes as readonly NodeView<ZooKeeperStore>[]) {
+      const joined = role === 'client' ? process?.joined : undefined
+      if (!joined || joined.zxid > tree.zxid || !tree.sessions.has(joined.session)) continue
+      if (tree.stat(joined.node) === undefined)
+        return `${id} believes it is a member, but ${joined.node} is not on ${node.id}, although its session ${joined.session} is open`
+    }
+  }),
+)
 
 /**
  * Checks that clients never read data that is older than what they have read or written, even when they change servers. These are
@@ -209,6 +218,7 @@ export const membersListed = invariant('members-listed', ({ nodes }) => (node): 
  */
 export const sessionGuarantees: Check = {
   name: 'session-guarantees',
+  kind: 'guarantee',
   needsClients: true,
   monitor: () => ({
     end({ history }) {
@@ -237,6 +247,7 @@ class Watched {
 /** Checks that a client receives the event of a watched node before it can read the change (Hunt et al., §2.3). @public */
 export const watchBeforeValue: Check = {
   name: 'watch-before-value',
+  kind: 'guarantee',
   monitor: () => {
     const watched = new PerNode(() => new Watched())
     return {
@@ -291,24 +302,26 @@ type Place = readonly [opened: number, serial: number]
  * order). This includes writes that the client gave up when it lost the connection.
  * @public
  */
-export const writesInOrder = invariant('writes-in-order', () => {
-  const last = new Map<number, Place>()
-  let looked = 0
-  return (node): string | void => {
-    const server = serverOn(node)
-    if (server === null || server.delivered <= looked) return
-    while (looked < server.delivered) {
-      const command = server.chosen(++looked)
-      const input = command?.input as unknown as ZooKeeperCommand | undefined
-      if (input?.f !== 'write' || !command!.client.includes('.')) continue
-      const opened = Number(command!.client.split('.').at(-1))
-      const [connection, serial] = last.get(input.session) ?? [0, 0]
-      if (opened < connection || (opened === connection && command!.serial < serial))
-        return `transaction ${looked} is request ${command!.serial} of ${command!.client}, but its client had sent it before request ${serial} of connection ${connection}`
-      last.set(input.session, [opened, command!.serial])
+export const writesInOrder = guarantee(
+  invariant('writes-in-order', () => {
+    const last = new Map<number, Place>()
+    let looked = 0
+    return (node): string | void => {
+      const server = serverOn(node)
+      if (server === null || server.delivered <= looked) return
+      while (looked < server.delivered) {
+        const command = server.chosen(++looked)
+        const input = command?.input as unknown as ZooKeeperCommand | undefined
+        if (input?.f !== 'write' || !command!.client.includes('.')) continue
+        const opened = Number(command!.client.split('.').at(-1))
+        const [connection, serial] = last.get(input.session) ?? [0, 0]
+        if (opened < connection || (opened === connection && command!.serial < serial))
+          return `transaction ${looked} is request ${command!.serial} of ${command!.client}, but its client had sent it before request ${serial} of connection ${connection}`
+        last.set(input.session, [opened, command!.serial])
+      }
     }
-  }
-})
+  }),
+)
 
 /** Options of `sessionsInTime`. @public */
 export interface SessionsInTimeOptions {
@@ -331,6 +344,7 @@ export function sessionsInTime({ timeout }: SessionsInTimeOptions): Check {
   const settled = 5 * timeout + 500
   return {
     name: 'sessions-in-time',
+    kind: 'guarantee',
     fairPhase: 2 * settled,
     monitor(run) {
       const clients = (run.nodes as readonly NodeView<ZooKeeperProcess>[]).filter(
@@ -379,7 +393,7 @@ export function sessionsInTime({ timeout }: SessionsInTimeOptions): Check {
 }
 
 /** The guarantees of ZooKeeper. Each is checked after every event. @public */
-export const zookeeperInvariants: readonly Check[] = [
+export const zookeeperInvariants: readonly Check[] = checkList([
   agreement,
   replicasAgree,
   writesInOrder,
@@ -388,4 +402,4 @@ export const zookeeperInvariants: readonly Check[] = [
   watchBeforeValue,
   ephemeralsWithTheirSessions,
   sessionsLastTheirTimeout,
-]
+])

@@ -33,6 +33,7 @@ const ROUNDING = 0.01
  */
 export const sessionsLastTheirTimeout: Check = {
   name: 'sessions-last-their-timeout',
+  kind: 'guarantee',
   monitor({ nodes }) {
     const connections = new Map<string, ObservedConnection>()
     const sessionOf = new Map<string, string>()

@@ -9,6 +9,7 @@ import type { ZooKeeperMessage } from './messages.js'
  */
 export const syncAwaitsProposals: Check = {
   name: 'sync-awaits-proposals',
+  kind: 'conformance',
   monitor() {
     /** The last proposal and the last commit on each channel. */
     const proposed = new Map<string, Zxid>()

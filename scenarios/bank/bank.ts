@@ -1,14 +1,4 @@
-import {
-  at,
-  everyFaultBut,
-  type Fault,
-  nemesis,
-  type Nemesis,
-  recovers,
-  scenario,
-  seconds,
-  uniform,
-} from 'seedbed'
+import { at, everyFaultBut, type Fault, nemesis, type Nemesis, recovers, seconds, uniform } from 'seedbed'
 import { participantsDecide } from 'seedbed/protocols/atomic-commit'
 import { twoPhaseCommit, twoPhaseSometimes } from 'seedbed/protocols/two-phase-commit'
 import { banks, Ledgers, openingOf } from './ledgers.js'
@@ -21,12 +11,13 @@ import {
   strictlySerializable,
 } from './checks.js'
 import { banking, teller } from './teller.js'
+import { ownScenario } from '../../protocols/common/own-scenario.js'
 
 /**
  * Transfers between three banks. They are cleared at a central bank and settled from time to time, all with two-phase commit.
  * @public
  */
-export const bank = scenario({
+export const bank = ownScenario({
   name: 'bank',
   summary:
     'transfers, clearing and settlement between three banks: no money is lost, every transfer is posted once, and the history is strictly serializable',

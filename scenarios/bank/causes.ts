@@ -18,6 +18,7 @@ import type { TwoPhaseMessage } from 'seedbed/protocols/two-phase-commit'
  */
 export const postedAsAsked: Check = {
   name: 'posted-as-asked',
+  kind: 'guarantee',
   needsClients: true,
   monitor: ({ nodes }) => ({
     end({ history }) {
@@ -75,6 +76,7 @@ const describe = ({ amount, from, to }: Posting): string =>
  */
 export const refusedOnlyForCause: Check = {
   name: 'refused-only-for-cause',
+  kind: 'conformance',
   monitor: ({ nodes }) => {
     /** By node: its undecided work after its last event. */
     const standing = new Map<string, ReadonlyMap<string, LedgerWork>>()
@@ -155,6 +157,7 @@ interface Undecided {
 /** Checks that the clearing house aborts a transaction only if a bank refuses or does not answer, or after a restart. */
 export const abortedOnlyForCause: Check = {
   name: 'aborted-only-for-cause',
+  kind: 'conformance',
   monitor({ nodes }) {
     const [house] = nodes
     const undecided = new Map<string, Undecided>()

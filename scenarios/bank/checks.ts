@@ -15,10 +15,12 @@ import {
   TOTAL,
 } from './ledgers.js'
 import type { BankInput } from './operations.js'
+import { guarantee } from '../../protocols/common/kinds.js'
 
 /** Checks that the sum of all accounts stays the same, in every audit and at the end, and that no account is overdrawn. */
 export const moneyConserved: Check = {
   name: 'money-conserved',
+  kind: 'guarantee',
   monitor: (run) => ({
     wrote(node) {
       const ledgers = ledgersOn(node)
@@ -65,6 +67,7 @@ export const moneyConserved: Check = {
  */
 export const postedExactlyOnce: Check = {
   name: 'posted-exactly-once',
+  kind: 'guarantee',
   monitor: (run) => {
     const looked = new WeakMap<Ledgers, number>()
     return {
@@ -109,6 +112,7 @@ export const postedExactlyOnce: Check = {
  */
 export const settledOnce: Check = {
   name: 'settled-once',
+  kind: 'guarantee',
   monitor: (run) => {
     const nets = new WeakMap<Ledgers, { readonly settled: number; readonly net: Net }>()
     /**
@@ -161,6 +165,7 @@ export const settledOnce: Check = {
  */
 export const strictlySerializable: Check = {
   name: 'strictly-serializable',
+  kind: 'guarantee',
   monitor: () => ({
     end({ history }) {
       const result = checkListAppend(history as readonly BankOperation[], { level: 'strict-serializable' })
@@ -176,10 +181,12 @@ export const strictlySerializable: Check = {
 }
 
 const done = (name: string, f: BankInput['f']): Sometimes =>
-  sometimes(name, () => ({
-    end: ({ history }) =>
-      (history as readonly BankOperation[]).some(({ input, outcome }) => input.f === f && outcome === 'ok'),
-  }))
+  guarantee(
+    sometimes(name, () => ({
+      end: ({ history }) =>
+        (history as readonly BankOperation[]).some(({ input, outcome }) => input.f === f && outcome === 'ok'),
+    })),
+  )
 
 /** States that a campaign must reach. */
 export const bankSometimes: readonly Sometimes[] = [

@@ -3,6 +3,7 @@ import { leadsToRecord, recordedOnce } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
 import type { Look } from './dashboard.js'
 import { type Reading, type Shown, type Taken, WINDOW } from './ingest.js'
+import { guarantee } from '../../protocols/common/kinds.js'
 
 type Looked = Operation<Look, Shown>
 
@@ -43,22 +44,27 @@ function shown(name: string, judge: (now: Shown, before: Shown | undefined) => s
 }
 
 /** Checks that a dashboard does not return to an older reading. */
-export const latestIsNewest = shown('latest-is-newest', ({ latest }, before) =>
-  (latest ?? 0) < (before?.latest ?? 0)
-    ? `the latest reading was from ${before?.latest} ms, and then from ${latest} ms`
-    : undefined,
+export const latestIsNewest = guarantee(
+  shown('latest-is-newest', ({ latest }, before) =>
+    (latest ?? 0) < (before?.latest ?? 0)
+      ? `the latest reading was from ${before?.latest} ms, and then from ${latest} ms`
+      : undefined,
+  ),
 )
 
 /** Checks that the total consumption never falls, also when a meter restarts from zero. */
-export const usageNeverFalls = shown('usage-never-falls', ({ used }, before) =>
-  used < (before?.used ?? 0)
-    ? `the total consumption was ${before?.used} Wh, and then ${used} Wh`
-    : undefined,
+export const usageNeverFalls = guarantee(
+  shown('usage-never-falls', ({ used }, before) =>
+    used < (before?.used ?? 0)
+      ? `the total consumption was ${before?.used} Wh, and then ${used} Wh`
+      : undefined,
+  ),
 )
 
 /** Checks that dashboards show the sum of the readings kept at that time, also after a meter has restarted from zero. */
 export const useAddsUp: Check = {
   name: 'use-adds-up',
+  kind: 'guarantee',
   needsClients: true,
   monitor: ({ nodes }) => ({
     end({ history }) {
@@ -101,10 +107,12 @@ function usesOf(readings: readonly Taken[]): Set<number> {
 }
 
 /** Checks that dashboards show no recent consumption for a device that is not heard from. */
-export const silenceIsNotZero = shown('silence-is-not-zero', ({ latest, lately, now }) =>
-  lately !== null && now - (latest ?? 0) > WINDOW
-    ? `a recent consumption of ${lately} Wh is shown, but the latest reading is ${now - (latest ?? 0)} ms old`
-    : undefined,
+export const silenceIsNotZero = guarantee(
+  shown('silence-is-not-zero', ({ latest, lately, now }) =>
+    lately !== null && now - (latest ?? 0) > WINDOW
+      ? `a recent consumption of ${lately} Wh is shown, but the latest reading is ${now - (latest ?? 0)} ms old`
+      : undefined,
+  ),
 )
 
 const taken = (name: string, is: (reading: Taken, before: readonly Taken[]) => boolean): Sometimes =>

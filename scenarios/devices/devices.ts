@@ -1,4 +1,4 @@
-import { everyFaultBut, nemesis, recovers, scenario, seconds, services, uniform } from 'seedbed'
+import { everyFaultBut, nemesis, recovers, seconds, services, uniform } from 'seedbed'
 import {
   devicesSometimes,
   latestIsNewest,
@@ -10,9 +10,10 @@ import {
 import { meterDevice } from './device.js'
 import { Dashboard, looks, devices as meters } from './dashboard.js'
 import { ingestServer } from './ingest.js'
+import { ownScenario } from '../../protocols/common/own-scenario.js'
 
 /** Meters that are often disconnected. Dashboards must not show invented values. @public */
-export const devices = scenario({
+export const devices = ownScenario({
   name: 'devices',
   summary: 'the readings of meters arrive late, twice or never, and the numbers still add up',
   parameters: { clients: 3, looks: 30, seconds: 8 },

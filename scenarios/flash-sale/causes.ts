@@ -4,6 +4,7 @@ import { type PaymentNotice } from './payment-provider.js'
 import { LIMIT, type OrderState, type SaleCart, type SaleOrder } from './stock.js'
 import type { StockEntry } from './stock.js'
 import { ofAnswers } from '../../protocols/common/answers.js'
+import { conformance, guarantee } from '../../protocols/common/kinds.js'
 
 /** Checks the entries that the stock writes. Each function receives the book as it was before the entry. */
 interface StockJudge {
@@ -99,28 +100,30 @@ class StockBook {
 
 /** Checks that an order is refused only if no piece is left or the customer has reached the limit. */
 export const refusedOnlyForCause = (pieces: number): Check =>
-  ofStock('refused-only-for-cause', () => {
-    const left = (book: StockBook): string | undefined =>
-      book.taken() < pieces ? `${pieces - book.taken()} of ${pieces} pieces were left` : undefined
-    const allowed = (book: StockBook, customer: string): string | undefined =>
-      book.taken(customer) < LIMIT
-        ? `${customer} had ${book.taken(customer)} of ${LIMIT} allowed pieces`
-        : undefined
-    return {
-      entry(entry, book) {
-        if (!('cart' in entry)) return undefined
-        const { f, order, customer } = entry
-        const wrong =
-          f === 'sold-out' ? left(book) : f === 'limit-reached' ? allowed(book, customer) : undefined
-        return wrong && `${order} was refused as "${f}", although ${wrong}`
-      },
-      refund(order, book) {
-        const wrong = left(book)
-        const mayHave = wrong && allowed(book, book.orders.get(order)!.customer)
-        return mayHave && `the late payment for ${order} was refunded, although ${wrong} and ${mayHave}`
-      },
-    }
-  })
+  guarantee(
+    ofStock('refused-only-for-cause', () => {
+      const left = (book: StockBook): string | undefined =>
+        book.taken() < pieces ? `${pieces - book.taken()} of ${pieces} pieces were left` : undefined
+      const allowed = (book: StockBook, customer: string): string | undefined =>
+        book.taken(customer) < LIMIT
+          ? `${customer} had ${book.taken(customer)} of ${LIMIT} allowed pieces`
+          : undefined
+      return {
+        entry(entry, book) {
+          if (!('cart' in entry)) return undefined
+          const { f, order, customer } = entry
+          const wrong =
+            f === 'sold-out' ? left(book) : f === 'limit-reached' ? allowed(book, customer) : undefined
+          return wrong && `${order} was refused as "${f}", although ${wrong}`
+        },
+        refund(order, book) {
+          const wrong = left(book)
+          const mayHave = wrong && allowed(book, book.orders.get(order)!.customer)
+          return mayHave && `the late payment for ${order} was refunded, although ${wrong} and ${mayHave}`
+        },
+      }
+    }),
+  )
 
 /** The rate of the slowest clock that a fault can cause. */
 const SLOWEST = 0.7
@@ -130,65 +133,68 @@ const NOTICED_AFTER = 500
 
 /** Checks that an unpaid reservation ends when it expires or when its payment is declined, and not before. */
 export const reservationsLast = (hold: number): Check =>
-  ofStock('reservations-last', (run) => {
-    /** The monotonic time at which the stock was first active after the end of a reservation, ms. */
-    const overdue = new Map<BookedOrder, number>()
-    /** The reservations that the last event has released. A slow disk makes an event last, so they are judged when the next one begins. */
-    let released: { readonly reserved: BookedOrder; readonly at: number }[] = []
-    const tooShort = (reserved: BookedOrder, node: NodeView): string | undefined => {
-      const isSameClock = reserved.incarnation === node.incarnation
-      const lasted = isSameClock ? node.monotonic!() - reserved.since : run.now() - reserved.at
-      return lasted < (isSameClock ? hold : hold * SLOWEST) - 1
-        ? `the reservation of ${reserved.order} had ended after ${lasted.toFixed(0)} ms; it lasts ${hold} ms`
-        : undefined
-    }
-    return {
-      entry({ f, order }, { orders }) {
-        const reserved = orders.get(order)
-        if (f === 'released' && reserved?.f === 'reserved' && paymentOf(run, order) !== 'declined')
-          released.push({ reserved, at: run.now() })
-        return undefined
-      },
-      holds({ orders }, node) {
-        const due = released.filter(({ at }) => at < run.now())
-        released = released.slice(due.length)
-        const early = due.map(({ reserved }) => tooShort(reserved, node)).find(Boolean)
-        if (early !== undefined) return early
-        const now = node.monotonic!()
-        for (const order of orders.values()) {
-          if (order.f !== 'reserved' || order.incarnation !== node.incarnation || now - order.since <= hold)
-            continue
-          const first = overdue.get(order) ?? now
-          overdue.set(order, first)
-          if (now - first > NOTICED_AFTER)
-            return `the reservation of ${order.order} has lasted ${(now - order.since).toFixed(0)} ms; it ends after ${hold} ms`
-        }
-        return undefined
-      },
-    }
-  })
+  conformance(
+    ofStock('reservations-last', (run) => {
+      /** The monotonic time at which the stock was first active after the end of a reservation, ms. */
+      const overdue = new Map<BookedOrder, number>()
+      /** The reservations that the last event has released. A slow disk makes an event last, so they are judged when the next one begins. */
+      let released: { readonly reserved: BookedOrder; readonly at: number }[] = []
+      const tooShort = (reserved: BookedOrder, node: NodeView): string | undefined => {
+        const isSameClock = reserved.incarnation === node.incarnation
+        const lasted = isSameClock ? node.monotonic!() - reserved.since : run.now() - reserved.at
+        return lasted < (isSameClock ? hold : hold * SLOWEST) - 1
+          ? `the reservation of ${reserved.order} had ended after ${lasted.toFixed(0)} ms; it lasts ${hold} ms`
+          : undefined
+      }
+      return {
+        entry({ f, order }, { orders }) {
+          const reserved = orders.get(order)
+          if (f === 'released' && reserved?.f === 'reserved' && paymentOf(run, order) !== 'declined')
+            released.push({ reserved, at: run.now() })
+          return undefined
+        },
+        holds({ orders }, node) {
+          const due = released.filter(({ at }) => at < run.now())
+          released = released.slice(due.length)
+          const early = due.map(({ reserved }) => tooShort(reserved, node)).find(Boolean)
+          if (early !== undefined) return early
+          const now = node.monotonic!()
+          for (const order of orders.values()) {
+            if (order.f !== 'reserved' || order.incarnation !== node.incarnation || now - order.since <= hold)
+              continue
+            const first = overdue.get(order) ?? now
+            overdue.set(order, first)
+            if (now - first > NOTICED_AFTER)
+              return `the reservation of ${order.order} has lasted ${(now - order.since).toFixed(0)} ms; it ends after ${hold} ms`
+          }
+          return undefined
+        },
+      }
+    }),
+  )
 
 /** Checks that a piece is sold, and money is refunded, only if the order was paid. */
-export const soldOnlyIfPaid: Check = ofStock('sold-only-if-paid', (run) => {
-  const unpaid = (order: string, what: string): string | undefined => {
-    const payment = paymentOf(run, order)
-    return payment === 'paid'
-      ? undefined
-      : `${order} was ${what}, although its payment was ${payment ?? 'never made'}`
-  }
-  return {
-    entry: ({ f, order }) => (f === 'sold' || f === 'sold-late' ? unpaid(order, 'sold') : undefined),
-    refund: (order) => unpaid(order, 'refunded'),
-  }
-})
+export const soldOnlyIfPaid: Check = guarantee(
+  ofStock('sold-only-if-paid', (run) => {
+    const unpaid = (order: string, what: string): string | undefined => {
+      const payment = paymentOf(run, order)
+      return payment === 'paid'
+        ? undefined
+        : `${order} was ${what}, although its payment was ${payment ?? 'never made'}`
+    }
+    return {
+      entry: ({ f, order }) => (f === 'sold' || f === 'sold-late' ? unpaid(order, 'sold') : undefined),
+      refund: (order) => unpaid(order, 'refunded'),
+    }
+  }),
+)
 
 /**
  * Checks that confirmations come after the change: the stock frees a piece before it confirms a declined payment, and a front end
  * confirms only orders that are paid.
  */
-export const confirmedWhenDone: Check = ofAnswers<PaymentNotice & SaleCart, OrderState>(
-  'confirmed-when-done',
-  (run) => {
+export const confirmedWhenDone: Check = conformance(
+  ofAnswers<PaymentNotice & SaleCart, OrderState>('confirmed-when-done', (run) => {
     const stock = run.nodes.find(({ id }) => id === 'stock')!
     return ({ service, method, input, result }) => {
       if (!result.ok) return undefined
@@ -206,7 +212,7 @@ export const confirmedWhenDone: Check = ofAnswers<PaymentNotice & SaleCart, Orde
       }
       return undefined
     }
-  },
+  }),
 )
 
 /** Returns the result of the payment for an order, from the disk of the payment provider. */

@@ -1,14 +1,4 @@
-import {
-  at,
-  everyFaultBut,
-  nemesis,
-  type Nemesis,
-  recovers,
-  scenario,
-  seconds,
-  services,
-  uniform,
-} from 'seedbed'
+import { at, everyFaultBut, nemesis, type Nemesis, recovers, seconds, services, uniform } from 'seedbed'
 import { confirmedWhenDone, refusedOnlyForCause, reservationsLast, soldOnlyIfPaid } from './causes.js'
 import {
   chargedOnce,
@@ -25,6 +15,7 @@ import { rush, SaleCustomer } from './customer.js'
 import { paymentServer } from './payment-provider.js'
 import { stockServer } from './stock.js'
 import { fronts, frontServer } from './store-front.js'
+import { ownScenario } from '../../protocols/common/own-scenario.js'
 
 /**
  * Drops the messages of the stock to the payment provider during the rush, and restarts the stock several times. The provider then
@@ -40,7 +31,7 @@ const noticesAfterRestarts: Nemesis = ({ random, duration }) => {
 }
 
 /** A sale with many customers and few pieces. Each piece is reserved for a short time until it is paid. @public */
-export const flashSale = scenario({
+export const flashSale = ownScenario({
   name: 'flash-sale',
   summary: 'many customers want a few pieces; reservations expire, and payments arrive late',
   parameters: { clients: 30, carts: 3, pieces: 30, hold: 300, seconds: 3 },

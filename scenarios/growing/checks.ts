@@ -5,6 +5,7 @@ import type { ClientReply, ClientRequest } from 'seedbed/protocols/replicated-lo
 import type { RetryNote } from 'seedbed/protocols/retry'
 import type { Result, ServiceRequest } from 'seedbed/protocols/service'
 import { type Look, type Order, shops } from './shop.js'
+import { guarantee } from '../../protocols/common/kinds.js'
 
 type Asked = Operation<Order | Look, readonly string[]>
 type Ordered = Operation<Order, readonly string[]>
@@ -61,48 +62,56 @@ function missing(
 const LOST_AFTER = 3_000
 
 /** Checks that confirmed orders are never lost. */
-export const ordersKept = customersMeet('orders-kept', (history) => {
-  const lost = missing(history, (age) => age >= LOST_AFTER)
-  if (lost === undefined) return undefined
-  const [{ input, completed }, look] = lost
-  return {
-    message: `${input.name} was confirmed at ${completed} ms, and is gone when ${customerOf(look)} looks at ${look.invoked} ms`,
-    operations: lost,
-  }
-})
+export const ordersKept = guarantee(
+  customersMeet('orders-kept', (history) => {
+    const lost = missing(history, (age) => age >= LOST_AFTER)
+    if (lost === undefined) return undefined
+    const [{ input, completed }, look] = lost
+    return {
+      message: `${input.name} was confirmed at ${completed} ms, and is gone when ${customerOf(look)} looks at ${look.invoked} ms`,
+      operations: lost,
+    }
+  }),
+)
 
 /** Checks that each order gets an answer. */
-export const ordersAnswered = customersMeet('orders-answered', (history) => {
-  const left = history.find(({ input, outcome }) => input.f === 'order' && outcome === 'info')
-  if (left === undefined) return undefined
-  const { item } = left.input
-  return { message: `${customerOf(left)} ordered ${item}, but got no answer`, operations: [left] }
-})
+export const ordersAnswered = guarantee(
+  customersMeet('orders-answered', (history) => {
+    const left = history.find(({ input, outcome }) => input.f === 'order' && outcome === 'info')
+    if (left === undefined) return undefined
+    const { item } = left.input
+    return { message: `${customerOf(left)} ordered ${item}, but got no answer`, operations: [left] }
+  }),
+)
 
 /** Checks that no order appears twice. */
-export const ordersOnce = customersMeet('orders-once', (history) => {
-  for (const looked of history.filter(isLook)) {
-    const twice = looked.output!.find((name, n, all) => all.indexOf(name) !== n)
-    if (twice === undefined) continue
-    const ordered = history.filter(({ input }) => input.f === 'order' && input.name === twice)
-    return { message: `${twice} appears twice`, operations: [...ordered, looked] }
-  }
-  return undefined
-})
+export const ordersOnce = guarantee(
+  customersMeet('orders-once', (history) => {
+    for (const looked of history.filter(isLook)) {
+      const twice = looked.output!.find((name, n, all) => all.indexOf(name) !== n)
+      if (twice === undefined) continue
+      const ordered = history.filter(({ input }) => input.f === 'order' && input.name === twice)
+      return { message: `${twice} appears twice`, operations: [...ordered, looked] }
+    }
+    return undefined
+  }),
+)
 
 /** The longest accepted wait, ms. */
 const PATIENCE = 3_000
 
 /** Checks that no customer waits too long. */
-export const nobodyWaitsLong = customersMeet('nobody-waits-long', (history) => {
-  const late = history.find(({ invoked, completed = invoked }) => completed - invoked > PATIENCE)
-  return (
-    late && {
-      message: `${customerOf(late)} waited for ${late.completed! - late.invoked} ms`,
-      operations: [late],
-    }
-  )
-})
+export const nobodyWaitsLong = guarantee(
+  customersMeet('nobody-waits-long', (history) => {
+    const late = history.find(({ invoked, completed = invoked }) => completed - invoked > PATIENCE)
+    return (
+      late && {
+        message: `${customerOf(late)} waited for ${late.completed! - late.invoked} ms`,
+        operations: [late],
+      }
+    )
+  }),
+)
 
 /** How long a server may be down before the balancer must know it, ms. */
 const NOTICED_AFTER = 500
@@ -110,6 +119,7 @@ const NOTICED_AFTER = 500
 /** Checks that the balancer sends no requests of customers to a server that is down. Health checks are allowed. */
 export const deadGetNothing: Check = {
   name: 'dead-servers-get-nothing',
+  kind: 'conformance',
   monitor(run) {
     const downSince = new Map<string, number>()
     return {
@@ -157,6 +167,7 @@ function answerKey({ kind, call, body }: MessageView): string | undefined {
 /** Checks that shops read lists from the store when orders have changed them, and rarely otherwise. */
 export const storeIsSpared: Check = {
   name: 'store-is-spared',
+  kind: 'conformance',
   needsClients: true,
   monitor(run) {
     const looks = new Set<string>()
@@ -189,15 +200,17 @@ export const storeIsSpared: Check = {
 const NEWS = 100
 
 /** Checks that a list shows all orders that were confirmed before, except lost ones. */
-export const listsAreNew = customersMeet('lists-are-new', (history) => {
-  const late = missing(history, (age, comesLater) => age >= NEWS && comesLater)
-  if (late === undefined) return undefined
-  const [{ input, completed }, look] = late
-  return {
-    message: `${input.name} was confirmed at ${completed} ms; ${customerOf(look)} looks at ${look.invoked} ms, but the list does not show it`,
-    operations: late,
-  }
-})
+export const listsAreNew = guarantee(
+  customersMeet('lists-are-new', (history) => {
+    const late = missing(history, (age, comesLater) => age >= NEWS && comesLater)
+    if (late === undefined) return undefined
+    const [{ input, completed }, look] = late
+    return {
+      message: `${input.name} was confirmed at ${completed} ms; ${customerOf(look)} looks at ${look.invoked} ms, but the list does not show it`,
+      operations: late,
+    }
+  }),
+)
 
 export const askedAgain = sometimes('a customer who asks again', () => ({
   kinds: ['retry'],

@@ -7,7 +7,6 @@ import {
   onlyFaults,
   type ProcessFactory,
   recovers,
-  scenario,
   seconds,
   services,
   uniform,
@@ -37,6 +36,7 @@ import {
 } from './checks.js'
 import { Customer, customers, PatientCustomer } from './customer.js'
 import { OrderBookOfNames, Shop, shops, ShopWithDisk, ShopWithNames, stores } from './shop.js'
+import { ownScenario } from '../../protocols/common/own-scenario.js'
 
 /** The time until a failed machine is repaired, ms. */
 const REPAIR = 4_000
@@ -145,7 +145,7 @@ const checksAt = (step: number) =>
  * accident, which the next one prevents.
  * @public
  */
-export const growing = scenario({
+export const growing = ownScenario({
   name: 'growing',
   summary:
     'a shop grows in ten steps; each has an accident that the next one prevents (expected; --set step=1 shows the first)',

@@ -6,10 +6,12 @@ import { countAlone, type Counts, parts, type WordCount } from './word-count.js'
 import { settles } from 'seedbed/protocols/journal'
 import { ofAnswers } from '../../protocols/common/answers.js'
 import type { Task } from './master.js'
+import { conformance, guarantee } from '../../protocols/common/kinds.js'
 
 /** Checks that the result of each job is the one that a single computer which never fails would count. */
 export const asCountedAlone: Check = {
   name: 'as-counted-alone',
+  kind: 'guarantee',
   needsClients: true,
   monitor: () => ({
     end({ history }) {
@@ -35,6 +37,7 @@ const sorted = (counts: Counts): [string, number][] =>
 export const oneAttemptCounts: Check = {
   ...recordedOnce<{ readonly to?: string }>('files', ({ to }) => to),
   name: 'one-attempt-counts',
+  kind: 'conformance',
 }
 
 /** A worker's report about a task. */
@@ -52,37 +55,41 @@ const ofMaster = (name: string, begin: Parameters<typeof ofAnswers<Done | null, 
   ofAnswers<Done | null, Task | null>(name, begin)
 
 /** Checks that a finished task is not given out again, unless its worker has lost the output. Only map tasks can lose it. */
-export const reducedOnceAndForAll: Check = ofMaster('reduced-once-and-for-all', () => {
-  const done = new Set<string>()
-  return ({ method, input, result }) => {
-    if (!result.ok) return undefined
-    if (method === 'mapped') done.add(nameOf('map', input!))
-    if (method === 'reduced') done.add(nameOf('reduce', input!))
-    if (method === 'lost') done.delete(nameOf('map', input!))
-    const task = method === 'take' ? result.value : null
-    if (task === null || !done.has(nameOf(task.kind, task))) return undefined
-    return `${nameOf(task.kind, task)} was given out again although it is done`
-  }
-})
+export const reducedOnceAndForAll: Check = conformance(
+  ofMaster('reduced-once-and-for-all', () => {
+    const done = new Set<string>()
+    return ({ method, input, result }) => {
+      if (!result.ok) return undefined
+      if (method === 'mapped') done.add(nameOf('map', input!))
+      if (method === 'reduced') done.add(nameOf('reduce', input!))
+      if (method === 'lost') done.delete(nameOf('map', input!))
+      const task = method === 'take' ? result.value : null
+      if (task === null || !done.has(nameOf(task.kind, task))) return undefined
+      return `${nameOf(task.kind, task)} was given out again although it is done`
+    }
+  }),
+)
 
 /** The shortest time after which a second worker may get a task, ms. */
 const SOONEST = 100
 
 /** Checks that a second worker gets a task only if the first one takes long. */
-export const secondWorkerOnlyForCause: Check = ofMaster('second-worker-only-for-cause', (run) => {
-  const given = new Map<string, { readonly at: number; readonly incarnation: number }>()
-  const master = run.nodes.find(({ id }) => id === 'master')!
-  return ({ method, input, result }) => {
-    if (result.ok && method === 'lost') given.delete(nameOf('map', input!))
-    if (!result.ok || method !== 'take' || result.value === null) return undefined
-    const [task, at, { incarnation }] = [nameOf(result.value.kind, result.value), run.now(), master]
-    const before = given.get(task)
-    given.set(task, { at, incarnation })
-    return before !== undefined && before.incarnation === incarnation && at - before.at < SOONEST
-      ? `${task} was given to a second worker after ${(at - before.at).toFixed(0)} ms`
-      : undefined
-  }
-})
+export const secondWorkerOnlyForCause: Check = conformance(
+  ofMaster('second-worker-only-for-cause', (run) => {
+    const given = new Map<string, { readonly at: number; readonly incarnation: number }>()
+    const master = run.nodes.find(({ id }) => id === 'master')!
+    return ({ method, input, result }) => {
+      if (result.ok && method === 'lost') given.delete(nameOf('map', input!))
+      if (!result.ok || method !== 'take' || result.value === null) return undefined
+      const [task, at, { incarnation }] = [nameOf(result.value.kind, result.value), run.now(), master]
+      const before = given.get(task)
+      given.set(task, { at, incarnation })
+      return before !== undefined && before.incarnation === incarnation && at - before.at < SOONEST
+        ? `${task} was given to a second worker after ${(at - before.at).toFixed(0)} ms`
+        : undefined
+    }
+  }),
+)
 
 /** A worker starves if it gets no task in 80 requests while others get 50. */
 const OTHERS = 50
@@ -90,40 +97,44 @@ const OTHERS = 50
 const ATTEMPTS = 80
 
 /** Checks that each worker that asks for tasks gets some. */
-export const everyWorkerGetsTasks: Check = ofMaster('every-worker-gets-tasks', () => {
-  /** By worker: the tasks that others got since its last one, and its requests since then. */
-  const waiting = new Map<NodeId, { others: number; asked: number }>()
-  return ({ caller, method, result }) => {
-    if (!result.ok || method !== 'take') return undefined
-    if (result.value !== null) {
-      for (const one of waiting.values()) one.others++
-      waiting.set(caller, { others: 0, asked: 0 })
-      return undefined
+export const everyWorkerGetsTasks: Check = conformance(
+  ofMaster('every-worker-gets-tasks', () => {
+    /** By worker: the tasks that others got since its last one, and its requests since then. */
+    const waiting = new Map<NodeId, { others: number; asked: number }>()
+    return ({ caller, method, result }) => {
+      if (!result.ok || method !== 'take') return undefined
+      if (result.value !== null) {
+        for (const one of waiting.values()) one.others++
+        waiting.set(caller, { others: 0, asked: 0 })
+        return undefined
+      }
+      const own = waiting.get(caller) ?? { others: 0, asked: 0 }
+      waiting.set(caller, own)
+      own.asked++
+      return own.others > OTHERS && own.asked > ATTEMPTS
+        ? `${caller} got no task in ${own.asked} requests, while others got ${own.others}`
+        : undefined
     }
-    const own = waiting.get(caller) ?? { others: 0, asked: 0 }
-    waiting.set(caller, own)
-    own.asked++
-    return own.others > OTHERS && own.asked > ATTEMPTS
-      ? `${caller} got no task in ${own.asked} requests, while others got ${own.others}`
-      : undefined
-  }
-})
+  }),
+)
 
 /** Checks that each job that the master accepted is done in the end, even if no client waits for it any more. */
 export const everyJobGetsDone = (within: number): Check =>
-  settles('every-job-gets-done', { within }, (nodes) => {
-    const master = nodes.find(({ id }) => id === 'master')
-    const entries = master?.readDisk<{ readonly f: string } & Done>('jobs') ?? []
-    const reduced = new Set(
-      entries.flatMap((entry) => (entry.f === 'reduced' ? [nameOf('reduce', entry)] : [])),
-    )
-    for (const { f, job } of entries)
-      for (const number of f === 'job' ? parts : []) {
-        const task = nameOf('reduce', { job, number })
-        if (!reduced.has(task)) return `${task} is not done`
-      }
-    return undefined
-  })
+  guarantee(
+    settles('every-job-gets-done', { within }, (nodes) => {
+      const master = nodes.find(({ id }) => id === 'master')
+      const entries = master?.readDisk<{ readonly f: string } & Done>('jobs') ?? []
+      const reduced = new Set(
+        entries.flatMap((entry) => (entry.f === 'reduced' ? [nameOf('reduce', entry)] : [])),
+      )
+      for (const { f, job } of entries)
+        for (const number of f === 'job' ? parts : []) {
+          const task = nameOf('reduce', { job, number })
+          if (!reduced.has(task)) return `${task} is not done`
+        }
+      return undefined
+    }),
+  )
 
 interface TaskNote {
   readonly job: string

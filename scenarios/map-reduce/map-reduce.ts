@@ -1,4 +1,4 @@
-import { everyFaultBut, nemesis, recovers, scenario, seconds, services, uniform } from 'seedbed'
+import { everyFaultBut, nemesis, recovers, seconds, services, uniform } from 'seedbed'
 import {
   asCountedAlone,
   everyJobGetsDone,
@@ -12,9 +12,10 @@ import { masterServer } from './master.js'
 import { Reader, texts } from './reader.js'
 import { storageServer } from './storage.js'
 import { workerServer } from './worker.js'
+import { ownScenario } from '../../protocols/common/own-scenario.js'
 
 /** Counts words on four workers. Each of them may fail, or repeat the task of another one. @public */
-export const mapReduce = scenario({
+export const mapReduce = ownScenario({
   name: 'map-reduce',
   summary:
     'workers that crash or are slow count words: the result equals that of one computer that never fails',

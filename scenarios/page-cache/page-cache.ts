@@ -1,4 +1,4 @@
-import { everyFaultBut, nemesis, recovers, scenario, seconds, services, uniform } from 'seedbed'
+import { everyFaultBut, nemesis, recovers, seconds, services, uniform } from 'seedbed'
 import { cacheSometimes, lateFill, staleAnswer } from 'seedbed/protocols/cache'
 import {
   ageWithinLifetime,
@@ -17,9 +17,10 @@ import { edges, edgeServer, shield } from './edge.js'
 import { siteServer } from './site.js'
 import { Visitor, visits } from './visitor.js'
 import { EverythingStore, PageStore } from './page-store.js'
+import { ownScenario } from '../../protocols/common/own-scenario.js'
 
 /** Caches in front of a web site that logs users in. @public */
-export const pageCache = scenario({
+export const pageCache = ownScenario({
   name: 'page-cache',
   summary:
     'caches in front of a web site: users never receive private pages of others, or an old page after a purge',
@@ -79,7 +80,7 @@ const rules = {
  * pages of 34,000 users may have been shown to others. (Valve, "Update on Christmas Issues", 30 December 2015.)
  * @public
  */
-export const pageCacheNewRule = scenario({
+export const pageCacheNewRule = ownScenario({
   name: 'page-cache-new-rule',
   summary:
     'caches protect a web site that is under attack (--set rule=everything shows users the pages of others)',

@@ -19,6 +19,7 @@ function whereabouts(history: readonly Carried[]): Map<string, string> {
 /** Checks that in the end the tracking service reports each parcel where its courier left it. */
 export const parcelsWhereTheyAre: Check = {
   name: 'parcels-where-they-are',
+  kind: 'guarantee',
   monitor: (run) => ({
     end({ history, recovery }) {
       const tracking = run.nodes.find(({ process }) => process instanceof Tracking)?.process as
@@ -45,6 +46,7 @@ export const parcelsWhereTheyAre: Check = {
  */
 export const statusGoesForward: Check = {
   name: 'status-goes-forward',
+  kind: 'guarantee',
   monitor: () => ({
     end({ history }) {
       const seen = new Map<string, { readonly scan: Scan; readonly operation: Carried }>()
@@ -76,6 +78,7 @@ export const noticesAreSent = (within: number): Check =>
 /** Checks that there is a notice for the last scan of each parcel. */
 export const lastChangeIsTold: Check = {
   name: 'last-change-is-told',
+  kind: 'guarantee',
   monitor: ({ nodes }) => ({
     end({ history, recovery }) {
       const tracking = nodes.find(({ id }) => id === 'tracking')!

@@ -1,4 +1,4 @@
-import { everyFaultBut, nemesis, recovers, scenario, seconds, services, uniform } from 'seedbed'
+import { everyFaultBut, nemesis, recovers, seconds, services, uniform } from 'seedbed'
 import {
   lastChangeIsTold,
   noticesAreSent,
@@ -12,9 +12,10 @@ import { Courier, rounds, terminals } from './courier.js'
 import { trackingServer } from './tracking.js'
 import { terminalServer } from './terminal.js'
 import { mailServer } from './mailer.js'
+import { ownScenario } from '../../protocols/common/own-scenario.js'
 
 /** Parcels that are scanned at terminals which are often disconnected. @public */
-export const parcels = scenario({
+export const parcels = ownScenario({
   name: 'parcels',
   summary: 'parcels are scanned at terminals, and scans arrive late, twice and in any order',
   parameters: { clients: 4, parcels: 5, seconds: 8 },

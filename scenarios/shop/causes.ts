@@ -12,6 +12,7 @@ import { at, type CartRequest, type Checkout, prices } from './order.js'
  */
 export const refusedForWant = (stock: Goods): Check => ({
   name: 'refused-for-want',
+  kind: 'guarantee',
   monitor(run) {
     const shelves = inventoryOf(run)
     const payments = paymentsOf(run.nodes)
@@ -116,6 +117,7 @@ function wantedBy(body: Request): { readonly order: string; readonly wants: Good
  */
 export const orderedAsAsked: Check = {
   name: 'ordered-as-asked',
+  kind: 'guarantee',
   needsClients: true,
   monitor(run) {
     const carts = new Map<string, CartOfCustomer>()

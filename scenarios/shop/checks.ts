@@ -5,30 +5,31 @@ import type { FenceRecord } from 'seedbed/protocols/tcc'
 import type { Goods } from './goods.js'
 import { bookOf, inventoryOf, paymentsOf } from './lines.js'
 import { at, HOT } from './order.js'
+import { guarantee } from '../../protocols/common/kinds.js'
 
 const isUp = (nodes: readonly NodeView[], service: keyof typeof at): boolean =>
   nodes.some(({ id, up }) => id === at[service] && up)
 
 /** Checks that no more pieces are sold or held than there were. */
 export function neverOversell(stock: Goods): Check {
-  return recordInvariant('never-oversell', (run) => {
-    const shelves = inventoryOf(run)
-    return (node) => {
-      if (node.id !== at.inventory || !node.up) return
-      const { sold } = shelves()
-      for (const item of Object.keys(sold))
-        if (sold[item] > stock[item])
-          return `${sold[item]} of ${item} are sold or reserved, but there were only ${stock[item]}`
-      return undefined
-    }
-  })
+  return guarantee(
+    recordInvariant('never-oversell', (run) => {
+      const shelves = inventoryOf(run)
+      return (node) => {
+        if (node.id !== at.inventory || !node.up) return
+        const { sold } = shelves()
+        for (const item of Object.keys(sold))
+          if (sold[item] > stock[item])
+            return `${sold[item]} of ${item} are sold or reserved, but there were only ${stock[item]}`
+        return undefined
+      }
+    }),
+  )
 }
 
 /** Checks that after the faults every charge has an order with the same sum in the book, and every order a charge. */
-export const neverChargeWithoutOrder: Check = settles(
-  'never-charge-without-order',
-  { within: 5_000 },
-  (nodes) => {
+export const neverChargeWithoutOrder: Check = guarantee(
+  settles('never-charge-without-order', { within: 5_000 }, (nodes) => {
     if (!isUp(nodes, 'payment') || !isUp(nodes, 'orders')) return undefined
     const charged = new Map<string, number>()
     for (const { order, status, wants } of paymentsOf(nodes)())
@@ -44,29 +45,32 @@ export const neverChargeWithoutOrder: Check = settles(
     for (const [order, sum] of charged)
       return `${sum} cents were charged for ${order}, which is not in the book`
     return undefined
-  },
+  }),
 )
 
 /** Checks that an order is charged once, however often the request is repeated. */
-export const chargedOnce: Check = recordInvariant('charged-once', (run) => {
-  const charges = new Map<string, number>()
-  const records = written<StepRecord>(run, 'records')
-  return (node) => {
-    if (node.id !== at.payment) return
-    const { entries, anew } = records.of(node)
-    if (anew) charges.clear()
-    for (const { saga, status } of entries) {
-      const count = (charges.get(saga) ?? 0) + (status === 'done' ? 1 : status === 'compensated' ? -1 : 0)
-      charges.set(saga, count)
-      if (count > 1) return `order ${saga} was charged ${count} times`
+export const chargedOnce: Check = guarantee(
+  recordInvariant('charged-once', (run) => {
+    const charges = new Map<string, number>()
+    const records = written<StepRecord>(run, 'records')
+    return (node) => {
+      if (node.id !== at.payment) return
+      const { entries, anew } = records.of(node)
+      if (anew) charges.clear()
+      for (const { saga, status } of entries) {
+        const count = (charges.get(saga) ?? 0) + (status === 'done' ? 1 : status === 'compensated' ? -1 : 0)
+        charges.set(saga, count)
+        if (count > 1) return `order ${saga} was charged ${count} times`
+      }
+      return undefined
     }
-    return undefined
-  }
-})
+  }),
+)
 
 /** Checks that the final state of an order matches the answer to its customer. */
 export const customersToldTheTruth: Check = {
   name: 'customers-told-the-truth',
+  kind: 'guarantee',
   monitor: (run) => {
     const answers = new Map<string, unknown>()
     return {

@@ -3,7 +3,6 @@ import {
   InputError,
   nemesis,
   recovers,
-  scenario,
   seconds,
   uniform,
   type Check,
@@ -35,6 +34,7 @@ import { Customer, shopping } from './customer.js'
 import { stock } from './order.js'
 import { at } from './order.js'
 import { sagaShop, tccShop } from './services.js'
+import { ownScenario } from '../../protocols/common/own-scenario.js'
 
 /** The servers and the additional checks of each protocol. */
 const protocols = {
@@ -49,7 +49,7 @@ const protocols = {
 } as const
 
 /** A shop with a cart, orders, payment and inventory, and a flash sale in the middle. @public */
-export const shop = scenario({
+export const shop = ownScenario({
   name: 'shop',
   summary:
     'a flash sale with cart, orders, payment and inventory: nothing is oversold, and no customer pays without an order',

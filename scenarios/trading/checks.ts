@@ -4,6 +4,7 @@ import { Book, exchangeOn, type BookedOrder } from './book.js'
 import { routers, type TapeEntry } from './exchange.js'
 import type { TraderInput } from './trader.js'
 import { noted } from '../../protocols/common/noted.js'
+import { guarantee } from '../../protocols/common/kinds.js'
 
 /** A judge of the tape. `refuse` gets each new entry, and `holds` is called after the new entries of a server. */
 export interface OfTape {
@@ -42,35 +43,39 @@ export function ofTape(name: string, { refuse, holds, told, ended }: OfTape): Ch
 }
 
 /** Checks that the best price trades first, and of equal prices the oldest order. */
-export const priceThenTime = ofTape('price-then-time', {
-  refuse(entry, { orders }) {
-    if (entry.f !== 'trade') return undefined
-    const waiting = orders.get(entry.waiting)!
-    if (entry.price !== waiting.price)
-      return `${waiting.order} traded at ${entry.price}, but its price was ${waiting.price}`
-    for (const other of orders.values())
-      if (
-        other.waits &&
-        other.side === waiting.side &&
-        other.order !== entry.incoming &&
-        isBefore(other, waiting)
-      )
-        return `${waiting.order} traded before ${other.order}, which offered ${other.price === waiting.price ? 'the same price earlier' : 'a better price'}`
-    return undefined
-  },
-})
+export const priceThenTime = guarantee(
+  ofTape('price-then-time', {
+    refuse(entry, { orders }) {
+      if (entry.f !== 'trade') return undefined
+      const waiting = orders.get(entry.waiting)!
+      if (entry.price !== waiting.price)
+        return `${waiting.order} traded at ${entry.price}, but its price was ${waiting.price}`
+      for (const other of orders.values())
+        if (
+          other.waits &&
+          other.side === waiting.side &&
+          other.order !== entry.incoming &&
+          isBefore(other, waiting)
+        )
+          return `${waiting.order} traded before ${other.order}, which offered ${other.price === waiting.price ? 'the same price earlier' : 'a better price'}`
+      return undefined
+    },
+  }),
+)
 
 function isBefore(a: BookedOrder, b: BookedOrder): boolean {
   return a.price === b.price ? a.number < b.number : a.side === 'buy' ? a.price > b.price : a.price < b.price
 }
 
 /** Checks that no buyer waits at a price at which a seller waits too. */
-export const bookNotCrossed = ofTape('book-not-crossed', {
-  holds(book) {
-    const [bid, ask] = [Math.max(...book.pricesOf('buy')), Math.min(...book.pricesOf('sell'))]
-    return bid < ask ? undefined : `a buyer waits at ${bid} while a seller waits at ${ask}`
-  },
-})
+export const bookNotCrossed = guarantee(
+  ofTape('book-not-crossed', {
+    holds(book) {
+      const [bid, ask] = [Math.max(...book.pricesOf('buy')), Math.min(...book.pricesOf('sell'))]
+      return bid < ask ? undefined : `a buyer waits at ${bid} while a seller waits at ${ask}`
+    },
+  }),
+)
 
 const tradedFor = ({ orders }: Book, investment: string): number => {
   let sum = 0
@@ -81,62 +86,70 @@ const tradedFor = ({ orders }: Book, investment: string): number => {
 /**
  * Checks that no order trades more than its size, and that the orders of an investment together trade no more than was wanted.
  */
-export const neverMoreThanOrdered = ofTape('never-more-than-ordered', {
-  refuse(entry, { orders }) {
-    if (entry.f === 'order' && orders.has(entry.order)) return `${entry.order} was accepted twice`
-    if (entry.f !== 'trade') return undefined
-    for (const name of [entry.waiting, entry.incoming]) {
-      const { traded, shares } = orders.get(name)!
-      if (traded + entry.shares > shares)
-        return `${name} was for ${shares} shares but has traded ${traded + entry.shares}`
-    }
-    return undefined
-  },
-  told({ input }, book) {
-    if (input.f !== 'invest') return undefined
-    const { name, side, shares } = input.investment
-    const traded = tradedFor(book, name)
-    return traded > shares
-      ? `${name} was to ${side} ${shares} shares, but ${input.router} has traded ${traded}`
-      : undefined
-  },
-})
+export const neverMoreThanOrdered = guarantee(
+  ofTape('never-more-than-ordered', {
+    refuse(entry, { orders }) {
+      if (entry.f === 'order' && orders.has(entry.order)) return `${entry.order} was accepted twice`
+      if (entry.f !== 'trade') return undefined
+      for (const name of [entry.waiting, entry.incoming]) {
+        const { traded, shares } = orders.get(name)!
+        if (traded + entry.shares > shares)
+          return `${name} was for ${shares} shares but has traded ${traded + entry.shares}`
+      }
+      return undefined
+    },
+    told({ input }, book) {
+      if (input.f !== 'invest') return undefined
+      const { name, side, shares } = input.investment
+      const traded = tradedFor(book, name)
+      return traded > shares
+        ? `${name} was to ${side} ${shares} shares, but ${input.router} has traded ${traded}`
+        : undefined
+    },
+  }),
+)
 
 /** Checks that the answers to traders are true and stay true. A cancelled order trades no more. */
-export const tradersToldTheTruth = ofTape('traders-told-the-truth', {
-  told({ input, outcome, output, process }, book) {
-    if (outcome !== 'ok' || input.f === 'order') return undefined
-    const name = input.f === 'invest' ? input.investment.name : input.order
-    const traded = input.f === 'invest' ? tradedFor(book, name) : (book.orders.get(name)?.traded ?? 0)
-    return output === traded
-      ? undefined
-      : `${process} received ${String(output)} as the number of traded shares of ${name}; it is ${traded}`
-  },
-})
+export const tradersToldTheTruth = guarantee(
+  ofTape('traders-told-the-truth', {
+    told({ input, outcome, output, process }, book) {
+      if (outcome !== 'ok' || input.f === 'order') return undefined
+      const name = input.f === 'invest' ? input.investment.name : input.order
+      const traded = input.f === 'invest' ? tradedFor(book, name) : (book.orders.get(name)?.traded ?? 0)
+      return output === traded
+        ? undefined
+        : `${process} received ${String(output)} as the number of traded shares of ${name}; it is ${traded}`
+    },
+  }),
+)
 
 /** Checks that the gains of all traders add up to zero, in shares and in money. */
-export const nothingFromNothing: Check = invariant('nothing-from-nothing', () => (node) => {
-  let [shares, cash] = [0, 0]
-  for (const holding of exchangeOn(node)?.holdings.values() ?? []) {
-    shares += holding.shares
-    cash += holding.cash
-  }
-  return shares === 0 && cash === 0
-    ? undefined
-    : `all traders together have gained ${shares} shares and ${cash} cents instead of 0`
-})
+export const nothingFromNothing: Check = guarantee(
+  invariant('nothing-from-nothing', () => (node) => {
+    let [shares, cash] = [0, 0]
+    for (const holding of exchangeOn(node)?.holdings.values() ?? []) {
+      shares += holding.shares
+      cash += holding.cash
+    }
+    return shares === 0 && cash === 0
+      ? undefined
+      : `all traders together have gained ${shares} shares and ${cash} cents instead of 0`
+  }),
+)
 
 /** Checks that no router gains or loses more shares than its cap. */
 export const exposureCapped = (cap: number): Check =>
-  invariant('exposure-capped', () => (node) => {
-    const holdings = exchangeOn(node)?.holdings
-    if (holdings === undefined) return undefined
-    for (const router of routers) {
-      const shares = holdings.get(router)?.shares ?? 0
-      if (Math.abs(shares) > cap) return `${router} has a position of ${shares} shares; the cap is ${cap}`
-    }
-    return undefined
-  })
+  guarantee(
+    invariant('exposure-capped', () => (node) => {
+      const holdings = exchangeOn(node)?.holdings
+      if (holdings === undefined) return undefined
+      for (const router of routers) {
+        const shares = holdings.get(router)?.shares ?? 0
+        if (Math.abs(shares) > cap) return `${router} has a position of ${shares} shares; the cap is ${cap}`
+      }
+      return undefined
+    }),
+  )
 
 export const tradingSometimes: readonly Sometimes[] = [
   noted('an investment that a router went on with after a crash', 'resumed'),

@@ -1,4 +1,4 @@
-import { everyFaultBut, nemesis, recovers, scenario, seconds, services, uniform } from 'seedbed'
+import { everyFaultBut, nemesis, recovers, seconds, services, uniform } from 'seedbed'
 import {
   cancelledOnlyForCause,
   everyInvestmentEnds,
@@ -18,9 +18,10 @@ import {
 import { exchanges, exchangeServer, onAll, routers } from './exchange.js'
 import { OldRouter, orderRouter } from './router.js'
 import { Trader, trading as trades } from './trader.js'
+import { ownScenario } from '../../protocols/common/own-scenario.js'
 
 /** An exchange on a replicated log, and a broker that divides large orders into small ones. @public */
-export const trading = scenario({
+export const trading = ownScenario({
   name: 'trading',
   summary: 'an exchange with an order book, and a broker whose servers trade for investors',
   parameters: { clients: 5, operations: 25, seconds: 6, cap: 80 },
@@ -55,7 +56,7 @@ export const trading = scenario({
  * program did not count its trades: 212 orders became over 4 million trades in 45 minutes. (SEC, order 34-70694.)
  * @public
  */
-export const tradingReusedFlag = scenario({
+export const tradingReusedFlag = ownScenario({
   name: 'trading-reused-flag',
   summary: 'one router of three runs an old program, in which a flag has another meaning',
   parameters: { updated: 3, cap: 1_000, clients: 5, operations: 25, seconds: 6 },

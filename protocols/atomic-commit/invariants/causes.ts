@@ -5,6 +5,7 @@ import type { Vote } from '../messages.js'
 import { commitCheck, countedVote, type Decided, decisionMonitor } from './decisions.js'
 import type { RecordsWork } from '../records.js'
 import { holderOf, recordsOn, transactionsOn } from './records.js'
+import { guarantee } from '../../common/kinds.js'
 
 /**
  * The servers that must vote in a transaction, from the notes of its coordinator or the fields that `asCommit`
@@ -80,100 +81,104 @@ export function objection(vote: Vote | undefined): string | undefined {
 }
 
 /** Checks AC2 for every transaction. @public */
-export const commitOnlyIfAllVotedYes: Check = commitCheck({
-  name: 'commit-only-if-all-voted-yes',
-  monitor: () => {
-    const electorate = new Electorate()
-    const votes = new Map<string, Vote>()
-    /** Commits that the check cannot judge yet, by transaction. */
-    const open = new Map<string, Decided>()
-    const judge = (decided: Decided): string | undefined => {
-      const { transaction, outcome, node } = decided
-      if (outcome === 'abort') return
-      const voteOf = (id: string): Vote | undefined => votes.get(`${transaction} ${id}`)
-      const participants = electorate.of(transaction)
-      const without = participants?.filter(
-        (id) => objection(voteOf(id)) && (voteOf(id) === 'no' || !electorate.mayHaveForgotten(id)),
-      )
-      if (without?.length === 0) return void open.delete(transaction)
-      const sure = without?.find((id) => voteOf(id) === 'no' || !electorate.mayHaveVoted(id))
-      if (sure === undefined) return void open.set(transaction, decided)
-      const help =
-        voteOf(sure) === undefined && electorate.isGuessed(transaction)
-          ? `. If ${sure} takes no part in it, say who does: asCommit(…, { participants: (server) => … })`
-          : ''
-      return `${node} has committed transaction ${transaction}, and ${sure} ${objection(voteOf(sure))}${help}`
-    }
-    const reconsider = (): string | undefined => {
-      for (const decided of open.values()) {
-        const wrong = judge(decided)
-        if (wrong !== undefined) return wrong
+export const commitOnlyIfAllVotedYes: Check = guarantee(
+  commitCheck({
+    name: 'commit-only-if-all-voted-yes',
+    monitor: () => {
+      const electorate = new Electorate()
+      const votes = new Map<string, Vote>()
+      /** Commits that the check cannot judge yet, by transaction. */
+      const open = new Map<string, Decided>()
+      const judge = (decided: Decided): string | undefined => {
+        const { transaction, outcome, node } = decided
+        if (outcome === 'abort') return
+        const voteOf = (id: string): Vote | undefined => votes.get(`${transaction} ${id}`)
+        const participants = electorate.of(transaction)
+        const without = participants?.filter(
+          (id) => objection(voteOf(id)) && (voteOf(id) === 'no' || !electorate.mayHaveForgotten(id)),
+        )
+        if (without?.length === 0) return void open.delete(transaction)
+        const sure = without?.find((id) => voteOf(id) === 'no' || !electorate.mayHaveVoted(id))
+        if (sure === undefined) return void open.set(transaction, decided)
+        const help =
+          voteOf(sure) === undefined && electorate.isGuessed(transaction)
+            ? `. If ${sure} takes no part in it, say who does: asCommit(…, { participants: (server) => … })`
+            : ''
+        return `${node} has committed transaction ${transaction}, and ${sure} ${objection(voteOf(sure))}${help}`
       }
-      return
-    }
-    const decisions = decisionMonitor(judge)
-    return {
-      ...decisions,
-      noted(node, kind, data: Noted) {
-        if (kind === 'shown') electorate.show(node, data as unknown as CommitView)
-        if (kind === 'begun') electorate.note(data.transaction, data.participants)
-        const part = `${data.transaction} ${node.id}`
-        if (kind === 'voted') votes.set(part, countedVote(votes.get(part), data.vote))
-        return decisions.noted!(node, kind, data)
-      },
-      changed(node: NodeView) {
-        if (node.process === null) electorate.wentDown(node)
-        return decisions.changed!(node) ?? (open.size > 0 ? reconsider() : undefined)
-      },
-      end(end) {
-        const result = decisions.end!(end)
-        if (result.verdict !== 'pass') return result
-        for (const [transaction, { node }] of open)
-          if (electorate.of(transaction) === undefined)
-            throw new Unreadable(
-              `${node} has committed transaction ${transaction}, and no server shows who had to vote: ` +
-                'asCommit(…, { participants: (server) => … }) says who, or a note "begun" with { transaction, participants }',
-            )
-        return result
-      },
-    }
-  },
-})
+      const reconsider = (): string | undefined => {
+        for (const decided of open.values()) {
+          const wrong = judge(decided)
+          if (wrong !== undefined) return wrong
+        }
+        return
+      }
+      const decisions = decisionMonitor(judge)
+      return {
+        ...decisions,
+        noted(node, kind, data: Noted) {
+          if (kind === 'shown') electorate.show(node, data as unknown as CommitView)
+          if (kind === 'begun') electorate.note(data.transaction, data.participants)
+          const part = `${data.transaction} ${node.id}`
+          if (kind === 'voted') votes.set(part, countedVote(votes.get(part), data.vote))
+          return decisions.noted!(node, kind, data)
+        },
+        changed(node: NodeView) {
+          if (node.process === null) electorate.wentDown(node)
+          return decisions.changed!(node) ?? (open.size > 0 ? reconsider() : undefined)
+        },
+        end(end) {
+          const result = decisions.end!(end)
+          if (result.verdict !== 'pass') return result
+          for (const [transaction, { node }] of open)
+            if (electorate.of(transaction) === undefined)
+              throw new Unreadable(
+                `${node} has committed transaction ${transaction}, and no server shows who had to vote: ` +
+                  'asCommit(…, { participants: (server) => … }) says who, or a note "begun" with { transaction, participants }',
+              )
+          return result
+        },
+      }
+    },
+  }),
+)
 
 /** Returns whether an event allows an abort: refused or abandoned work, or a vote of no. @internal */
 export const isCause = (kind: string, vote?: Vote): boolean =>
   kind === 'refused' || kind === 'abandoned' || (kind === 'voted' && vote === 'no')
 
 /** Checks AC3: if no participant has refused and no fault had an effect, the transaction must commit. @public */
-export const abortOnlyForCause: Check = commitCheck({
-  name: 'abort-only-for-cause',
-  monitor: () => {
-    const aborted = new Set<string>()
-    const causes = new Set<string>()
-    const decisions = decisionMonitor(({ transaction, outcome }) => {
-      if (outcome === 'abort') aborted.add(transaction)
-      return undefined
-    })
-    return {
-      ...decisions,
-      noted(node, kind, data: { transaction: string; vote?: Vote }) {
-        if (isCause(kind, data.vote)) causes.add(data.transaction)
-        return decisions.noted!(node, kind, data)
-      },
-      end(run) {
-        decisions.end!(run)
-        if (Object.values(run.faults).some(({ effective }) => effective > 0)) return { verdict: 'pass' }
-        for (const transaction of aborted)
-          if (!causes.has(transaction))
-            return {
-              verdict: 'fail',
-              message: `transaction ${transaction} was aborted, although no participant had voted no and nothing had failed`,
-            }
-        return { verdict: 'pass' }
-      },
-    }
-  },
-})
+export const abortOnlyForCause: Check = guarantee(
+  commitCheck({
+    name: 'abort-only-for-cause',
+    monitor: () => {
+      const aborted = new Set<string>()
+      const causes = new Set<string>()
+      const decisions = decisionMonitor(({ transaction, outcome }) => {
+        if (outcome === 'abort') aborted.add(transaction)
+        return undefined
+      })
+      return {
+        ...decisions,
+        noted(node, kind, data: { transaction: string; vote?: Vote }) {
+          if (isCause(kind, data.vote)) causes.add(data.transaction)
+          return decisions.noted!(node, kind, data)
+        },
+        end(run) {
+          decisions.end!(run)
+          if (Object.values(run.faults).some(({ effective }) => effective > 0)) return { verdict: 'pass' }
+          for (const transaction of aborted)
+            if (!causes.has(transaction))
+              return {
+                verdict: 'fail',
+                message: `transaction ${transaction} was aborted, although no participant had voted no and nothing had failed`,
+              }
+          return { verdict: 'pass' }
+        },
+      }
+    },
+  }),
+)
 
 type Amounts = NonNullable<RecordsWork['add']>
 
@@ -184,6 +189,7 @@ type Amounts = NonNullable<RecordsWork['add']>
  */
 export const votesNoOnlyForCause: Check = {
   name: 'votes-no-only-for-cause',
+  kind: 'conformance',
   monitor: ({ nodes }) => {
     /** By node: the work of its branches after the last event. */
     const standing = new Map<string, ReadonlyMap<string, Amounts>>()
@@ -222,6 +228,7 @@ function mayBeOfAnEarlierLife(node: NodeView, transaction: string): boolean {
 /** Checks that work is refused only if another branch has locked one of its records. @public */
 export const refusesOnlyForCause: Check = {
   name: 'refuses-only-for-cause',
+  kind: 'conformance',
   monitor: (run) => ({
     sent(message: MessageView) {
       const body = bodyOf(message)

@@ -3,6 +3,7 @@ import type { Outcome, Vote } from '../messages.js'
 import { readingMonitor } from 'seedbed/protocols/view'
 import { bodyOf, branchesOn, factSent, isShown, type MessageFact, ShownFacts } from './facts.js'
 import { isInDoubt } from '../resource-manager.js'
+import { guarantee } from '../../common/kinds.js'
 
 /** The outcome of a transaction in a note. @internal */
 export interface Decision {
@@ -183,10 +184,12 @@ export function decidedAnew(before: Decided, now: Decided): string | undefined {
 }
 
 /** Checks AC4 for every transaction. @public */
-export const decisionsAreFinal: Check = commitCheck({
-  name: 'decisions-are-final',
-  monitor: () => comparingMonitor(({ transaction, node }) => `${transaction} ${node}`, decidedAnew),
-})
+export const decisionsAreFinal: Check = guarantee(
+  commitCheck({
+    name: 'decisions-are-final',
+    monitor: () => comparingMonitor(({ transaction, node }) => `${transaction} ${node}`, decidedAnew),
+  }),
+)
 
 /** Returns an error message if two servers decide differently (AC1). @internal */
 export function decidedOtherwise(one: Decided, other: Decided): string | undefined {
@@ -195,10 +198,12 @@ export function decidedOtherwise(one: Decided, other: Decided): string | undefin
 }
 
 /** Checks AC1 for every transaction. @public */
-export const decidersAgree: Check = commitCheck({
-  name: 'deciders-agree',
-  monitor: () => comparingMonitor(({ transaction }) => transaction, decidedOtherwise),
-})
+export const decidersAgree: Check = guarantee(
+  commitCheck({
+    name: 'deciders-agree',
+    monitor: () => comparingMonitor(({ transaction }) => transaction, decidedOtherwise),
+  }),
+)
 
 /** Returns an error message if an answer differs from the decision. @internal */
 export function toldOtherwise(answer: Decision, decision: Decision): string | undefined {
@@ -207,26 +212,28 @@ export function toldOtherwise(answer: Decision, decision: Decision): string | un
 }
 
 /** Checks that clients get the outcome that was decided. @public */
-export const answersHold: Check = commitCheck({
-  name: 'answers-hold',
-  monitor: () => {
-    const answers = new Map<string, Decision>()
-    const latest = new Map<string, Decision>()
-    const contradiction = (transaction: string): string | undefined => {
-      const [answer, decision] = [answers.get(transaction), latest.get(transaction)]
-      return answer && decision && toldOtherwise(answer, decision)
-    }
-    const decisions = decisionMonitor((decided) => {
-      latest.set(decided.transaction, decided)
-      return contradiction(decided.transaction)
-    })
-    return {
-      ...decisions,
-      noted(node, kind, data: Decision) {
-        if (kind !== 'answered') return decisions.noted!(node, kind, data)
-        answers.set(data.transaction, data)
-        return contradiction(data.transaction)
-      },
-    }
-  },
-})
+export const answersHold: Check = guarantee(
+  commitCheck({
+    name: 'answers-hold',
+    monitor: () => {
+      const answers = new Map<string, Decision>()
+      const latest = new Map<string, Decision>()
+      const contradiction = (transaction: string): string | undefined => {
+        const [answer, decision] = [answers.get(transaction), latest.get(transaction)]
+        return answer && decision && toldOtherwise(answer, decision)
+      }
+      const decisions = decisionMonitor((decided) => {
+        latest.set(decided.transaction, decided)
+        return contradiction(decided.transaction)
+      })
+      return {
+        ...decisions,
+        noted(node, kind, data: Decision) {
+          if (kind !== 'answered') return decisions.noted!(node, kind, data)
+          answers.set(data.transaction, data)
+          return contradiction(data.transaction)
+        },
+      }
+    },
+  }),
+)

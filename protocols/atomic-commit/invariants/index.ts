@@ -8,6 +8,7 @@ import {
 import { answersHold, decidersAgree, decisionsAreFinal } from './decisions.js'
 import { locksAreHeld, readsSeeCommits, recordsAddUp } from './records.js'
 import { participantsDecide, toldUnasked } from './progress.js'
+import { checkList } from '../../common/kinds.js'
 
 /** AC1 to AC4 and correct answers to clients. These must hold even if participants wait forever. @public */
 export const commitSafety: readonly Check[] = [
@@ -22,11 +23,11 @@ export const commitSafety: readonly Check[] = [
 export const commitInvariants: readonly Check[] = [...commitSafety, participantsDecide]
 
 /** The checks of `Records` under every commit protocol: decisions must be carried out. @public */
-export const recordsInvariants: readonly Check[] = [
+export const recordsInvariants: readonly Check[] = checkList([
   recordsAddUp,
   locksAreHeld,
   readsSeeCommits,
   refusesOnlyForCause,
   votesNoOnlyForCause,
   toldUnasked,
-]
+])

@@ -2,6 +2,7 @@ import type { Check, MessageView, NodeView } from 'seedbed'
 import { settles } from 'seedbed/protocols/journal'
 import { bodyOf, branchesOn, isShown, type CommitView } from './facts.js'
 import { commitCheck, HeldFacts } from './decisions.js'
+import { guarantee } from '../../common/kinds.js'
 
 const ENDED = new Set(['committed', 'aborted', 'read-only'])
 
@@ -12,58 +13,60 @@ const within = 5_000
  * voted yes.
  * @public
  */
-export const participantsDecide: Check = commitCheck({
-  name: 'participants-decide',
-  fairPhase: within,
-  monitor(run) {
-    const votes = new HeldFacts<string>()
-    const yes = new Map<string, Set<string>>()
-    /**
-     * The decisions of servers that `asCommit` describes, since they last showed their vote. After that, they may
-     * forget both.
-     */
-    const decided = new Set<string>()
-    /** The decisions that each such server shows now. An abort may arrive before the request for a vote. */
-    const shown = new Map<string, CommitView['decisions']>()
-    const count = (node: string, transaction: string): void => {
-      const known = yes.get(node) ?? new Set<string>()
-      yes.set(node, known.add(transaction))
-    }
-    const undecided = (nodes: readonly NodeView[]): string | undefined => {
-      for (const node of nodes) {
-        const branches = branchesOn(node)
-        for (const { transaction, status } of branches.values())
-          if (!ENDED.has(status))
-            return `${node.id} was ${status} in transaction ${transaction}, and knew no outcome`
-        for (const transaction of yes.get(node.id) ?? [])
-          if (!branches.has(transaction) && !decided.has(`${transaction} ${node.id}`))
-            return `${node.id}, which had voted yes, knew ${isShown(node) ? 'no outcome' : 'nothing'} of transaction ${transaction}`
+export const participantsDecide: Check = guarantee(
+  commitCheck({
+    name: 'participants-decide',
+    fairPhase: within,
+    monitor(run) {
+      const votes = new HeldFacts<string>()
+      const yes = new Map<string, Set<string>>()
+      /**
+       * The decisions of servers that `asCommit` describes, since they last showed their vote. After that, they may
+       * forget both.
+       */
+      const decided = new Set<string>()
+      /** The decisions that each such server shows now. An abort may arrive before the request for a vote. */
+      const shown = new Map<string, CommitView['decisions']>()
+      const count = (node: string, transaction: string): void => {
+        const known = yes.get(node) ?? new Set<string>()
+        yes.set(node, known.add(transaction))
       }
-      return
-    }
-    const settled = settles('participants-decide', { within }, undecided).monitor(run)
-    return {
-      noted(node, kind, data: { transaction: string; vote?: string }) {
-        for (const transaction of votes.release(node)) count(node.id, transaction)
-        if (kind === 'voted' && data.vote === 'yes') votes.hold(node, data.transaction)
-        if (isShown(node)) {
-          const part = `${data.transaction} ${node.id}`
-          if (kind === 'shown') shown.set(node.id, (data as unknown as CommitView).decisions)
-          if (kind === 'voted' && shown.get(node.id)?.has(data.transaction) !== true) decided.delete(part)
-          if (kind === 'decided') decided.add(part)
+      const undecided = (nodes: readonly NodeView[]): string | undefined => {
+        for (const node of nodes) {
+          const branches = branchesOn(node)
+          for (const { transaction, status } of branches.values())
+            if (!ENDED.has(status))
+              return `${node.id} was ${status} in transaction ${transaction}, and knew no outcome`
+          for (const transaction of yes.get(node.id) ?? [])
+            if (!branches.has(transaction) && !decided.has(`${transaction} ${node.id}`))
+              return `${node.id}, which had voted yes, knew ${isShown(node) ? 'no outcome' : 'nothing'} of transaction ${transaction}`
         }
-        return undefined
-      },
-      changed(node) {
-        for (const transaction of votes.release(node)) count(node.id, transaction)
-        votes.over(node)
-        return undefined
-      },
-      waits: () => settled.waits!(),
-      end: (end) => settled.end!(end),
-    }
-  },
-})
+        return
+      }
+      const settled = settles('participants-decide', { within }, undecided).monitor(run)
+      return {
+        noted(node, kind, data: { transaction: string; vote?: string }) {
+          for (const transaction of votes.release(node)) count(node.id, transaction)
+          if (kind === 'voted' && data.vote === 'yes') votes.hold(node, data.transaction)
+          if (isShown(node)) {
+            const part = `${data.transaction} ${node.id}`
+            if (kind === 'shown') shown.set(node.id, (data as unknown as CommitView).decisions)
+            if (kind === 'voted' && shown.get(node.id)?.has(data.transaction) !== true) decided.delete(part)
+            if (kind === 'decided') decided.add(part)
+          }
+          return undefined
+        },
+        changed(node) {
+          for (const transaction of votes.release(node)) count(node.id, transaction)
+          votes.over(node)
+          return undefined
+        },
+        waits: () => settled.waits!(),
+        end: (end) => settled.end!(end),
+      }
+    },
+  }),
+)
 
 /** The notes that servers send after a timeout. */
 const WAITED = new Map([
@@ -78,6 +81,7 @@ const WAITED = new Map([
  */
 export const nobodyWaitsInVain: Check = {
   name: 'nobody-waits-in-vain',
+  kind: 'conformance',
   monitor: () => ({
     noted({ id }, kind, { transaction }: { transaction: string }) {
       const waited = WAITED.get(kind)
@@ -115,6 +119,7 @@ interface Announcement {
  */
 export const toldUnasked: Check = {
   name: 'told-unasked',
+  kind: 'conformance',
   monitor(run) {
     const lives = new Map(run.nodes.map((node) => [node.id, node]))
     const announced = new Map<string, Announcement>()

@@ -34,6 +34,7 @@ export function transactionsOn({ process }: NodeView): ReadonlyMap<string, Trans
  */
 export const recordsAddUp: Check = {
   name: 'records-add-up',
+  kind: 'guarantee',
   monitor: (run) => {
     const works = new Map<string, readonly BranchWork<RecordsWork>[]>()
     const committed = new Set<string>()
@@ -107,6 +108,7 @@ export const recordsAddUp: Check = {
  */
 export const locksAreHeld: Check = {
   name: 'locks-are-held',
+  kind: 'conformance',
   monitor: ({ nodes }) => ({
     /** Reads a participant when it sends a message about a transaction. */
     sent(message: MessageView) {
@@ -158,6 +160,7 @@ type Shown = Readonly<Record<string, Readonly<Record<string, number>> | null>>
  */
 export const readsSeeCommits: Check = {
   name: 'reads-see-commits',
+  kind: 'guarantee',
   monitor: () => ({
     end({ history, faults }) {
       const operations = history as readonly RecordsOperation[]
@@ -207,6 +210,7 @@ function range(
  */
 export const answersShowReads: Check = {
   name: 'answers-show-reads',
+  kind: 'conformance',
   monitor: () => ({
     end({ history }) {
       for (const { id, input, outcome, output } of history as readonly Operation<Asked, Results>[]) {

@@ -23,6 +23,7 @@ interface Asking extends LockRequest {
 export function locksLostToOlder({ abandonAfter } = transactionsSettings({})): Check {
   return {
     name: 'locks-lost-to-older',
+    kind: 'conformance',
     monitor(run) {
       const servers = new Map<string, Map<string, Asking>>()
       const calls = new Map<string, string>()
@@ -69,6 +70,7 @@ export function locksLostToOlder({ abandonAfter } = transactionsSettings({})): C
  */
 export const freeLocksToOldest: Check = {
   name: 'free-locks-to-oldest',
+  kind: 'conformance',
   monitor(run) {
     /** The lock requests without an answer, by server, caller and call. */
     const waiting = new Map<string, LockRequest & { readonly server: string }>()

@@ -3,6 +3,7 @@ import type { DetectorServer } from '../detector-server.js'
 import { type MemberEvidence, type SwimMessage } from './messages.js'
 import { shortestSuspicion } from './prober.js'
 import type { Swim } from './swim.js'
+import { checkList } from '../../common/kinds.js'
 
 /** The statuses of one incarnation, from the weakest statement to the strongest. */
 const STRENGTH = ['alive', 'suspect', 'dead'] as const
@@ -21,6 +22,7 @@ type Statement = Pick<MemberEvidence, 'status' | 'incarnation'>
  */
 export const membersProbedInTurn: Check = {
   name: 'members-probed-in-turn',
+  kind: 'conformance',
   monitor({ nodes }) {
     /** Indirect probes that a helper has been asked for and has not sent yet. */
     const relays = new Set<string>()
@@ -69,6 +71,7 @@ function evidenceIn(body: SwimMessage | undefined): readonly MemberEvidence[] {
  */
 export const latestEvidenceCounts: Check = {
   name: 'latest-evidence-counts',
+  kind: 'conformance',
   monitor({ nodes }) {
     const strongest = new Map<string, MemberEvidence>()
     return {
@@ -101,6 +104,7 @@ export const latestEvidenceCounts: Check = {
  */
 export const objectionsCount: Check = {
   name: 'objections-count',
+  kind: 'conformance',
   monitor({ nodes }) {
     /** The highest incarnation at which each start of a member has received an accusation against itself. */
     const accused = new Map<string, number>()
@@ -127,6 +131,7 @@ export const objectionsCount: Check = {
 /** Checks that members name only incarnations that the member in question has stated itself. @public */
 export const incarnationsAreOwn: Check = {
   name: 'incarnations-are-own',
+  kind: 'guarantee',
   monitor() {
     const highest = new Map<NodeId, number>()
     return {
@@ -146,6 +151,7 @@ export const incarnationsAreOwn: Check = {
 /** Checks that each accuser counts once, and only if it has found out by its own probe. @public */
 export const accusersIndependent: Check = {
   name: 'accusers-independent',
+  kind: 'conformance',
   monitor() {
     /** The members that have sent an accusation of their own, by accused member and incarnation. */
     const accusers = new Map<string, Set<NodeId>>()
@@ -179,6 +185,7 @@ export const accusersIndependent: Check = {
  */
 export const suspectsHaveTime: Check = {
   name: 'suspects-have-time',
+  kind: 'conformance',
   monitor({ nodes }) {
     /** The time since when each member has suspected another one, by its own clock. */
     const suspected = new Map<string, number>()
@@ -235,6 +242,7 @@ interface Accused {
  */
 export const confirmedSuspicionsEnd: Check = {
   name: 'confirmed-suspicions-end',
+  kind: 'conformance',
   monitor({ nodes }) {
     const accusations = new Map<string, Accused>()
     const of = (key: string): Accused => {
@@ -275,11 +283,11 @@ const describe = ({ status, incarnation }: Pick<MemberEvidence, 'status' | 'inca
   `${status} at incarnation ${incarnation}`
 
 /** The checks that hold for a group at any time. @public */
-export const swimInvariants: readonly Check[] = [
+export const swimInvariants: readonly Check[] = checkList([
   latestEvidenceCounts,
   objectionsCount,
   incarnationsAreOwn,
   accusersIndependent,
   suspectsHaveTime,
   confirmedSuspicionsEnd,
-]
+])

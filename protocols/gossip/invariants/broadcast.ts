@@ -13,73 +13,81 @@ import type { BroadcastRequest, GossipMessage, Message } from '../messages.js'
 import type { Gossip } from '../gossip.js'
 import type { VectorClock } from '../vector-clock.js'
 import type { Copy } from '../replica.js'
+import { guarantee } from '../../common/kinds.js'
 
 /**
  * Checks that a server delivers each message once, and that each name belongs to one message (V. Hadzilacos & S. Toueg, 1994,
  * §3.1).
  * @public
  */
-export const integrity: Check = recordInvariant('integrity', (run) => {
-  const log = written<Message>(run, 'delivered')
-  const texts = new Map<string, string>()
-  const delivered = new Map<string, Set<string>>()
-  return (node) => {
-    const { entries, anew } = log.of(node)
-    if (anew || !delivered.has(node.id)) delivered.set(node.id, new Set())
-    const ofServer = delivered.get(node.id)!
-    for (const message of entries) {
-      const name = messageName(message)
-      if (ofServer.has(name)) return `${node.id} has delivered ${name} twice`
-      ofServer.add(name)
-      const text = texts.get(name) ?? message.text
-      texts.set(name, text)
-      if (text !== message.text)
-        return `${name} is "${text}" at some servers and "${message.text}" at ${node.id}: ${message.origin} has used the same number twice`
+export const integrity: Check = guarantee(
+  recordInvariant('integrity', (run) => {
+    const log = written<Message>(run, 'delivered')
+    const texts = new Map<string, string>()
+    const delivered = new Map<string, Set<string>>()
+    return (node) => {
+      const { entries, anew } = log.of(node)
+      if (anew || !delivered.has(node.id)) delivered.set(node.id, new Set())
+      const ofServer = delivered.get(node.id)!
+      for (const message of entries) {
+        const name = messageName(message)
+        if (ofServer.has(name)) return `${node.id} has delivered ${name} twice`
+        ofServer.add(name)
+        const text = texts.get(name) ?? message.text
+        texts.set(name, text)
+        if (text !== message.text)
+          return `${name} is "${text}" at some servers and "${message.text}" at ${node.id}: ${message.origin} has used the same number twice`
+      }
+      return undefined
     }
-    return undefined
-  }
-})
+  }),
+)
 
 /**
  * Checks that all servers reach the same knowledge once faults have ended (M. Shapiro et al., "Conflict-free Replicated Data
  * Types", SSS 2011, §2).
  * @public
  */
-export const eventualDelivery: Check = settles('eventual-delivery', { within: 10_000 }, (nodes) => {
-  const servers = nodes.filter(({ role }) => role === 'server')
-  const clockOf = ({ process }: (typeof nodes)[number]) => (process as Gossip<unknown>).clock
-  for (const one of servers)
-    for (const other of servers)
-      if (!includes(clockOf(other), clockOf(one))) return `${other.id} does not know all that ${one.id} knows`
-  return undefined
-})
+export const eventualDelivery: Check = guarantee(
+  settles('eventual-delivery', { within: 10_000 }, (nodes) => {
+    const servers = nodes.filter(({ role }) => role === 'server')
+    const clockOf = ({ process }: (typeof nodes)[number]) => (process as Gossip<unknown>).clock
+    for (const one of servers)
+      for (const other of servers)
+        if (!includes(clockOf(other), clockOf(one)))
+          return `${other.id} does not know all that ${one.id} knows`
+    return undefined
+  }),
+)
 
 /**
  * Checks that a server delivers a message only after all messages that its origin had delivered before. The order on the disks of
  * the servers counts, not their clocks.
  * @public
  */
-export const causalOrder: Check = recordInvariant('causal-order', (run) => {
-  const log = written<Message>(run, 'delivered')
-  const delivered = new Map<string, Set<string>>()
-  /** The messages that the origin of each message had delivered before. */
-  const before = new Map<string, readonly string[]>()
-  return (node) => {
-    const { entries, anew } = log.of(node)
-    if (anew || !delivered.has(node.id)) delivered.set(node.id, new Set())
-    const ofServer = delivered.get(node.id)!
-    for (const message of entries) {
-      const name = messageName(message)
-      const key = `${name} ${message.text}`
-      if (message.origin === node.id && !before.has(key)) before.set(key, [...ofServer])
-      const missed = before.get(key)?.find((earlier) => !ofServer.has(earlier))
-      if (missed !== undefined)
-        return `${node.id} has delivered ${name} ("${message.text}") without ${missed}, which ${message.origin} had delivered before it`
-      ofServer.add(name)
+export const causalOrder: Check = guarantee(
+  recordInvariant('causal-order', (run) => {
+    const log = written<Message>(run, 'delivered')
+    const delivered = new Map<string, Set<string>>()
+    /** The messages that the origin of each message had delivered before. */
+    const before = new Map<string, readonly string[]>()
+    return (node) => {
+      const { entries, anew } = log.of(node)
+      if (anew || !delivered.has(node.id)) delivered.set(node.id, new Set())
+      const ofServer = delivered.get(node.id)!
+      for (const message of entries) {
+        const name = messageName(message)
+        const key = `${name} ${message.text}`
+        if (message.origin === node.id && !before.has(key)) before.set(key, [...ofServer])
+        const missed = before.get(key)?.find((earlier) => !ofServer.has(earlier))
+        if (missed !== undefined)
+          return `${node.id} has delivered ${name} ("${message.text}") without ${missed}, which ${message.origin} had delivered before it`
+        ofServer.add(name)
+      }
+      return undefined
     }
-    return undefined
-  }
-})
+  }),
+)
 
 /**
  * Checks that a server has delivered each message that it confirms to a client, and broadcasts only texts that clients have sent.
@@ -87,6 +95,7 @@ export const causalOrder: Check = recordInvariant('causal-order', (run) => {
  */
 export const broadcastsAsAsked: Check = {
   name: 'broadcasts-as-asked',
+  kind: 'guarantee',
   monitor({ nodes }) {
     const asked = new Map<string, string>()
     /** The number of requests by server and text. */
@@ -231,6 +240,7 @@ function knows(clock: VectorClock, name: string): boolean {
  */
 export const rumoursAreToldOn = (interest = 2): Check => ({
   name: 'rumours-are-told-on',
+  kind: 'conformance',
   fairPhase: 10_000,
   monitor(run) {
     const rumours = new RumoursTold(run, interest)
@@ -286,6 +296,7 @@ function clockOf(updates: readonly Update[]): VectorClock {
  */
 export const comparisonsComplete: Check = {
   name: 'comparisons-complete',
+  kind: 'conformance',
   fairPhase: 10_000,
   monitor(run) {
     const { nodes } = run

@@ -8,6 +8,7 @@ import {
   integrity,
   rumoursAreToldOn,
 } from './broadcast.js'
+import { checkList } from '../../common/kinds.js'
 
 export {
   addsWin,
@@ -24,7 +25,11 @@ export {
 }
 
 /** The checks of gossip with any kind of update. @public */
-export const gossipInvariants: readonly Check[] = [rumoursAreToldOn(), comparisonsComplete, eventualDelivery]
+export const gossipInvariants: readonly Check[] = checkList([
+  rumoursAreToldOn(),
+  comparisonsComplete,
+  eventualDelivery,
+])
 
 /** The checks of causal broadcast. @public */
 export const broadcastInvariants: readonly Check[] = [

@@ -9,6 +9,7 @@ import {
 } from '../replica.js'
 import type { VectorClock } from '../vector-clock.js'
 import { structureKey } from 'seedbed/check'
+import { guarantee } from '../../common/kinds.js'
 
 /** An update that a replica has carried out. @public */
 interface Update<R = unknown> {
@@ -139,30 +140,34 @@ function specified<V, R>(
 }
 
 /** Checks that a replica of an account shows the sum of all deposits and withdrawals that it knows, each counted once. @public */
-export const sumOfUpdates = specified<number, AccountRequest>('sum-of-updates', (value, known) => {
-  const sum = known.reduce((so, { request: { f, value: by } }) => (f === 'add' ? so + by : so - by), 0)
-  return value === sum ? undefined : `the account shows ${value}, but the known updates add up to ${sum}`
-})
+export const sumOfUpdates = guarantee(
+  specified<number, AccountRequest>('sum-of-updates', (value, known) => {
+    const sum = known.reduce((so, { request: { f, value: by } }) => (f === 'add' ? so + by : so - by), 0)
+    return value === sum ? undefined : `the account shows ${value}, but the known updates add up to ${sum}`
+  }),
+)
 
 /**
  * Checks that replicas with the same updates show the same value, whatever the order and number of their messages (M. Shapiro et
  * al., "Conflict-free Replicated Data Types", SSS 2011, §2).
  * @public
  */
-export const strongConvergence: Check = invariant<CrdtReplica>('strong-convergence', () => {
-  const shown = new Map<string, { readonly id: string; readonly value: string }>()
-  const lastSeen = new Map<string, unknown>()
-  return ({ id, process }): string | void => {
-    if (process === null || !('state' in process) || lastSeen.get(id) === process.state) return
-    lastSeen.set(id, process.state)
-    const updates = structureKey(process.clock)
-    const value = JSON.stringify(process.value)
-    const other = shown.get(updates) ?? { id, value }
-    shown.set(updates, other)
-    if (other.value !== value)
-      return `${other.id} and ${id} know the same updates, but one shows ${other.value} and the other ${value}`
-  }
-})
+export const strongConvergence: Check = guarantee(
+  invariant<CrdtReplica>('strong-convergence', () => {
+    const shown = new Map<string, { readonly id: string; readonly value: string }>()
+    const lastSeen = new Map<string, unknown>()
+    return ({ id, process }): string | void => {
+      if (process === null || !('state' in process) || lastSeen.get(id) === process.state) return
+      lastSeen.set(id, process.state)
+      const updates = structureKey(process.clock)
+      const value = JSON.stringify(process.value)
+      const other = shown.get(updates) ?? { id, value }
+      shown.set(updates, other)
+      if (other.value !== value)
+        return `${other.id} and ${id} know the same updates, but one shows ${other.value} and the other ${value}`
+    }
+  }),
+)
 
 /** Returns the keys with a known addition that no known removal had seen. */
 function additionsLeft(known: readonly Update<ShoppingListRequest>[], add: string, remove: string): string[] {
@@ -181,9 +186,8 @@ function additionsLeft(known: readonly Update<ShoppingListRequest>[], add: strin
  * additions that it had seen.
  * @public
  */
-export const addsWin = specified<ShoppingListValue, ShoppingListRequest>(
-  'adds-win',
-  ({ shoppers, items }, known) => {
+export const addsWin = guarantee(
+  specified<ShoppingListValue, ShoppingListRequest>('adds-win', ({ shoppers, items }, known) => {
     const parts = [
       ['shoppers', shoppers, additionsLeft(known, 'join', 'leave')],
       ['items', Object.keys(items), additionsLeft(known, 'put', 'remove')],
@@ -197,7 +201,7 @@ export const addsWin = specified<ShoppingListValue, ShoppingListRequest>(
         return `${back} is among the ${part}, although it was removed after every addition`
     }
     return undefined
-  },
+  }),
 )
 
 /** Returns whether this value was written, and no known write had seen that write. */
@@ -211,9 +215,8 @@ function mayShow(value: string | null, writes: readonly Update<ShoppingListReque
 }
 
 /** Checks that a write replaces a value that its writer has seen, whatever the clocks show. @public */
-export const newerWins = specified<ShoppingListValue, ShoppingListRequest>(
-  'newer-wins',
-  ({ title, items }, known) => {
+export const newerWins = guarantee(
+  specified<ShoppingListValue, ShoppingListRequest>('newer-wins', ({ title, items }, known) => {
     const names = known.filter(({ request }) => request.f === 'name')
     if (names.length > 0 && !mayShow(title, names)) return `the title is "${title}", which has been replaced`
     for (const [key, value] of Object.entries(items)) {
@@ -221,7 +224,7 @@ export const newerWins = specified<ShoppingListValue, ShoppingListRequest>(
       if (!mayShow(value, puts)) return `${key} is "${value}", which has been replaced`
     }
     return undefined
-  },
+  }),
 )
 
 interface Asked {
@@ -235,6 +238,7 @@ interface Asked {
  */
 export const answersShowTheCopy: Check = {
   name: 'answers-show-the-copy',
+  kind: 'guarantee',
   monitor({ nodes }) {
     const asked = new Map<string, Asked>()
     const valueOf = (id: string): unknown =>

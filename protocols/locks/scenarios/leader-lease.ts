@@ -1,14 +1,4 @@
-import {
-  at,
-  kvWorkload,
-  linearizable,
-  recovers,
-  scenario,
-  seconds,
-  services,
-  uniform,
-  type Nemesis,
-} from 'seedbed'
+import { at, kvWorkload, linearizable, recovers, seconds, services, uniform, type Nemesis } from 'seedbed'
 import { kv } from 'seedbed/check'
 import {
   fencedStorage,
@@ -30,6 +20,7 @@ import {
   survivesAnyTroubleOnce,
   wrongClocks,
 } from './workload.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /**
  * Disconnects candidates from the lock server, but not from clients and storage. A leader continues until its lease has ended by
@@ -43,7 +34,7 @@ const cutFromLock: Nemesis = ({ random, duration }) =>
   )
 
 /** Servers elect a leader by a lease, and the leader answers reads from memory. @public */
-export const leaderLease = scenario({
+export const leaderLease = ownScenario({
   name: 'leader-lease',
   summary: 'a leader by lease that answers reads from memory',
   parameters: {

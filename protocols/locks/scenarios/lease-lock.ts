@@ -1,4 +1,4 @@
-import { kvWorkload, linearizable, recovers, scenario, seconds, services, uniform } from 'seedbed'
+import { kvWorkload, linearizable, recovers, seconds, services, uniform } from 'seedbed'
 import { kv } from 'seedbed/check'
 import {
   fencedStorage,
@@ -20,9 +20,10 @@ import {
   survivesAnyTrouble,
   wrongClocks,
 } from './workload.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /** Clients change a file in turn, under a lock on one server, as with Redis. @public */
-export const leaseLock = scenario({
+export const leaseLock = ownScenario({
   name: 'lease-lock',
   summary: 'an expiring lock on one server (SET NX PX), and a storage that refuses old holders',
   parameters: { clients: 4, files: 1, operations: 12, seconds: 10, ttl: 300, drift: 5 },

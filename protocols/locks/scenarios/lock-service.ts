@@ -1,4 +1,4 @@
-import { kvWorkload, linearizable, recovers, scenario, seconds, services, uniform } from 'seedbed'
+import { kvWorkload, linearizable, recovers, seconds, services, uniform } from 'seedbed'
 import { kv } from 'seedbed/check'
 import {
   fencedStorage,
@@ -20,11 +20,12 @@ import {
   survivesAnyTrouble,
   wrongClocks,
 } from './workload.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 const cell = ['lock-1', 'lock-2', 'lock-3']
 
 /** Clients change a file in turn, under a lock of a replicated service such as Chubby. @public */
-export const lockService = scenario({
+export const lockService = ownScenario({
   name: 'lock-service',
   summary:
     'a lock service on a replicated log: sessions, sequencers, lock-delay, and a queue for waiting clients',

@@ -1,4 +1,4 @@
-import { recovers, scenario, seconds, uniform } from 'seedbed'
+import { recovers, seconds, uniform } from 'seedbed'
 import {
   freeAfterTtl,
   leaseServer,
@@ -10,9 +10,10 @@ import {
   tokensGrow,
 } from '../index.js'
 import { anyTrouble, longPauses, survivesAnyTrouble, turns, wrongClocks } from './workload.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /** Clients take turns under a lock that more than half of several servers must grant. There is no token for a storage. @public */
-export const redlock = scenario({
+export const redlock = ownScenario({
   name: 'redlock',
   summary: 'Redlock: an expiring lock on more than half of several independent servers',
   parameters: { servers: 5, clients: 3, locks: 1, operations: 12, seconds: 10, ttl: 300, drift: 5 },
@@ -47,7 +48,7 @@ export const redlock = scenario({
  * Clients request one lock at the same time, and often none of them gets more than half of the servers. There are no faults.
  * @public
  */
-export const redlockRace = scenario({
+export const redlockRace = ownScenario({
   name: 'redlock-race',
   summary: 'Redlock: clients request a lock at the same time, and each gets it from only a few servers',
   parameters: { servers: 5, clients: 3, ttl: 10_000 },

@@ -5,7 +5,6 @@ import {
   type Nemesis,
   onlyFaults,
   recovers,
-  scenario,
   seconds,
   services,
   uniform,
@@ -24,12 +23,16 @@ import {
   oldHoldersRefused,
   oldHolderWrites,
   oneHolder,
+  releasedIsFree,
   SessionLock,
+  tokensGrow,
   twoHolders,
 } from '../index.js'
 import { candidates, leaderClient, turns } from './workload.js'
 import { kv } from 'seedbed/check'
 import type { LockCommand } from 'seedbed/protocols/state-machines'
+import { ownScenario } from '../../common/own-scenario.js'
+import { agreement } from 'seedbed/protocols/replicated-log'
 
 /** A client that checks after a lost connection whether its lock still exists. It finds the lock of its old session. */
 class Returning extends SessionLock {
@@ -56,7 +59,7 @@ class Returning extends SessionLock {
  * it.
  * @public
  */
-export const lockDeadSession = scenario({
+export const lockDeadSession = ownScenario({
   name: 'lock-dead-session',
   summary:
     'ZooKeeper and Curator: a client uses the lock of its expired session (expected; --set checksSession=true prevents it)',
@@ -83,7 +86,11 @@ export const lockDeadSession = scenario({
     faultModel: onlyFaults('partition'),
     schedules: false,
     duration: seconds(length),
-    checks: [...(checksSession || !tolerated ? [oneHolder] : []), recovers({ within: seconds(15) })],
+    checks: [
+      ...(checksSession || !tolerated ? [oneHolder] : []),
+      agreement,
+      recovers({ within: seconds(15) }),
+    ],
     sometimes: checksSession ? [] : [twoHolders],
   }),
 })
@@ -102,7 +109,7 @@ class FromAnswer extends LeaseLock {
  * mike-marcacci/node-redlock#369 fixes a library that did not. With `--set countFrom=request` no client holds the lock too long.
  * @public
  */
-export const lockLateGrant = scenario({
+export const lockLateGrant = ownScenario({
   name: 'lock-late-grant',
   summary:
     'Redlock: a client is paused while it is granted the lock, and holds it too long (expected; --set countFrom=request prevents it)',
@@ -128,7 +135,11 @@ export const lockLateGrant = scenario({
       faultModel: onlyFaults('pause'),
       schedules: false,
       duration: seconds(length),
-      checks: [...(!tooLong || !tolerated ? [oneHolder] : []), recovers({ within: seconds(10) })],
+      checks: [
+        ...(!tooLong || !tolerated ? [oneHolder] : []),
+        releasedIsFree,
+        recovers({ within: seconds(10) }),
+      ],
       sometimes: tooLong ? [twoHolders] : [],
     }
   },
@@ -149,7 +160,7 @@ class Trusting extends LockClient {
  * refuses this write.
  * @public
  */
-export const lockPause = scenario({
+export const lockPause = ownScenario({
   name: 'lock-pause',
   summary:
     'a holder is paused for longer than its lock lasts, and then writes (expected; --set fencing=true prevents it, --set tolerated=false reports it)',
@@ -178,6 +189,7 @@ export const lockPause = scenario({
     duration: seconds(length),
     checks: [
       ...(fencing || !tolerated ? [oldHoldersRefused, linearizable(kv())] : []),
+      tokensGrow,
       recovers({ within: seconds(5) }),
     ],
     sometimes: [fencing ? oldHolderRefused : oldHolderWrites],
@@ -211,7 +223,7 @@ const slowLeaders =
  * bound.
  * @public
  */
-export const lockSlowClock = scenario({
+export const lockSlowClock = ownScenario({
   name: 'lock-slow-clock',
   summary:
     'the clock of a leader with a lease is slower than allowed: two leaders, stale reads (expected; --set clocks=within prevents it)',
@@ -239,6 +251,7 @@ export const lockSlowClock = scenario({
       duration: seconds(length),
       checks: [
         ...(beyond && tolerated ? [] : [oneHolder, linearizable(kv())]),
+        tokensGrow,
         recovers({ within: seconds(5) }),
       ],
       sometimes: beyond ? [twoHolders] : [],
@@ -259,7 +272,7 @@ class ByCallers extends LockCellServer {
  * With `--set clock=log` all times come from one clock.
  * @public
  */
-export const lockWritersClock = scenario({
+export const lockWritersClock = ownScenario({
   name: 'lock-writers-clock',
   summary:
     'the end of a lease is written by one clock and checked by another, which is ahead (expected; --set clock=log prevents it)',
@@ -284,7 +297,11 @@ export const lockWritersClock = scenario({
       faultModel: onlyFaults('clock-jump'),
       schedules: false,
       duration: seconds(length),
-      checks: [...(!byCallers || !tolerated ? [oneHolder] : []), recovers({ within: seconds(10) })],
+      checks: [
+        ...(!byCallers || !tolerated ? [oneHolder] : []),
+        agreement,
+        recovers({ within: seconds(10) }),
+      ],
       sometimes: byCallers ? [twoHolders] : [],
     }
   },

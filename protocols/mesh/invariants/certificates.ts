@@ -7,6 +7,7 @@ import {
   type SecuredRequest,
   type SigningRequest,
 } from '../certificates.js'
+import { conformance } from '../../common/kinds.js'
 
 /** Describes a certificate that is no longer valid. Returns undefined for others. */
 const mistakeIn = (shown: Certificate | undefined, run: RunView): string | undefined =>
@@ -21,6 +22,7 @@ const mistakeIn = (shown: Certificate | undefined, run: RunView): string | undef
  */
 export const expiredCertificatesAreRefused: Check = {
   name: 'expired-certificates-are-refused',
+  kind: 'guarantee',
   monitor(run) {
     /** By service: what it must refuse in its next reply. Requests do not overlap. */
     const mistakes = new Map<NodeId, string>()
@@ -50,9 +52,8 @@ export const expiredCertificatesAreRefused: Check = {
  * and is replaced only after half of its life.
  * @public
  */
-export const certificatesAreSignedRightly: Check = ofReplies<SigningRequest, Certificate | null>(
-  'certificates-are-signed-rightly',
-  (run) => {
+export const certificatesAreSignedRightly: Check = conformance(
+  ofReplies<SigningRequest, Certificate | null>('certificates-are-signed-rightly', (run) => {
     let last: number | undefined
     return ({ server, caller, request: { proof }, answer }) => {
       if (server !== 'authority') return undefined
@@ -72,7 +73,7 @@ export const certificatesAreSignedRightly: Check = ofReplies<SigningRequest, Cer
         `${server} replaced the certificate of its issuer after ${distance} ms`
       )
     }
-  },
+  }),
 )
 
 /** How long a request for a certificate may take, ms. */
@@ -91,6 +92,7 @@ const UNNOTICED = certificateTimes.life / 2 - AFTERMATH
  */
 export const outagesStayUnnoticed: Check = {
   name: 'outages-stay-unnoticed',
+  kind: 'conformance',
   needsClients: true,
   monitor(run: RunView) {
     let outage = { from: 0, to: 0 }

@@ -2,27 +2,30 @@ import type { Check, NodeId } from 'seedbed'
 import type { ConfigUpdate } from '../config.js'
 import type { RunVersions } from '../host.js'
 import { type Confirmations, ofMesh, routedBy, serversOf } from './messages.js'
+import { conformance } from '../../common/kinds.js'
 
 /**
  * Checks that the control plane sends a route only after the proxy has confirmed its clusters and endpoints, and all hosts its versions. It removes
  * them only when the route has gone. Its numbers increase, also after a restart.
  * @public
  */
-export const stepsWaitForConfirmations: Check = ofMesh('steps-wait-for-confirmations', (confirmed, run) => {
-  const numbers = new Map<NodeId, number>()
-  const hosts = serversOf(run, 'host')
-  return {
-    asks(request, { from, to }) {
-      if (request.type !== 'configure' && request.type !== 'run') return undefined
-      const before = numbers.get(to) ?? 0
-      numbers.set(to, request.number)
-      if (request.number <= before) return `${from} sent ${to} the number ${request.number} after ${before}`
-      const wrong =
-        request.type === 'run' ? earlyStop(request, confirmed) : earlyUpdate(request, confirmed, hosts)
-      return wrong && `${from} asked ${to} to ${wrong}`
-    },
-  }
-})
+export const stepsWaitForConfirmations: Check = conformance(
+  ofMesh('steps-wait-for-confirmations', (confirmed, run) => {
+    const numbers = new Map<NodeId, number>()
+    const hosts = serversOf(run, 'host')
+    return {
+      asks(request, { from, to }) {
+        if (request.type !== 'configure' && request.type !== 'run') return undefined
+        const before = numbers.get(to) ?? 0
+        numbers.set(to, request.number)
+        if (request.number <= before) return `${from} sent ${to} the number ${request.number} after ${before}`
+        const wrong =
+          request.type === 'run' ? earlyStop(request, confirmed) : earlyUpdate(request, confirmed, hosts)
+        return wrong && `${from} asked ${to} to ${wrong}`
+      },
+    }
+  }),
+)
 
 function earlyStop({ versions }: RunVersions, confirmed: Confirmations): string | undefined {
   for (const proxy of confirmed.connections.keys()) {
@@ -57,41 +60,45 @@ function earlyUpdate(
  * @public
  */
 export const versionsDrain = (timeout: number): Check =>
-  ofMesh('versions-drain', (confirmed, run) => {
-    const removed = new Map<string, number>()
-    return {
-      answers(request, answer, proxy) {
-        if (request.type !== 'configure' || answer !== true || !request.config.routes) return undefined
-        for (const version of routedBy(confirmed.configOf(proxy)))
-          if (!routedBy(request.config).includes(version)) removed.set(version, run.now())
-        return undefined
-      },
-      asks(request, { from, to }) {
-        if (request.type !== 'run') return undefined
-        const early = [...removed].find(
-          ([version, at]) => !request.versions.includes(version) && run.now() - at < timeout,
-        )
-        return (
-          early &&
-          `${from} stops ${early[0]} on ${to}, although a proxy had a route to it until ${early[1]} ms`
-        )
-      },
-    }
-  })
+  conformance(
+    ofMesh('versions-drain', (confirmed, run) => {
+      const removed = new Map<string, number>()
+      return {
+        answers(request, answer, proxy) {
+          if (request.type !== 'configure' || answer !== true || !request.config.routes) return undefined
+          for (const version of routedBy(confirmed.configOf(proxy)))
+            if (!routedBy(request.config).includes(version)) removed.set(version, run.now())
+          return undefined
+        },
+        asks(request, { from, to }) {
+          if (request.type !== 'run') return undefined
+          const early = [...removed].find(
+            ([version, at]) => !request.versions.includes(version) && run.now() - at < timeout,
+          )
+          return (
+            early &&
+            `${from} stops ${early[0]} on ${to}, although a proxy had a route to it until ${early[1]} ms`
+          )
+        },
+      }
+    }),
+  )
 
 /** Checks that the disk of a host has the newest command that the host has confirmed, also after a crash or a late command. @public */
-export const hostsKeepTheirVersions: Check = ofMesh('hosts-keep-their-versions', (confirmed, run) => {
-  const lost = (host: NodeId, wanted: RunVersions | undefined): string | false => {
-    const node = run.nodes.find(({ id }) => id === host)!
-    const [stored] = node.readDisk<RunVersions>('versions')
-    return (
-      wanted !== undefined &&
-      (stored?.number ?? 0) < wanted.number &&
-      `${host} has confirmed command ${wanted.number} for ${wanted.versions.join(', ')}, but its disk has ${stored ? `command ${stored.number}` : 'none'}`
-    )
-  }
-  return {
-    answers: (request, _answer, host) => request.type === 'run' && lost(host, request),
-    wrote: ({ id, up }) => up && lost(id, confirmed.hosts.get(id)),
-  }
-})
+export const hostsKeepTheirVersions: Check = conformance(
+  ofMesh('hosts-keep-their-versions', (confirmed, run) => {
+    const lost = (host: NodeId, wanted: RunVersions | undefined): string | false => {
+      const node = run.nodes.find(({ id }) => id === host)!
+      const [stored] = node.readDisk<RunVersions>('versions')
+      return (
+        wanted !== undefined &&
+        (stored?.number ?? 0) < wanted.number &&
+        `${host} has confirmed command ${wanted.number} for ${wanted.versions.join(', ')}, but its disk has ${stored ? `command ${stored.number}` : 'none'}`
+      )
+    }
+    return {
+      answers: (request, _answer, host) => request.type === 'run' && lost(host, request),
+      wrote: ({ id, up }) => up && lost(id, confirmed.hosts.get(id)),
+    }
+  }),
+)

@@ -3,10 +3,12 @@ import { settles } from 'seedbed/protocols/journal'
 import { ofReplies } from '../../common/replies.js'
 import type { ConfigPart, ConfigUpdate, Subscribe, WebAnswer } from '../config.js'
 import { ofMesh, routedBy } from './messages.js'
+import { conformance, guarantee } from '../../common/kinds.js'
 
 /** Checks that a proxy finds a host with the wanted version for each request. A silent host is another matter. @public */
 export const requestsFindAHost: Check = {
   name: 'requests-find-a-host',
+  kind: 'guarantee',
   needsClients: true,
   monitor: () => ({
     sent({ from, to, kind, body }: MessageView<Partial<WebAnswer> | null | undefined>) {
@@ -26,6 +28,7 @@ const PARTS: readonly ConfigPart[] = ['clusters', 'endpoints', 'listeners', 'rou
  */
 export const proxiesAreConfigured = (within: number): Check => ({
   name: 'proxies-are-configured',
+  kind: 'guarantee',
   fairPhase: within,
   monitor(run) {
     const connections = new Map<string, string>()
@@ -54,9 +57,8 @@ export const proxiesAreConfigured = (within: number): Check => ({
 })
 
 /** Checks that a proxy accepts no update after a later one. Otherwise it returns to routes that the control plane has replaced. @public */
-export const updatesKeepTheirOrder: Check = ofReplies<ConfigUpdate, unknown>(
-  'updates-keep-their-order',
-  () => {
+export const updatesKeepTheirOrder: Check = guarantee(
+  ofReplies<ConfigUpdate, unknown>('updates-keep-their-order', () => {
     const newest = new Map<string, number>()
     return ({ server, request: { type, connection, number }, answer }) => {
       if (type !== 'configure' || answer !== true) return undefined
@@ -64,7 +66,7 @@ export const updatesKeepTheirOrder: Check = ofReplies<ConfigUpdate, unknown>(
       newest.set(connection, number)
       return number < before && `${server} accepted update ${number} after update ${before}`
     }
-  },
+  }),
 )
 
 /** Correct proxies fail a test of their random choices in at most one of as many runs. */
@@ -79,9 +81,8 @@ const shortest = (clusters: readonly { readonly timeout: number }[] = []): numbe
  * its route and not always to the same host, and waits for their timeout.
  * @public
  */
-export const proxiesUseTheirConfiguration: Check = ofMesh(
-  'proxies-use-their-configuration',
-  (confirmed, run) => {
+export const proxiesUseTheirConfiguration: Check = conformance(
+  ofMesh('proxies-use-their-configuration', (confirmed, run) => {
     /** By proxy. A changed cluster takes effect with its endpoints. */
     const timeouts = new Map<NodeId, number>()
     const streaks = new Map<NodeId, { readonly host: NodeId; readonly odds: number }>()
@@ -135,14 +136,14 @@ export const proxiesUseTheirConfiguration: Check = ofMesh(
         )
       },
     }
-  },
+  }),
 )
 
 /** The factors by which a wrong proxy may change the odds of a version. The test compares these hypotheses with the route. */
 const DISTORTIONS = [0.02, 0.4, 2.5, 50]
 
 /** Checks that two versions of a route get about the shares that their weights say. It tests likelihood ratios (Ville's inequality). @public */
-export const canariesGetTheirShare: Check = {
+export const canariesGetTheirShare: Check = guarantee({
   ...ofMesh('canaries-get-their-share', (confirmed) => {
     let ratios = DISTORTIONS.map(() => 1 / DISTORTIONS.length)
     let [requests, chosen, expected] = [0, 0, 0]
@@ -164,4 +165,4 @@ export const canariesGetTheirShare: Check = {
     }
   }),
   needsClients: true,
-}
+})

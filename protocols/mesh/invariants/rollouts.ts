@@ -1,6 +1,7 @@
 import type { Check, NodeId } from 'seedbed'
 import type { Weight } from '../config.js'
 import { type Confirmations, type MeshMessage, ofMesh, routedBy, serversOf } from './messages.js'
+import { guarantee } from '../../common/kinds.js'
 
 /** A version that users have released. */
 interface Released {
@@ -62,52 +63,55 @@ const textOf = (route: readonly Weight[]): string =>
  * @public
  */
 export const routesFollowCommands = (pause: number): Check =>
-  ofMesh('routes-follow-commands', (_confirmed, run) => {
-    const commands = new Commands()
-    const proxies = serversOf(run, 'proxy')
-    /** The last route, its newest version, and the time at which each proxy has accepted it. */
-    let last: { text: string; release?: Released; accepted: Map<NodeId, number> } = {
-      text: '',
-      accepted: new Map(),
-    }
+  guarantee(
+    ofMesh('routes-follow-commands', (_confirmed, run) => {
+      const commands = new Commands()
+      const proxies = serversOf(run, 'proxy')
+      /** The last route, its newest version, and the time at which each proxy has accepted it. */
+      let last: { text: string; release?: Released; accepted: Map<NodeId, number> } = {
+        text: '',
+        accepted: new Map(),
+      }
 
-    const mistakeIn = (route: readonly Weight[], release: Released): string | false => {
-      const { asked } = commands
-      const before = last.release ?? release
-      const isBack = asked.indexOf(release) < asked.indexOf(before)
-      if (release !== before && !before.aborted && (isBack || before.steps.length > 0))
-        return `${before.version} was not aborted`
-      const rest = route.find(({ cluster }) => isBack || cluster !== release.version)
-      if (rest && !commands.mayBeStable(rest.cluster)) return `${rest.cluster} is not the stable version`
-      const isEarly = (proxy: NodeId): boolean => run.now() - (last.accepted.get(proxy) ?? Infinity) < pause
-      const behind = release === last.release && proxies.find(isEarly)
-      if (behind) return `${behind} has not had the last step for ${pause} ms`
-      const share = isBack ? 100 : (release.steps.shift() ?? 100)
-      const isRight = ({ cluster, percent }: Weight): boolean =>
-        percent === (cluster === release.version ? share : 100 - share)
-      return !route.every(isRight) && `the next share of ${release.version} is ${share} %`
-    }
+      const mistakeIn = (route: readonly Weight[], release: Released): string | false => {
+        const { asked } = commands
+        const before = last.release ?? release
+        const isBack = asked.indexOf(release) < asked.indexOf(before)
+        if (release !== before && !before.aborted && (isBack || before.steps.length > 0))
+          return `${before.version} was not aborted`
+        const rest = route.find(({ cluster }) => isBack || cluster !== release.version)
+        if (rest && !commands.mayBeStable(rest.cluster)) return `${rest.cluster} is not the stable version`
+        const isEarly = (proxy: NodeId): boolean => run.now() - (last.accepted.get(proxy) ?? Infinity) < pause
+        const behind = release === last.release && proxies.find(isEarly)
+        if (behind) return `${behind} has not had the last step for ${pause} ms`
+        const share = isBack ? 100 : (release.steps.shift() ?? 100)
+        const isRight = ({ cluster, percent }: Weight): boolean =>
+          percent === (cluster === release.version ? share : 100 - share)
+        return !route.every(isRight) && `the next share of ${release.version} is ${share} %`
+      }
 
-    return {
-      arrives: (request) => commands.arrives(request),
-      answers(request, answer, proxy) {
-        const route = request.type === 'configure' && answer === true && request.config.routes?.web
-        if (route && textOf(route) === last.text && !last.accepted.has(proxy))
-          last.accepted.set(proxy, run.now())
-        return commands.answers(request, answer)
-      },
-      asks(request, { from }) {
-        const route = request.type === 'configure' && request.config.routes?.web
-        if (!route || textOf(route) === last.text) return undefined
-        const release = commands.newest(routedBy(request.config))
-        if (release === undefined) return `${from} sent a route without a released version`
-        const mistake = mistakeIn(route, release)
-        if (mistake) return `${from} sent the route ${textOf(route)} after ${last.text}, although ${mistake}`
-        last = { text: textOf(route), release, accepted: new Map() }
-        return undefined
-      },
-    }
-  })
+      return {
+        arrives: (request) => commands.arrives(request),
+        answers(request, answer, proxy) {
+          const route = request.type === 'configure' && answer === true && request.config.routes?.web
+          if (route && textOf(route) === last.text && !last.accepted.has(proxy))
+            last.accepted.set(proxy, run.now())
+          return commands.answers(request, answer)
+        },
+        asks(request, { from }) {
+          const route = request.type === 'configure' && request.config.routes?.web
+          if (!route || textOf(route) === last.text) return undefined
+          const release = commands.newest(routedBy(request.config))
+          if (release === undefined) return `${from} sent a route without a released version`
+          const mistake = mistakeIn(route, release)
+          if (mistake)
+            return `${from} sent the route ${textOf(route)} after ${last.text}, although ${mistake}`
+          last = { text: textOf(route), release, accepted: new Map() }
+          return undefined
+        },
+      }
+    }),
+  )
 
 /**
  * Makes a check that proxies and hosts have one version in the end: the last one that users have not aborted, with their last timeout.
@@ -116,23 +120,25 @@ export const routesFollowCommands = (pause: number): Check =>
  * @public
  */
 export const rolloutsEnd = (within: number): Check =>
-  ofMesh(
-    'rollouts-end',
-    (confirmed, run) => {
-      const commands = new Commands()
-      const proxies = serversOf(run, 'proxy')
-      return {
-        arrives: (request) => commands.arrives(request),
-        answers: (request, answer) => commands.answers(request, answer),
-        asks(request) {
-          if (request.type === 'configure' && request.config.routes?.web.length === 1)
-            commands.newest(routedBy(request.config))?.steps.splice(0)
-          return undefined
-        },
-        unsettled: () => unfinished(commands, confirmed, proxies),
-      }
-    },
-    within,
+  guarantee(
+    ofMesh(
+      'rollouts-end',
+      (confirmed, run) => {
+        const commands = new Commands()
+        const proxies = serversOf(run, 'proxy')
+        return {
+          arrives: (request) => commands.arrives(request),
+          answers: (request, answer) => commands.answers(request, answer),
+          asks(request) {
+            if (request.type === 'configure' && request.config.routes?.web.length === 1)
+              commands.newest(routedBy(request.config))?.steps.splice(0)
+            return undefined
+          },
+          unsettled: () => unfinished(commands, confirmed, proxies),
+        }
+      },
+      within,
+    ),
   )
 
 function unfinished(

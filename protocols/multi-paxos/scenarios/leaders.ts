@@ -5,7 +5,6 @@ import {
   linearizable,
   type RandomStream,
   recovers,
-  scenario,
   seconds,
   uniform,
 } from 'seedbed'
@@ -29,9 +28,10 @@ import { logClient, retriesAnswered } from 'seedbed/protocols/replicated-log'
 import { kv } from 'seedbed/protocols/state-machines'
 import { electionStorm } from '../../common/faults.js'
 import { ofClients, operated } from '../../common/workloads.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /** Leaders change so often that each finds proposals of earlier ones. @public */
-export const multiPaxosLeaders = scenario({
+export const multiPaxosLeaders = ownScenario({
   name: 'multi-paxos-leaders',
   summary: 'five Multi-Paxos servers whose timeouts are too short: leaders change constantly',
   parameters: { servers: 5, clients: 4, keys: 2, operations: 100, seconds: 15, latency: 20 },
@@ -65,7 +65,7 @@ const { phase1, phase2 } = flexible.quorums
  * "Flexible Paxos", §4).
  * @public
  */
-export const multiPaxosFlexible = scenario({
+export const multiPaxosFlexible = ownScenario({
   name: 'multi-paxos-flexible',
   summary: 'four Multi-Paxos servers with flexible quorums: 3 to elect a leader, 2 to accept',
   parameters: { clients: 4, keys: 2, operations: 100, seconds: 15, latency: 20 },
@@ -94,7 +94,7 @@ export const multiPaxosFlexible = scenario({
  * No faults, and the same latency for all messages: only the choice of a distinguished proposer ends a duel.
  * @public
  */
-export const duellingProposers = scenario({
+export const duellingProposers = ownScenario({
   name: 'duelling-proposers',
   summary: 'five Multi-Paxos servers in a healthy network; each client knows a different server',
   parameters: { servers: 5, clients: 4, keys: 2, operations: 10, seconds: 5 },
@@ -124,7 +124,7 @@ const anyChange =
   }
 
 /** The acceptors change all the time, several at once, while leaders change, too. @public */
-export const multiPaxosMembership = scenario({
+export const multiPaxosMembership = ownScenario({
   name: 'multi-paxos-membership',
   summary: 'constant membership changes in Multi-Paxos: 3 acceptors out of 5 servers',
   parameters: { servers: 5, clients: 4, keys: 2, operations: 80, seconds: 15, latency: 20 },

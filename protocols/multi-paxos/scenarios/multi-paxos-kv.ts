@@ -7,7 +7,6 @@ import {
   type Nemesis,
   nemesis,
   recovers,
-  scenario,
   seconds,
   sometimesFault,
   uniform,
@@ -25,6 +24,7 @@ import { catchesUp, logClient, retriesAnswered } from 'seedbed/protocols/replica
 import { kv } from 'seedbed/protocols/state-machines'
 import { votesDropped } from '../votes-dropped.js'
 import { together } from '../../common/faults.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /** The time before the end in which no fault begins, ms. In short runs, it is half of the duration. */
 const LAST = 4_000
@@ -58,7 +58,7 @@ function lostAccepts(): Nemesis {
 }
 
 /** The key-value store of `raft-kv` on Multi-Paxos, with the same clients and checks. @public */
-export const multiPaxosKv = scenario({
+export const multiPaxosKv = ownScenario({
   name: 'multi-paxos-kv',
   summary:
     'a key-value store on five Multi-Paxos servers, linearizable under every fault that Paxos claims to survive',
@@ -105,7 +105,7 @@ const lostAnswers: Nemesis = ({ random, duration }) => {
 }
 
 /** Commands are applied, but their answers are lost: clients retry, and must get the result. @public */
-export const multiPaxosLostAnswers = scenario({
+export const multiPaxosLostAnswers = ownScenario({
   name: 'multi-paxos-lost-answers',
   summary: 'replies are lost, so clients retry requests that have already been executed',
   parameters: { servers: 5, clients: 4, keys: 2, operations: 60, seconds: 3 },
@@ -171,7 +171,7 @@ const lateAcceptances: Nemesis = ({ random, duration, servers }) =>
   }).flat()
 
 /** Leaders whose proposals are lost and whose answers are late, and which are elected again. @public */
-export const multiPaxosLateAcceptances = scenario({
+export const multiPaxosLateAcceptances = ownScenario({
   name: 'multi-paxos-late-acceptances',
   summary: 'acceptances arrive late, when the same leader has a new ballot',
   parameters: { servers: 5, clients: 6, keys: 2, operations: 60, seconds: 4 },

@@ -5,12 +5,14 @@ import type { ListQuery, Removal, WatchQuery } from '../api-server.js'
 import { nameOf, ofChanges } from '../invariants.js'
 import type { Change, Kind, Snapshot } from '../objects.js'
 import type { Write } from '../store.js'
+import { guarantee } from '../../common/kinds.js'
 
 type Request = MessageView<Partial<ServiceRequest> | null | undefined>
 
 /** Checks that a list contains the objects of its revision, and that this is as new as its caller has asked for. @public */
 export const listsAreFresh: Check = {
   name: 'lists-are-fresh',
+  kind: 'guarantee',
   monitor(run) {
     const histories = new Map<Kind, Map<string, Change[]>>()
     let newest = 0
@@ -58,9 +60,8 @@ export const listsAreFresh: Check = {
  * pod first get a deletion mark.
  * @public
  */
-export const writesKeepTheirConditions: Check = ofAnswers<Removal & Write, Change | null>(
-  'writes-keep-their-conditions',
-  () => {
+export const writesKeepTheirConditions: Check = guarantee(
+  ofAnswers<Removal & Write, Change | null>('writes-keep-their-conditions', () => {
     const uids = new Set<string>()
     return ({ service, caller, method, input, result }) => {
       if (!result.ok || result.value === null) return undefined
@@ -78,7 +79,7 @@ export const writesKeepTheirConditions: Check = ofAnswers<Removal & Write, Chang
         ? `${service} removed ${nameOf(object)} without waiting`
         : undefined
     }
-  },
+  }),
 )
 
 /** How long a client may ask only one API server that does not answer, ms. */
@@ -91,6 +92,7 @@ const STUBBORN = 60_000
  */
 export const clientsAskRightly: Check = {
   name: 'clients-ask-rightly',
+  kind: 'conformance',
   monitor(run) {
     /** By node and kinds: the revision of the last watch. */
     const watched = new Map<NodeId, Map<string, number>>()
@@ -129,6 +131,7 @@ export const clientsAskRightly: Check = {
  */
 export const podsAreAdmitted = (webhook: string): Check => ({
   name: 'pods-are-admitted',
+  kind: 'guarantee',
   monitor() {
     /** By API server: the consents that it has not used yet. */
     const consents = new Map<NodeId, number>()

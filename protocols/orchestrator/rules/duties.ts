@@ -4,6 +4,7 @@ import { kubeletTimes } from '../kubelet.js'
 import { nodeTimes } from '../node-lifecycle.js'
 import type { ObjectMap, ObjectOf } from '../objects.js'
 import { type Duty, FLAKY_READY, inTime } from './troubles.js'
+import { conformance } from '../../common/kinds.js'
 
 /** How long a process may need to react to a change, ms. It looks again every 5 s. */
 const REACTION = 8_000
@@ -13,17 +14,19 @@ const REACTION = 8_000
  * a machine and end after their deletion, endpoints follow the pods, and drained machines return.
  * @public
  */
-export const partsReactInTime: Check = inTime('parts-react-in-time', function* (objects) {
-  const version = objects.get('Leadership', 'controllers')?.resourceVersion ?? 0
-  yield { text: `version ${version} of the leadership was not renewed`, within: electionTimes.deadline }
-  const [nodes, pods] = [objects.all('Node'), objects.all('Pod')]
-  const hasRoom = nodes.some(({ ready, capacity }) => ready && capacity === undefined)
-  for (const node of nodes) yield* ofMachine(node, pods, objects)
-  for (const pod of pods) {
-    if (pod.node !== undefined) yield* ofPod(pod, pod.node, objects)
-    else if (hasRoom) yield { text: `${pod.uid} had no machine`, within: REACTION }
-  }
-})
+export const partsReactInTime: Check = conformance(
+  inTime('parts-react-in-time', function* (objects) {
+    const version = objects.get('Leadership', 'controllers')?.resourceVersion ?? 0
+    yield { text: `version ${version} of the leadership was not renewed`, within: electionTimes.deadline }
+    const [nodes, pods] = [objects.all('Node'), objects.all('Pod')]
+    const hasRoom = nodes.some(({ ready, capacity }) => ready && capacity === undefined)
+    for (const node of nodes) yield* ofMachine(node, pods, objects)
+    for (const pod of pods) {
+      if (pod.node !== undefined) yield* ofPod(pod, pod.node, objects)
+      else if (hasRoom) yield { text: `${pod.uid} had no machine`, within: REACTION }
+    }
+  }),
+)
 
 function* ofMachine(
   { name, ready, cordoned }: ObjectOf<'Node'>,

@@ -35,6 +35,7 @@ function isProven(answers: readonly Answer[], others: readonly Answer[], seen: n
  */
 export const releasesAreJudged = (app: string, canaries: number): Check => ({
   name: 'releases-are-judged',
+  kind: 'conformance',
   monitor(run) {
     const revisions = new Map<string, string>()
     const answers = new Map<string, Answer[]>()

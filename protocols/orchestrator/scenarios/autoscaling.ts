@@ -1,4 +1,4 @@
-import { at, type Nemesis, onlyFaults, scenario, seconds, services, uniform } from 'seedbed'
+import { at, type Nemesis, onlyFaults, seconds, services, uniform } from 'seedbed'
 import {
   appsAreComplete,
   enoughPodsAreAvailable,
@@ -11,6 +11,7 @@ import {
 } from '../index.js'
 import { replicasReduced } from '../sometimes.js'
 import { clusterChecks, command, controlPlane, machines } from './cluster.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /** The wanted usage of a pod, in percent. */
 const TARGET = 50
@@ -51,7 +52,7 @@ const manifests: readonly Manifest[] = [
  * from time to time.
  * @public
  */
-export const orchestratorAutoscaling = scenario({
+export const orchestratorAutoscaling = ownScenario({
   name: 'orchestrator-autoscaling',
   summary: 'Kubernetes: replicas follow a load that rises and falls, probes fail, and pods are killed',
   parameters: { seconds: 500 },

@@ -1,4 +1,4 @@
-import { at, type Nemesis, onlyFaults, scenario, seconds, services, uniform } from 'seedbed'
+import { at, type Nemesis, onlyFaults, seconds, services, uniform } from 'seedbed'
 import {
   CronJobController,
   cronJobsRun,
@@ -15,6 +15,7 @@ import {
 } from '../index.js'
 import { jobFailed } from '../sometimes.js'
 import { apiChecks, command } from './cluster.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /** The time between two jobs, ms. Kubernetes allows one minute or more. */
 const PERIOD = 5_000
@@ -68,7 +69,7 @@ const changes: Nemesis = ({ random, duration }) => {
  * Cron jobs start a job in each period. One is suspended for more than 100 periods, and the jobs of a deleted one are removed.
  * @public
  */
-export const orchestratorCronJobs = scenario({
+export const orchestratorCronJobs = ownScenario({
   name: 'orchestrator-cron-jobs',
   summary: 'Kubernetes: a cron job is suspended for long, and jobs are removed after their owners',
   parameters: { seconds: 700 },

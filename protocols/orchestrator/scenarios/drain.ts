@@ -1,4 +1,4 @@
-import { at, type Fault, type Nemesis, onlyFaults, scenario, seconds, services, uniform } from 'seedbed'
+import { at, type Fault, type Nemesis, onlyFaults, seconds, services, uniform } from 'seedbed'
 import {
   appsAreComplete,
   CapacityScheduler,
@@ -15,6 +15,7 @@ import {
 } from '../index.js'
 import { podEvicted } from '../sometimes.js'
 import { apply, clusterChecks, controlPlane, machines } from './cluster.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /** The number of pods of a machine. */
 const CAPACITY = 3
@@ -50,7 +51,7 @@ const maintenance: Nemesis = ({ random, duration }) => {
  * Users drain machines of a cluster with little spare capacity. One application does not work, and another one must admit each new pod.
  * @public
  */
-export const orchestratorDrain = scenario({
+export const orchestratorDrain = ownScenario({
   name: 'orchestrator-drain',
   summary:
     'Kubernetes: machines are drained for maintenance, with little spare capacity, budgets and a webhook',

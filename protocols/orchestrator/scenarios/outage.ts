@@ -4,7 +4,6 @@ import {
   type Nemesis,
   onlyFaults,
   type RandomStream,
-  scenario,
   seconds,
   services,
   uniform,
@@ -21,6 +20,7 @@ import {
 } from '../index.js'
 import { podEvicted } from '../sometimes.js'
 import { apply, clusterChecks, controlPlane, machines } from './cluster.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /** The length of an episode, ms. */
 const EPISODE = 600_000
@@ -141,7 +141,7 @@ const outages: Nemesis = ({ random, duration }) => {
  * set starts elsewhere only after its predecessor has stopped.
  * @public
  */
-export const orchestratorControlPlaneOutage = scenario({
+export const orchestratorControlPlaneOutage = ownScenario({
   name: 'orchestrator-control-plane-outage',
   summary:
     'Kubernetes: which pods are evicted after an outage, and whether a member of a stateful set runs twice',

@@ -1,14 +1,4 @@
-import {
-  at,
-  type Fault,
-  type Nemesis,
-  onlyFaults,
-  recovers,
-  scenario,
-  seconds,
-  services,
-  uniform,
-} from 'seedbed'
+import { at, type Fault, type Nemesis, onlyFaults, recovers, seconds, services, uniform } from 'seedbed'
 import {
   appsAreComplete,
   constantLoadKeepsReplicas,
@@ -21,6 +11,7 @@ import {
 } from '../index.js'
 import { deletedPodCalled } from '../sometimes.js'
 import { apply, calls, clusterChecks, controlPlane, machines } from './cluster.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /** Users roll out new revisions. Some do not work, and are replaced. A process of the control plane may crash, and the database may be slow. */
 const rollouts: Nemesis = ({ random, duration }) => {
@@ -65,7 +56,7 @@ const rollouts: Nemesis = ({ random, duration }) => {
  * refuses their requests.
  * @public
  */
-export const orchestratorRollingUpdate = scenario({
+export const orchestratorRollingUpdate = ownScenario({
   name: 'orchestrator-rolling-update',
   summary:
     'Kubernetes: requests during rolling updates, with proxies that learn late which pods are being deleted',

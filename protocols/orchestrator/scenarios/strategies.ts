@@ -1,14 +1,4 @@
-import {
-  type Env,
-  type Fault,
-  type Nemesis,
-  onlyFaults,
-  recovers,
-  scenario,
-  seconds,
-  services,
-  uniform,
-} from 'seedbed'
+import { type Env, type Fault, type Nemesis, onlyFaults, recovers, seconds, services, uniform } from 'seedbed'
 import {
   appsAreComplete,
   CanaryPipeline,
@@ -24,6 +14,7 @@ import {
 } from '../index.js'
 import { releaseWithdrawn } from '../sometimes.js'
 import { apply, calls, clusterChecks, controlPlane, machines } from './cluster.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 interface Strategy {
   readonly recreate?: boolean
@@ -63,7 +54,7 @@ const releases: Nemesis = ({ random, duration }) => {
  * `--set tolerated=false`, refused requests and outages are failures.
  * @public
  */
-export const orchestratorStrategies = scenario({
+export const orchestratorStrategies = ownScenario({
   name: 'orchestrator-strategies',
   summary: 'Kubernetes: releases by several strategies, half of them with a mistake that only requests show',
   parameters: {

@@ -1,14 +1,4 @@
-import {
-  at,
-  type Fault,
-  nemesis,
-  type Nemesis,
-  onlyFaults,
-  scenario,
-  seconds,
-  services,
-  uniform,
-} from 'seedbed'
+import { at, type Fault, nemesis, type Nemesis, onlyFaults, seconds, services, uniform } from 'seedbed'
 import {
   databaseOperator,
   databasesAreComplete,
@@ -20,6 +10,7 @@ import {
 } from '../index.js'
 import { wentBackInTime } from '../sometimes.js'
 import { apiChecks } from './cluster.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /**
  * Users delete a database and create it again. In the meantime an API server may lose its connection to the store, and the operator may
@@ -92,7 +83,7 @@ const shortLife: Nemesis = ({ random, duration }) => {
  * sees databases that were deleted long ago. With `--set firstRead=current` its first read is current.
  * @public
  */
-export const orchestratorTimeTravel = scenario({
+export const orchestratorTimeTravel = ownScenario({
   name: 'orchestrator-time-travel',
   summary:
     'Kubernetes: an operator restarts, sees an older state, and must not delete the volumes that are in use',

@@ -1,10 +1,10 @@
-import { scenario } from 'seedbed'
 import { controllerTrial, databaseOperator, type Manifest } from '../index.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 const database = (name: string, size: number): Manifest => ({ kind: 'Database', name, size })
 
 /** The operator for databases under the two checks that apply to any controller. @public */
-export const orchestratorTrial = scenario({
+export const orchestratorTrial = ownScenario({
   name: 'orchestrator-trial',
   summary:
     'Kubernetes: an operator must reach the same end state after lost events and crashes, without extra writes',

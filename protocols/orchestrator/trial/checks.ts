@@ -45,6 +45,7 @@ export function trialChecks(
   /** Makes a check that judges a run when its objects no longer change. */
   const whenQuiet = (name: string, judge: (run: RunView, baseline: RunView) => CheckResult): Check => ({
     name,
+    kind: 'guarantee',
     fairPhase,
     monitor: (run, baseline) => ({
       waits: () => lastChanges(run)().length > 0,

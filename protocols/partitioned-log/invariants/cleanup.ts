@@ -14,6 +14,7 @@ import { logFile } from '../partition-log.js'
 import type { PartitionOperation, Skipped } from '../client.js'
 import type { Broker } from '../broker.js'
 import type { TableReader } from '../consumer.js'
+import { conformance, guarantee } from '../../common/kinds.js'
 
 /** A message as it was committed, even if it has been removed since. */
 interface CommittedMessage extends LogEntry {
@@ -128,16 +129,14 @@ const onRemoval = (name: string, reason: Removal, finds: Finds): Check => ({
 })
 
 /** Checks that a compacted log removes a message only after a newer one with its key is committed. @public */
-export const compactionKeepsNewest: Check = onRemoval(
-  'compaction-keeps-newest',
-  'superseded',
-  (offset, committed) => {
+export const compactionKeepsNewest: Check = guarantee(
+  onRemoval('compaction-keeps-newest', 'superseded', (offset, committed) => {
     const removed = committed[offset]
     if (removed === undefined) return 'which is not committed'
     const key = keyOf(removed.value)
     const isSuperseded = committed.some((one, at) => at > offset && keyOf(one.value) === key)
     return isSuperseded ? undefined : `the newest committed message of ${key}`
-  },
+  }),
 )
 
 /**
@@ -154,10 +153,12 @@ export const compactionKeepsNewest: Check = onRemoval(
  * @public
  */
 export const deleteMarkersStay = (retention: number): Check =>
-  onRemoval('delete-markers-stay', 'deleted', (offset, committed, now) => {
-    const since = now - (committed[offset]?.at ?? now)
-    return since >= retention ? undefined : `a delete marker that was committed ${since} ms ago`
-  })
+  conformance(
+    onRemoval('delete-markers-stay', 'deleted', (offset, committed, now) => {
+      const since = now - (committed[offset]?.at ?? now)
+      return since >= retention ? undefined : `a delete marker that was committed ${since} ms ago`
+    }),
+  )
 
 /**
  * Checks that a client receives every message of a partition, or a failed poll that names the skipped messages. Use it only for
@@ -166,6 +167,7 @@ export const deleteMarkersStay = (retention: number): Check =>
  */
 export const skippedMessagesTold: Check = {
   name: 'skipped-messages-told',
+  kind: 'guarantee',
   needsClients: true,
   monitor: () => ({
     end({ history }: RunEnd): CheckResult {
@@ -211,6 +213,7 @@ export const skippedMessagesTold: Check = {
 export function tablesEqualLog({ within }: { readonly within: number }): Check {
   return {
     name: 'tables-equal-log',
+    kind: 'guarantee',
     fairPhase: within,
     monitor: (run) => {
       const committed = committedMessages(run)

@@ -13,6 +13,7 @@ import { logFile } from '../partition-log.js'
 export function livingConsumersStay({ session } = partitionedLogSettings()): Check {
   return {
     name: 'living-consumers-stay',
+    kind: 'conformance',
     monitor(run) {
       /** The last heartbeat of each consumer at each broker, and the beginning of each epoch there. Monotonic clocks, ms. */
       const heard = new Map<string, number>()
@@ -61,6 +62,7 @@ export function livingConsumersStay({ session } = partitionedLogSettings()): Che
 export function silentConsumersLeave({ session } = partitionedLogSettings()): Check {
   return {
     name: 'silent-consumers-leave',
+    kind: 'conformance',
     monitor(run) {
       const watches = new Map<NodeId, Watch>()
       const nodeOf = (name: NodeId) => run.nodes.find(({ id }) => id === name)!

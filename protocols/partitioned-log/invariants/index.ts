@@ -12,6 +12,7 @@ import {
 import { messagesStayInTime } from './retention.js'
 import { followersCutEnough } from './truncation.js'
 import { compactionKeepsNewest, deleteMarkersStay, skippedMessagesTold, tablesEqualLog } from './cleanup.js'
+import { checkList } from '../../common/kinds.js'
 
 export {
   acknowledgedMessagesSurvive,
@@ -31,9 +32,9 @@ export {
 }
 
 /** The guarantees of a partitioned log whose brokers keep confirmed messages. Each is checked after every event. @public */
-export const partitionedLogInvariants: readonly Check[] = [
+export const partitionedLogInvariants: readonly Check[] = checkList([
   oneLeaderAnEpoch,
   inSyncHoldsCommitted,
   acknowledgedMessagesSurvive(),
   followersCutEnough,
-]
+])

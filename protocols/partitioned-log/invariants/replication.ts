@@ -16,6 +16,7 @@ import { reportedLast } from 'seedbed/protocols/view'
 import { settles } from 'seedbed/protocols/journal'
 import type { ConfigurationRecord } from 'seedbed/protocols/primary-backup'
 import { PASS } from 'seedbed/check'
+import { conformance, guarantee } from '../../common/kinds.js'
 
 interface Leads {
   readonly partition: string
@@ -25,6 +26,7 @@ interface Leads {
 /** Checks that each epoch of a partition has only one leader. Therefore an epoch and an offset identify one entry. @public */
 export const oneLeaderAnEpoch: Check = {
   name: 'one-leader-an-epoch',
+  kind: 'guarantee',
   monitor: () => {
     const leaders = new Map<string, string>()
     return {
@@ -53,34 +55,36 @@ interface Committed {
  * hachikuji/kafka-specification defines this as StrongIsr, but only for leaders that still exist.
  * @public
  */
-export const inSyncHoldsCommitted = invariant('in-sync-holds-committed', ({ nodes }: RunView) => {
-  const [controller, ...servers] = nodes.filter(({ role }) => role === 'server')
-  const committed = new Map<string, Committed>()
-  let partitions: ClusterView['partitions'] = {}
-  return (): string | void => {
-    // The controller's disk counts, also while the controller is down. It is empty before the first change.
-    const [record] = controller.readDisk<ConfigurationRecord<ClusterView>>('view')
-    partitions = (record ?? (controller.process as Controller | null))?.view.partitions ?? partitions
-    for (const [name, { inSync }] of Object.entries(partitions)) {
-      const replicas = servers.flatMap(
-        ({ process }) => (process as Broker | null)?.partitions?.get(name) ?? [],
-      )
-      for (const { leads, highWatermark, log, broker: by } of replicas) {
-        const offset = highWatermark - 1
-        if (leads && offset > (committed.get(name)?.offset ?? -1))
-          committed.set(name, { offset, epoch: log.entries[offset].epoch, by })
-      }
-      const last = committed.get(name)
-      const lacking =
-        last &&
-        replicas.find(
-          ({ broker, log }) => inSync.includes(broker) && log.entries[last.offset]?.epoch !== last.epoch,
+export const inSyncHoldsCommitted = guarantee(
+  invariant('in-sync-holds-committed', ({ nodes }: RunView) => {
+    const [controller, ...servers] = nodes.filter(({ role }) => role === 'server')
+    const committed = new Map<string, Committed>()
+    let partitions: ClusterView['partitions'] = {}
+    return (): string | void => {
+      // The controller's disk counts, also while the controller is down. It is empty before the first change.
+      const [record] = controller.readDisk<ConfigurationRecord<ClusterView>>('view')
+      partitions = (record ?? (controller.process as Controller | null))?.view.partitions ?? partitions
+      for (const [name, { inSync }] of Object.entries(partitions)) {
+        const replicas = servers.flatMap(
+          ({ process }) => (process as Broker | null)?.partitions?.get(name) ?? [],
         )
-      if (lacking !== undefined)
-        return `${lacking.broker} is in sync without offset ${last!.offset} of ${name}, which ${last!.by} has committed`
+        for (const { leads, highWatermark, log, broker: by } of replicas) {
+          const offset = highWatermark - 1
+          if (leads && offset > (committed.get(name)?.offset ?? -1))
+            committed.set(name, { offset, epoch: log.entries[offset].epoch, by })
+        }
+        const last = committed.get(name)
+        const lacking =
+          last &&
+          replicas.find(
+            ({ broker, log }) => inSync.includes(broker) && log.entries[last.offset]?.epoch !== last.epoch,
+          )
+        if (lacking !== undefined)
+          return `${lacking.broker} is in sync without offset ${last!.offset} of ${name}, which ${last!.by} has committed`
+      }
     }
-  }
-})
+  }),
+)
 
 /** A message that a leader has acknowledged. `by` is the epoch of that leader. */
 interface Acknowledged extends LogEntry {
@@ -112,6 +116,7 @@ export function acknowledgedMessagesSurvive({ except = 0 }: { readonly except?: 
   checkWholeNumber('except', except, 0)
   return {
     name: 'acknowledged-messages-survive',
+    kind: 'guarantee',
     monitor: (run) => {
       const lost = new LostMessages(run)
       return {
@@ -187,26 +192,28 @@ interface Server {
  * @public
  */
 export const enoughInSync = ({ minInSync }: { readonly minInSync: number }): Check =>
-  reportedLast({
-    name: 'enough-in-sync',
-    monitor: ({ nodes }: RunView) => {
-      const servers = new Map((nodes as readonly NodeView<Server>[]).map((node) => [node.id, node]))
-      const asked = new Map<string, string>()
-      return {
-        received({ from, to, kind, call, body }: MessageView<LogRequest>) {
-          if (kind === 'request' && body.f === 'send' && body.acks === 'all')
-            asked.set(`${from} ${to} ${call}`, body.key)
-        },
-        sent({ from, to, kind, call, body }: MessageView<LogAnswer | undefined>) {
-          const key = kind === 'reply' ? asked.get(`${to} ${from} ${call}`) : undefined
-          if (key === undefined || body === undefined || !('result' in body)) return undefined
-          const inSync = servers.get(from)?.process?.partitions?.get(key)?.state.inSync
-          if (inSync === undefined || inSync.length >= minInSync) return undefined
-          return `${from} acknowledged a message in ${key} with ${inSync.length} replicas in sync; ${minInSync} are needed`
-        },
-      }
-    },
-  })
+  guarantee(
+    reportedLast({
+      name: 'enough-in-sync',
+      monitor: ({ nodes }: RunView) => {
+        const servers = new Map((nodes as readonly NodeView<Server>[]).map((node) => [node.id, node]))
+        const asked = new Map<string, string>()
+        return {
+          received({ from, to, kind, call, body }: MessageView<LogRequest>) {
+            if (kind === 'request' && body.f === 'send' && body.acks === 'all')
+              asked.set(`${from} ${to} ${call}`, body.key)
+          },
+          sent({ from, to, kind, call, body }: MessageView<LogAnswer | undefined>) {
+            const key = kind === 'reply' ? asked.get(`${to} ${from} ${call}`) : undefined
+            if (key === undefined || body === undefined || !('result' in body)) return undefined
+            const inSync = servers.get(from)?.process?.partitions?.get(key)?.state.inSync
+            if (inSync === undefined || inSync.length >= minInSync) return undefined
+            return `${from} acknowledged a message in ${key} with ${inSync.length} replicas in sync; ${minInSync} are needed`
+          },
+        }
+      },
+    }),
+  )
 
 interface ServerThatAsks {
   readonly view?: Partial<ClusterView>
@@ -214,30 +221,30 @@ interface ServerThatAsks {
 }
 
 /** Checks that after the faults every broker is in sync again in all partitions. @public */
-export const everyoneInSync: Check = settles('everyone-in-sync', { within: 3_000 }, (nodes) => {
-  const servers = nodes as readonly NodeView<ServerThatAsks>[]
-  const view = servers.find(({ process }) => process?.view?.partitions !== undefined)?.process!.view
-  const brokers = servers.filter(({ process }) => process?.partitions !== undefined)
-  for (const [name, { inSync }] of Object.entries(view?.partitions ?? {})) {
-    const absent = brokers.find(({ id }) => !inSync.includes(id))
-    if (absent !== undefined) return `${absent.id} was not in sync in ${name}`
-  }
-  return undefined
-})
+export const everyoneInSync: Check = guarantee(
+  settles('everyone-in-sync', { within: 3_000 }, (nodes) => {
+    const servers = nodes as readonly NodeView<ServerThatAsks>[]
+    const view = servers.find(({ process }) => process?.view?.partitions !== undefined)?.process!.view
+    const brokers = servers.filter(({ process }) => process?.partitions !== undefined)
+    for (const [name, { inSync }] of Object.entries(view?.partitions ?? {})) {
+      const absent = brokers.find(({ id }) => !inSync.includes(id))
+      if (absent !== undefined) return `${absent.id} was not in sync in ${name}`
+    }
+    return undefined
+  }),
+)
 
 /**
  * Checks that no log begins beyond the high watermark of its broker. Otherwise a leader could lack messages that have expired
  * there.
  * @public
  */
-export const logStartCommitted = invariant(
-  'log-start-committed',
-  () =>
-    ({ id, process }: NodeView<Broker>): string | void => {
-      for (const { name, log, highWatermark, state } of process?.partitions?.values() ?? [])
-        if (state.epoch > 0 && log.start > highWatermark)
-          return `the log of ${name} on ${id} begins at offset ${log.start}, but is committed only up to ${highWatermark}`
-    },
+export const logStartCommitted = conformance(
+  invariant('log-start-committed', () => ({ id, process }: NodeView<Broker>): string | void => {
+    for (const { name, log, highWatermark, state } of process?.partitions?.values() ?? [])
+      if (state.epoch > 0 && log.start > highWatermark)
+        return `the log of ${name} on ${id} begins at offset ${log.start}, but is committed only up to ${highWatermark}`
+  }),
 )
 
 /**
@@ -249,6 +256,7 @@ const POLLS = 12
 /** Checks that polls return acknowledged messages: if many polls could return some, not all may be empty. @public */
 export const pollsShowMessages: Check = {
   name: 'polls-show-messages',
+  kind: 'guarantee',
   needsClients: true,
   monitor: () => ({
     end({ history }): CheckResult {
@@ -289,6 +297,7 @@ const partOf = (input: unknown): { readonly f: string; readonly key: string } =>
 export function allComesOut({ within }: { readonly within: number }): Check {
   return {
     name: 'all-comes-out',
+    kind: 'guarantee',
     fairPhase: within,
     monitor: (run) => ({
       waits: () => missing(run) !== undefined,

@@ -22,6 +22,7 @@ export const messagesStayInTime = ({
   retained = Infinity,
 }: Pick<PartitionedLogOptions, 'retention' | 'retained'>): Check => ({
   name: 'messages-stay-in-time',
+  kind: 'guarantee',
   monitor({ nodes }) {
     /** The time of the first request with each message, by the clocks of all servers. */
     const arrivals = new Map<string, ReadonlyMap<NodeId, ClockTime>>()

@@ -8,6 +8,7 @@ import type { Diverged, ReplicaMessage } from '../messages.js'
  */
 export const followersCutEnough: Check = {
   name: 'followers-cut-enough',
+  kind: 'conformance',
   monitor() {
     /** The answer that each follower has received in its current event. */
     const answers = new Map<NodeId, Diverged>()

@@ -1,13 +1,4 @@
-import {
-  everyFaultBut,
-  nemesis,
-  operator,
-  recovers,
-  scenario,
-  seconds,
-  uniform,
-  type Workload,
-} from 'seedbed'
+import { everyFaultBut, nemesis, operator, recovers, seconds, uniform, type Workload } from 'seedbed'
 import {
   compactionKeepsNewest,
   compactionSometimes,
@@ -26,6 +17,7 @@ import {
 } from '../index.js'
 import { messagesWorkload } from './messages-workload.js'
 import { logOffsets } from 'seedbed/check'
+import { ownScenario } from '../../common/own-scenario.js'
 
 const BROKERS = 3
 
@@ -53,7 +45,7 @@ function changes(keys: number, partitions: number, operations: number): Workload
  * is built again from the log, and must contain all committed changes.
  * @public
  */
-export const partitionedLogCompacted = scenario({
+export const partitionedLogCompacted = ownScenario({
   name: 'partitioned-log-compacted',
   summary:
     'a log keeps the newest message of each key: tables that are built from it after crashes miss no change and no delete',
@@ -110,7 +102,7 @@ export const partitionedLogCompacted = scenario({
  * to `reset`.
  * @public
  */
-export const partitionedLogRetention = scenario({
+export const partitionedLogRetention = ownScenario({
   name: 'partitioned-log-retention',
   summary:
     'old messages are removed by age and number: late readers receive the skipped offsets, and continue at the oldest message or at the end',

@@ -1,13 +1,4 @@
-import {
-  type Check,
-  everyFaultBut,
-  nemesis,
-  recovers,
-  scenario,
-  seconds,
-  uniform,
-  type Workload,
-} from 'seedbed'
+import { type Check, everyFaultBut, nemesis, recovers, seconds, uniform, type Workload } from 'seedbed'
 import { leadsToRecord, logOffsets, recordedOnce } from 'seedbed/check'
 import {
   allComesOut,
@@ -25,6 +16,7 @@ import {
 } from '../index.js'
 import { livingConsumersStay, silentConsumersLeave } from '../invariants/groups.js'
 import { messagesWorkload } from './messages-workload.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 const BROKERS = 3
 
@@ -64,7 +56,7 @@ const promises = (
  * repeats some of them. With `--set tolerated=false` both guarantees are checked.
  * @public
  */
-export const consumerGroups = scenario({
+export const consumerGroups = ownScenario({
   name: 'consumer-groups',
   summary:
     'consumers commit before or after they process messages: at most once, or at least once (--set tolerated=false checks both)',
@@ -148,7 +140,7 @@ const later = (workload: Workload): Workload => ({
  * commit is refused. With `--set heartbeats=background` the consumer stays in the group.
  * @public
  */
-export const consumerGroupsSlowMessage = scenario({
+export const consumerGroupsSlowMessage = ownScenario({
   name: 'consumer-groups-slow-message',
   summary:
     'a slow consumer is treated as dead, and its message is processed twice (expected; --set tolerated=false reports it)',
@@ -185,7 +177,7 @@ export const consumerGroupsSlowMessage = scenario({
  * `log-offsets` detects duplicates.
  * @public
  */
-export const consumerGroupsTransactions = scenario({
+export const consumerGroupsTransactions = ownScenario({
   name: 'consumer-groups-transactions',
   summary:
     'consumers commit offsets and results in one transaction: each message is processed effectively once',

@@ -6,7 +6,6 @@ import {
   onlyFaults,
   operator,
   recovers,
-  scenario,
   seconds,
   uniform,
 } from 'seedbed'
@@ -28,9 +27,10 @@ import { everyKindAnswered } from 'seedbed/protocols/replicated-log'
 import { entriesCutOff } from '../sometimes.js'
 import { lateMessages } from '../../common/faults.js'
 import { messagesWorkload } from './messages-workload.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /** Partitions with a leader and replicas, under every fault that they should survive. @public */
-export const partitionedLog = scenario({
+export const partitionedLog = ownScenario({
   name: 'partitioned-log',
   summary: 'partitions with in-sync replicas: no acknowledged message is lost, and each is written once',
   parameters: { brokers: 3, partitions: 2, minInSync: 2, clients: 4, operations: 60, seconds: 10 },
@@ -81,7 +81,7 @@ export const partitionedLog = scenario({
  * logs of the brokers often differ at several epochs.
  * @public
  */
-export const partitionedLogElections = scenario({
+export const partitionedLogElections = ownScenario({
   name: 'partitioned-log-elections',
   summary: 'the leader changes many times per second, and the logs of the brokers differ at several epochs',
   parameters: { brokers: 3, clients: 6, operations: 120, seconds: 3 },
@@ -142,7 +142,7 @@ const oneAfterTheOther: Nemesis = ({ random, servers, clients }) => {
  * has all messages and makes it the leader.
  * @public
  */
-export const partitionedLogLastReplica = scenario({
+export const partitionedLogLastReplica = ownScenario({
   name: 'partitioned-log-last-replica',
   summary:
     'KIP-966: the last replica in sync restarts without its newest entries and leads again (expected; --set tolerated=0 reports the lost messages)',

@@ -11,26 +11,29 @@ import type { ClientRequest } from 'seedbed/protocols/replicated-log'
 import type { Position, PrimaryBackupMessage } from '../messages.js'
 import type { ViewService } from '../view-service.js'
 import { compareBy } from '../../common/compare-by.js'
+import { guarantee } from '../../common/kinds.js'
 
 const comparePositions = compareBy<Position>('view', 'index')
 
 /** Checks that copies that end at the same entry have the same state. @public */
-export const copiesAgree = invariant<Replica>('copies-agree', () => {
-  const states = new Map<string, { readonly state: string; readonly id: string }>()
-  const seen = new Map<string, string>()
-  return ({ id, process }): string | void => {
-    if (process?.copy === undefined) return
-    const { last, machine } = process.copy
-    const position = `${last.view}/${last.index}`
-    if (seen.get(id) === position) return
-    seen.set(id, position)
-    const state = JSON.stringify(machine.snapshot())
-    const other = states.get(position)
-    if (other === undefined) states.set(position, { state, id })
-    else if (other.state !== state)
-      return `at index ${last.index}, written in view ${last.view}, ${id} is in state ${state}, and ${other.id} in ${other.state}`
-  }
-})
+export const copiesAgree = guarantee(
+  invariant<Replica>('copies-agree', () => {
+    const states = new Map<string, { readonly state: string; readonly id: string }>()
+    const seen = new Map<string, string>()
+    return ({ id, process }): string | void => {
+      if (process?.copy === undefined) return
+      const { last, machine } = process.copy
+      const position = `${last.view}/${last.index}`
+      if (seen.get(id) === position) return
+      seen.set(id, position)
+      const state = JSON.stringify(machine.snapshot())
+      const other = states.get(position)
+      if (other === undefined) states.set(position, { state, id })
+      else if (other.state !== state)
+        return `at index ${last.index}, written in view ${last.view}, ${id} is in state ${state}, and ${other.id} in ${other.state}`
+    }
+  }),
+)
 
 /** Returns whether a message is a request that changes something. */
 const isWrite = (body: { readonly type: string }): body is ClientRequest =>
@@ -44,6 +47,7 @@ const isWrite = (body: { readonly type: string }): body is ClientRequest =>
  */
 export const inSyncHoldAcknowledged: Check = {
   name: 'in-sync-hold-acknowledged',
+  kind: 'guarantee',
   monitor({ nodes }) {
     const writes = new Map<string, number>()
     const acknowledged = new Map<string, number>()
@@ -92,6 +96,7 @@ interface Server {
  */
 export const keptOnDisk: Check = {
   name: 'kept-on-disk',
+  kind: 'conformance',
   monitor: ({ nodes }: RunView) => {
     const servers = new Map((nodes as readonly NodeView<Server>[]).map((node) => [node.id, node]))
     /** The last write of each client. */

@@ -3,6 +3,7 @@ import type { Answer, Failover, Position, View } from '../messages.js'
 import { settles } from 'seedbed/protocols/journal'
 import { retriesAnswered } from 'seedbed/protocols/replicated-log'
 import { settingOf } from '../../common/setting-of.js'
+import { guarantee } from '../../common/kinds.js'
 
 /**
  * Checks that a view has one primary forever, because its number distinguishes the old primary from the new one.
@@ -10,6 +11,7 @@ import { settingOf } from '../../common/setting-of.js'
  */
 export const onePrimaryAView: Check = {
   name: 'one-primary-a-view',
+  kind: 'guarantee',
   monitor: () => {
     const primaries = new Map<number, string>()
     return {
@@ -58,6 +60,7 @@ export const viewsFollowPings = ({
   automatic = true,
 }: { readonly silence?: number; readonly automatic?: boolean } = {}): Check => ({
   name: 'views-follow-pings',
+  kind: 'conformance',
   monitor({ nodes }) {
     const heard = new Map<string, number>()
     let incarnation = -1
@@ -143,22 +146,26 @@ interface Server {
  * tail, and all must know that it has their log.
  * @public
  */
-export const everyoneTakesPart: Check = settles('everyone-takes-part', { within: 3_000 }, (nodes) => {
-  const replicas = (nodes as readonly NodeView<Server>[]).filter(({ process }) => process?.copy !== undefined)
-  const newest = replicas.map(({ process }) => process!.view).sort((a, b) => b.number - a.number)[0]
-  const servers = serversOf(newest)
-  const absent = replicas.find(({ id }) => !servers.includes(id))
-  if (absent !== undefined) return `${absent.id} was not in view ${newest.number}`
-  if ('tail' in newest && newest.tail !== servers.at(-1))
-    return `${servers.at(-1)} stood behind the tail of view ${newest.number} and had not become the tail`
-  const behind = replicas.find(({ process }) => process!.copy!.last.view !== newest.number)
-  if (behind !== undefined) return `${behind.id} had not caught up in view ${newest.number}`
-  const unsure = replicas.find(({ process }) => {
-    const { last, clean } = process!.copy!
-    return clean !== undefined && clean.last.index < last.index
-  })
-  return unsure && `${unsure.id} did not know that the tail of view ${newest.number} has its log`
-})
+export const everyoneTakesPart: Check = guarantee(
+  settles('everyone-takes-part', { within: 3_000 }, (nodes) => {
+    const replicas = (nodes as readonly NodeView<Server>[]).filter(
+      ({ process }) => process?.copy !== undefined,
+    )
+    const newest = replicas.map(({ process }) => process!.view).sort((a, b) => b.number - a.number)[0]
+    const servers = serversOf(newest)
+    const absent = replicas.find(({ id }) => !servers.includes(id))
+    if (absent !== undefined) return `${absent.id} was not in view ${newest.number}`
+    if ('tail' in newest && newest.tail !== servers.at(-1))
+      return `${servers.at(-1)} stood behind the tail of view ${newest.number} and had not become the tail`
+    const behind = replicas.find(({ process }) => process!.copy!.last.view !== newest.number)
+    if (behind !== undefined) return `${behind.id} had not caught up in view ${newest.number}`
+    const unsure = replicas.find(({ process }) => {
+      const { last, clean } = process!.copy!
+      return clean !== undefined && clean.last.index < last.index
+    })
+    return unsure && `${unsure.id} did not know that the tail of view ${newest.number} has its log`
+  }),
+)
 
 type Answers = ReadonlyMap<string, Pick<Answer, 'serial' | 'index'>>
 

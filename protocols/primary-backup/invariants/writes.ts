@@ -84,6 +84,7 @@ export function losesAtMost({ writes: most }: { readonly writes: number }): Chec
   checkWholeNumber('writes', most, 0)
   return {
     name: 'loses-few-writes',
+    kind: 'guarantee',
     monitor: () => {
       const lost = new LostWrites()
       const byView = new Map<number, Loss>()
@@ -112,6 +113,7 @@ const tell = ({ view, primary, writes }: Loss): string =>
 /** Checks that an acknowledged write is in the state of every later primary. @public */
 export const acknowledgedWritesSurvive: Check = {
   name: 'acknowledged-writes-survive',
+  kind: 'guarantee',
   monitor: () => {
     const lost = new LostWrites()
     return {
@@ -130,6 +132,7 @@ export const acknowledgedWritesSurvive: Check = {
 /** Checks that after a new primary has begun, the old one acknowledges no write that the new one lacks. @public */
 export const deposedPrimariesCompleteNothing: Check = {
   name: 'deposed-primaries-complete-nothing',
+  kind: 'guarantee',
   monitor: () => {
     const lost = new LostWrites()
     return {
@@ -151,6 +154,7 @@ export const deposedPrimariesCompleteNothing: Check = {
  */
 export const membersHoldAcknowledged: Check = {
   name: 'members-hold-acknowledged',
+  kind: 'conformance',
   monitor: (run: RunView) => {
     /** For each view, the last index that its primary has acknowledged. */
     const acknowledged = new Map<number, number>()

@@ -7,34 +7,40 @@ import { type LwwRegister, orSet, type OrSet } from 'seedbed/protocols/gossip'
 import type { ClientAnswer, ClientRequest } from 'seedbed/protocols/replicated-log'
 import type { SiblingsCommand, SiblingsRead } from '../siblings.js'
 import type { RingServer } from '../ring-server.js'
+import { guarantee } from '../../common/kinds.js'
 
 /** How long it may take once faults have ended, ms. */
 const WITHIN = 10_000
 
 const converging = (within: number): Check =>
-  settles('replicas-converge', { within }, (nodes) => {
-    const servers = nodes.filter(({ role }) => role === 'server')
-    const stores = servers.map(({ id, process }) => ({ id, server: process as QuorumReplica<Timed> }))
-    const namesOn = ({ server }: (typeof stores)[number]): string => server.ring.nodes.join()
-    const strange = stores.find((one) => namesOn(one) !== namesOn(stores[0]))
-    if (strange !== undefined) return `${stores[0].id} and ${strange.id} use different rings`
-    const ids = stores.map(({ id }) => id)
-    const keys = new Set(stores.flatMap(({ server }) => server.records.all.map(([key]) => key)))
-    for (const key of keys) {
-      const [first, ...others] = stores.filter(({ id, server }) => server.replicasOf(key).includes(id))
-      const record = (one: typeof first): string => structureKey(one.server.records.get(key))
-      const other = others.find((one) => record(one) !== record(first))
-      if (other !== undefined) return `${first.id} and ${other.id} have different records of ${key}`
-      const replicas = stores[0].server.replicasOf(key)
-      const left = stores.find(({ id, server }) => !replicas.includes(id) && server.records.get(key) !== null)
-      if (left !== undefined && replicas.every((id) => ids.includes(id)))
-        return `${left.id} still has a record of ${key}, whose replicas are ${replicas.join(', ')}`
-    }
-    return undefined
-  })
+  guarantee(
+    settles('replicas-converge', { within }, (nodes) => {
+      const servers = nodes.filter(({ role }) => role === 'server')
+      const stores = servers.map(({ id, process }) => ({ id, server: process as QuorumReplica<Timed> }))
+      const namesOn = ({ server }: (typeof stores)[number]): string => server.ring.nodes.join()
+      const strange = stores.find((one) => namesOn(one) !== namesOn(stores[0]))
+      if (strange !== undefined) return `${stores[0].id} and ${strange.id} use different rings`
+      const ids = stores.map(({ id }) => id)
+      const keys = new Set(stores.flatMap(({ server }) => server.records.all.map(([key]) => key)))
+      for (const key of keys) {
+        const [first, ...others] = stores.filter(({ id, server }) => server.replicasOf(key).includes(id))
+        const record = (one: typeof first): string => structureKey(one.server.records.get(key))
+        const other = others.find((one) => record(one) !== record(first))
+        if (other !== undefined) return `${first.id} and ${other.id} have different records of ${key}`
+        const replicas = stores[0].server.replicasOf(key)
+        const left = stores.find(
+          ({ id, server }) => !replicas.includes(id) && server.records.get(key) !== null,
+        )
+        if (left !== undefined && replicas.every((id) => ids.includes(id)))
+          return `${left.id} still has a record of ${key}, whose replicas are ${replicas.join(', ')}`
+      }
+      return undefined
+    }),
+  )
 
 const comparing = (within: number): Check => ({
   name: 'replicas-keep-comparing',
+  kind: 'conformance',
   fairPhase: within,
   monitor(run) {
     const compared = new Set<string>()
@@ -93,8 +99,8 @@ export const replicasKeepComparing: Check = comparing(WITHIN)
 export function withTimeFor(round: number, checks: readonly Check[]): Check[] {
   const within = Math.max(WITHIN, 2 * round)
   return checks.map((check) => {
-    if (check === replicasConverge) return converging(within)
-    return check === replicasKeepComparing ? comparing(within) : check
+    if (check.name === replicasConverge.name) return converging(within)
+    return check.name === replicasKeepComparing.name ? { ...check, ...comparing(within) } : check
   })
 }
 
@@ -107,6 +113,7 @@ export function withTimeFor(round: number, checks: readonly Check[]): Check[] {
  */
 export const tombstonesArePurged = (grace: number): Check => ({
   name: 'tombstones-are-purged',
+  kind: 'conformance',
   monitor(run) {
     const started = new Map<NodeId, { readonly incarnation: number; readonly at: number }>()
     return {
@@ -149,6 +156,7 @@ interface Read {
  */
 export const replacedVersionsVanish: Check = {
   name: 'replaced-versions-vanish',
+  kind: 'guarantee',
   monitor() {
     const last = new Map<NodeId, Read>()
     /** The number of requests that have written each version. */
@@ -207,6 +215,7 @@ interface Known {
 /** Checks that a server uses the same ring after a restart as before, or a newer one from its disk. @public */
 export const membersAreRemembered: Check = {
   name: 'members-are-remembered',
+  kind: 'conformance',
   monitor() {
     const known = new Map<NodeId, Known>()
     return {

@@ -8,21 +8,23 @@ import {
   replicasKeepComparing,
   tombstonesArePurged,
 } from './convergence.js'
+import { checkList, guarantee } from '../../common/kinds.js'
 
 /** Checks that a quorum read shows the record of an earlier read or a newer one. This needs repair before the answer. @public */
-export const readsNeverGoBack: Check = neverOlder('reads-never-go-back', (f) => f === 'get')
+export const readsNeverGoBack: Check = guarantee(neverOlder('reads-never-go-back', (f) => f === 'get'))
 
 /** Checks that a read shows earlier acknowledged writes, or something newer. This needs R + W > N. @public */
-export const readsSeeAcknowledgedWrites: Check = neverOlder(
-  'reads-see-acknowledged-writes',
-  (f) => f === 'put' || f === 'delete',
+export const readsSeeAcknowledgedWrites: Check = guarantee(
+  neverOlder('reads-see-acknowledged-writes', (f) => f === 'put' || f === 'delete'),
 )
 
 /**
  * Checks that a deleted record does not return. This needs each replica to learn of the deletion while the tombstone exists.
  * @public
  */
-export const deletedStaysDeleted: Check = neverOlder('deleted-stays-deleted', (f) => f === 'delete')
+export const deletedStaysDeleted: Check = guarantee(
+  neverOlder('deleted-stays-deleted', (f) => f === 'delete'),
+)
 
 export {
   confirmedWritesAreKept,
@@ -38,16 +40,16 @@ export {
 }
 
 /** The checks that hold for any quorum sizes. @public */
-export const eventualInvariants: readonly Check[] = [
+export const eventualInvariants: readonly Check[] = checkList([
   quorumWritesSurvive,
   quorumRequestsAsAsked,
   exchangesGoBothWays,
   replicasConverge,
   replicasKeepComparing,
-]
+])
 
 /** Checks for stores whose records stay at their servers, in addition to `eventualInvariants`. @public */
-export const steadyInvariants: readonly Check[] = [confirmedWritesAreKept, hintsArrive]
+export const steadyInvariants: readonly Check[] = checkList([confirmedWritesAreKept, hintsArrive])
 
 /** The checks for overlapping quorums with repair before the answer. @public */
 export const quorumInvariants: readonly Check[] = [

@@ -16,6 +16,7 @@ type Message = MessageView<ReplicaRequest<LwwRegister> | true>
  */
 export const confirmedWritesAreKept: Check = {
   name: 'confirmed-writes-are-kept',
+  kind: 'guarantee',
   monitor({ nodes }) {
     const calls = new Map<string, WriteRecord<LwwRegister>>()
     const confirmed = new Map<NodeId, Map<string, LwwRegister>>()
@@ -85,6 +86,7 @@ function before(now: Records<LwwRegister>, message: Records<LwwRegister>): Recor
  */
 export const exchangesGoBothWays: Check = {
   name: 'exchanges-go-both-ways',
+  kind: 'conformance',
   monitor(run) {
     const { nodes } = run
     const exchanges = new Map<string, Exchange>()
@@ -232,6 +234,7 @@ const nameOf = (key: string, { value, time }: LwwRegister): string => `${key} ${
  */
 export const hintsArrive: Check = {
   name: 'hints-arrive',
+  kind: 'conformance',
   fairPhase: 10_000,
   monitor(run) {
     const hints = new Hints(run)

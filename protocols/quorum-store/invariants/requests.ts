@@ -216,6 +216,7 @@ function deviation({ asked }: Answered): string | undefined {
  */
 export const quorumRequestsAsAsked: Check = {
   name: 'requests-as-asked',
+  kind: 'conformance',
   monitor(run) {
     const requests = requestsOf(run)
     return {
@@ -310,6 +311,7 @@ interface Written {
  */
 export const quorumWritesSurvive: Check = {
   name: 'acknowledged-writes-survive',
+  kind: 'guarantee',
   monitor(run) {
     const requests = requestsOf(run)
     const newest = new Newest()

@@ -13,6 +13,7 @@ import {
 import type { LogEntry } from '../core/log.js'
 import { SeenLog } from './others-log.js'
 import type { NodeView, RunView } from 'seedbed'
+import { guarantee } from '../../common/kinds.js'
 
 /** The leader of a term. @internal */
 export interface Elected {
@@ -35,42 +36,46 @@ export function electedTwice(one: Elected, other: Elected): string | undefined {
  * every term.
  * @public
  */
-export const electionSafety = readingInvariant('election-safety', () => {
-  const leaders: Record<number, Elected> = {}
-  return (node): string | void => {
-    const server = serverOn(node)
-    if (server?.role !== 'leader') return
-    const leader = { id: node.id, term: server.currentTerm }
-    return electedTwice((leaders[leader.term] ??= leader), leader)
-  }
-})
+export const electionSafety = guarantee(
+  readingInvariant('election-safety', () => {
+    const leaders: Record<number, Elected> = {}
+    return (node): string | void => {
+      const server = serverOn(node)
+      if (server?.role !== 'leader') return
+      const leader = { id: node.id, term: server.currentTerm }
+      return electedTwice((leaders[leader.term] ??= leader), leader)
+    }
+  }),
+)
 
 /**
  * Checks that a leader only appends to its log, and never overwrites or deletes entries (Figure 3, Leader Append-Only).
  * Entries that a snapshot replaced still count as present.
  * @public
  */
-export const leaderAppendOnly = readingInvariant('leader-append-only', () => {
-  const led = new PerNode<{ term: number; length: number; last: LogEntry | undefined }>(() => ({
-    term: -1,
-    length: 0,
-    last: undefined,
-  }))
-  return (node): string | void => {
-    const server = serverOn(node)
-    if (server?.role !== 'leader') return
-    const before = led.get(node.id)
-    const { log } = server
-    const kept = before.length <= log.snapshotIndex || entryAt(log, before.length) === before.last
-    if (before.term === server.currentTerm && !kept) {
-      const where = sameEntry(entryAt(log, before.length), before.last) ? 'below' : 'at'
-      return `${node.id}, leader of term ${before.term}, no longer has the entry it had ${where} index ${before.length}`
+export const leaderAppendOnly = guarantee(
+  readingInvariant('leader-append-only', () => {
+    const led = new PerNode<{ term: number; length: number; last: LogEntry | undefined }>(() => ({
+      term: -1,
+      length: 0,
+      last: undefined,
+    }))
+    return (node): string | void => {
+      const server = serverOn(node)
+      if (server?.role !== 'leader') return
+      const before = led.get(node.id)
+      const { log } = server
+      const kept = before.length <= log.snapshotIndex || entryAt(log, before.length) === before.last
+      if (before.term === server.currentTerm && !kept) {
+        const where = sameEntry(entryAt(log, before.length), before.last) ? 'below' : 'at'
+        return `${node.id}, leader of term ${before.term}, no longer has the entry it had ${where} index ${before.length}`
+      }
+      before.term = server.currentTerm
+      before.length = lastIndexOf(log)
+      before.last = entryAt(log, before.length)
     }
-    before.term = server.currentTerm
-    before.length = lastIndexOf(log)
-    before.last = entryAt(log, before.length)
-  }
-})
+  }),
+)
 
 /** An entry in a log. @internal */
 export interface Logged extends Place {
@@ -112,24 +117,26 @@ export function mismatch(one: Logged, other: Logged): string | undefined {
 const TERMS = 2 ** 21
 
 /** Checks Log Matching: each new entry is compared with the first one that had the same index and term. @public */
-export const logMatching = readingInvariant('log-matching', () => {
-  const logs = new PerNode(() => new SeenLog())
-  const entries = new Map<number, Logged>()
-  return (node): string | void => {
-    const server = serverOn(node)
-    if (server === null) return
-    const { log } = server
-    const changed = logs.get(node.id).update(log)
-    if (changed === 0) return
-    for (const logged of entriesIn(node.id, log, changed)) {
-      const key = logged.index * TERMS + logged.entry.term
-      const first = entries.get(key) ?? logged
-      entries.set(key, first)
-      const found = mismatch(first, logged)
-      if (found !== undefined) return found
+export const logMatching = guarantee(
+  readingInvariant('log-matching', () => {
+    const logs = new PerNode(() => new SeenLog())
+    const entries = new Map<number, Logged>()
+    return (node): string | void => {
+      const server = serverOn(node)
+      if (server === null) return
+      const { log } = server
+      const changed = logs.get(node.id).update(log)
+      if (changed === 0) return
+      for (const logged of entriesIn(node.id, log, changed)) {
+        const key = logged.index * TERMS + logged.entry.term
+        const first = entries.get(key) ?? logged
+        entries.set(key, first)
+        const found = mismatch(first, logged)
+        if (found !== undefined) return found
+      }
     }
-  }
-})
+  }),
+)
 
 /** An entry that a leader has committed. The entry is undefined if the leader crashed in the same event. @internal */
 export interface Committed extends Place {
@@ -181,30 +188,32 @@ export function lacking(id: string, leader: RaftView, committed: readonly Commit
  * lower term.
  * @public
  */
-export const leaderCompleteness = readingInvariant('leader-completeness', (run: RunView) => {
-  const committed: Committed[] = []
-  const elected = new PerNode(() => ({ term: -1 }))
-  const servers = serversOf(run)
+export const leaderCompleteness = guarantee(
+  readingInvariant('leader-completeness', (run: RunView) => {
+    const committed: Committed[] = []
+    const elected = new PerNode(() => ({ term: -1 }))
+    const servers = serversOf(run)
 
-  return (node: NodeView): string | void => {
-    const server = serverOn(node)
-    if (server?.role !== 'leader') return
-    const office = elected.get(node.id)
-    if (office.term !== server.currentTerm) {
-      office.term = server.currentTerm
-      const found = lacking(node.id, server, committed)
-      if (found !== undefined) return found
+    return (node: NodeView): string | void => {
+      const server = serverOn(node)
+      if (server?.role !== 'leader') return
+      const office = elected.get(node.id)
+      if (office.term !== server.currentTerm) {
+        office.term = server.currentTerm
+        const found = lacking(node.id, server, committed)
+        if (found !== undefined) return found
+      }
+      const fresh = committedBeyond(committed.length, node.id, server)
+      if (fresh.length === 0) return
+      committed.push(...fresh)
+      for (const other of servers) {
+        const leader = serverOn(other)
+        const found = leader && lacking(other.id, leader, fresh)
+        if (found) return found
+      }
     }
-    const fresh = committedBeyond(committed.length, node.id, server)
-    if (fresh.length === 0) return
-    committed.push(...fresh)
-    for (const other of servers) {
-      const leader = serverOn(other)
-      const found = leader && lacking(other.id, leader, fresh)
-      if (found) return found
-    }
-  }
-})
+  }),
+)
 
 /**
  * Returns an error message if two servers applied different entries at the same index (Figure 3, State Machine Safety).
@@ -217,25 +226,27 @@ export function appliedOther(one: Place, other: Place): string | undefined {
 }
 
 /** Checks State Machine Safety. The entries in a snapshot were checked when its server applied them. @public */
-export const stateMachineSafety = readingInvariant('state-machine-safety', () => {
-  const applied: Place[] = []
-  const progress = new PerNode(() => ({ incarnation: 0, lastApplied: 0 }))
-  return (node): string | void => {
-    const server = serverOn(node)
-    if (server === null) return
-    const own = progress.get(node.id)
-    if (own.incarnation !== node.incarnation) {
-      own.incarnation = node.incarnation
-      own.lastApplied = 0
+export const stateMachineSafety = guarantee(
+  readingInvariant('state-machine-safety', () => {
+    const applied: Place[] = []
+    const progress = new PerNode(() => ({ incarnation: 0, lastApplied: 0 }))
+    return (node): string | void => {
+      const server = serverOn(node)
+      if (server === null) return
+      const own = progress.get(node.id)
+      if (own.incarnation !== node.incarnation) {
+        own.incarnation = node.incarnation
+        own.lastApplied = 0
+      }
+      own.lastApplied = Math.max(own.lastApplied, server.log.snapshotIndex)
+      while (own.lastApplied < server.lastApplied) {
+        const index = ++own.lastApplied
+        const entry = entryAt(server.log, index)
+        if (entry === undefined) return `${node.id} applied index ${index}, beyond the end of its log`
+        const place = { node: node.id, index, entry }
+        const found = appliedOther((applied[index - 1] ??= place), place)
+        if (found !== undefined) return found
+      }
     }
-    own.lastApplied = Math.max(own.lastApplied, server.log.snapshotIndex)
-    while (own.lastApplied < server.lastApplied) {
-      const index = ++own.lastApplied
-      const entry = entryAt(server.log, index)
-      if (entry === undefined) return `${node.id} applied index ${index}, beyond the end of its log`
-      const place = { node: node.id, index, entry }
-      const found = appliedOther((applied[index - 1] ??= place), place)
-      if (found !== undefined) return found
-    }
-  }
-})
+  }),
+)

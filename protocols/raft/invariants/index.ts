@@ -8,9 +8,10 @@ import {
   stateMachineSafety,
 } from './figure-3.js'
 import { termMonotone, termsObserved, votesInOwnTerm } from './leaders.js'
+import { checkList } from '../../common/kinds.js'
 
 /** The safety properties of Figure 3 and related rules of the paper. Each must hold after every event. @public */
-export const raftInvariants: readonly Check[] = [
+export const raftInvariants: readonly Check[] = checkList([
   electionSafety,
   leaderAppendOnly,
   logMatching,
@@ -22,4 +23,4 @@ export const raftInvariants: readonly Check[] = [
   commitsOwnTerm,
   termsObserved,
   votesInOwnTerm,
-]
+])

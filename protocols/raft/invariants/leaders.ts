@@ -4,6 +4,7 @@ import { PerNode, type RaftView } from './raft-view.js'
 import type { Check, MessageView, NodeView, RunView } from 'seedbed'
 import type { RaftMessage } from '../messages.js'
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
+import { conformance, guarantee } from '../../common/kinds.js'
 
 /**
  * Checks that a server's current term never decreases, not even after a restart (§5.1: it is persistent). A crash can
@@ -11,49 +12,53 @@ import type { ClientRequest } from 'seedbed/protocols/replicated-log'
  * the server has begun another event in it.
  * @public
  */
-export const termMonotone = readingInvariant('term-monotone', () => {
-  const terms = new PerNode(() => ({ incarnation: 0, written: 0, latest: 0 }))
-  return (node): string | void => {
-    const server = serverOn(node)
-    if (server === null) return
-    const seen = terms.get(node.id)
-    const restarted = seen.incarnation !== node.incarnation
-    const least = restarted ? seen.written : seen.latest
-    if (server.currentTerm < least) {
-      return `${node.id} is in term ${server.currentTerm}${restarted ? ' after a restart' : ''}, and has been in term ${least}`
+export const termMonotone = guarantee(
+  readingInvariant('term-monotone', () => {
+    const terms = new PerNode(() => ({ incarnation: 0, written: 0, latest: 0 }))
+    return (node): string | void => {
+      const server = serverOn(node)
+      if (server === null) return
+      const seen = terms.get(node.id)
+      const restarted = seen.incarnation !== node.incarnation
+      const least = restarted ? seen.written : seen.latest
+      if (server.currentTerm < least) {
+        return `${node.id} is in term ${server.currentTerm}${restarted ? ' after a restart' : ''}, and has been in term ${least}`
+      }
+      seen.incarnation = node.incarnation
+      seen.written = restarted ? server.currentTerm : seen.latest
+      seen.latest = server.currentTerm
     }
-    seen.incarnation = node.incarnation
-    seen.written = restarted ? server.currentTerm : seen.latest
-    seen.latest = server.currentTerm
-  }
-})
+  }),
+)
 
 /**
  * Checks that a server adopts a later term when it receives AppendEntries or an answer to it (§5.1). Otherwise, a
  * leader that was replaced keeps leading, and its clients wait forever.
  * @public
  */
-export const termsObserved: Check = reportedLast({
-  name: 'terms-observed',
-  monitor: (run: RunView) => {
-    /** The message that a node is about to handle. */
-    let handled: { readonly to: string; readonly from: string; readonly term: number } | undefined
-    return readingMonitor(run, {
-      received({ from, to, body }: MessageView<RaftMessage | undefined>) {
-        const isOfLeader = body?.type === 'appendEntries' || body?.type === 'appendEntriesReply'
-        handled = isOfLeader ? { from, to, term: body.term } : undefined
-      },
-      changed(node: NodeView) {
-        if (handled?.to !== node.id) return undefined
-        const { from, term } = handled
-        handled = undefined
-        const server = serverOn(node)
-        if (server === null || !(server.currentTerm < term)) return undefined
-        return `${node.id} received a message of term ${term} from ${from}, and is still ${server.role} in term ${server.currentTerm}`
-      },
-    })
-  },
-})
+export const termsObserved: Check = conformance(
+  reportedLast({
+    name: 'terms-observed',
+    monitor: (run: RunView) => {
+      /** The message that a node is about to handle. */
+      let handled: { readonly to: string; readonly from: string; readonly term: number } | undefined
+      return readingMonitor(run, {
+        received({ from, to, body }: MessageView<RaftMessage | undefined>) {
+          const isOfLeader = body?.type === 'appendEntries' || body?.type === 'appendEntriesReply'
+          handled = isOfLeader ? { from, to, term: body.term } : undefined
+        },
+        changed(node: NodeView) {
+          if (handled?.to !== node.id) return undefined
+          const { from, term } = handled
+          handled = undefined
+          const server = serverOn(node)
+          if (server === null || !(server.currentTerm < term)) return undefined
+          return `${node.id} received a message of term ${term} from ${from}, and is still ${server.role} in term ${server.currentTerm}`
+        },
+      })
+    },
+  }),
+)
 
 /** The additional state that this check reads: the leader that a server follows, and whether it hears that leader. */
 interface FollowerView extends RaftView {
@@ -71,43 +76,45 @@ interface FollowerView extends RaftView {
  * @public
  */
 export function steadyLeader({ after }: { readonly after: number }): Check {
-  return readingInvariant('steady-leader', (run: RunView) => {
-    const following = new PerNode(() => ({ leader: '', term: -1, since: 0 }))
-    const started = new PerNode(() => ({ term: -1 }))
-    const servers = serversOf(run)
-    const quorum = Math.floor(servers.length / 2) + 1
+  return conformance(
+    readingInvariant('steady-leader', (run: RunView) => {
+      const following = new PerNode(() => ({ leader: '', term: -1, since: 0 }))
+      const started = new PerNode(() => ({ term: -1 }))
+      const servers = serversOf(run)
+      const quorum = Math.floor(servers.length / 2) + 1
 
-    const follows = (node: NodeView, leader: NodeView): boolean => {
-      const follower = serverOn(node) as FollowerView | null
-      if (follower?.role !== 'follower' || !follower.hearsLeader || follower.leaderId !== leader.id)
-        return false
-      return run.now() - following.get(node.id).since >= after
-    }
-
-    return (node: NodeView): string | void => {
-      const server = serverOn(node) as FollowerView | null
-      if (server === null) return
-      const seen = following.get(node.id)
-      const leader = server.leaderId ?? ''
-      if (seen.leader !== leader || seen.term !== server.currentTerm) {
-        Object.assign(seen, { leader, term: server.currentTerm, since: run.now() })
+      const follows = (node: NodeView, leader: NodeView): boolean => {
+        const follower = serverOn(node) as FollowerView | null
+        if (follower?.role !== 'follower' || !follower.hearsLeader || follower.leaderId !== leader.id)
+          return false
+        return run.now() - following.get(node.id).since >= after
       }
-      const election = started.get(node.id)
-      if (server.role !== 'candidate' || server.currentTerm === election.term) return
-      election.term = server.currentTerm
-      for (const other of servers) {
-        const led = serverOn(other)
-        if (led?.role !== 'leader') continue
-        const followers = servers.filter((one) => follows(one, other)).length
-        if (followers + 1 >= quorum) {
-          return (
-            `${node.id} started an election in term ${server.currentTerm}, while ${followers} servers ` +
-            `heard ${other.id}, leader of term ${led.currentTerm}`
-          )
+
+      return (node: NodeView): string | void => {
+        const server = serverOn(node) as FollowerView | null
+        if (server === null) return
+        const seen = following.get(node.id)
+        const leader = server.leaderId ?? ''
+        if (seen.leader !== leader || seen.term !== server.currentTerm) {
+          Object.assign(seen, { leader, term: server.currentTerm, since: run.now() })
+        }
+        const election = started.get(node.id)
+        if (server.role !== 'candidate' || server.currentTerm === election.term) return
+        election.term = server.currentTerm
+        for (const other of servers) {
+          const led = serverOn(other)
+          if (led?.role !== 'leader') continue
+          const followers = servers.filter((one) => follows(one, other)).length
+          if (followers + 1 >= quorum) {
+            return (
+              `${node.id} started an election in term ${server.currentTerm}, while ${followers} servers ` +
+              `heard ${other.id}, leader of term ${led.currentTerm}`
+            )
+          }
         }
       }
-    }
-  })
+    }),
+  )
 }
 
 /**
@@ -118,60 +125,64 @@ export function steadyLeader({ after }: { readonly after: number }): Check {
  * @public
  */
 export const leaderHearsMajority = ({ within }: { readonly within: number }): Check =>
-  reportedLast({
-    name: 'leader-hears-majority',
-    monitor: (run: RunView) => {
-      const servers = new Map(serversOf(run).map((node) => [node.id, node]))
-      const heard = new Map<string, number>()
-      /** For each leader, its term and the time since which it leads, by its own clock. */
-      const leading = new Map<string, { readonly term: string; readonly since: number }>()
-      return {
-        received({ from, to }: MessageView) {
-          if (servers.has(from)) heard.set(`${to} ${from}`, servers.get(to)?.monotonic!() ?? 0)
-        },
-        changed(node: NodeView) {
-          const server = serverOn(node)
-          if (server?.role !== 'leader') return void leading.delete(node.id)
-          const now = node.monotonic!()
-          const term = `${node.incarnation} ${server.currentTerm}`
-          if (leading.get(node.id)?.term !== term) leading.set(node.id, { term, since: now })
-          const { since } = leading.get(node.id)!
-          if (now - since <= within) return undefined
-          const answering = [...servers.keys()].filter(
-            (id) => id === node.id || now - (heard.get(`${node.id} ${id}`) ?? -Infinity) <= within,
-          )
-          if (2 * answering.length > servers.size) return undefined
-          return `${node.id} still leads term ${server.currentTerm}, though no majority of the servers has sent it anything for ${within} ms`
-        },
-      }
-    },
-  })
+  conformance(
+    reportedLast({
+      name: 'leader-hears-majority',
+      monitor: (run: RunView) => {
+        const servers = new Map(serversOf(run).map((node) => [node.id, node]))
+        const heard = new Map<string, number>()
+        /** For each leader, its term and the time since which it leads, by its own clock. */
+        const leading = new Map<string, { readonly term: string; readonly since: number }>()
+        return {
+          received({ from, to }: MessageView) {
+            if (servers.has(from)) heard.set(`${to} ${from}`, servers.get(to)?.monotonic!() ?? 0)
+          },
+          changed(node: NodeView) {
+            const server = serverOn(node)
+            if (server?.role !== 'leader') return void leading.delete(node.id)
+            const now = node.monotonic!()
+            const term = `${node.incarnation} ${server.currentTerm}`
+            if (leading.get(node.id)?.term !== term) leading.set(node.id, { term, since: now })
+            const { since } = leading.get(node.id)!
+            if (now - since <= within) return undefined
+            const answering = [...servers.keys()].filter(
+              (id) => id === node.id || now - (heard.get(`${node.id} ${id}`) ?? -Infinity) <= within,
+            )
+            if (2 * answering.length > servers.size) return undefined
+            return `${node.id} still leads term ${server.currentTerm}, though no majority of the servers has sent it anything for ${within} ms`
+          },
+        }
+      },
+    }),
+  )
 
 /**
  * Checks that a server grants its vote only to a candidate of its own term (Figure 2, RequestVote RPC, rule 1). Otherwise, it wastes the vote
  * of the current term on an election that is over. The check compares each vote with the requests that the voter has received.
  * @public
  */
-export const votesInOwnTerm: Check = reportedLast({
-  name: 'votes-in-own-term',
-  monitor: () => {
-    /** For each voter and candidate, the latest term in which the candidate has asked. */
-    const asked = new Map<string, number>()
-    return {
-      received({ from, to, body }: MessageView<RaftMessage | undefined>) {
-        if (body?.type !== 'requestVote') return
-        const pair = `${to} ${from}`
-        asked.set(pair, Math.max(body.term, asked.get(pair) ?? 0))
-      },
-      sent({ from, to, body }: MessageView<RaftMessage | undefined>) {
-        if (body?.type !== 'requestVoteReply' || !body.voteGranted) return undefined
-        const term = asked.get(`${from} ${to}`)
-        if (term === undefined || !(term < body.term)) return undefined
-        return `${from} granted ${to} its vote in term ${body.term}, though ${to} had asked for it in term ${term}`
-      },
-    }
-  },
-})
+export const votesInOwnTerm: Check = conformance(
+  reportedLast({
+    name: 'votes-in-own-term',
+    monitor: () => {
+      /** For each voter and candidate, the latest term in which the candidate has asked. */
+      const asked = new Map<string, number>()
+      return {
+        received({ from, to, body }: MessageView<RaftMessage | undefined>) {
+          if (body?.type !== 'requestVote') return
+          const pair = `${to} ${from}`
+          asked.set(pair, Math.max(body.term, asked.get(pair) ?? 0))
+        },
+        sent({ from, to, body }: MessageView<RaftMessage | undefined>) {
+          if (body?.type !== 'requestVoteReply' || !body.voteGranted) return undefined
+          const term = asked.get(`${from} ${to}`)
+          if (term === undefined || !(term < body.term)) return undefined
+          return `${from} granted ${to} its vote in term ${body.term}, though ${to} had asked for it in term ${term}`
+        },
+      }
+    },
+  }),
+)
 
 /** A vote, with the time of the voter's own clock. */
 interface Vote {
@@ -188,43 +199,45 @@ interface Vote {
  * @public
  */
 export const votersWait = ({ timeout }: { readonly timeout: number }): Check =>
-  reportedLast({
-    name: 'voters-wait',
-    monitor: ({ nodes }: RunView) => {
-      const servers = new Map(nodes.map((node) => [node.id, node]))
-      /** The first arrival of each request for a vote. A slow disk delays the reply, but not the timer. */
-      const requests = new Map<string, Vote>()
-      /** The last vote of each server. */
-      const votes = new Map<string, Vote | undefined>()
-      /** The last term in which each server has started an election, or a pre-vote. */
-      const started = new Map<string, number>()
-      return {
-        received({ from, to, body }: MessageView<RaftMessage | undefined>) {
-          if (body?.type === 'timeoutNow') votes.delete(to)
-          if (body?.type !== 'requestVote') return
-          const node = servers.get(to)!
-          const key = `${to} ${from} ${body.term}`
-          if (requests.get(key)?.incarnation !== node.incarnation)
-            requests.set(key, { at: node.monotonic!(), incarnation: node.incarnation, to: from })
-        },
-        sent({ from, to, body }: MessageView<RaftMessage | undefined>) {
-          if (body?.type === 'requestVoteReply' && body.voteGranted)
-            votes.set(from, requests.get(`${from} ${to} ${body.term}`))
-          if (body?.type !== 'requestVote' && body?.type !== 'preVote') return undefined
-          // A pre-vote uses up no term: the election that follows it is the same one.
-          const term = body.type === 'preVote' ? body.term : body.term - 1
-          if (term <= (started.get(from) ?? -1)) return undefined
-          started.set(from, term)
-          const [vote, node] = [votes.get(from), servers.get(from)!]
-          if (vote === undefined || vote.incarnation !== node.incarnation) return undefined
-          const waited = node.monotonic!() - vote.at
-          // Clocks are rounded.
-          if (waited >= timeout - 1) return undefined
-          return `${from} started an election ${Math.round(waited)} ms after it had voted for ${vote.to}, and should have waited for at least ${timeout} ms`
-        },
-      }
-    },
-  })
+  conformance(
+    reportedLast({
+      name: 'voters-wait',
+      monitor: ({ nodes }: RunView) => {
+        const servers = new Map(nodes.map((node) => [node.id, node]))
+        /** The first arrival of each request for a vote. A slow disk delays the reply, but not the timer. */
+        const requests = new Map<string, Vote>()
+        /** The last vote of each server. */
+        const votes = new Map<string, Vote | undefined>()
+        /** The last term in which each server has started an election, or a pre-vote. */
+        const started = new Map<string, number>()
+        return {
+          received({ from, to, body }: MessageView<RaftMessage | undefined>) {
+            if (body?.type === 'timeoutNow') votes.delete(to)
+            if (body?.type !== 'requestVote') return
+            const node = servers.get(to)!
+            const key = `${to} ${from} ${body.term}`
+            if (requests.get(key)?.incarnation !== node.incarnation)
+              requests.set(key, { at: node.monotonic!(), incarnation: node.incarnation, to: from })
+          },
+          sent({ from, to, body }: MessageView<RaftMessage | undefined>) {
+            if (body?.type === 'requestVoteReply' && body.voteGranted)
+              votes.set(from, requests.get(`${from} ${to} ${body.term}`))
+            if (body?.type !== 'requestVote' && body?.type !== 'preVote') return undefined
+            // A pre-vote uses up no term: the election that follows it is the same one.
+            const term = body.type === 'preVote' ? body.term : body.term - 1
+            if (term <= (started.get(from) ?? -1)) return undefined
+            started.set(from, term)
+            const [vote, node] = [votes.get(from), servers.get(from)!]
+            if (vote === undefined || vote.incarnation !== node.incarnation) return undefined
+            const waited = node.monotonic!() - vote.at
+            // Clocks are rounded.
+            if (waited >= timeout - 1) return undefined
+            return `${from} started an election ${Math.round(waited)} ms after it had voted for ${vote.to}, and should have waited for at least ${timeout} ms`
+          },
+        }
+      },
+    }),
+  )
 
 /** The longest time that a leader may collect requests before it writes them, ms. */
 const LONGEST_BATCH = 50
@@ -234,46 +247,48 @@ const LONGEST_BATCH = 50
  * Use this check for clusters whose reads go through the log.
  * @public
  */
-export const requestsTakenUp: Check = reportedLast({
-  name: 'requests-taken-up',
-  monitor: (run: RunView) => {
-    /** For each client, the request that a leader has received and not reacted to. */
-    const ignored = new Map<string, { readonly request: string; readonly at: number }>()
-    let handled: { readonly to: string; readonly client: string; readonly serial: number } | undefined
-    return readingMonitor(run, {
-      received({ to, body }: MessageView<ClientRequest | undefined>) {
-        handled =
-          body?.type === 'clientRequest' ? { to, client: body.client, serial: body.serial } : undefined
-      },
-      sent({ to, body }: MessageView<Partial<ClientRequest> | undefined>) {
-        if (body?.serial === undefined) return
-        ignored.delete(body.client ?? to)
-        if ((body.client ?? to) === handled?.client) handled = undefined
-      },
-      changed(node: NodeView) {
-        if (handled?.to !== node.id) return undefined
-        const { client, serial } = handled
-        handled = undefined
-        const server = serverOn(node)
-        if (server?.role !== 'leader') return undefined
-        const { entries, snapshotIndex } = server.log
-        // A snapshot may contain the request.
-        if (snapshotIndex > 0) return undefined
-        for (let i = entries.length - 1; i >= 0; i--) {
-          const command = entries[i].command as Partial<ClientRequest> | null
-          if (command === null) continue
-          // Servers of other authors may write other commands.
-          if (command.serial === undefined) return undefined
-          if (command.client === client && command.serial >= serial) return undefined
-        }
-        const request = `${node.id} ${node.incarnation} ${server.currentTerm} ${serial}`
-        const first = ignored.get(client)
-        const now = node.monotonic!()
-        if (first?.request !== request) return void ignored.set(client, { request, at: now })
-        // The first copy may still wait for others, to be written together with them.
-        if (now - first.at < LONGEST_BATCH) return undefined
-        return `${node.id}, leader of term ${server.currentTerm}, has received request ${serial} of ${client} again, and has neither answered it nor put it into its log`
-      },
-    })
-  },
-})
+export const requestsTakenUp: Check = conformance(
+  reportedLast({
+    name: 'requests-taken-up',
+    monitor: (run: RunView) => {
+      /** For each client, the request that a leader has received and not reacted to. */
+      const ignored = new Map<string, { readonly request: string; readonly at: number }>()
+      let handled: { readonly to: string; readonly client: string; readonly serial: number } | undefined
+      return readingMonitor(run, {
+        received({ to, body }: MessageView<ClientRequest | undefined>) {
+          handled =
+            body?.type === 'clientRequest' ? { to, client: body.client, serial: body.serial } : undefined
+        },
+        sent({ to, body }: MessageView<Partial<ClientRequest> | undefined>) {
+          if (body?.serial === undefined) return
+          ignored.delete(body.client ?? to)
+          if ((body.client ?? to) === handled?.client) handled = undefined
+        },
+        changed(node: NodeView) {
+          if (handled?.to !== node.id) return undefined
+          const { client, serial } = handled
+          handled = undefined
+          const server = serverOn(node)
+          if (server?.role !== 'leader') return undefined
+          const { entries, snapshotIndex } = server.log
+          // A snapshot may contain the request.
+          if (snapshotIndex > 0) return undefined
+          for (let i = entries.length - 1; i >= 0; i--) {
+            const command = entries[i].command as Partial<ClientRequest> | null
+            if (command === null) continue
+            // Servers of other authors may write other commands.
+            if (command.serial === undefined) return undefined
+            if (command.client === client && command.serial >= serial) return undefined
+          }
+          const request = `${node.id} ${node.incarnation} ${server.currentTerm} ${serial}`
+          const first = ignored.get(client)
+          const now = node.monotonic!()
+          if (first?.request !== request) return void ignored.set(client, { request, at: now })
+          // The first copy may still wait for others, to be written together with them.
+          if (now - first.at < LONGEST_BATCH) return undefined
+          return `${node.id}, leader of term ${server.currentTerm}, has received request ${serial} of ${client} again, and has neither answered it nor put it into its log`
+        },
+      })
+    },
+  }),
+)

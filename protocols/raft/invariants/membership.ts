@@ -4,31 +4,34 @@ import { serverOn, serversOf } from './server-on.js'
 import { entryAt, lastIndexOf, PerNode } from './raft-view.js'
 import { PASS } from 'seedbed/check'
 import { isOperatorCommand } from '../operator.js'
+import { conformance, guarantee } from '../../common/kinds.js'
 
 /**
  * Checks that a leader begins no membership change before the last one is committed (dissertation §4.1). Otherwise,
  * majorities of the first and the last configuration may not overlap.
  * @public
  */
-export const oneChangeAtATime: Check = reportedLast(
-  readingInvariant('one-change-at-a-time', () => {
-    const led = new PerNode(() => ({ term: -1, lastIndex: 0 }))
-    return (node): string | void => {
-      const server = serverOn(node)
-      if (server?.role !== 'leader') return
-      const before = led.get(node.id)
-      const { currentTerm, commitIndex, log } = server
-      const lastIndex = lastIndexOf(log)
-      const first = before.term === currentTerm ? before.lastIndex + 1 : lastIndex + 1
-      Object.assign(before, { term: currentTerm, lastIndex })
-      for (let index = first; index <= lastIndex; index++) {
-        if (entryAt(log, index)?.configuration === undefined) continue
-        for (let earlier = commitIndex + 1; earlier < index; earlier++)
-          if (entryAt(log, earlier)?.configuration !== undefined)
-            return `${node.id} began a membership change at index ${index}, before the one at index ${earlier} was committed`
+export const oneChangeAtATime: Check = guarantee(
+  reportedLast(
+    readingInvariant('one-change-at-a-time', () => {
+      const led = new PerNode(() => ({ term: -1, lastIndex: 0 }))
+      return (node): string | void => {
+        const server = serverOn(node)
+        if (server?.role !== 'leader') return
+        const before = led.get(node.id)
+        const { currentTerm, commitIndex, log } = server
+        const lastIndex = lastIndexOf(log)
+        const first = before.term === currentTerm ? before.lastIndex + 1 : lastIndex + 1
+        Object.assign(before, { term: currentTerm, lastIndex })
+        for (let index = first; index <= lastIndex; index++) {
+          if (entryAt(log, index)?.configuration === undefined) continue
+          for (let earlier = commitIndex + 1; earlier < index; earlier++)
+            if (entryAt(log, earlier)?.configuration !== undefined)
+              return `${node.id} began a membership change at index ${index}, before the one at index ${earlier} was committed`
+        }
       }
-    }
-  }),
+    }),
+  ),
 )
 
 /** The number of answers after which at least one must report a change. */
@@ -41,6 +44,7 @@ const ANSWERS = 20
  */
 export const changesMade: Check = {
   name: 'changes-made',
+  kind: 'guarantee',
   needsClients: true,
   monitor: () => ({
     end({ history }): CheckResult {
@@ -68,21 +72,23 @@ const GAP = 50
  * @public
  */
 export const removedLeadersLeave = ({ within }: { readonly within: number }): Check =>
-  reportedLast(
-    readingInvariant('removed-leaders-leave', (run) => {
-      const removed = new PerNode(() => ({ at: 0, led: 0 }))
-      return (node): string | void => {
-        const server = serverOn(node)
-        const { voters, outgoing } = server?.configuration ?? { voters: [node.id] }
-        const seen = removed.get(node.id)
-        const isRemoved =
-          server?.role === 'leader' && !voters.includes(node.id) && !outgoing?.includes(node.id)
-        seen.led = isRemoved ? seen.led + Math.min(run.now() - seen.at, GAP) : 0
-        seen.at = run.now()
-        if (seen.led > within)
-          return `${node.id} still leads term ${server!.currentTerm}, ${within} ms after it was removed from the voters`
-      }
-    }),
+  conformance(
+    reportedLast(
+      readingInvariant('removed-leaders-leave', (run) => {
+        const removed = new PerNode(() => ({ at: 0, led: 0 }))
+        return (node): string | void => {
+          const server = serverOn(node)
+          const { voters, outgoing } = server?.configuration ?? { voters: [node.id] }
+          const seen = removed.get(node.id)
+          const isRemoved =
+            server?.role === 'leader' && !voters.includes(node.id) && !outgoing?.includes(node.id)
+          seen.led = isRemoved ? seen.led + Math.min(run.now() - seen.at, GAP) : 0
+          seen.at = run.now()
+          if (seen.led > within)
+            return `${node.id} still leads term ${server!.currentTerm}, ${within} ms after it was removed from the voters`
+        }
+      }),
+    ),
   )
 
 /** Options of `handsOver`. @public */
@@ -110,6 +116,7 @@ interface Transfer {
 export function handsOver({ within, settled }: HandsOverOptions): Check {
   return {
     name: 'hands-over',
+    kind: 'conformance',
     monitor: (run: RunView) => {
       const elections: { readonly leader: string; readonly at: number }[] = []
       const disturbances = serversOf(run).map(({ id }) => ({ id, at: 0, up: true }))

@@ -6,6 +6,7 @@ import { entryAt, PerNode, type RaftView } from './raft-view.js'
 import { type ClientRequest, leaderOfCore, type NumberedRequest } from 'seedbed/protocols/replicated-log'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { Command } from '../core/log.js'
+import { conformance } from '../../common/kinds.js'
 
 /** The heartbeats that a leader sent in one term and the answers, by its own clock. */
 interface Office {
@@ -95,7 +96,7 @@ const confirmedReads = (name: string, lease: number): Check =>
  * after the read arrived (dissertation §6.4). The check reads the messages. Use it without leases.
  * @public
  */
-export const readsConfirmed: Check = confirmedReads('reads-confirmed', 0)
+export const readsConfirmed: Check = conformance(confirmedReads('reads-confirmed', 0))
 
 /**
  * Checks that a leader answers a read that bypasses the log only if it had a lease when the read arrived, or has confirmed
@@ -106,7 +107,7 @@ export const readsConfirmed: Check = confirmedReads('reads-confirmed', 0)
  * @public
  */
 export const leasedReadsConfirmed = ({ lease }: { readonly lease: number }): Check =>
-  confirmedReads('leased-reads-confirmed', lease)
+  conformance(confirmedReads('leased-reads-confirmed', lease))
 
 /** Options of `readsAnswered`. @public */
 export interface ReadsAnsweredOptions {
@@ -128,6 +129,7 @@ export interface ReadsAnsweredOptions {
 export function readsAnswered({ within, isRead }: ReadsAnsweredOptions): Check {
   return {
     name: 'reads-answered',
+    kind: 'guarantee',
     monitor: (run: RunView) => {
       // An operator's command and the opening of a session are not commands of the state machine.
       const asksToRead = (request: NumberedRequest): boolean =>
@@ -190,23 +192,25 @@ interface SessionsView {
  * @public
  */
 export function sessionsLast({ timeout }: { readonly timeout: number }): Check {
-  return invariant<SessionsView>('sessions-last', () => {
-    const history = new SessionHistory(timeout)
-    const looked = new PerNode(() => ({ incarnation: 0, appliedIndex: 0 }))
-    return ({ id, role, process: server, incarnation }): string | void => {
-      if (role !== 'server' || server === null) return
-      const undated = history.learnFrom(server)
-      if (undated !== undefined) return undated
-      const { appliedIndex } = server
-      const before = looked.get(id)
-      if (before.appliedIndex === appliedIndex && before.incarnation === incarnation) return
-      Object.assign(before, { appliedIndex, incarnation })
-      const should = history.openAfter(appliedIndex)
-      const is = show(openAt(server))
-      if (should !== undefined && should !== is)
-        return `${id} has applied the log up to index ${appliedIndex} and has ${is} open; by the clock of the log, it should be ${should}`
-    }
-  })
+  return conformance(
+    invariant<SessionsView>('sessions-last', () => {
+      const history = new SessionHistory(timeout)
+      const looked = new PerNode(() => ({ incarnation: 0, appliedIndex: 0 }))
+      return ({ id, role, process: server, incarnation }): string | void => {
+        if (role !== 'server' || server === null) return
+        const undated = history.learnFrom(server)
+        if (undated !== undefined) return undated
+        const { appliedIndex } = server
+        const before = looked.get(id)
+        if (before.appliedIndex === appliedIndex && before.incarnation === incarnation) return
+        Object.assign(before, { appliedIndex, incarnation })
+        const should = history.openAfter(appliedIndex)
+        const is = show(openAt(server))
+        if (should !== undefined && should !== is)
+          return `${id} has applied the log up to index ${appliedIndex} and has ${is} open; by the clock of the log, it should be ${should}`
+      }
+    }),
+  )
 }
 
 /** The open sessions of the clients after each index. */

@@ -4,45 +4,48 @@ import { type Configuration, sameConfiguration } from '../extensions/configurati
 import type { Snapshot, SnapshotContent } from '../extensions/snapshots.js'
 import { entryAt, PerNode } from './raft-view.js'
 import { serverOn } from './server-on.js'
+import { conformance } from '../../common/kinds.js'
 
 /**
  * Checks that a snapshot on disk has the configuration as of its last entry (dissertation §5.1). A later configuration
  * may still be removed from the log, and the server could not return to the one before it. Snapshots from before the
  * first change are not checked.
  */
-export const snapshotsMatchLog = reportedLast(
-  readingInvariant('snapshots-match-log', () => {
-    const committed: { readonly index: number; readonly configuration: Configuration }[] = []
-    /** The index up to which `committed` is complete. */
-    let known = 0
-    const judged = new PerNode(() => ({ index: 0 }))
+export const snapshotsMatchLog = conformance(
+  reportedLast(
+    readingInvariant('snapshots-match-log', () => {
+      const committed: { readonly index: number; readonly configuration: Configuration }[] = []
+      /** The index up to which `committed` is complete. */
+      let known = 0
+      const judged = new PerNode(() => ({ index: 0 }))
 
-    const judge = (node: NodeView): string | void => {
-      const [snapshot] = node.readDisk<Partial<Snapshot>>('snapshot')
-      const { lastIndex = Infinity, data } = snapshot ?? {}
-      const due = committed.findLast(({ index }) => index <= lastIndex)?.configuration
-      if (lastIndex > known || data === undefined || due === undefined) return
-      const found = (JSON.parse(data) as SnapshotContent).configuration as Configuration | undefined
-      if (found === undefined || sameConfiguration(found, due)) return
-      return `the snapshot of ${node.id} up to index ${lastIndex} has ${show(found)}, but at this index the log has ${show(due)}`
-    }
-
-    return (node): string | void => {
-      const server = serverOn(node)
-      if (server === null) return
-      const { log, commitIndex } = server
-      for (; known < commitIndex; known++) {
-        const entry = entryAt(log, known + 1)
-        if (entry === undefined) break
-        const { configuration } = entry
-        if (configuration !== undefined) committed.push({ index: known + 1, configuration })
+      const judge = (node: NodeView): string | void => {
+        const [snapshot] = node.readDisk<Partial<Snapshot>>('snapshot')
+        const { lastIndex = Infinity, data } = snapshot ?? {}
+        const due = committed.findLast(({ index }) => index <= lastIndex)?.configuration
+        if (lastIndex > known || data === undefined || due === undefined) return
+        const found = (JSON.parse(data) as SnapshotContent).configuration as Configuration | undefined
+        if (found === undefined || sameConfiguration(found, due)) return
+        return `the snapshot of ${node.id} up to index ${lastIndex} has ${show(found)}, but at this index the log has ${show(due)}`
       }
-      const last = judged.get(node.id)
-      if (last.index === log.snapshotIndex) return
-      last.index = log.snapshotIndex
-      return judge(node)
-    }
-  }),
+
+      return (node): string | void => {
+        const server = serverOn(node)
+        if (server === null) return
+        const { log, commitIndex } = server
+        for (; known < commitIndex; known++) {
+          const entry = entryAt(log, known + 1)
+          if (entry === undefined) break
+          const { configuration } = entry
+          if (configuration !== undefined) committed.push({ index: known + 1, configuration })
+        }
+        const last = judged.get(node.id)
+        if (last.index === log.snapshotIndex) return
+        last.index = log.snapshotIndex
+        return judge(node)
+      }
+    }),
+  ),
 )
 
 function show({ voters, outgoing, learners }: Configuration): string {

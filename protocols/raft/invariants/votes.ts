@@ -1,26 +1,29 @@
 import type { Check, MessageView } from 'seedbed'
 import { reportedLast } from 'seedbed/protocols/view'
 import type { RaftMessage } from '../messages.js'
+import { guarantee } from '../../common/kinds.js'
 
 /**
  * Checks that a server votes for at most one candidate in a term (§5.2). A request for votes counts as a vote for the
  * sender. The check reads messages, so it also finds a second vote that elects no second leader.
  */
-export const oneVoteATerm: Check = reportedLast({
-  name: 'one-vote-a-term',
-  monitor: () => {
-    /** The candidate of each voter and term. */
-    const votes = new Map<string, string>()
-    return {
-      sent({ from, to, body }: MessageView<RaftMessage | undefined>) {
-        const isGranted = body?.type === 'requestVoteReply' && body.voteGranted
-        if (!isGranted && body?.type !== 'requestVote') return undefined
-        const [key, candidate] = [`${from} ${body.term}`, isGranted ? to : from]
-        const first = votes.get(key) ?? candidate
-        votes.set(key, first)
-        if (first === candidate) return undefined
-        return `${from} voted twice in term ${body.term}: for ${first}, and then for ${candidate}`
-      },
-    }
-  },
-})
+export const oneVoteATerm: Check = guarantee(
+  reportedLast({
+    name: 'one-vote-a-term',
+    monitor: () => {
+      /** The candidate of each voter and term. */
+      const votes = new Map<string, string>()
+      return {
+        sent({ from, to, body }: MessageView<RaftMessage | undefined>) {
+          const isGranted = body?.type === 'requestVoteReply' && body.voteGranted
+          if (!isGranted && body?.type !== 'requestVote') return undefined
+          const [key, candidate] = [`${from} ${body.term}`, isGranted ? to : from]
+          const first = votes.get(key) ?? candidate
+          votes.set(key, first)
+          if (first === candidate) return undefined
+          return `${from} voted twice in term ${body.term}: for ${first}, and then for ${candidate}`
+        },
+      }
+    },
+  }),
+)

@@ -5,7 +5,6 @@ import {
   linearizable,
   type Nemesis,
   recovers,
-  scenario,
   seconds,
   uniform,
 } from 'seedbed'
@@ -30,13 +29,14 @@ import { oneVoteATerm } from '../invariants/votes.js'
 import { everyKindAnswered, leaderStays, retriesAnswered } from 'seedbed/protocols/replicated-log'
 import { electionStorm } from '../../common/faults.js'
 import { ofClients, operated } from '../../common/workloads.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /**
  * Raft without pre-vote, with election timeouts near the latency of the network: elections overlap, split and follow
  * each other.
  * @public
  */
-export const raftElections = scenario({
+export const raftElections = ownScenario({
   name: 'raft-elections',
   summary: 'election timeouts too short for the network: constant elections',
   parameters: { servers: 5, clients: 4, keys: 2, operations: 100, seconds: 15, latency: 20 },
@@ -79,7 +79,7 @@ const cutsOffOne: Nemesis = ({ random, duration, servers }) => {
 }
 
 /** A server returns after a partition. With pre-vote, it does not depose the leader. @public */
-export const raftRejoin = scenario({
+export const raftRejoin = ownScenario({
   name: 'raft-rejoin',
   summary: 'a server that was cut off rejoins without deposing the leader',
   parameters: { servers: 5, clients: 2, keys: 2, operations: 40, seconds: 15 },
@@ -104,7 +104,7 @@ export const raftRejoin = scenario({
 })
 
 /** Leadership transfers all the time, with batching, pipelining, parallel disk writes and leases. @public */
-export const raftTransfers = scenario({
+export const raftTransfers = ownScenario({
   name: 'raft-transfers',
   summary: 'leadership transfers under load, with batching and pipelining',
   parameters: { servers: 5, clients: 5, keys: 2, operations: 150, seconds: 15, latency: 5 },
@@ -141,7 +141,7 @@ const oneIsAway: Nemesis = ({ random, duration, servers }) => [
 ]
 
 /** Leadership transfers without other faults: the chosen server must lead next. @public */
-export const raftHandovers = scenario({
+export const raftHandovers = ownScenario({
   name: 'raft-handovers',
   summary: 'leadership transfers in a healthy network: the chosen server leads next',
   parameters: { clients: 4, keys: 2, operations: 150, seconds: 12, latency: 5 },

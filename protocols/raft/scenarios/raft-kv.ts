@@ -4,7 +4,6 @@ import {
   linearizable,
   nemesis,
   recovers,
-  scenario,
   seconds,
   sometimesFault,
   uniform,
@@ -12,13 +11,14 @@ import {
 import { kv as kvModel } from 'seedbed/check'
 import { kv, raft, raftClient, raftInvariants, raftSometimes, requestsTakenUp, votersWait } from '../index.js'
 import { everyKindAnswered, retriesAnswered } from 'seedbed/protocols/replicated-log'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /**
  * A replicated key-value store on Raft. Its clients contend for a few keys, under every fault that Raft claims to
  * survive.
  * @public
  */
-export const raftKv = scenario({
+export const raftKv = ownScenario({
   name: 'raft-kv',
   summary:
     'a key-value store on five Raft servers, linearizable under every fault that Raft claims to survive',

@@ -3,7 +3,6 @@ import {
   kvWorkload,
   linearizable,
   recovers,
-  scenario,
   seconds,
   uniform,
   type Check,
@@ -33,6 +32,7 @@ import { snapshotsMatchLog } from '../invariants/snapshots.js'
 import { catchesUp, everyKindAnswered } from 'seedbed/protocols/replicated-log'
 import { electionStorm } from '../../common/faults.js'
 import { ofClients, operated } from '../../common/workloads.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /**
  * A random command of an operator: add or remove a server, add one that does not vote, exchange three at once, or
@@ -87,7 +87,7 @@ export function changingMembers({
   sometimes = [],
   ...of
 }: ChangingMembers): Scenario {
-  return scenario({
+  return ownScenario({
     ...of,
     parameters: {
       servers: 5,

@@ -4,7 +4,6 @@ import {
   linearizable,
   nemesis,
   recovers,
-  scenario,
   seconds,
   sometimesFault,
   uniform,
@@ -27,6 +26,7 @@ import {
 import { kv as kvModel } from 'seedbed/check'
 import { electionStorm, together } from '../../common/faults.js'
 import { everyKindAnswered } from 'seedbed/protocols/replicated-log'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /** Requires answers to reads that bypass the log, for clients that retry after 80 to 160 ms. */
 export const getsAnswered = readsAnswered({
@@ -35,7 +35,7 @@ export const getsAnswered = readsAnswered({
 })
 
 /** Reads that bypass the log, at leaders and followers, while leaders change without knowing of each other. @public */
-export const raftReads = scenario({
+export const raftReads = ownScenario({
   name: 'raft-reads',
   summary: 'reads without log entries, at leaders and followers: none is stale',
   parameters: { servers: 3, clients: 4, keys: 2, operations: 100, seconds: 15, latency: 20 },
@@ -71,7 +71,7 @@ const clocks = nemesis({
  * a bound.
  * @public
  */
-export const raftLeases = scenario({
+export const raftLeases = ownScenario({
   name: 'raft-leases',
   summary: 'reads under a lease, with clocks that drift, jump and stop',
   parameters: { servers: 5, clients: 4, keys: 2, operations: 150, seconds: 15, latency: 5 },

@@ -1,13 +1,4 @@
-import {
-  everyFaultBut,
-  kvWorkload,
-  linearizable,
-  nemesis,
-  recovers,
-  scenario,
-  seconds,
-  uniform,
-} from 'seedbed'
+import { everyFaultBut, kvWorkload, linearizable, nemesis, recovers, seconds, uniform } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
 import {
   compacting,
@@ -33,9 +24,10 @@ import { catchesUp, everyKindAnswered, logStaysShort } from 'seedbed/protocols/r
 import { electionStorm, together } from '../../common/faults.js'
 import { getsAnswered } from './reads.js'
 import { changingMembers } from './raft-membership.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /** Logs of a few entries, while leaders change: followers receive snapshots in chunks. @public */
-export const raftSnapshots = scenario({
+export const raftSnapshots = ownScenario({
   name: 'raft-snapshots',
   summary: 'short logs: followers that lag behind get snapshots in chunks',
   parameters: { servers: 5, clients: 4, keys: 2, operations: 100, seconds: 15, latency: 20 },
@@ -68,7 +60,7 @@ const clocks = nemesis({
 })
 
 /** Client sessions that expire during retries, on servers whose clocks differ. @public */
-export const raftSessions = scenario({
+export const raftSessions = ownScenario({
   name: 'raft-sessions',
   summary: 'client sessions expire, on all servers at the same log entry',
   parameters: { servers: 5, clients: 4, keys: 4, operations: 40, seconds: 15, latency: 20 },

@@ -2,6 +2,7 @@ import type { Check, NodeView } from 'seedbed'
 import { ofRun } from 'seedbed/check'
 import type { BreakerNote, CircuitBreakerOptions } from 'seedbed/protocols/circuit-breaker'
 import { Memories } from './notes.js'
+import { conformance, guarantee } from '../../common/kinds.js'
 
 /** The state of a breaker in one incarnation of its node, from its notes. Times in ms. */
 interface Watched {
@@ -66,18 +67,20 @@ function ofBreakers(name: string, judge: (note: BreakerNote, before: Watched) =>
  * @public
  */
 export function closesByItsProbes({ probes }: Pick<CircuitBreakerOptions, 'probes'>): Check {
-  return ofBreakers('closes-by-its-probes', (note, before) => {
-    const { event, state, code, of } = note
-    if (state !== 'closed' || before.state === 'closed' || event === 'reset') return undefined
-    // `late-answers-change-nothing` judges answers to calls of earlier eras.
-    if (of !== undefined && of !== before.era) return undefined
-    if (before.state !== 'half-open')
-      return `a breaker changed from ${before.state} to closed without a probe`
-    const succeeded =
-      before.failed.filter((failed) => !failed).length + (code !== undefined && !isFailure(code) ? 1 : 0)
-    if (succeeded >= probes) return undefined
-    return `a half-open breaker closed after ${succeeded} of ${probes} probes had succeeded`
-  })
+  return conformance(
+    ofBreakers('closes-by-its-probes', (note, before) => {
+      const { event, state, code, of } = note
+      if (state !== 'closed' || before.state === 'closed' || event === 'reset') return undefined
+      // `late-answers-change-nothing` judges answers to calls of earlier eras.
+      if (of !== undefined && of !== before.era) return undefined
+      if (before.state !== 'half-open')
+        return `a breaker changed from ${before.state} to closed without a probe`
+      const succeeded =
+        before.failed.filter((failed) => !failed).length + (code !== undefined && !isFailure(code) ? 1 : 0)
+      if (succeeded >= probes) return undefined
+      return `a half-open breaker closed after ${succeeded} of ${probes} probes had succeeded`
+    }),
+  )
 }
 
 /**
@@ -100,14 +103,16 @@ export function rejectsOnlyForCause({
       return `a half-open breaker rejected a call after ${sent} probes; ${probes} are allowed`
     return undefined
   }
-  return ofBreakers('breaker-rejects-only-for-cause', (note, before) => {
-    const found = needless(note, before)
-    if (before.state === 'closed') return found
-    before.needless ??= found
-    const tries = before.state === 'open' && note.state === 'half-open'
-    const closes = before.state === 'half-open' && note.state === 'closed'
-    return tries || closes ? before.needless : undefined
-  })
+  return conformance(
+    ofBreakers('breaker-rejects-only-for-cause', (note, before) => {
+      const found = needless(note, before)
+      if (before.state === 'closed') return found
+      before.needless ??= found
+      const tries = before.state === 'open' && note.state === 'half-open'
+      const closes = before.state === 'half-open' && note.state === 'closed'
+      return tries || closes ? before.needless : undefined
+    }),
+  )
 }
 
 function take(known: Watched, note: BreakerNote): void {
@@ -135,30 +140,36 @@ function isFailure(code: NonNullable<BreakerNote['code']>): boolean {
 
 /** Checks that a half-open breaker never has more active probes than allowed. @public */
 export function boundedProbes({ probes }: CircuitBreakerOptions): Check {
-  return ofBreakers('bounded-probes', (note, before) => {
-    if (note.state !== 'half-open') return undefined
-    if (note.event === 'admit') return 'a half-open breaker let a call through that was no probe'
-    const underWay = note.era === before.era ? before.probes : 0
-    if (note.event !== 'probe' || underWay < probes) return undefined
-    return `a half-open breaker let a call through while ${underWay} probes had no answer yet; ${probes} are allowed`
-  })
+  return guarantee(
+    ofBreakers('bounded-probes', (note, before) => {
+      if (note.state !== 'half-open') return undefined
+      if (note.event === 'admit') return 'a half-open breaker let a call through that was no probe'
+      const underWay = note.era === before.era ? before.probes : 0
+      if (note.event !== 'probe' || underWay < probes) return undefined
+      return `a half-open breaker let a call through while ${underWay} probes had no answer yet; ${probes} are allowed`
+    }),
+  )
 }
 
 /** Checks that an open breaker lets no call through before its time is over. @public */
 export function openRejects({ openFor }: CircuitBreakerOptions): Check {
-  return ofBreakers('open-rejects', (note, before) => {
-    if (before.state !== 'open' || (note.event !== 'probe' && note.event !== 'admit')) return undefined
-    const after = note.at - before.since
-    if (after >= openFor) return undefined
-    return `a call went through ${after.toFixed(1)} ms after the breaker had opened for ${openFor} ms`
-  })
+  return guarantee(
+    ofBreakers('open-rejects', (note, before) => {
+      if (before.state !== 'open' || (note.event !== 'probe' && note.event !== 'admit')) return undefined
+      const after = note.at - before.since
+      if (after >= openFor) return undefined
+      return `a call went through ${after.toFixed(1)} ms after the breaker had opened for ${openFor} ms`
+    }),
+  )
 }
 
 /** Checks that an answer to a call from before the last change of state has no effect. @public */
-export const lateAnswersChangeNothing: Check = ofBreakers('late-answers-change-nothing', (note, before) => {
-  if (note.of === undefined || note.of === before.era || note.era === before.era) return undefined
-  return `the answer to a call of era ${note.of} took a breaker from ${before.state} (era ${before.era}) to ${note.state}`
-})
+export const lateAnswersChangeNothing: Check = conformance(
+  ofBreakers('late-answers-change-nothing', (note, before) => {
+    if (note.of === undefined || note.of === before.era || note.era === before.era) return undefined
+    return `the answer to a call of era ${note.of} took a breaker from ${before.state} (era ${before.era}) to ${note.state}`
+  }),
+)
 
 /**
  * Checks that a closed breaker opens exactly when enough of its last calls have failed. The check counts the answers itself.
@@ -166,15 +177,19 @@ export const lateAnswersChangeNothing: Check = ofBreakers('late-answers-change-n
  */
 export function opensByItsRate({ window, minimumCalls, failureRate }: CircuitBreakerOptions): Check {
   if (window.kind !== 'count') throw new RangeError('opens-by-its-rate counts calls, not time')
-  return ofBreakers('opens-by-its-rate', (note, before) => {
-    const { code, of, state } = note
-    if (code === undefined || of !== before.era || before.state !== 'closed') return undefined
-    const last = before.failed.slice(-window.size)
-    if (code !== 'cancelled' && last.push(isFailure(code)) > window.size) last.shift()
-    const failed = last.filter(Boolean).length
-    const due = last.length >= minimumCalls && failed >= failureRate * last.length
-    if (due === (state === 'open')) return undefined
-    const counted = `${failed} of its last ${last.length} calls had failed`
-    return due ? `${counted}, and the breaker stayed ${state}` : `${counted}, and the breaker became ${state}`
-  })
+  return conformance(
+    ofBreakers('opens-by-its-rate', (note, before) => {
+      const { code, of, state } = note
+      if (code === undefined || of !== before.era || before.state !== 'closed') return undefined
+      const last = before.failed.slice(-window.size)
+      if (code !== 'cancelled' && last.push(isFailure(code)) > window.size) last.shift()
+      const failed = last.filter(Boolean).length
+      const due = last.length >= minimumCalls && failed >= failureRate * last.length
+      if (due === (state === 'open')) return undefined
+      const counted = `${failed} of its last ${last.length} calls had failed`
+      return due
+        ? `${counted}, and the breaker stayed ${state}`
+        : `${counted}, and the breaker became ${state}`
+    }),
+  )
 }

@@ -2,6 +2,7 @@ import { ofRun, PASS } from 'seedbed/check'
 import type { Check, MessageView } from 'seedbed'
 import type { Visit, Work } from '../gateway.js'
 import { CallLog, type Step } from './call-log.js'
+import { checkList } from '../../common/kinds.js'
 
 /** The limits of the gateway's policies. Times in ms. @public */
 export interface CallLimits {
@@ -37,6 +38,9 @@ type Rule<Memory> = (
   memory: Memory,
 ) => string | readonly [message: string, work: Work] | undefined
 
+/** The checks that hold whatever policies the gateway has. The others are conformance rules. */
+const GUARANTEES: ReadonlySet<string> = new Set(['requests-end-in-time', 'answers-are-the-backends'])
+
 const ms = (time: number): string => `${time.toFixed(0)} ms`
 
 /**
@@ -50,6 +54,7 @@ export function callsKeepLimits(limits: CallLimits): readonly Check[] {
   const logOf = ofRun((run) => new CallLog(run, crowd, hedging.copies))
   const check = <Memory extends object>(name: string, begin: () => Memory, rule: Rule<Memory>): Check => ({
     name,
+    kind: GUARANTEES.has(name) ? 'guarantee' : 'conformance',
     monitor(run) {
       const log = logOf(run)
       let [incarnation, memory] = [0, begin()]
@@ -79,7 +84,7 @@ export function callsKeepLimits(limits: CallLimits): readonly Check[] {
   const none = (): object => ({})
   const pauses = longestPauses(retry)
 
-  return [
+  return checkList([
     check('calls-within-bulkhead', none, (step, log) => {
       if (step.event !== 'called') return undefined
       const underWay = log.underWay()
@@ -283,7 +288,7 @@ export function callsKeepLimits(limits: CallLimits): readonly Check[] {
         return `the gateway answered "${result.reason}"; the backend had not`
       return undefined
     }),
-  ]
+  ])
 }
 
 /** Returns how long a request waits between its attempts in total, at most, ms. */

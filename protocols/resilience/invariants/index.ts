@@ -36,6 +36,7 @@ import { AnsweredCalls } from '../../common/answers.js'
 import type { BreakerNote } from 'seedbed/protocols/circuit-breaker'
 import type { HedgingNote } from 'seedbed/protocols/hedging'
 import type { RetryNote } from 'seedbed/protocols/retry'
+import { checkList } from '../../common/kinds.js'
 
 /** Options of `goodputRecovers`. Times in ms. @public */
 export interface GoodputOptions {
@@ -57,6 +58,7 @@ export interface GoodputOptions {
 export function goodputRecovers({ within, over, share, load = 0 }: GoodputOptions): Check {
   return {
     name: 'goodput-recovers',
+    kind: 'guarantee',
     fairPhase: within + over,
     monitor(run) {
       /** Returns the time since the last fault; negative while there are faults. */
@@ -109,7 +111,7 @@ export {
 } from './notes.js'
 
 /** The checks of the gateway's policies. @public */
-export const resilienceInvariants: readonly Check[] = [
+export const resilienceInvariants: readonly Check[] = checkList([
   boundedProbes(breakerOptions),
   openRejects(breakerOptions),
   lateAnswersChangeNothing,
@@ -137,7 +139,7 @@ export const resilienceInvariants: readonly Check[] = [
     bulkhead: bulkheadLimits,
     hedging: hedgingLimits,
   }),
-]
+])
 
 const breaker = (name: string, is: (note: BreakerNote) => boolean): Sometimes =>
   sometimes(name, () => ({

@@ -16,6 +16,7 @@ import {
   stepsAsAsked,
   stepsAtMostOnce,
 } from './steps.js'
+import { checkList } from '../../common/kinds.js'
 
 export {
   abortedOnlyForCause,
@@ -34,7 +35,7 @@ export {
 }
 
 /** The guarantees of every saga. @public */
-export const sagaInvariants: readonly Check[] = [
+export const sagaInvariants: readonly Check[] = checkList([
   sagaConservation,
   stepsAtMostOnce,
   compensatedInReverse,
@@ -44,15 +45,15 @@ export const sagaInvariants: readonly Check[] = [
   everySagaEnds,
   readsAreCurrent,
   stepsAsAsked,
-]
+])
 
 /** The guarantees of orchestrated sagas. @public */
-export const orchestratedInvariants: readonly Check[] = [
+export const orchestratedInvariants: readonly Check[] = checkList([
   noOrphanStep,
   pivotIsFinal,
   abortedOnlyForCause,
   ...sagaInvariants,
-]
+])
 
 /** The guarantees of choreographed sagas. @public */
 export const choreographedInvariants: readonly Check[] = [compensatedOnlyForCause, ...sagaInvariants]

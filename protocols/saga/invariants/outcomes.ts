@@ -4,6 +4,7 @@ import { stepKey, type StepRecord } from '../participant.js'
 import { orchestratorOn, participantOn, recordsOf, stepsOnRecord, type StepsOnRecord } from './evidence.js'
 import { JournalReader, settles } from 'seedbed/protocols/journal'
 import type { SagaLogEntry } from '../orchestrator.js'
+import { conformance, guarantee } from '../../common/kinds.js'
 
 /**
  * Checks that the answers to clients are true and stay true. If a saga is reported as completed, all of its steps are done and
@@ -12,6 +13,7 @@ import type { SagaLogEntry } from '../orchestrator.js'
  */
 export const sagaAnswersHold: Check = {
   name: 'answers-hold',
+  kind: 'guarantee',
   monitor: (run) => {
     const steps = stepsOnRecord(run)
     const answers = new Map<string, SagaOutcome>()
@@ -86,80 +88,86 @@ function tally(nodes: readonly NodeView[]): Map<string, Tally> {
 }
 
 /** Checks that after the faults every saga has been carried out completely, or nothing of it is left. @public */
-export const allForwardOrCompensated: Check = settles(
-  'all-forward-or-compensated',
-  { within: 5_000 },
-  (nodes) => {
+export const allForwardOrCompensated: Check = guarantee(
+  settles('all-forward-or-compensated', { within: 5_000 }, (nodes) => {
     for (const [saga, { done, steps }] of tally(nodes)) {
       if (done.length === steps) continue
       const of = steps === Infinity ? 'an unknown number' : steps
       return `only step ${done.sort((a, b) => a - b).join(', ')} of ${of} steps of saga ${saga} is done`
     }
     return undefined
-  },
+  }),
 )
 
 /** Checks that after the faults every saga has ended. @public */
-export const everySagaEnds: Check = settles('every-saga-ends', { within: 5_000 }, (nodes) => {
-  for (const node of nodes) {
-    for (const { id, outcome } of orchestratorOn(node)?.sagas.values() ?? [])
-      if (outcome === null) return `saga ${id} has not ended`
-    for (const saga of participantOn(node)?.open ?? []) return `saga ${saga} has not ended`
-  }
-  return undefined
-})
+export const everySagaEnds: Check = guarantee(
+  settles('every-saga-ends', { within: 5_000 }, (nodes) => {
+    for (const node of nodes) {
+      for (const { id, outcome } of orchestratorOn(node)?.sagas.values() ?? [])
+        if (outcome === null) return `saga ${id} has not ended`
+      for (const saga of participantOn(node)?.open ?? []) return `saga ${saga} has not ended`
+    }
+    return undefined
+  }),
+)
 
 /**
  * Checks that no saga is aborted in the fair phase unless one of its steps was refused, because then every step gets an answer.
  * Only sagas that start in this phase count.
  * @public
  */
-export const abortedOnlyForCause: Check = invariant('aborted-only-for-cause', (run) => {
-  const log = new JournalReader<SagaLogEntry>('log', () => undefined)
-  const steps = stepsOnRecord(run)
-  const started = new Set<string>()
-  let listening = false
-  return (node) => {
-    if (run.fairPhase === undefined || orchestratorOn(node) === null) return undefined
-    const entries = log.next(node)
-    // The first read returns all earlier entries. They are skipped.
-    if (listening)
-      for (const { type, saga } of entries) {
-        if (type === 'started') started.add(saga)
-        if (type === 'aborted' && started.has(saga) && !refused(steps, saga))
-          return `${saga} was aborted, although the faults had ended and none of its steps was refused`
-      }
-    listening = true
-    return undefined
-  }
-})
+export const abortedOnlyForCause: Check = guarantee(
+  invariant('aborted-only-for-cause', (run) => {
+    const log = new JournalReader<SagaLogEntry>('log', () => undefined)
+    const steps = stepsOnRecord(run)
+    const started = new Set<string>()
+    let listening = false
+    return (node) => {
+      if (run.fairPhase === undefined || orchestratorOn(node) === null) return undefined
+      const entries = log.next(node)
+      // The first read returns all earlier entries. They are skipped.
+      if (listening)
+        for (const { type, saga } of entries) {
+          if (type === 'started') started.add(saga)
+          if (type === 'aborted' && started.has(saga) && !refused(steps, saga))
+            return `${saga} was aborted, although the faults had ended and none of its steps was refused`
+        }
+      listening = true
+      return undefined
+    }
+  }),
+)
 
 /** Checks that a step of a choreographed saga is compensated only if another step was refused. There are no timeouts. @public */
-export const compensatedOnlyForCause: Check = recordInvariant('compensated-only-for-cause', (run) => {
-  const records = recordsOf(run)
-  const steps = stepsOnRecord(run)
-  return (node) => {
-    for (const { saga, step, status } of records.of(node).entries)
-      if (status === 'compensated' && !refused(steps, saga))
-        return `step ${step} of ${saga} was undone, although no step was refused`
-    return undefined
-  }
-})
+export const compensatedOnlyForCause: Check = guarantee(
+  recordInvariant('compensated-only-for-cause', (run) => {
+    const records = recordsOf(run)
+    const steps = stepsOnRecord(run)
+    return (node) => {
+      for (const { saga, step, status } of records.of(node).entries)
+        if (status === 'compensated' && !refused(steps, saga))
+          return `step ${step} of ${saga} was undone, although no step was refused`
+      return undefined
+    }
+  }),
+)
 
 /** Checks that a step is refused only if it cannot be carried out. @public */
-export const refusedOnlyForCause: Check = recordInvariant('refused-only-for-cause', (run) => {
-  const records = recordsOf(run)
-  return (node) => {
-    const { entries, anew } = records.of(node)
-    // Only the newest record can be compared with the current state.
-    if (entries.length !== 1 || entries[0].status !== 'refused' || anew) return undefined
-    const [record] = entries
-    const { resource, state } = participantOn(node)!
-    return resource.permits(state, record.action)
-      ? `${node.id} refused step ${record.step} of ${record.saga}, although it could have carried it out`
-      : undefined
-  }
-})
+export const refusedOnlyForCause: Check = conformance(
+  recordInvariant('refused-only-for-cause', (run) => {
+    const records = recordsOf(run)
+    return (node) => {
+      const { entries, anew } = records.of(node)
+      // Only the newest record can be compared with the current state.
+      if (entries.length !== 1 || entries[0].status !== 'refused' || anew) return undefined
+      const [record] = entries
+      const { resource, state } = participantOn(node)!
+      return resource.permits(state, record.action)
+        ? `${node.id} refused step ${record.step} of ${record.saga}, although it could have carried it out`
+        : undefined
+    }
+  }),
+)
 
 /**
  * Checks that participants with `units` units refuse a step only if too few are left. It counts them with the records on disk.
@@ -167,22 +175,24 @@ export const refusedOnlyForCause: Check = recordInvariant('refused-only-for-caus
  * @param last - a participant with more units, which is not checked
  */
 export const lastUnitsAreSold = (units: number, last: NodeId): Check =>
-  recordInvariant('last-units-are-sold', (run) => {
-    const records = recordsOf(run)
-    return (node) => {
-      const { entries, anew } = records.of(node)
-      // Only the newest record can be compared with all others.
-      if (entries.length !== 1 || entries[0].status !== 'refused' || anew || node.id === last)
-        return undefined
-      const [{ saga, step, action }] = entries
-      const steps = new Map(node.readDisk<StepRecord>('records').map((record) => [stepKey(record), record]))
-      let left = units
-      for (const record of steps.values()) if (record.status === 'done') left -= record.action as number
-      return (action as number) <= left
-        ? `${node.id} refused step ${step} of ${saga}, although it wanted ${action as number} and ${left} of ${units} units were left`
-        : undefined
-    }
-  })
+  guarantee(
+    recordInvariant('last-units-are-sold', (run) => {
+      const records = recordsOf(run)
+      return (node) => {
+        const { entries, anew } = records.of(node)
+        // Only the newest record can be compared with all others.
+        if (entries.length !== 1 || entries[0].status !== 'refused' || anew || node.id === last)
+          return undefined
+        const [{ saga, step, action }] = entries
+        const steps = new Map(node.readDisk<StepRecord>('records').map((record) => [stepKey(record), record]))
+        let left = units
+        for (const record of steps.values()) if (record.status === 'done') left -= record.action as number
+        return (action as number) <= left
+          ? `${node.id} refused step ${step} of ${saga}, although it wanted ${action as number} and ${left} of ${units} units were left`
+          : undefined
+      }
+    }),
+  )
 
 function refused(steps: StepsOnRecord, saga: string): boolean {
   return steps.some(saga, (status) => status === 'refused')

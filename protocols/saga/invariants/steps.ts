@@ -13,6 +13,7 @@ import { doneAsAsked } from 'seedbed/protocols/journal'
 import type { SagaInput } from '../client.js'
 import type { Read, ReadReply, SagaOutcome } from '../messages.js'
 import type { SagaAudit } from '../resource.js'
+import { conformance, guarantee } from '../../common/kinds.js'
 
 /** The status that a step must have before it gets a new one. */
 const mayFollow: Readonly<Record<StepStatus, StepStatus | undefined>> = {
@@ -23,126 +24,138 @@ const mayFollow: Readonly<Record<StepStatus, StepStatus | undefined>> = {
 }
 
 /** Checks that each step is done at most once, and compensated at most once, after it was done. @public */
-export const stepsAtMostOnce: Check = recordInvariant('steps-at-most-once', (run) => {
-  const changes = stepChanges(run)
-  return (node) => {
-    const { entries, before } = changes.of(node)
-    for (let n = 0; n < entries.length; n++) {
-      const record = entries[n]
-      const earlier = before[n]?.status
-      if (earlier !== mayFollow[record.status])
-        return `${node.id} recorded step ${stepKey(record)} as ${record.status}, but its status before was ${earlier ?? 'unknown'}`
+export const stepsAtMostOnce: Check = guarantee(
+  recordInvariant('steps-at-most-once', (run) => {
+    const changes = stepChanges(run)
+    return (node) => {
+      const { entries, before } = changes.of(node)
+      for (let n = 0; n < entries.length; n++) {
+        const record = entries[n]
+        const earlier = before[n]?.status
+        if (earlier !== mayFollow[record.status])
+          return `${node.id} recorded step ${stepKey(record)} as ${record.status}, but its status before was ${earlier ?? 'unknown'}`
+      }
+      return undefined
     }
-    return undefined
-  }
-})
+  }),
+)
 
 /**
  * Checks that each participant has done exactly what clients requested: every step of a completed saga once, and nothing else.
  * @public
  */
-export const stepsAsAsked: Check = doneAsAsked<SagaInput, SagaOutcome>('steps-as-asked', {
-  asked: (input) =>
-    'steps' in input
-      ? input.steps.map(({ participant, action }) => ({ node: participant, change: action }))
-      : [],
-  succeeded: (outcome) => outcome === 'completed',
-  done(node) {
-    const last = new Map(node.readDisk<StepRecord>('records').map((record) => [stepKey(record), record]))
-    return [...last.values()].filter(({ status }) => status === 'done').map(({ action }) => action)
-  },
-})
+export const stepsAsAsked: Check = guarantee(
+  doneAsAsked<SagaInput, SagaOutcome>('steps-as-asked', {
+    asked: (input) =>
+      'steps' in input
+        ? input.steps.map(({ participant, action }) => ({ node: participant, change: action }))
+        : [],
+    succeeded: (outcome) => outcome === 'completed',
+    done(node) {
+      const last = new Map(node.readDisk<StepRecord>('records').map((record) => [stepKey(record), record]))
+      return [...last.values()].filter(({ status }) => status === 'done').map(({ action }) => action)
+    },
+  }),
+)
 
 /** Checks that compensations take place in the reverse order of the steps: Cⱼ … C₁ (Garcia-Molina & Salem, §2). @public */
-export const compensatedInReverse: Check = recordInvariant('compensated-in-reverse', (run) => {
-  const records = recordsOf(run)
-  const steps = stepsOnRecord(run)
-  return (node) => {
-    for (const { saga, step, status } of records.of(node).entries) {
-      if (status !== 'compensated') continue
-      const later = steps.find(saga, (itsStatus, other) => itsStatus === 'done' && other > step)
-      if (later !== undefined) return `step ${step} of ${saga} was undone before the later step ${later}`
+export const compensatedInReverse: Check = guarantee(
+  recordInvariant('compensated-in-reverse', (run) => {
+    const records = recordsOf(run)
+    const steps = stepsOnRecord(run)
+    return (node) => {
+      for (const { saga, step, status } of records.of(node).entries) {
+        if (status !== 'compensated') continue
+        const later = steps.find(saga, (itsStatus, other) => itsStatus === 'done' && other > step)
+        if (later !== undefined) return `step ${step} of ${saga} was undone before the later step ${later}`
+      }
+      return undefined
     }
-    return undefined
-  }
-})
+  }),
+)
 
 /** Checks that no step is undone after the pivot is done. @public */
-export const pivotIsFinal: Check = recordInvariant('pivot-is-final', (run) => {
-  const records = recordsOf(run)
-  const stepsOf = stepsOnDisk(run)
-  const steps = stepsOnRecord(run)
-  return (node) => {
-    for (const { saga, step, status } of records.of(node).entries) {
-      if (status !== 'compensated') continue
-      const pivot = stepsOf(saga).findIndex(({ kind }) => kind === 'pivot')
-      if (pivot < 0) continue
-      if (pivot === step || steps.status(saga, pivot) === 'done')
-        return `step ${step} of ${saga} was undone, although the pivot, step ${pivot}, was done`
+export const pivotIsFinal: Check = guarantee(
+  recordInvariant('pivot-is-final', (run) => {
+    const records = recordsOf(run)
+    const stepsOf = stepsOnDisk(run)
+    const steps = stepsOnRecord(run)
+    return (node) => {
+      for (const { saga, step, status } of records.of(node).entries) {
+        if (status !== 'compensated') continue
+        const pivot = stepsOf(saga).findIndex(({ kind }) => kind === 'pivot')
+        if (pivot < 0) continue
+        if (pivot === step || steps.status(saga, pivot) === 'done')
+          return `step ${step} of ${saga} was undone, although the pivot, step ${pivot}, was done`
+      }
+      return undefined
     }
-    return undefined
-  }
-})
+  }),
+)
 
 /**
  * Checks that the orchestrator writes a command to its log before it sends it. Every finished step must be in this log, also
  * after a crash. Otherwise the orchestrator would not know that it must undo the step.
  * @public
  */
-export const noOrphanStep: Check = recordInvariant('no-orphan-step', (run) => {
-  const commanded = commandedOnDisk(run)
-  const records = recordsOf(run)
-  const lives = new Map<string, number>()
-  const orphanOn = (node: NodeView, steps: Iterable<StepRecord>): string | undefined => {
-    for (const record of steps)
-      if (record.status === 'done' && !commanded(record))
-        return `${node.id} has done step ${stepKey(record)}, but it is not in the orchestrator's log`
-    return undefined
-  }
-  const orphan = (): string | undefined => {
-    for (const node of run.nodes) {
-      const found = orphanOn(node, participantOn(node)?.records.values() ?? [])
-      if (found !== undefined) return found
+export const noOrphanStep: Check = conformance(
+  recordInvariant('no-orphan-step', (run) => {
+    const commanded = commandedOnDisk(run)
+    const records = recordsOf(run)
+    const lives = new Map<string, number>()
+    const orphanOn = (node: NodeView, steps: Iterable<StepRecord>): string | undefined => {
+      for (const record of steps)
+        if (record.status === 'done' && !commanded(record))
+          return `${node.id} has done step ${stepKey(record)}, but it is not in the orchestrator's log`
+      return undefined
     }
-    return undefined
-  }
-  return (node) => {
-    if (lives.get(node.id) !== node.incarnation) {
-      lives.set(node.id, node.incarnation)
-      const found = orchestratorOn(node) === null ? undefined : orphan()
-      if (found !== undefined) return found
+    const orphan = (): string | undefined => {
+      for (const node of run.nodes) {
+        const found = orphanOn(node, participantOn(node)?.records.values() ?? [])
+        if (found !== undefined) return found
+      }
+      return undefined
     }
-    return orphanOn(node, records.of(node).entries)
-  }
-})
+    return (node) => {
+      if (lives.get(node.id) !== node.incarnation) {
+        lives.set(node.id, node.incarnation)
+        const found = orchestratorOn(node) === null ? undefined : orphan()
+        if (found !== undefined) return found
+      }
+      return orphanOn(node, records.of(node).entries)
+    }
+  }),
+)
 
 /**
  * Checks that nothing is created or lost: the state of each participant results from the steps that are done and not compensated. A compensation must undo
  * exactly the recorded action of its step, even if the request for the compensation names another action.
  * @public
  */
-export const sagaConservation: Check = recordInvariant('conservation', (run) => {
-  const changes = stepChanges(run)
-  const audits = new Map<string, SagaAudit>()
-  return (node) => {
-    const { entries, before, anew } = changes.of(node)
-    if (entries.length === 0) return undefined
-    const { resource, state, records } = participantOn(node)!
-    const last = entries[entries.length - 1]
-    const remembered = records.get(stepKey(last))?.status
-    if (remembered !== last.status)
-      return `${node.id} recorded step ${stepKey(last)} as ${last.status}, but remembers it as ${remembered ?? 'unknown'}`
-    let audit = audits.get(node.id)
-    if (audit === undefined || anew) audits.set(node.id, (audit = resource.audit()))
-    for (let n = 0; n < entries.length; n++) {
-      const [record, earlier] = [entries[n], before[n]]
-      if (earlier?.status === 'done') audit.count(earlier.action, -1)
-      if (record.status === 'done') audit.count(record.action, 1)
+export const sagaConservation: Check = guarantee(
+  recordInvariant('conservation', (run) => {
+    const changes = stepChanges(run)
+    const audits = new Map<string, SagaAudit>()
+    return (node) => {
+      const { entries, before, anew } = changes.of(node)
+      if (entries.length === 0) return undefined
+      const { resource, state, records } = participantOn(node)!
+      const last = entries[entries.length - 1]
+      const remembered = records.get(stepKey(last))?.status
+      if (remembered !== last.status)
+        return `${node.id} recorded step ${stepKey(last)} as ${last.status}, but remembers it as ${remembered ?? 'unknown'}`
+      let audit = audits.get(node.id)
+      if (audit === undefined || anew) audits.set(node.id, (audit = resource.audit()))
+      for (let n = 0; n < entries.length; n++) {
+        const [record, earlier] = [entries[n], before[n]]
+        if (earlier?.status === 'done') audit.count(earlier.action, -1)
+        if (record.status === 'done') audit.count(record.action, 1)
+      }
+      const wrong = audit.wrong(state)
+      return wrong && `${node.id}: ${wrong}${otherAction(last, before[entries.length - 1])}`
     }
-    const wrong = audit.wrong(state)
-    return wrong && `${node.id}: ${wrong}${otherAction(last, before[entries.length - 1])}`
-  }
-})
+  }),
+)
 
 /** Names both actions if a compensation undid another action than the step had carried out. */
 function otherAction(record: StepRecord, earlier: StepRecord | undefined): string {
@@ -154,6 +167,7 @@ function otherAction(record: StepRecord, earlier: StepRecord | undefined): strin
 /** Checks that a read returns the state that the participant had, by its records, at some moment between request and reply. @public */
 export const readsAreCurrent: Check = {
   name: 'reads-are-current',
+  kind: 'guarantee',
   monitor({ nodes }) {
     const nodeOf = (name: string): NodeView => nodes.find(({ id }) => id === name)!
     /** The number of records when each read arrived. */

@@ -6,7 +6,6 @@ import {
   type NodeView,
   onlyFaults,
   recovers,
-  scenario,
   seconds,
   services,
   sometimes,
@@ -34,6 +33,7 @@ import { syncAwaitsProposals } from '../sync-invariants.js'
 import { lockWorkload, registerWorkload } from './workloads.js'
 import { noStaleRead } from 'seedbed/check'
 import { fencedStorage } from 'seedbed/protocols/locks'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /**
  * Delays all messages to the first server for half of the run, while clients lose their connections to the others. The last
@@ -60,7 +60,7 @@ const lag: Nemesis = ({ random, duration, servers, clients }) => {
  * the two.
  * @public
  */
-export const zookeeperStaleRead = scenario({
+export const zookeeperStaleRead = ownScenario({
   name: 'zookeeper-stale-read',
   summary:
     'reads from a slow follower are stale, but never older than before; --set sync=true makes it catch up first',
@@ -141,7 +141,7 @@ const workload = (operations: number): Workload => {
  * has nothing new to send. With `--set before=write` no read is stale.
  * @public
  */
-export const zookeeperTwoLeaders = scenario({
+export const zookeeperTwoLeaders = ownScenario({
   name: 'zookeeper-two-leaders',
   summary: 'a read after a sync at a replaced leader is stale (expected; --set before=write prevents it)',
   parameters: { before: 'sync', clients: 4, operations: 200, seconds: 4 },
@@ -192,7 +192,7 @@ const blocked = sometimes('a lock that waits for its own client', ({ nodes }) =>
  * the lock. With `--set guid=true` the client recognizes its first node by a unique name.
  * @public
  */
-export const zookeeperOrphan = scenario({
+export const zookeeperOrphan = ownScenario({
   name: 'zookeeper-orphan',
   summary:
     'a repeated create leaves an orphaned node, which blocks the lock forever (expected; --set guid=true prevents it)',
@@ -251,7 +251,7 @@ const missing = sometimes('a member that is on no list', ({ nodes }) => ({
  * member stays missing. With `--set looks=true` the member checks which session the node belongs to.
  * @public
  */
-export const zookeeperNodeExists = scenario({
+export const zookeeperNodeExists = ownScenario({
   name: 'zookeeper-node-exists',
   summary:
     'a member treats "node exists" as success, and stays missing from the list (expected; --set looks=true prevents it)',
@@ -270,7 +270,7 @@ export const zookeeperNodeExists = scenario({
     faultModel: onlyFaults('crash'),
     schedules: false,
     duration: seconds(length),
-    checks: looks ? [membersListed, recovers({ within: seconds(5) })] : [],
+    checks: looks ? [clientOrder, membersListed, recovers({ within: seconds(5) })] : [clientOrder],
     sometimes: looks ? [] : [missing],
   }),
 })

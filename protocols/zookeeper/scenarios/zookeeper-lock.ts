@@ -3,7 +3,6 @@ import {
   everyFaultBut,
   nemesis,
   recovers,
-  scenario,
   seconds,
   services,
   sometimes,
@@ -21,6 +20,7 @@ import {
   type LockOperation,
 } from '../index.js'
 import { lockWorkload } from './workloads.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /** Disconnects clients from all ZooKeeper servers, but not from the storage. They lose the lock without noticing. */
 const cutOff =
@@ -51,7 +51,7 @@ const refusedHolder = sometimes('a write that was refused, because its client ha
 }))
 
 /** The lock of ZooKeeper's recipes page, with a storage that refuses writes of former holders. @public */
-export const zookeeperLock = scenario({
+export const zookeeperLock = ownScenario({
   name: 'zookeeper-lock',
   summary: 'a lock made of sequential ephemeral nodes, and a storage that refuses writes of former holders',
   parameters: { clients: 3, times: 8, holds: 1_000, seconds: 8, timeout: 200 },

@@ -1,14 +1,4 @@
-import {
-  at,
-  everyFaultBut,
-  kvWorkload,
-  nemesis,
-  recovers,
-  scenario,
-  seconds,
-  uniform,
-  type Nemesis,
-} from 'seedbed'
+import { at, everyFaultBut, kvWorkload, nemesis, recovers, seconds, uniform, type Nemesis } from 'seedbed'
 import { catchesUp } from 'seedbed/protocols/replicated-log'
 import {
   linearizableWrites,
@@ -19,6 +9,7 @@ import {
   zookeeperSometimes,
   zookeeperStore,
 } from '../index.js'
+import { ownScenario } from '../../common/own-scenario.js'
 
 /**
  * Pauses the leader until the others have elected a new one. Then clients that have seen later states connect to the old leader
@@ -35,7 +26,7 @@ const pausedLeader: Nemesis = ({ random, duration, servers, clients }) => {
 }
 
 /** A store on ZooKeeper, under every fault that it should survive, at its servers and its clients. @public */
-export const zookeeper = scenario({
+export const zookeeper = ownScenario({
   name: 'zookeeper',
   summary: 'nodes, watches, sessions and ephemeral nodes on ZAB, and clients that change servers',
   parameters: { servers: 3, clients: 4, keys: 5, operations: 80, seconds: 4, timeout: 200, snapshots: 60 },

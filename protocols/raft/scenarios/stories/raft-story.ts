@@ -6,7 +6,6 @@ import {
   linearizable,
   type Nemesis,
   recovers,
-  scenario,
   type Scenario,
   seconds,
   type Sometimes,
@@ -17,6 +16,7 @@ import { kv as kvModel } from 'seedbed/check'
 import { kv, raft, raftInvariants, raftOperator, type RaftOptions } from '../../index.js'
 import { ofClients } from '../../../common/workloads.js'
 import type { NemesisSite } from 'seedbed/faults'
+import { ownScenario } from '../../../common/own-scenario.js'
 
 /** A short scenario with five servers and a few clients. The times vary a little with the seed. */
 interface Story {
@@ -57,7 +57,7 @@ export function raftStory(story: Story): Scenario {
     sometimes,
     workload = (plain) => plain,
   } = story
-  return scenario({
+  return ownScenario({
     name,
     summary,
     parameters: {

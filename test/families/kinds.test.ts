@@ -1,0 +1,86 @@
+import { describe, expect, it } from 'vitest'
+import { variant, type Check, type Parameters, type Scenario, type ScenarioOptions } from 'seedbed'
+import { scenarios } from 'seedbed/scenarios'
+import manifest from '../../package.json' with { type: 'json' }
+
+/** The names of ready-made checks of `seedbed/check`. They are guarantees without a mark. */
+const READY_MADE =
+  /^(linearizable|recovers|bank|set-full|log-offsets|fencing|no-stale-read|[\w-]+-recorded-once|[\w-]+-leads-to-[\w-]+)$/
+
+const unmarked = (checks: readonly Check[]): string[] =>
+  checks.filter(({ name, kind }) => kind === undefined && !READY_MADE.test(name)).map(({ name }) => name)
+
+/** Returns the default parameters, and each other value of a parameter that takes only some values. */
+function settingsOf({ parameters, choices = {} }: Scenario): Parameters[] {
+  const others = Object.entries(parameters).flatMap(([key, value]) =>
+    (choices[key] ?? (typeof value === 'boolean' ? [!value] : [])).map((other) => ({ [key]: other })),
+  )
+  return [{}, ...others]
+}
+
+const partsOf = (scenario: Scenario): ScenarioOptions[] =>
+  settingsOf(scenario).map((parameters) => scenario.options(parameters))
+
+const foreign = (scenario: Scenario): Scenario => variant(scenario, { server: () => ({}) })
+
+/** Returns what is wrong with each scenario, by its name. */
+const findings = (of: (scenario: Scenario) => string[]): object =>
+  Object.fromEntries(
+    scenarios
+      .map((one) => [one.name, [...new Set(of(one))]] as const)
+      .filter(([, found]) => found.length > 0),
+  )
+
+describe('each scenario of the package', () => {
+  it('has only checks that are marked as a guarantee or a conformance rule', () => {
+    expect(findings((one) => partsOf(one).flatMap(({ checks }) => unmarked(checks)))).toEqual({})
+  })
+
+  it('applies all its conformance rules to our own classes, and requires all its states', () => {
+    const skipped = ({ skippedRules = [], sometimes = [] }: ScenarioOptions): string[] =>
+      [...skippedRules, ...sometimes.filter(({ isOptional }) => isOptional)].map(({ name }) => name)
+    expect(findings((one) => partsOf(one).flatMap(skipped))).toEqual({})
+  })
+
+  it('applies no conformance rule to other servers', () => {
+    const rules = ({ checks }: ScenarioOptions): string[] =>
+      checks.filter(({ kind }) => kind === 'conformance').map(({ name }) => name)
+    expect(findings((one) => partsOf(foreign(one)).flatMap(rules))).toEqual({})
+  })
+
+  it('judges other servers by more than their recovery', () => {
+    const isEmpty = (one: Scenario): boolean =>
+      foreign(one)
+        .options({})
+        .checks.every(({ name }) => name === 'recovers')
+    expect(scenarios.filter(isEmpty).map(({ name }) => name)).toEqual([])
+  })
+
+  it('still judges the progress of other servers', () => {
+    const waits = (one: Scenario): boolean[] =>
+      partsOf(one).map(({ checks }) => checks.some(({ fairPhase }) => fairPhase !== undefined))
+    expect(scenarios.map((one) => waits(foreign(one)))).toEqual(scenarios.map(waits))
+  })
+})
+
+describe('the exports of protocols and scenarios', async () => {
+  const entries = Object.keys(manifest.exports).filter((entry) => /^\.\/(protocols|scenarios)\//.test(entry))
+  const modules = await Promise.all(
+    entries.map((entry) => import(`seedbed${entry.slice(1)}`) as Promise<object>),
+  )
+  const exported = modules.flatMap((module) => Object.entries(module) as [string, unknown][])
+  /** States have a `monitor` too, but their names are sentences. */
+  const isCheck = (value: unknown): value is Check =>
+    typeof (value as Check | undefined)?.monitor === 'function' && !(value as Check).name.includes(' ')
+
+  it('contain only checks that are marked', () => {
+    expect(unmarked(exported.flatMap(([, value]) => value).filter(isCheck))).toEqual([])
+  })
+
+  it('contain no list whose conformance rules judge without a request', () => {
+    const judges = (value: unknown): boolean =>
+      isCheck(value) && value.kind === 'conformance' && value.writtenFor === undefined
+    const lists = exported.filter(([, value]) => Array.isArray(value) && value.some(judges))
+    expect(lists.map(([name]) => name)).toEqual([])
+  })
+})
