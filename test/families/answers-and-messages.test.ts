@@ -6,7 +6,7 @@ import { leaseLock, workQueue } from 'seedbed/scenarios'
 import { campaign } from 'seedbed/search'
 
 const broker = (changed: typeof QueueBroker) =>
-  variant(workQueue, { server: services.with({ broker: queueBroker.with(changed) }) })
+  variant(workQueue, { server: services.with({ broker: queueBroker.with(changed) }), conformance: true })
 const lock = (changed: typeof LeaseServer) =>
   variant(leaseLock, { server: services.with({ lock: leaseServer.with(changed) }) })
 

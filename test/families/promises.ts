@@ -20,7 +20,7 @@ function reporting(scenario: Scenario, report: (call: string) => void): Scenario
         },
       }),
     )
-  return variant(scenario, { server })
+  return variant(scenario, { server, conformance: true })
 }
 
 /** A run with nothing beside it, which leaves nothing running. */

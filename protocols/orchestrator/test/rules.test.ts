@@ -49,6 +49,7 @@ describe('a machine that is down for long', () => {
     }
     const keeps = controllerManager.with({ lifecycle: NeverEvicts })
     const keeping = variant(orchestratorControlPlaneOutage, {
+      conformance: true,
       name: 'never-evicts',
       server: services.with({ 'controllers-1': keeps, 'controllers-2': keeps }),
     })
