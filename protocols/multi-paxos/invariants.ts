@@ -230,6 +230,7 @@ export function noEndlessDuel({ within }: { readonly within: number }): Check {
       const ballots = new Map<string, number>()
       let chosen = 0
       return {
+        waits: () => false,
         noted({ id }, kind) {
           if (run.fairPhase === undefined) return undefined
           if (kind === 'prepares') ballots.set(id, (ballots.get(id) ?? 0) + 1)

@@ -67,8 +67,8 @@ export interface FairPhase {
   /** The time of its beginning, ms. */
   readonly from: number
   /**
-   * The length that checks have requested, ms. The phase ends earlier if no check waits for anything, and lasts up to twice as long for
-   * events that began late.
+   * The length that checks have requested, ms. The phase ends earlier if all of these checks have `waits` and none waits for anything.
+   * It lasts up to twice as long for events that began late.
    */
   readonly length: number
 }
@@ -152,7 +152,7 @@ export interface Monitor {
   sent?(message: MessageView): Finding
   /** Called before a node handles a message. */
   received?(message: MessageView): Finding
-  /** Returns whether an expected event is still missing in the fair phase, so that the phase must continue. */
+  /** Returns whether an expected event is still missing in the fair phase. Without this function, the phase lasts as long as the check requests. */
   waits?(): boolean
   /** Called at the end of the run. */
   end?(run: RunEnd): CheckResult
@@ -195,7 +195,7 @@ export interface Check {
   readonly kind?: 'guarantee' | 'conformance'
   /** The processes that a conformance rule judges without a request. Absent until a scenario or a list of checks contains it. @internal */
   readonly writtenFor?: readonly unknown[]
-  /** Requests a fair phase of at least this length after the faults have ended, ms; see `recovers`. */
+  /** Requests a fair phase of this length after the faults have ended, ms. A monitor with `waits` may end it earlier; see `recovers`. */
   readonly fairPhase?: number
   /**
    * Whether it judges the operations of clients. A scenario without clients rejects such a check, because it would have nothing to judge.

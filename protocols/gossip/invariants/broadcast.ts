@@ -328,7 +328,7 @@ export const comparisonsComplete: Check = {
       return silent && `${silent.id} had not compared its updates with any other server`
     })
     return {
-      ...(servers.length > 1 ? idle.monitor(run) : {}),
+      ...(servers.length > 1 ? idle.monitor(run) : { waits: () => false }),
       sent({ from, to, kind, body }: MessageView<GossipMessage<Update>>) {
         if (kind !== 'message') return undefined
         if (body.type === 'digest') begun.set(from, run.now())
