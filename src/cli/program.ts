@@ -7,6 +7,7 @@ import { labCommand } from './lab/command.js'
 import { listCommand } from './list/command.js'
 import { mutantsCommand } from './mutants/command.js'
 import { nodeCommand } from './node/command.js'
+import { withoutMisplacedSecrets } from './queue/address.js'
 import { campaignsCommand, workerCommand } from './queue/command.js'
 import { replayCommand } from './replay/command.js'
 import { runCommand } from './run/command.js'
@@ -61,7 +62,7 @@ export async function main(args: readonly string[]): Promise<Exit> {
     command.helpOption('-h, --help', 'print this help')
   }
   try {
-    await program.parseAsync(args, { from: 'user' })
+    await program.parseAsync(withoutMisplacedSecrets(args), { from: 'user' })
     return tellUnwritten(exit)
   } catch (error) {
     // The user asked for the help or the version.

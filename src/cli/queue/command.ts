@@ -1,6 +1,7 @@
 import { Command } from 'commander'
 import type { Exit } from '../exit-code.js'
-import { budget, MOST_WORKERS, redisAddress, wholeNumber } from '../options.js'
+import { budget, MOST_WORKERS, wholeNumber } from '../options.js'
+import { QUEUE_VARIABLE, queueAddress } from './address.js'
 import type { WorkerArguments } from './serve.js'
 import type { CampaignsArguments } from './show-queue.js'
 
@@ -15,7 +16,7 @@ Start it in the folder of the project. It needs the same code and the same versi
 export function workerCommand(done: (exit: Exit) => void): Command {
   return new Command('worker')
     .description('run the seeds of the campaigns in a queue')
-    .requiredOption('--queue <url>', 'the address of a Redis server', redisAddress('--queue'))
+    .option('--queue <url>', `the address of a Redis server (default: ${QUEUE_VARIABLE})`)
     .option(
       '--workers <n>',
       'number of threads (default: the cores)',
@@ -23,9 +24,10 @@ export function workerCommand(done: (exit: Exit) => void): Command {
     )
     .option('--idle <time>', 'end after this time without work, such as 30s or 5m', budget('--idle'))
     .addHelpText('after', workerHelp)
-    .action(async (options: WorkerArguments) => {
+    .action(async (options: Partial<WorkerArguments>) => {
+      const queue = queueAddress(options.queue)
       const { serve } = await import('./serve.js')
-      done(await serve(options))
+      done(await serve({ ...options, queue }))
     })
 }
 
@@ -37,12 +39,13 @@ Examples:
 export function campaignsCommand(done: (exit: Exit) => void): Command {
   return new Command('campaigns')
     .description('list the campaigns and workers of a queue')
-    .requiredOption('--queue <url>', 'the address of a Redis server', redisAddress('--queue'))
+    .option('--queue <url>', `the address of a Redis server (default: ${QUEUE_VARIABLE})`)
     .option('--remove <id>', 'end this campaign, and delete its results')
     .option('--json', 'print one JSON object')
     .addHelpText('after', campaignsHelp)
-    .action(async (options: CampaignsArguments) => {
+    .action(async (options: Partial<CampaignsArguments>) => {
+      const queue = queueAddress(options.queue)
       const { showQueue } = await import('./show-queue.js')
-      done(await showQueue(options))
+      done(await showQueue({ ...options, queue }))
     })
 }
