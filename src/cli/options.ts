@@ -42,25 +42,6 @@ export function pair(option: string): (text: string, before?: Pairs) => Pairs {
   }
 }
 
-/** Parses the address of a Redis server. The error does not repeat a password. */
-export function redisAddress(option: string): (text: string) => string {
-  return (text) => {
-    const url = URL.canParse(text) ? new URL(text) : undefined
-    if (
-      url !== undefined &&
-      /^rediss?:$/.test(url.protocol) &&
-      url.host !== '' &&
-      /^\/?\d*$/.test(url.pathname)
-    )
-      return text
-    const found = shown(text.replace(/^(\w+:\/\/)?.*@/s, '$1…@'))
-    throw new InputError(
-      option,
-      `${found} is not an address such as redis://localhost:6379 or rediss://user:password@host:6380/1`,
-    )
-  }
-}
-
 /** The largest number of worker threads. */
 export const MOST_WORKERS = 256
 
@@ -82,9 +63,3 @@ export const FAILURES = 'seedbed-failures'
 
 /** The default number of seeds of `seedbed node`. Shorter campaigns skip the standard outages. */
 export const NODE_SEEDS = 50
-
-/** The default time limit of `seedbed run` for shrinking its first failure, s. */
-export const RUN_SHRINK_SECONDS = 12
-
-/** The default time limit of `seedbed shrink`, minutes. */
-export const SHRINK_MINUTES = 10

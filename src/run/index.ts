@@ -1,5 +1,5 @@
 export { run, type RunOptions } from './run.js'
-export { seedPlanner, seedRunner } from './run.js'
+export { seedPlanner, seedRunner, tracingRunner } from './run.js'
 export { summarize, type RunSummary } from './run-result.js'
 export type { Plan, PlannedOperation } from './plan.js'
 export { drawPlan } from './plan.js'

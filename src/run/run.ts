@@ -1,6 +1,13 @@
 import { type RunResult, type RunSummary, summarize } from './run-result.js'
 import { drawPlan, type Plan } from './plan.js'
-import { checkSeed, simulate, type SimulateOptions, type Subject, subjectOf } from './simulate.js'
+import {
+  checkSeed,
+  hostsPrograms,
+  simulate,
+  type SimulateOptions,
+  type Subject,
+  subjectOf,
+} from './simulate.js'
 import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from './strategies/index.js'
 import { InputError, refuseUnknownFields, shown } from '../input/index.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
@@ -121,6 +128,19 @@ export function seedRunner(
     checkSeed(seed)
     return summarize(await runner.run(seed, { quiet: true }))
   }
+}
+
+/**
+ * Does the same as `seedRunner`, but returns whole results. Runs of programs keep their last events, so that a failure can be described without
+ * a second run. For other runs, a trace would cost more than repeating the few that fail. @internal
+ */
+export function tracingRunner(
+  scenario: Scenario,
+  options: Pick<RunOptions, 'parameters' | 'mutant' | 'strategy'>,
+): (seed: number) => Promise<RunResult> {
+  const runner = new Runner(() => subjectOf(scenario, options), chosen(options.strategy), true)
+  const trace = hostsPrograms(subjectOf(scenario, options).parts)
+  return (seed) => runner.run(seed, { quiet: true, ...(trace && { trace, traceAround: [Infinity] }) })
 }
 
 /** Does the same as `seedRunner`, but the returned function only makes the plan of a seed. @internal */

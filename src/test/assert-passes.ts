@@ -1,22 +1,13 @@
 import { InputError, refuseUnknownFields, shown } from '../input/index.js'
-import {
-  campaign,
-  type Failure,
-  failureOf,
-  parseFailure,
-  parseShard,
-  runAlone,
-  seedsOfShard,
-  unreached,
-  validateFailure,
-} from 'seedbed/search'
+import { campaign, parseFailure, parseShard, seedPlanner, seedsOfShard, unreached } from 'seedbed/search'
 import { fileURLToPath } from 'node:url'
-import { configure, type Mutant, type Parameters, run, type RunOptions, type Scenario } from 'seedbed'
+import { configure, type Mutant, type Parameters, type RunOptions, type Scenario } from 'seedbed'
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { describeSkipped } from '../scenario/index.js'
 import type { Home } from './home.js'
-import { readRegressions } from './regressions.js'
-import { type Place, tellFailure, tellReplay } from './tell-failure.js'
+import { judgeStored } from './judge-stored.js'
+import { type Place, runOf, tellFailure, tellReplay } from './tell-failure.js'
 
 /** The seeds or the failure file that a test runs, after the environment variables were applied. */
 interface Asked {
@@ -88,40 +79,6 @@ function plainPath(file: string): string {
   return file.startsWith('file:') ? fileURLToPath(file) : file
 }
 
-/**
- * Returns whether a stored failure belongs to the current test: it must have the same mutant and parameters, except for those that shrinking
- * may have reduced.
- */
-export function isOf(
-  { parameters: kept, mutant }: Failure,
-  scenario: Scenario,
-  { parameters = {}, mutant: wanted }: { readonly parameters?: Parameters; readonly mutant?: Mutant },
-): boolean {
-  const now = configure(scenario, parameters)
-  const { shrinks = {} } = scenario
-  return (
-    mutant === wanted?.name &&
-    Object.entries(kept).every(
-      ([name, value]) => value === now[name] || (Object.hasOwn(shrinks, name) && value < now[name]),
-    )
-  )
-}
-
-/** Runs a stored failure again. Returns undefined if it passes now. */
-async function again(
-  failure: Failure,
-  scenario: Scenario,
-  mutant: Mutant | undefined,
-): Promise<Failure | undefined> {
-  validateFailure(failure, scenario)
-  const { seed, parameters } = failure
-  // Earlier releases recorded no versions of programs, and used the last ones.
-  const plan = { ...failure.plan, software: failure.plan.software ?? {} }
-  const kept = { trace: true, outsideModel: true, quiet: true, ...(mutant && { mutant }) }
-  const { result } = await runAlone(scenario, { seed, parameters, plan, ...kept })
-  return result.verdict === 'pass' ? undefined : failureOf(result, scenario.name)
-}
-
 /** Options of `assertPasses`. @public */
 export interface AssertPassesOptions {
   /** The number of seeds. Default: 100. `SEEDBED_SEEDS` sets another number, `SEEDBED_SHARD=2/5` runs one of five parts. */
@@ -137,10 +94,12 @@ export interface AssertPassesOptions {
    * module that the test file imports.
    */
   readonly module?: Home
-  /** The maximum number of runs for shrinking a failure. 0 turns shrinking off. Default: 1000. */
+  /** The maximum number of runs for shrinking a failure. 0 turns shrinking off. Default: as many as a fixed amount of work allows. */
   readonly shrink?: number
-  /** The time limit for shrinking, ms. After it, the smallest plan so far is used. Default: 60,000. */
+  /** The time limit for shrinking, ms. After it, the smallest plan so far is used. Default: none. */
   readonly shrinkFor?: number
+  /** The time after which the test runner ends the test, ms. Shrinking ends early enough for the message. Default: none. */
+  readonly timeout?: number
   /** The test file, as a path or as `import.meta.url`. Failures are stored next to it. Default: the calling file. */
   readonly file?: string
   /** The name under which failures of this test are stored. Default: the name of the scenario. */
@@ -164,6 +123,7 @@ const known: Record<keyof AssertPassesOptions, true> = {
   module: true,
   shrink: true,
   shrinkFor: true,
+  timeout: true,
   file: true,
   name: true,
   rerun: true,
@@ -208,30 +168,29 @@ async function judge(
   testFile: string,
 ): Promise<string | undefined> {
   const { seeds = 100, from = 0, mutant, module: home, name = scenario.name, skip } = options
-  const { shrink = 1000, shrinkFor = 60_000 } = options
+  const { shrink, shrinkFor, timeout = Infinity } = options
   wholeNumber('seeds', seeds, 1, 1e9)
   wholeNumber('from', from, 0, Number.MAX_SAFE_INTEGER)
-  const shrinkRuns = wholeNumber('shrink', shrink, 0, 1e9)
-  const shrinkMs = wholeNumber('shrinkFor', shrinkFor, 1, 1e9)
+  const shrinkRuns = shrink === undefined ? undefined : wholeNumber('shrink', shrink, 0, 1e9)
+  const shrinkMs = shrinkFor === undefined ? undefined : wholeNumber('shrinkFor', shrinkFor, 1, 1e9)
+  if (!(typeof timeout === 'number' && timeout >= 0))
+    throw new InputError('timeout', `${shown(timeout)} is not a number of ms, 0 or more`)
+  // For test runners, 0 means no limit.
+  const deadline = performance.now() + (timeout || Infinity) * SHARE_OF_TIMEOUT
   const range = asked({ from, seeds }, process.env)
   const { rerun } = options
-  const place: Place = { scenario, mutant, testFile, test: name, home, shrinkRuns, shrinkMs, rerun }
+  const place: Place = { scenario, mutant, testFile, test: name, home, shrinkRuns, shrinkMs, deadline, rerun }
   if (range.replay !== undefined) {
     const failure = parseFailure(readFileSync(range.replay, 'utf8'))
     if (!isOther(failure.scenario, scenario)) return tellReplay(failure, range.replay, place)
     skip?.(`${range.replay} is of another scenario`)
     return undefined
   }
-  for (const { test: of, failure } of readRegressions(testFile)) {
-    if (of !== name || !isOf(failure, scenario, options)) continue
-    const now = await again(failure, scenario, mutant)
-    if (now === undefined) continue
-    // The stored plan is already shrunk, unless it now violates another check.
-    const isAsThen = now.violation.check === failure.violation.check
-    return tellFailure(now, { ...place, ...(isAsThen && { shrinkRuns: 0 }), known: true })
-  }
-  return hunt(range, options, place)
+  return (await judgeStored(place, options.parameters)) ?? hunt(range, options, place)
 }
+
+/** The part of a test's time that may pass before shrinking ends. The rest is for the last runs. */
+const SHARE_OF_TIMEOUT = 0.8
 
 function isOther(found: string, { name }: Scenario): boolean {
   return /^[a-z0-9-]+$/.test(found) && found !== name
@@ -243,18 +202,23 @@ async function hunt(
   place: Place,
 ): Promise<string | undefined> {
   const { scenario, mutant } = place
-  const recorded = { ...(parameters && { parameters }), ...(mutant && { mutant }) }
-  const chosen = { ...recorded, ...(strategy && { strategy }) }
+  const chosen = {
+    ...(parameters && { parameters }),
+    ...(mutant && { mutant }),
+    ...(strategy && { strategy }),
+  }
   const total = await campaign(scenario, { ...range, ...chosen, bail: true })
   const [failed] = total.failures
   if (failed !== undefined) {
-    const { plan } = await run(scenario, { ...chosen, seed: failed.seed, quiet: true })
-    const recording = { ...recorded, seed: failed.seed, plan, trace: true, quiet: true }
-    const { result } = await runAlone(scenario, recording)
+    const { seed } = failed
+    const plan = await seedPlanner(scenario, chosen)(seed)
+    const result = await runOf({ seed, parameters: configure(scenario, parameters ?? {}), plan }, place)
     if (failed.verdict === 'undecided' && (result.verdict !== 'undecided' || failed.violations.length > 0))
       return `${scenario.name} is undecided with seed ${failed.seed}: ${failed.undecided[0]}`
-    if (result.verdict !== 'pass') return tellFailure(failureOf(result, scenario.name), place)
+    if (result.verdict !== 'pass') return tellFailure(result, place)
   }
+  if (total.skippedRules)
+    console.warn(`seedbed: "${place.test}" skips ${describeSkipped(total.skippedRules)}`)
   const missing = unreached(total)
   if (missing.length === 0) return undefined
   return `${scenario.name}: none of ${total.runs} runs reached ${missing.join('; ')}: the test does not test what it claims to`

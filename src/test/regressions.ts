@@ -24,7 +24,7 @@ export function readRegressions(testFile: string): Regression[] {
   const file = regressionsFile(testFile)
   if (!existsSync(file)) return []
   try {
-    const data = JSON.parse(readFileSync(file, 'utf8')) as { regressions: Regression[] }
+    const data = JSON.parse(withoutSlips(readFileSync(file, 'utf8'))) as { regressions: Regression[] }
     return data.regressions.map(({ test, failure }) => ({
       test,
       failure: parseFailure(JSON.stringify(failure)),
@@ -32,6 +32,11 @@ export function readRegressions(testFile: string): Regression[] {
   } catch (error) {
     throw new InputError(file, `it cannot be read (${(error as Error).message}); repair or delete it`)
   }
+}
+
+/** Removes a byte-order mark, and the comma that stays when someone deletes the last line of the list. */
+function withoutSlips(text: string): string {
+  return text.replace(/^\uFEFF/, '').replace(/,(\s*\]\s*\}\s*)$/, '$1')
 }
 
 /** Adds a failure if it is new. The file is sorted and has one line per failure, so that its versions merge well. The trail is omitted: it is long, and the plan is sufficient. */

@@ -1,8 +1,8 @@
-import { join, relative } from 'node:path'
+import { join } from 'node:path'
 import { shown } from '../input/index.js'
 import type { Mutant, RunResult, Scenario } from 'seedbed'
 import { decisiveLines, raceLines } from 'seedbed/report'
-import { describePlan, type Failure, replay, runAlone, shrink } from 'seedbed/search'
+import { describePlan, type Failure, failureOf, replay, runAlone, shrink } from 'seedbed/search'
 import type { TraceEvent } from 'seedbed/trace'
 import { brief } from '../report/values.js'
 import { messageContent, messageName } from '../report/messages.js'
@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os'
 import { failurePath, writeFailure } from '../cli/files/failure-files.js'
 import type { Reference } from '../cli/load/reference.js'
 import { FAILURES } from '../cli/options.js'
-import { quotedPath } from '../cli/output/quoted.js'
+import { replayCommand } from '../cli/output/quoted.js'
 import { type Home, homes, replays } from './home.js'
 import { keepRegression, readRegressions, regressionsFile } from './regressions.js'
 
@@ -28,7 +28,7 @@ interface Told {
   readonly minimal: boolean
   /** The time after which shrinking was stopped, ms. Absent if it was complete. */
   readonly shrunkMs?: number
-  /** The file that already contained this failure. */
+  /** A sentence about the stored failure that led to this one. */
   readonly known?: string
   /** Why files could not be written. */
   readonly troubles?: readonly string[]
@@ -70,9 +70,7 @@ export function failureMessage({
     ...story.map((line, index) => `  ${(index === 0 ? 'happened' : '').padEnd(9)}${line.slice(margin)}`),
     `  replay   ${command}`,
     ...(file === undefined ? [] : [`  file     ${file}`]),
-    ...(known === undefined
-      ? []
-      : [`  known    it was found before, and runs first: ${relative('', known)}`]),
+    ...(known === undefined ? [] : [`  known    ${known}`]),
     ...troubles.map((trouble) => `  trouble  ${trouble}`),
   ].join('\n')
 }
@@ -83,8 +81,8 @@ function stoppedAfter(ms: number, file: string | undefined, command: string): st
   const goesOn =
     file !== undefined && command.startsWith(replays)
       ? `\`${command.replace(replays, 'npx seedbed shrink ')}\` continues`
-      : 'a larger `shrinkFor` allows more'
-  return `shrinking was stopped after ${ms / 1000} s; ${goesOn}`
+      : 'a larger `shrinkFor` or `timeout` allows more'
+  return `shrinking was stopped after ${Math.round(ms / 100) / 10} s; ${goesOn}`
 }
 
 /** Returns the event during which the check was first violated. */
@@ -138,43 +136,84 @@ export interface Place {
   /** The name under which the failures of the test are stored. */
   readonly test: string
   readonly home: Home | undefined
-  /** The maximum number of runs for shrinking. 0 turns it off. */
-  readonly shrinkRuns: number
-  /** The time limit for shrinking, ms. */
-  readonly shrinkMs: number
-  /** Whether the test has failed with this plan before. */
-  readonly known?: boolean
+  /** The maximum number of runs for shrinking. 0 turns it off. Default: a limit of work. */
+  readonly shrinkRuns: number | undefined
+  /** The time limit for shrinking, ms. Default: none. */
+  readonly shrinkMs: number | undefined
+  /** The time at which shrinking must end, so that the test runner still prints the message. By `performance.now()`. */
+  readonly deadline: number
+  /** A sentence about the stored failure that led to this one. */
+  readonly known?: string
   /** Returns the command that runs this test again, if it is known. */
   readonly rerun: ((failureFile: string | undefined) => string) | undefined
 }
 
-/** Shrinks a failure, writes it to its files and returns its message. The message ends with files that could not be written. */
-export async function tellFailure(found: Failure, place: Place): Promise<string> {
-  const { scenario, mutant, shrinkRuns, shrinkMs } = place
-  const shrinks = shrinkRuns > 0 && found.verdict !== 'undecided'
-  const end = performance.now() + shrinkMs
+/**
+ * Writes a run that did not pass to its files, shrinks it, and returns its message. The message ends with files that could not be written.
+ *
+ * @param result - the run with its trace
+ */
+export async function tellFailure(result: RunResult, place: Place): Promise<string> {
+  const { scenario, mutant, shrinkRuns, shrinkMs, known } = place
+  const found = failureOf(result, scenario.name)
+  const home = await findHome(found, place)
+  // The test runner may end the test while it shrinks.
+  const kept = keep(found, home, place)
+  const whole: Told = {
+    failure: found,
+    result,
+    ...kept,
+    ...(known !== undefined && { known }),
+    minimal: false,
+  }
+  if (shrinkRuns === 0 || found.verdict === 'undecided') return failureMessage(whole)
+  const begun = performance.now()
+  const end = Math.min(begun + (shrinkMs ?? Infinity), place.deadline)
   const signal = {
     get aborted() {
       return performance.now() >= end
     },
   }
-  const shrunk = shrinks ? await shrink(found, scenario, { mutant, runs: shrinkRuns, signal }) : null
-  const failure = shrunk !== null && (await failsAlone(shrunk.failure, place)) ? shrunk.failure : found
-  const kept = await keep(failure, place)
-  const { result } = await replay(failure, scenario, mutant)
-  const known = place.known === true ? regressionsFile(place.testFile) : undefined
+  const runs = shrinkRuns ?? (shrinkMs === undefined ? undefined : RUNS_WITHIN_TIME)
+  const shrunk = await shrink(found, scenario, { mutant, signal, ...(runs !== undefined && { runs }) })
+  const alone = shrunk && (await runOf(shrunk.failure, place))
+  // The shrunk plan must also fail without the many plans that shrinking ran before it.
+  if (shrunk === null || alone?.digest !== shrunk.failure.digest) return failureMessage(whole)
+  if (kept.file !== undefined) rmSync(kept.file, { force: true })
+  const { failure, minimal, stopped } = shrunk
+  const { file: _, ...told } = whole
   return failureMessage({
+    ...told,
+    ...keep(failure, home, place),
     failure,
-    result,
-    ...kept,
-    ...(known !== undefined && { known }),
-    minimal: failure !== found && shrunk!.minimal,
-    ...(shrunk?.stopped === true && { shrunkMs: shrinkMs }),
+    result: alone,
+    minimal,
+    ...(stopped && { shrunkMs: Math.max(0, end - begun) }),
   })
 }
 
-/** Writes a failure to the file next to the test and to its own file. Finds the command that replays it. */
-async function keep(failure: Failure, place: Place): Promise<Pick<Told, 'file' | 'command' | 'troubles'>> {
+/** The maximum number of runs for shrinking with a time limit. */
+const RUNS_WITHIN_TIME = 1_000
+
+/** Runs the plan of a failure with a trace, as if it were the first run. */
+export async function runOf(
+  { seed, parameters, plan }: Pick<Failure, 'seed' | 'parameters' | 'plan'>,
+  { scenario, mutant }: Place,
+): Promise<RunResult> {
+  const options = { trace: true, outsideModel: true, quiet: true, ...(mutant && { mutant }) }
+  return (await runAlone(scenario, { seed, parameters, plan, ...options })).result
+}
+
+/**
+ * Writes a failure to the file next to the test and to its own file. Returns the command that replays it.
+ *
+ * @param home - the result of `findHome`
+ */
+function keep(
+  failure: Failure,
+  home: Reference | undefined,
+  place: Place,
+): Pick<Told, 'file' | 'command' | 'troubles'> {
   const { scenario, testFile, test, rerun } = place
   const troubles: string[] = []
   const attempt = (path: string, write: () => void): boolean => {
@@ -188,7 +227,6 @@ async function keep(failure: Failure, place: Place): Promise<Pick<Told, 'file' |
   }
   const before = readRegressions(testFile).flatMap((one) => (one.test === test ? one.failure.digest : []))
   const remembered = attempt(regressionsFile(testFile), () => keepRegression(testFile, { test, failure }))
-  const home = await findHome(failure, place)
   const reference = home ?? { name: scenario.name }
   // If no module identifies the scenario, a file counts as this test's if the test found its failure.
   const isOlder = ({ digest = '' }: Partial<Failure>): boolean =>
@@ -196,16 +234,8 @@ async function keep(failure: Failure, place: Place): Promise<Pick<Told, 'file' |
   const file = failurePath({ ...failure, scenario: scenario.name }, reference, FAILURES, isOlder)
   if (!attempt(file, () => writeFailure(file, failure, reference)))
     return { command: rerun?.(undefined) ?? runAgain(failure, remembered), troubles }
-  if (home !== undefined) return { file, command: `npx seedbed replay ${quotedPath(file)}`, troubles }
+  if (home !== undefined) return { file, command: replayCommand(file), troubles }
   return { file, command: rerun?.(file) ?? runAgain(failure, remembered), troubles }
-}
-
-/** Returns whether the shrunk plan also fails without the many plans that shrinking ran before it. */
-async function failsAlone(failure: Failure, { scenario, mutant }: Place): Promise<boolean> {
-  const { seed, parameters, plan, digest } = failure
-  const options = { seed, parameters, plan, outsideModel: true, quiet: true, ...(mutant && { mutant }) }
-  const { result } = await runAlone(scenario, options)
-  return result.digest === digest
 }
 
 /**

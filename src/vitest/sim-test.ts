@@ -7,7 +7,7 @@ import { refuseUnknownFields } from '../input/index.js'
 
 /** Options of `simTest`. @public */
 export interface SimTestOptions extends Omit<AssertPassesOptions, 'file' | 'name' | 'rerun' | 'skip'> {
-  /** The timeout of the test runner, ms of real time. Default: ten minutes. */
+  /** The timeout of the test runner, ms of real time. Shrinking ends early enough for the message. Default: ten minutes. */
   readonly timeout?: number
 }
 
@@ -43,14 +43,14 @@ export function simTest(...given: [Scenario, SimTestOptions?] | [string, Scenari
       ? (given as [string, Scenario, SimTestOptions?])
       : ([given[0].name, ...given] as [string, Scenario, SimTestOptions?])
   const definition = new Error()
-  test(name, { timeout: options.timeout ?? 600_000 }, async ({ task, skip }) => {
+  const { timeout = 600_000 } = options
+  test(name, { timeout }, async ({ task, skip }) => {
     refuseUnknownFields('simTest', options, known)
-    const { timeout: _, ...asked } = options
     const file = task.file.filepath
     const names = namesOf(task)
     try {
       const rerun = (failure: string | undefined): string => vitestCommand(file, names, failure)
-      await assertPasses(scenario, { ...asked, file, name: names.join(' '), rerun, skip })
+      await assertPasses(scenario, { ...options, timeout, file, name: names.join(' '), rerun, skip })
     } catch (error) {
       // Use the stack of the definition, which contains the line of the test. The current stack does not.
       if (error instanceof Error && error.name === 'SimulationFailure')

@@ -71,11 +71,35 @@ describe('a project of a user: a bug,', () => {
     expect(project.read('register.test.ts.seedbed.json')).toBe(kept)
   })
 
+  it('is found again by similar plans if a change of the code hides it', { tags: 'long' }, async () => {
+    const kept = project.read('register.test.ts.seedbed.json')
+    // With a slower network, the stored crash comes before the write arrives.
+    const slow = wrong.replace("name: 'register',", "$& network: { latency: { model: 'constant', ms: 25 } },")
+    expect(slow).not.toBe(wrong)
+    project.write('register.ts', slow)
+    const hidden = await project.shell(replayOf(found))
+    expect([hidden.code, hidden.text]).toEqual([0, expect.stringContaining('--nearby')])
+    const nearby = await project.shell(`${replayOf(found)} --nearby`)
+    expect([nearby.code, nearby.text]).toEqual([1, expect.stringContaining('a similar plan fails')])
+    expect((await project.shell(replayOf(nearby))).text).toContain('reproduced: same digest')
+    const file = project.read(fileOf(found))
+    const { code, text } = await project.shell('node_modules/.bin/vitest run register', { SEEDBED_SEED: '0' })
+    expect([code, text]).toEqual([
+      1,
+      expect.stringContaining('passes with the changed code, but this similar plan fails'),
+    ])
+    expect(project.read('register.test.ts.seedbed.json')).not.toBe(kept)
+    project.write(fileOf(found), file)
+  })
+
   it('does not occur after the fix: the test and the replay pass', async () => {
     project.write('register.ts', right)
     const green = await project.shell('node_modules/.bin/vitest run', { SEEDBED_SEEDS: '10' })
     expect(green.text).toMatch(/Tests +2 passed/)
     expect(green.code).toBe(0)
+    expect(green.text).toMatch(
+      /passes with the changed code, and so do \d+ similar plans. To retire it, delete its line/,
+    )
     const { code, text } = await project.shell(replayOf(found))
     expect(text).toContain('"linearizable" failed then; now all checks pass')
     expect(code).toBe(0)

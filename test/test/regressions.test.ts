@@ -43,6 +43,19 @@ describe('the stored failures of a test', () => {
     expect(readdirSync(folder)).toEqual(['ring.test.ts.seedbed.json'])
   })
 
+  it('can be retired by deleting any line, in any editor', () => {
+    for (const seed of [1, 2]) keepRegression(testFile, { test: 'ring', failure: failure(seed, 'a') })
+    const lines = readFileSync(regressionsFile(testFile), 'utf8').split('\n')
+    for (const [retired, left] of [
+      [1, 2],
+      [2, 1],
+    ]) {
+      const text = lines.filter((line) => !line.includes(`"seed":${retired}`)).join('\r\n')
+      writeFileSync(regressionsFile(testFile), `\uFEFF${text}`)
+      expect(readRegressions(testFile).map((one) => one.failure.seed)).toEqual([left])
+    }
+  })
+
   it('are not lost if the file is damaged', () => {
     writeFileSync(regressionsFile(testFile), '{ "regressions": [{ "test": 1')
     expect(() => readRegressions(testFile)).toThrow(/ring\.test\.ts\.seedbed\.json: it cannot be read/)

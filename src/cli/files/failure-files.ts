@@ -7,6 +7,8 @@ import { statOf, writeWhole } from './write-whole.js'
 import { attempt } from './unwritten.js'
 import { InputError } from '../../input/index.js'
 import { refused } from '../bad-input.js'
+import { replayCommand } from '../output/quoted.js'
+import type { Recorded } from '../output/story.js'
 import type { LimitedShrunk } from '../shrink/shrink-within.js'
 
 /** Writes a failure to a file in a folder and returns its path. Returns undefined if that fails: the command reports it at the end. */
@@ -92,6 +94,16 @@ export function readFailure(file: string): Failure {
   }
 }
 
+/** A failure, and its file if it could be written. */
+export interface Kept extends Recorded {
+  readonly failure: Failure
+  readonly file?: string | undefined
+  /** The shrunk failure. Only the first failure of each kind is shrunk, and only if this was requested. */
+  readonly shrunk?: KeptShrunk
+  /** The reason why the result of shrinking was discarded. */
+  readonly unshrunk?: string
+}
+
 /** A shrunk failure, and its file if it could be written. */
 export interface KeptShrunk extends LimitedShrunk {
   readonly file?: string
@@ -108,10 +120,23 @@ export function keepShrunk(
 }
 
 /** Returns a failure without a smaller plan, in the form of a shrinking result that was interrupted at once. */
-export function notYetShrunk(failure: Failure): LimitedShrunk {
+export function notYetShrunk({ failure, story }: Pick<Kept, 'failure' | 'story'>): LimitedShrunk {
   const size = planSize(failure.plan)
   const stop = { by: 'interrupt', afterMs: 0 } as const
-  return { failure, before: size, after: size, minimal: false, exhausted: true, stopped: true, runs: 0, stop }
+  const ending = { minimal: false, exhausted: true, stopped: true, runs: 0, stop }
+  return { failure, story, before: size, after: size, ...ending }
+}
+
+/** Returns the fields that `--json` prints about the files and the events of a failure. */
+export function keptJson(kept: Kept | undefined): object {
+  if (kept === undefined) return { file: null }
+  const { file, shrunk } = kept
+  return {
+    file: file ?? null,
+    ...(shrunk && { shrunk: shrunkJson(shrunk) }),
+    happened: (shrunk ?? kept).story.happened,
+    ...(file !== undefined && { replay: replayCommand(shrunk?.file ?? file) }),
+  }
 }
 
 /** Returns the fields that `--json` prints for a shrunk failure. */

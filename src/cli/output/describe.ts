@@ -2,11 +2,10 @@ import type { FaultCounts } from 'seedbed/faults'
 import type { Plan, RunResult, RunVerdict, ThrownError, Violation } from 'seedbed'
 import { describePlan } from 'seedbed/search'
 import { timeInWords } from '../../report/text/times.js'
-import type { Kept } from '../run/found-failures.js'
-import type { KeptShrunk } from '../files/failure-files.js'
+import type { Kept, KeptShrunk } from '../files/failure-files.js'
 import { goOnCommand, shrunkLine } from '../shrink/shrunk-line.js'
 import { colour } from './print.js'
-import { quotedPath } from './quoted.js'
+import { replayCommand } from './quoted.js'
 import { count, table } from './table.js'
 import { Exit } from '../exit-code.js'
 
@@ -56,14 +55,26 @@ const MOST_THROWN = 10
 /** The column at which the text after a label begins. */
 export const INDENT = 12
 
+/** The lines that explain a violation, without headings. */
+export interface Story {
+  readonly race: readonly string[]
+  readonly happened: readonly string[]
+}
+
+/** Returns the lines of a story with their headings. */
+export function storyLines({ race, happened }: Story): string[] {
+  return Object.entries({ race, happened }).flatMap(([heading, lines]) =>
+    lines.map((line, index) => `${label(index === 0 ? heading : '')}${line}`),
+  )
+}
+
 /** The parts of a failure that are printed. */
 interface ToldFailure {
   readonly seed: number
   readonly violation: Violation
   readonly plan: Plan
   readonly file?: string | undefined
-  /** The result of `storyOf`. */
-  readonly story?: readonly string[] | undefined
+  readonly story: Story
 }
 
 /**
@@ -72,7 +83,7 @@ interface ToldFailure {
  * @param shrunk - the shrunk failure, which is described instead
  */
 export function failureLines(failure: ToldFailure, shrunk?: KeptShrunk): string[] {
-  const { seed, file, story = [] } = failure
+  const { seed, file } = failure
   const { violation, plan } = shrunk?.failure ?? failure
   const { at: until = Infinity } = violation
   const [first = 'nothing happens', ...rest] = [
@@ -84,7 +95,7 @@ export function failureLines(failure: ToldFailure, shrunk?: KeptShrunk): string[
     `${label('seed')}${seed}`,
     `${label('plan')}${first}`,
     ...rest.map((line) => `${label('')}${line}`),
-    ...story,
+    ...storyLines((shrunk ?? failure).story),
     ...(file === undefined ? [] : fileLines(file, shrunk?.file)),
     ...(file === undefined || shrunk?.stop === undefined ? [] : [goOnLine(shrunk.file ?? file)]),
   ]
@@ -111,7 +122,7 @@ export function fileLines(file: string, shrunk?: string): string[] {
   return [
     `${label('file')}${file}`,
     ...(shrunk === undefined ? [] : [`${label('shrunk')}${shrunk}`]),
-    `${label('replay')}npx seedbed replay ${quotedPath(shrunk ?? file)}`,
+    `${label('replay')}${replayCommand(shrunk ?? file)}`,
   ]
 }
 
@@ -121,13 +132,13 @@ export function goOnLine(file: string): string {
 }
 
 /** Describes a violation: the check, the message, the time and the node. */
-export function violationLines({ check, message, at, node, stack }: Violation): string[] {
+export function violationLines({ check, kind, message, at, node, stack }: Violation): string[] {
   const when =
     at === undefined
       ? 'found at the end of the run'
       : `at ${timeInWords(at)}${node === undefined ? '' : `, on ${node}`}`
   return [
-    `${label('violated')}${colour.bold(check.replaceAll('\n', '\\n'))}`,
+    `${label('violated')}${colour.bold(check.replaceAll('\n', '\\n'))}${kind === 'conformance' ? ' (a conformance rule, not a guarantee)' : ''}`,
     ...messageLines(message),
     ...(stack === undefined ? [] : stack.split('\n').map((line) => `${label('')}  ${colour.dim(line)}`)),
     `${label('when')}${when}`,

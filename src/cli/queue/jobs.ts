@@ -4,7 +4,7 @@ import type { ShrinkTask } from '../threads/tasks.js'
 import type { Order } from './order.js'
 
 /** A job: consecutive seeds to run, or a failure to shrink. */
-export type Work = Batch | Pick<ShrinkTask, 'failure' | 'time'>
+export type Work = Batch | Pick<ShrinkTask, 'failure' | 'limits'>
 
 export interface Batch {
   readonly from: number
@@ -37,7 +37,9 @@ export function batchesFrom(order: Order, seed: number): Batch[] {
 
 /** Returns the id of a job. A queue ignores a job whose id it already has, so each seed has one result. */
 export function idOf(work: Work): string {
-  return 'failure' in work ? `shrink-${work.failure.seed}-${work.time}` : `seeds-${work.from}`
+  return 'failure' in work
+    ? `shrink-${work.failure.seed}-${work.limits?.time ?? 'work'}`
+    : `seeds-${work.from}`
 }
 
 /** Compresses the result of a job, because Redis holds all of them in memory. */

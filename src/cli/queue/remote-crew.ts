@@ -5,8 +5,8 @@ import { printNote } from '../output/print.js'
 import type { LimitedShrunk, ShrinkWatch } from '../shrink/shrink-within.js'
 import {
   type Crew,
+  describeSeed,
   type NotedSummary,
-  recordSeed,
   type SeedsTask,
   type ShrinkTask,
 } from '../threads/tasks.js'
@@ -30,7 +30,7 @@ const MOST_REJECTIONS = 5
 export class RemoteCrew implements Crew {
   readonly size = 1
   readonly remote = true
-  readonly recordSeed = recordSeed
+  readonly describeSeed = describeSeed
   /** The results of the batch that was read last, by seed. */
   private results = new Map<number, RunSummary>()
   private readonly audit: Audit
@@ -73,10 +73,10 @@ export class RemoteCrew implements Crew {
   }
 
   async shrinkFailure(
-    { failure, time }: ShrinkTask,
+    { failure, limits = {} }: ShrinkTask,
     { interrupt }: ShrinkWatch,
   ): Promise<LimitedShrunk | null> {
-    const work = { failure, ...(time !== undefined && { time }) }
+    const work = { failure, limits }
     return (await this.resultOf<LimitedShrunk | null>(work, () => [work], interrupt)) ?? null
   }
 

@@ -16,11 +16,12 @@ Examples:
   seedbed replay failure.json --report failure.html
   seedbed replay failure.json --export failure.mmd
   seedbed replay failure.json --trace 200         its last 200 events, as text
+  seedbed replay failure.json --nearby            checks that a fix has removed the bug
   seedbed replay failure.json --without-mutant    checks that the correct protocol passes
 
 Exit codes:
   0  it passes now
-  1  it fails, in the same way or differently
+  1  it fails, in the same way or differently; or, with --nearby, a similar plan fails
   2  the file cannot be used
   3  undecided`
 
@@ -29,6 +30,7 @@ export function replayCommand(done: (exit: Exit) => void): Command {
     .description('run a failure again and compare the result')
     .argument('<failure>', 'a failure file written by `run` or `mutants`')
     .option('--without-mutant', 'run the correct protocol instead of the mutant')
+    .option('--nearby', 'if the run passes now, try similar plans: changed code may only hide the bug')
     .option('--report <file>', 'write a report as one HTML file')
     .option(
       '--around <ms>',

@@ -2,6 +2,7 @@ import { dirname, resolve } from 'node:path'
 import type { RunVerdict, Violation } from 'seedbed'
 import { InputError, shown } from '../../input/index.js'
 import { type Failure, replay, type Replay } from 'seedbed/search'
+import { describeSkipped } from '../../scenario/index.js'
 import { Exit } from '../exit-code.js'
 import { readFailure } from '../files/failure-files.js'
 import { exportFiles, observationFiles } from '../run/prepare.js'
@@ -24,6 +25,7 @@ import type { Played } from '../run/write-report.js'
 import { tellKnown } from '../supervised/known.js'
 import { refused } from '../bad-input.js'
 import { watchThisThread } from '../threads/watch.js'
+import { nearbyJson, nearbyLines, tryNearby } from './nearby-plans.js'
 
 /** Runs a failure file again and compares the result with the stored one. */
 export async function replayFile(file: string, options: ReplayArguments): Promise<Exit> {
@@ -58,8 +60,11 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
     const { writeExports } = await import('../run/write-exports.js')
     observed.push(...(await writeExports(exports, played, result)))
   }
-  tellKnown('', exitOfRun(result))
-  if (json) printJson(asJson(file, failure, again))
+  const isOpen = result.verdict === 'pass' && !again.sameDigest
+  const nearby = isOpen && options.nearby ? await tryNearby(file, failure, played) : undefined
+  const exit = nearby?.kept === undefined ? exitOfRun(result) : Exit.failed
+  tellKnown('', exit)
+  if (json) printJson({ ...asJson(file, failure, again), ...(nearby && { nearby: nearbyJson(nearby) }) })
   else {
     if (trace !== undefined) {
       const { traceLines } = await import('seedbed/report')
@@ -71,9 +76,10 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
       const { storyOf } = await import('../output/story.js')
       for (const line of storyOf(result)) print(line)
     }
+    if (isOpen && (nearby !== undefined || !withoutMutant)) print(nearbyLines(file, nearby).join('\n'))
     if (observed.length > 0) print(`\n${observed.join('\n')}`)
   }
-  return exitOfRun(result)
+  return exit
 }
 
 /** Stores the text to print if the command is ended while it replays the failure or writes files about it. */
@@ -121,7 +127,7 @@ async function rerun(failure: Failure, file: string, { scenario, mutant }: Playe
 function asJson(
   file: string,
   failure: Failure,
-  { result, reproduced, sameDigest, divergence }: Replay,
+  { result, reproduced, sameDigest, divergence, later }: Replay,
 ): object {
   const { scenario, seed, mutant, verdict, digest, violations, undecided, unused } = result
   const [violation] = violations
@@ -135,10 +141,12 @@ function asJson(
     sameDigest,
     digest,
     violation: violation ? { ...violation, details: undefined } : null,
+    ...(later && { later: { ...later, details: undefined } }),
     expected: { digest: failure.digest, violation: failure.violation },
     divergence: divergence ?? null,
     ...(undecided.length > 0 && { reasons: undecided }),
     ...(unused && { unused }),
+    ...(result.skippedRules && { skippedRules: result.skippedRules }),
   }
 }
 
@@ -152,6 +160,7 @@ function printReplay(file: string, failure: Failure, again: Replay, withoutMutan
   print()
   print(`${label('digest')}${result.digest}${again.sameDigest ? '' : `, then ${failure.digest}`}`)
   for (const line of softwareLines(result.plan.software)) print(line)
+  if (result.skippedRules) print(`${label('skipped')}${describeSkipped(result.skippedRules)}`)
   if (divergence !== undefined) {
     const { index, event } = divergence
     print(
@@ -171,18 +180,21 @@ function printReplay(file: string, failure: Failure, again: Replay, withoutMutan
 
 function outcome(
   failure: Failure,
-  { result, reproduced, sameDigest }: Replay,
+  { result, reproduced, sameDigest, later }: Replay,
   withoutMutant: boolean,
 ): string {
   const { check } = failure.violation
   if (failure.verdict === 'undecided') return undecidedOutcome(result.verdict, sameDigest)
   const then = `"${check}" failed`
+  if (result.skippedRules?.includes(check)) return `${then} then; now this conformance rule is skipped`
   if (result.verdict === 'pass') {
     return withoutMutant
       ? `${then} with the mutant; without it, all checks pass`
       : `${then} then; now all checks pass`
   }
   if (result.verdict === 'undecided') return `${then} then; now the run is undecided`
+  if (later !== undefined)
+    return `"${check}" fails again if the run goes on, but another check now fails first`
   if (reproduced && sameDigest) return 'reproduced: same digest, same violation'
   if (reproduced) return `"${check}" fails again, but after different events`
   return `${then} then; now it fails differently`
@@ -198,6 +210,8 @@ function undecidedOutcome(verdict: RunVerdict, sameDigest: boolean): string {
 export interface ReplayArguments {
   /** False with `--without-mutant`. */
   readonly withoutMutant?: boolean
+  /** Whether to try similar plans if the run passes. */
+  readonly nearby?: boolean
   readonly report?: string
   /** The time that the report shows, ms of virtual time. */
   readonly around?: number

@@ -2,16 +2,8 @@ import { Command } from 'commander'
 import type { Shard } from 'seedbed/search'
 import { InputError } from '../../input/index.js'
 import type { Exit } from '../exit-code.js'
-import {
-  budget,
-  exportFile,
-  FAILURES,
-  MOST_WORKERS,
-  pair,
-  redisAddress,
-  RUN_SHRINK_SECONDS,
-  wholeNumber,
-} from '../options.js'
+import { budget, exportFile, FAILURES, MOST_WORKERS, pair, wholeNumber } from '../options.js'
+import { QUEUE_VARIABLE, queueAddress } from '../queue/address.js'
 import { optimiseLater } from '../threads/optimise-later.js'
 import type { Seeds } from './many.js'
 import type { RunArguments } from './prepare.js'
@@ -62,9 +54,8 @@ export function runCommand(done: (exit: Exit) => void): Command {
     .option('--budget <time>', 'time limit, such as 30s or 5m', budget('--budget'))
     .option('--resume <path>', 'keep a journal in this file or folder, and skip the runs that it already has')
     .option(
-      '--queue <url>',
-      'let `seedbed worker` run the seeds on other machines, through this Redis server',
-      redisAddress('--queue'),
+      '--queue [url]',
+      `let \`seedbed worker\` run the seeds on other machines, through this Redis server (without a value: ${QUEUE_VARIABLE})`,
     )
     .option('--set <key=value>', 'set a parameter of the scenario; may be given several times', pair('--set'))
     .option('--mutant <name>', 'run a mutant instead of the correct protocol')
@@ -98,7 +89,7 @@ export function runCommand(done: (exit: Exit) => void): Command {
     .option('--no-shrink', 'do not shrink failures')
     .option(
       '--shrink-for <time>',
-      `time limit for shrinking failures and running the first one again, such as 30s or 5m (default: ${RUN_SHRINK_SECONDS}s)`,
+      'time limit for shrinking failures, such as 30s or 5m (default: a fixed amount of work, the same on every machine)',
       budget('--shrink-for'),
     )
     .option('--causes', 'repeat the runs to group the failures by the code that probably causes them')
@@ -113,7 +104,8 @@ export function runCommand(done: (exit: Exit) => void): Command {
           ...others,
           ...(trace !== undefined && { trace: trace === true ? LISTED : trace }),
         }
-        const { seed, seeds, from, workers, shard, budget, resume, bail, queue, verify, causes } = options
+        const { seed, seeds, from, workers, shard, budget, resume, bail, verify, causes } = options
+        const queue = options.queue === undefined ? undefined : queueAddress(options.queue)
         if (queue !== undefined) {
           for (const [name, other] of Object.entries({
             seed,
@@ -136,7 +128,8 @@ export function runCommand(done: (exit: Exit) => void): Command {
           for (const [name, other] of Object.entries({
             seeds,
             from,
-            workers,
+            // One seed runs in one thread.
+            workers: workers === 1 ? undefined : workers,
             shard,
             budget,
             resume,
@@ -155,7 +148,7 @@ export function runCommand(done: (exit: Exit) => void): Command {
           throw new InputError('--trace', 'cannot be used with --json, which prints one object')
         if (options.verify) {
           for (const [name, other] of Object.entries({
-            workers,
+            workers: workers === 1 ? undefined : workers,
             shard,
             budget,
             resume,

@@ -10,11 +10,13 @@ import {
   type Signal,
 } from 'seedbed/search'
 import type { Cause } from '../causes/find-causes.js'
-import { keepFailure, keepShrunk, type KeptShrunk, notYetShrunk, shrunkPath } from '../files/failure-files.js'
+import { keepFailure, keepShrunk, type Kept, notYetShrunk, shrunkPath } from '../files/failure-files.js'
+import { traceWidth } from '../output/describe.js'
 import type { Progress } from '../output/progress.js'
+import type { Recorded } from '../output/story.js'
 import { count } from '../output/table.js'
-import { type LimitedShrunk, timeToShrink } from '../shrink/shrink-within.js'
-import type { Crew, FirstRun } from '../threads/tasks.js'
+import { type LimitedShrunk, type ShrinkLimits, timeToShrink } from '../shrink/shrink-within.js'
+import type { Crew, FirstRun, NotedSummary } from '../threads/tasks.js'
 import { again, isSame, runFirstOf } from '../threads/pool.js'
 import type { Job } from './prepare.js'
 
@@ -25,17 +27,7 @@ export const MOST_KINDS = 20
 /** The most runs that are repeated to find causes. */
 const MOST_REPEATED = { fail: 3_000, pass: 1_000, undecided: 0 }
 
-/** A failure, and its file if it could be written. */
-export interface Kept {
-  readonly failure: Failure
-  readonly file?: string | undefined
-  /** The shrunk failure. Only the first failure of each kind is shrunk, and only if this was requested. */
-  readonly shrunk?: KeptShrunk
-  /** The reason why the result of shrinking was discarded. */
-  readonly unshrunk?: string
-  /** The events that led to the violation, one per line. */
-  readonly story?: readonly string[]
-}
+export type { Kept }
 
 /** Callbacks for news about the failures of a running campaign. */
 interface Listener {
@@ -47,8 +39,8 @@ interface Listener {
 }
 
 /**
- * Runs each seed that did not pass again with a trace, and writes it to a file. It waits until all lower seeds have finished. So the
- * seeds that get a file do not depend on the order in which runs finish.
+ * Writes the runs that did not pass to files, with their lists of events, and then shrinks them. A run without a complete trace is repeated for
+ * this. It waits until all lower seeds have finished. So the seeds that get a file do not depend on the order in which runs finish.
  */
 export class FoundFailures {
   /** The stored failures by seed. */
@@ -60,6 +52,11 @@ export class FoundFailures {
   /** The seeds that are stored and shrunk for a kind or a cause. */
   private readonly examples = new Set<number>()
   private readonly ended = new Map<number, RunSummary>()
+  /** The records of the runs in `ended` that came with one. */
+  private readonly records = new Map<number, Recorded>()
+  /** Each resolves when a failure has its file. */
+  private readonly writing: Promise<unknown>[] = []
+  /** Each resolves when a failure has its file and has been shrunk. */
   private readonly working: Promise<unknown>[] = []
   /** The time from the start of this thread to the end of the first run, ms. */
   private untilFirstRun = 0
@@ -68,7 +65,7 @@ export class FoundFailures {
   private readonly kinds = new FailureKinds()
   /** Resolves when the failures that are due so far have been shrunk. */
   private shrinking: Promise<unknown> = Promise.resolve()
-  /** The time at which all runs had ended, ms. */
+  /** The time at which all runs had ended and their failures had files, ms. The time limit of `--shrink-for` begins then. */
   private allRun = Infinity
   /** How many failures were reported before the end of the campaign. */
   private reported = 0
@@ -84,6 +81,22 @@ export class FoundFailures {
     private readonly signal: Signal,
     private readonly listener: Listener,
   ) {}
+
+  /** The time after which the command must end, ms; undefined while no time limit applies. */
+  get timeLeft(): number | undefined {
+    const left = this.allRun + (this.job.shrinkFor ?? Infinity) - performance.now()
+    return left === Infinity || this.crew.remote ? undefined : left
+  }
+
+  /** Lets the crew run seeds. It keeps the records of their failures as long as each failure gets a file. */
+  runSeeds(seeds: readonly number[], onRun: (summary: RunSummary) => void, signal: Signal): Promise<void> {
+    const records = this.working.length < MOST_FILES && { records: { width: traceWidth() } }
+    const received = ({ recorded, ...summary }: NotedSummary): void => {
+      if (recorded !== undefined) this.records.set(summary.seed, recorded)
+      onRun(summary)
+    }
+    return this.crew.runSeeds({ ...this.job.subject, seeds, ...records }, received, signal)
+  }
 
   look(summary: RunSummary): void {
     this.untilFirstRun ||= performance.now()
@@ -101,12 +114,14 @@ export class FoundFailures {
   }
 
   /** Resolves when all failures found so far are on disk. Does not wait for unfinished seeds. */
-  private async settled(): Promise<void> {
+  private async written(): Promise<void> {
     for (const summary of [...this.ended.values()].sort((a, b) => a.seed - b.seed)) this.due(summary)
-    await Promise.all(this.working)
+    await Promise.all(this.writing)
   }
 
   private due(summary: RunSummary): void {
+    const recorded = this.records.get(summary.seed)
+    this.records.delete(summary.seed)
     this.ended.delete(summary.seed)
     const alike = this.sample[summary.verdict]
     if (alike.length < MOST_REPEATED[summary.verdict]) alike.push(summary)
@@ -115,12 +130,13 @@ export class FoundFailures {
     const isNewKind = failed && this.kinds.add(summary) && this.kinds.all.length <= MOST_KINDS
     if (!isNewKind && this.working.length >= MOST_FILES) return
     if (failed) this.first ??= summary.seed
-    this.store(summary, isNewKind)
+    this.store(summary, isNewKind, recorded)
   }
 
   /** Groups the failures by their likely causes, and stores an example of each. Call it after all runs have ended. */
   async findCauses(processes: number, progress: Progress): Promise<void> {
-    await this.settled()
+    await this.written()
+    await Promise.all(this.working)
     const { fail, pass } = this.sample
     if (fail.length === 0) return
     const { findCauses } = await import('../causes/find-causes.js')
@@ -133,17 +149,19 @@ export class FoundFailures {
       if (!failures.some(({ seed }) => this.examples.has(seed))) this.store(failures[0], true)
   }
 
-  private store(summary: RunSummary, isExample: boolean): void {
+  private store(summary: RunSummary, isExample: boolean, recorded?: Recorded): void {
     if (isExample) this.examples.add(summary.seed)
-    const kept = this.keep(summary)
-    const keeping = isExample && this.job.shrink ? this.shrinkInTurn(kept) : kept
-    // `settled` awaits this promise. Until then, this prevents an unhandled rejection.
+    const kept = this.keep(summary, recorded)
+    const keeping = isExample && this.job.shrink ? this.shrinkInTurn(kept, this.examples.size) : kept
+    // `confirmed` awaits this promise. Until then, this prevents an unhandled rejection.
     keeping.catch(() => undefined)
+    this.writing.push(kept)
     this.working.push(keeping)
   }
 
-  private async keep({ seed }: RunSummary): Promise<Kept | undefined> {
-    const recorded = await this.crew.recordSeed({ ...this.job.subject, seed })
+  private async keep({ seed }: RunSummary, given: Recorded | undefined): Promise<Kept | undefined> {
+    const recorded =
+      given ?? (await this.crew.describeSeed({ ...this.job.subject, seed, width: traceWidth() }))
     if (recorded === undefined) return undefined
     const kept = this.keepFile(recorded)
     this.kept.set(seed, kept)
@@ -151,29 +169,29 @@ export class FoundFailures {
     return kept
   }
 
-  /** Shrinks a failure. On this machine it waits for those before it, so that the first failure has all the time that it needs. */
-  private shrinkInTurn(keeping: Promise<Kept | undefined>): Promise<unknown> {
+  /**
+   * Shrinks a failure. On this machine it waits for those before it, so that the first failure has all the time that it needs.
+   *
+   * @param rank - its position among the failures that are shrunk, from 1
+   */
+  private shrinkInTurn(keeping: Promise<Kept | undefined>, rank: number): Promise<unknown> {
     const turn = this.crew.remote ? undefined : this.shrinking
-    this.shrinking = Promise.all([keeping, turn]).then(([kept]) => kept && this.shrink(kept))
+    this.shrinking = Promise.all([keeping, turn]).then(([kept]) => kept && this.shrink(kept, rank))
     return this.shrinking
   }
 
-  private async shrink(kept: Kept): Promise<void> {
-    const { shrinkFor, subject } = this.job
-    const { reference, mutant } = subject
+  private async shrink(kept: Kept, rank: number): Promise<void> {
+    const { reference, mutant } = this.job.subject
     const { failure, file } = kept
     const { seed } = failure
-    const isFirst = seed === this.first
     const keepSmall = (shrunk: LimitedShrunk): void => {
       this.kept.set(seed, { ...kept, shrunk: keepShrunk(shrunk, kept, reference) })
       this.listener.onKept()
     }
-    // On this machine, all kinds share the time limit once the runs have ended.
-    const used = isFirst ? 0 : Math.max(0, performance.now() - this.allRun)
-    const time = this.crew.remote ? shrinkFor : timeToShrink(shrinkFor, this.untilFirstRun) - used
-    if (!isFirst && (time <= 0 || this.signal.aborted)) return
-    const task = { reference, failure, time, ...(mutant !== undefined && { mutant }) }
-    keepSmall(notYetShrunk(failure))
+    const limits = this.limitsOf(rank)
+    if (rank > 1 && (limits.time === 0 || this.signal.aborted)) return
+    const task = { reference, failure, limits, ...(mutant !== undefined && { mutant }) }
+    keepSmall(notYetShrunk(kept))
     if (this.signal.aborted) return
     const watch = { interrupt: this.signal, onRun: this.listener.onShrinking, onSmaller: keepSmall }
     const shrunk = await this.crew.shrinkFailure(task, watch)
@@ -182,10 +200,21 @@ export class FoundFailures {
     if (file !== undefined) rmSync(shrunkPath(file), { force: true })
   }
 
-  private keepFile(recorded: Omit<Failure, 'scenario'>): Kept {
+  /** Returns the limits for shrinking. By default, the second failure gets half of the work of the first one, the third a third, and so on. */
+  private limitsOf(rank: number): ShrinkLimits {
+    const { shrinkFor } = this.job
+    const width = traceWidth()
+    if (shrinkFor === undefined) return { share: 1 / rank, width }
+    if (this.crew.remote) return { time: shrinkFor, width }
+    // On this machine, all kinds share the time limit once the runs have ended.
+    const used = rank === 1 ? 0 : Math.max(0, performance.now() - this.allRun)
+    return { time: Math.max(0, timeToShrink(shrinkFor, this.untilFirstRun) - used), width }
+  }
+
+  private keepFile(recorded: Recorded): Kept {
     const { subject, scenario, out } = this.job
-    const failure: Failure = { ...recorded, scenario: scenario.name }
-    return { failure, file: keepFailure(failure, subject.reference, out) }
+    const failure: Failure = { ...recorded.failure, scenario: scenario.name }
+    return { ...recorded, failure, file: keepFailure(failure, subject.reference, out) }
   }
 
   /**
@@ -195,8 +224,10 @@ export class FoundFailures {
    * @param found - all runs that did not pass, sorted by seed
    */
   async confirmed(found: readonly RunSummary[]): Promise<readonly RunSummary[]> {
+    await this.written()
     this.allRun = performance.now()
-    await this.settled()
+    this.listener.onKept()
+    await Promise.all(this.working)
     if (this.first === undefined) return found
     // Stop the idle threads first, so that their memory is free for the new one.
     await this.crew.dismiss()
@@ -218,7 +249,7 @@ export class FoundFailures {
     const runs = await runFirstOf(
       tried.map(({ seed }) => {
         const kept = this.kept.get(seed)
-        return kept === undefined ? { ...subject, seed } : again(kept.failure, subject)
+        return kept === undefined ? { ...subject, seed, width: traceWidth() } : again(kept.failure, subject)
       }),
     )
     const outliving = runs.find((run) => run.outliving.length > 0)?.outliving ?? []
@@ -236,17 +267,18 @@ export class FoundFailures {
     if (kept !== undefined && isSame(kept.failure, first)) return
     if (kept?.file !== undefined) rmSync(kept.file, { force: true })
     this.kept.delete(seed)
-    if (first.failure === undefined || first.summary.verdict !== 'fail') return
-    const failure = { ...first.failure, ...(strategy !== undefined && { strategy }) }
+    const { recorded } = first
+    if (recorded === undefined || first.summary.verdict !== 'fail') return
+    const failure = { ...recorded.failure, ...(strategy !== undefined && { strategy }) }
     this.kept.set(seed, {
-      ...this.keepFile(failure),
+      ...this.keepFile({ ...recorded, failure }),
       ...(kept?.unshrunk !== undefined && { unshrunk: kept.unshrunk }),
     })
   }
 
   /** Discards the shrunk plan, because it fails only after other runs. */
-  private keepWhole({ failure, file }: Kept, outliving: readonly Outliving[]): void {
-    if (file !== undefined) rmSync(shrunkPath(file), { force: true })
-    this.kept.set(failure.seed, { failure, file, unshrunk: outlives(outliving) })
+  private keepWhole({ shrunk: _, ...whole }: Kept, outliving: readonly Outliving[]): void {
+    if (whole.file !== undefined) rmSync(shrunkPath(whole.file), { force: true })
+    this.kept.set(whole.failure.seed, { ...whole, unshrunk: outlives(outliving) })
   }
 }

@@ -1,7 +1,7 @@
 import { type CampaignResult, type FailureKind, groupFailures } from 'seedbed/search'
 import type { Cause } from '../causes/find-causes.js'
 import { colour } from '../output/print.js'
-import { quotedPath } from '../output/quoted.js'
+import { replayCommand } from '../output/quoted.js'
 import { count } from '../output/table.js'
 import { sizeText } from '../shrink/shrunk-line.js'
 import { type FoundFailures, type Kept, MOST_KINDS } from './found-failures.js'
@@ -108,7 +108,7 @@ function entry(title: string, text: string, seeds: readonly number[], kept: Kept
   const details = [
     line.length > MESSAGE ? `${line.slice(0, MESSAGE - 1)}…` : line,
     colour.dim(`${seeds.length === 1 ? 'seed' : 'seeds'} ${listed}`),
-    ...(file === undefined ? [] : [`${size}${quotedPath(file)}`]),
+    ...(file === undefined ? [] : [`${size}${replayCommand(file)}`]),
   ]
   return [
     `${count(seeds.length).padStart(8)} ×  ${title}`,

@@ -69,8 +69,7 @@ export async function runMany(job: Job, asked: Seeds): Promise<Exit> {
   const interrupt = new Interrupt()
   const progress = new Progress()
   const shrinking = new ShownShrinking()
-  /** The time from the beginning until all runs had ended, ms. */
-  let allRun: number | undefined
+  let allRun = false
   let sofar: CampaignResult | undefined
   let nextReport = 0
   /** Gives the main thread the text to print if the command is ended in the middle of a run. */
@@ -81,19 +80,18 @@ export async function runMany(job: Job, asked: Seeds): Promise<Exit> {
       ...(asked.seeds !== undefined && { seeds }),
       known: known.length,
       ...(outages?.length && { outages }),
-      ended: allRun === undefined ? 'interrupt' : 'seeds',
+      ended: allRun ? 'seeds' : 'interrupt',
       wallMs: Math.round(now),
     }
-    const result = { ...sofar, interrupted: allRun === undefined }
+    const result = { ...sofar, interrupted: !allRun }
     const text = textOf(job, result, found, course, firstKept(result, found))
-    const within = allRun === undefined || crew.remote ? undefined : allRun + job.shrinkFor - now
-    tellKnown(text, exitOf(sofar, course), within)
+    tellKnown(text, exitOf(sofar, course), found.timeLeft)
     // The text of a large campaign takes longer to make. It gets 2 % of the time at most.
     nextReport = now + Math.max(TELL_EVERY_MS, 50 * (elapsed() - now))
   }
   const onShrinking = (progress: ShrinkProgress): void => {
     // A terminal has one progress line. It shows the campaign until all runs have ended.
-    if (allRun !== undefined || !process.stderr.isTTY) shrinking.show(progress)
+    if (allRun || !process.stderr.isTTY) shrinking.show(progress)
   }
   const found = new FoundFailures(job, crew, from, interrupt, {
     onFound: tellFound,
@@ -114,7 +112,7 @@ export async function runMany(job: Job, asked: Seeds): Promise<Exit> {
       parameters: subject.parameters,
       known,
       bail: job.bail,
-      runner: (these, onRun, signal) => crew.runSeeds({ ...subject, seeds: these }, onRun, signal),
+      runner: (these, onRun, signal) => found.runSeeds(these, onRun, signal),
       concurrency: crew.size,
       onRun: (summary, all) => {
         sofar = all
@@ -128,7 +126,7 @@ export async function runMany(job: Job, asked: Seeds): Promise<Exit> {
       },
       confirm: async (failures) => {
         if (asked.causes) await found.findCauses(workers, progress)
-        allRun = elapsed()
+        allRun = true
         tellSoFar()
         progress.clear()
         progress.show(() => 'writing and shrinking the failures')
@@ -201,11 +199,18 @@ async function tell(
     reported = await writeCampaignReport(job.report, job, result, summaries, found.kept)
   }
   const files = result.runs > 0 ? await writeFilesOfOne(job, result, found) : []
-  const shown = full && !job.json ? await (await import('./write-report.js')).retell(job, full, false) : full
-  printResult(textOf(job, result, found, course, shown), exitOf(result, course))
+  if (!job.json && full !== undefined) await printConsoleOutput(job, full)
+  printResult(textOf(job, result, found, course, full), exitOf(result, course))
   if (job.json) return
   if (reported) print(`report to open: ${job.report}`)
   for (const line of files) print(line)
+}
+
+/** Repeats the run of the printed failure if its handlers write to the console. Other runs of a campaign print nothing. */
+async function printConsoleOutput({ scenario, mutant }: Job, kept: Kept): Promise<void> {
+  const { failure, silenced } = kept.shrunk ?? kept
+  const { seed, parameters, plan } = failure
+  if (silenced) await run(scenario, { seed, parameters, plan, outsideModel: true, ...(mutant && { mutant }) })
 }
 
 /**

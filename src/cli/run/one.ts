@@ -1,13 +1,14 @@
 import { rmSync } from 'node:fs'
-import { afresh, failureOf, outlives, strategyNamed, summarize, type Failure } from 'seedbed/search'
+import { afresh, outlives, strategyNamed, summarize } from 'seedbed/search'
 import { run, type RunResult } from 'seedbed'
 import { Exit } from '../exit-code.js'
 import {
   keepFailure,
   keepShrunk,
+  type Kept,
+  keptJson,
   type KeptShrunk,
   notYetShrunk,
-  shrunkJson,
   shrunkPath,
 } from '../files/failure-files.js'
 import { Interrupt } from '../supervised/supervision.js'
@@ -26,13 +27,14 @@ import {
   traceWidth,
   verdictWord,
 } from '../output/describe.js'
+import type { Recorded } from '../output/story.js'
+import { describeSkipped } from '../../scenario/index.js'
 import { count } from '../output/table.js'
 import { type LimitedShrunk, timeToShrink } from '../shrink/shrink-within.js'
 import { ShownShrinking } from '../shrink/shrunk-line.js'
 import { cannotRun, shrinkFailure } from '../threads/tasks.js'
 import { watchThisThread } from '../threads/watch.js'
 import { printResult, tellFound, tellKnown } from '../supervised/known.js'
-import type { Kept } from './found-failures.js'
 import type { Job } from './prepare.js'
 import { reportSharedVariables } from './shared-variables.js'
 
@@ -59,13 +61,11 @@ export async function runOne(job: Job, seed: number): Promise<Exit> {
   if (found.verdict === 'pass' && (await reportSharedVariables(job, seed, 1))) return Exit.failed
   const wallMs = Math.round(performance.now() - begun)
   const textOf = (result: RunResult, kept?: Kept): string =>
-    job.json
-      ? jsonText(asJson(result, wallMs, kept?.file, kept?.shrunk))
-      : printable(runText(job, result, kept))
+    job.json ? jsonText(asJson(result, wallMs, kept)) : printable(runText(job, result, kept))
   const { result, kept } = found.verdict === 'pass' ? { result: found } : await keep(job, found, textOf)
   const exit = exitOfRun(result)
   tellKnown(textOf(result, kept), exit)
-  const described = kept && (await retold(job, found, kept))
+  const described = kept && (await withWholeStory(job, found, kept))
   const files = await writeFiles(job, result, kept)
   printResult(textOf(result, described), exit)
   if (!job.json) for (const line of files) print(`\n${line}`)
@@ -114,15 +114,16 @@ async function writeFiles(job: Job, result: RunResult, kept: Kept | undefined): 
   return lines
 }
 
-/** Adds the events that led to the violation. They come from the first run, unless its trace has gaps or the shrunk run is shown instead. */
-async function retold(job: Job, found: RunResult, kept: Kept): Promise<Kept> {
-  const { shrunk, failure } = kept
-  if (shrunk === undefined && failure.digest === found.digest && found.trace!.gaps.length === 0) {
-    const { storyOf } = await import('../output/story.js')
-    return { ...kept, story: storyOf(found) }
-  }
-  const { retell } = await import('./write-report.js')
-  return retell(job, kept, true)
+/** Repeats a long run whose trace has gaps, because its list of events may need the omitted ones. A shrunk run has its own list. */
+async function withWholeStory({ scenario, mutant }: Job, found: RunResult, kept: Kept): Promise<Kept> {
+  if (kept.shrunk !== undefined || found.verdict !== 'fail' || found.trace!.gaps.length === 0) return kept
+  const { seed, parameters, plan, digest } = kept.failure
+  const options = { seed, parameters, plan, trace: true, outsideModel: true, quiet: true }
+  const result = await run(scenario, { ...options, ...(mutant && { mutant }) })
+  // The result may differ if runs depend on those before them.
+  if (result.digest !== digest) return kept
+  const { recordOf } = await import('../output/story.js')
+  return { ...kept, story: recordOf(result).story }
 }
 
 interface Judged {
@@ -141,21 +142,26 @@ async function keep(
   textOf: (result: RunResult, kept?: Kept) => string,
 ): Promise<Judged> {
   const { scenario, subject, out, shrinkFor } = job
-  const failure = failureOf(found, scenario.name)
-  const file = keepFailure(failure, subject.reference, out)
-  const whole: Judged = { result: found, kept: { failure, file } }
-  if (found.verdict === 'undecided') return whole
-  tellFound(failure, file)
-  const end = performance.now() + shrinkFor
-  const tell = (shrunk?: KeptShrunk): void => {
-    const text = textOf(found, { failure, file, ...(shrunk && { shrunk }) })
-    tellKnown(text, Exit.failed, end - performance.now())
+  const store = (recorded: Recorded): Kept => {
+    const failure = { ...recorded.failure, scenario: scenario.name }
+    return { ...recorded, failure, file: keepFailure(failure, subject.reference, out) }
   }
+  const whole = store((await import('../output/story.js')).recordOf(found))
+  const { failure, file } = whole
+  if (found.verdict === 'undecided') return { result: found, kept: whole }
+  tellFound(failure, file)
+  const end = shrinkFor === undefined ? undefined : performance.now() + shrinkFor
+  const tell = (shrunk?: KeptShrunk): void =>
+    tellKnown(
+      textOf(found, { ...whole, ...(shrunk && { shrunk }) }),
+      Exit.failed,
+      end && end - performance.now(),
+    )
   tell()
   const interrupt = new Interrupt()
-  const shrunk = job.shrink ? await shrinkOne(job, failure, file, interrupt, tell) : undefined
+  const shrunk = job.shrink ? await shrinkOne(job, whole, interrupt, tell) : undefined
   interrupt.release()
-  const kept: Kept = { failure, file, ...(shrunk && { shrunk }) }
+  const kept: Kept = { ...whole, ...(shrunk && { shrunk }) }
   // Its thread had not run anything before.
   const wasFirst =
     shrunk === undefined && (strategyNamed(subject.strategy).learnsFrom?.(found.seed) ?? []).length === 0
@@ -167,34 +173,32 @@ async function keep(
   if (file !== undefined) rmSync(shrunkPath(file), { force: true })
   const [alone] = shrunk === undefined ? [first] : await runFirstOf([again(failure, subject)])
   if (isSame(failure, alone))
-    return { result: found, kept: { failure, file, unshrunk: outlives(first.outliving) } }
+    return { result: found, kept: { ...whole, unshrunk: outlives(first.outliving) } }
   if (file !== undefined) rmSync(file)
   const { verdict, violations, undecided } = afresh(summarize(found), alone.summary, alone.outliving)
   const { digest, events, virtualMs, faults, reached } = alone.summary
   const result = { ...found, verdict, violations, undecided, digest, events, virtualMs, faults, reached }
-  if (verdict !== 'fail') return { result }
-  const other: Failure = { ...alone.failure!, scenario: scenario.name }
-  return { result, kept: { failure: other, file: keepFailure(other, subject.reference, out) } }
+  return verdict === 'fail' ? { result, kept: store(alone.recorded!) } : { result }
 }
 
 async function shrinkOne(
   job: Job,
-  failure: Failure,
-  file: string | undefined,
+  whole: Kept,
   interrupt: Interrupt,
   tell: (sofar: KeptShrunk) => void,
 ): Promise<KeptShrunk | undefined> {
   const { reference, mutant } = job.subject
+  const { failure, file } = whole
   const progress = new ShownShrinking()
   const keepSmall = (shrunk: LimitedShrunk): KeptShrunk => {
-    const kept = keepShrunk(shrunk, { failure, file }, reference)
+    const kept = keepShrunk(shrunk, whole, reference)
     tell(kept)
     return kept
   }
-  keepSmall(notYetShrunk(failure))
+  keepSmall(notYetShrunk(whole))
   try {
-    const time = timeToShrink(job.shrinkFor, performance.now())
-    const task = { reference, failure, time, ...(mutant !== undefined && { mutant }) }
+    const limits = job.shrinkFor === undefined ? {} : { time: timeToShrink(job.shrinkFor, performance.now()) }
+    const task = { reference, failure, limits, ...(mutant !== undefined && { mutant }) }
     const shrunk = await shrinkFailure(task, {
       interrupt,
       onRun: (sofar) => progress.show(sofar),
@@ -208,12 +212,7 @@ async function shrinkOne(
   }
 }
 
-function asJson(
-  result: RunResult,
-  wallMs: number,
-  file: string | undefined,
-  shrunk: KeptShrunk | undefined,
-): object {
+function asJson(result: RunResult, wallMs: number, kept: Kept | undefined): object {
   const { scenario, seed, parameters, mutant, verdict, digest, events, virtualMs, violations, undecided } =
     result
   const { operations, reached, faults, thrown = [] } = summarize(result)
@@ -235,20 +234,24 @@ function asJson(
     faults,
     operations,
     reached,
+    ...(result.skippedRules && { skippedRules: result.skippedRules }),
     thrown,
     ...(result.plan.software && { software: result.plan.software }),
-    failures: violations.map(({ check, message, at, node, place, stack }) => ({
+    failures: violations.map(({ check, kind, message, at, node, place, stack }) => ({
       seed,
       check,
+      kind,
       message,
       at,
       node,
       place,
       stack,
-      file: file ?? null,
-      ...(shrunk && { shrunk: shrunkJson(shrunk) }),
+      ...keptJson(kept),
     })),
-    ...(undecided.length > 0 && { reasons: undecided, file: verdict === 'undecided' ? file : undefined }),
+    ...(undecided.length > 0 && {
+      reasons: undecided,
+      file: verdict === 'undecided' ? kept?.file : undefined,
+    }),
   }
 }
 
@@ -267,6 +270,7 @@ function runText(job: Job, result: RunResult, kept: Kept | undefined): string {
   print(`${label('asked')}${operationsLine(operations)}`)
   for (const line of softwareLines(result.plan.software)) print(line)
   for (const line of timerLines(result.longTimers)) print(line)
+  if (result.skippedRules) print(`${label('skipped')}${describeSkipped(result.skippedRules)}`)
   print()
   print(faultsTable(faults))
   if (thrown.length > 0) print(`\n${thrownTable(thrown)}`)

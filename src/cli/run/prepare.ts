@@ -6,7 +6,7 @@ import { leftOpen } from '../load/left-open.js'
 import { parseReference } from '../load/reference.js'
 import { loadMutant } from '../load/mutant.js'
 import { loadScenario, settings } from '../load/scenario.js'
-import { FAILURES, RUN_SHRINK_SECONDS } from '../options.js'
+import { FAILURES } from '../options.js'
 import type { Subject } from '../threads/tasks.js'
 
 /** The files of one run for tools that watch live systems. */
@@ -70,8 +70,8 @@ export interface Job {
   readonly exports: readonly string[]
   /** Whether to shrink the first failure of each kind. */
   readonly shrink: boolean
-  /** The time limit for shrinking, ms. */
-  readonly shrinkFor: number
+  /** The time limit for shrinking, ms. Default: a limit of work. */
+  readonly shrinkFor: number | undefined
   /** Whether to stop after the first seed that does not pass. */
   readonly bail: boolean
   readonly json: boolean
@@ -93,7 +93,7 @@ export async function prepare(named: string, options: RunArguments): Promise<Job
     trace,
     set = {},
     shrink,
-    shrinkFor = RUN_SHRINK_SECONDS * 1000,
+    shrinkFor,
     bail = false,
     json = false,
   } = options
@@ -140,8 +140,8 @@ export interface RunArguments {
   readonly shard?: string
   readonly budget?: number
   readonly resume?: string
-  /** The address of a Redis server. */
-  readonly queue?: string
+  /** The address of a Redis server; true if the environment has it. */
+  readonly queue?: string | true
   readonly set?: Readonly<Record<string, string>>
   readonly mutant?: string
   readonly out: string

@@ -1,13 +1,12 @@
 import { writeReference } from '../load/reference.js'
 import { quoted, quotedPath } from '../output/quoted.js'
-import type { Kept } from './found-failures.js'
+import type { Kept } from '../files/failure-files.js'
 import type { Job } from './prepare.js'
 import { type Mutant, type Plan, run, type RunResult, type Scenario } from 'seedbed'
 import { campaignReport, focusOf, momentsOf, runReport, type RunReportOptions } from 'seedbed/report'
 import type { CampaignResult, RunSummary } from 'seedbed/search'
 import { attemptLater } from '../files/unwritten.js'
 import { writeWhole } from '../files/write-whole.js'
-import { storyOf } from '../output/story.js'
 import { studioFor } from '../studio/studio-page.js'
 
 /** Returns the command that writes the report of one run again, from its failure file if there is one. */
@@ -147,18 +146,4 @@ function mostEventful(summaries: readonly RunSummary[]): RunSummary | undefined 
 
 function eventfulness({ faults, reached }: RunSummary): number {
   return Object.values(faults).filter(({ effective }) => effective > 0).length + 2 * reached.length
-}
-
-/**
- * Runs the printed failure again to get the events that led to its violation. Unless `quiet` is set, its console output appears too. Other runs of a
- * campaign print none.
- */
-export async function retell(job: Job, kept: Kept, quiet: boolean): Promise<Kept> {
-  const { scenario, mutant } = job
-  const { seed, parameters, plan, digest } = kept.shrunk?.failure ?? kept.failure
-  const options = { seed, parameters, plan, trace: true, outsideModel: true, quiet }
-  const result = await run(scenario, { ...options, ...(mutant && { mutant }) })
-  // The result may differ if runs depend on those before them.
-  if (result.digest !== digest) return kept
-  return { ...kept, story: storyOf(result) }
 }

@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import type { Exit } from '../exit-code.js'
-import { budget, SHRINK_MINUTES, wholeNumber } from '../options.js'
+import { budget, wholeNumber } from '../options.js'
 import type { ShrinkArguments } from './shrink-file.js'
 
 const help = `
@@ -25,18 +25,14 @@ export function shrinkCommand(done: (exit: Exit) => void): Command {
     )
     .option(
       '--runs <n>',
-      'maximum number of runs (default: 3000, fewer if runs are long)',
+      'maximum number of runs (default: 3000, and without --budget fewer if runs are long)',
       wholeNumber('--runs', 1, 1e9),
     )
-    .option(
-      '--budget <time>',
-      `time limit, such as 30s or 5m (default: ${SHRINK_MINUTES}m)`,
-      budget('--budget'),
-    )
+    .option('--budget <time>', 'time limit, such as 30s or 5m (default: none)', budget('--budget'))
     .option('--json', 'print one JSON object')
     .addHelpText('after', help)
-    .action(async (file: string, options: Partial<ShrinkArguments>) => {
+    .action(async (file: string, options: ShrinkArguments) => {
       const { shrinkFile } = await import('./shrink-file.js')
-      done(await shrinkFile(file, { budget: SHRINK_MINUTES * 60_000, ...options }))
+      done(await shrinkFile(file, options))
     })
 }

@@ -48,12 +48,12 @@ export async function shrinkFile(file: string, options: ShrinkArguments): Promis
     ...(!isDevice(out) && { onSmaller: keep }),
   }
   try {
-    tellKnown(textOf(notYetShrunk(failure), file), Exit.interrupted)
+    tellKnown(textOf(notYetShrunk({ failure, story: { race: [], happened: [] } }), file), Exit.interrupted)
     const shrunk = await shrinkLoaded(
       failure,
       reference,
       file,
-      { ...(runs !== undefined && { runs }), time: budget },
+      { ...(runs !== undefined && { runs }), ...(budget !== undefined && { time: budget }) },
       watch,
     )
     const kept = shrunk === null ? undefined : keep(shrunk)
@@ -151,7 +151,11 @@ function shrunkText(failure: Failure, shrunk: LimitedShrunk | null, file: string
   )
   if (shrunk === null)
     return `${title} · not shrunk\n  the violation of "${violation.check}" does not occur any more`
-  const lines = [`${title} · ${shrunkLine(shrunk)}`, '', ...failureLines({ ...shrunk.failure, file })]
+  const lines = [
+    `${title} · ${shrunkLine(shrunk)}`,
+    '',
+    ...failureLines({ ...shrunk.failure, story: shrunk.story, file }),
+  ]
   return [...lines, ...(shrunk.stop === undefined || file === undefined ? [] : [goOnLine(file)])].join('\n')
 }
 
@@ -160,6 +164,6 @@ export interface ShrinkArguments {
   readonly out?: string
   readonly runs?: number
   /** ms */
-  readonly budget: number
+  readonly budget?: number
   readonly json?: boolean
 }

@@ -1,13 +1,13 @@
 import {
   type Failure,
-  failureOf,
-  planSize,
-  shrink,
   type ShrinkProgress,
+  shrinkTraced,
   type Shrunk,
   type Signal,
+  type TracedShrunk,
 } from 'seedbed/search'
-import { type Mutant, run, type Scenario } from 'seedbed'
+import type { Mutant, Scenario } from 'seedbed'
+import type { Story } from '../output/describe.js'
 
 /**
  * Returns the time that shrinking may take, ms. The rest of the time for a failure is for running the small plan in a new thread, which takes as long
@@ -26,6 +26,9 @@ export interface Stopped {
 /** The result of shrinking, and the reason if it was stopped early. */
 export interface LimitedShrunk extends Shrunk {
   readonly stop?: Stopped
+  readonly story: Story
+  /** Whether handlers have written console output, which the run has dropped. */
+  readonly silenced?: boolean
 }
 
 /** Ends shrinking after a time limit or when the command is interrupted. */
@@ -43,10 +46,10 @@ class ShrinkLimit implements Signal {
   }
 
   /** Adds the reason to a result if shrinking was stopped early. */
-  withStop(shrunk: Shrunk): LimitedShrunk {
+  withStop(shrunk: LimitedShrunk): LimitedShrunk {
     if (!shrunk.stopped) return shrunk
     const stop: Stopped =
-      this.interrupt?.aborted === true
+      this.interrupt?.aborted === true || this.time === Infinity
         ? { by: 'interrupt', afterMs: this.elapsed }
         : { by: 'budget', afterMs: this.time }
     return { ...shrunk, stop }
@@ -67,14 +70,19 @@ export interface ShrinkWatch {
   readonly onSmaller?: (sofar: LimitedShrunk) => void
 }
 
+/** The limits of shrinking. `runs` and `time` replace the default limit of work. */
 export interface ShrinkLimits {
   /** The maximum number of runs. */
   readonly runs?: number
-  /** The time limit, ms. Default: unlimited. */
+  /** The time limit, ms. */
   readonly time?: number
+  /** The share of the default limit of work. Default: 1. */
+  readonly share?: number
+  /** The width of the terminal, for the list of events. */
+  readonly width?: number
 }
 
-/** The shortest time between two calls of `onSmaller`, ms: each call costs a run. */
+/** The shortest time between two calls of `onSmaller`, ms: a call may cost a run. */
 const EVERY_MS = 1_000
 
 /** Shrinks a failure within limits. Returns null if the same violation does not occur any more. */
@@ -82,52 +90,30 @@ export async function shrinkWithin(
   failure: Omit<Failure, 'scenario'>,
   scenario: Scenario,
   mutant: Mutant | undefined,
-  { time, ...limits }: ShrinkLimits,
+  { time, width, ...limits }: ShrinkLimits,
   { interrupt, onRun, onSmaller }: ShrinkWatch,
 ): Promise<LimitedShrunk | null> {
   const limit = new ShrinkLimit(time, interrupt)
+  const { recordOf } = await import('../output/story.js')
+  const described = ({ shrunk, result }: TracedShrunk): LimitedShrunk =>
+    limit.withStop({ ...recordOf(result, width), ...shrunk })
   let reported = failure.plan
   let due = performance.now() + EVERY_MS
-  const shrunk = await shrink(failure, scenario, {
+  const traced = await shrinkTraced(failure, scenario, {
     ...limits,
     mutant,
     signal: limit,
-    async onRun(sofar) {
+    ...(time !== undefined && { share: Infinity }),
+    async onRun(sofar, record) {
       onRun?.(sofar)
       // Let signals and the rest of the campaign be handled between runs.
       await new Promise((resolve) => setImmediate(resolve))
-      const { smallest } = sofar
-      if (onSmaller === undefined || smallest === undefined || smallest.plan === reported) return
-      if (performance.now() < due || limit.aborted) return
-      reported = smallest.plan
-      const recorded = await recordSmallest(failure, scenario, mutant, { ...sofar, smallest })
-      if (recorded !== undefined) onSmaller(limit.withStop(recorded))
+      const { plan } = sofar.smallest!
+      if (onSmaller === undefined || plan === reported || performance.now() < due || limit.aborted) return
+      reported = plan
+      onSmaller(described(await record()))
       due = performance.now() + EVERY_MS
     },
   })
-  return shrunk && limit.withStop(shrunk)
-}
-
-/** Runs the smallest plan so far and returns its failure. */
-async function recordSmallest(
-  { violation: { check }, plan }: Omit<Failure, 'scenario'>,
-  scenario: Scenario,
-  mutant: Mutant | undefined,
-  { smallest, size, runs }: Required<ShrinkProgress>,
-): Promise<Shrunk | undefined> {
-  const options = { trace: true, traceAround: [Infinity], outsideModel: true, quiet: true }
-  const { seed, parameters } = smallest
-  const given = { seed, parameters, plan: smallest.plan, ...(mutant && { mutant }) }
-  const result = await run(scenario, { ...given, ...options })
-  const violations = result.violations.filter((violation) => violation.check === check)
-  if (violations.length === 0) return undefined
-  return {
-    failure: failureOf({ ...result, violations }, scenario.name),
-    before: planSize(plan),
-    after: size,
-    minimal: false,
-    exhausted: true,
-    stopped: true,
-    runs,
-  }
+  return traced && described(traced)
 }

@@ -4,6 +4,7 @@ import type { Failure, RunSummary } from 'seedbed/search'
 import { Tinypool } from 'tinypool'
 import { InputError } from '../../input/index.js'
 import { builtFile } from '../../node/own-package.js'
+import { traceWidth } from '../output/describe.js'
 import type { LimitedShrunk } from '../shrink/shrink-within.js'
 import type {
   Crew,
@@ -67,11 +68,13 @@ export async function pool(size: number): Promise<LocalCrew> {
       localPort.close()
     }
   }
+  const describeSeed: Crew['describeSeed'] = ask('describeSeed')
   let dismissed: Promise<void> | undefined
   return {
     size,
     runSeeds: watched(runSeeds, watchAnother),
-    recordSeed: ask('recordSeed'),
+    describeSeed,
+    recordSeed: async (task) => (await describeSeed(task))?.failure,
     huntMutant: ask('huntMutant'),
     shrinkFailure,
     dismiss: () => (dismissed ??= threads.destroy()),
@@ -84,7 +87,7 @@ export async function gather(size: number): Promise<LocalCrew> {
 }
 
 async function alone(): Promise<LocalCrew> {
-  const { runSeeds, recordSeed, huntMutant, shrinkFailure } = await import('./tasks.js')
+  const { runSeeds, describeSeed, huntMutant, shrinkFailure } = await import('./tasks.js')
   const { watched, watchThisThread } = await import('./watch.js')
   /** Lets signals and timers be handled between runs. A run with synchronous handlers never yields the thread. */
   const breathing =
@@ -96,7 +99,8 @@ async function alone(): Promise<LocalCrew> {
   return {
     size: 1,
     runSeeds: watched(runSeeds, watchThisThread),
-    recordSeed: breathing(recordSeed),
+    describeSeed: breathing(describeSeed),
+    recordSeed: async (task) => (await describeSeed(task))?.failure,
     huntMutant: breathing(huntMutant),
     shrinkFailure,
     dismiss: async () => undefined,
@@ -145,7 +149,8 @@ export function again(
   { seed, parameters, plan }: Pick<Failure, 'seed' | 'parameters' | 'plan'>,
   { reference, mutant, strategy }: Pick<Subject, 'reference' | 'mutant' | 'strategy'>,
 ): FirstTask {
-  return { reference, strategy, parameters, seed, plan, ...(mutant !== undefined && { mutant }) }
+  const width = traceWidth()
+  return { reference, strategy, parameters, seed, plan, width, ...(mutant !== undefined && { mutant }) }
 }
 
 /** Returns whether a run in a new thread is the same failure that was found after other runs. */

@@ -1,23 +1,28 @@
 import type { MessagePort } from 'node:worker_threads'
-import { type Mutant, type Parameters, type Plan, run, type Scenario } from 'seedbed'
+import { type Mutant, type Parameters, type Plan, run, type RunResult, type Scenario } from 'seedbed'
 import {
   type Failure,
-  failureOf,
   hunt,
   type Outliving,
   runAlone,
   type RunSummary,
-  seedRunner,
   type ShrinkProgress,
   type Signal,
   summarize,
+  tracingRunner,
 } from 'seedbed/search'
 import { usersModules } from '../load/module.js'
 import { loadMutant } from '../load/mutant.js'
 import { loadScenario } from '../load/scenario.js'
 import type { FileState } from '../queue/file-states.js'
 import type { Reference } from '../load/reference.js'
-import { type LimitedShrunk, type ShrinkWatch, shrinkWithin } from '../shrink/shrink-within.js'
+import type { Recorded } from '../output/story.js'
+import {
+  type LimitedShrunk,
+  type ShrinkLimits,
+  type ShrinkWatch,
+  shrinkWithin,
+} from '../shrink/shrink-within.js'
 import { refused } from '../bad-input.js'
 
 /** The subject of a run, as plain data for another thread, which loads the code itself. */
@@ -32,6 +37,8 @@ export interface Subject {
 
 export interface SeedTask extends Subject {
   readonly seed: number
+  /** The width of the terminal, for the list of events. */
+  readonly width?: number
 }
 
 export interface FirstTask extends SeedTask {
@@ -43,17 +50,19 @@ export interface SeedsTask extends Subject {
   readonly seeds: readonly number[]
   /** Whether each result lists the files that its run has used, unless an earlier run of the task has. */
   readonly notesFiles?: true
+  /** Requests the records of runs that do not pass, for a terminal of this width. Only runs with a complete trace have one. */
+  readonly records?: { readonly width: number }
 }
 
 export interface NotedSummary extends RunSummary {
   readonly files?: readonly FileState[]
+  readonly recorded?: Recorded
 }
 
 /** A failure to be shrunk. Its parameters are those of the failure. */
 export interface ShrinkTask extends Omit<Subject, 'parameters' | 'strategy'> {
   readonly failure: Omit<Failure, 'scenario'>
-  /** The time limit, ms. Default: unlimited. */
-  readonly time?: number
+  readonly limits?: ShrinkLimits
 }
 
 export interface HuntTask {
@@ -76,7 +85,7 @@ export interface HuntOutcome {
 
 /** Runs seeds one after the other. Reports each result immediately. */
 export async function runSeeds(
-  { seeds, notesFiles, ...subject }: SeedsTask,
+  { seeds, notesFiles, records, ...subject }: SeedsTask,
   onRun: (summary: NotedSummary) => void,
   signal: Signal,
 ): Promise<void> {
@@ -88,15 +97,18 @@ export async function runSeeds(
       : undefined
   try {
     const { scenario, ...options } = await loaded(subject)
-    const runSeed = seedRunner(scenario, options)
+    const runSeed = tracingRunner(scenario, options)
     for (const seed of seeds) {
       // Let signals and timers be handled between runs. A run with synchronous handlers never yields the thread.
       await new Promise((resolve) => setImmediate(resolve))
       if (signal.aborted) return
-      const summary = await runSeed(seed).catch(cannotRun(seed))
-      onRun(
-        recorder === undefined ? summary : { ...summary, files: recorder.take([file!, ...usersModules()]) },
-      )
+      const result = await runSeed(seed).catch(cannotRun(seed))
+      const recorded = records && result.trace?.gaps.length === 0 && (await record(result, records.width))
+      onRun({
+        ...summarize(result),
+        ...(recorded && { recorded }),
+        ...(recorder && { files: recorder.take([file!, ...usersModules()]) }),
+      })
     }
   } finally {
     recorder?.stop()
@@ -126,22 +138,25 @@ export async function runSeedsThere({
   return sent
 }
 
-/** Runs one seed again with a trace and returns its failure. Returns undefined if it passes. */
-export async function recordSeed({
-  seed,
-  ...subject
-}: SeedTask): Promise<Omit<Failure, 'scenario'> | undefined> {
+/** Returns the record of a run with a trace; undefined if it has passed. */
+async function record(result: RunResult, width: number | undefined): Promise<Recorded | undefined> {
+  // Campaigns without a failure do not load the code that describes events.
+  return result.verdict === 'pass' ? undefined : (await import('../output/story.js')).recordOf(result, width)
+}
+
+/** Runs one seed again with a trace and returns its record. Returns undefined if it passes. */
+export async function describeSeed({ seed, width, ...subject }: SeedTask): Promise<Recorded | undefined> {
   const { scenario, ...options } = await loaded(subject)
   const result = await run(scenario, { ...options, seed, trace: true, quiet: true }).catch(cannotRun(seed))
-  return result.verdict === 'pass' ? undefined : failureOf(result, scenario.name)
+  return record(result, width)
 }
 
 /** The result of a run in a new thread. */
 export interface FirstRun {
   readonly plan: Plan
   readonly summary: RunSummary
-  /** Its failure. Absent if it passed. */
-  readonly failure?: Omit<Failure, 'scenario'>
+  /** Absent if it passed. */
+  readonly recorded?: Recorded
   /** Variables outside the run that it changed, which affects later runs. */
   readonly outliving: readonly Outliving[]
 }
@@ -160,7 +175,7 @@ export async function runFirst(tasks: readonly FirstTask[]): Promise<FirstRun[]>
   return runs
 }
 
-async function runOneFirst({ seed, plan, ...subject }: FirstTask): Promise<FirstRun | undefined> {
+async function runOneFirst({ seed, plan, width, ...subject }: FirstTask): Promise<FirstRun | undefined> {
   const { scenario, strategy, ...options } = await loaded(subject)
   const planned = plan === undefined ? { strategy } : { plan, outsideModel: true }
   const { result, outliving, alone } = await runAlone(scenario, {
@@ -171,8 +186,8 @@ async function runOneFirst({ seed, plan, ...subject }: FirstTask): Promise<First
     quiet: true,
   }).catch(cannotRun(seed))
   if (!alone) return undefined
-  const failure = result.verdict === 'pass' ? undefined : failureOf(result, scenario.name)
-  return { plan: result.plan, summary: summarize(result), ...(failure && { failure }), outliving }
+  const recorded = await record(result, width)
+  return { plan: result.plan, summary: summarize(result), ...(recorded && { recorded }), outliving }
 }
 
 /** Runs one seed to find out which files it needs. It is called in a new thread. */
@@ -186,12 +201,11 @@ export async function probe({ seed, ...subject }: SeedTask): Promise<NotedSummar
 
 /** Shrinks a failure. Returns null if the same violation does not occur any more. */
 export async function shrinkFailure(
-  { failure, time, ...subject }: ShrinkTask,
+  { failure, limits = {}, ...subject }: ShrinkTask,
   watch: ShrinkWatch = {},
 ): Promise<LimitedShrunk | null> {
   const { parameters, seed } = failure
   const { scenario, mutant } = await loaded({ ...subject, parameters, strategy: '' })
-  const limits = time === undefined ? {} : { time }
   return shrinkWithin(failure, scenario, mutant, limits, watch).catch(cannotRun(seed))
 }
 
@@ -268,7 +282,7 @@ export interface Crew {
   /** Whether other machines do the work. It then waits in a queue, for a time that no limit covers. */
   readonly remote?: true
   runSeeds(task: SeedsTask, onRun: (summary: NotedSummary) => void, signal: Signal): Promise<void>
-  recordSeed(task: SeedTask): Promise<Omit<Failure, 'scenario'> | undefined>
+  describeSeed(task: SeedTask): Promise<Recorded | undefined>
   shrinkFailure(task: ShrinkTask, watch: ShrinkWatch): Promise<LimitedShrunk | null>
   /** Ends its threads. It may be called several times. */
   dismiss(): Promise<void>
@@ -277,4 +291,5 @@ export interface Crew {
 /** A crew of this machine. */
 export interface LocalCrew extends Crew {
   huntMutant(task: HuntTask): Promise<HuntOutcome>
+  recordSeed(task: SeedTask): Promise<Recorded['failure'] | undefined>
 }

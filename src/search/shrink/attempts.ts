@@ -4,6 +4,8 @@ import type { FaultKind } from '../../faults/index.js'
 import { InputError } from '../../input/index.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import { run } from '../../run/run.js'
+import { hostsPrograms } from '../../run/simulate.js'
+import { workOf } from '../work.js'
 import { sameViolation, stillFails } from './same-violation.js'
 
 /** Returns a scenario with only one of its checks. It has a fair phase only if that check requests one. */
@@ -46,8 +48,10 @@ interface AttemptsOptions {
   readonly violation: Violation
   /** The largest number of runs. */
   readonly most: number
-  /** The maximum work of all runs together, as a number of events. Long histories count more, because checking them takes longer. */
+  /** The maximum work of all runs together; see `workOf`. */
   readonly work: number
+  /** The parameters of the failure. */
+  readonly parameters: Parameters
   /** Called after each run. */
   readonly onRun: () => void | Promise<void> | undefined
   readonly signal?: { readonly aborted: boolean } | undefined
@@ -65,6 +69,10 @@ export class Attempts {
    * is much faster. But it misses failures that occur only in the fair phase that another check requests.
    */
   screening = false
+  /** Whether ordinary programs run on the nodes. A run may then take seconds. */
+  readonly hasPrograms: boolean
+  /** The latest runs of programs that failed, with their traces, by the key of their candidate. */
+  private readonly traces = new Map<string, RunResult>()
   private readonly whole: Judge
   private readonly screen: Judge
   /** The protocol without the mutant's mistake. If it passes the original plan, it must also pass each smaller plan. */
@@ -78,10 +86,11 @@ export class Attempts {
   private isAllGranted = true
 
   constructor(private readonly options: AttemptsOptions) {
-    const { scenario, violation, mutant } = options
+    const { scenario, violation, mutant, parameters } = options
+    this.hasPrograms = hostsPrograms(scenario.options(configure(scenario, parameters)))
     const same: Find = ({ violations }) => violations.find((found) => this.isSame(found))
     this.isSame = stillFails(violation)
-    this.whole = new Judge(scenario, mutant, same)
+    this.whole = new Judge(scenario, mutant, same, this.hasPrograms)
     this.screen = new Judge(judgedBy(scenario, violation.check), mutant, same)
     this.correct = mutant === undefined ? null : new Judge(scenario, undefined, anyTrouble)
   }
@@ -149,12 +158,17 @@ export class Attempts {
     return isBug ? violation : null
   }
 
+  /** Returns the run of a failing candidate with its trace. It is repeated only if the attempt kept no trace. */
+  async traced(candidate: Candidate): Promise<RunResult> {
+    return this.traces.get(textKey(JSON.stringify(candidate))) ?? this.whole.run(candidate, true)
+  }
+
   /** Turns on screening if it saves work and the current failure also fails with the single check. */
   async screenIfFit(candidate: Candidate): Promise<void> {
     const { scenario, violation } = this.options
     const { checks } = scenario.options(configure(scenario, candidate.parameters))
     this.screening = false
-    if (checks.every(({ name }) => name === violation.check)) return
+    if (this.hasPrograms || checks.every(({ name }) => name === violation.check)) return
     this.screening = Boolean(await this.judged(this.screen, candidate, textKey(JSON.stringify(candidate))))
   }
 
@@ -172,11 +186,13 @@ export class Attempts {
       this.refused++
       return undefined
     }
-    const { violation, work } = await judge.judge(candidate, this.runs === 0)
+    const { violation, result } = await judge.judge(candidate, this.runs === 0)
     judge.known.set(key, violation)
     this.sizes.add(sizeOf(candidate))
     this.runs++
-    this.work += Math.min(work, this.options.work / FEWEST)
+    if (result !== undefined) this.work += workOf(result, this.hasPrograms)
+    if (violation !== null && result?.trace) this.traces.set(key, result)
+    if (this.traces.size > KEPT_TRACES) this.traces.delete(this.traces.keys().next().value!)
     await this.options.onRun()
     return violation
   }
@@ -191,7 +207,8 @@ function sizeOf({ plan }: Candidate): string {
 
 interface Judged {
   readonly violation: Violation | null
-  readonly work: number
+  /** Absent if the candidate does not fit the scenario. */
+  readonly result?: RunResult
 }
 
 /** Returns what is wrong with a run. */
@@ -200,11 +217,8 @@ type Find = (result: RunResult) => Violation | undefined
 const anyTrouble: Find = ({ violations, undecided }) =>
   violations[0] ?? (undecided.length > 0 ? { check: 'undecided', message: undecided[0] } : undefined)
 
-/** The number of runs that every budget of work allows. */
-const FEWEST = 40
-
-/** The work of starting and ending a run, as a number of events. */
-const SET_UP = 500
+/** The number of traces to keep. The smallest failure is nearly always among the latest ones. */
+const KEPT_TRACES = 3
 
 /** Runs candidates of one scenario, each once. */
 class Judge {
@@ -217,21 +231,25 @@ class Judge {
     private readonly scenario: Scenario,
     private readonly mutant: Mutant | undefined,
     private readonly find: Find,
+    /** Whether each attempt keeps its trace. */
+    private readonly traces = false,
   ) {}
 
+  run(candidate: Candidate, trace: boolean): Promise<RunResult> {
+    const { scenario, mutant } = this
+    return run(scenario, { ...candidate, trace, outsideModel: true, quiet: true, ...(mutant && { mutant }) })
+  }
+
   async judge(candidate: Candidate, given: boolean): Promise<Judged> {
-    const { mutant } = this
     try {
-      const options = { ...candidate, outsideModel: true, quiet: true, ...(mutant && { mutant }) }
-      const result = await run(this.scenario, options)
-      const { outsideModel, events, history } = result
-      const work = SET_UP + events + history.length ** 2 / 8
+      const result = await this.run(candidate, this.traces)
+      const { outsideModel } = result
       this.outside ??= outsideModel
-      if (outsideModel.some((kind) => !this.outside!.includes(kind))) return { violation: null, work }
-      return { violation: this.find(result) ?? null, work }
+      if (outsideModel.some((kind) => !this.outside!.includes(kind))) return { violation: null, result }
+      return { violation: this.find(result) ?? null, result }
     } catch (error) {
       // A simplified plan may no longer fit the scenario, but the original one must.
-      if (error instanceof InputError && !given) return { violation: null, work: 0 }
+      if (error instanceof InputError && !given) return { violation: null }
       throw error
     }
   }

@@ -1,3 +1,12 @@
 export { describePlan, type DescribePlanOptions } from './describe-plan.js'
 export { planSize, type PlanSize } from './plan-size.js'
-export { shrink, type Failing, type Shrunk, type ShrinkOptions, type ShrinkProgress } from './shrink.js'
+export {
+  shrink,
+  shrinkTraced,
+  type Failing,
+  type Shrunk,
+  type ShrinkOptions,
+  type ShrinkProgress,
+  type TracedShrinkOptions,
+  type TracedShrunk,
+} from './shrink.js'

@@ -14,10 +14,14 @@ const SEEDS = 16
 /** A change that removes all decisions about single messages. */
 const UNDECIDED = { overrides: undefined, delays: undefined, losses: undefined, calm: undefined }
 
+/** The lists of a plan from which items can be removed. */
+export const LISTS = ['faults', 'operations', 'delays', 'losses', 'overrides'] as const
+
 /** The changed fields of a plan. A field with the value undefined is removed. */
 export type Change = { readonly [K in keyof Plan]?: Plan[K] | undefined }
 
-interface Known {
+/** A candidate that fails, and its violation. */
+export interface Known {
   readonly current: Candidate
   readonly violation: Violation
 }
@@ -27,7 +31,7 @@ export class Reduction {
   /** The number of times that a smaller failure was found. */
   steps = 0
   /** The smallest failure so far. The current plan may be temporarily larger, while decisions are being reduced. */
-  private smallest: Known
+  smallest: Known
   /** Whether all plans exclude the requests of the fair phase. Undefined: this has not been decided. */
   private excludesProbes: boolean | undefined
   /** All accepted candidates. Each is accepted only once, so that the work always ends. */
@@ -127,11 +131,7 @@ export class Reduction {
     return at === undefined || at >= (plan.duration ?? this.partsWith(parameters).duration)
   }
 
-  get smallestSoFar(): Candidate {
-    return this.smallest.current
-  }
-
-  /** Goes back to the smallest failure so far, after a pass without success or an interrupt. */
+  /** Goes back to the smallest failure so far, after a pass without success. */
   backToSmallest(): void {
     Object.assign(this, this.smallest)
   }
@@ -198,8 +198,8 @@ export class Reduction {
   }
 
   /** Removes unnecessary items from one list of the plan. */
-  async without<K extends 'faults' | 'operations' | 'delays' | 'losses' | 'overrides'>(
-    list: K,
+  async without(
+    list: (typeof LISTS)[number],
     take: (change: Change) => Promise<boolean> = (change) => this.takePlan(change),
     hopeful?: (pieces: number) => boolean,
   ): Promise<void> {

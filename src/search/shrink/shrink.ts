@@ -1,16 +1,16 @@
 import type { Violation } from '../../check/index.js'
-import type { Plan } from '../../run/index.js'
+import type { Plan, RunResult } from '../../run/index.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
 import { failureOf, type Failure } from '../failure.js'
-import { run } from '../../run/run.js'
+import { MOST_WORK } from '../work.js'
 import { Attempts } from './attempts.js'
-import { cutAfter, largePieces } from './passes/large-pieces.js'
+import { cutAfter, largePieces, largePiecesOfPrograms, withMoreTime } from './passes/large-pieces.js'
 import { calmer, fewerDecisions, reseed } from './passes/decisions.js'
 import { fewerNodes, plainNames } from './passes/nodes.js'
 import { joinFaults, simplifyFaults, simplifyOperations } from './passes/simplify.js'
 import { moveCloser, roundTimes } from './passes/times.js'
 import { planSize, type PlanSize } from './plan-size.js'
-import { Reduction } from './reduction.js'
+import { type Known, LISTS, Reduction } from './reduction.js'
 
 /** The failure to shrink: a failure from a file, or the fields that determine the run. @public */
 export interface Failing {
@@ -34,7 +34,7 @@ export interface ShrinkProgress {
 export interface ShrinkOptions {
   /** The mutant with which the failure was found. */
   readonly mutant?: Mutant | undefined
-  /** The maximum number of runs. Default: 3,000, and fewer if runs are long. */
+  /** The maximum number of runs. Default: 3,000, and fewer if runs are long or start large programs. */
   readonly runs?: number
   /** Called after each attempt, and awaited. */
   readonly onRun?: (progress: ShrinkProgress) => void | Promise<void>
@@ -62,15 +62,12 @@ export interface Shrunk {
 }
 
 const MOST_RUNS = 3_000
-/** The maximum number of events of all runs together, if `runs` is not given: some seconds of work. */
-const MOST_WORK = 1_100_000
 /** The share of the remaining runs that a round may use to remove events. The rest is for simplifying the remaining ones. */
 const SHARE = 0.8
 
-interface Ending {
-  readonly minimal: boolean
-  readonly exhausted: boolean
-}
+type Ending = Pick<Shrunk, 'minimal' | 'exhausted' | 'stopped'>
+
+const STOPPED: Ending = { minimal: false, exhausted: true, stopped: true }
 
 /**
  * Shrinks the plan of a failing run. It removes faults, operations, nodes and single decisions that the violation does not need, simplifies
@@ -97,40 +94,66 @@ export async function shrink(
   scenario: Scenario,
   options: ShrinkOptions = {},
 ): Promise<Shrunk | null> {
+  return (await shrinkTraced(failing, scenario, options))?.shrunk ?? null
+}
+
+/** A small failure, and its run with a trace. The run has only the violation of the failure. @internal */
+export interface TracedShrunk {
+  readonly shrunk: Shrunk
+  readonly result: RunResult
+}
+
+/** Options of `shrinkTraced`. @internal */
+export interface TracedShrinkOptions extends Omit<ShrinkOptions, 'onRun'> {
+  /** The share of the default work that may be done, if `runs` is not given. Default: 1. */
+  readonly share?: number
+  /** @param record - returns the result that shrinking would have if it were stopped now. This may cost a run */
+  readonly onRun?: (progress: ShrinkProgress, record: () => Promise<TracedShrunk>) => void | Promise<void>
+}
+
+/** Does the same as `shrink`, and also returns the run of the small failure. @internal */
+export async function shrinkTraced(
+  failing: Failing,
+  scenario: Scenario,
+  options: TracedShrinkOptions,
+): Promise<TracedShrunk | null> {
   const { seed, parameters, plan, violation } = failing
-  const { mutant, signal, onRun, runs } = options
-  let smallest: () => Required<ShrinkProgress>['smallest'] = () => failing
+  const { mutant, signal, onRun, runs, share = 1 } = options
+  const first = { seed, parameters, plan }
+  let smallest = (): Known => ({ current: first, violation })
+  const record = async ({ current, violation: last }: Known, ending: Ending): Promise<TracedShrunk> => {
+    const traced = await attempts.traced(current)
+    // A run may have several violations at its end. The run with a trace also contains the line of a failed call.
+    const result = {
+      ...traced,
+      violations: [traced.violations.find(({ check }) => check === last.check) ?? last],
+    }
+    const sizes = { before: planSize(plan), after: planSize(current.plan) }
+    return {
+      shrunk: { failure: failureOf(result, scenario.name), ...sizes, ...ending, runs: attempts.runs },
+      result,
+    }
+  }
   const attempts: Attempts = new Attempts({
     scenario,
     mutant,
+    parameters,
     violation,
     most: runs ?? MOST_RUNS,
-    work: runs === undefined ? MOST_WORK : Infinity,
+    work: runs === undefined ? MOST_WORK * share : Infinity,
     signal,
-    onRun: () => onRun?.({ runs: attempts.runs, size: planSize(smallest().plan), smallest: smallest() }),
+    onRun: () => {
+      const known = smallest()
+      const progress = { runs: attempts.runs, size: planSize(known.current.plan), smallest: known.current }
+      return onRun?.(progress, () => record(known, STOPPED))
+    },
   })
-  const first = { seed, parameters, plan }
   const found = await attempts.begin(first)
   if (found === null) return null
   const reduction = new Reduction(scenario, mutant, attempts, first, found)
-  smallest = () => reduction.smallestSoFar
+  smallest = () => reduction.smallest
   const ending = await reduceFully(reduction, attempts)
-  const { stopped } = attempts
-  if (stopped) reduction.backToSmallest()
-  const { current } = reduction
-  const kept = { trace: true, outsideModel: true, quiet: true }
-  const result = await run(scenario, { ...current, ...kept, ...(mutant && { mutant }) })
-  // A run may have several violations at its end. The run with a trace also contains the line of a failed call.
-  const { violation: last } = reduction
-  const traced = result.violations.find(({ check }) => check === last.check) ?? last
-  return {
-    failure: failureOf({ ...result, violations: [traced] }, scenario.name),
-    before: planSize(plan),
-    after: planSize(current.plan),
-    ...ending,
-    stopped,
-    runs: attempts.runs,
-  }
+  return record(ending.stopped ? reduction.smallest : reduction, ending)
 }
 
 /**
@@ -143,7 +166,7 @@ async function reduceFully(reduction: Reduction, attempts: Attempts): Promise<En
     const { steps } = reduction
     const { refused, runs } = attempts
     await round(reduction, attempts)
-    if (attempts.stopped) return { minimal: false, exhausted: true }
+    if (attempts.stopped) return STOPPED
     attempts.grant(1)
     attempts.screening = false
     const refusedBefore = attempts.refused
@@ -151,13 +174,18 @@ async function reduceFully(reduction: Reduction, attempts: Attempts): Promise<En
     const minimal = attempts.refused === refusedBefore
     const exhausted = attempts.refused > refused
     const nothingFound = reduction.steps === steps
-    if (nothingFound && (!exhausted || attempts.runs === runs)) return { minimal, exhausted }
+    if (nothingFound && (!exhausted || attempts.runs === runs))
+      return { minimal, exhausted, stopped: attempts.stopped }
   }
 }
 
 async function round(reduction: Reduction, attempts: Attempts): Promise<void> {
   attempts.grant(SHARE)
   await attempts.screenIfFit(reduction.current)
+  if (attempts.hasPrograms) {
+    await largePiecesOfPrograms(reduction)
+    await fewerEvents(reduction)
+  }
   await largePieces(reduction)
   await reseed(reduction)
   await fewerEvents(reduction)
@@ -168,6 +196,7 @@ async function round(reduction: Reduction, attempts: Attempts): Promise<void> {
   await simplified(reduction)
   await fewerDecisions(reduction)
   await simplified(reduction)
+  await withMoreTime(reduction)
 }
 
 async function simplified(reduction: Reduction): Promise<void> {
@@ -192,8 +221,7 @@ async function fewerEvents(reduction: Reduction): Promise<void> {
 
 async function removals(reduction: Reduction): Promise<void> {
   await untilNothingHelps(reduction, async () => {
-    for (const list of ['faults', 'operations', 'delays', 'losses', 'overrides'] as const)
-      await reduction.without(list)
+    for (const list of LISTS) await reduction.without(list)
   })
 }
 

@@ -5,7 +5,7 @@ import {
   type Parameters,
   type Scenario,
   type ScenarioOptions,
-  variant,
+  mutated,
 } from '../../scenario/index.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import { run, type RunOptions } from '../../run/run.js'
@@ -152,11 +152,11 @@ interface Watched {
 async function watchedRun(scenario: Scenario, { mutant, ...options }: VerifyOptions): Promise<Watched> {
   const log = new DrawLog()
   const shared = new SharedState(log.environments)
-  const ran = mutant ? variant(scenario, { server: mutant.server, client: mutant.client }) : scenario
   const watched: Scenario = {
-    ...ran,
+    ...scenario,
     options(parameters) {
-      const parts = log.watched(ran.options(parameters))
+      const own = scenario.options(parameters)
+      const parts = log.watched(mutant ? mutated(own, mutant) : own)
       return { ...parts, checks: [...parts.checks, shared.check()] }
     },
   }

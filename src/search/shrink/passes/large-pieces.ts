@@ -2,7 +2,8 @@ import type { Fault } from '../../../faults/index.js'
 import type { Plan } from '../../../run/index.js'
 import { isCommand, withCompanions } from '../companions.js'
 import type { Violation } from '../../../check/index.js'
-import type { Change, Reduction } from '../reduction.js'
+import { minimise } from '../minimise.js'
+import { type Change, LISTS, type Reduction } from '../reduction.js'
 
 /** The time for a cluster to start before the selected part of the plan begins, ms. */
 const LEAD = 500
@@ -191,4 +192,40 @@ async function takeOutPieces(reduction: Reduction, most: number): Promise<void> 
   for (const list of ['operations', 'faults'] as const)
     if (isLong(reduction.plan)) await reduction.without(list, undefined, (pieces) => pieces <= most)
   if (isLong(reduction.plan) && eventsOf(reduction.plan) > half) before.restart()
+}
+
+/**
+ * Shortens the plan of programs with few runs, because each may take seconds. Faults go first: restarts are the most expensive part of a run,
+ * and the removal of a fault rarely changes when requests arrive.
+ */
+export async function largePiecesOfPrograms(reduction: Reduction): Promise<void> {
+  const isHopeful = (pieces: number): boolean => pieces <= 4
+  if (reduction.shownAt !== undefined) await cutAfter(reduction)
+  await reduction.without('faults', undefined, isHopeful)
+  await byEvidence(reduction)
+  await wholeClients(reduction)
+  await reduction.without('operations', undefined, isHopeful)
+}
+
+/** Removes all operations of the clients that the violation does not need. */
+async function wholeClients(reduction: Reduction): Promise<void> {
+  const { operations } = reduction.plan
+  const clients = [...new Set(operations.map(({ client }) => client))]
+  if (clients.length === operations.length) return
+  await minimise(
+    clients,
+    (kept) => reduction.takePlan({ operations: operations.filter(({ client }) => kept.includes(client)) }),
+    (pieces) => pieces <= 4,
+  )
+}
+
+/**
+ * Tries to remove each part of a short plan from a longer run. After `cutAfter`, a part may be needed only because the violation would otherwise
+ * come after the end.
+ */
+export async function withMoreTime(reduction: Reduction): Promise<void> {
+  const duration = Math.min(reduction.parts.duration, 2 * reduction.duration + LEAD)
+  if (duration <= reduction.duration || isLong(reduction.plan)) return
+  for (const list of LISTS)
+    await reduction.without(list, (change) => reduction.takePlan({ ...change, duration }))
 }

@@ -1,0 +1,21 @@
+import type { RunResult } from '../run/index.js'
+
+/**
+ * The work that a search may do by default, such as shrinking one failure. Work is an estimate of CPU time that is the same on every machine
+ * and under every load. This amount takes some seconds with processes that use `Env`, and about half a minute with programs.
+ */
+export const MOST_WORK = 1_100_000
+
+/** The number of runs that `MOST_WORK` always allows, however long they are. */
+const FEWEST_RUNS = 40
+
+/**
+ * Estimates the work of a run. Long histories count more, because checking them takes longer. The start of a program may do work that no
+ * number shows, so each run of programs counts as much.
+ *
+ * @param hasPrograms - whether ordinary programs ran on the nodes
+ */
+export function workOf({ events, history, loadedModules = 0 }: RunResult, hasPrograms: boolean): number {
+  const ofRun = hasPrograms ? 3_000 + 4 * events + 15 * loadedModules : 500 + events
+  return Math.min(ofRun + history.length ** 2 / 8, MOST_WORK / FEWEST_RUNS)
+}

@@ -1,0 +1,125 @@
+import { describe, expect, it } from 'vitest'
+import { type Env, invariant, nemesis, type Plan, run, scenario } from 'seedbed'
+import { failureOf, replay, searchNearby } from 'seedbed/search'
+
+interface Code {
+  /** Whether the primary sends its value again until the backup has it. */
+  readonly resends?: boolean
+  /** Whether it first sends a message that the backup ignores. */
+  readonly greets?: boolean
+  /** The time at which it sends its value, ms. */
+  readonly sendsAt?: number
+}
+
+/** A primary that copies a value to its backup. Without `resends`, one lost message loses the value. */
+const copying = ({ resends = false, greets = false, sendsAt = 100 }: Code) =>
+  scenario({
+    name: 'copying',
+    servers: {
+      count: 2,
+      process: (env: Env) => ({
+        has: env.id === 'n1',
+        start() {
+          if (env.id !== 'n1') return
+          if (greets) env.send('n2', 'hello')
+          env.setTimer('copy', sendsAt)
+        },
+        timeout() {
+          env.send('n2', 'value')
+          if (resends) env.setTimer('copy', 20)
+        },
+        receive(this: { has: boolean }, message: string) {
+          this.has ||= message === 'value'
+        },
+      }),
+    },
+    faults: nemesis({ only: ['partition', 'loss'] }),
+    duration: 2_000,
+    checks: [
+      {
+        name: 'copied',
+        fairPhase: 1_000,
+        monitor: ({ nodes }) => ({
+          waits: () => !nodes[1].process.has,
+          end: () =>
+            nodes[1].process.has ? { verdict: 'pass' } : { verdict: 'fail', message: 'n2 has no value' },
+        }),
+      },
+    ],
+  })
+
+const stored = async (of: ReturnType<typeof copying>, plan: Plan) =>
+  failureOf(await run(of, { seed: 0, plan, trace: true }), of.name)
+
+const lostMessage: Plan = { faults: [], operations: [], duration: 200, losses: [{ link: 'n1>n2', n: 0 }] }
+const shortCut: Plan = {
+  faults: [{ fault: 'partition', shape: 'custom', groups: [['n1'], ['n2']], at: 90, until: 120 }],
+  operations: [],
+  duration: 130,
+}
+
+describe.each([
+  ['one more message', lostMessage, { greets: true }],
+  ['a later timer', shortCut, { sendsAt: 250 }],
+])('after a change of the code (%s)', (_, plan, change) => {
+  it('the stored plan passes, and a similar one shows the same bug', async () => {
+    const failure = await stored(copying({}), plan)
+    expect((await replay(failure, copying(change))).result.verdict).toBe('pass')
+    const { failed, runs } = await searchNearby(failure, copying(change))
+    expect(failed?.violations[0].check).toBe('copied')
+    expect((await searchNearby(failure, copying(change))).runs).toBe(runs)
+  })
+
+  it('all similar plans pass if the bug is fixed', async () => {
+    const failure = await stored(copying({}), plan)
+    expect(await searchNearby(failure, copying({ ...change, resends: true }))).toEqual({ runs: 500 })
+  })
+})
+
+it('no fault of a similar plan lasts longer than the scenario allows', async () => {
+  const patience = (ms: number) =>
+    scenario({
+      name: 'patience',
+      servers: { count: 1, process: class {} },
+      faults: [{ fault: 'crash', node: 'n1', at: 100, until: 200 }],
+      duration: 2_000,
+      checks: [
+        invariant('back-in-time', ({ now }) => {
+          let since = 0
+          return ({ up, incarnation }) => {
+            if (!up) since = now()
+            return up && incarnation > 1 && now() - since > ms && 'n1 was down for too long'
+          }
+        }),
+      ],
+    })
+  const failure = failureOf(await run(patience(50), { seed: 0, trace: true }), 'patience')
+  expect(await searchNearby(failure, patience(101))).toEqual({ runs: 500 })
+})
+
+it('a replay finds the recorded violation behind that of a newer check', async () => {
+  const downAt = (name: string, node: string) =>
+    invariant(
+      name,
+      () =>
+        ({ id, up }) =>
+          id === node && !up && `${id} is down`,
+    )
+  const crashing = (...checks: ReturnType<typeof downAt>[]) =>
+    scenario({
+      name: 'crashing',
+      servers: { count: 3, process: class {} },
+      faults: ['n1', 'n2'].map((node, i) => ({ fault: 'crash' as const, node, at: 10 + i })),
+      duration: 100,
+      checks,
+    })
+  const failure = failureOf(await run(crashing(downAt('old', 'n2')), { seed: 0, trace: true }), 'crashing')
+  const again = await replay(failure, crashing(downAt('new', 'n1'), downAt('old', 'n2')))
+  expect(again).toMatchObject({
+    reproduced: true,
+    later: { check: 'old' },
+    result: { violations: [{ check: 'new' }] },
+  })
+  const fixed = await replay(failure, crashing(downAt('new', 'n1'), downAt('old', 'n3')))
+  expect(fixed.reproduced).toBe(false)
+})
