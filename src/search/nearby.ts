@@ -12,7 +12,7 @@ import { MOST_WORK, workOf } from './work.js'
 export interface Nearby {
   /** The number of plans that were run. */
   readonly runs: number
-  /** The first run that failed; absent if none did. */
+  /** The first run that violated the check of the stored failure; absent if none did. */
   readonly failed?: RunResult
 }
 
@@ -23,13 +23,13 @@ const WORK = MOST_WORK / 2
 const SAMPLED = 50
 
 /**
- * Runs plans that are similar to the plan of a stored failure, until one fails. A small plan needs exact timing, so a change of the code can
- * hide its bug without fixing it. The plans are always the same, and their number is limited by work.
+ * Runs plans that are similar to the plan of a stored failure, until one violates the same check. A small plan needs exact timing, so a change of the code can
+ * hide its bug without fixing it. Other checks are ignored: they may need faults that shrinking has removed. The plans are always the same, and their number is limited by work.
  *
  * @internal
  */
 export async function searchNearby(failure: Failure, scenario: Scenario, mutant?: Mutant): Promise<Nearby> {
-  const { seed, parameters } = failure
+  const { seed, parameters, violation } = failure
   const stored = storedPlan(failure)
   const parts = scenario.options(configure(scenario, parameters))
   const isFair = fairness(stored, parts)
@@ -41,7 +41,7 @@ export async function searchNearby(failure: Failure, scenario: Scenario, mutant?
     const result = await run(scenario, { ...options, plan }).catch(ignoreMisfit)
     if (result === undefined) continue
     runs++
-    if (result.verdict === 'fail') return { runs, failed: result }
+    if (result.violations.some(({ check }) => check === violation.check)) return { runs, failed: result }
     work += workOf(result, hostsPrograms(parts))
   }
   return { runs }

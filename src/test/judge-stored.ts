@@ -29,7 +29,7 @@ export function isOf(
 }
 
 /**
- * Runs the stored failures of a test. If a run passes and is no longer the recorded one, similar plans must pass too. A line on the console says
+ * Runs the stored failures of a test. If a run passes and is no longer the recorded one, no similar plan may violate its check. A line on the console says
  * what was tried.
  *
  * @returns the message of a failing test, or undefined
@@ -70,7 +70,8 @@ export async function judgeStored(place: Place, parameters: Parameters = {}): Pr
       const known = `the plan stored in ${file} passes with the changed code, but this similar plan fails (attempt ${runs})`
       return tellFailure(result, { ...place, known })
     }
-    if (result === undefined) say(failure, `passes with the changed code, and so do ${runs} similar plans`)
+    if (result === undefined)
+      say(failure, `passes with the changed code, and none of ${runs} similar plans violates this check`)
     else
       say(failure, `passes with the changed code; similar plan ${runs} failed, but passes when it runs alone`)
   }

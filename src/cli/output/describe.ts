@@ -4,10 +4,13 @@ import { describePlan } from 'seedbed/search'
 import { timeInWords } from '../../report/text/times.js'
 import type { Kept, KeptShrunk } from '../files/failure-files.js'
 import { goOnCommand, shrunkLine } from '../shrink/shrunk-line.js'
+import { label, type Story, storyLines } from './layout.js'
 import { colour } from './print.js'
 import { replayCommand } from './quoted.js'
 import { count, table } from './table.js'
 import { Exit } from '../exit-code.js'
+
+export { INDENT, label, traceWidth } from './layout.js'
 
 /** Returns a table of faults: how often each was injected, and how often it had an effect. */
 export function faultsTable(faults: FaultCounts): string {
@@ -52,21 +55,6 @@ export function unusedLines(unused: RunResult['unused']): string[] {
 }
 
 const MOST_THROWN = 10
-/** The column at which the text after a label begins. */
-export const INDENT = 12
-
-/** The lines that explain a violation, without headings. */
-export interface Story {
-  readonly race: readonly string[]
-  readonly happened: readonly string[]
-}
-
-/** Returns the lines of a story with their headings. */
-export function storyLines({ race, happened }: Story): string[] {
-  return Object.entries({ race, happened }).flatMap(([heading, lines]) =>
-    lines.map((line, index) => `${label(index === 0 ? heading : '')}${line}`),
-  )
-}
 
 /** The parts of a failure that are printed. */
 interface ToldFailure {
@@ -99,11 +87,6 @@ export function failureLines(failure: ToldFailure, shrunk?: KeptShrunk): string[
     ...(file === undefined ? [] : fileLines(file, shrunk?.file)),
     ...(file === undefined || shrunk?.stop === undefined ? [] : [goOnLine(shrunk.file ?? file)]),
   ]
-}
-
-/** Returns the maximum length of a trace line: the width of the terminal. */
-export function traceWidth(): number {
-  return process.stdout.columns ?? 172
 }
 
 /** Describes a stored failure, and the reason if it could not be shrunk. */
@@ -152,11 +135,6 @@ function messageLines(message: string): string[] {
   const more = lines.length - MOST_LINES
   const shown = more > 0 ? [...lines.slice(0, MOST_LINES), `and ${count(more)} more lines`] : lines
   return shown.map((line) => `${label('')}${line}`)
-}
-
-/** Returns a heading for the left column. */
-export function label(text: string): string {
-  return `  ${colour.dim(text.padEnd(INDENT - 2))}`
 }
 
 /** Returns a verdict as one word. */

@@ -1,7 +1,7 @@
 import type { RunResult } from 'seedbed'
 import { decisiveLines, raceLines } from 'seedbed/report'
 import { type Failure, failureOf } from 'seedbed/search'
-import { INDENT, type Story, storyLines, traceWidth } from './describe.js'
+import { INDENT, type Story, storyLines, traceWidth } from './layout.js'
 
 /** A run that did not pass, as plain data that can be sent to another thread. */
 export interface Recorded {

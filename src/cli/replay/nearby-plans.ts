@@ -11,7 +11,7 @@ import type { Played } from '../run/write-report.js'
 /** The result of `replay --nearby`. */
 interface Tried {
   readonly runs: number
-  /** The failure of the last plan; absent if all have passed. */
+  /** The failure of the last plan; absent if no plan has violated the check. */
   readonly kept?: Kept
 }
 
@@ -39,7 +39,8 @@ export function nearbyLines(file: string, tried: Tried | undefined): string[] {
       `${label('')}${replayCommand(file)} --nearby`,
     ]
   const { runs, kept } = tried
-  if (kept === undefined) return [`${label('nearby')}${count(runs)} similar plans pass too`]
+  if (kept === undefined)
+    return [`${label('nearby')}none of ${count(runs)} similar plans violates this check`]
   return [`${label('nearby')}a similar plan fails (attempt ${count(runs)})`, '', ...keptLines(kept)]
 }
 

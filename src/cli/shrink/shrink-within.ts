@@ -7,7 +7,7 @@ import {
   type TracedShrunk,
 } from 'seedbed/search'
 import type { Mutant, Scenario } from 'seedbed'
-import type { Story } from '../output/describe.js'
+import type { Story } from '../output/layout.js'
 
 /**
  * Returns the time that shrinking may take, ms. The rest of the time for a failure is for running the small plan in a new thread, which takes as long

@@ -4,7 +4,7 @@ import type { Failure, RunSummary } from 'seedbed/search'
 import { Tinypool } from 'tinypool'
 import { InputError } from '../../input/index.js'
 import { builtFile } from '../../node/own-package.js'
-import { traceWidth } from '../output/describe.js'
+import { traceWidth } from '../output/layout.js'
 import type { LimitedShrunk } from '../shrink/shrink-within.js'
 import type {
   Crew,
