@@ -33,6 +33,8 @@ import { votesFollowTheRules } from './tendermint-rules.js'
 import { stepsKeepTheirTimeouts } from './tendermint-timeouts.js'
 import { forkLeaders, WithholdingLeader } from './withholding-leader.js'
 import { ownScenario } from '../common/own-scenario.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
+import { cometBft } from './tendermint-options.js'
 
 /** Disks keep what was flushed. One server may have a twin. */
 const faultModel: FaultModel = {
@@ -72,7 +74,7 @@ const protocols = {
       ...forClients,
       commitsAreSigned(others),
       votesFollowTheRules(others),
-      stepsKeepTheirTimeouts(options, others),
+      ...byOptionsOfServers({ ...cometBft, ...options }, (given) => [stepsKeepTheirTimeouts(given, others)]),
       answersMatchChain(others),
     ]
     return { process: tendermint({ ...options, byzantine }), checks }

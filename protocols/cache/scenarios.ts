@@ -1,16 +1,17 @@
 import {
   at,
+  type Check,
+  everyFaultBut,
   kvWorkload,
+  lognormal,
+  type Nemesis,
+  nemesis,
   onlyFaults,
   recovers,
   seconds,
   services,
   sometimes,
   uniform,
-  type Nemesis,
-  everyFaultBut,
-  lognormal,
-  nemesis,
 } from 'seedbed'
 import {
   cacheClient,
@@ -33,6 +34,8 @@ import {
   type ReadThroughCacheOptions,
 } from './index.js'
 import { ownScenario } from '../common/own-scenario.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
+import { cacheSettings, type ReadThroughCacheSettings } from './options.js'
 
 /** The ways in which caches learn of writes, and handle loads that an invalidation has overtaken. */
 const ways = {
@@ -52,6 +55,17 @@ const ways = {
  * needs its disk.
  */
 const beyond = ['byzantine', 'kill', 'lying-flush', 'lost-record', 'corrupt-record', 'duplicate'] as const
+
+/** Makes checks with the options of the running caches, or else with those of the scenario. */
+const ofCaches = (
+  options: ReadThroughCacheOptions,
+  make: (options: ReadThroughCacheSettings) => readonly Check[],
+): Check[] =>
+  byOptionsOfServers(
+    cacheSettings(options),
+    make,
+    (server: { cache?: object; options?: object }) => server.cache && server.options,
+  )
 
 /**
  * Two caches in front of a store. `seedbed compare cached-store` compares stale reads and costs: with leases, with versions, with
@@ -96,15 +110,17 @@ export const cachedStore = ownScenario({
       faultModel: everyFaultBut(...beyond),
       duration: seconds(length),
       checks: [
-        ...cacheInvariants(options),
-        ...checks,
-        answersComeFromTheStore(caches, options),
-        staleAnswersAreMarked(caches, options),
-        keepsToCapacity(caches, capacity),
-        failedLoadsAreRetried(caches, options),
+        ...ofCaches(options, (given) => [
+          ...cacheInvariants(given),
+          ...checks,
+          answersComeFromTheStore(caches, given),
+          staleAnswersAreMarked(caches, given),
+          keepsToCapacity(caches, given.capacity),
+          failedLoadsAreRetried(caches, given),
+        ]),
         ...(invalidates ? [everyCacheIsTold('store', caches)] : []),
         ...(checks.length > 0 ? [toldCachesAreFresh(caches)] : []),
-        readsAreRecent(options),
+        ...ofCaches(options, (given) => [readsAreRecent(given)]),
         recovers({ within: seconds(3) }),
       ],
       sometimes: [...cacheSometimes, staleAnswer, ...sometimes],
@@ -154,9 +170,9 @@ export const cachedStoreLateFill = ownScenario({
       schedules: false,
       duration: seconds(length),
       checks: [
-        ...cacheInvariants(options),
+        ...ofCaches(options, cacheInvariants),
         ...(lateFills !== 'none' || !tolerated ? [freshAfterInvalidation] : []),
-        readsAreRecent(options),
+        ...ofCaches(options, (given) => [readsAreRecent(given)]),
         recovers({ within: seconds(3) }),
       ],
       sometimes: [lateFills === 'none' ? oldValueIsBack : lateFill],
@@ -199,9 +215,9 @@ export const cachedStoreReplica = ownScenario({
     schedules: false,
     duration: seconds(length),
     checks: [
-      ...cacheInvariants({ ttl }),
+      ...ofCaches({ ttl }, cacheInvariants),
       freshAfterInvalidation,
-      readsAreRecent({ ttl }),
+      ...ofCaches({ ttl }, (given) => [readsAreRecent(given)]),
       recovers({ within: seconds(3) }),
     ],
     sometimes: [

@@ -14,6 +14,7 @@ import type { Heartbeat } from './heartbeats.js'
 import type { MemberEvidence } from './swim/messages.js'
 import type { Swim } from './swim/swim.js'
 import { guarantee } from '../common/kinds.js'
+import { type HeartbeatOptions } from './failure-detector.js'
 
 /** A change in a detector's view of a node. */
 interface Opinion {
@@ -167,7 +168,7 @@ export const failuresNoticed = (within: number): Check => ({
   },
 })
 
-/** The interval of heartbeats, ms. A node that sent one within this time is not late. */
+/** The usual interval of heartbeats, ms. A node that sent one within this time is not late. */
 const LATELY = 1_000
 
 /**
@@ -196,11 +197,17 @@ export const noFalseAlarms = (latency: number): Check => ({
     /** The time of the last event of each observer, and that of the first event after its last pause. */
     const lastEvent = new Map<string, number>()
     const resumed = new Map<string, number>()
+    const intervalOf = (sender: NodeId): number => {
+      const { process } = run.nodes.find(({ id }) => id === sender) as NodeView<{
+        detector?: { settings?: HeartbeatOptions }
+      }>
+      return process?.detector?.settings?.interval ?? LATELY
+    }
     const judge = (id: NodeId, node: NodeId): string | undefined => {
       const pair = `${id} ${node}`
       const since = suspected.get(pair) ?? -Infinity
       const last = read.get(pair) ?? -Infinity
-      if (last + latency > since || since - last >= LATELY) return undefined
+      if (last + latency > since || since - last >= intervalOf(node)) return undefined
       return `${id} considered ${node} down at ${since} ms, although a heartbeat that ${node} had sent at ${last} ms had arrived`
     }
     const nameOf = (from: NodeId, { number }: Heartbeat): string => {

@@ -19,6 +19,7 @@ import {
 } from './replica-invariants.js'
 import { fileSystemSometimes } from './sometimes.js'
 import { ownScenario } from '../common/own-scenario.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 const { survives } = everyFaultBut('byzantine', 'kill', 'lying-flush', 'lost-record', 'corrupt-record')
 
@@ -90,14 +91,16 @@ export const fileSystemDeadWriter = ownScenario({
       readsSeeConfirmed,
       confirmedValuesSurvive,
       replicasAreFenced,
-      replicasAreCounted(limits),
+      ...byOptionsOfServers(limits, (given) => [replicasAreCounted(given)]),
       stampsAreStored,
-      leasesHold(limits),
+      ...byOptionsOfServers(limits, (given) => [leasesHold(given)]),
       appendsAreComplete,
       closedFilesAreReadable,
       pipelinesAreKnown,
-      writersRenewLeases(limits.softLimit),
-      blocksAreCopied(dataNodes, limits.replication, seconds(300)),
+      ...byOptionsOfServers(limits, ({ softLimit, replication }) => [
+        writersRenewLeases(softLimit),
+        blocksAreCopied(dataNodes, replication, seconds(300)),
+      ]),
       recovers({ within: seconds(300) }),
     ],
     sometimes: fileSystemSometimes,

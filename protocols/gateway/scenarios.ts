@@ -31,6 +31,7 @@ import {
   type CallLimitOptions,
 } from './index.js'
 import { ownScenario } from '../common/own-scenario.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 /** Signs the tokens of the shop. */
 const own: TokenKey = { kid: 'shop', alg: 'HS256', k: 'YSBzZWNyZXQgb2YgdGhlIHNob3A' }
@@ -72,6 +73,9 @@ const calls = [
 const clocks = ['clock-offset', 'clock-strobe', 'clock-freeze'] as const
 
 const gateways = ['gateway-1', 'gateway-2']
+
+/** A gateway that counts calls itself, or the node that counts for all. */
+type Counting = Partial<Record<'limits' | 'clients', { readonly options?: object }>>
 
 /**
  * Two gateways with signed tokens, a limit for each client, and shared calls for equal requests. Clocks are wrong, clients leave
@@ -121,9 +125,15 @@ export const gateway = ownScenario({
       duration: seconds(length),
       checks: [
         ...gatewayInvariants,
-        limitKept(limit),
-        answeredWithinLimit(limit, options.counters),
-        refusedForOwnRequests(limit),
+        ...byOptionsOfServers(
+          { limit },
+          (given) => [
+            limitKept(given.limit),
+            answeredWithinLimit(given.limit, options.counters),
+            refusedForOwnRequests(given.limit),
+          ],
+          ({ limits: own, clients: counted }: Counting) => ({ limit: (own ?? counted)?.options }),
+        ),
         recovers({ within: seconds(5) }),
       ],
       sometimes: gatewaySometimes,

@@ -142,6 +142,8 @@ export function boundOfLoad(balance: number, total: number, hosts: number): numb
 export class RingHash implements Picker {
   readonly name = 'ring-hash'
   readonly byKey = true
+  /** The options that the checks read. */
+  readonly ringOptions: RingHashOptions
   private readonly balance: number
   private ring: Ring
   private hosts: readonly UpstreamHost[] = []
@@ -151,6 +153,7 @@ export class RingHash implements Picker {
     if (!(balance >= 1)) throw new RangeError(`balance is ${balance}; it must be 1 or more`)
     this.ring = this.emptyRing(virtualNodes)
     this.balance = balance
+    this.ringOptions = { balance, ...(virtualNodes !== undefined && { virtualNodes }) }
   }
 
   pick(hosts: readonly UpstreamHost[], { key }: PickRequest): UpstreamHost | undefined {

@@ -25,6 +25,7 @@ import {
 } from './share-invariants.js'
 import {
   failingHostsAreSpared,
+  hostsComeAndGo,
   idleHostsGetRequests,
   requestsFollowTheList,
   retriesReachOtherHosts,
@@ -33,6 +34,7 @@ import { PASS } from 'seedbed/check'
 import type { ServiceRequest } from 'seedbed/protocols/service'
 import { AnsweredCalls } from '../common/answers.js'
 import { checkList, conformance, guarantee } from '../common/kinds.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 /** Checks that the number of ejected hosts, including the last one, stays within the limit. @public */
 export function ejectionsAreLimited(options: OutlierOptions): Check {
@@ -371,6 +373,7 @@ export { neverTheBusiest, roundRobinIsEven, slowStartEnds, slowStartHasAFloor, w
 export const balancerInvariants: readonly Check[] = checkList([
   notesMatchMessages,
   requestsFollowTheList,
+  hostsComeAndGo,
   hostsServe,
   newHostsGetRequests,
   roundRobinIsEven,
@@ -388,14 +391,16 @@ export const outlierInvariants = (
   outliers: OutlierOptions,
   panic: { readonly panicThreshold?: number } = {},
 ): readonly Check[] =>
-  checkList([
-    panicUsesAll(panic),
-    ejectionsAreLimited(outliers),
-    ejectionsGrow(outliers),
-    ejectedForCause(outliers),
-    failingHostsAreEjected(outliers),
-    failingHostsAreSpared(outliers),
-  ])
+  checkList(
+    byOptionsOfServers({ outliers, panicThreshold: panic.panicThreshold ?? 0.5 }, (options) => [
+      panicUsesAll(options),
+      ejectionsAreLimited(options.outliers),
+      ejectionsGrow(options.outliers),
+      ejectedForCause(options.outliers),
+      failingHostsAreEjected(options.outliers),
+      failingHostsAreSpared(options.outliers),
+    ]),
+  )
 
 /** States that a campaign must reach. @public */
 export const balancerSometimes: readonly Sometimes[] = [

@@ -17,6 +17,7 @@ import {
 } from './index.js'
 import { goodputRecovers } from 'seedbed/protocols/resilience'
 import { ownScenario } from '../common/own-scenario.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 /** Short times, so that hosts are ejected and return within a run. Two of five hosts may be ejected. */
 const outliers: OutlierOptions = {
@@ -70,7 +71,7 @@ export const balancedCalls = ownScenario({
       checks: [
         ...balancerInvariants,
         ...outlierInvariants(outliers),
-        slowStartEnds(SLOW_START),
+        ...byOptionsOfServers({ slowStart: SLOW_START }, ({ slowStart }) => [slowStartEnds(slowStart)]),
         ...(byKey.has(picker) ? [] : [retriesReachOtherHosts]),
         recovers({ within: seconds(5) }),
       ],

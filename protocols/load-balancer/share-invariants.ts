@@ -1,6 +1,8 @@
 import type { Check, NodeView } from 'seedbed'
 import type { BalancedNote } from './balancer.js'
 import { conformance } from '../common/kinds.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
+import { type RingHash, type RingHashOptions } from './hash-pickers.js'
 
 /** The rounding of clocks, which count whole microseconds, ms. */
 export const CLOCK_GRAIN = 0.002
@@ -151,21 +153,26 @@ export const slowStartEnds = (window: number): Check =>
 /** Rounding of weights. */
 const ROUNDING = 1e-9
 
-/** The defaults of `RingHash`: the largest load relative to the mean, and the points of each host on the ring. */
-const BALANCE = 1.25
-const VIRTUAL_NODES = 128
+/** Makes a check with the options of the `RingHash` of a front end, or else with its defaults. */
+const ofRings = (make: (options: Required<RingHashOptions>) => Check): Check =>
+  byOptionsOfServers(
+    { balance: 1.25, virtualNodes: 128 },
+    (options) => [make(options)],
+    (front: { balancer?: { options?: { picker?: Partial<RingHash> } } }) =>
+      front.balancer?.options?.picker?.ringOptions,
+  )[0]
 
-const boundFor = ({ hosts }: BalancedNote): number =>
-  Math.ceil((BALANCE * (1 + hosts.reduce((sum, { active }) => sum + active, 0))) / hosts.length)
+const boundFor = ({ hosts }: BalancedNote, balance: number): number =>
+  Math.ceil((balance * (1 + hosts.reduce((sum, { active }) => sum + active, 0))) / hosts.length)
 
 /** Returns whether a key went to its own host. A full host may have rejected it. */
-const isAtHome = (note: BalancedNote): boolean =>
+const isAtHome = (note: BalancedNote, balance: number): boolean =>
   note.host !== undefined &&
   (note.picker === 'maglev' ||
-    (note.picker === 'ring-hash' && note.hosts.every(({ active }) => active < boundFor(note))))
+    (note.picker === 'ring-hash' && note.hosts.every(({ active }) => active < boundFor(note, balance))))
 
 /** Checks that balancers with the same hosts send a key to the same host, even if their lists have a different order. @public */
-export const balancersAgree: Check = {
+export const balancersAgree: Check = ofRings(({ balance }) => ({
   name: 'balancers-agree',
   kind: 'guarantee',
   monitor() {
@@ -173,7 +180,7 @@ export const balancersAgree: Check = {
     return {
       kinds: ['balanced'],
       noted({ id }, _kind, note: BalancedNote) {
-        if (!isAtHome(note)) return undefined
+        if (!isAtHome(note, balance)) return undefined
         const known = `${note.key} of ${setOf(note.hosts)}`
         const home = homes.get(known)
         if (home === undefined) homes.set(known, note.host!)
@@ -182,14 +189,14 @@ export const balancersAgree: Check = {
       },
     }
   },
-}
+}))
 
 /**
  * Checks that no host has many more keys than others. Four standard deviations are allowed, for the points on the ring and for
  * the keys between them.
  * @public
  */
-export const keysAreSpread: Check = {
+export const keysAreSpread: Check = ofRings(({ balance, virtualNodes }) => ({
   name: 'keys-are-spread',
   kind: 'conformance',
   monitor() {
@@ -197,35 +204,37 @@ export const keysAreSpread: Check = {
     return {
       kinds: ['balanced'],
       noted(_node, _kind, note: BalancedNote) {
-        if (!isAtHome(note)) return undefined
+        if (!isAtHome(note, balance)) return undefined
         const set = setOf(note.hosts)
         const homes = sets.get(set) ?? new Map<string, string>()
         sets.set(set, homes.set(note.key, note.host!))
         const keys = [...homes.values()].filter((home) => home === note.host).length
         const n = note.hosts.length
-        const deviation = Math.sqrt((n - 1) / (n * VIRTUAL_NODES + 1) + (n - 1) / homes.size)
+        const deviation = Math.sqrt((n - 1) / (n * virtualNodes + 1) + (n - 1) / homes.size)
         if (homes.size < LEAST_KEYS || keys <= (homes.size / n) * (1 + 4 * deviation)) return undefined
         return `${note.host} has ${keys} of ${homes.size} keys, with ${n} hosts`
       },
     }
   },
-}
+}))
 
 /** With fewer keys, the check does not judge. */
 const LEAST_KEYS = 50
 
 /** Checks that a host has no more active requests than the bound allows when it gets a request by its ring. @public */
-export const loadsAreBounded: Check = conformance(
-  ofBalancers(
-    'loads-are-bounded',
-    ['balanced'],
-    () => null,
-    (_kind, note: BalancedNote) => {
-      if (note.picker !== 'ring-hash') return undefined
-      const { active = 0 } = note.hosts.find(({ id }) => id === note.host) ?? {}
-      if (active + 1 <= boundFor(note)) return undefined
-      return `${note.host} has ${active + 1} active requests; the bound is ${boundFor(note)}`
-    },
+export const loadsAreBounded: Check = ofRings(({ balance }) =>
+  conformance(
+    ofBalancers(
+      'loads-are-bounded',
+      ['balanced'],
+      () => null,
+      (_kind, note: BalancedNote) => {
+        if (note.picker !== 'ring-hash') return undefined
+        const { active = 0 } = note.hosts.find(({ id }) => id === note.host) ?? {}
+        if (active + 1 <= boundFor(note, balance)) return undefined
+        return `${note.host} has ${active + 1} active requests; the bound is ${boundFor(note, balance)}`
+      },
+    ),
   ),
 )
 

@@ -73,7 +73,7 @@ const ofLeaseAnswers = (
 })
 
 /**
- * Checks that each token of a lease server is larger than all earlier ones, also after restarts. Otherwise a storage cannot
+ * Checks that each token of a lease server is larger than all earlier ones of its lock, also after restarts. Otherwise a storage cannot
  * distinguish old holders from new ones.
  * @public
  */
@@ -82,8 +82,8 @@ export const tokensGrow: Check = guarantee(
     const last = new Map<string, number>()
     return ({ server: { id }, request: { f, lock }, answer: { done, token } }) => {
       if (f !== 'acquire' || !done || token === undefined) return undefined
-      const before = last.get(id) ?? -Infinity
-      last.set(id, token)
+      const before = last.get(`${id} ${lock}`) ?? -Infinity
+      last.set(`${id} ${lock}`, token)
       return token > before ? undefined : `${id} granted ${lock} with token ${token}, after token ${before}`
     }
   }),

@@ -49,6 +49,7 @@ import { SchemaDatabase } from './schema.js'
 import { certificateSometimes, releaseSometimes, rolloutSometimes } from './sometimes.js'
 import { usersOf } from './users.js'
 import { ownScenario } from '../common/own-scenario.js'
+import { certificatesNeedAProof } from './invariants/certificates.js'
 
 /** Makes requests at random times. */
 const requests = (
@@ -228,6 +229,7 @@ export const meshExpiredCertificates = ownScenario({
       outagesStayUnnoticed,
       expiredCertificatesAreRefused,
       certificatesAreSignedRightly,
+      certificatesNeedAProof,
       recovers({ within: 2 * certificateTimes.retry }),
     ],
     sometimes: certificateSometimes,

@@ -6,6 +6,8 @@ import { sameValue, showValue, type Value, type Vote, VOTES } from './storage.js
 import type { Role } from './leader.js'
 import { Configurations, isMembershipChange, type MembershipChange } from './configurations.js'
 import { guarantee } from '../common/kinds.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
+import { type Quorums } from './options.js'
 
 export { PerNode }
 
@@ -412,8 +414,10 @@ export function multiPaxosInvariants(options: ElectorateOptions = {}): readonly 
   return [
     ...replicatedLogInvariants,
     oneValuePerBallot,
-    votesSafe(options),
-    learnedIsChosen(options),
+    ...byOptionsOfServers({ window: 8, quorums: undefined as Quorums | undefined }, ({ window, quorums }) => {
+      const given = { window, ...(quorums && { quorum: () => quorums.phase2 }), ...options }
+      return [votesSafe(given), learnedIsChosen(given)]
+    }),
     promisesKept,
     votesKept,
   ]

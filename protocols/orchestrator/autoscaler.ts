@@ -8,9 +8,6 @@ export const autoscalerTimes = {
   stabilization: 300_000,
 } as const
 
-/** The relative difference from the target that changes nothing. */
-const TOLERANCE = 0.1
-
 /** A deployment with an autoscaler. */
 type Scaled = ObjectOf<'Deployment'> & Required<Pick<ObjectOf<'Deployment'>, 'autoscale'>>
 
@@ -21,6 +18,8 @@ interface Recommendation {
 
 /** Changes the replicas of deployments so that each pod has about the target usage. @public */
 export class Autoscaler extends ClusterController {
+  /** The relative difference from the target that changes nothing. */
+  readonly tolerance: number = 0.1
   private readonly recommendations = new Map<string, readonly Recommendation[]>()
 
   async sync(): Promise<void> {
@@ -38,7 +37,7 @@ export class Autoscaler extends ClusterController {
   protected recommend(deployment: Scaled, ready: number): number {
     const { load, target } = deployment.autoscale
     const ratio = Math.floor(load / ready) / target
-    return Math.abs(ratio - 1) <= TOLERANCE ? this.unchanged(deployment) : Math.ceil(ready * ratio)
+    return Math.abs(ratio - 1) <= this.tolerance ? this.unchanged(deployment) : Math.ceil(ready * ratio)
   }
 
   protected unchanged({ replicas }: Scaled): number {

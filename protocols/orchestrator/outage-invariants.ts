@@ -102,6 +102,9 @@ export function evicted(object: KubeObject, before: ObjectMap): ObjectOf<'Pod'> 
   return app?.revision === pod.revision && pods.length <= app.replicas ? pod : undefined
 }
 
+/** The time between two renewals of a lease, ms. No controller can tell a shorter silence from a healthy machine. */
+const SHORTEST_SILENCE = 10_000
+
 /**
  * Checks that pods are evicted only from machines that were silent while others were not. If no machine reports, the fault is that of the control
  * plane, and all pods may be well.
@@ -115,8 +118,8 @@ export const evictionsNeedAWitness: Check = guarantee(
       const pod = evicted(change.object, before)
       if (pod === undefined) return undefined
       const silence = witnesses.silenceOf(pod.node!, run.now())
-      if (silence >= nodeTimes.toleration) return undefined
-      return `${pod.name} was evicted from ${pod.node}, although no other machine had reported ${nodeTimes.toleration} ms before`
+      if (silence >= SHORTEST_SILENCE) return undefined
+      return `${pod.name} was evicted from ${pod.node}, although no other machine had reported ${SHORTEST_SILENCE} ms before`
     }
   }),
 )

@@ -22,6 +22,7 @@ import {
 import { LedgerMetadata } from './ledger-metadata.js'
 import { ledgerWriter } from './ledger-writer.js'
 import { ownScenario } from '../common/own-scenario.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 const bookies = ['bookie-1', 'bookie-2', 'bookie-3']
 const ackQuorum = 2
@@ -94,8 +95,10 @@ export const ledgerFencing = ownScenario({
         fencesHold,
         bookiesRemember,
         ledgersHaveOneEnd,
-        recoveriesFindTheEnd(bookies.length - ackQuorum + 1),
-        closedLedgersAreComplete(ackQuorum),
+        ...byOptionsOfServers({ ackQuorum }, (given) => [
+          recoveriesFindTheEnd(bookies.length - given.ackQuorum + 1),
+          closedLedgersAreComplete(given.ackQuorum),
+        ]),
         recovers({ within: seconds(5) }),
       ],
       sometimes: ledgerSometimes,

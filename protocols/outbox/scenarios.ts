@@ -17,6 +17,7 @@ import {
 import { checkBacksAreCounted, halvesEnd, reportsAreTrue } from './half-invariants.js'
 import { halfMessageSometimes, outboxSometimes, slotSometimes } from './sometimes.js'
 import { ownScenario } from '../common/own-scenario.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 /** Servers must come back, and must keep the data that they have flushed. */
 const faultModel: FaultModel = everyFaultBut(
@@ -128,7 +129,9 @@ export const halfMessage = ownScenario({
       effectsOnce,
       answersHold,
       reportsAreTrue,
-      checkBacksAreCounted({ transactionTimeout: seconds(6), checkMax: 15 }),
+      ...byOptionsOfServers({ transactionTimeout: seconds(6), checkMax: 15 }, (given) => [
+        checkBacksAreCounted(given),
+      ]),
       halvesEnd(seconds(Math.max(immunity, 480) + 120)),
       deliveriesEnd(seconds(10)),
       recovers({ within: seconds(5) }),

@@ -180,14 +180,17 @@ export const merchantsWaitForConfirmation: Check = {
   kind: 'guarantee',
   needsClients: true,
   monitor(run) {
-    const confirmed = new Set<string>()
+    /** By coin and receiver: the arrival of the first confirmation, ms. */
+    const confirmed = new Map<string, number>()
     return {
-      received: ({ body }: Message) =>
-        void (body.type === 'confirmed' && confirmed.add(`${body.coin} ${body.to} ${run.now()}`)),
+      received({ body }: Message) {
+        if (body.type === 'confirmed' && !confirmed.has(`${body.coin} ${body.to}`))
+          confirmed.set(`${body.coin} ${body.to}`, run.now())
+      },
       end({ history }): CheckResult {
         const early = history.find(
           ({ outcome, input, output, completed }) =>
-            outcome === 'ok' && !confirmed.has(`${input} ${output} ${completed}`),
+            outcome === 'ok' && (confirmed.get(`${input} ${output}`) ?? Infinity) > completed!,
         )
         if (early === undefined) return { verdict: 'pass' }
         const message = `${early.process} has delivered for ${early.input} without a confirmation`

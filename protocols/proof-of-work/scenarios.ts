@@ -17,6 +17,7 @@ import {
 } from './miner-invariants.js'
 import { chainSometimes } from './sometimes.js'
 import { ownScenario } from '../common/own-scenario.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 const faultModel: FaultModel = onlyFaults('partition', 'crash', 'kill', 'pause', 'loss', 'latency', 'clog')
 
@@ -89,12 +90,12 @@ export const chainDoubleSpend = ownScenario({
     limits: { virtualMs: hours * HOUR + 3 * WITHIN },
     checks: [
       paymentsMatchChain,
-      confirmationsAreDeep(depth),
+      ...byOptionsOfServers({ depth }, (given) => [confirmationsAreDeep(given.depth)]),
       minersExtendTheLongestChain,
       chainsAgree(WITHIN),
       paymentsReturn(WITHIN),
       recovers({ within: WITHIN }),
-      minersFollowTheSteps(depth),
+      ...byOptionsOfServers({ depth }, (given) => [minersFollowTheSteps(given.depth)]),
       blocksSurviveCrashes,
       merchantsWaitForConfirmation,
     ],
@@ -114,7 +115,12 @@ export const chainMiningPower = ownScenario({
     faultModel: onlyFaults('crash'),
     duration: hours * HOUR,
     limits: { virtualMs: 2 * hours * HOUR },
-    checks: [blocksMatchPower(600_000, share), blocksSurviveCrashes],
+    checks: [
+      ...byOptionsOfServers({ interval: 600_000, first: share }, ({ interval, first }) => [
+        blocksMatchPower(interval, first),
+      ]),
+      blocksSurviveCrashes,
+    ],
   }),
 })
 

@@ -36,6 +36,7 @@ import { withTimeFor } from './invariants/convergence.js'
 import { setFull } from 'seedbed/check'
 import { crashesBetweenEffects } from '../common/faults.js'
 import { ownScenario } from '../common/own-scenario.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 /** Adds a random quorum size to some of the operations on a key-value store. */
 function ownQuorums(operations: Workload, n: number): Workload {
@@ -272,7 +273,7 @@ export const deletedRecordReturns = ownScenario({
     duration: seconds(length),
     checks: [
       deletedStaysDeleted,
-      tombstonesArePurged(grace),
+      ...byOptionsOfServers({ grace }, (given) => [tombstonesArePurged(given.grace)]),
       replicasConverge,
       recovers({ within: seconds(5) }),
     ],

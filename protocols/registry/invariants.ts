@@ -29,6 +29,7 @@ import type { RegisteredInstance } from './instance.js'
 import type { NameNote } from './name-resolver.js'
 import { noted } from '../common/noted.js'
 import { checkList, conformance, guarantee } from '../common/kinds.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 /** Returns a memory for each incarnation of a node. Clocks and memory start again with each incarnation. */
 function saidInThisLife<T>(): (node: NodeView) => Map<string, T> {
@@ -334,7 +335,7 @@ export const selfPreservationEnds = conformance(
 export const registryInvariants: readonly Check[] = checkList([
   criticalInstancesLeaveInTime,
   silentAgentsLeaveInTime,
-  liveAgentsStayListed(),
+  ...byOptionsOfServers({ lease: 900 }, (given) => [liveAgentsStayListed(given)]),
   selfPreservationEnds,
   deregisteredStaysRemoved,
   leftInstancesStayAway,

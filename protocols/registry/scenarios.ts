@@ -29,6 +29,7 @@ import {
   staleNameServed,
 } from './index.js'
 import { ownScenario } from '../common/own-scenario.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 const instances = ['web-1', 'web-2', 'web-3'] as const
 
@@ -101,7 +102,7 @@ const build = ({ discovery: by, trouble, clients, operations, seconds: length, t
     duration: seconds(length),
     checks: [
       ...registryInvariants,
-      agentsRenewInTime(),
+      ...byOptionsOfServers({ lease: 900 }, (given) => [agentsRenewInTime(given)]),
       agentsListWins(seconds(5)),
       discoveriesReachTheCatalogue(seconds(5) + ttl),
       recovers({ within: seconds(5) }),

@@ -63,15 +63,17 @@ export const CALL_TIMEOUT = 60
  * @public
  */
 export class Gateway extends Service {
+  /** The policies, from the outermost one on. Checks read their limits here. */
+  readonly ownPolicies = {
+    retry: this.makeRetry(),
+    breaker: this.makeBreaker(),
+    rateLimiter: this.makeRateLimiter(),
+    bulkhead: this.makeBulkhead(),
+    hedging: this.makeHedging(),
+  }
   private readonly backend = remote<Backend>(this.env, 'n2', {
     timeout: this.callTimeout(),
-    through: compose(
-      this.makeRetry().policy,
-      this.makeBreaker().policy,
-      this.makeRateLimiter().policy,
-      this.makeBulkhead().policy,
-      this.makeHedging().policy,
-    ),
+    through: compose(...Object.values(this.ownPolicies).map(({ policy }) => policy)),
   })
 
   look(work: Work, context: Context) {

@@ -88,6 +88,10 @@ export function ofEachGroup(check: Check): Check {
   return {
     ...check,
     monitor: (run: RunView) => {
+      if (check.monitor(run).changed === undefined)
+        throw new TypeError(
+          `ofEachGroup passes on only \`changed\`, which ${check.name} does not have: it could never fail`,
+        )
       const monitors = new PerNode<Monitor>(() => check.monitor(run))
       return {
         changed: (node: NodeView<GroupMember>) => {

@@ -43,6 +43,7 @@ import type { StreamRecord } from './task.js'
 import { windowsFollowWatermarks } from './window-invariants.js'
 import { streamWindows, timedSource } from './windows.js'
 import { ownScenario } from '../common/own-scenario.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 /** Servers must come back, and must keep the data that they have flushed. */
 const faultModel: FaultModel = everyFaultBut(
@@ -222,10 +223,15 @@ export const streamLateData = ownScenario({
       duration: seconds(length),
       checks: [
         ...jobChecks,
-        punctualRecordsCount(eventTime),
-        watermarksFollowRecords(eventTime, IDLE),
-        windowsFollowWatermarks(inputs, eventTime.size),
-        windowsEnd(eventTime, seconds(5)),
+        ...byOptionsOfServers({ outOfOrderness: eventTime.outOfOrderness, idleTimeout: IDLE }, (source) => {
+          const given = { ...eventTime, ...source }
+          return [
+            punctualRecordsCount(given),
+            watermarksFollowRecords(given, source.idleTimeout),
+            windowsFollowWatermarks(inputs, given.size),
+            windowsEnd(given, seconds(5)),
+          ]
+        }),
       ],
       sometimes: [recordDropped(eventTime.size)],
     }

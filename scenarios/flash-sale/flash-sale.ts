@@ -16,6 +16,7 @@ import { paymentServer } from './payment-provider.js'
 import { stockServer } from './stock.js'
 import { fronts, frontServer } from './store-front.js'
 import { ownScenario } from '../../protocols/common/own-scenario.js'
+import { byOptionsOfServers } from '../../protocols/common/options-of-servers.js'
 
 /**
  * Drops the messages of the stock to the payment provider during the rush, and restarts the stock several times. The provider then
@@ -58,7 +59,7 @@ export const flashSale = ownScenario({
       oneOrderACart,
       limitPerCustomer,
       refusedOnlyForCause(pieces),
-      reservationsLast(hold),
+      ...byOptionsOfServers({ hold }, (given) => [reservationsLast(given.hold)]),
       confirmedWhenDone,
       customersToldTheTruth,
       recovers({ within: seconds(10) }),

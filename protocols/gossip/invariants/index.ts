@@ -9,6 +9,7 @@ import {
   rumoursAreToldOn,
 } from './broadcast.js'
 import { checkList } from '../../common/kinds.js'
+import { byOptionsOfServers } from '../../common/options-of-servers.js'
 
 export {
   addsWin,
@@ -26,7 +27,7 @@ export {
 
 /** The checks of gossip with any kind of update. @public */
 export const gossipInvariants: readonly Check[] = checkList([
-  rumoursAreToldOn(),
+  ...byOptionsOfServers({ interest: 2 }, ({ interest }) => [rumoursAreToldOn(interest)]),
   comparisonsComplete,
   eventualDelivery,
 ])

@@ -7,7 +7,7 @@ import {
   type SecuredRequest,
   type SigningRequest,
 } from '../certificates.js'
-import { conformance } from '../../common/kinds.js'
+import { conformance, guarantee } from '../../common/kinds.js'
 
 /** Describes a certificate that is no longer valid. Returns undefined for others. */
 const mistakeIn = (shown: Certificate | undefined, run: RunView): string | undefined =>
@@ -46,6 +46,20 @@ export const expiredCertificatesAreRefused: Check = {
     }
   },
 }
+
+/** Checks that the authority signs only for a valid proof, and only in the name of its caller. */
+export const certificatesNeedAProof: Check = guarantee(
+  ofReplies<SigningRequest, Certificate | null>(
+    'certificates-need-a-proof',
+    (run) =>
+      ({ server, caller, request: { proof }, answer }) => {
+        if (server !== 'authority' || answer === null) return undefined
+        const mistake = proof === 'token' ? undefined : mistakeIn(proof, run)
+        if (mistake) return `${server} accepted ${mistake} as a proof`
+        return answer.name !== caller && `${caller} got a certificate for ${answer.name}`
+      },
+  ),
+)
 
 /**
  * Checks that the authority signs only for a valid proof, for the caller, and for the usual life. The certificate of its issuer must last as long,

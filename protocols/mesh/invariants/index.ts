@@ -1,4 +1,8 @@
-export * from './certificates.js'
+export {
+  certificatesAreSignedRightly,
+  expiredCertificatesAreRefused,
+  outagesStayUnnoticed,
+} from './certificates.js'
 export * from './control-plane.js'
 export * from './proxies.js'
 export * from './releases.js'

@@ -1,12 +1,18 @@
 import type { Check } from 'seedbed'
-import { autoscalerTimes } from '../autoscaler.js'
+import { type Autoscaler, autoscalerTimes } from '../autoscaler.js'
 import { ofChanges } from '../invariants.js'
 import type { Autoscaling } from '../objects.js'
 import { inTime } from './troubles.js'
 import { conformance } from '../../common/kinds.js'
+import { byOptionsOfServers } from '../../common/options-of-servers.js'
 
-/** The relative difference from the target that changes nothing. */
-const TOLERANCE = 0.1
+/** Makes a rule with the tolerance of the running autoscaler, or else with that of Kubernetes. */
+const byTolerance = (make: (tolerance: number) => Check): Check =>
+  byOptionsOfServers(
+    { tolerance: 0.1 },
+    ({ tolerance }) => [conformance(make(tolerance))],
+    (manager: { controllers?: { autoscaler?: Autoscaler } }) => manager.controllers?.autoscaler,
+  )[0]
 
 /** Returns by how much the usage of each pod is above the target, as a share of the target. */
 const excessOf = ({ load, target }: Autoscaling, replicas: number): number =>
@@ -17,7 +23,7 @@ const excessOf = ({ load, target }: Autoscaling, replicas: number): number =>
  * to what all loads of the last five minutes allow.
  * @public
  */
-export const replicasFollowTheLoad: Check = conformance(
+export const replicasFollowTheLoad: Check = byTolerance((tolerance) =>
   ofChanges('replicas-follow-the-load', (run) => {
     const loads = new Map<string, { readonly load: number; readonly from: number; until: number }[]>()
     return ({ object }, before) => {
@@ -35,7 +41,7 @@ export const replicasFollowTheLoad: Check = conformance(
       if (old === replicas) return undefined
       const step = `${name} went from ${old} to ${replicas} replicas with a load of ${load} %`
       const ready = before.all('Pod').filter((pod) => pod.app === name && pod.ready && !pod.deleting).length
-      if (ready === old && Math.abs(excessOf(autoscale, old)) < TOLERANCE)
+      if (ready === old && Math.abs(excessOf(autoscale, old)) < tolerance)
         return `${step}, which was near its target`
       if (replicas > old) {
         const limit = Math.max(2 * old, hasBehavior ? old + 4 : 4)
@@ -48,7 +54,7 @@ export const replicasFollowTheLoad: Check = conformance(
       const high = history.find(
         (one) =>
           one.until - Math.max(one.from, now - autoscalerTimes.stabilization) > look &&
-          excessOf({ load: one.load, target }, replicas) > TOLERANCE,
+          excessOf({ load: one.load, target }, replicas) > tolerance,
       )
       return high && `${step}, although the load was ${high.load} % within the last five minutes`
     }
@@ -56,7 +62,7 @@ export const replicasFollowTheLoad: Check = conformance(
 )
 
 /** Checks that the autoscaler ends a usage that is too high at its next look, and one that is too low after five minutes. @public */
-export const replicasChangeInTime: Check = conformance(
+export const replicasChangeInTime: Check = byTolerance((tolerance) =>
   inTime('replicas-change-in-time', function* (objects) {
     const { sync, stabilization } = autoscalerTimes
     for (const { name, replicas, autoscale } of objects.all('Deployment')) {
@@ -64,8 +70,8 @@ export const replicasChangeInTime: Check = conformance(
       const { load, target } = autoscale
       const excess = excessOf(autoscale, replicas)
       const text = `${name} had ${replicas} replicas for a load of ${load} %`
-      if (excess > TOLERANCE) yield { text, within: 2 * sync }
-      if (excess < -TOLERANCE && Math.ceil(load / target) < replicas)
+      if (excess > tolerance) yield { text, within: 2 * sync }
+      if (excess < -tolerance && Math.ceil(load / target) < replicas)
         yield { text, within: stabilization + 2 * sync }
     }
   }),

@@ -12,6 +12,7 @@ import {
 import { replicasReduced } from '../sometimes.js'
 import { clusterChecks, command, controlPlane, machines } from './cluster.js'
 import { ownScenario } from '../../common/own-scenario.js'
+import { overloadAddsReplicas, replicasFitTheLoad } from '../guarantees.js'
 
 /** The wanted usage of a pod, in percent. */
 const TARGET = 50
@@ -72,6 +73,8 @@ export const orchestratorAutoscaling = ownScenario({
       enoughPodsAreAvailable,
       replicasFollowTheLoad,
       replicasChangeInTime,
+      overloadAddsReplicas,
+      replicasFitTheLoad(seconds(900)),
       removedPodsStop,
       ...clusterChecks,
       appsAreComplete(seconds(120)),

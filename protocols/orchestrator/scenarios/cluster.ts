@@ -15,6 +15,7 @@ import {
   probesDecideReadiness,
   writesKeepTheirConditions,
 } from '../index.js'
+import { podsGetAnOpenMachine, recreatedPodsDoNotOverlap } from '../guarantees.js'
 
 /** Calls at random times. The first pods start within 10 s. */
 export const calls = (operations: number): Workload => ({
@@ -39,6 +40,8 @@ export const clusterChecks: readonly Check[] = [
   oneActingLeader,
   podsFollowTheirDeployment,
   podsGetAFittingMachine,
+  recreatedPodsDoNotOverlap,
+  podsGetAnOpenMachine,
   probesDecideReadiness,
   partsReactInTime,
 ]

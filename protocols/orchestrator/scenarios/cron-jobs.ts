@@ -16,6 +16,7 @@ import {
 import { jobFailed } from '../sometimes.js'
 import { apiChecks, command } from './cluster.js'
 import { ownScenario } from '../../common/own-scenario.js'
+import { jobsStartOnce } from '../guarantees.js'
 
 /** The time between two jobs, ms. Kubernetes allows one minute or more. */
 const PERIOD = 5_000
@@ -90,6 +91,7 @@ export const orchestratorCronJobs = ownScenario({
     checks: [
       ...apiChecks,
       jobsFollowTheirSchedule,
+      jobsStartOnce,
       jobsBackOff,
       jobsRunInTime,
       ownedJobsAreKept,

@@ -18,6 +18,7 @@ import {
 import { messagesWorkload } from './messages-workload.js'
 import { logOffsets } from 'seedbed/check'
 import { ownScenario } from '../../common/own-scenario.js'
+import { byOptionsOfServers } from '../../common/options-of-servers.js'
 
 const BROKERS = 3
 
@@ -89,7 +90,7 @@ export const partitionedLogCompacted = ownScenario({
     checks: [
       ...partitionedLogInvariants,
       compactionKeepsNewest,
-      deleteMarkersStay(deleteRetention),
+      ...byOptionsOfServers({ deleteRetention }, (given) => [deleteMarkersStay(given.deleteRetention)]),
       tablesEqualLog({ within: seconds(5) }),
       recovers({ within: seconds(5) }),
     ],
@@ -148,7 +149,7 @@ export const partitionedLogRetention = ownScenario({
     checks: [
       ...partitionedLogInvariants,
       logStartCommitted,
-      messagesStayInTime({ retention, retained }),
+      ...byOptionsOfServers({ retention, retained }, (given) => [messagesStayInTime(given)]),
       skippedMessagesTold,
       logOffsets(),
       recovers({ within: seconds(5) }),

@@ -28,6 +28,7 @@ import { entriesCutOff } from '../sometimes.js'
 import { lateMessages } from '../../common/faults.js'
 import { messagesWorkload } from './messages-workload.js'
 import { ownScenario } from '../../common/own-scenario.js'
+import { byOptionsOfServers } from '../../common/options-of-servers.js'
 
 /** Partitions with a leader and replicas, under every fault that they should survive. @public */
 export const partitionedLog = ownScenario({
@@ -67,7 +68,7 @@ export const partitionedLog = ownScenario({
       ...partitionedLogInvariants,
       logOffsets(),
       recovers({ within: seconds(5) }),
-      enoughInSync({ minInSync }),
+      ...byOptionsOfServers({ minInSync }, (given) => [enoughInSync(given)]),
       everyoneInSync,
       pollsShowMessages,
       everyKindAnswered,

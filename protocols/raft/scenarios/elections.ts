@@ -30,6 +30,7 @@ import { everyKindAnswered, leaderStays, retriesAnswered } from 'seedbed/protoco
 import { electionStorm } from '../../common/faults.js'
 import { ofClients, operated } from '../../common/workloads.js'
 import { ownScenario } from '../../common/own-scenario.js'
+import { byOptionsOfServers } from '../../common/options-of-servers.js'
 
 /**
  * Raft without pre-vote, with election timeouts near the latency of the network: elections overlap, split and follow
@@ -54,7 +55,9 @@ export const raftElections = ownScenario({
     duration: seconds(length),
     checks: [
       ...raftInvariants,
-      votersWait({ timeout: hasty.electionTimeout[0] }),
+      ...byOptionsOfServers({ electionTimeout: hasty.electionTimeout }, ({ electionTimeout: [timeout] }) => [
+        votersWait({ timeout }),
+      ]),
       oneVoteATerm,
       requestsTakenUp,
       linearizable(kvModel()),

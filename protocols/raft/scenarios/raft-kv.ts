@@ -12,6 +12,7 @@ import { kv as kvModel } from 'seedbed/check'
 import { kv, raft, raftClient, raftInvariants, raftSometimes, requestsTakenUp, votersWait } from '../index.js'
 import { everyKindAnswered, retriesAnswered } from 'seedbed/protocols/replicated-log'
 import { ownScenario } from '../../common/own-scenario.js'
+import { byOptionsOfServers } from '../../common/options-of-servers.js'
 
 /**
  * A replicated key-value store on Raft. Its clients contend for a few keys, under every fault that Raft claims to
@@ -35,7 +36,9 @@ export const raftKv = ownScenario({
     duration: seconds(length),
     checks: [
       ...raftInvariants,
-      votersWait({ timeout: 150 }),
+      ...byOptionsOfServers({ electionTimeout: [150] }, ({ electionTimeout: [timeout] }) => [
+        votersWait({ timeout }),
+      ]),
       requestsTakenUp,
       linearizable(kvModel()),
       recovers({ within: seconds(15) }),

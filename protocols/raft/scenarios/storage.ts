@@ -25,6 +25,7 @@ import { electionStorm, together } from '../../common/faults.js'
 import { getsAnswered } from './reads.js'
 import { changingMembers } from './raft-membership.js'
 import { ownScenario } from '../../common/own-scenario.js'
+import { byOptionsOfServers } from '../../common/options-of-servers.js'
 
 /** Logs of a few entries, while leaders change: followers receive snapshots in chunks. @public */
 export const raftSnapshots = ownScenario({
@@ -78,7 +79,9 @@ export const raftSessions = ownScenario({
     checks: [
       ...raftInvariants,
       replicasAgree,
-      sessionsLast({ timeout: expiring.sessionTimeout }),
+      ...byOptionsOfServers({ sessionTimeout: expiring.sessionTimeout }, (given) => [
+        sessionsLast({ timeout: given.sessionTimeout }),
+      ]),
       linearizable(kvModel()),
       recovers({ within: seconds(30) }),
       everyKindAnswered,

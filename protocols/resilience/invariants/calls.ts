@@ -38,8 +38,13 @@ type Rule<Memory> = (
   memory: Memory,
 ) => string | readonly [message: string, work: Work] | undefined
 
-/** The checks that hold whatever policies the gateway has. The others are conformance rules. */
-const GUARANTEES: ReadonlySet<string> = new Set(['requests-end-in-time', 'answers-are-the-backends'])
+/** The checks that hold however the policies keep their limits. The others are conformance rules. */
+const GUARANTEES: ReadonlySet<string> = new Set([
+  'calls-within-bulkhead',
+  'calls-within-rate',
+  'requests-end-in-time',
+  'answers-are-the-backends',
+])
 
 const ms = (time: number): string => `${time.toFixed(0)} ms`
 

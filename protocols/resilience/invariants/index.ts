@@ -37,6 +37,7 @@ import type { BreakerNote } from 'seedbed/protocols/circuit-breaker'
 import type { HedgingNote } from 'seedbed/protocols/hedging'
 import type { RetryNote } from 'seedbed/protocols/retry'
 import { checkList } from '../../common/kinds.js'
+import { byOptionsOfServers } from '../../common/options-of-servers.js'
 
 /** Options of `goodputRecovers`. Times in ms. @public */
 export interface GoodputOptions {
@@ -110,38 +111,80 @@ export {
   timesOutWhenDue,
 } from './notes.js'
 
-/** The checks of the gateway's policies. @public */
-export const resilienceInvariants: readonly Check[] = checkList([
-  boundedProbes(breakerOptions),
-  openRejects(breakerOptions),
+/** The limits of the policies of `Gateway`. */
+const usual = {
+  breaker: breakerOptions,
+  retry: retryLimits,
+  rate: rateLimits,
+  bulkhead: bulkheadLimits,
+  hedging: hedgingLimits,
+}
+
+/** The fields in which policies keep their limits. Other classes may lack them. */
+type ShownPolicies = Readonly<Record<'breaker' | 'rateLimiter' | 'hedging', { options?: object }>> & {
+  readonly retry: { options?: { budget?: { ratio?: number; reserve?: number } } }
+  readonly bulkhead: { limit?: { limits: { concurrency?: number; queue?: number } } }
+}
+
+/** Returns the limits with which a gateway has created its policies. A gateway without a retry budget must keep the usual one. */
+function limitsOf({ ownPolicies }: { ownPolicies?: ShownPolicies }): object | undefined {
+  if (ownPolicies === undefined) return undefined
+  const { retry, breaker, rateLimiter, bulkhead, hedging } = ownPolicies
+  const { ratio = usual.retry.ratio, reserve = usual.retry.reserve } = retry.options?.budget ?? {}
+  const { concurrency = Infinity, queue = Infinity } = bulkhead.limit?.limits ?? usual.bulkhead
+  return {
+    breaker: breaker.options,
+    retry: { ...usual.retry, ratio, reserve },
+    rate: rateLimiter.options,
+    bulkhead: { concurrency, queue },
+    hedging: hedging.options,
+  }
+}
+
+const checksOf = ({ breaker, retry, rate, bulkhead, hedging }: typeof usual): readonly Check[] => [
+  boundedProbes(breaker),
+  openRejects(breaker),
   lateAnswersChangeNothing,
-  opensByItsRate(breakerOptions),
-  closesByItsProbes(breakerOptions),
-  rejectsOnlyForCause(breakerOptions),
-  boundedAmplification(retryLimits),
-  boundedAttempts(retryLimits),
+  opensByItsRate(usual.breaker),
+  closesByItsProbes(breaker),
+  rejectsOnlyForCause(breaker),
+  boundedAmplification(retry),
+  boundedAttempts(retry),
   onlyTransientRetried,
   noAttemptAfterDeadline,
   timesOutWhenDue({ timeout: CALL_TIMEOUT }),
-  boundedConcurrency(bulkheadLimits),
-  bulkheadRejectsWhenFull(bulkheadLimits),
-  boundedRate(rateLimits),
-  limitedOnlyAboveRate(rateLimits),
-  hedgesWhenDue(hedgingLimits),
+  boundedConcurrency(bulkhead),
+  bulkheadRejectsWhenFull(bulkhead),
+  boundedRate(rate),
+  limitedOnlyAboveRate(rate),
+  hedgesWhenDue(hedging),
   losersAreCancelled,
   failuresWaitForCopies,
   onlyCallersCancel,
   ...callsKeepLimits({
     timeout: CALL_TIMEOUT,
-    retry: retryLimits,
-    breaker: { ...breakerOptions, size: 10 },
-    rate: rateLimits,
-    bulkhead: bulkheadLimits,
-    hedging: hedgingLimits,
+    retry,
+    breaker: { ...breaker, size: 10 },
+    rate,
+    bulkhead,
+    hedging,
   }),
-])
+]
 
-const breaker = (name: string, is: (note: BreakerNote) => boolean): Sometimes =>
+const usualChecks = checksOf(usual)
+
+/**
+ * The checks of the gateway's policies. The guarantees take their limits from these policies. The conformance rules require the usual limits,
+ * because a wrong limit is a mistake that they must find.
+ * @public
+ */
+export const resilienceInvariants: readonly Check[] = checkList(
+  byOptionsOfServers(usual, (limits) => (limits === usual ? usualChecks : checksOf(limits)), limitsOf).map(
+    (check, i) => (check.kind === 'guarantee' ? check : usualChecks[i]),
+  ),
+)
+
+const ofBreaker = (name: string, is: (note: BreakerNote) => boolean): Sometimes =>
   sometimes(name, () => ({
     kinds: ['circuit-breaker'],
     noted: (_node, _kind, note) => is(note as BreakerNote),
@@ -149,13 +192,13 @@ const breaker = (name: string, is: (note: BreakerNote) => boolean): Sometimes =>
 
 /** States that a campaign must reach. Without them, the policies have not been needed. @public */
 export const resilienceSometimes: readonly Sometimes[] = [
-  breaker('a breaker that opens', ({ event, state }) => event === 'failure' && state === 'open'),
-  breaker('a call rejected by a breaker', ({ event }) => event === 'reject'),
-  breaker(
+  ofBreaker('a breaker that opens', ({ event, state }) => event === 'failure' && state === 'open'),
+  ofBreaker('a call rejected by a breaker', ({ event }) => event === 'reject'),
+  ofBreaker(
     'a probe that closes a breaker',
     ({ event, state, of, era }) => event === 'success' && state === 'closed' && of !== era,
   ),
-  breaker('a call cancelled on its way', ({ code }) => code === 'cancelled'),
+  ofBreaker('a call cancelled on its way', ({ code }) => code === 'cancelled'),
   sometimes('a retry', () => ({
     kinds: ['retry'],
     noted: (_node, _kind, note) => (note as RetryNote).attempt > 1,

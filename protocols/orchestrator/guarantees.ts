@@ -1,0 +1,93 @@
+import type { Check, NodeId } from 'seedbed'
+import { guarantee } from '../common/kinds.js'
+import { nameOf, ofChanges, settles } from './invariants.js'
+import type { ObjectMap } from './objects.js'
+import { inTime } from './rules/troubles.js'
+
+// What users need of every scheduler, controller and autoscaler. The checks in `rules/` add how ours achieve it.
+
+/** Checks that a pod gets one machine, which was ready and not cordoned at some time while the pod waited. */
+export const podsGetAnOpenMachine: Check = guarantee(
+  ofChanges('pods-get-an-open-machine', () => {
+    /** By pod without a machine: the machines that were open. A scheduler may decide by an old cache. */
+    const open = new Map<string, Set<NodeId>>()
+    return ({ object }, before) => {
+      if (object.kind !== 'Pod' && object.kind !== 'Node') return undefined
+      for (const { uid, node } of before.all('Pod')) {
+        if (node !== undefined) continue
+        const machines = open.get(uid) ?? new Set()
+        open.set(uid, machines)
+        for (const { name, ready, cordoned } of before.all('Node')) if (ready && !cordoned) machines.add(name)
+      }
+      if (object.kind !== 'Pod') return undefined
+      const { name, uid, node } = object
+      const old = before.get('Pod', name)
+      if (old === undefined || old.node === node) return undefined
+      if (old.node !== undefined) return `${name} was moved from ${old.node} to ${node}`
+      return !open.get(uid)?.has(node!) && `${name} was assigned to ${node}, which was cordoned or not ready`
+    }
+  }),
+)
+
+/** Checks that a deployment with `recreate` never has pods of two revisions. */
+export const recreatedPodsDoNotOverlap: Check = guarantee(
+  ofChanges('recreated-pods-do-not-overlap', () => ({ object }, before) => {
+    if (object.kind !== 'Pod' || before.find(object) || !before.get('Deployment', object.app)?.recreate)
+      return undefined
+    const other = before
+      .all('Pod')
+      .find(({ app, revision }) => app === object.app && revision !== object.revision)
+    return other && `${object.name} was created before ${other.name} had ended`
+  }),
+)
+
+/** Checks that a cron job starts at most one job for each of its times, and none before that time. */
+export const jobsStartOnce: Check = guarantee(
+  ofChanges('jobs-start-once', (run) => ({ object }, before) => {
+    if (object.kind !== 'Job' || before.find(object)) return undefined
+    const { time, owner } = object
+    if (time > run.now()) return `${nameOf(object)} was created before its time, ${time} ms`
+    return (
+      before.all('Job').some((job) => job.owner.uid === owner.uid && job.time === time) &&
+      `${nameOf(object)} is the second job for the time ${time} ms`
+    )
+  }),
+)
+
+/** Pods are overloaded if their usage is this many times the target. */
+const OVERLOAD = 1.5
+
+/** Returns the deployments with an autoscaler, and the replicas that their load needs. */
+const scaledIn = (objects: ObjectMap) =>
+  objects
+    .all('Deployment')
+    .flatMap(({ name, replicas, autoscale }) =>
+      autoscale ? [{ name, replicas, needed: autoscale.load / autoscale.target }] : [],
+    )
+
+/** Checks that an overloaded deployment gets more replicas within a minute while nothing disturbs the cluster. One more is enough each time. */
+export const overloadAddsReplicas: Check = guarantee(
+  inTime('overload-adds-replicas', function* (objects) {
+    for (const { name, replicas, needed } of scaledIn(objects))
+      if (needed > OVERLOAD * replicas)
+        yield { text: `${name} was overloaded with ${replicas} replicas`, within: 60_000 }
+  }),
+)
+
+/**
+ * Checks that in the end no deployment is overloaded, or has more than twice the replicas that it needs and one to spare.
+ *
+ * @param within - the longest time after the faults, ms. Autoscalers wait for several minutes before they remove replicas
+ */
+export const replicasFitTheLoad = (within: number): Check =>
+  guarantee(
+    settles('replicas-fit-the-load', within, (objects) => {
+      const wrong = scaledIn(objects).find(
+        ({ replicas, needed }) => needed > OVERLOAD * replicas || replicas > 2 * Math.ceil(needed) + 1,
+      )
+      return (
+        wrong &&
+        `${wrong.name} had ${wrong.replicas} replicas for a load that needs ${Math.ceil(wrong.needed)}`
+      )
+    }),
+  )
