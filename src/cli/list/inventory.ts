@@ -14,6 +14,8 @@ export interface ListedScenario {
   /** The allowed values of parameters that accept only certain values. */
   readonly choices: NonNullable<Scenario['choices']>
   readonly checks: readonly string[]
+  /** The checks that judge only our own classes, unless a variant asks for them. */
+  readonly conformanceRules: readonly string[]
   readonly sometimes: readonly string[]
   /** Properties that your own servers must share with those of the scenario. */
   readonly reliesOn: readonly string[]
@@ -58,6 +60,7 @@ export function inventory(names: readonly string[]): Inventory {
         parameters,
         choices,
         checks: named(checks),
+        conformanceRules: named(checks.filter(({ kind }) => kind === 'conformance')),
         sometimes: named(sometimes),
         reliesOn: [...messages.map((type) => `messages of type ${type}`), ...also],
       }
@@ -105,10 +108,20 @@ const WIDTH = 80
 
 /** Prints all details of the selected items. */
 export function printDetails({ scenarios, models, families }: Inventory): void {
-  for (const { scenario, summary, parameters, choices, checks, sometimes, reliesOn } of scenarios)
+  for (const {
+    scenario,
+    summary,
+    parameters,
+    choices,
+    checks,
+    conformanceRules,
+    sometimes,
+    reliesOn,
+  } of scenarios)
     printOne(scenario, summary, parameters, {
       choices: Object.entries(choices).map(([name, values]) => `${name}=${values.join('|')}`),
-      checks,
+      checks: checks.filter((name) => !conformanceRules.includes(name)),
+      rules: conformanceRules,
       reaches: sometimes,
       'relies on': reliesOn,
     })

@@ -1,8 +1,8 @@
-import type { Mutant, Scenario } from 'seedbed'
+import type { Check, Mutant, Scenario } from 'seedbed'
 import { InputError, shown, unknownWord } from '../../input/index.js'
 import { loadModule } from './module.js'
 import { parseReference, type Reference } from './reference.js'
-import { scenarioIn, settings } from './scenario.js'
+import { loadScenario, scenarioIn, settings } from './scenario.js'
 
 /**
  * Finds a mutant in the package or among the exports of the scenario's file.
@@ -74,10 +74,21 @@ export async function loadMutants(named: string | undefined): Promise<readonly T
 /** The checks that every scenario has. */
 const everywhere = ['no-uncaught-errors', 'determinism']
 
+/** Returns the checks that can catch a mutant. A mutant that names a skipped conformance rule turns it on. */
+function checksOf(scenario: Scenario): readonly Check[] {
+  const { checks, skippedRules = [] } = scenario.options(settings(scenario, {}))
+  return [...checks, ...skippedRules]
+}
+
+/** Returns the kind of the check that must catch a mutant. */
+export async function kindOfCatcher({ mutant, reference }: Target): Promise<NonNullable<Check['kind']>> {
+  const checks = checksOf(await loadScenario(reference, 'scenario'))
+  return checks.find(({ name }) => name === mutant.caughtBy)?.kind ?? 'guarantee'
+}
+
 /** Checks that `caughtBy` is a check of the scenario. With a misspelt name, no seed could catch the mutant. */
 function checkCatcher({ name, caughtBy }: Mutant, scenario: Scenario): void {
-  const { checks } = scenario.options(settings(scenario, {}))
-  const names = [...checks.map((check) => check.name), ...everywhere]
+  const names = [...checksOf(scenario).map((check) => check.name), ...everywhere]
   if (!names.includes(caughtBy))
     throw unknownWord(`${name}.caughtBy`, caughtBy, names, `a check of the scenario "${scenario.name}"`)
 }

@@ -1,10 +1,10 @@
-import type { Mutant } from 'seedbed'
+import type { Check, Mutant } from 'seedbed'
 import { type Failure, type PlanSize, type Signal, strategyNamed } from 'seedbed/search'
 import type { LocalCrew, HuntOutcome } from '../threads/tasks.js'
 import { colour, print, printJson } from '../output/print.js'
 import { count, table } from '../output/table.js'
 import { keepFailure, keepShrunk } from '../files/failure-files.js'
-import { loadMutants, type Target } from '../load/mutant.js'
+import { kindOfCatcher, loadMutants, type Target } from '../load/mutant.js'
 import { loadScenario } from '../load/scenario.js'
 import type { LimitedShrunk } from '../shrink/shrink-within.js'
 import { availableParallelism } from 'node:os'
@@ -18,6 +18,8 @@ import { gather } from '../threads/pool.js'
 /** A mutant, the results of its campaigns, and the stored failure of the first one that caught it. */
 export interface Hunted extends KeptHunt {
   readonly mutant: Mutant
+  /** The kind of the check that must catch it. */
+  readonly kind: NonNullable<Check['kind']>
   readonly outcomes: readonly HuntOutcome[]
 }
 
@@ -46,7 +48,7 @@ export function othersFirst(outcomes: readonly HuntOutcome[]): Record<string, nu
 
 /** Prints the results as a table, and how many mutants were caught. */
 export function printHunts(hunted: readonly Hunted[], asked: number, runs: number, campaigns: number): void {
-  const rows = hunted.map(({ mutant, outcomes, shrunk }) => {
+  const rows = hunted.map(({ mutant, kind, outcomes, shrunk }) => {
     const { name, caughtBy } = mutant
     const { difficulty = '-' } = mutant as Partial<Mutant>
     const caught = outcomes.filter(({ seed }) => seed !== undefined)
@@ -59,9 +61,9 @@ export function printHunts(hunted: readonly Hunted[], asked: number, runs: numbe
     const paint = caught.length === outcomes.length ? colour.green : colour.red
     const plan = caught[0]?.planEvents ?? '-'
     const small = shrunk === undefined ? '-' : eventsOf(shrunk.after)
-    return [name, difficulty, caughtBy, paint(by), medianRuns(outcomes) ?? '-', plan, small]
+    return [name, difficulty, caughtBy, kind, paint(by), medianRuns(outcomes) ?? '-', plan, small]
   })
-  print(table(['mutant', 'level', 'expected', 'caught by', 'runs', 'plan', 'shrunk'], rows))
+  print(table(['mutant', 'level', 'expected', 'kind', 'caught by', 'runs', 'plan', 'shrunk'], rows))
   for (const { mutant, outcomes } of hunted) {
     const others = Object.entries(othersFirst(outcomes))
     if (outcomes.every(({ seed }) => seed !== undefined) || others.length === 0) continue
@@ -69,11 +71,13 @@ export function printHunts(hunted: readonly Hunted[], asked: number, runs: numbe
       `\n  ${mutant.name} was caught otherwise: ${others.map(([check, times]) => `${check} (${times} runs)`).join(', ')}`,
     )
   }
-  const good = hunted.filter(({ outcomes }) => outcomes.every(({ seed }) => seed !== undefined)).length
+  const good = hunted.filter(wasCaught)
+  const byRules = good.filter(({ kind }) => kind === 'conformance').length
   const how = campaigns === 1 ? '' : `, median of ${campaigns} campaigns`
   print(
-    `\n${colour.bold(`${good} of ${hunted.length} mutants`)} caught by the expected check within ${count(runs)} runs${how}`,
+    `\n${colour.bold(`${good.length} of ${hunted.length} mutants`)} caught by the expected check within ${count(runs)} runs${how}`,
   )
+  print(`${good.length - byRules} by guarantees, ${byRules} by conformance rules`)
   if (hunted.length < asked) print(`interrupted: ${asked - hunted.length} more were not judged`)
 }
 
@@ -156,7 +160,8 @@ export async function huntMutants(file: string | undefined, options: MutantsArgu
       const keeping = { shrink, signal: interrupt, ...(out !== undefined && { out }) }
       const kept =
         seed === undefined ? {} : await keepHunt(crew, { mutant, reference, strategy, seed }, keeping)
-      const one: Hunted = { mutant, outcomes: complete, ...kept }
+      const kind = await kindOfCatcher({ mutant, reference })
+      const one: Hunted = { mutant, kind, outcomes: complete, ...kept }
       hunted.push(one)
       if (!json) return
       progress.clear()
@@ -221,7 +226,7 @@ function wasCaught({ outcomes }: Hunted): boolean {
 }
 
 function asJson(hunted: Hunted): object {
-  const { mutant, outcomes, file, shrunk } = hunted
+  const { mutant, kind, outcomes, file, shrunk } = hunted
   const first = outcomes.find(({ seed }) => seed !== undefined)
   return {
     mutant: mutant.name,
@@ -229,6 +234,7 @@ function asJson(hunted: Hunted): object {
     difficulty: (mutant as Partial<Mutant>).difficulty ?? null,
     scenario: mutant.scenario,
     expected: mutant.caughtBy,
+    kind,
     caughtBy: wasCaught(hunted) ? mutant.caughtBy : null,
     medianRuns: medianRuns(outcomes),
     runs: outcomes.map(({ seed, runs }) => (seed === undefined ? null : runs)),
