@@ -15,6 +15,28 @@ export function transferred(bytes: string): string | undefined {
   )
 }
 
+/** Returns the text of an error page without its head and its tags. Other text is returned unchanged. */
+export function withoutMarkup(text: string): string {
+  const begin = text.search(/<!doctype html|<html[\s>]/i)
+  if (begin === -1) return text
+  const page = text.slice(begin, begin + LONGEST_PAGE)
+  const body = page.slice(Math.max(0, page.search(/<body[\s>]/i)))
+  const words = body
+    .replace(/<(script|style)\b[^]*?<\/\1>|<[^<>]*>/gi, ' ')
+    .replace(/&(nbsp|lt|gt|quot|amp|#39);/g, (_, name: string) => ENTITIES[name])
+  return `${text.slice(0, begin)}${words.replace(/\s+/g, ' ').trim()}`
+}
+
+const LONGEST_PAGE = 20_000
+const ENTITIES: Readonly<Record<string, string>> = {
+  nbsp: ' ',
+  lt: '<',
+  gt: '>',
+  quot: '"',
+  amp: '&',
+  '#39': "'",
+}
+
 /** Joins the chunks of a body. Each chunk follows its length. */
 function withoutLengths(body: string): string {
   const [, length, rest] = /^([0-9a-f]+)[^\r]*\r\n([^]*)$/i.exec(body) ?? []

@@ -1,5 +1,6 @@
 import { EventKind, NONE } from '../kernel/observer.js'
 import { toMillis, type Micros } from '../kernel/time.js'
+import { isContinuation, patternOf, severityOf } from './log-level.js'
 import { isArrival, Trace, type Gap, type TraceEvent } from './trace.js'
 
 interface Row {
@@ -32,11 +33,40 @@ const rare = new Set<number>([
   EventKind.pause,
   EventKind.resume,
   EventKind.fault,
+  EventKind.operate,
 ])
 
+/** The number of different errors that are kept for each node, and the number of its other log lines. */
+const LAST_LINES = 8
+
+/** The last log lines of one node among the omitted events. */
+class LastLines {
+  /** The last line of each error, by its pattern. The latest error is the last entry. */
+  private readonly errors = new Map<string, Row>()
+  private readonly others: Row[] = []
+
+  get rows(): Row[] {
+    return [...this.errors.values(), ...this.others]
+  }
+
+  add(row: Row): void {
+    const { errors, others } = this
+    const line = typeof row.payload === 'string' ? row.payload : (row.payload as { text: string }).text
+    if (isContinuation(line)) return
+    if (severityOf(line) === undefined) {
+      if (others.push(row) > LAST_LINES) others.shift()
+      return
+    }
+    const pattern = patternOf(line)
+    errors.delete(pattern)
+    errors.set(pattern, row)
+    if (errors.size > LAST_LINES) errors.delete(errors.keys().next().value!)
+  }
+}
+
 /**
- * Keeps the events nearest to given moments, and every fault, start, crash and pause. The memory does not depend on the length of the run.
- * Positions refer to the excerpt. If the cause of an event was omitted, the event has no cause.
+ * Keeps the events nearest to given moments, every fault, start, crash and pause, and the last errors and log lines of each node. The
+ * memory does not depend on the length of the run. Positions refer to the excerpt. If the cause of an event was omitted, the event has no cause.
  * @public
  */
 export class Excerpt extends Trace {
@@ -54,6 +84,7 @@ export class Excerpt extends Trace {
   private readonly ordinals = new Int32Array(REMEMBERED)
   /** Whether the next omitted event belongs to the last gap. */
   private within = false
+  private readonly lastLines = new Map<number, LastLines>()
 
   /** Returns the part of a trace that is nearest to these moments. An excerpt is returned unchanged. */
   static of(trace: Trace, moments: readonly number[]): Trace {
@@ -131,6 +162,18 @@ export class Excerpt extends Trace {
   /** Handles the end of a run that ended before the remaining moments. */
   private settle(): void {
     if (this.recent.length > 0) this.pass()
+    if (this.lastLines.size > 0) this.keepLastLines()
+  }
+
+  private keepLastLines(): void {
+    const rows = [...this.lastLines.values()].flatMap((lines) => lines.rows)
+    this.lastLines.clear()
+    this.kept = [...this.kept, ...rows].sort((a, b) => a.place - b.place)
+    for (const { time } of rows) {
+      const at = toMillis(time)
+      const i = this.left.findIndex(({ to, lines }) => at <= to && lines > 0)
+      if (i >= 0) this.left[i] = { ...this.left[i], lines: this.left[i].lines - 1 }
+    }
   }
 
   private keep(rows: readonly Row[]): void {
@@ -146,7 +189,12 @@ export class Excerpt extends Trace {
     }
   }
 
-  private miss({ kind, time }: Row): void {
+  private miss(row: Row): void {
+    const { kind, time, node } = row
+    if (kind === EventKind.log) {
+      if (!this.lastLines.has(node)) this.lastLines.set(node, new LastLines())
+      this.lastLines.get(node)!.add(row)
+    }
     const at = toMillis(time)
     const last = this.within ? this.left.pop()! : { from: at, messages: 0, lines: 0 }
     this.within = true

@@ -5,6 +5,7 @@ import { sameData } from './same-data.js'
 const CHUNK_SHIFT = 14
 const CHUNK = 1 << CHUNK_SHIFT
 const CHUNK_MASK = CHUNK - 1
+const LONGEST_TRAIL = 10_000_000
 
 /** Stores rows of seven numbers and a reference. It grows by chunks, so it never copies data. `bench/ping-pong.ts` measures its speed. */
 class Columns {
@@ -104,10 +105,11 @@ class Trail {
     return at
   }
 
-  /** Returns two hexadecimal digits for each event. */
+  /** Returns two hexadecimal digits for each of the first ten million events, so that a failure file stays within its limit. */
   toString(): string {
     let text = ''
-    for (let i = 0; i < this.length; i++) text += this.bytes[i].toString(16).padStart(2, '0')
+    for (let i = 0; i < Math.min(this.length, LONGEST_TRAIL); i++)
+      text += this.bytes[i].toString(16).padStart(2, '0')
     return text
   }
 }

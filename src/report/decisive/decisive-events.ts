@@ -1,9 +1,17 @@
-import type { Trace, TraceEvent } from '../../trace/index.js'
 import type { Violation } from '../../check/index.js'
 import type { Operation } from '../../history/index.js'
+import type { Trace, TraceEvent } from '../../trace/index.js'
 import { stallOf } from '../html/stall.js'
 import { namedOperations, nodeOf } from '../html/story-events.js'
 import type { Wire } from '../wire/wire.js'
+import { endings } from './endings.js'
+import { type ErrorLines, errorLines } from './error-lines.js'
+import { isOmission, lastEvents } from './last-events.js'
+import { LogEntries } from './log-entries.js'
+import { Origins } from './origins.js'
+import { faultsIn, planFaults, type PlannedMessages } from './plan-faults.js'
+import { type Candidate, type Decisive, KINDS, lastMention, scored } from './scored.js'
+import { type Room, select } from './select.js'
 import {
   Contents,
   nodesIn,
@@ -14,148 +22,131 @@ import {
   timesIn,
   topicOf,
 } from './subjects.js'
-import { Origins } from './origins.js'
-import { saidBeforeCrash } from './said-again.js'
-import { type Candidate, type Decisive, KINDS, scored } from './scored.js'
 
-/** The number of events to select. */
-export interface Room {
-  readonly usual: number
-  /** The largest number, if many events are always selected. */
-  readonly most: number
+/** The parts of a run's result that are needed in addition to its trace. */
+interface Run {
+  readonly history: readonly Operation[]
+  readonly plan?: PlannedMessages
 }
 
-/** The smallest number of other events, in addition to those that are always selected. */
-const OTHERS = 10
-
-/** The factor for the score of the next event with the same name, at the same node and at another one. */
-const REPEATED = 0.72
-
-const ELSEWHERE = 0.9
-
-/** The factor for an event that differs from a selected one only in numbers. */
-const SAME = 0.6
-
-/** The factor for a copy at another node, such as that of a replicated record. Another change of the same key is more informative. */
-const COPY = 0.8
-
-/** The factor for an event of the same turn as a selected one, such as the message that led to a write. */
-const SAME_TURN = 0.85
-
-/** The number of events that get a higher score for each node that the violation names. */
-const OF_NODE = 2
-
-const MISSING = 2
-
-const TURNS = new Set<TraceEvent['kind']>(['deliver', 'timeout', 'invoke', 'start'])
-
-const turnOf = ({ event: { id, kind, cause } }: Candidate): string => `turn ${TURNS.has(kind) ? id : cause}`
-
-/** The lowest score of a selected event, even if there is space. The limit is lower for the first few events. */
-const LEAST = 2.6
-
-const FEW_LINES = 8
-
-const LEAST_OF_FEW = 1.5
-
 /**
- * Returns a function that recognizes internal events of databases: the notes about statements, their timers and their records of commits. Messages tell the
- * same.
+ * Returns a function that recognizes internal events of databases and brokers: the notes about statements, their timers and their records of
+ * commits and queues. Messages tell the same. The timers of a client's `fetch` are internal too.
  */
-function internalEvents(trace: Trace): (event: TraceEvent) => boolean {
-  const isStatement = ({ kind, payload }: TraceEvent): boolean =>
-    kind === 'note' && /^postgres\/(statement|waits)$/.test((payload as { readonly kind: string }).kind)
-  const databases = new Set<string | undefined>()
-  for (const event of trace) if (isStatement(event)) databases.add(event.node)
-  return (event) =>
-    databases.has(event.node) && (event.kind === 'timeout' || event.kind === 'write' || isStatement(event))
+function internalEvents(trace: Trace, clients: ReadonlySet<string>): (event: TraceEvent) => boolean {
+  const kindOf = ({ kind, payload }: TraceEvent): string =>
+    kind === 'note' ? (payload as { readonly kind: string }).kind : ''
+  const isStatement = (event: TraceEvent): boolean => /^postgres\/(statement|waits)$/.test(kindOf(event))
+  const servers = new Set<string | undefined>()
+  for (const event of trace)
+    if (isStatement(event) || kindOf(event).startsWith('seedbed/rabbitmq-')) servers.add(event.node)
+  return (event) => {
+    const { kind, node = '', payload } = event
+    if (servers.has(node)) return kind === 'timeout' || kind === 'write' || isStatement(event)
+    return kind === 'timeout' && clients.has(node) && /^of \d/.test(String(payload))
+  }
 }
 
-/** The largest number of events to consider, by score. */
-const MOST_CONSIDERED = 600
+/** The number of named operations' events that take precedence over errors, if the list is too short for both. */
+const FIRST_OUTCOMES = 4
+/** The number of last events that are shown if nothing else explains a violation. */
+const LAST_RESORT = 8
 
 /**
- * Selects events by their scores, in the order of time. The score of an event is lower if similar events are already selected, and higher
- * if its node has none.
- */
-function select(
-  candidates: readonly Candidate[],
-  nodes: ReadonlySet<string>,
-  { usual, most }: Room,
-): readonly Decisive[] {
-  const must = candidates.filter((one) => one.must).slice(-most)
-  const room = Math.min(most, Math.max(usual, must.length + OTHERS))
-  const chosen: Candidate[] = []
-  const counts = new Map<string, number>()
-  const countOf = (name: string): number => counts.get(name) ?? 0
-  const choose = (one: Candidate): void => {
-    chosen.push(one)
-    const { node = '' } = one.event
-    for (const name of [one.name, `${one.name} ${node}`, `${one.text} ${node}`, one.text, node, turnOf(one)])
-      counts.set(name, countOf(name) + 1)
-  }
-  const gain = (one: Candidate): number => {
-    const { name, text, score, isNamed, event } = one
-    const { node = '' } = event
-    const here = countOf(`${name} ${node}`)
-    const missing = nodes.has(node) && countOf(node) < OF_NODE ? MISSING : 0
-    const same = countOf(`${text} ${node}`)
-    const repeated = REPEATED ** here * ELSEWHERE ** (countOf(name) - here) * SAME ** same
-    const copies = COPY ** (countOf(text) - same)
-    const turn = SAME_TURN ** countOf(turnOf(one))
-    return score * turn * copies * (isNamed ? repeated ** 0.25 : repeated) + missing
-  }
-  must.forEach(choose)
-  const rest = candidates
-    .filter((one) => !one.must)
-    .sort((a, b) => b.score - a.score || b.event.id - a.event.id)
-    .slice(0, MOST_CONSIDERED)
-  // If the run has fewer events than the list can contain, all of them are shown.
-  const isShort = candidates.length <= usual
-  while (chosen.length < room && rest.length > 0) {
-    const gains = rest.map(gain)
-    const best = gains.indexOf(Math.max(...gains))
-    const least = chosen.length < FEW_LINES ? LEAST_OF_FEW : LEAST
-    if (isShort ? gains[best] <= 0 : gains[best] < least) break
-    choose(rest.splice(best, 1)[0])
-  }
-  return [...chosen, ...saidBeforeCrash(chosen, candidates)].sort((a, b) => a.event.id - b.event.id)
-}
-
-/**
- * Chooses the events that explain a violation, in the order of time: the outcomes of the operations that it names, events that mention the
- * same keys, values and files, the last events of the nodes that it names, and the causes of these events.
+ * Chooses the events that explain a violation, in the order of time. It always selects the faults of the plan, the outcomes of the operations
+ * that the violation names, the last errors of each node, the ends of processes, and the last events of a node that has failed to act. It adds
+ * events that mention the same keys, values and files, and the causes of these events.
  */
 export function decisiveEvents(
   trace: Trace,
-  history: readonly Operation[],
+  { history, plan = {} }: Run,
   violation: Violation,
   wire: Wire,
   room: Room,
 ): readonly Decisive[] {
-  const known = new Set(trace.nodeIds())
   const operations = operationsOf(history, violation)
   const subjects = subjectsAbout(trace, history, violation)
-  const until = untilOf(violation, judged(history, violation))
+  const until = untilOf(trace, violation, judged(history, violation))
   const origins = new Origins(trace, wire, violation)
-  const isInternal = internalEvents(trace)
+  const logs = new LogEntries(trace)
+  const contents = new Contents(trace, wire, logs)
+  const clients = new Set(history.map(({ process }) => nodeOf(process)))
+  const isInternal = internalEvents(trace, clients)
   const said = saidOf(
     trace,
-    new Contents(trace, wire),
+    contents,
     subjects,
     (event) =>
       !origins.isLater(event) && event.at <= until && KINDS[event.kind] !== undefined && !isInternal(event),
   )
   origins.name(operations, said)
-  const nodes = nodesIn(violation, known)
+  const nodes = nodesIn(violation, new Set(trace.nodeIds()))
+  const moment = violation.at ?? stallOf(violation)?.from
   const candidates = scored(said, origins, {
     nodes,
     node: violation.node,
     topic: topicOf(violation, said),
     times: timesIn(violation, operations),
-    moment: violation.at ?? stallOf(violation)?.from,
+    moment,
   })
-  return select(candidates, nodes, room)
+
+  const caused = moment ?? Math.min(until, lastMention(said)?.at ?? Infinity)
+  const faults = planFaults(trace, plan, caused)
+  const names = subjects.filter(({ isName, isField }) => isName && !isField)
+  const errors = errorLines(logs.all, {
+    isRelated: ({ event, text }) =>
+      origins.roleOf(event) >= 2 || names.some(({ pattern }) => pattern.test(text)),
+    until,
+    faults: faults.map(({ event }) => event),
+  })
+  const last = lastEvents(trace, contents, {
+    violation,
+    named: nodes,
+    served: origins.served,
+    clients,
+    failing: new Set(errors.required.map(({ event }) => event.node)),
+    holder: lastMention(said.filter(({ event }) => !clients.has(event.node ?? '')))?.node,
+    operations: judged(history, violation),
+  })
+  const involved = new Set([...nodes, ...origins.served, ...last.map(({ event }) => event.node)])
+  const outcomes = candidates
+    .filter(({ event }) => origins.isOutcome(event))
+    .slice(-room.most)
+    .reverse()
+  const required = [
+    ...faults,
+    ...outcomes.slice(0, FIRST_OUTCOMES),
+    ...errors.required,
+    ...last.map((one) => errors.lineFor.get(one.event.id) ?? one),
+    ...endings(trace, until, caused, (node) => involved.has(node)),
+    ...outcomes.slice(FIRST_OUTCOMES),
+  ]
+  const chosen = select(required, withFoldedErrors(candidates, errors), nodes, room)
+  const events = chosen.length > 0 ? chosen : lastResort(trace, contents).slice(-room.limit)
+  return events.map((one) => {
+    const entry = logs.of(one.event)
+    return entry === undefined ? one : { ...one, entry }
+  })
+}
+
+/** Replaces the errors among the candidates by the lines that stand for them. */
+function withFoldedErrors(candidates: readonly Candidate[], { lineFor }: ErrorLines): Candidate[] {
+  return candidates.flatMap((one) => {
+    const line = lineFor.get(one.event.id) ?? one
+    return line.event.id === one.event.id ? [{ ...one, ...line }] : []
+  })
+}
+
+/** Returns the last events of a run that can be described. */
+function lastResort(trace: Trace, contents: Contents): Decisive[] {
+  const found: Decisive[] = []
+  for (let id = trace.length - 1; id >= 0 && found.length < LAST_RESORT; id--) {
+    const event = trace.get(id)
+    const isTold =
+      event.kind === 'start' || (KINDS[event.kind] !== undefined && contents.of(event) !== undefined)
+    if (isTold) found.unshift({ event, also: [] })
+  }
+  return found
 }
 
 /** Returns the names in a violation and its operations: keys, values, files and numbers. */
@@ -207,9 +198,19 @@ function unanswered(history: readonly Operation[], violation: Violation): readon
   return first === undefined ? [] : [first]
 }
 
-/** Returns the time of the violation, ms. Later events cannot have caused it. */
-function untilOf({ at }: Violation, operations: readonly Operation[]): number {
-  if (at !== undefined) return at
-  const ends = operations.map(({ completed = Infinity }) => completed)
-  return ends.length === 0 ? Infinity : Math.max(...ends)
+/** The largest number of faults in a plan that is assumed to need all of them to fail. */
+const FEW_FAULTS = 4
+
+/**
+ * Returns the time after which events are unlikely to have caused a violation, ms: its own time, or the end of the operations that it names.
+ * If the effect of an operation is missing, or a later fault is needed, all events count.
+ */
+function untilOf(trace: Trace, violation: Violation, operations: readonly Operation[]): number {
+  if (violation.at !== undefined) return violation.at
+  if (operations.length === 0) return Infinity
+  const end = operations.reduce((latest, { completed = Infinity }) => Math.max(latest, completed), 0)
+  if (stallOf(violation) !== undefined) return end
+  const faults = faultsIn(trace)
+  const isNeeded = faults.length <= FEW_FAULTS && faults.some(({ event }) => event.at > end)
+  return isNeeded || (operations.length === 1 && isOmission(violation, operations)) ? Infinity : end
 }

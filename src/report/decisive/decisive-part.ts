@@ -3,8 +3,9 @@ import type { RunResult } from '../../run/index.js'
 import { Excerpt, type Trace } from '../../trace/index.js'
 import { momentsOf } from '../html/focus.js'
 import { Wire } from '../wire/wire.js'
-import { decisiveEvents, type Room, subjectsAbout } from './decisive-events.js'
+import { decisiveEvents, subjectsAbout } from './decisive-events.js'
 import type { Decisive } from './scored.js'
+import type { Room } from './select.js'
 import { subjectsIn } from './subjects.js'
 
 /** The events that explain the violation of a run, and what is needed to describe them. */
@@ -18,6 +19,8 @@ export interface DecisivePart {
   readonly isNamed: (text: string) => boolean
 }
 
+const USUAL_ROOM: Room = { usual: 16, most: 24, limit: 36 }
+
 /** The largest number of events to read. In a longer trace, those near the violation are read. */
 const MOST_READ = 200_000
 
@@ -29,7 +32,7 @@ const FEW_ASKED = 4
  *
  * @throws RangeError if the run has no trace
  */
-export function decisivePart(result: RunResult, room: Room): DecisivePart | undefined {
+export function decisivePart(result: RunResult, room: Room = USUAL_ROOM): DecisivePart | undefined {
   const { trace: whole, history, violations } = result
   if (whole === null)
     throw new RangeError('the events of a run need its trace: run(scenario, { seed, trace: true })')
@@ -37,7 +40,7 @@ export function decisivePart(result: RunResult, room: Room): DecisivePart | unde
   if (violation === undefined) return undefined
   const trace = whole.length > MOST_READ ? Excerpt.of(whole, momentsOf(result)) : whole
   const wire = new Wire(trace)
-  const events = decisiveEvents(trace, history, violation, wire, room)
+  const events = decisiveEvents(trace, result, violation, wire, room)
   const asked = events.flatMap(({ event: { kind, payload } }) => (kind === 'invoke' ? [payload] : []))
   const subjects = [
     ...subjectsAbout(trace, history, violation).filter(({ isName, isField }) => isName && !isField),

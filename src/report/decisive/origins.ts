@@ -2,6 +2,7 @@ import type { Violation } from '../../check/index.js'
 import type { Operation } from '../../history/index.js'
 import type { Trace, TraceEvent } from '../../trace/index.js'
 import { nodeOf } from '../html/story-events.js'
+import { isOfConnection } from '../messages.js'
 import type { Wire } from '../wire/wire.js'
 import { Requests } from './requests.js'
 import type { Said } from './subjects.js'
@@ -9,6 +10,9 @@ import type { Said } from './subjects.js'
 const TURNS = new Set<TraceEvent['kind']>(['deliver', 'timeout', 'wake', 'invoke', 'start', 'operate'])
 /** The largest number of requests that may contain a name. A more frequent name does not identify a request. */
 const FEW = 3
+
+/** The largest number of events at one time between a message and the reaction to it. Programs write in later ticks. */
+const REACTION = 5
 
 /** Determines from the causes of events which of them led to a violation. */
 export class Origins {
@@ -21,6 +25,7 @@ export class Origins {
   /** The event that the violating node was handling. */
   private readonly last: number | undefined
   private readonly chain = new Set<number>()
+  private readonly reactions = new Set<number>()
   /** The nodes that handled the named requests. */
   readonly served = new Set<string>()
   private readonly later = new Set<number | undefined>()
@@ -60,6 +65,7 @@ export class Origins {
         this.follow(answer)
       }
     }
+    this.findReactions(telling.filter(({ event }) => isOfConnection(event.payload)))
     const last = new Map<number, number>()
     for (const { id, kind, node } of this.trace) {
       const request = this.requests.of(id)
@@ -70,6 +76,19 @@ export class Origins {
         last.set(request, id)
     }
     for (const [request, id] of last) if (!this.isAnswered(request)) this.stuck.add(id)
+  }
+
+  /** Finds the messages that nodes sent because of an event with names from the violation, such as the acknowledgement of a job. */
+  private findReactions(telling: readonly Said[]): void {
+    const steps = new Map(telling.map(({ event }) => [event.id, 0]))
+    for (const { id, kind, cause = -1, payload } of this.trace) {
+      const step = steps.get(cause)
+      if (step === undefined || steps.has(id)) continue
+      if (kind === 'deliver' || kind === 'drop') {
+        if (kind === 'drop' || isOfConnection(payload)) this.reactions.add(id)
+      } else if (step < REACTION && this.trace.get(cause).at === this.trace.get(id).at)
+        steps.set(id, step + 1)
+    }
   }
 
   /** Returns whether a request ended with an answer, and not because its client gave up. */
@@ -123,6 +142,7 @@ export class Origins {
     if (this.last !== undefined && (id === this.last || cause === this.last)) return 4
     if (this.chain.has(id)) return 2.5
     if (kind === 'log' && this.serves(event)) return 2.5
+    if (this.reactions.has(id)) return 2
     const request = this.requests.of(id)
     if (request !== undefined && this.named.has(request))
       return id <= (this.requests.endOf(request) ?? Infinity) ? 2 : 0.5

@@ -1,4 +1,5 @@
 import type { TraceEvent } from '../../trace/index.js'
+import type { LogEntry } from './log-entries.js'
 import type { Origins } from './origins.js'
 import { dataOf, rarity, type Said } from './subjects.js'
 import { turningPoints } from './turning-points.js'
@@ -8,6 +9,12 @@ export interface Decisive {
   readonly event: TraceEvent
   /** Other nodes with the same event at that time, for example after a broadcast. */
   readonly also: readonly string[]
+  /** The log entry that begins with the event. It may have several lines in the trace. */
+  readonly entry?: LogEntry
+  /** What the event alone does not show, such as the number of its repetitions. */
+  readonly remark?: string
+  /** Whether it is shown as one of the last events of a node. It may then be much later than the cause of the violation. */
+  readonly isLast?: true
 }
 
 /** An event that may be selected. */
@@ -19,8 +26,6 @@ export interface Candidate extends Decisive {
   readonly score: number
   /** Whether it contains names from the violation, or is a change that follows from a named request. Its repetition may then be the bug. */
   readonly isNamed: boolean
-  /** Whether it is always selected. */
-  readonly must: boolean
 }
 
 /** The basic score of each kind of event. Events of other kinds are described by these events. */
@@ -28,6 +33,7 @@ export const KINDS: Partial<Record<TraceEvent['kind'], number>> = {
   exit: 3.5,
   crash: 3.5,
   fault: 3.5,
+  operate: 3,
   pause: 3,
   log: 3,
   start: 2.5,
@@ -43,10 +49,10 @@ export const KINDS: Partial<Record<TraceEvent['kind'], number>> = {
 /** The additional score for changes and losses that follow from a named request. */
 const ON_THE_WAY: Partial<Record<TraceEvent['kind'], number>> = { drop: 1, write: 0.8, note: 0.5 }
 /** Messages with little information: the start of a transaction, and the end of a connection. */
-const MINOR = /^(?:deliver|drop) (?:BEGIN|START TRANSACTION|OK)\b|^drop closes the connection/
-const PARTING = /^deliver (?:closes the connection|connection reset)/
+export const MINOR = /^(?:deliver|drop) (?:BEGIN|START TRANSACTION|OK)\b|^drop closes the connection/
+export const PARTING = /^deliver (?:closes the connection|connection reset)/
 /** Kinds of events that affect whole nodes, independent of requests. */
-const GENERAL = new Set<TraceEvent['kind']>(['crash', 'exit', 'start', 'fault', 'pause', 'resume'])
+const GENERAL = new Set<TraceEvent['kind']>(['crash', 'exit', 'start', 'fault', 'operate', 'pause', 'resume'])
 
 /** Notes about leaders, on which many answers depend. */
 const LEADERSHIP = /^note \S*(?:leader|leads|primary|elected|takes-over)\b/
@@ -61,7 +67,8 @@ const OFF_TOPIC = 8
 /** The deduction for a note that contains only numbers, if the violation mentions no kind of note. */
 const BARE = 1.5
 
-const FEW_FAULTS = 4
+/** The additional score of an answer that reports an error. */
+const ERROR = 2
 
 /** The circumstances of a violation. */
 export interface Circumstances {
@@ -86,7 +93,7 @@ export function scored(said: readonly Said[], origins: Origins, about: Circumsta
   const strongest = said.reduce((most, { strong }) => Math.max(most, strong), 0)
   const end = said.at(-1)?.event.at ?? 0
   // If the violation is a missing event, the relevant time is the last event that mentions its names.
-  const owed = said.findLast(({ strong }) => strong > 0 && strong >= strongest * 0.7)?.event.at
+  const owed = lastMention(said)?.at
   // A violation without any searchable name may depend on any event. Events near the last fault count most.
   const isVague = strongest === 0 && nodes.size === 0
   const lastFault = said.findLast(({ event: { kind } }) => kind === 'crash' || kind === 'fault')?.event.at
@@ -118,10 +125,6 @@ export function scored(said: readonly Said[], origins: Origins, about: Circumsta
     return values.length > 0 && values.every((value) => typeof value === 'number') ? BARE : 0
   }
 
-  // A shrunk plan has few faults, and needs all of them to fail.
-  const faults = said.filter(({ event }) => hasBegun(event))
-  const few = new Set(faults.length <= FEW_FAULTS ? faults.map(({ event }) => event) : [])
-
   return said.map((one) => {
     const { event, also, name, text, strong, weak } = one
     const { kind, at } = event
@@ -132,7 +135,6 @@ export function scored(said: readonly Said[], origins: Origins, about: Circumsta
       also,
       name,
       text,
-      must: origins.isOutcome(event) || few.has(event),
       isNamed:
         turn !== undefined ||
         (topic.has(name) && (strongest === 0 || strong > 0)) ||
@@ -148,6 +150,7 @@ export function scored(said: readonly Said[], origins: Origins, about: Circumsta
       (turn === undefined ? 0 : TURNING[turn]) -
       routine(one) +
       (origins.isStuck(event) ? STUCK : 0) +
+      (one.reportsError ? ERROR : 0) +
       role +
       1.4 * Math.min(strong, 5) +
       Math.min(weak, 1.5) +
@@ -162,6 +165,12 @@ export function scored(said: readonly Said[], origins: Origins, about: Circumsta
       (isForeign ? distance(event) : 0)
     return { ...kept, score }
   })
+}
+
+/** Returns the last event that contains the most specific names from the violation. */
+export function lastMention(said: readonly Said[]): TraceEvent | undefined {
+  const strongest = said.reduce((most, { strong }) => Math.max(most, strong), 0)
+  return said.findLast(({ strong }) => strong > 0 && strong >= strongest * 0.7)?.event
 }
 
 /** Returns whether an event is the beginning of a fault, or a crash. */

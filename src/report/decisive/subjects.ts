@@ -2,9 +2,11 @@ import type { Violation } from '../../check/index.js'
 import type { Operation } from '../../history/index.js'
 import type { Fault } from '../../faults/index.js'
 import type { Trace, TraceEvent } from '../../trace/index.js'
+import { isNodeWarning } from '../../trace/log-level.js'
 import { isOfConnection, messageContent, messageName } from '../messages.js'
 import { plain } from '../values.js'
 import type { Wire } from '../wire/wire.js'
+import type { LogEntries } from './log-entries.js'
 
 /** A name in a violation: a key, a value, a file, or the number of a term. */
 export interface Subject {
@@ -159,6 +161,7 @@ export class Contents {
   constructor(
     private readonly trace: Trace,
     private readonly wire: Wire,
+    private readonly logs: LogEntries,
   ) {}
 
   /** Returns the name of the event, such as the type of a message or a file, and all of its content as text. */
@@ -186,8 +189,13 @@ export class Contents {
         if (isPage(record)) return undefined
         return [file, `${file} ${this.read(record)}`]
       }
-      case 'log':
-        return ['log', this.read(payload)]
+      case 'log': {
+        const entry = this.logs.of(event)
+        if (isNodeWarning(entry?.text ?? '')) return undefined
+        return entry && ['log', this.read(typeof payload === 'string' ? entry.text : payload)]
+      }
+      case 'operate':
+        return isSurvivedSigterm(event, this.trace) ? ['SIGTERM', 'SIGTERM'] : undefined
       case 'fault':
         return isShownByNode(payload) ? undefined : [kind, this.read(payload)]
       case 'crash': {
@@ -217,6 +225,25 @@ export class Contents {
 function isPage(record: unknown): boolean {
   const { op, path } = (record ?? {}) as { readonly op?: unknown; readonly path?: unknown }
   return typeof op === 'string' && typeof path === 'string'
+}
+
+/** Returns whether a process was asked to end in this event. */
+export function isSigterm({ kind, payload }: TraceEvent): boolean {
+  return kind === 'operate' && (payload as { readonly command: string }).command === 'SIGTERM'
+}
+
+/** The largest number of events between a signal and the end of a process without a handler for it. */
+const DYING = 200
+
+/** Returns whether a process was asked to end, and was not killed by that. Otherwise the reason of its exit names the signal. */
+export function isSurvivedSigterm(event: TraceEvent, trace: Trace): boolean {
+  if (!isSigterm(event)) return false
+  for (let id = event.id + 1; id < Math.min(trace.length, event.id + DYING); id++) {
+    const { kind, at, node, payload } = trace.get(id)
+    if (at > event.at) break
+    if (kind === 'exit' && node === event.node) return payload !== 'killed by SIGTERM'
+  }
+  return true
 }
 
 /** An unflushed write that was lost in a crash. */
@@ -255,6 +282,8 @@ export interface Said {
   readonly name: string
   /** A text that is equal for events that differ only in numbers. */
   readonly text: string
+  /** Whether it is an answer of a program or a server that reports an error, or whose end is missing. */
+  readonly reportsError: boolean
   /** The relevance by identifiers and numbers that the violation names. */
   strong: number
   /** The relevance by common words that the violation contains. */
@@ -263,6 +292,9 @@ export interface Said {
 
 /** Kinds of events that become one entry if several nodes have the same event at the same time. */
 const SHARED = new Set<TraceEvent['kind']>(['deliver', 'drop', 'write', 'note'])
+
+/** Matches an answer of a program or a server that reports an error, or whose end is missing. */
+export const ERROR_ANSWER = /^(?:HTTP 5\d\d|HTTP \d+ \(the body is cut off|error )/
 
 /** Rates events by the names from the violation that they contain. Rare names count more. */
 export function saidOf(
@@ -288,7 +320,8 @@ export function saidOf(
       continue
     }
     const general = `${kind} ${text.replace(/\d+/g, '0')}`
-    const one = { event, also: [], name: `${kind} ${name}`, text: general, strong: 0, weak: 0 }
+    const reportsError = kind === 'deliver' && isOfConnection(event.payload) && ERROR_ANSWER.test(text)
+    const one = { event, also: [], name: `${kind} ${name}`, text: general, reportsError, strong: 0, weak: 0 }
     alike.set(key, one)
     said.push(one)
     const small = text.toLowerCase()

@@ -6,7 +6,7 @@ import { messageContent, messageName } from '../messages.js'
 import { sentIn } from '../decisive/subjects.js'
 import { decisiveEvents } from '../decisive/decisive-events.js'
 import type { Wire } from '../wire/wire.js'
-import { logText } from '../text/trace-lines.js'
+import { keepingError, logSummary, logText } from '../text/log-text.js'
 
 /** A message, a write, a note or a log line that explains a violation. */
 export interface Evidence {
@@ -14,11 +14,13 @@ export interface Evidence {
   readonly text: string
   /** Whether it shows a problem, such as a lost message. */
   readonly bad?: boolean
+  /** See `Decisive.isLast`. */
+  readonly isLast?: true
   readonly event: TraceEvent
 }
 
 /** The number of events to show. */
-const ROOM = { usual: 16, most: 24 }
+const ROOM = { usual: 16, most: 24, limit: 24 }
 
 const LONGEST = 110
 
@@ -33,14 +35,22 @@ export function evidenceOf(
   wire: Wire,
 ): Evidence[] {
   const texts = new Set<string>()
-  return decisiveEvents(trace, history, violation, wire, ROOM).flatMap(({ event, also }) => {
+  return decisiveEvents(trace, { history }, violation, wire, ROOM).flatMap(({ event, also, isLast }) => {
     const { at, kind, node, peer } = event
     if (!kinds.has(kind) || node === peer) return []
     const others = also.length === 0 ? '' : `, also at ${also.join(', ')}`
     const text = `${tell(event, trace, wire)}${others}`
     const again = texts.has(text) && kind !== 'drop'
     texts.add(text)
-    return [{ at, text: again ? `${text}, once more` : text, ...(kind === 'drop' && { bad: true }), event }]
+    return [
+      {
+        at,
+        text: again ? `${text}, once more` : text,
+        ...(kind === 'drop' && { bad: true }),
+        ...(isLast && { isLast }),
+        event,
+      },
+    ]
   })
 }
 
@@ -69,7 +79,7 @@ function tell(event: TraceEvent, trace: Trace, wire: Wire): string {
     } = payload as { operation: string; file: string; payload?: unknown }
     return `${node} writes: ${call(operation, what === undefined ? file : { key: file, value: what }, LONGEST)}`
   }
-  if (kind === 'log') return `${node} logs: ${brief(logText(payload), LONGEST)}`
+  if (kind === 'log') return `${node} logs: ${keepingError(logSummary(logText(payload)), LONGEST)}`
   if (kind === 'note') {
     const { kind: name, data } = payload as { kind: string; data?: unknown }
     return `${node} notes: ${call(name, data, LONGEST)}`

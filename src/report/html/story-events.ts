@@ -334,7 +334,7 @@ function endedAs(outcome: OperationBar['outcome'], output: unknown, input: unkno
 
 /** Returns the operations in the details of a violation, in any of their formats. */
 function namedBy(details: unknown): Set<number> {
-  const { operations } = (details ?? {}) as { operations?: unknown }
+  const { core, operations = core } = (details ?? {}) as { operations?: unknown; core?: unknown }
   const list = Array.isArray(operations) ? (operations as readonly { id?: unknown }[]) : []
   return new Set(list.flatMap((operation) => (typeof operation?.id === 'number' ? [operation.id] : [])))
 }

@@ -2,7 +2,7 @@ import type { Operation } from '../../history/index.js'
 import { Excerpt, type Gap, type TraceEvent } from '../../trace/index.js'
 import { counted, nearest } from './page.js'
 import { brief } from '../values.js'
-import { logText } from '../text/trace-lines.js'
+import { logText } from '../text/log-text.js'
 import type { RunResult } from '../../run/index.js'
 import { Wire } from '../wire/wire.js'
 import { causeOf, stallOf, type Turn } from './stall.js'
@@ -126,7 +126,7 @@ export function storyOf(result: RunResult, around?: number): Story {
   // A check at the end of a run may not report the time of the error. The last event that explains the violation is then used.
   const isJudgedLater =
     violation?.at === undefined && stalled === undefined && namedOperations(history, violation).length === 0
-  const last = isJudgedLater ? evidence.at(-1) : undefined
+  const last = isJudgedLater ? (evidence.findLast(({ isLast }) => !isLast) ?? evidence.at(-1)) : undefined
   const bad = stall ? { at: stall.after.at } : last && first ? { at: last.at, judged: first.at } : first
   const focus =
     bad && around === undefined ? focusAt(result, bad.at, stall !== undefined) : focusOf(result, around)
@@ -165,7 +165,7 @@ export function storyOf(result: RunResult, around?: number): Story {
     moment,
     focus: [focus.from, focus.to] as const,
   }
-  const placed = evidence.map(({ event, ...step }) => ({
+  const placed = evidence.map(({ event, isLast: _, ...step }) => ({
     ...step,
     node: nodes.indexOf(event.node ?? ''),
     ...(said.byArrival.has(event.id) && { message: said.byArrival.get(event.id)! }),

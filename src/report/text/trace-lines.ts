@@ -2,9 +2,10 @@ import { describeCall } from '../../check/model.js'
 import { describeEffect, type Fault } from '../../faults/index.js'
 import type { Trace, TraceEvent } from '../../trace/index.js'
 import { brief } from '../values.js'
-import { lostIn, sentIn } from '../decisive/subjects.js'
-import { isOfConnection, messageContent, messageName } from '../messages.js'
+import { isSigterm, lostIn, sentIn } from '../decisive/subjects.js'
+import { isOfConnection, messageContent, messageName, withoutMarkup } from '../messages.js'
 import { Wire } from '../wire/wire.js'
+import { keepingError, logSummary, logText } from './log-text.js'
 import { timesUpTo } from './times.js'
 
 /** The layout of the lines in one list. */
@@ -18,9 +19,16 @@ interface Layout {
 }
 
 /** Returns a line with the time of an event, its node, and its description. */
-export function eventLine({ at, kind, node, peer }: TraceEvent, text: string, layout: Layout): string {
+export function eventLine(event: TraceEvent, text: string, layout: Layout): string {
+  const head = lineHead(event, layout)
+  const fitted = event.kind === 'log' ? keepingError(text, layout.width - head.length) : text
+  return brief(`${head}${fitted}`, layout.width)
+}
+
+/** Returns the beginning of a line: the time of an event and its node. */
+export function lineHead({ at, kind, node, peer }: TraceEvent, layout: Layout): string {
   const who = (kind === 'drop' ? peer : node) ?? ''
-  return brief(`${layout.time(at)}  ${who.padEnd(layout.names)} ${text}`, layout.width)
+  return `${layout.time(at)}  ${who.padEnd(layout.names)} `
 }
 
 /** Changes to the usual text of an event. */
@@ -57,7 +65,7 @@ export function eventText(
       return `asks: ${describeCall(payload, undefined)}`
     case 'complete': {
       const { outcome, output } = payload as { outcome: string; output?: unknown }
-      return `got ${outcome}${output === undefined ? '' : `: ${brief(output)}`}`
+      return `got ${outcome}${output === undefined ? '' : `: ${outputText(outcome, output)}`}`
     }
     case 'note': {
       const { kind: name, data } = payload as { kind: string; data?: unknown }
@@ -68,7 +76,7 @@ export function eventText(
       return `note ${name}${data === undefined ? '' : ` ${show(data, 120)}`}`
     }
     case 'log':
-      return `log ${logText(payload)}`
+      return `log ${logSummary(logText(payload))}`
     case 'fault': {
       const { ended } = payload as { ended?: Fault }
       return ended === undefined ? begun(payload as Fault) : `fault ended: ${describeEffect(ended)}`
@@ -78,7 +86,7 @@ export function eventText(
     case 'crash':
       return `crashed${lostWrites(payload)}`
     case 'exit':
-      return `stopped: ${String(payload)}`
+      return `stopped: ${String(payload)}${payload === 'killed by SIGTERM' ? ', for which it has no handler' : ''}`
     case 'pause':
       return 'paused'
     case 'resume':
@@ -87,12 +95,26 @@ export function eventText(
       return written(payload as Write, show)
     case 'flush':
       return 'flushed'
-    // The event of the plan already describes the command.
+    // The event of the plan already describes any other command.
     case 'operate':
+      return isSigterm(event) ? 'got SIGTERM' : undefined
     case 'send':
     case 'wake':
       return undefined
   }
+}
+
+/** The largest number of characters of an output that reports an error. */
+const LONGEST_ERROR = 120
+
+/** Formats the output of an operation. An error gets more space than a result. */
+function outputText(outcome: string, output: unknown): string {
+  const { status, body } = (output ?? {}) as { readonly status?: unknown; readonly body?: unknown }
+  if (typeof status === 'number' && status >= 400 && typeof body === 'string')
+    return `status ${status}${body === '' ? '' : `, ${keepingError(withoutMarkup(body), LONGEST_ERROR)}`}`
+  if (outcome !== 'ok' && typeof output === 'string')
+    return keepingError(withoutMarkup(output), LONGEST_ERROR)
+  return brief(output)
 }
 
 /** Describes the unflushed writes that were lost in a crash: the first one, and their number. */
@@ -119,13 +141,6 @@ function written({ operation, file, payload }: Write, show: Show): string {
 function begun(fault: Fault): string {
   if (fault.fault === 'operate') return describeEffect(fault)
   return `fault: ${describeEffect(fault)}${fault.until === undefined ? '' : ` until ${fault.until} ms`}`
-}
-
-/** Formats the arguments of `env.log` on one line. */
-export function logText(payload: unknown): string {
-  if (typeof payload === 'string') return payload
-  const { text, data } = payload as { text: string; data?: unknown }
-  return `${text} ${brief(data, 400)}`
 }
 
 /** Describes a message that arrived or was lost; returns undefined for data that a later message completes. */

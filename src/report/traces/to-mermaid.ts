@@ -4,8 +4,6 @@ import type { Decisive } from '../decisive/scored.js'
 import { eventText, messageText } from '../text/trace-lines.js'
 import { brief, call, plain, verbField, wellFormed } from '../values.js'
 
-/** The number of events in the diagram. */
-const ROOM = { usual: 16, most: 24 }
 /** The largest number of lines in which each receiver of a broadcast has an arrow of its own. */
 const MOST_LINES = 40
 /** The largest numbers of characters in the text of an event, and of the violation. */
@@ -29,7 +27,7 @@ const LONGEST_VIOLATION = 200
  * @public
  */
 export function toMermaid(result: RunResult): string {
-  const part = decisivePart(result, ROOM)
+  const part = decisivePart(result)
   const whole = linesOf(result, part, true)
   const lines = whole.length < MOST_LINES ? whole : linesOf(result, part, false)
   return `sequenceDiagram\n${lines.map((line) => `  ${line}\n`).join('')}`

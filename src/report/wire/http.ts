@@ -1,18 +1,21 @@
-import { httpName, transferred } from '../messages.js'
+import { httpName, transferred, withoutMarkup } from '../messages.js'
 import type { Said } from './said.js'
 
 /** Reads HTTP requests and responses, each with its body. */
-export function readHttp(bytes: string): Said[] {
+export function readHttp(bytes: string, fromClient = false, asked = (): string => ''): Said[] {
   const messages: Said[] = []
+  // The answer to a last HEAD request is not cut off, although its body is missing.
+  const hasNoBody = (): boolean =>
+    !fromClient && readHttp(asked(), true, asked).at(-1)?.text.startsWith('HEAD ') === true
   for (let at = 0; at < bytes.length;) {
-    const message = messageAt(bytes, at)
+    const message = messageAt(bytes, at, hasNoBody)
     messages.push(message)
     at = message.to
   }
   return messages
 }
 
-function messageAt(bytes: string, from: number): Said {
+function messageAt(bytes: string, from: number, hasNoBody: () => boolean): Said {
   const headEnd = bytes.indexOf('\r\n\r\n', from)
   const name = httpName(bytes.slice(from, headEnd === -1 ? undefined : headEnd + 4))
   if (headEnd === -1 || name === undefined)
@@ -20,8 +23,18 @@ function messageAt(bytes: string, from: number): Said {
   const body = headEnd + 4
   const to = bodyEnd(bytes, bytes.slice(from, body), body)
   const content = transferred(bytes.slice(from, Math.min(to, bytes.length)))
-  const text = content === undefined ? name : `${name} ${content}`
-  return { text, from, to: Math.min(to, bytes.length), ...(to > bytes.length && { cut: true }) }
+  const isCut = to > bytes.length && !(body === bytes.length && hasNoBody())
+  // The remark stands before the body, because the end of a long line is not shown.
+  const head = isCut ? `${name} (${missingPart(bytes.slice(from, body), bytes.length - body)})` : name
+  const shown = content !== undefined && /^HTTP [45]/.test(name) ? withoutMarkup(content) : content
+  return { text: shown === undefined ? head : `${head} ${shown}`, from, to: Math.min(to, bytes.length) }
+}
+
+const LENGTH = /\r\ncontent-length: *(\d+)/i
+
+function missingPart(head: string, sent: number): string {
+  const length = LENGTH.exec(head)?.[1]
+  return `the body is cut off ${length === undefined ? 'before its last chunk' : `after ${sent} of ${length} bytes`}`
 }
 
 function other(bytes: string): string {
@@ -31,9 +44,23 @@ function other(bytes: string): string {
 function bodyEnd(bytes: string, head: string, from: number): number {
   // The answer to a HEAD request has the length of a body, but no body.
   if (/^HTTP\/1\.\d \d/.test(bytes.slice(from, from + 10))) return from
-  const length = /\r\ncontent-length: *(\d+)/i.exec(head)
+  if (/^HTTP\/1\.\d (?:1\d\d|204|304)/.test(head)) return from
+  const length = LENGTH.exec(head)
   if (length !== null) return from + Number(length[1])
   if (!/\r\ntransfer-encoding: *chunked/i.test(head)) return from
-  const last = bytes.indexOf('0\r\n\r\n', from)
-  return last === -1 ? bytes.length + 1 : last + 5
+  return chunksEnd(bytes, from)
+}
+
+/** Returns the end of a body in chunks; a position after the bytes if its last chunk is missing. */
+function chunksEnd(bytes: string, from: number): number {
+  for (let at = from; ;) {
+    const lineEnd = bytes.indexOf('\r\n', at)
+    const size = lineEnd === -1 ? NaN : parseInt(bytes.slice(at, lineEnd), 16)
+    if (!(size >= 0)) return bytes.length + 1
+    if (size === 0) {
+      const end = bytes.indexOf('\r\n\r\n', lineEnd)
+      return end === -1 ? bytes.length + 1 : end + 4
+    }
+    at = lineEnd + size + 4
+  }
 }

@@ -1,0 +1,87 @@
+import type { Fault } from '../../faults/index.js'
+import type { Plan } from '../../run/index.js'
+import type { Trace, TraceEvent } from '../../trace/index.js'
+import type { Decisive } from './scored.js'
+
+/** The largest number of faults that are all shown. Nearly every shrunk plan has fewer. */
+const ALL = 12
+/** The number of faults that are shown of a larger plan. */
+const NEAREST = 4
+
+/** The single messages that a plan loses or delays. */
+export type PlannedMessages = Pick<Plan, 'losses' | 'delays'>
+
+/** One fault of a plan, and the event that shows it. */
+interface Struck extends Decisive {
+  readonly kind: string
+}
+
+/**
+ * Returns an event for each fault of a plan that has begun, and for each message that the plan loses or delays. Of a large plan, it returns
+ * the last faults before a moment, and one line that counts the others.
+ *
+ * @param moment - the time at which the violation is assumed to have been caused, ms
+ */
+export function planFaults(trace: Trace, plan: PlannedMessages, moment: number): readonly Decisive[] {
+  const faults = faultsIn(trace)
+  const messages = messagesIn(trace, plan)
+  if (faults.length + messages.length <= ALL) return [...faults, ...messages]
+  const losses = messages.filter(({ kind }) => kind === 'lost message')
+  const all = [...faults, ...losses].sort((a, b) => a.event.id - b.event.id)
+  if (all.length <= ALL) return all
+  const end = Math.max(NEAREST, all.findLastIndex(({ event }) => event.at <= moment) + 1)
+  const nearest = all.slice(end - NEAREST, end)
+  const others = all.filter((one) => !nearest.includes(one))
+  return [...nearest, counted(others, all.length)]
+}
+
+/** Returns an event for each fault that has begun. */
+export function faultsIn(trace: Trace): Struck[] {
+  const faults: Struck[] = []
+  for (const event of trace) {
+    if (event.kind !== 'fault' || (event.payload as { readonly ended?: Fault }).ended !== undefined) continue
+    const fault = event.payload as Fault
+    faults.push({ event: effectOf(fault, event, trace) ?? event, also: [], kind: fault.fault })
+  }
+  return faults
+}
+
+/** Returns the crash or the pause that a fault has caused; undefined for other faults, and if the node was already down. */
+function effectOf(fault: Fault, { id }: TraceEvent, trace: Trace): TraceEvent | undefined {
+  if (fault.fault !== 'crash' && fault.fault !== 'kill' && fault.fault !== 'pause') return undefined
+  const kind = fault.fault === 'pause' ? 'pause' : 'crash'
+  const waits = fault.fault === 'crash' && fault.afterEffects !== undefined
+  for (let next = id + 1; next < trace.length && (waits || next === id + 1); next++) {
+    const event = trace.get(next)
+    if (event.at > (fault.until ?? Infinity)) break
+    if (event.kind === kind && event.node === fault.node) return event
+  }
+  return undefined
+}
+
+function messagesIn(trace: Trace, { losses = [], delays = [] }: PlannedMessages): Struck[] {
+  if (losses.length + delays.length === 0) return []
+  const lost = new Set(losses.map(({ link, n }) => `${link} ${n}`))
+  const delayed = new Map(delays.map(({ link, n, ms }) => [`${link} ${n}`, ms]))
+  const messages: Struck[] = []
+  for (const event of trace) {
+    const { kind, peer, node, n } = event
+    if (kind !== 'deliver' && kind !== 'drop') continue
+    const key = `${peer}>${node} ${n}`
+    const ms = delayed.get(key)
+    if (kind === 'drop' && lost.has(key)) messages.push({ event, also: [], kind: 'lost message' })
+    else if (ms !== undefined && ms > 0)
+      messages.push({ event, also: [], kind: 'delay', remark: `delayed by ${Number(ms.toFixed(3))} ms` })
+    delayed.delete(key)
+  }
+  return messages
+}
+
+/** Returns the first of some faults, with the numbers of the others. */
+function counted([first, ...others]: readonly Struck[], all: number): Decisive {
+  const counts = new Map<string, number>()
+  for (const { kind } of others) counts.set(kind, (counts.get(kind) ?? 0) + 1)
+  const kinds = [...counts].sort(([, a], [, b]) => b - a).map(([kind, count]) => `${count} ${kind}`)
+  const listed = kinds.length > 3 ? [...kinds.slice(0, 3), '…'] : kinds
+  return { ...first, remark: `one of ${all} faults; the others include ${listed.join(', ')}` }
+}
