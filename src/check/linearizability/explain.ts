@@ -1,5 +1,6 @@
 import type { Operation } from '../../history/operation.js'
 import { describeCall, type Model, nondeterministic } from '../model.js'
+import { firstImpossible, type Impossible } from './first-impossible.js'
 import type { Counterexample, Decision, EssentialOperation } from './result.js'
 import { MANY, Shrinking, type Shrunk, Work } from './shrinking.js'
 
@@ -66,11 +67,19 @@ export function explained(
       ? { operation, legalWithout, reason: teller.reason(operation, legalWithout) }
       : { operation, reason: teller.undecided(operation) }
   })
-  // The operation that returns last causes the violation: the rest is legal without it.
-  const blocked = shrunk.kept.reduce((last, operation) =>
-    operation.completed! > last.completed! ? operation : last,
+  // The operation that returns last causes the violation if the rest is legal without it.
+  const { operation: blocked, legalWithout } = essential.reduce((last, one) =>
+    one.operation.completed! > last.operation.completed! ? one : last,
   )
-  const prefix = shrinking.order(all.filter((operation) => operation !== blocked))
+  if (legalWithout === undefined) {
+    // The budget ended before all later operations were removed. The original operations may be easier, because fewer of them are open.
+    const attempt = (some: readonly Operation[]): Decision => shrinking.attemptAnyway(some)
+    const found = firstImpossible(all, attempt) ?? firstImpossible(operations, attempt)
+    if (found !== undefined) return unshrunk(found, teller, shrinking.reason)
+  }
+  const prefix = shrinking.attemptAnyway(all.filter((operation) => operation !== blocked)).order()
+  const summary =
+    legalWithout === undefined ? teller.undecidedSummary(all) : teller.summary(all, prefix, blocked)
   return {
     operations: all,
     essential,
@@ -80,7 +89,35 @@ export function explained(
     prefix,
     blocked,
     // A reason for the whole history may not apply to the remaining operations. This is the reason that was found first.
-    summary: shrinking.reason ?? teller.summary(all, prefix, blocked),
+    summary: shrinking.reason ?? summary,
+  }
+}
+
+/** Returns the explanation of a violation of which only the first impossible answer is known. */
+function unshrunk(
+  { operations: found, blocked, order }: Impossible,
+  teller: ViolationTeller,
+  reason: string | undefined,
+): Counterexample {
+  const operations = [...found].sort((a, b) => a.id - b.id)
+  const prefix = order.filter(({ id }) => id !== blocked.id)
+  const essential = operations
+    .filter(({ outcome }) => outcome === 'ok')
+    .map((operation): EssentialOperation =>
+      operation === blocked
+        ? { operation, legalWithout: order, reason: teller.reason(operation, order) }
+        : { operation, reason: teller.undecided(operation) },
+    )
+  const summary = reason ?? teller.summary(operations, prefix, blocked)
+  return {
+    operations,
+    essential,
+    minimal: false,
+    notion: 'outcome',
+    core: operations,
+    prefix,
+    blocked,
+    summary,
   }
 }
 
@@ -122,6 +159,9 @@ function withoutDeletions(
   }
 }
 
+/** The largest number of operations in an order that a summary lists completely. */
+const MOST_NAMED = 8
+
 /** Describes violations. */
 class ViolationTeller {
   constructor(
@@ -146,6 +186,11 @@ class ViolationTeller {
   }
 
   summary(operations: readonly Operation[], prefix: readonly Operation[], blocked: Operation): string {
+    if (prefix.length > MOST_NAMED) {
+      const last = prefix.slice(-2).map((operation) => this.name(operation))
+      const example = `such as the one that ends with ${last.join(', then ')}`
+      return `no valid order exists for these ${operations.length} operations: ${this.name(blocked)} cannot happen in any legal order of the others, ${example}`
+    }
     const order =
       prefix.length === 0
         ? 'at the beginning'
@@ -153,6 +198,10 @@ class ViolationTeller {
     const these = operations.length === 1 ? 'this operation' : `these ${operations.length} operations`
     const others = operations.length === 1 ? '' : ', and every other order fails too'
     return `no valid order exists for ${these}: ${order}, ${this.name(blocked)} cannot happen${others}`
+  }
+
+  undecidedSummary({ length }: readonly Operation[]): string {
+    return `no valid order exists for these ${length} operations; which answer is the first impossible one was not decided within the budget`
   }
 
   private name({ process, input, output, outcome }: Operation): string {

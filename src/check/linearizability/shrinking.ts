@@ -1,6 +1,7 @@
 import type { Operation } from '../../history/operation.js'
 import type { Model } from '../model.js'
 import { decide } from './decide.js'
+import { withoutOutcome } from './first-impossible.js'
 import type { Decision } from './result.js'
 
 /** The result of shrinking a violation. */
@@ -70,12 +71,19 @@ export class Shrinking {
     return { kept: this.kept, helpers: this.helpers() }
   }
 
-  /** Decides some operations, unless the limit is reached. The memory of a search grows with the number of open operations. */
+  /** Decides some operations, unless the limit is reached. */
   attempt(operations: readonly Operation[], most = this.perAttempt): Decision | undefined {
     if (this.work.isOver) return undefined
+    return this.decide(
+      operations,
+      Math.min(this.budgetFor(operations, most), this.work.limit - this.work.spent),
+    )
+  }
+
+  /** The memory of a search grows with the number of open operations. */
+  private budgetFor(operations: readonly Operation[], most: number): number {
     const open = operations.filter(({ outcome }) => outcome !== 'ok').length
-    const budget = Math.min(most, Math.ceil(20_000_000 / (open + 1)), this.work.limit - this.work.spent)
-    return this.decide(operations, budget)
+    return Math.min(most, Math.ceil(20_000_000 / (open + 1)))
   }
 
   private decide(operations: readonly Operation[], budget: number): Decision {
@@ -91,9 +99,9 @@ export class Shrinking {
     return without?.verdict === 'ok' ? without.order() : undefined
   }
 
-  /** Returns the longest legal order. */
-  order(operations: readonly Operation[]): readonly Operation[] {
-    return this.attempt(operations)?.order() ?? []
+  /** Decides some operations with the budget of one attempt, even if the limit is reached. */
+  attemptAnyway(operations: readonly Operation[]): Decision {
+    return decide(operations, this.model, this.budgetFor(operations, this.perAttempt))
   }
 
   /** Removes groups of operations, first half of them, then a quarter, and so on, as long as the rest is a violation. */
@@ -157,9 +165,7 @@ export class Shrinking {
   /** Returns the remains of removed operations: their possible effects, or nothing. */
   private loosen(operations: readonly Operation[]): Operation[] {
     if (this.drop === 'operation') return []
-    return operations
-      .filter(({ input }) => !this.model.pure?.(input, undefined))
-      .map(({ output: _output, ...operation }: Operation) => ({ ...operation, outcome: 'info' as const }))
+    return operations.filter(({ input }) => !this.model.pure?.(input, undefined)).map(withoutOutcome)
   }
 
   /** Returns the open operations that are needed for one set of reasons, without those that are unnecessary. */

@@ -117,13 +117,15 @@ function ofVerdict(partitions: LinearizabilityResult['partitions']): string[] {
   })
 }
 
-/** The maximum number of operations to draw. If there are more, only those with contradictory answers are drawn. */
+/** The maximum number of operations to draw. If there are more, only the last ones with contradictory answers are drawn. */
 const MOST_DRAWN = 24
 
 /** Returns a picture of the operations that cause the violation, each with its lines in the file. */
 function drawn({ operations, essential, blocked, minimal }: Counterexample, model: Model): string[] {
   const all = operations.length <= MOST_DRAWN
-  const some = all ? [...operations] : essential.slice(0, MOST_DRAWN).map(({ operation }) => operation)
+  // The blocked operation completes last.
+  const answered = essential.map(({ operation }) => operation).sort((a, b) => a.completed! - b.completed!)
+  const some = all ? [...operations] : answered.slice(-MOST_DRAWN)
   some.sort((a, b) => a.invoked - b.invoked || a.id - b.id)
   const rows = drawHistory(some, { model, blocked }).split('\n')
   const others = count(operations.length - some.length)

@@ -1,0 +1,54 @@
+import type { Operation } from '../../history/operation.js'
+import type { Decision } from './result.js'
+
+/** The shortest beginning of a history that is not linearizable. */
+export interface Impossible {
+  /** The operations invoked until `blocked` completes. Those that complete later have an unknown outcome. */
+  readonly operations: readonly Operation[]
+  /** The operation whose answer no order explains. */
+  readonly blocked: Operation
+  /** A legal order of `operations` if the outcome of `blocked` were unknown. */
+  readonly order: readonly Operation[]
+}
+
+/**
+ * Finds the first answer that makes a history non-linearizable. Every beginning of a linearizable history is linearizable, so a binary search
+ * over the answers finds it. Returns undefined if an attempt is not decided.
+ *
+ * @param operations - operations that are not linearizable
+ * @param attempt - decides some operations; returns undefined if that costs too much
+ */
+export function firstImpossible(
+  operations: readonly Operation[],
+  attempt: (operations: readonly Operation[]) => Decision | undefined,
+): Impossible | undefined {
+  const possible = operations.filter(({ outcome }) => outcome !== 'fail')
+  const answered = possible
+    .filter(({ outcome }) => outcome === 'ok')
+    .sort((a, b) => a.completed! - b.completed! || a.id - b.id)
+  /** Returns the history with only its first answers, and the operations that began until a time. */
+  const beginning = (answers: number, until = answered[answers - 1].completed!): Operation[] => {
+    const later = new Set(answered.slice(answers))
+    return possible
+      .filter(({ invoked }) => invoked <= until)
+      .map((operation) => (later.has(operation) ? withoutOutcome(operation) : operation))
+  }
+  let [legal, illegal] = [0, answered.length]
+  while (illegal - legal > 1) {
+    const middle = (legal + illegal) >> 1
+    const verdict = attempt(beginning(middle))?.verdict
+    if (verdict === 'ok') legal = middle
+    else if (verdict === 'violation') illegal = middle
+    else return undefined
+  }
+  const blocked = answered[illegal - 1]
+  const before = attempt(beginning(legal, blocked.completed))
+  return before?.verdict === 'ok'
+    ? { operations: beginning(illegal), blocked, order: before.order() }
+    : undefined
+}
+
+/** Returns an operation as if its client had got no answer. */
+export function withoutOutcome({ output: _output, ...operation }: Operation): Operation {
+  return { ...operation, outcome: 'info' }
+}
