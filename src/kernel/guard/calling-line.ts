@@ -1,22 +1,65 @@
-/** The number of stack frames between a trapped call and its caller. */
-const FRAMES_OF_TRAPS = 4
 const ENOUGH_FRAMES = 100
 
-/**
- * Returns the line that called the trapped function as `file:line`, without folders, which differ between machines. Returns undefined if
- * the engine formats its stacks differently.
- */
-export function callingLine(): string | undefined {
-  return lineOf(new Error().stack?.split('\n')[FRAMES_OF_TRAPS])
+/** The origin of a call that a handler has made. Fields are undefined if the stack does not show them. */
+export interface Caller {
+  /** The function of Node that was called, such as `getRandomValues()`. */
+  readonly call: string | undefined
+  /**
+   * The innermost line of the user's code as `file:line`, without folders, which differ between machines. If a package made the call, it is
+   * named too: `server.ts:8, through lib0`.
+   */
+  readonly line: string | undefined
+}
+
+/** Returns the origin of the running call. Call it outside of handlers, because source maps may run code of the host. */
+export function caller(): Caller {
+  const stacks = Error as { stackTraceLimit?: number }
+  const { stackTraceLimit } = stacks
+  Object.assign(stacks, { stackTraceLimit: ENOUGH_FRAMES })
+  const [here = '', ...frames] = (new Error().stack ?? '')
+    .split('\n')
+    .filter((frame) => lineOf(frame) !== undefined)
+  Object.assign(stacks, { stackTraceLimit })
+  const own = folderOf(here)
+  const isOuter = (frame: string): boolean => !frame.includes(own) && !frame.includes('node:')
+  const first = frames.findIndex(isOuter)
+  if (first === -1) return { call: undefined, line: undefined }
+  // The callers of the simulator, such as a test runner, did not make the call.
+  const end = frames.findIndex((frame, i) => i > first && frame.includes(own))
+  const outer = frames.slice(first, end === -1 ? undefined : end).filter(isOuter)
+  const users = outer.find((frame) => !frame.includes('node_modules'))
+  const inPackage = /.*node_modules[/\\]((?:@[^/\\]+[/\\])?[^/\\]+)/.exec(outer[0])?.[1]
+  const through =
+    inPackage === undefined ? '' : `, ${users === undefined ? 'in' : 'through'} the package ${inPackage}`
+  return { call: callIn(frames[first - 1] ?? ''), line: `${lineOf(users ?? outer[0])}${through}` }
+}
+
+/** Returns the function in a stack frame of Node, as a program calls it. */
+function callIn(frame: string): string | undefined {
+  const [, isNew = '', name, alias] =
+    /at (?:async )?(new )?(?:[\w$.]+\.)?([\w$]+)(?: \[as ([\w$]+)\])? \(node:/.exec(frame) ?? []
+  return name === undefined ? undefined : `${isNew}${alias ?? name}()`
+}
+
+/** Returns the folder with the sources of this project, or with the built package. */
+function folderOf(frame: string): string {
+  return /[^( ]*\/(?:src|dist)\//.exec(frame)?.[0] ?? frame
 }
 
 /** Returns the innermost line of the hosted program that is running. A line of a package is returned only if there is no other. */
 export function programLine(): string | undefined {
   const [here, ...frames] = wholeStack()
-  // The sources of this project, or the built package.
-  const own = /[^( ]*\/(?:src|dist)\//.exec(here)?.[0] ?? here
+  const own = folderOf(here)
   const outer = frames.filter((frame) => !frame.includes(own) && !/node:|\(<anonymous>\)/.test(frame))
   return lineOf(outer.find((frame) => !frame.includes('node_modules')) ?? outer[0])
+}
+
+/** Returns the function of Node that the running hosted program has called, such as `spawn()`. */
+export function programCall(): string | undefined {
+  const [here, ...frames] = wholeStack()
+  const own = folderOf(here)
+  const first = frames.findIndex((frame) => !frame.includes(own) && !/node:|\(<anonymous>\)/.test(frame))
+  return callIn(frames.slice(0, first).findLast((frame) => frame.includes('node:')) ?? '')
 }
 
 /** Returns the complete stack from here on, including functions of the host. Does not change the stacks that a program sees. */
@@ -32,6 +75,11 @@ export function wholeStack(): string[] {
 /** Returns a text such as ` (shop.js:12)`, or an empty text if the line is unknown. */
 export function atLine(line: string | undefined): string {
   return line === undefined ? '' : ` (${line})`
+}
+
+/** Returns a text such as `; the line is shop.js:12`, or an empty text if the line is unknown. */
+export function theLine(line: string | undefined): string {
+  return line === undefined ? '' : `; the line is ${line}`
 }
 
 function lineOf(frame: string | undefined): string | undefined {

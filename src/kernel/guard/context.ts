@@ -1,4 +1,5 @@
 import { letAct } from '../acting.js'
+import { caller } from './calling-line.js'
 import { type AsyncHooks, builtinModule, host, startedSoFar } from './host.js'
 import { Started, watchAwaits, watchAwaitsLightly } from './foreign.js'
 import { realWork } from './real-work.js'
@@ -65,7 +66,7 @@ export function startTracking(watch: 'close' | 'light'): void {
     return
   }
   tracking?.enable()
-  endAwaits = watchAwaits(origin)
+  endAwaits = watchAwaits(origin, () => outsideHandlers(caller).line)
 }
 
 export function stopTracking(watch: 'close' | 'light'): void {

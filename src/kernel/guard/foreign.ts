@@ -1,3 +1,4 @@
+import { theLine } from './calling-line.js'
 import type { Site, WatchedLightly } from './site.js'
 import { builtinModule } from './host.js'
 
@@ -66,9 +67,10 @@ const util = builtinModule<Inspection>('node:util')
  * A settled promise is harmless, such as a constant of a module.
  *
  * @param origin - returns the event whose code is running
+ * @param line - returns the line that is running
  * @returns a function that stops the watch
  */
-export function watchAwaits(origin: () => Site | null): () => void {
+export function watchAwaits(origin: () => Site | null, line: () => string | undefined): () => void {
   if (v8 === undefined || util === undefined) return () => {}
   return v8.promiseHooks.onInit((_promise, awaited) => {
     if (awaited === undefined) return
@@ -80,7 +82,7 @@ export function watchAwaits(origin: () => Site | null): () => void {
     const whose = another ? 'another run has started' : 'nothing in the simulation has started'
     site.world.nondeterministic(
       site,
-      `${site.node} waits for a promise that ${whose} (${site.during}): the seed decides only what handlers start themselves, such as env.sleep and env.call`,
+      `${site.node} waits for a promise that ${whose} (${site.during}): the seed decides only what handlers start themselves, such as env.sleep and env.call${theLine(line())}`,
     )
   })
 }

@@ -2,7 +2,7 @@ import { actingHost } from '../acting.js'
 import { currentSite, mayBePage, outsideHandlers, uncounted, watchedLightly } from './context.js'
 import { clock, forbidden, type Forbidden } from './forbidden.js'
 import { builtinModule, host } from './host.js'
-import { atLine, callingLine, NondeterminismError } from './calling-line.js'
+import { atLine, caller, NondeterminismError } from './calling-line.js'
 
 /** Drops the console output of the handlers and checks of one run. */
 export class Silence {
@@ -154,7 +154,7 @@ function refuseInHandlers(call: string, instead: string): void {
   }
   const site = currentSite()
   if (site === null) return
-  const where = atLine(callingLine())
+  const where = atLine(outsideHandlers(caller).line)
   const sentence = `${site.node} called ${call}${where} ${site.during}: ${instead}, which the seed decides`
   site.world.nondeterministic(site, sentence)
   throw new NondeterminismError(sentence)

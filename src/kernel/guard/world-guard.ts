@@ -4,8 +4,16 @@ import { DiskError } from '../disk.js'
 import { LimitError } from '../limits.js'
 import { macrotask } from '../macrotask.js'
 import { NONE } from '../observer.js'
-import { atLine, NondeterminismError, programLine } from './calling-line.js'
-import { currentSite, enter, leave, ownsBatches, present, tracksPromises } from './context.js'
+import { atLine, caller, NondeterminismError, programCall, programLine, theLine } from './calling-line.js'
+import {
+  currentSite,
+  enter,
+  leave,
+  outsideHandlers,
+  ownsBatches,
+  present,
+  tracksPromises,
+} from './context.js'
 import { attended, guarded, outlives } from './guard.js'
 import type { RealWork } from './real-work.js'
 import { Site, type Watched, type WatchedLightly } from './site.js'
@@ -82,27 +90,33 @@ class CloseGuard implements WorldGuard, Watched {
   startedRealWork(site: Site, { what, instead }: RealWork): void {
     outlives()
     const started = `${site.node} started ${what}`
+    if (actingHost() === null) {
+      const { call, line } = outsideHandlers(caller)
+      const by = call === undefined ? '' : ` with ${call}`
+      return this.nondeterministic(site, `${started}${by}${atLine(line)}: ${instead} (${site.during})`)
+    }
+    const call = programCall()
     const isClient = this.world?.roster.named(site.node).role === 'client'
-    const hint = isClient ? '; import the packages of clients after seedbed/node' : ''
-    this.nondeterministic(
-      site,
-      actingHost() === null
-        ? `${started}: ${instead} (${site.during})`
-        : `${started}${atLine(programLine())}, which no simulation decides (${site.during})${hint}`,
-    )
+    const parts = [
+      `${started}${atLine(programLine())}, which no simulation decides (${site.during})`,
+      ...(call === undefined ? [] : [`the call was ${call}`]),
+      ...(isClient ? ['import the packages of clients after seedbed/node'] : []),
+    ]
+    this.nondeterministic(site, parts.join('; '))
   }
 
   actedOutside(node: string): Error {
     const site = currentSite()
     const acted = `${node} acted outside of its handlers`
+    const line = theLine(outsideHandlers(caller).line)
     if (site === null)
       return new Error(
-        `${acted}: a promise was started and not returned from the handler, or its environment was kept and used from elsewhere`,
+        `${acted}: a promise was started and not returned from the handler, or its environment was kept and used from elsewhere${line}`,
       )
     const error = new NondeterminismError(
       site.node === node
-        ? `${acted}: a promise that it started ${site.during} was neither returned from the handler nor awaited`
-        : `${acted}: ${site.node} used its environment ${site.during}`,
+        ? `${acted}: a promise that it started ${site.during} was neither returned from the handler nor awaited${line}`
+        : `${acted}: ${site.node} used its environment ${site.during}${line}`,
     )
     this.nondeterministic(site, error.message)
     return error

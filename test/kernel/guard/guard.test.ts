@@ -257,7 +257,9 @@ describe('a promise that is neither returned nor awaited', () => {
     await test.world.guard.rest()
     await sleepForReal(5)
     process.off('unhandledRejection', onEscape)
-    expect(told).toEqual([`n1 acted outside of its handlers: ${inReceive}`])
+    expect(told).toEqual([
+      expect.stringContaining(`n1 acted outside of its handlers: ${inReceive}; the line is guard.test.ts:`),
+    ])
     expect(escaped).toEqual([])
   })
 
@@ -317,11 +319,19 @@ describe('a promise that is neither returned nor awaited', () => {
   })
 
   it.each<[string, string, (env: ClientEnv) => Promise<unknown>]>([
-    ['a real timer', 'a real timer: use env.setTimer(name, ms) or env.sleep(ms)', () => sleepForReal(2)],
-    ['a real file', 'work on real files: use env.disk', () => readFile(import.meta.filename)],
+    [
+      'a real timer',
+      'a real timer with setTimeout() (LINE): use env.setTimer(name, ms) or env.sleep(ms)',
+      () => sleepForReal(2),
+    ],
+    [
+      'a real file',
+      'work on real files with readFile() (LINE): use env.disk',
+      () => readFile(import.meta.filename),
+    ],
     [
       'real randomness',
-      "real randomness: use env.random('…')",
+      "real randomness with randomFill() (LINE): use env.random('…')",
       async () => randomFill(new Uint8Array(4), () => {}),
     ],
   ])('and waits for %s, is told, and leaves nothing to the host', async (_what, told1, wait) => {
@@ -337,7 +347,9 @@ describe('a promise that is neither returned nor awaited', () => {
     await test.world.guard.rest()
     await sleepForReal(30)
     process.off('unhandledRejection', onEscape)
-    expect(told[0]).toBe(`n1 started ${told1} (while handling a message from n2 at 1 ms)`)
+    expect(told[0].replace(/guard\.test\.ts:\d+/, 'LINE')).toBe(
+      `n1 started ${told1} (while handling a message from n2 at 1 ms)`,
+    )
     expect(escaped).toEqual([])
   })
 })

@@ -159,7 +159,7 @@ describe('hidden non-determinism is found and named:', () => {
       }
     }
     expect((await reasons(Floating))[0]).toMatch(
-      /^(n\d) acted outside of its handlers: a promise that it started while handling a message from n1 at 1 ms was neither returned from the handler nor awaited$/,
+      /^(n\d) acted outside of its handlers: a promise that it started while handling a message from n1 at 1 ms was neither returned from the handler nor awaited; the line is verify-run\.test\.ts:\d+$/,
     )
     class Outliving extends Counter {
       override receive(message: Message) {
@@ -167,7 +167,7 @@ describe('hidden non-determinism is found and named:', () => {
       }
     }
     expect((await reasons(Outliving))[0]).toMatch(
-      /^n\d started a real timer: use env\.setTimer\(name, ms\) or env\.sleep\(ms\) \(while handling a message from n1 at 1 ms\)$/,
+      /^n\d started a real timer with setTimeout\(\) \(verify-run\.test\.ts:\d+\): use env\.setTimer\(name, ms\) or env\.sleep\(ms\) \(while handling a message from n1 at 1 ms\)$/,
     )
     await sleepForReal(20)
   })
