@@ -4,6 +4,7 @@ import type { Fault } from './fault.js'
 import { withoutTooManyDown, withSurvivors } from './most-down.js'
 import { namesOfNodes, withIds, type NamedNodes } from './named-nodes.js'
 import type { Nemesis } from './nemesis.js'
+import { refuseTooMany } from './plan-limits.js'
 import { validateFault } from './validate.js'
 
 /** An entry in the list of a scenario's faults. @public */
@@ -19,11 +20,17 @@ export type FaultSource = Nemesis | Fault | Written
  */
 export function readFaults(faults: unknown, nodes: NamedNodes, duration: number): readonly Fault[] {
   if (!Array.isArray(faults)) throw new InputError('faults', `${shown(faults)} is not a list of faults`)
+  refuseTooMany(faults, 'faults')
   const bounds = { nodes: namesOfNodes(nodes), duration }
   const read = faults.flatMap((fault: unknown, i) =>
     typeof fault === 'function' ? [] : validateFault(fault, bounds, `faults[${i}]`),
   )
   return withIds(read, nodes)
+}
+
+/** Returns faults without the methods that `at` gives them. A nemesis of a user may return such faults. */
+export function asData(faults: readonly Fault[]): readonly Fault[] {
+  return faults.map((fault) => (typeof fault.until === 'function' ? { ...fault } : fault))
 }
 
 /**
@@ -37,7 +44,7 @@ export function combine(sources: readonly FaultSource[]): Nemesis {
   const draw: Nemesis = (site) => {
     const { servers, duration, model } = site
     const written = readFaults(sources, site, duration)
-    const drawn = nemeses.flatMap((one) => one(site))
+    const drawn = nemeses.flatMap((one) => asData(one(site)))
     const kept = withoutTooManyDown(withSurvivors(drawn, site, written), model.mostDown, servers, written)
     return [...written, ...kept].sort((a, b) => a.at - b.at)
   }

@@ -1,5 +1,6 @@
 import { InputError, shown, unknownWord } from '../input/index.js'
 import { faultFamilies, faultKinds, recordOf, type Fault, type FaultFamily, type FaultKind } from './fault.js'
+import { machineFaults } from './kinds/machines.js'
 import { tooManyDown } from './most-down.js'
 
 /** The faults that a protocol claims to survive. Its safety is checked only under these faults. @public */
@@ -101,7 +102,14 @@ const isWithin = (kind: FaultKind, survives: readonly FaultKind[]): boolean =>
   kind === 'operate' || survives.includes(kind)
 
 /**
- * Rejects a plan with faults outside the model, because the protocol does not claim to survive them.
+ * Returns whether a plan may contain a kind that the model does not name. Such kinds are missing from a model only so that a nemesis does not
+ * draw them: the faults of machines, and all new kinds if the scenario has no model of its own.
+ */
+const isAllowedByHand = (kind: FaultKind, model: FaultModel): boolean =>
+  Object.hasOwn(machineFaults, kind) || (model === defaultFaultModel && recordOf(kind).isNew === true)
+
+/**
+ * Rejects a plan with faults outside the model, because the protocol does not claim to survive them. Faults of machines are always allowed.
  *
  * @param servers - the nodes that count as down
  * @throws InputError naming the first such fault.
@@ -113,11 +121,11 @@ export function refuseOutsideModel(
   servers: readonly string[] = [],
 ): void {
   const { survives, mostDown } = model
-  const index = faults.findIndex((fault) => !isWithin(fault.fault, survives))
+  const index = faults.findIndex(({ fault }) => !isWithin(fault, survives) && !isAllowedByHand(fault, model))
   if (index >= 0)
     throw new InputError(
       `faults[${index}].fault`,
-      `"${faults[index].fault}" is outside the fault model of this scenario, which claims to survive ${survives.join(', ')}`,
+      `"${faults[index].fault}" is outside the fault model of this scenario, which claims to survive ${survives.join(', ')}; name it in the scenario's faultModel to allow it`,
     )
   const tooMany = mostDown === undefined ? undefined : tooManyDown(faults, mostDown, servers)
   if (tooMany === undefined) return

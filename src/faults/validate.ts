@@ -1,6 +1,7 @@
 import * as v from 'valibot'
-import { InputError, shown, unknownWord } from '../input/index.js'
+import { InputError, schemaError, shown, unknownWord } from '../input/index.js'
 import { plannedKinds, recordOf, type Fault, type FaultKind } from './fault.js'
+import { refuseTooMany } from './plan-limits.js'
 
 /** The schema of one fault, by its kind. Unknown fields are rejected. */
 const schemas = Object.fromEntries(
@@ -28,6 +29,7 @@ export interface PlanBounds {
  */
 export function validateFaults(data: unknown, bounds: PlanBounds, field = 'faults'): readonly Fault[] {
   if (!Array.isArray(data)) throw new InputError(field, `${shown(data)} is not a list of faults`)
+  refuseTooMany(data, field)
   return data.map((item, index) => validateFault(item, bounds, `${field}[${index}]`))
 }
 
@@ -39,7 +41,12 @@ export function validateFault(given: unknown, bounds: PlanBounds, field: string)
   if (!plannedKinds.includes(kind as FaultKind))
     throw unknownWord(`${field}.fault`, kind, plannedKinds, 'a fault')
   const result = v.safeParse(schemas[kind as FaultKind], data)
-  if (!result.success) throw asInputError(result.issues[0], kind as FaultKind, field)
+  if (!result.success)
+    throw schemaError(schemas[kind as FaultKind], result.issues[0], {
+      field,
+      whole: `the fault "${kind as string}"`,
+      parts: { rule: 'a rule' },
+    })
   const fault = result.output
   if (fault.at > bounds.duration) {
     throw new InputError(
@@ -65,18 +72,6 @@ export function validateFault(given: unknown, bounds: PlanBounds, field: string)
 
 function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null
-}
-
-function asInputError(issue: v.BaseIssue<unknown>, kind: FaultKind, field: string): InputError {
-  const path = v.getDotPath(issue) ?? ''
-  const where = path === '' ? field : `${field}.${path}`
-  if (issue.type === 'strict_object' && issue.expected === 'never') {
-    const key = String(issue.path?.at(-1)?.key)
-    return unknownWord(where, key, fieldsOf(kind), `a field of the fault "${kind}"`)
-  }
-  const found = issue.input === undefined ? 'it is missing' : `found ${shown(issue.input)}`
-  const expected = issue.type === 'strict_object' ? 'an object' : issue.message
-  return new InputError(where, `${found}; expected ${expected}`)
 }
 
 function* nodesIn(fault: Fault): Iterable<[path: string, id: string]> {

@@ -1,8 +1,9 @@
 import { type Override, RandomStreams, withoutTwin } from '../kernel/index.js'
 import { defaultFaultModel, type Fault, type FaultKind, readFaults } from '../faults/index.js'
+import { asData } from '../faults/combine.js'
 import type { Delay, Loss, Schedule } from '../network/index.js'
 import * as v from 'valibot'
-import { InputError, shown, unknownWord } from '../input/index.js'
+import { InputError, schemaError, shown, unknownWord } from '../input/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
 import { timetableOf } from '../scenario/workload.js'
 import { PendingOperations, type PlannedOperation } from './pending-operations.js'
@@ -176,6 +177,16 @@ export const planSchema = v.strictObject({
   ...decisionSchemas,
 })
 
+/** What errors call the objects in a plan, by the field that contains them. */
+export const PARTS_OF_PLANS: Readonly<Record<string, string>> = {
+  plan: 'a plan',
+  operations: 'an operation',
+  overrides: 'an override',
+  delays: 'a delay',
+  losses: 'a lost message',
+  schedule: 'a schedule of this kind',
+}
+
 const schema = v.object(decisionSchemas)
 
 /**
@@ -190,11 +201,8 @@ export function validateDecisions(plan: Plan, nodes: readonly string[], field = 
   if (Object.values(decisions).every((decision) => decision === undefined)) return
   const within = field === '' ? '' : `${field}.`
   const result = v.safeParse(schema, decisions, { abortEarly: true })
-  if (!result.success) {
-    const [issue] = result.issues
-    const found = issue.input === undefined ? 'it is missing' : `found ${shown(issue.input)}`
-    throw new InputError(`${within}${v.getDotPath(issue) ?? ''}`, `${found}; expected ${issue.message}`)
-  }
+  if (!result.success)
+    throw schemaError(schema, result.issues[0], { field, whole: 'a plan', parts: PARTS_OF_PLANS })
   const named = [
     ...(delays ?? []).map(({ link }, i) => [link, `delays[${i}]`]),
     ...(losses ?? []).map(({ link }, i) => [link, `losses[${i}]`]),
@@ -254,7 +262,7 @@ function drawFaults(options: ScenarioOptions, streams: RandomStreams, evenly: bo
   if (typeof faults !== 'function') return readFaults(faults, nodes, duration)
   const random = streams.get('plan/faults')
   const streamOf = (kind: FaultKind) => streams.get(`plan/faults/${kind}`)
-  return faults({ ...nodes, random, streamOf, duration, model: faultModel, evenly })
+  return asData(faults({ ...nodes, random, streamOf, duration, model: faultModel, evenly }))
 }
 
 function drawOperations(options: ScenarioOptions, streams: RandomStreams): PlanFields['operations'] {

@@ -4,8 +4,8 @@ import { fieldsOf, type Plan, planOf } from './plan.js'
 import {
   configure,
   type Mutant,
+  mutated,
   type Parameters,
-  replaced,
   type Scenario,
   type ScenarioOptions,
 } from '../scenario/index.js'
@@ -38,7 +38,7 @@ export function subjectOf(
 
 function withMistake(parts: ScenarioOptions, mutant: Mutant, scenario: string): ScenarioOptions {
   try {
-    return replaced(parts, { server: mutant.server, client: mutant.client })
+    return mutated(parts, mutant)
   } catch (error) {
     if (!(error instanceof InputError)) throw error
     throw new InputError(`mutant "${mutant.name}" in "${scenario}"`, error.message)

@@ -1,10 +1,11 @@
 import * as v from 'valibot'
 import type { Violation } from '../check/index.js'
 import { validateFaults } from '../faults/index.js'
-import { InputError, shown, unknownWord } from '../input/index.js'
+import { refuseTooMany } from '../faults/plan-limits.js'
+import { InputError, parseJson, schemaError, shown, withLine } from '../input/index.js'
 import { validateOperations, type Plan, type RunResult } from '../run/index.js'
 import { clientIds, configure, serverIds, type Mutant, type Scenario } from '../scenario/index.js'
-import { planSchema, validateDecisions } from '../run/plan.js'
+import { PARTS_OF_PLANS, planSchema, validateDecisions } from '../run/plan.js'
 import { shortened } from '../run/simulate.js'
 import { run } from '../run/run.js'
 
@@ -27,7 +28,7 @@ export interface Failure {
   readonly digest: string
   readonly violation: Violation
   readonly plan: Plan
-  /** Two hexadecimal digits for each event. They show where another run first differs from this one. */
+  /** Two hexadecimal digits for each of the first ten million events. They show where another run first differs from this one. */
   readonly trail: string
 }
 
@@ -118,44 +119,48 @@ function violationOf({ verdict, violations, undecided }: RunResult): Violation |
 /**
  * Reads a failure from the text of its file.
  *
- * @throws InputError naming the field, what was found, and what is allowed
+ * @throws InputError naming the line, the field, what was found, and what is allowed
  * @public
  */
 export function parseFailure(text: string): Failure {
-  let data: unknown
+  if (!/^\uFEFF?\s*[{/#]/.test(text.slice(0, 1_000)))
+    throw new InputError('', 'this is not a failure file: it is not whole JSON that begins with {')
+  const data = parseJson(text)
+  const failure = namingLines(text, () => failureIn(data))
+  texts.set(failure.plan.faults, text)
+  return failure
+}
+
+/** The text of each failure that was read, by its list of faults, which copies of the failure share. */
+const texts = new WeakMap<object, string>()
+
+/** Adds the line in the text of a file to an error about one of its fields. */
+function namingLines<T>(text: string | undefined, check: () => T): T {
   try {
-    // Editors may add a byte-order mark at the beginning of a file.
-    data = JSON.parse(text.replace(/^\uFEFF/, ''))
+    return check()
   } catch (error) {
-    throw new InputError('', `this is not a failure file: it is not whole JSON (${(error as Error).message})`)
+    throw error instanceof InputError && text !== undefined ? withLine(error, text) : error
   }
-  const head = data as { seedbed?: unknown; version?: unknown } | null
-  if (typeof data !== 'object' || head?.seedbed !== 'failure') {
+}
+
+function failureIn(data: unknown): Failure {
+  const { seedbed, version, plan } = data as {
+    seedbed?: unknown
+    version?: unknown
+    plan?: { faults?: unknown }
+  }
+  if (seedbed !== 'failure')
     throw new InputError('seedbed', 'this is no failure file: it does not say "seedbed": "failure"', '')
-  }
-  if (head.version !== FAILURE_VERSION) {
-    throw new InputError(
-      'version',
-      `found ${shown(head.version)}; this release reads version ${FAILURE_VERSION}`,
-    )
-  }
-  const result = v.safeParse(failureSchema, data)
+  if (version !== FAILURE_VERSION)
+    throw new InputError('version', `found ${shown(version)}; this release reads version ${FAILURE_VERSION}`)
+  if (Array.isArray(plan?.faults)) refuseTooMany(plan.faults, 'plan.faults')
+  const result = v.safeParse(failureSchema, data, { abortEarly: true })
   if (result.success) return result.output as Failure
-  const issue = result.issues[0]
-  const where = v.getDotPath(issue) ?? ''
-  if (issue.type === 'strict_object' && issue.expected === 'never') {
-    throw unknownWord(
-      where,
-      String(issue.path?.at(-1)?.key),
-      Object.keys(failureSchema.entries),
-      'a field of a failure file',
-    )
-  }
-  const found = issue.input === undefined ? 'it is missing' : `found ${shown(issue.input)}`
-  throw new InputError(
-    where,
-    `${found}; expected ${issue.type === 'strict_object' ? 'an object' : issue.message}`,
-  )
+  throw schemaError(failureSchema, result.issues[0], {
+    field: '',
+    whole: 'a failure file',
+    parts: PARTS_OF_PLANS,
+  })
 }
 
 /**
@@ -165,6 +170,10 @@ export function parseFailure(text: string): Failure {
  * @public
  */
 export function validateFailure(failure: Failure, scenario: Scenario): void {
+  namingLines(texts.get(failure.plan.faults), () => refuseUnfitting(failure, scenario))
+}
+
+function refuseUnfitting(failure: Failure, scenario: Scenario): void {
   const whole = scenario.options(configure(scenario, failure.parameters))
   const parts = shortened(whole, failure.plan, 'plan.duration')
   const clients = clientIds(parts)

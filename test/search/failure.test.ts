@@ -150,7 +150,9 @@ describe('a failure file', () => {
   })
 
   it('cut short, or of something else, is refused', () => {
-    expect(() => parseFailure(text.slice(0, 200))).toThrow('this is not a failure file: it is not whole JSON')
+    expect(() => parseFailure(text.slice(0, 200))).toThrow(
+      /^line \d+: it is not whole JSON: the file ends here/,
+    )
     expect(parseFailure(`\uFEFF${text}`)).toEqual(parseFailure(text))
     for (const other of ['', '7', 'null', '[]', '"failure"'])
       expect(() => parseFailure(other)).toThrow(InputError)

@@ -1,4 +1,4 @@
-import { thrownAt, withPlace } from '../../input/index.js'
+import { thrownAt, withHint, withPlace } from '../../input/index.js'
 import { DiskError, type Process } from '../../kernel/index.js'
 import { EMPTY_DISK, Step } from './step.js'
 import type { Handlers, LocalEvent, Site } from './handlers.js'
@@ -162,7 +162,7 @@ export class LocalSteps {
     const hidden = error instanceof TypeError && /private (member|field|name|method)/i.test(text)
     if (hidden)
       throw new PlainStyleError(site.id, `a private field is out of sight (${text}); ${PLAIN_STATE}`)
-    return withPlace(text, thrownAt(error))
+    return withHint(withPlace(text, thrownAt(error)), error, false)
   }
 
   /** Returns the active timers that may still expire. The others cannot affect later events. */

@@ -1,0 +1,46 @@
+import { InputError } from '../input/index.js'
+
+/** The largest number of faults in a plan. */
+const MOST_FAULTS = 500_000
+/** The largest number of faults that last at the same time. Each of them adds to the cost of every message. */
+const MOST_AT_ONCE = 10_000
+
+/** Kinds that are over as soon as they have struck. */
+const MOMENTARY: ReadonlySet<unknown> = new Set(['operate', 'reset-connections', 'clock-jump'])
+
+const counted = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ',')
+
+/**
+ * Rejects a plan with too many faults. It reads unvalidated data, so that a huge plan is rejected quickly.
+ *
+ * @throws InputError that names the limit
+ */
+export function refuseTooMany(faults: readonly unknown[], field: string): void {
+  if (faults.length <= MOST_AT_ONCE) return
+  if (faults.length > MOST_FAULTS)
+    throw new InputError(
+      field,
+      `found ${counted(faults.length)} faults; a plan may have at most ${counted(MOST_FAULTS)}`,
+    )
+  const spans = faults.map(spanOf)
+  const begins = Float64Array.from(spans, ([from]) => from).sort()
+  const ends = Float64Array.from(spans, ([, to]) => to).sort()
+  let [most, at, ended] = [0, 0, 0]
+  begins.forEach((begin, i) => {
+    while (ends[ended] < begin) ended++
+    if (i + 1 - ended > most) [most, at] = [i + 1 - ended, begin]
+  })
+  if (most > MOST_AT_ONCE)
+    throw new InputError(
+      field,
+      `${counted(most)} faults overlap at ${at} ms; at most ${counted(MOST_AT_ONCE)} may last at the same time`,
+    )
+}
+
+function spanOf(data: unknown): readonly [from: number, to: number] {
+  const { fault, at, until, restartAfter } = (data ?? {}) as Readonly<Record<string, unknown>>
+  const from = typeof at === 'number' ? at : 0
+  if (MOMENTARY.has(fault)) return [from, from]
+  if (typeof until === 'number') return [from, until]
+  return [from, typeof restartAfter === 'number' ? from + restartAfter : Infinity]
+}

@@ -1,0 +1,39 @@
+/** The messages of V8, SpiderMonkey and JavaScriptCore for a change of a frozen object or array. */
+const FROZEN =
+  /not extensible|read only property .* of object|Cannot (?:delete|redefine) property|(?:sealed|frozen) array elements|is read-only|non-writable length|non-configurable|readonly property|Unable to delete property/
+
+const COPY =
+  'env.send, env.call and env.disk freeze messages and records, with all arrays and objects in them. Pass them a copy, and copy what you receive or read before you change it: structuredClone(value)'
+
+/**
+ * Returns a sentence that names the usual cause of an uncaught error, if its own message does not.
+ *
+ * @param isHosted - whether a hosted program threw the error. Its messages are bytes, which are not frozen
+ */
+function errorHint(error: unknown, isHosted: boolean): string | undefined {
+  try {
+    const { name, message } = error as Error
+    if (!isHosted && name === 'TypeError' && FROZEN.test(message)) return COPY
+    const emitter = emitterOf(error as object)
+    return emitter && `${emitter} emitted it as an 'error' event, for which it has no listener`
+  } catch {
+    // Anything can be thrown: `null`, or an object whose getters throw.
+    return undefined
+  }
+}
+
+/** Returns the class of the emitter that threw an error for lack of a listener. Node adds a method to such errors, with which it prints them. */
+function emitterOf(error: object): string | undefined {
+  const key = Object.getOwnPropertySymbols(error).find(({ description }) =>
+    description?.startsWith('kEnhanceStack'),
+  )
+  if (key === undefined) return undefined
+  const text = (error as Record<symbol, () => string>)[key]()
+  return `an instance of ${/Emitted 'error' event on (\S+) instance/.exec(text)?.[1] ?? 'EventEmitter'}`
+}
+
+/** Adds the hint for an uncaught error to a sentence, on a line of its own. */
+export function withHint(sentence: string, error: unknown, isHosted: boolean): string {
+  const hint = errorHint(error, isHosted)
+  return hint === undefined ? sentence : `${sentence}\n${hint}`
+}

@@ -1,0 +1,64 @@
+import type { BaseIssue } from 'valibot'
+import { InputError, shown, unknownWord } from './input-error.js'
+
+/** The parts of a schema of valibot that describe its structure. */
+interface Shape {
+  readonly message?: unknown
+  readonly entries?: Readonly<Record<string, Shape>>
+  readonly item?: Shape
+  readonly wrapped?: Shape
+  /** The field that selects one of the options of a variant. */
+  readonly key?: unknown
+  readonly options?: readonly Shape[]
+  readonly literal?: unknown
+}
+
+/** How errors name the parts of a value. */
+export interface Naming {
+  /** The place of the whole value, such as `plan.faults[2]`. */
+  readonly field: string
+  /** What the whole value is, such as `a plan`. */
+  readonly whole: string
+  /** What the objects in its fields are, such as `{ operations: 'an operation' }`. Default: the name of the field. */
+  readonly parts?: Readonly<Record<string, string>>
+}
+
+/** Returns the error for an issue of a schema: the field, what was found, and what is allowed at that level. */
+export function schemaError(schema: object, issue: BaseIssue<unknown>, naming: Naming): InputError {
+  const { path = [] } = issue
+  const keys = path.map(({ key }) => key as string | number)
+  const placeOf = (parts: readonly (string | number)[]): string =>
+    [naming.field, ...parts].filter((part) => part !== '').join('.')
+  const last = path.at(-1)
+  if (last?.origin !== 'key') {
+    const isObject = issue.type === 'strict_object' || issue.type === 'object'
+    const found = issue.input === undefined ? 'it is missing' : `found ${shown(issue.input)}`
+    return new InputError(placeOf(keys), `${found}; expected ${isObject ? 'an object' : issue.message}`)
+  }
+  const parent = path.reduce<Shape | undefined>((shape, { input, key }, i) => {
+    const chosen = shape && optionFor(shape, input)
+    return i === path.length - 1 ? chosen : (chosen?.item ?? chosen?.entries?.[String(key)])
+  }, schema)
+  const entries = parent?.entries ?? {}
+  const outer = keys.slice(0, -1)
+  // A missing field is usually misspelt.
+  const unknown = Object.keys(last.input as object).find((key) => !Object.hasOwn(entries, key))
+  if (issue.type === 'strict_object' && unknown !== undefined && !Array.isArray(last.input)) {
+    const name = outer.findLast((key) => typeof key === 'string')
+    const what = name === undefined ? naming.whole : (naming.parts?.[name] ?? `"${name}"`)
+    return unknownWord(placeOf([...outer, unknown]), unknown, Object.keys(entries), `a field of ${what}`)
+  }
+  if (Array.isArray(last.input))
+    return new InputError(placeOf(outer), `found ${shown(last.input)}; expected an object`)
+  const { message, entries: inner } = entries[String(last.key)] ?? {}
+  const expected = typeof message === 'string' ? message : inner === undefined ? 'a value' : 'an object'
+  return new InputError(placeOf(keys), `it is missing; expected ${expected}`)
+}
+
+/** Returns the schema that applies to a value, without optional and alternative parts. */
+function optionFor(shape: Shape, value: unknown): Shape | undefined {
+  const { wrapped, key, options } = shape
+  if (wrapped !== undefined) return optionFor(wrapped, value)
+  if (typeof key !== 'string' || options === undefined) return shape
+  return options.find(({ entries }) => entries?.[key].literal === (value as Record<string, unknown>)[key])
+}

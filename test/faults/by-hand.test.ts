@@ -1,0 +1,68 @@
+import { describe, expect, it } from 'vitest'
+import { at, run, scenario, type ScenarioOptions } from 'seedbed'
+import { combine, type Fault, type Nemesis, onlyFaults, validateFaults } from 'seedbed/faults'
+
+const runWith = (parts: Partial<ScenarioOptions>) =>
+  run(
+    scenario({ name: 'idle', servers: { count: 3, process: class {} }, duration: 100, checks: [], ...parts }),
+    { seed: 0 },
+  )
+
+const node = 'n1'
+const ofMachines = [
+  at(10).fault('exit', { node }),
+  at(10).fault('stop', { node, grace: 10 }),
+  at(10).fault('reset-connections', { node }),
+  at(10).fault('refuse-connections', { node }),
+  at(10).fault('dns-failure', { node }),
+  at(10).fault('new-address', { node }),
+  at(10).fault('bad-certificate', { node, problem: 'expired' }),
+]
+const others = [at(10).fault('new-disk', { node }), at(10).twins(node, ['n2'], ['n3'])]
+
+describe('a fault that is written by hand', () => {
+  it.each([...ofMachines, ...others])(
+    'strikes in a scenario without a fault model: $fault',
+    async (fault) => {
+      expect((await runWith({ faults: [fault] })).faults[fault.fault].injected).toBe(1)
+    },
+  )
+
+  it.each(ofMachines)('strikes a machine whatever the fault model names: $fault', async (fault) => {
+    const { faults, outsideModel } = await runWith({ faults: [fault], faultModel: onlyFaults('loss') })
+    expect(faults[fault.fault].injected).toBe(1)
+    expect(outsideModel).toEqual([fault.fault])
+  })
+
+  it.each(others)('is refused with the remedy if the fault model excludes it: $fault', async (fault) => {
+    await expect(runWith({ faults: [fault], faultModel: onlyFaults('loss') })).rejects.toThrow(
+      "name it in the scenario's faultModel",
+    )
+  })
+
+  it('is plain data in the plan, also if a nemesis returns it', async () => {
+    const own = (() => [at(10).crash(node)]) as unknown as Nemesis
+    for (const faults of [own, combine([own])])
+      expect((await runWith({ faults })).plan.faults[0].until).toBeUndefined()
+  })
+})
+
+describe('a plan', () => {
+  const bounds = { nodes: [node], duration: 1e6 }
+  const many = (length: number, fault: (i: number) => object): Fault[] =>
+    Array.from({ length }, (_, i) => fault(i) as Fault)
+
+  it('may have 10,000 faults at the same time, and no more', () => {
+    const loss = (i: number) => ({ fault: 'loss', at: i, rate: 0.1 })
+    expect(validateFaults(many(10_000, loss), bounds)).toHaveLength(10_000)
+    expect(() => validateFaults(many(10_001, loss), bounds)).toThrow(
+      'faults: 10,001 faults overlap at 10000 ms; at most 10,000 may last at the same time',
+    )
+  })
+
+  it('may have more faults one after the other, up to a limit', () => {
+    const command = (i: number) => ({ fault: 'operate', at: i, node, command: 'repair' })
+    expect(validateFaults(many(10_001, command), bounds)).toHaveLength(10_001)
+    expect(() => validateFaults(new Array(500_001), bounds)).toThrow('a plan may have at most 500,000')
+  })
+})
