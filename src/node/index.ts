@@ -14,6 +14,7 @@ export type { MaelstromTopology } from './maelstrom/maelstrom.js'
 export type { ProgramOptions } from './options.js'
 export { inProduction } from './production.js'
 export { programs, type ProgramFile } from './programs.js'
+export { smokeTest, type SmokeTestOptions } from '../check/smoke-test.js'
 export { specialDates } from './special-dates.js'
 export {
   requestsTo,

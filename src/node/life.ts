@@ -2,6 +2,7 @@ import { actingHost, type NodeId } from '../kernel/index.js'
 import type { Addresses } from './addresses.js'
 import type { Effects } from './effects.js'
 import type { FilesApi } from './files/api.js'
+import type { RecordOfProgram } from './record.js'
 import type { Tcp } from './tcp/tcp.js'
 import type { Threads } from './threads.js'
 import type { Timers } from './timers.js'
@@ -15,6 +16,7 @@ export interface Life {
   readonly addresses: Addresses
   readonly tcp: Tcp
   readonly files: FilesApi
+  readonly record: RecordOfProgram
   /** The program's own `process`, `console`, `fetch` and other globals of Node. */
   readonly globals: Record<string, unknown>
   /** Resources that Node keeps until they are disabled. They are disabled when this incarnation ends. */

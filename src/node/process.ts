@@ -99,7 +99,16 @@ function lines(fd: number, callback: (text: string) => void): Writable {
       done()
     },
   })
+  rests.set(stream, () => rest)
   return Object.assign(stream, { fd })
+}
+
+/** Returns the text that was written to a stream after its last line break. */
+const rests = new WeakMap<object, () => string>()
+
+/** Returns the text that a program has written to standard output and standard error without a line break after it. */
+export function unfinishedLines({ stdout, stderr }: NodeJS.Process): string[] {
+  return [stdout, stderr].flatMap((stream) => rests.get(stream)?.() || [])
 }
 
 /** Returns the `process.env` of one program. As in Node, each value is converted to a string. */

@@ -21,7 +21,8 @@ import { begin, current, Idleness, type Life } from './life.js'
 import { modulesOfNode, OwnGlobals } from './own-globals.js'
 import { portable } from './portable.js'
 import type { Running } from './options.js'
-import { consoleOf, processOf } from './process.js'
+import { consoleOf, processOf, unfinishedLines } from './process.js'
+import { RecordOfProgram } from './record.js'
 import { standIn } from './stand-ins/index.js'
 import { refusal } from './stand-ins/route.js'
 import { isSegment } from './tcp/segment.js'
@@ -48,6 +49,7 @@ export class Program implements Life, HostHooks, ClientProcess {
   readonly #addresses: Addresses
   readonly #tcp: Tcp
   readonly #graph: Graph
+  readonly #record: RecordOfProgram
   readonly #globals: Record<string, unknown>
   readonly #ownGlobals = new OwnGlobals()
   #files: FilesApi | undefined
@@ -83,6 +85,7 @@ export class Program implements Life, HostHooks, ClientProcess {
       later: (act) => void timers.after(0, act),
       line: (stream, text) => this.line(stream, text),
     })
+    this.#record = RecordOfProgram.of(env, options, () => unfinishedLines(process).map(portable))
     const own = { process, console: consoleOf(process) }
     const builtin = modulesOfNode(own)
     Object.assign(process, {
@@ -133,6 +136,10 @@ export class Program implements Life, HostHooks, ClientProcess {
 
   get addresses(): Addresses {
     return this.#addresses
+  }
+
+  get record(): RecordOfProgram {
+    return this.#record
   }
 
   get tcp(): Tcp {
@@ -257,10 +264,11 @@ export class Program implements Life, HostHooks, ClientProcess {
 
   /** Logs a line that the program has written. */
   line(stream: 'stdout' | 'stderr', text: string): void {
-    this.#effects.attempt(
-      () => this.#effects.env.log(portable(stream === 'stdout' ? text : `! ${text}`)),
-      undefined,
-    )
+    this.#effects.attempt(() => {
+      const line = portable(text)
+      this.#effects.env.log(stream === 'stdout' ? line : `! ${line}`)
+      this.#record.wrote(line)
+    }, undefined)
   }
 
   /** Runs code of the program. */

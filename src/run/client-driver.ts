@@ -29,7 +29,7 @@ export class ClientDriver {
     private readonly world: World,
     private readonly history: HistoryRecorder,
     private readonly node: SimNode,
-    private readonly operations: Iterator<PlannedOperation, void>,
+    private operations: Iterator<PlannedOperation, void>,
   ) {
     this.advance()
     this.next()
@@ -41,6 +41,14 @@ export class ClientDriver {
     this.nextProbe = draw
     this.answered = null
     this.due = null
+    this.next()
+  }
+
+  /** Gives the client further operations, unless some of its earlier ones have not begun. */
+  continueWith(operations: Iterator<PlannedOperation, void>): void {
+    if (this.upcoming !== undefined) return
+    this.operations = operations
+    this.advance()
     this.next()
   }
 

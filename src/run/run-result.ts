@@ -5,6 +5,8 @@ import type { MessageDecisions } from '../network/index.js'
 import type { States, Trace } from '../trace/index.js'
 import type { Plan } from './plan.js'
 import type { Parameters } from '../scenario/index.js'
+import type { SmokeFindings } from './smoke/smoke-test.js'
+import type { Traffic } from './smoke/traffic.js'
 import { thrownAt } from '../input/index.js'
 
 /** The verdict of a run. An undecided run never counts as passed. @public */
@@ -35,6 +37,10 @@ export interface RunResult {
   readonly timeZones?: Readonly<Record<string, string>>
   /** The number of modules that programs loaded, counted at each start. It estimates the cost of the run. @internal */
   readonly loadedModules?: number
+  /** The answers by route and status, and the servers that no request reached; absent if no server is a program. */
+  readonly traffic?: Traffic
+  /** The further findings of a plan with `smoke`. */
+  readonly smoke?: SmokeFindings
   readonly faults: FaultCounts
   /** The kinds of faults in the plan that the protocol does not claim to survive. Consider them when you read the verdict. */
   readonly outsideModel: readonly FaultKind[]
@@ -97,6 +103,8 @@ export interface RunSummary {
   readonly software?: Plan['software']
   /** See `RunResult`. */
   readonly longTimers?: RunResult['longTimers']
+  /** See `RunResult`. */
+  readonly traffic?: Traffic
   /** The outcomes of the clients' operations. `open` operations had not ended when the run ended. */
   readonly operations: {
     readonly ok: number
@@ -125,6 +133,7 @@ export function summarize(result: RunResult): RunSummary {
     thrown,
     silenced,
     longTimers,
+    traffic,
     plan: { software },
   } = result
   const operations = { ok: 0, fail: 0, info: 0, open: 0 }
@@ -146,6 +155,7 @@ export function summarize(result: RunResult): RunSummary {
     ...(silenced && { silenced }),
     ...(software && { software }),
     ...(longTimers && { longTimers }),
+    ...(traffic && { traffic }),
     operations,
   }
 }

@@ -8,10 +8,12 @@ import {
   type Fault,
   type FaultKind,
 } from '../faults/index.js'
+import { expectationsOf } from '../check/smoke-test.js'
 import { HistoryRecorder } from '../history/index.js'
 import { outsideHandlers } from '../kernel/guard/index.js'
 import {
   defaultLimits,
+  isHosting,
   LimitError,
   RandomStreams,
   toMillis,
@@ -32,6 +34,9 @@ import { clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js
 import { validateDate } from '../scenario/validate-parts.js'
 import { operationsByClient, type Plan, validateDecisions } from './plan.js'
 import { factsOfPrograms, startDateOf } from './programs.js'
+import { Connections } from './smoke/connections.js'
+import { runUntilSettled } from './smoke/rounds.js'
+import { SmokeTest } from './smoke/smoke-test.js'
 import { type RunResult, ThrownErrors, unusedParts } from './run-result.js'
 
 /** The data to keep in addition to the verdict, and whether faults may exceed the fault model. */
@@ -66,6 +71,8 @@ export class Simulation implements WorldListener {
   private readonly outside: readonly FaultKind[]
   private readonly states: StateLog | undefined
   private readonly thrown = new ThrownErrors()
+  private readonly connections: Connections | undefined
+  private readonly smokeTest: SmokeTest | undefined
   private recovery: Recovery | undefined
   sent: WorldListener['sent']
   received: WorldListener['received']
@@ -121,8 +128,13 @@ export class Simulation implements WorldListener {
       lost: new Set(),
     })
     this.states = options.states && new StateLog(options.states, this.world.nodes)
-    this.monitors = new Monitors(this.world, parts.checks, parts.sometimes ?? [])
-    Object.assign(this, this.monitors.messageListeners())
+    if (isHosting(parts.servers.process)) this.connections = new Connections(this.world)
+    if (plan.smoke === true && this.connections !== undefined)
+      this.smokeTest = new SmokeTest(this.world, this.connections, this.history, expectationsOf(parts.checks))
+    // The checks of the scenario judge the seeds. They must not end the smoke test before it has its verdict.
+    const { checks, sometimes = [] } = this.smokeTest === undefined ? parts : { checks: [] }
+    this.monitors = new Monitors(this.world, checks, sometimes)
+    this.listenToMessages()
     this.world.start()
     this.injector.plan(faults)
     for (const [i, id] of clientIds(parts).entries())
@@ -140,6 +152,8 @@ export class Simulation implements WorldListener {
   /** @throws InputError if a check returns a value of the wrong type */
   async run(): Promise<Outcome> {
     await this.world.guard.attend(() => this.drive())
+    const smoke = this.smokeTest?.judge(this.monitors, this.parts.duration)
+    const traffic = this.connections?.traffic()
     this.world.end()
     const { violations, undecided, reached, optionalStates, unusable } = this.monitors
     if (unusable !== undefined) throw unusable
@@ -161,6 +175,8 @@ export class Simulation implements WorldListener {
       faults: this.injector.counts(),
       ...(Object.keys(used).length > 0 && { software: used }),
       ...factsOfPrograms(this.world.nodes, startDateOf(this.parts, this.plan)),
+      ...(traffic && { traffic }),
+      ...(smoke && { smoke }),
       outsideModel: this.outside,
       reached: [...reached],
       ...(optionalStates.length > 0 && { optionalStates }),
@@ -180,16 +196,29 @@ export class Simulation implements WorldListener {
     const { guard } = this.world
     try {
       await this.world.run(this.parts.duration)
-      await this.fairPhase()
+      if (this.smokeTest === undefined) await this.fairPhase()
+      else await runUntilSettled(this.world, this.smokeTest, this.monitors, this.plan, this.drivers)
       await guard.rest()
       const judge = (): void => this.monitors.end(this.end())
       if (this.world.silence === undefined) judge()
       else this.world.silence.during(judge)
-      this.judgeReliance()
+      if (this.smokeTest === undefined) this.judgeReliance()
     } catch (error) {
       await guard.rest()
       if (!(error instanceof LimitError)) throw error
       this.monitors.undecided.push(error.message)
+    }
+  }
+
+  private listenToMessages(): void {
+    const { connections } = this
+    const { sent, received } = this.monitors.messageListeners()
+    this.received = received
+    this.sent = sent
+    if (connections === undefined) return
+    this.sent = (from, to, message) => {
+      connections.sent(from, to, message)
+      sent?.(from, to, message)
     }
   }
 
@@ -206,6 +235,7 @@ export class Simulation implements WorldListener {
   }
 
   noted(node: SimNode, kind: string, data: unknown): void {
+    this.smokeTest?.noted(node, kind, data)
     this.monitors.nodeNoted(node, kind, data)
   }
 

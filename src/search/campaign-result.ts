@@ -1,6 +1,8 @@
 import type { FaultCounts } from '../faults/index.js'
 import { digestOf } from '../trace/index.js'
-import { addThrown, type RunSummary, type ThrownError } from '../run/run-result.js'
+import { addThrown, type RunSummary, summarize, type ThrownError } from '../run/run-result.js'
+import { addTraffic, type Traffic } from '../run/smoke/traffic.js'
+import type { SmokeResult } from './smoke-test.js'
 
 /** The result of many runs. @public */
 export interface CampaignResult {
@@ -31,6 +33,13 @@ export interface CampaignResult {
   software: Readonly<Record<string, string>>
   /** Long timers of programs, and whether they have fired in a run. */
   longTimers: Readonly<Record<string, boolean>>
+  /** The answers by route and status, and the servers that no request reached in any run; absent if no server is a program. */
+  traffic?: Traffic
+  /**
+   * The run without faults with which a campaign of programs begins. If it does not pass, it counts as a run with seed 0 and is among the
+   * `failures`, unless a seed has failed too.
+   */
+  smokeTest?: SmokeResult
   /** The number of runs that each strategy planned, and the number of failures among them. */
   readonly strategies: Record<string, { runs: number; failures: number }>
   /** All runs that did not pass, in the order of seeds. */
@@ -102,8 +111,18 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   if (summary.software) result.software = { ...result.software, ...summary.software }
   for (const [timer, fired] of Object.entries(summary.longTimers ?? {}))
     result.longTimers = { ...result.longTimers, [timer]: fired || result.longTimers[timer] === true }
+  if (summary.traffic) result.traffic = addTraffic(result.traffic, summary.traffic)
   if (strategy === undefined) return
   const planned = (result.strategies[strategy] ??= { runs: 0, failures: 0 })
   planned.runs++
   if (verdict === 'fail') planned.failures++
+}
+
+/** Adds the smoke test to the result of all seeds. */
+export function addSmokeTest(result: CampaignResult, smokeTest: SmokeResult): void {
+  const { run, traffic } = smokeTest
+  result.smokeTest = smokeTest
+  const isReported = result.failed > 0 || (smokeTest.verdict === 'undecided' && result.undecided > 0)
+  if (run !== undefined && !isReported) addRun(result, summarize(run))
+  else if (traffic !== undefined) result.traffic = addTraffic(result.traffic, { ...traffic, answers: [] })
 }

@@ -1,11 +1,12 @@
 import { refuseUnknownFields } from '../input/index.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import { subjectOf } from '../run/simulate.js'
-import { addRun, emptyResult, type CampaignResult } from './campaign-result.js'
+import { addRun, addSmokeTest, emptyResult, type CampaignResult } from './campaign-result.js'
 import { OrderedRuns } from './ordered-runs.js'
 import type { RunSummary } from '../run/run-result.js'
 import { run, seedRunner } from '../run/run.js'
 import type { Strategy } from '../run/strategies/index.js'
+import { runSmokeTest, type SmokeResult } from './smoke-test.js'
 import { confirmed, runAlone } from './verify/confirm.js'
 import { OuterState } from './verify/outer-state.js'
 
@@ -55,6 +56,8 @@ export interface CampaignOptions {
    * concurrent runs. Default: false.
    */
   readonly bail?: boolean
+  /** The result of the smoke test, if it has already run. @internal */
+  readonly smokeTest?: SmokeResult | undefined
 }
 
 const known: Record<keyof CampaignOptions, true> = {
@@ -70,6 +73,7 @@ const known: Record<keyof CampaignOptions, true> = {
   confirm: true,
   signal: true,
   bail: true,
+  smokeTest: true,
 }
 
 /** The number of consecutive seeds that may learn from each other. Each task consists of such a group, so that no seed has to run twice. */
@@ -77,6 +81,9 @@ const STRETCH = 10
 
 /**
  * Runs a scenario with many seeds. The result does not depend on the number of concurrent runs.
+ *
+ * A campaign of programs begins with a smoke test, a run without faults in this thread. If the programs do not start or no request
+ * succeeds, that run is the only one, and `smokeTest.message` of the result gives the reason.
  *
  * @throws InputError for an unknown option, or an invalid parameter or strategy
  *
@@ -97,6 +104,11 @@ export async function campaign(scenario: Scenario, options: CampaignOptions): Pr
   const confirm = options.confirm ?? confirmation(scenario, options, subject.parameters)
   const states = (subject.parts.sometimes ?? []).map(({ name }) => name)
   const result = emptyResult(scenario.name, from, states)
+  const smokeTest = options.smokeTest ?? (await runSmokeTest(scenario, options))
+  if (smokeTest?.endsCampaign) {
+    addSmokeTest(result, smokeTest)
+    return result
+  }
   const ordered = new OrderedRuns(emptyResult(scenario.name, from, states), bail)
   // An interrupted command prints the result so far.
   Object.defineProperty(result, 'digests', { enumerable: true, get: () => ordered.digests() })
@@ -135,6 +147,7 @@ export async function campaign(scenario: Scenario, options: CampaignOptions): Pr
   await Promise.all(Array.from({ length: concurrency }, lane))
   const final = await ordered.result(confirm)
   final.interrupted = final.runs < seeds
+  if (smokeTest !== undefined) addSmokeTest(final, smokeTest)
   return final
 }
 

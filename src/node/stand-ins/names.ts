@@ -82,7 +82,7 @@ const optionsOf = (given: unknown): LookupOptions =>
 const isV6 = ({ family }: LookupOptions): boolean => family === 6 || family === 'IPv6'
 
 function lookup(
-  { addresses, effects, node: own }: Life,
+  { addresses, effects, record, node: own }: Life,
   host: string,
   options: LookupOptions,
 ): readonly Found[] {
@@ -94,6 +94,7 @@ function lookup(
   const node = addresses.nodeAt(host)
   if (node !== undefined && !isV6(options))
     return [{ address: host === 'localhost' ? '127.0.0.1' : addresses.of(node), family: 4 }]
+  if (node === undefined) record.unknownHosts.add(host)
   throw unresolved('ENOTFOUND', 'getaddrinfo', host)
 }
 

@@ -11,6 +11,9 @@ import { routeTls } from './tls.js'
 type Originals = Readonly<Record<string, AnyFunction>>
 type Server = net.Server & { _handle: unknown }
 
+/** Returns whether a server is one of `node:http` or `node:https`. They have no common class. */
+const isHttp = (server: net.Server): boolean => 'requestTimeout' in server
+
 const { clearInterval } = globalThis
 
 /** Replaces the few functions that all of Node's code for TCP uses, so that connections use the simulated network. */
@@ -59,7 +62,7 @@ export function routeNetwork(): void {
       return servers.listen.apply(this, given)
     },
     _listen2(this: Server, life, address: string | null, port: number, family: number, backlog, fd) {
-      this._handle ??= listenAt(life, address, port, fd as number | undefined)
+      this._handle ??= listenAt(life, address, port, fd as number | undefined, isHttp(this))
       return servers._listen2.call(this, address ?? '::', port, address === null ? 6 : family, backlog, fd)
     },
   })

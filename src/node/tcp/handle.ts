@@ -88,6 +88,7 @@ export class SocketHandle implements User {
     this.connecting = request
     const to = life.addresses.nodeAt(address)
     if (to === undefined) {
+      life.record.unknownHosts.add(address)
       life.timers.after(UNREACHABLE, () => this.failed('EHOSTUNREACH'))
       return 0
     }

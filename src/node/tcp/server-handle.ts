@@ -17,6 +17,7 @@ class ServerHandle {
     private readonly life: Life,
     private readonly address: string,
     private port: number,
+    private readonly isHttp: boolean,
   ) {}
 
   listen(): number {
@@ -36,6 +37,8 @@ class ServerHandle {
     if (port === undefined) return errnoOf('EADDRINUSE')
     this.port = port
     life.tcp.servers.add(this)
+    life.record.ports.add(port)
+    if (this.isHttp) life.record.httpPorts.add(port)
     return 0
   }
 
@@ -77,9 +80,10 @@ export function listenAt(
   address: string | null,
   port: number,
   fd: number | undefined,
+  isHttp: boolean,
 ): ServerHandle {
   if (typeof fd === 'number')
     throw refusal(life, 'listen', `${fd} is an open file, and a simulation has ports only`)
   if (port < 0) throw refusal(life, 'listen', `${address} is a local socket, and a simulation has ports only`)
-  return new ServerHandle(life, address ?? '::', port)
+  return new ServerHandle(life, address ?? '::', port, isHttp)
 }
