@@ -2,6 +2,7 @@ import type { Operation } from '../history/index.js'
 import { PASS, type Check, type NodeView, type RunEnd } from '../check/index.js'
 import { describeCall } from '../check/model.js'
 import { showValue } from '../check/values.js'
+import type { VisitorRequest } from './visitors.js'
 
 interface Ended {
   readonly reason: string
@@ -157,7 +158,7 @@ function errorOf({ outcome, output }: Operation<unknown, Partial<Answer>>): stri
 }
 
 function requestIn(input: unknown): string {
-  const { method = 'GET', url } = (input ?? {}) as { readonly method?: string; readonly url?: string }
+  const { url, body, method = body === undefined ? 'GET' : 'POST' } = (input ?? {}) as Partial<VisitorRequest>
   return url === undefined ? `for ${describeCall(input, undefined)}` : `${method} ${url}`
 }
 

@@ -9,6 +9,8 @@ export interface VisitorRequest {
   readonly method?: string
   /** The body, which is sent as JSON. */
   readonly body?: unknown
+  /** Further headers, such as `authorization`. */
+  readonly headers?: Readonly<Record<string, string>>
 }
 
 /** Options of `visitors`. @public */
@@ -82,13 +84,14 @@ async function ask(
   { patience, mustSucceed }: VisitorsOptions,
 ): Promise<unknown> {
   const { url, body, method = body === undefined ? 'GET' : 'POST' } = asked
-  const json =
-    body === undefined ? {} : { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
+  const own = Object.entries(asked.headers ?? {}).map(([name, value]) => [name.toLowerCase(), value] as const)
+  const headers = { ...(body !== undefined && { 'content-type': 'application/json' }), ...Object.fromEntries(own) }
+  const json = body === undefined ? {} : { body: JSON.stringify(body) }
   const patient = patience === undefined ? {} : { signal: AbortSignal.timeout(patience) }
   const asking = { request: `${method} ${url}`, host: new URL(url).hostname, began: Date.now() }
   note('seedbed/asked', asking)
   try {
-    const reply = await fetch(url, { method, ...json, ...patient })
+    const reply = await fetch(url, { method, headers, ...json, ...patient })
     const answer = { status: reply.status, body: await reply.text() }
     if (mustSucceed === true && answer.status >= 500)
       throw new Error(`status ${answer.status}, ${answer.body}`)

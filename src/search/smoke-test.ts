@@ -46,9 +46,19 @@ export async function runSmokeTest(
   return { ...found, message: violations[0]?.message ?? undecided.join('\n'), run: result }
 }
 
-/** Returns whether a run of programs had requests, and none of them succeeded. @internal */
-export function nothingSucceeded(scenario: Scenario, { parameters, history, traffic }: RunResult): boolean {
-  if (traffic === undefined || history.length === 0) return false
+/**
+ * Returns whether the programs of a run seem to have done nothing: `wholly` if no request succeeded, `partly` if a route had no success or a
+ * server had no request. Faults may be the reason. @internal
+ */
+export function looksEmpty(
+  scenario: Scenario,
+  { parameters, history, traffic }: RunResult,
+): 'wholly' | 'partly' | undefined {
+  if (traffic === undefined) return undefined
   const { statuses, skip } = expectationsOf(scenario.options(parameters).checks)
-  return !skip && !new Requests(history, traffic, statuses).hasSucceeded
+  if (skip) return undefined
+  const requests = new Requests(history, traffic, statuses)
+  if (history.length > 0 && !requests.hasSucceeded) return 'wholly'
+  const isPartly = history.length === 0 || requests.unsuccessful().length > 0 || traffic.unreached.length > 0
+  return isPartly ? 'partly' : undefined
 }

@@ -6,8 +6,9 @@ import type { NodeArguments } from './run-programs.js'
 
 const help = `
 Each program runs on its own node. Its host name is the name of its file, or the one that you give. Visitors send GET / to
-every port at which a program listens, or the requests of --ask. Faults are injected. A program fails if it has an uncaught
-error, ends again and again after its restart, does not answer a request, or answers with errors long after the faults.
+every HTTP port, or the requests of --ask. First a smoke test runs without faults: the programs must start, and a request
+must succeed. Then faults are injected. A program fails if it has an uncaught error, ends again and again after its
+restart, does not answer a request, or answers with errors long after the faults.
 
 Examples:
   seedbed node shop.js payments.js --env PAYMENTS=http://payments:3001
@@ -36,6 +37,9 @@ export function nodeCommand(done: (exit: Exit) => void): Command {
       'a request of the visitors: [METHOD] URL [JSON]; may be given several times',
       collect,
     )
+    .option('--header <header>', 'a header of all requests: NAME: VALUE; may be given several times', collect)
+    .option('--expect <statuses>', 'statuses from 400 to 499 that count as success, separated by commas', collect)
+    .option('--optional <names>', 'programs that need not work and hosts that need not exist, separated by commas', collect)
     .option('--with <servers>', `servers beside the programs: ${COMPANIONS}, separated by commas`, collect)
     .option('--seeds <n>', 'number of seeds', wholeNumber('--seeds', 1, 1e9), NODE_SEEDS)
     .option('--from <n>', 'the first seed', wholeNumber('--from', 0, 1e9), 0)

@@ -1,102 +1,63 @@
-import { type ProcessFactory, run, scenario, seconds, type Servers } from 'seedbed'
-import { programs, visitors, type VisitorRequest } from 'seedbed/node'
+import type { ProcessFactory, Servers } from 'seedbed'
+import { programs, type SmokeTestOptions, type VisitorRequest } from 'seedbed/node'
 import { InputError, shown } from '../../input/index.js'
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, join, relative, resolve, sep } from 'node:path'
 import type { Exit } from '../exit-code.js'
 import { assertWritableFolder, writeWhole } from '../files/write-whole.js'
 import { NODE_SEEDS } from '../options.js'
-import { print } from '../output/print.js'
+import { print, printNote } from '../output/print.js'
 import { runMany } from '../run/many.js'
 import { prepare } from '../run/prepare.js'
 import { type Companion, companionsIn, forwardTo } from './companions.js'
+import { survey } from './survey.js'
 
-/** The facts about the servers that a new scenario file needs. */
-interface Listeners {
+/** The time during which faults strike after the programs have started, s. */
+const DURATION = 10
+
+/** The parts of a scenario that depend on how its programs start. */
+interface Visits {
+  /** Empty if no program listens. */
   readonly requests: readonly VisitorRequest[]
-  /** Whether one of them listens only at `localhost`. */
+  /** Whether a server listens at `localhost` only. */
   readonly atLocalhost: boolean
+  /** The duration of the scenario, s. */
+  readonly duration: number
+  /** Sentences about what the scenario does not test. */
+  readonly notes: readonly string[]
 }
 
-interface Listening {
-  readonly ports?: readonly number[]
-  readonly isPrivate?: boolean
-}
-
-/** Starts the programs once, without faults, and finds where they listen. */
-async function listeners(files: Files, servers: Servers): Promise<Listeners> {
-  const ports = new Map<string, readonly number[]>()
-  const atLocalhost = new Set<string>()
-  let ended: string | undefined
-  const listening = {
-    name: 'listening',
-    monitor: () => ({
-      kinds: ['seedbed/ended'],
-      noted({ id }: { id: string }, _kind: string, { reason }: { reason: string }) {
-        ended ??= `${id} ended by itself, ${reason}`
-        return undefined
-      },
-      changed({ id, process }: { id: string; process: Listening | null }) {
-        if (process?.ports !== undefined && id in files) ports.set(id, process.ports)
-        if (process?.isPrivate === true) atLocalhost.add(id)
-        return undefined
-      },
-    }),
-  }
-  const calm = scenario({
-    name: 'calm',
-    servers,
-    duration: seconds(5),
-    checks: [listening],
-    defaultChecks: false,
-  })
-  const { violations, trace } = await run(calm, { seed: 0, trace: true })
-  if (violations.length > 0) throw new InputError('programs', `without any fault, ${violations[0].message}`)
+/** Starts the programs once, and returns a request for each port. The smoke test reports programs that do not start. */
+async function visitsTo(names: readonly string[], servers: Servers): Promise<Visits> {
+  const { ports, otherPorts, atLocalhost, readyAt, hasActed } = await survey(names, servers)
   const requests = [...ports].flatMap(([name, at]) => at.map((port) => ({ url: `http://${name}:${port}/` })))
-  if (requests.length === 0 && ended !== undefined) {
-    const written = [...trace!].filter(({ kind }) => kind === 'log').map(({ payload }) => String(payload))
-    // The log marks lines from standard error with `! `.
-    const error = written.find((line) => line.startsWith('! '))?.slice(2)
-    throw new InputError('programs', `${ended}${error === undefined ? '' : `: ${error}`}`)
-  }
-  if (requests.length === 0)
+  if (requests.length === 0 && !hasActed)
     throw new InputError(
       'programs',
-      `none of ${Object.keys(files).join(', ')} listens at any port within 5 s; specify requests with --ask`,
+      `none of ${names.join(', ')} listens at a port or connects to a server within 60 s, so faults would test nothing`,
     )
-  return { requests, atLocalhost: atLocalhost.size > 0 }
+  const notes = [
+    ...(requests.length === 0
+      ? ['no program listens at a port, so there are no visitors, and no check of answers or of recovery']
+      : []),
+    ...(otherPorts.length > 0 ? [`visitors send nothing to ${otherPorts.join(', ')}: not an HTTP server`] : []),
+  ]
+  return { requests, atLocalhost, duration: DURATION + Math.floor(readyAt / 1000), notes }
 }
 
-/** Returns whether visitors get answers without server errors while there is no fault. */
-async function succeeds(servers: Servers, requests: readonly VisitorRequest[]): Promise<boolean> {
-  const clients = visitors(requests, { mustSucceed: true })
-  const calm = scenario({ name: 'calm', servers, clients, duration: seconds(5), checks: [] })
-  return (await run(calm, { seed: 0 })).verdict === 'pass'
-}
-
-interface Parts {
+interface Parts extends Visits {
   readonly name: string
   /** The paths of the programs, relative to the folder of the scenario. */
   readonly files: Files
   readonly env: Readonly<Record<string, string>>
-  /** Whether a server listens at `localhost` only. */
-  readonly atLocalhost: boolean
-  readonly requests: readonly VisitorRequest[]
-  /** Whether the requests succeed without faults. After faults they must succeed again. */
-  readonly mustSucceed: boolean
-  readonly companions?: readonly Companion[]
+  /** The options of the smoke test. */
+  readonly expected: SmokeTestOptions
+  readonly companions: readonly Companion[]
 }
 
 /** Returns the text of the scenario file. */
-function scenarioText({
-  name,
-  files,
-  env,
-  atLocalhost,
-  requests,
-  mustSucceed,
-  companions = [],
-}: Parts): string {
+function scenarioText(parts: Parts): string {
+  const { name, files, env, atLocalhost, requests, duration, notes, expected, companions } = parts
   const forward = forwardTo(companions)
   const given = [
     ...(Object.keys(env).length === 0 ? [] : [`env: ${lines(env, 2)}`]),
@@ -111,22 +72,47 @@ function scenarioText({
     ...companions.map((one) => `    ${one.name}: ${one.text},`),
   ]
   const options = given.length === 0 ? '' : `, { ${given.join(', ')} }`
+  const [hasVisitors, expects] = [requests.length > 0, Object.keys(expected).length > 0]
+  const checks = [
+    'staysUp()',
+    ...(hasVisitors ? ['answersEveryRequest()', 'recovers({ within: 60_000 })'] : []),
+    ...(expects ? [`smokeTest(${JSON.stringify(expected)})`] : []),
+  ]
+  const clients = hasVisitors ? `  clients: visitors(${lines(requests, 2)}, { mustSucceed: true }),\n` : ''
   return `// Written by \`seedbed node\`. This is an ordinary scenario: edit it and add your own checks.
-import { nemesis, ${mustSucceed ? 'recovers, ' : ''}scenario, seconds } from 'seedbed'
-import { answersEveryRequest, inProduction, programs, staysUp, visitors } from 'seedbed/node'
+${notes.map((note) => `// Note: ${note}.\n`).join('')}import { nemesis, recovers, scenario, seconds } from 'seedbed'
+import { answersEveryRequest, inProduction, programs, ${expects ? 'smokeTest, ' : ''}staysUp, visitors } from 'seedbed/node'
 ${companions.map(({ imported }) => `${imported}\n`).join('')}
 export default scenario({
   name: ${JSON.stringify(name)},
   servers: programs({
 ${servers.join('\n')}
   }${options}),
-  clients: visitors(${lines(requests, 2)}${mustSucceed ? ', { mustSucceed: true }' : ''}),
-  faults: nemesis(),
+${clients}  faults: nemesis(),
   faultModel: inProduction,
-  duration: seconds(10),
-  checks: [staysUp(), answersEveryRequest()${mustSucceed ? ', recovers({ within: 60_000 })' : ''}],
+  duration: seconds(${duration}),
+  checks: [${checks.join(', ')}],
 })
 `
+}
+
+/** Parses the values of `--expect` and `--optional`. */
+function expectedBy({ expect = [], optional = [] }: NodeArguments): SmokeTestOptions {
+  const statuses = expect.flatMap((text) => text.split(','))
+  const wrong = statuses.find((text) => !/^4\d\d$/.test(text))
+  if (wrong !== undefined) throw new InputError('--expect', `found ${shown(wrong)}; expected a status from 400 to 499`)
+  return {
+    ...(statuses.length > 0 && { statuses: statuses.map(Number) }),
+    ...(optional.length > 0 && { optional: optional.flatMap((text) => text.split(',')) }),
+  }
+}
+
+/** Parses a header of the form `name: value`. */
+function headerIn(text: string): [name: string, value: string] {
+  const [, name, value] = /^([\w!#$%&'*+.^`|~-]+):[ \t]*([ -~]*)$/.exec(text) ?? []
+  if (name === undefined)
+    throw new InputError('--header', `${shown(text)} does not have the form NAME: VALUE, such as x-api-key: 123`)
+  return [name, value]
 }
 
 /** Parses a request of the form `[METHOD] URL [JSON]`. */
@@ -155,6 +141,8 @@ const lines = (value: unknown, indent: number): string =>
 export async function runPrograms(given: readonly string[], options: NodeArguments): Promise<Exit> {
   const { ask, out, seeds, from, workers, report, shrink, json = false } = options
   const files = named(given)
+  const expected = expectedBy(options)
+  const headers = options.header && Object.fromEntries(options.header.map(headerIn))
   const companions = companionsIn(options.with ?? [], (file) => ({
     file: resolve(file),
     local: fromFolder(out, resolve(file)),
@@ -170,8 +158,10 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
     { ...files, ...others },
     { env, localhost: 'reachable', forward: forwardTo(companions) },
   )
-  const { requests, atLocalhost } =
-    ask === undefined ? await listeners(files, servers) : { requests: ask.map(asked), atLocalhost: false }
+  const visits: Visits =
+    ask === undefined
+      ? await visitsTo(Object.keys(files), servers)
+      : { requests: ask.map(asked), atLocalhost: false, duration: DURATION, notes: [] }
   const [first] = Object.keys(files)
   const local = Object.entries(files).map(([name, program]) => [
     name,
@@ -181,14 +171,15 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
     name: first,
     files: Object.fromEntries(local) as Files,
     env,
-    atLocalhost,
-    requests,
-    mustSucceed: await succeeds(servers, requests),
+    ...visits,
+    requests: visits.requests.map((request) => ({ ...request, ...(headers && { headers }) })),
+    expected,
     companions,
   })
   const file = fileFor(join(out, first), text)
   writeWhole(file, text)
-  if (!json) print(`  scenario  ${file}\n`)
+  if (json) visits.notes.forEach(printNote)
+  else print(`  scenario  ${file}\n${visits.notes.map((note) => `  note      ${note}\n`).join('')}`)
   const settings = { strategy: 'portfolio', out, shrink, json, ...(report !== undefined && { report }) }
   const job = await prepare(resolve(file), settings)
   return runMany(job, {
@@ -253,6 +244,9 @@ export type Files = Readonly<Record<string, ProgramCall>>
 export interface NodeArguments {
   readonly env?: Readonly<Record<string, string>>
   readonly ask?: readonly string[]
+  readonly header?: readonly string[]
+  readonly expect?: readonly string[]
+  readonly optional?: readonly string[]
   readonly with?: readonly string[]
   readonly seeds: number
   readonly from: number

@@ -1,6 +1,6 @@
-import { type CampaignResult, ENOUGH_RUNS, neverReached, unreached } from 'seedbed/search'
+import { campaign, type CampaignResult, ENOUGH_RUNS, neverReached, unreached } from 'seedbed/search'
 import { Exit } from '../exit-code.js'
-import { colour, jsonText } from '../output/print.js'
+import { colour, jsonText, print, printable } from '../output/print.js'
 import {
   faultsTable,
   fromHere,
@@ -14,11 +14,14 @@ import {
 } from '../output/describe.js'
 import { describeSkipped } from '../../scenario/index.js'
 import { count, table } from '../output/table.js'
+import { printResult } from '../supervised/known.js'
 import { shrunkJson } from '../files/failure-files.js'
 import { causeLines, causesJson, kindLines, kindsJson } from './kinds-output.js'
 import type { FoundFailures, Kept } from './found-failures.js'
 import { type KeptOutage, outageLines } from './outages.js'
 import type { Job } from './prepare.js'
+import { type KeptSmokeTest, smokeFailureLines, smokeJson, smokeWarningLines } from './smoke-test.js'
+import { trafficLines } from './traffic-output.js'
 
 /** How a campaign ended. */
 export interface Course {
@@ -27,7 +30,7 @@ export interface Course {
   /** How many runs were already in the journal. */
   readonly known: number
   /** The reason for the end. */
-  readonly ended: 'seeds' | 'budget' | 'interrupt' | 'bail'
+  readonly ended: 'seeds' | 'budget' | 'interrupt' | 'bail' | 'smoke-test'
   readonly wallMs: number
   /** The results of the standard outages, if they ran. */
   readonly outages?: readonly KeptOutage[]
@@ -69,7 +72,7 @@ function short(value: number): string {
 export function campaignJson(
   job: Job,
   result: CampaignResult,
-  { kept, causes }: FoundFailures,
+  { kept: ofSeeds, causes }: Pick<FoundFailures, 'kept' | 'causes'>,
   course: Course,
 ): string {
   const {
@@ -90,6 +93,9 @@ export function campaignJson(
   } = result
   const { parameters, mutant, strategy } = job.subject
   const { known, ended, wallMs } = course
+  const smoke = countedSmokeTest(result)
+  const kept = (seed: number, digest: string): Kept | undefined =>
+    digest === smoke?.run?.digest ? smoke.kept : ofSeeds.get(seed)
   const fails = result.failures.filter(({ verdict }) => verdict === 'fail')
   const open = result.failures.filter(({ verdict }) => verdict === 'undecided')
   return jsonText({
@@ -114,15 +120,17 @@ export function campaignJson(
     strategies,
     thrown,
     software: result.software,
+    ...(result.traffic && { traffic: result.traffic }),
+    ...(result.smokeTest && { smokeTest: smokeJson(result.smokeTest) }),
     ...(course.outages && {
       outages: course.outages.map(({ outage, node, verdict, file }) => ({ outage, node, verdict, file })),
     }),
     known,
     ended,
     interrupted: ended === 'interrupt',
-    failures: fails.map(({ seed, violations }) => {
+    failures: fails.map(({ seed, digest, violations }) => {
       const { check, kind, message, at, node, place, stack } = violations[0]
-      const found = kept.get(seed)
+      const found = kept(seed, digest)
       const shrunk = found?.shrunk && shrunkJson(found.shrunk)
       const where = { at, node, place, stack, file: found?.file ?? null }
       return { seed, check, kind, message, ...where, ...(shrunk && { shrunk }) }
@@ -130,10 +138,10 @@ export function campaignJson(
     kinds: kindsJson(result),
     ...(causes && { causes: causesJson(causes) }),
     ...(open.length > 0 && {
-      reasons: open.map(({ seed, undecided: [reason] }) => ({
+      reasons: open.map(({ seed, digest, undecided: [reason] }) => ({
         seed,
         reason,
-        file: kept.get(seed)?.file ?? null,
+        file: kept(seed, digest)?.file ?? null,
       })),
     }),
   })
@@ -153,26 +161,62 @@ export function campaignText(
   course: Course,
   full: Kept | undefined,
 ): string {
+  const smoke = countedSmokeTest(result)
+  const ofSeeds = { ...result, failures: result.failures.filter(({ digest }) => digest !== smoke?.run?.digest) }
   return [
     ...outageLines(course.outages ?? []),
     faultsTable(result.faults),
     ...(result.thrown.length > 0 ? ['', thrownTable(result.thrown)] : []),
     ...stateLines(result),
     ...strategyLines(result),
-    '',
+    ...trafficLines(result.traffic),
+    ...(result.traffic?.unreached.length ? [] : ['']),
+    ...smokeWarningLines(result.smokeTest),
     `${label('asked')}${operationsLine(result.operations)}`,
     `${label('digests')}${result.digests}`,
     ...softwareLines(result.software),
     ...timerLines(result.longTimers),
     ...(result.skippedRules ? [`${label('skipped')}${describeSkipped(result.skippedRules)}`] : []),
-    ...kindLines(job, result, found),
-    ...causeLines(result, found),
-    ...undecidedLines(result, found),
+    ...kindLines(job, ofSeeds, found),
+    ...causeLines(ofSeeds, found),
+    ...undecidedLines(ofSeeds, found),
     ...courseLines(result, course),
-    ...(full === undefined ? firstFailure(result) : ['', ...keptLines(full)]),
+    ...(full === undefined ? firstFailure(ofSeeds) : ['', ...keptLines(full)]),
+    ...(smoke === undefined ? [] : ['', ...smokeFailureLines(smoke)]),
     '',
     verdictLine(job, result, course),
   ].join('\n')
+}
+
+/** Returns the smoke test of a campaign if it is among its failures. */
+function countedSmokeTest({ smokeTest, failures }: CampaignResult): KeptSmokeTest | undefined {
+  const digest = smokeTest?.run?.digest
+  const isCounted = failures.some((one) => one.digest === digest && one.strategy === undefined)
+  return isCounted ? smokeTest : undefined
+}
+
+/** Prints the result of a campaign that its smoke test has ended, and writes the report of that run. */
+export async function endAfterSmokeTest(job: Job, smokeTest: KeptSmokeTest, wallMs: number): Promise<Exit> {
+  const { scenario, subject, report, json } = job
+  const result = await campaign(scenario, { seeds: 0, parameters: subject.parameters, smokeTest })
+  const course: Course = { known: 0, ended: 'smoke-test', wallMs: Math.round(wallMs) }
+  const word = smokeTest.verdict === 'fail' ? colour.red('failed') : colour.yellow('undecided')
+  const lines = [
+    ...trafficLines(result.traffic),
+    '',
+    ...smokeFailureLines(smokeTest),
+    '',
+    `${colour.bold(scenario.name)} · ${word} · the smoke test without faults did not pass, so no seed was run`,
+  ]
+  const text = json
+    ? campaignJson(job, result, { kept: new Map(), causes: undefined }, course)
+    : printable(lines.slice(1).join('\n'))
+  const exit = exitOf(result, course)
+  printResult(text, exit)
+  if (report === undefined) return exit
+  const { writeRunReport } = await import('./write-report.js')
+  if ((await writeRunReport(report, job, smokeTest.run!)) && !json) print(`report to open: ${report}`)
+  return exit
 }
 
 /** Describes the first failure while its failure file does not exist yet. */

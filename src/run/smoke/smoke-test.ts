@@ -77,6 +77,8 @@ export class SmokeTest {
       violations[0] = this.explained(violations[0])
       return { endsCampaign: !hasSucceeded, warnings: [] }
     }
+    // A limit of the scenario has ended the run, which is undecided already.
+    if (this.now < duration) return { endsCampaign: false, warnings: [] }
     const problems = this.problems()
     if (problems.length === 0) return { endsCampaign: false, warnings: this.warnings(duration) }
     const message = this.describe(problems)
