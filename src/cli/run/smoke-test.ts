@@ -17,7 +17,7 @@ export interface KeptSmokeTest extends SmokeResult {
 /** Runs the smoke test of a scenario with programs, and writes its failure file unless it passes. */
 export async function keepSmokeTest({ scenario, subject, mutant, out }: Job): Promise<KeptSmokeTest | undefined> {
   const watch = watchThisThread(scenario.name)
-  watch('the smoke test')
+  watch(0)
   const result = await runSmokeTest(scenario, { parameters: subject.parameters, ...(mutant && { mutant }) })
     .catch((error: unknown) => {
       throw refused(error, 'the smoke test cannot be run')
