@@ -14,7 +14,7 @@ export {
 } from './model.js'
 export * from './check.js'
 export { linearizable, type LinearizableOptions } from './linearizability/check-linearizability.js'
-export * from './recovers.js'
+export { recovers, type RecoversOptions } from './recovers.js'
 export { always, eventually, leadsTo, never, type LivenessOptions } from './properties.js'
 export { monitor, type Machine, type MachineState, type Transition } from './monitor.js'
 export type { LiveNode, Moment, Note, Predicate } from './moment.js'

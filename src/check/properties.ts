@@ -1,5 +1,13 @@
 import { holds, type Moment, Moments, type Predicate } from './moment.js'
-import { type Check, type CheckResult, type NodeView, PASS, type RunView } from './check.js'
+import {
+  type Check,
+  type CheckResult,
+  type NodeView,
+  PASS,
+  type RunView,
+  type SometimesMonitor,
+} from './check.js'
+import { orFalse } from './judged.js'
 import { showValue } from './values.js'
 
 /**
@@ -150,7 +158,7 @@ export function leadsTo<P = any>(
   then: Predicate<P>,
   options: LivenessOptions = {},
 ): Check {
-  return liveness<P>(
+  const check = liveness<P>(
     name,
     options,
     (since) => `the condition held at ${since} ms, but the expected result had not followed`,
@@ -159,6 +167,14 @@ export function leadsTo<P = any>(
       if (obligation.open && holds(then(moment))) obligation.discharge()
     },
   )
+  const monitor = (run: RunView): SometimesMonitor => {
+    const moments = new Moments<P>(run, true)
+    return {
+      noted: (node, kind, data) => Boolean(moments.noted(node, kind, data)),
+      changed: (node) => orFalse(() => holds(when(moments.after(node)))),
+    }
+  }
+  return { ...check, reaches: [{ name: `the condition of ${name}`, monitor }] }
 }
 
 /**

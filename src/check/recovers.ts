@@ -32,10 +32,21 @@ export interface RecoversOptions {
 export function recovers({ within }: RecoversOptions): Check {
   if (!(typeof within === 'number' && within > 0 && within < Infinity))
     throw new InputError('recovers.within', `${shown(within)} is not a number of ms above 0`)
+  return recoversWithin(within, '')
+}
+
+/**
+ * Returns the check `recovers`.
+ *
+ * @param remark - the end of the message of a violation
+ */
+export function recoversWithin(within: number, remark: string): Check {
   return {
     name: 'recovers',
     fairPhase: within,
     monitor: ({ nodes }) => ({
+      // The fair phase lasts until the clients have their answers.
+      waits: () => false,
       end({ recovery }): CheckResult {
         if (recovery === undefined)
           return { verdict: 'undecided', reason: 'recovery: the run had no fair phase' }
@@ -53,7 +64,7 @@ export function recovers({ within }: RecoversOptions): Check {
         return {
           verdict: 'fail',
           get message() {
-            return describe(recovery, waiting, within)
+            return describe(recovery, waiting, within) + remark
           },
           details: recovery,
         }

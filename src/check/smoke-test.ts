@@ -43,9 +43,15 @@ export function smokeTest(options: SmokeTestOptions = {}): Check {
   if (!Array.isArray(statuses) || !statuses.every(isError))
     throw new InputError('smokeTest.statuses', `${shown(statuses)} is not a list of statuses from 400 to 599`)
   if (!Array.isArray(optional) || !optional.every((name) => typeof name === 'string'))
-    throw new InputError('smokeTest.optional', `${shown(optional)} is not a list of names of programs or hosts`)
+    throw new InputError(
+      'smokeTest.optional',
+      `${shown(optional)} is not a list of names of programs or hosts`,
+    )
   if (!(typeof within === 'number' && within > 0 && within <= 3_600_000))
-    throw new InputError('smokeTest.within', `${shown(within)} is not a number of ms above 0, at most 3600000`)
+    throw new InputError(
+      'smokeTest.within',
+      `${shown(within)} is not a number of ms above 0, at most 3600000`,
+    )
   if (typeof skip !== 'boolean') throw new InputError('smokeTest.skip', `${shown(skip)} is not true or false`)
   const check: Expecting = {
     name: SMOKE_TEST,
@@ -61,8 +67,9 @@ interface Expecting extends Check {
 
 /** Returns the options of the smoke test among these checks, or its defaults. */
 export function expectationsOf(checks: readonly Expecting[]): Required<SmokeTestOptions> {
-  return (checks.findLast(({ name, expects }) => name === SMOKE_TEST && expects) ?? (smokeTest() as Expecting))
-    .expects!
+  return (
+    checks.findLast(({ name, expects }) => name === SMOKE_TEST && expects) ?? (smokeTest() as Expecting)
+  ).expects!
 }
 
 /** The name of a `ProgramRecord` among the belongings of its node. */

@@ -1,4 +1,5 @@
-import { PASS, type Check, type CheckResult, type NodeView } from '../check/index.js'
+import { PASS, type Check, type CheckResult, type NodeView, type RunView } from '../check/index.js'
+import { judgedAtEnd, nameOfJudged } from '../check/judged.js'
 import { changesOn } from './cluster.js'
 import { type Change, type KubernetesObject, REGULAR, type Resource } from './resource.js'
 
@@ -29,6 +30,13 @@ export function keepsDependents({
 }: KeepsDependentsOptions = {}): Check {
   return {
     name: `keeps-${resource}`,
+    reaches: [
+      judgedAtEnd(`keeps-${resource}`, 'an object with an owner', (run) => {
+        const changes = run.nodes.flatMap(changesOn)
+        const uids = new Set(changes.map(({ object }) => object.metadata.uid))
+        return changes.some((change) => change.resource === resource && uids.has(owner(change.object) ?? ''))
+      }),
+    ],
     monitor() {
       const read = newChanges()
       const objects = new Map<string, Resource>()
@@ -69,6 +77,16 @@ const QUIET = 20_000
 export const controllersFinish: Check = {
   name: 'controllers-finish',
   fairPhase: WORK,
+  reaches: [
+    judgedAtEnd('controllers-finish', 'a change by a program', ({ nodes }) =>
+      nodes
+        .flatMap(changesOn)
+        .some(
+          ({ by, resource }) =>
+            !REGULAR.has(resource) && nodes.some(({ id, role }) => id === by && role === 'server'),
+        ),
+    ),
+  ],
   monitor(run) {
     const read = newChanges()
     let recent: readonly (readonly [time: number, Change])[] = []
@@ -114,33 +132,62 @@ const START = 10_000
  * @public
  */
 export function restartsChangeNothing(program: string): Check {
+  const name = 'restarts-change-nothing'
   return {
-    name: 'restarts-change-nothing',
-    monitor(run) {
-      const read = newChanges()
-      let last = 0
-      let incarnation = 1
-      /** The time of the last start in a quiet cluster. */
-      let started = -Infinity
-      return {
-        changed(node) {
-          if (node.id !== program || node.incarnation === incarnation) return undefined
-          incarnation = node.incarnation
-          started = run.now() - last >= QUIET ? run.now() : -Infinity
-          return undefined
-        },
-        wrote(node) {
-          for (const { by, resource, name, type } of read(node)) {
-            if (REGULAR.has(resource)) continue
-            last = run.now()
-            if (by !== program) started = -Infinity
-            else if (last - started < START)
-              return `after a restart, ${program} has ${DONE[type]} ${resource} "${name}", although nothing had changed for ${QUIET / 1000} s: it had missed something`
+    name,
+    reaches: [
+      {
+        name: nameOfJudged(name, `a restart of ${program} in a quiet cluster`),
+        monitor(run) {
+          const starts = new QuietStarts(run, program)
+          return {
+            changed: (node) => starts.changed(node),
+            wrote: (node) => starts.wrote(node) !== undefined,
           }
-          return undefined
         },
-      }
+      },
+    ],
+    monitor(run) {
+      const starts = new QuietStarts(run, program)
+      return { changed: (node) => void starts.changed(node), wrote: (node) => starts.wrote(node) }
     },
+  }
+}
+
+/** Follows the starts of a program in a cluster in which nothing has changed for some time. */
+class QuietStarts {
+  private readonly read = newChanges()
+  /** The time of the last change, ms. */
+  private last = 0
+  private incarnation = 1
+  /** The time of the last start in a quiet cluster, ms. */
+  private started = -Infinity
+
+  constructor(
+    private readonly run: RunView,
+    private readonly program: string,
+  ) {}
+
+  /** Returns whether the program has just started in a quiet cluster. */
+  changed({ id, incarnation }: NodeView): boolean {
+    if (id !== this.program || incarnation === this.incarnation) return false
+    this.incarnation = incarnation
+    const isQuiet = this.run.now() - this.last >= QUIET
+    this.started = isQuiet ? this.run.now() : -Infinity
+    return isQuiet
+  }
+
+  /** Returns a sentence if the program has changed an object soon after such a start. */
+  wrote(node: NodeView): string | undefined {
+    const { program } = this
+    for (const { by, resource, name, type } of this.read(node)) {
+      if (REGULAR.has(resource)) continue
+      this.last = this.run.now()
+      if (by !== program) this.started = -Infinity
+      else if (this.last - this.started < START)
+        return `after a restart, ${program} has ${DONE[type]} ${resource} "${name}", although nothing had changed for ${QUIET / 1000} s: it had missed something`
+    }
+    return undefined
   }
 }
 

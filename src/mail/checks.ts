@@ -1,4 +1,6 @@
-import { PASS, type Check, type CheckResult } from '../check/index.js'
+import { PASS, type Check, type CheckResult, type Monitor, type RunView } from '../check/index.js'
+import { isConfirmed } from '../check/confirmed.js'
+import { confirmation, judgedAtEnd } from '../check/judged.js'
 import type { Operation } from '../history/index.js'
 import { type Mail, MAILS, mailsIn } from './mails.js'
 
@@ -33,7 +35,13 @@ export function deliversNoMailTwice({ key = keyOf }: MailChecksOptions = {}): Ch
   return {
     name: 'delivers-no-mail-twice',
     fairPhase: REST,
+    reaches: [
+      judgedAtEnd('delivers-no-mail-twice', 'a mail', (run) =>
+        mailsIn(run).some((mail) => key(mail) !== undefined),
+      ),
+    ],
     monitor: (run) => ({
+      ...untilQuiet(run),
       end({ history }): CheckResult {
         const mails = new Map<string, Mail>()
         for (const mail of mailsIn(run)) {
@@ -55,7 +63,7 @@ export function deliversNoMailTwice({ key = keyOf }: MailChecksOptions = {}): Ch
 }
 
 /**
- * Returns a check that fails if a confirmed mail never arrives.
+ * Returns a check that fails if a confirmed mail never arrives. An HTTP answer with a status from 400 on confirms nothing.
  *
  * @param confirmed - returns the key of the mail that a successful operation of a client has promised, or undefined
  *
@@ -75,28 +83,36 @@ export function deliversEveryMail(
     name: 'delivers-every-mail',
     fairPhase: REST,
     needsClients: true,
+    reaches: [confirmation('delivers-every-mail', confirmed)],
     monitor(run) {
-      let last = 0
-      const counts = new Map<string, number>()
       return {
-        wrote(node) {
-          const { id } = node
-          const count = node.readDisk(MAILS).length
-          if (count > (counts.get(id) ?? 0)) last = run.now()
-          counts.set(id, count)
-          return undefined
-        },
-        waits: () => run.now() < Math.max(last, run.fairPhase?.from ?? 0) + QUIET,
+        ...untilQuiet(run),
         end({ history }): CheckResult {
           const received = new Set(mailsIn(run).map(key))
           const name = history
-            .map((operation) => (operation.outcome === 'ok' ? confirmed(operation) : undefined))
+            .map((operation) => (isConfirmed(operation) ? confirmed(operation) : undefined))
             .find((one) => one !== undefined && !received.has(one))
           if (name === undefined) return PASS
           return failure(`${name} was confirmed, but no mailbox has received it`, name, history)
         },
       }
     },
+  }
+}
+
+/** Returns the part of a monitor that keeps the fair phase going until no mail has arrived for some time. */
+function untilQuiet(run: RunView): Pick<Monitor, 'wrote' | 'waits'> {
+  let last = 0
+  const counts = new Map<string, number>()
+  return {
+    wrote(node) {
+      const { id } = node
+      const count = node.readDisk(MAILS).length
+      if (count > (counts.get(id) ?? 0)) last = run.now()
+      counts.set(id, count)
+      return undefined
+    },
+    waits: () => run.now() < Math.max(last, run.fairPhase?.from ?? 0) + QUIET,
   }
 }
 

@@ -9,7 +9,7 @@ const databaseOf = ({ process }: Pick<NodeView, 'process'>): Instance | undefine
   process instanceof MongodbNode ? process.database : undefined
 
 /** Returns the server whose data count: the newest primary. */
-function primaryIn(run: RunView): Instance | undefined {
+export function primaryIn(run: RunView): Instance | undefined {
   const found = run.nodes.map(databaseOf).filter((one) => one !== undefined)
   const sets = new Set(found.map(({ settings: { members } }) => members.join()))
   if (sets.size > 1)

@@ -1,8 +1,10 @@
-import { PASS, type Check } from '../check/index.js'
+import { PASS, type Check, type Sometimes } from '../check/index.js'
+import { confirmation, nameOfJudged, orFalse } from '../check/judged.js'
+import { InputError } from '../input/index.js'
 import { kebab } from '../check/kebab.js'
 import type { Operation } from '../history/index.js'
-import { isConfirmed } from '../node/confirmed.js'
-import { documentsOf } from './documents.js'
+import { isConfirmed } from '../check/confirmed.js'
+import { documentsOf, primaryIn } from './documents.js'
 import { type Document, keyOf, shown, valueAt } from './values.js'
 
 /** The time in which a replica set elects a primary and a program writes again, ms. */
@@ -41,6 +43,7 @@ export function documentCheck(
   return {
     name,
     fairPhase: RECOVERY,
+    reaches: [documentWith(name, collection, [])],
     monitor: (run) => {
       const fault = (): string | undefined => {
         const documents = documentsOf(run, collection)
@@ -49,6 +52,7 @@ export function documentCheck(
       return {
         kinds: after === 'commit' ? ['mongodb/committed'] : [],
         noted: fault,
+        waits: () => primaryIn(run) === undefined,
         end({ history }) {
           const documents = documentsOf(run, collection)
           if (documents === undefined) return { verdict: 'undecided', reason: 'the database has no primary' }
@@ -58,6 +62,34 @@ export function documentCheck(
         },
       }
     },
+  }
+}
+
+/** Returns the state that a collection has a document with values in these fields. A misspelled name would otherwise pass unnoticed. */
+function documentWith(check: string, collection: string, fields: readonly string[]): Sometimes {
+  const fits = (document: Document): boolean =>
+    fields.every((field) => (valueAt(document, field) ?? null) !== null)
+  return {
+    name: nameOfJudged(check, 'a document'),
+    monitor(run) {
+      const exists = (): boolean => orFalse(() => documentsOf(run, collection)?.some(fits) === true)
+      return { kinds: ['mongodb/committed'], noted: exists, end: exists }
+    },
+  }
+}
+
+/** Returns a check of some fields of the documents of a collection. */
+function fieldCheck(
+  rule: string,
+  collection: string,
+  fields: readonly string[],
+  judge: (documents: readonly Document[]) => string | undefined,
+  options: DocumentCheckOptions = {},
+): Check {
+  const name = kebab(rule, collection, ...fields)
+  return {
+    ...documentCheck(name, collection, judge, options),
+    reaches: [documentWith(name, collection, fields)],
   }
 }
 
@@ -82,9 +114,11 @@ function operationsIn(message: string, history: readonly Operation[]): readonly 
  * @public
  */
 export function uniqueDocuments(collection: string, ...fields: readonly string[]): Check {
-  return documentCheck(kebab('unique', collection, ...fields), collection, (documents) => {
+  if (fields.length === 0)
+    throw new InputError('uniqueDocuments', `no field of ${collection} is given; expected one or more`)
+  return fieldCheck('unique', collection, fields, (documents) => {
     const seen = new Set<string>()
-    for (const document of documents as readonly Document[]) {
+    for (const document of documents) {
       const values = fields.map((field) => valueAt(document, field))
       if (values.some((value) => value === undefined || value === null)) continue
       const key = keyOf(values)
@@ -113,7 +147,7 @@ export function neverNegative(collection: string, field: string): Check {
       `${collection} has a negative ${field}: ${listed(['_id', field], [found._id, valueAt(found, field)])}`
     )
   }
-  return documentCheck(kebab('never-negative', collection, field), collection, judge, { after: 'commit' })
+  return fieldCheck('never-negative', collection, [field], judge, { after: 'commit' })
 }
 
 /**
@@ -134,7 +168,7 @@ export function constantSum(collection: string, field: string, sum: number): Che
       ? undefined
       : `the sum of ${field} in ${collection} is ${found}, and not ${sum}`
   }
-  return documentCheck(kebab('constant-sum', collection, field), collection, judge)
+  return fieldCheck('constant-sum', collection, [field], judge)
 }
 
 /** Options of `confirmedDocuments`. @public */
@@ -160,10 +194,14 @@ export function confirmedDocuments<I = any>(
   collection: string,
   { field = '_id', of }: ConfirmedDocumentsOptions<I>,
 ): Check {
+  const name = kebab('confirmed-documents', collection)
   return {
-    name: kebab('confirmed-documents', collection),
+    name,
     fairPhase: RECOVERY,
+    needsClients: true,
+    reaches: [confirmation(name, of)],
     monitor: (run) => ({
+      waits: () => primaryIn(run) === undefined,
       end({ history }) {
         const documents = documentsOf(run, collection)
         if (documents === undefined) return { verdict: 'undecided', reason: 'the database has no primary' }

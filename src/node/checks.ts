@@ -1,7 +1,10 @@
 import type { Operation } from '../history/index.js'
 import { PASS, type Check, type NodeView, type RunEnd } from '../check/index.js'
+import { statusOf } from '../check/confirmed.js'
+import { nameOfJudged } from '../check/judged.js'
 import { describeCall } from '../check/model.js'
 import { showValue } from '../check/values.js'
+import type { Program } from './program.js'
 import type { VisitorRequest } from './visitors.js'
 
 interface Ended {
@@ -16,7 +19,7 @@ const UP = 10_000
 
 /**
  * Returns a check that fails if a program is in a restart loop after the faults end: its supervisor starts it, and it ends again within 10 s, three times
- * in a row.
+ * in a row. A job is no such loop: a program that has no work left, or that has no port and exits with code 0.
  *
  * @public
  */
@@ -26,19 +29,25 @@ export function staysUp(): Check {
     fairPhase: 5 * UP,
     monitor(run) {
       const ended = new Map<string, { times: number; last: number }>()
+      // Without requests, nothing else keeps the phase going while the programs start again.
+      const least = run.nodes.some(({ role }) => role === 'client') ? 0 : UP
       return {
         kinds: ['seedbed/ended'],
-        noted({ id }: NodeView, _kind: string, { reason, finished }: Ended) {
-          // A program that ended because it had no work left is not in a restart loop.
-          if (run.fairPhase === undefined || finished === true) return undefined
+        noted({ id, process }: NodeView<Partial<Program>>, _kind: string, { reason, finished }: Ended) {
+          if (finished === true || (reason === 'exit with code 0' && process?.record?.ports.size === 0))
+            return undefined
           const now = run.now()
           const before = ended.get(id)
-          const times = before !== undefined && now - before.last < UP ? before.times + 1 : 1
+          const earlier = before !== undefined && now - before.last < UP ? before.times : 0
+          // An end during the faults does not count, but the next start may end in the same way.
+          const times = run.fairPhase === undefined ? 0 : earlier + 1
           ended.set(id, { times, last: now })
           if (times < ENDS) return undefined
           return `${id} has ended ${times} times in a row after the faults were over, the last time with: ${reason}`
         },
-        waits: () => [...ended.values()].some(({ last }) => run.now() - last < UP),
+        waits: () =>
+          run.now() < run.fairPhase!.from + least ||
+          [...ended.values()].some(({ last }) => run.now() - last < UP),
       }
     },
   }
@@ -65,6 +74,12 @@ export function answersEveryRequest(): Check {
     name: 'answers-every-request',
     fairPhase: FOR_EVER,
     needsClients: true,
+    reaches: [
+      {
+        name: nameOfJudged('answers-every-request', 'a request of a visitor'),
+        monitor: () => ({ kinds: ['seedbed/asked'], noted: () => true }),
+      },
+    ],
     monitor(run) {
       const open = new Map<string, Request & { readonly at: number }>()
       /** Removes the requests to a program that has ended. */
@@ -141,7 +156,6 @@ export function answersWithoutErrors(): Check {
 }
 
 interface Answer {
-  readonly status: number
   readonly body: string
 }
 
@@ -151,7 +165,8 @@ const LONGEST = 200
 /** Returns the error that a visitor got, or undefined. */
 function errorOf({ outcome, output }: Operation<unknown, Partial<Answer>>): string | undefined {
   if (outcome !== 'ok') return showValue(output ?? 'no answer')
-  const { status = 200, body = '' } = output ?? {}
+  const status = statusOf({ output }) ?? 200
+  const { body = '' } = output ?? {}
   if (status < 500) return undefined
   const text = String(body).replace(/\s+/g, ' ').trim()
   return `status ${status}, ${text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text}`

@@ -20,7 +20,8 @@ export function excerptOf(output: readonly string[]): string[] {
   if (lines.length <= SHORT) return lines
   // Indented lines continue an error, as the fields of an object do.
   const errors = lines.flatMap((line, i) => (ERROR.test(line) && !/^\s/.test(line) ? [i] : []))
-  const centres = errors.length > 0 ? [errors[0], errors.at(-1)!] : [lines.findLastIndex((line) => ERROR.test(line))]
+  const centres =
+    errors.length > 0 ? [errors[0], errors.at(-1)!] : [lines.findLastIndex((line) => ERROR.test(line))]
   const isShown = (i: number): boolean =>
     i >= lines.length - AROUND.end ||
     centres.some((centre) => i >= centre - AROUND.before && i <= centre + AROUND.after)

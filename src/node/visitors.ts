@@ -85,7 +85,10 @@ async function ask(
 ): Promise<unknown> {
   const { url, body, method = body === undefined ? 'GET' : 'POST' } = asked
   const own = Object.entries(asked.headers ?? {}).map(([name, value]) => [name.toLowerCase(), value] as const)
-  const headers = { ...(body !== undefined && { 'content-type': 'application/json' }), ...Object.fromEntries(own) }
+  const headers = {
+    ...(body !== undefined && { 'content-type': 'application/json' }),
+    ...Object.fromEntries(own),
+  }
   const json = body === undefined ? {} : { body: JSON.stringify(body) }
   const patient = patience === undefined ? {} : { signal: AbortSignal.timeout(patience) }
   const asking = { request: `${method} ${url}`, host: new URL(url).hostname, began: Date.now() }

@@ -1,14 +1,34 @@
-import type { Check } from '../check/index.js'
+import type { Check, RunView, SometimesMonitor } from '../check/index.js'
+import { confirmation, nameOfJudged, orFalse } from '../check/judged.js'
+import { footprintOf, type NotedStatement, sqlOf } from '../check/sql/footprint.js'
+import { InputError } from '../input/index.js'
 import { kebab } from '../check/kebab.js'
 import type { Operation } from '../history/index.js'
-import { isConfirmed } from '../node/confirmed.js'
-import { rowsOf, sqlCheck } from './sql-check.js'
+import { isConfirmed } from '../check/confirmed.js'
+import { RECOVERY, rowsOf, sqlCheck, STATEMENT, whileDown } from './sql-check.js'
 
 const quoted = (name: string): string =>
   name
     .split('.')
     .map((part) => `"${part.replaceAll('"', '""')}"`)
     .join('.')
+
+/** Returns a check that needs a row of a table to judge: one that is there at the end, or that a program has inserted. */
+function needingRows(table: string, check: Check): Check {
+  const bare = table.split('.').at(-1)!.toLowerCase()
+  const inserts = (statement: NotedStatement): boolean =>
+    statement.error === undefined &&
+    footprintOf(sqlOf(statement)).some(
+      (access) => access.kind === 'insert' && access.table.toLowerCase() === bare,
+    )
+  const monitor = (run: RunView): SometimesMonitor => ({
+    kinds: [STATEMENT],
+    noted: (_node, _kind, statement: NotedStatement) => inserts(statement),
+    end: () => orFalse(() => rowsOf(run, `SELECT 1 FROM ${quoted(table)} LIMIT 1`)!.length > 0),
+  })
+  return { ...check, reaches: [{ name: nameOfJudged(check.name, 'a row'), monitor }] }
+}
+
 /**
  * Returns a check that no two rows of a table have the same values in these columns.
  *
@@ -20,12 +40,15 @@ const quoted = (name: string): string =>
  * @public
  */
 export function uniqueRows(table: string, ...columns: readonly string[]): Check {
+  if (columns.length === 0)
+    throw new InputError('uniqueRows', `no column of ${table} is given; expected one or more`)
   const list = columns.map(quoted).join(', ')
-  return sqlCheck(
+  const check = sqlCheck(
     kebab('unique', table, ...columns),
     `SELECT ${list}, count(*) AS "rows" FROM ${quoted(table)} WHERE (${list}) IS NOT NULL GROUP BY ${list} HAVING count(*) > 1`,
     ({ rows, ...row }) => `${table} has ${rows} rows with ${valuesOf(row)}`,
   )
+  return needingRows(table, check)
 }
 
 /**
@@ -39,12 +62,13 @@ export function uniqueRows(table: string, ...columns: readonly string[]): Check 
  * @public
  */
 export function neverNegative(table: string, column: string): Check {
-  return sqlCheck(
+  const check = sqlCheck(
     kebab('never-negative', table, column),
     `SELECT * FROM ${quoted(table)} WHERE ${quoted(column)} < 0`,
     (row) => `${table} has a negative ${column}: ${valuesOf(row)}`,
     { after: 'commit' },
   )
+  return needingRows(table, check)
 }
 
 /**
@@ -86,10 +110,14 @@ export interface ConfirmedRowsOptions<I = any> {
  * @public
  */
 export function confirmedRows<I = any>(table: string, { column, of }: ConfirmedRowsOptions<I>): Check {
+  const name = kebab('confirmed-rows', table)
   return {
-    name: kebab('confirmed-rows', table),
-    fairPhase: 5000,
+    name,
+    fairPhase: RECOVERY,
+    needsClients: true,
+    reaches: [confirmation(name, of)],
     monitor: (run) => ({
+      waits: whileDown(run),
       end({ history }) {
         const rows = rowsOf(run, `SELECT ${quoted(column)} AS key FROM ${quoted(table)}`)
         if (rows === undefined) return { verdict: 'undecided', reason: 'the database is down' }

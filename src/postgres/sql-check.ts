@@ -1,4 +1,5 @@
 import { PASS, type Check, type CheckResult, type NodeView, type RunView } from '../check/index.js'
+import { nameOfJudged } from '../check/judged.js'
 import { footprintOf, type NotedStatement, sqlOf } from '../check/sql/footprint.js'
 import type { Operation } from '../history/index.js'
 import { InputError } from '../input/index.js'
@@ -12,10 +13,15 @@ export interface SqlCheckOptions {
   readonly database?: string
 }
 
-const STATEMENT = 'postgres/statement'
+/** The kind of the note about each statement of a program. */
+export const STATEMENT = 'postgres/statement'
 
 /** The time that a database has to restart after the faults end, ms. */
-const RECOVERY = 5000
+export const RECOVERY = 5000
+
+/** Returns a function that keeps the fair phase going while no database is up. */
+export const whileDown = (run: RunView, database?: string) => (): boolean =>
+  !run.nodes.some((node) => (database ?? node.id) === node.id && databaseOf(node) !== undefined)
 
 /**
  * Returns a check that fails if a query returns a row. Write a query that finds violations of a rule.
@@ -45,6 +51,12 @@ export function sqlCheck(
   return {
     name,
     fairPhase: RECOVERY,
+    reaches: [
+      {
+        name: nameOfJudged(name, 'a statement'),
+        monitor: () => ({ kinds: [STATEMENT], noted: ({ id }) => (database ?? id) === id }),
+      },
+    ],
     monitor(run) {
       const statements: NotedStatement[] = []
       return {
@@ -55,6 +67,7 @@ export function sqlCheck(
           const [row] = databaseOf(node)?.rows(query, false) ?? []
           return row && message(row)
         },
+        waits: whileDown(run, database),
         end({ history }): CheckResult {
           const rows = rowsOf(run, query, database)
           if (rows === undefined) return { verdict: 'undecided', reason: 'the database is down' }

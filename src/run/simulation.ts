@@ -35,8 +35,10 @@ import { validateDate } from '../scenario/validate-parts.js'
 import { operationsByClient, type Plan, validateDecisions } from './plan.js'
 import { factsOfPrograms, startDateOf } from './programs.js'
 import { Connections } from './smoke/connections.js'
+import { endsInErrors } from './smoke/requests.js'
 import { runUntilSettled } from './smoke/rounds.js'
 import { SmokeTest } from './smoke/smoke-test.js'
+import type { Traffic } from './smoke/traffic.js'
 import { type RunResult, ThrownErrors, unusedParts } from './run-result.js'
 
 /** The data to keep in addition to the verdict, and whether faults may exceed the fault model. */
@@ -153,7 +155,7 @@ export class Simulation implements WorldListener {
   async run(): Promise<Outcome> {
     await this.world.guard.attend(() => this.drive())
     const smoke = this.smokeTest?.judge(this.monitors, this.parts.duration)
-    const traffic = this.connections?.traffic()
+    const traffic = this.traffic()
     this.world.end()
     const { violations, undecided, reached, optionalStates, unusable } = this.monitors
     if (unusable !== undefined) throw unusable
@@ -208,6 +210,12 @@ export class Simulation implements WorldListener {
       if (!(error instanceof LimitError)) throw error
       this.monitors.undecided.push(error.message)
     }
+  }
+
+  private traffic(): Traffic | undefined {
+    const traffic = this.connections?.traffic()
+    const isDoubtful = traffic && this.recovery !== undefined && endsInErrors(this.history.operations())
+    return isDoubtful ? { ...traffic, endedInErrors: 1 } : traffic
   }
 
   private listenToMessages(): void {

@@ -1,8 +1,12 @@
-import { recovers, sometimes, type Check, type Sometimes } from '../check/index.js'
+import { sometimes, type Check, type Sometimes } from '../check/index.js'
+import { recoversWithin } from '../check/recovers.js'
 import type { ScenarioOptions } from './options.js'
 
 /** The longest time for recovery if a scenario has no limit of its own, ms. Protocols that recover at all need much less. */
 const PATIENCE = 30_000
+
+const BY_DEFAULT =
+  '.\nrecovers is a default check of scenarios with clients. `defaultChecks: false` turns it off, and `recovers({ within })` in `checks` sets another time'
 
 const touched = sometimes('a fault that touched something', () => ({
   end: ({ faults }) => Object.values(faults).some(({ effective }) => effective > 0),
@@ -11,6 +15,9 @@ const touched = sometimes('a fault that touched something', () => ({
 const answered = sometimes('a client that was answered', () => ({
   end: ({ history }) => history.some(({ outcome }) => outcome === 'ok'),
 }))
+
+/** The names of the states that scenarios get by default. */
+export const DEFAULT_STATES: readonly string[] = [touched.name, answered.name]
 
 /**
  * Adds the default checks to a scenario, unless it opts out. The system must recover when the faults end. In a campaign, some fault must
@@ -28,7 +35,9 @@ export function withDefaultChecks(options: ScenarioOptions): ScenarioOptions {
 
 function checksOf({ clients, checks }: ScenarioOptions): readonly Check[] {
   const livenessIsJudged = checks.some(({ fairPhase }) => fairPhase !== undefined)
-  return clients === undefined || livenessIsJudged ? checks : [...checks, recovers({ within: PATIENCE })]
+  return clients === undefined || livenessIsJudged
+    ? checks
+    : [...checks, recoversWithin(PATIENCE, BY_DEFAULT)]
 }
 
 function statesOf({

@@ -40,6 +40,8 @@ export interface CampaignResult {
    * `failures`, unless a seed has failed too.
    */
   smokeTest?: SmokeResult
+  /** The states without which a check of programs has judged nothing. @internal */
+  statesOfChecks?: readonly string[]
   /** The number of runs that each strategy planned, and the number of failures among them. */
   readonly strategies: Record<string, { runs: number; failures: number }>
   /** All runs that did not pass, in the order of seeds. */
@@ -55,6 +57,16 @@ export const ENOUGH_RUNS = 100
 export function unreached(result: CampaignResult): string[] {
   const { runs, optionalStates = [] } = result
   return runs < ENOUGH_RUNS ? [] : neverReached(result).filter((name) => !optionalStates.includes(name))
+}
+
+/**
+ * Returns the states that checks of programs need, and that no run has reached. Such a campaign is undecided for any number of runs, because
+ * campaigns of programs are often small. @internal
+ */
+export function unjudged(result: CampaignResult): string[] {
+  const { runs, statesOfChecks = [], optionalStates = [] } = result
+  const isNeeded = (name: string): boolean => statesOfChecks.includes(name) && !optionalStates.includes(name)
+  return runs === 0 ? [] : neverReached(result).filter(isNeeded)
 }
 
 /** Returns the states that have not been reached so far, for any number of runs. @public */

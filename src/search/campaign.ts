@@ -147,7 +147,9 @@ export async function campaign(scenario: Scenario, options: CampaignOptions): Pr
   await Promise.all(Array.from({ length: concurrency }, lane))
   const final = await ordered.result(confirm)
   final.interrupted = final.runs < seeds
-  if (smokeTest !== undefined) addSmokeTest(final, smokeTest)
+  if (smokeTest === undefined) return final
+  addSmokeTest(final, smokeTest)
+  final.statesOfChecks = subject.parts.checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name))
   return final
 }
 

@@ -1,5 +1,5 @@
 export { campaign, type CampaignOptions, type SeedsRunner, type Signal } from './campaign.js'
-export { ENOUGH_RUNS, neverReached, unreached, type CampaignResult } from './campaign-result.js'
+export { ENOUGH_RUNS, neverReached, unjudged, unreached, type CampaignResult } from './campaign-result.js'
 export {
   drawPlan,
   seedPlanner,

@@ -1,6 +1,7 @@
-import { type Check, type CheckResult, PASS, type RunView } from '../../check/index.js'
+import { type Check, type CheckResult, PASS, type RunView, type Sometimes } from '../../check/index.js'
 import type { Operation } from '../../history/index.js'
-import { isConfirmed } from '../../node/confirmed.js'
+import { isConfirmed } from '../../check/confirmed.js'
+import { confirmation, nameOfJudged, orFalse, successions } from '../../check/judged.js'
 import { type Fate, Messages, type RabbitmqMessage } from './messages.js'
 
 /** The messages and the finished work that the checks of a consumer compare. @public */
@@ -48,17 +49,20 @@ export function processesEveryMessage(processing: QueueProcessing): Check {
     name: 'processes-every-message',
     fairPhase: REST,
     ...(accepted && { needsClients: true }),
+    reaches: [
+      accepted === undefined
+        ? state(
+            'processes-every-message',
+            `a message with an ID in queue ${processing.queue}`,
+            (_, messages) => sentTo(messages, processing).length > 0,
+          )
+        : confirmation('processes-every-message', accepted),
+    ],
     monitor(run) {
       const messages = new Messages(run)
-      let looked = -Infinity
-      let isMissing = false
       return {
         ...messages.monitor,
-        waits() {
-          if (run.now() < looked + INTERVAL) return isMissing
-          looked = run.now()
-          return (isMissing = missingIn(run, messages, processing) !== undefined)
-        },
+        waits: whileMissing(run, messages, processing),
         end({ history }): CheckResult {
           const missing = missingIn(run, messages, processing)
           if (missing !== undefined)
@@ -88,10 +92,18 @@ export function processesNoMessageTwice(processing: QueueProcessing): Check {
   return {
     name: 'processes-no-message-twice',
     fairPhase: REST,
+    reaches: [
+      state(
+        'processes-no-message-twice',
+        'a processed message',
+        (run) => processing.processed(run).length > 0,
+      ),
+    ],
     monitor(run) {
       const messages = new Messages(run)
       return {
         ...messages.monitor,
+        waits: whileMissing(run, messages, processing),
         end({ history }): CheckResult {
           const done = new Set<string>()
           const twice = processing.processed(run).find((name) => done.size === done.add(name).size)
@@ -119,33 +131,64 @@ export interface OrderedProcessing extends QueueProcessing {
  */
 export function processesMessagesInOrder(processing: OrderedProcessing): Check {
   const { processed, key = ({ routingKey }) => routingKey } = processing
+  const pairsIn = (run: RunView, messages: Messages): ReturnType<typeof successions> =>
+    successions(
+      sentTo(messages, processing).flatMap(({ name, fate }) => {
+        const group = key(fate.message)
+        return group === undefined ? [] : [{ name, key: group }]
+      }),
+      processed(run),
+    )
   return {
     name: 'processes-messages-in-order',
     fairPhase: REST,
+    reaches: [
+      state(
+        'processes-messages-in-order',
+        'two messages with one key',
+        (run, messages) => pairsIn(run, messages).length > 0,
+      ),
+    ],
     monitor(run) {
       const messages = new Messages(run)
       return {
         ...messages.monitor,
+        waits: whileMissing(run, messages, processing),
         end({ history }): CheckResult {
-          const turns = new Map<string, number>()
-          for (const [turn, name] of processed(run).entries()) if (!turns.has(name)) turns.set(name, turn)
-          const last = new Map<string, { readonly name: string; readonly turn: number }>()
-          for (const { name, fate } of sentTo(messages, processing)) {
-            const [turn, group] = [turns.get(name), key(fate.message)]
-            if (turn === undefined || group === undefined) continue
-            const before = last.get(group)
-            if (before !== undefined && before.turn > turn)
-              return failure(
-                `${name} was processed before ${before.name}, although it was published later with the same key ${group}`,
-                name,
-                history,
-              )
-            if (before === undefined || turn > before.turn) last.set(group, { name, turn })
-          }
-          return PASS
+          const wrong = pairsIn(run, messages).find(({ isInOrder }) => !isInOrder)
+          if (wrong === undefined) return PASS
+          const { name, before } = wrong
+          const message = `${name} was processed before ${before}, although it was published later with the same key ${wrong.key}`
+          return failure(message, name, history)
         },
       }
     },
+  }
+}
+
+/** Returns the state that a check has something to judge at the end of a run. */
+function state(check: string, what: string, has: (run: RunView, messages: Messages) => boolean): Sometimes {
+  return {
+    name: nameOfJudged(check, what),
+    monitor(run) {
+      const messages = new Messages(run)
+      return {
+        kinds: messages.monitor.kinds!,
+        noted: (...note) => Boolean(messages.monitor.noted!(...note)),
+        end: () => orFalse(() => has(run, messages)),
+      }
+    },
+  }
+}
+
+/** Returns a function that keeps the fair phase going while a message has not been processed. */
+function whileMissing(run: RunView, messages: Messages, processing: QueueProcessing): () => boolean {
+  let looked = -Infinity
+  let isMissing = false
+  return () => {
+    if (run.now() < looked + INTERVAL) return isMissing
+    looked = run.now()
+    return (isMissing = missingIn(run, messages, processing) !== undefined)
   }
 }
 

@@ -4,6 +4,7 @@ import { showValue } from '../values.js'
 import {
   domainResult,
   type DomainResult,
+  hasOutput,
   historyCheck,
   type HistoryCheckOptions,
   type Problem,
@@ -75,7 +76,12 @@ function sumOf(balances: Readonly<Record<string, number>>): number {
  */
 export function bank(options: HistoryCheckOptions & BankOptions = {}): Check {
   return historyCheck(
-    { name: 'bank', judge: (history) => checkBank(history as never, options), telling: ['read'] },
+    {
+      name: 'bank',
+      judge: (history) => checkBank(history as never, options),
+      telling: ['read'],
+      isUsable: ({ output }) => Object.keys(output ?? {}).length > 0,
+    },
     options,
   )
 }
@@ -162,6 +168,7 @@ export function counterBounds(options: HistoryCheckOptions & { readonly initial?
       judge: (history) => checkCounterBounds(history as never, options),
       known: ['add', 'read'],
       telling: ['read'],
+      isUsable: hasOutput,
     },
     options,
   )

@@ -4,6 +4,7 @@ import { showValue, structureKey } from '../values.js'
 import {
   domainResult,
   type DomainResult,
+  hasOutput,
   historyCheck,
   type HistoryCheckOptions,
   type Problem,
@@ -116,6 +117,7 @@ export function setFull(options: HistoryCheckOptions & { readonly linearizable?:
       judge: (history) => checkSetFull(history as never, options),
       known: ['add', 'read'],
       telling: ['read'],
+      isUsable: hasOutput,
     },
     options,
   )
@@ -254,5 +256,5 @@ export function checkUniqueIds(history: readonly Operation[]): DomainResult<'dup
  * @public
  */
 export function uniqueIds(options: HistoryCheckOptions = {}): Check {
-  return historyCheck({ name: 'unique-ids', judge: checkUniqueIds }, options)
+  return historyCheck({ name: 'unique-ids', isUsable: hasOutput, judge: checkUniqueIds }, options)
 }

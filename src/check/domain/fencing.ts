@@ -99,7 +99,12 @@ function forEachLater(
  */
 export function fencing(options: HistoryCheckOptions = {}): Check {
   return historyCheck(
-    { name: 'fencing', judge: checkFencing as never, telling: ['acquire', 'write'] },
+    {
+      name: 'fencing',
+      judge: checkFencing as never,
+      telling: ['acquire', 'write'],
+      isUsable: (one) => checkFencing([one as never]).verdict !== 'unknown',
+    },
     options,
   )
 }

@@ -1,5 +1,6 @@
 import type { Operation } from '../../history/operation.js'
 import { type Check, type CheckResult, PASS, sometimes } from '../check.js'
+import { statusOf } from '../confirmed.js'
 import { unknownOperation } from '../model.js'
 
 /** Options of checks that judge the operations of clients. @public */
@@ -19,21 +20,40 @@ interface Judge {
   readonly known?: readonly string[]
   /** The operations whose answers can show a violation. */
   readonly telling?: readonly string[]
+  /** Returns whether the answer of such an operation has a form that can be judged. Default: all have. */
+  readonly isUsable?: (operation: Operation) => boolean
+  /** Whether it judges HTTP errors too. Default: false, they confirm nothing. */
+  readonly judgesErrors?: boolean
 }
+
+/** The operations to which a status from 400 to 499 may be a real answer, such as 404 for a missing key. */
+const READS: readonly unknown[] = ['read', 'get', 'poll', 'dequeue', 'drain']
+
+/** Returns whether an operation has an output. */
+export const hasOutput = ({ output }: Operation): boolean => output !== undefined && output !== null
 
 /**
  * Creates a check that judges the history at the end of a run. A campaign must contain an answer that can show a violation. Otherwise the
  * check has judged nothing, which is reported as a state that was never reached.
  */
-export function historyCheck({ name, judge, known, telling }: Judge, { view }: HistoryCheckOptions): Check {
+export function historyCheck(
+  { name, judge, known, telling, isUsable = () => true, judgesErrors = false }: Judge,
+  { view }: HistoryCheckOptions,
+): Check {
+  const functionOf = ({ input }: Pick<Operation, 'input'>): unknown => (input as { f?: unknown } | null)?.f
   const seen = (history: readonly Operation[]): Operation[] =>
     history.flatMap((operation) => {
       const viewed = view === undefined ? operation : view(operation)
-      return viewed === undefined ? [] : [{ ...operation, ...viewed }]
+      if (viewed === undefined) return []
+      const status = operation.outcome === 'ok' && !judgesErrors ? (statusOf(operation) ?? 200) : 200
+      // After an error, the service may or may not have done its work.
+      const isUnknown = status >= (READS.includes(functionOf(viewed)) ? 500 : 400)
+      return [{ ...operation, ...viewed, ...(isUnknown && { outcome: 'info' as const }) }]
     })
-  const functionOf = ({ input }: Operation): unknown => (input as { f?: unknown } | null)?.f
   const tells = (operation: Operation): boolean =>
-    operation.outcome === 'ok' && (telling === undefined || telling.includes(functionOf(operation) as string))
+    operation.outcome === 'ok' &&
+    (telling === undefined || telling.includes(functionOf(operation) as string)) &&
+    isUsable(operation)
   return {
     name,
     needsClients: true,
@@ -102,5 +122,5 @@ export function eachAnswer(name: string, wrong: (operation: Operation) => string
     })
     return domainResult(problems, answered.length > 0)
   }
-  return historyCheck({ name, judge }, {})
+  return historyCheck({ name, judge, judgesErrors: true }, {})
 }

@@ -139,7 +139,13 @@ function firstAbove(offset: number, sent: readonly (readonly [number, LogStep])[
  */
 export function logOffsets(options: HistoryCheckOptions = {}): Check {
   return historyCheck(
-    { name: 'log-offsets', judge: checkLogOffsets as never, known: ['send', 'poll'], telling: ['poll'] },
+    {
+      name: 'log-offsets',
+      judge: checkLogOffsets as never,
+      known: ['send', 'poll'],
+      telling: ['poll'],
+      isUsable: (poll) => checkLogOffsets([poll]).verdict !== 'unknown',
+    },
     options,
   )
 }

@@ -174,5 +174,13 @@ function valuesOf({ input, output }: ForkRead): Record<string, unknown> | undefi
  * @public
  */
 export function longFork(options: HistoryCheckOptions = {}): Check {
-  return historyCheck({ name: 'long-fork', judge: checkLongFork as never, telling: ['read'] }, options)
+  return historyCheck(
+    {
+      name: 'long-fork',
+      judge: checkLongFork as never,
+      telling: ['read'],
+      isUsable: (read) => valuesOf(read as ForkRead) !== undefined,
+    },
+    options,
+  )
 }

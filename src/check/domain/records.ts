@@ -1,12 +1,13 @@
 import { type Check, type CheckResult, type NodeView, PASS, type RunView, sometimes } from '../check.js'
+import { orFalse } from '../judged.js'
 import { showValue, structureKey } from '../values.js'
 import { InputError, shown } from '../../input/index.js'
 import type { Operation } from '../../history/operation.js'
 import { domainResult, historyCheck, type Problem } from './history-check.js'
 
 /**
- * order)`. A record counts from the moment in which it is written, and no more once a crash has lost it.=> order)`. A record counts from
- * the moment in which it is written, and no more once a crash has lost it.
+ * Checks that no two records in these files have the same key, on any disk. A record counts from the moment in which it is written, and
+ * no longer when a crash has lost it.
  *
  * @param files - the name of the file on the nodes' disks, or several
  * @param key - returns the key that must be unique; undefined for a record that does not count
@@ -29,7 +30,7 @@ export function recordedOnce<R = any>(files: string | readonly string[], key: (r
     name: `${all.join('-or-')}-recorded-once`,
     reaches: [
       sometimes(`a record in ${all.join(' or ')}`, () => ({
-        wrote: (node) => all.some((file) => node.readDisk(file).length > 0),
+        wrote: (node) => all.some((file) => hasKey(node.readDisk<R>(file), key)),
       })),
     ],
     monitor(run) {
@@ -49,6 +50,10 @@ export function recordedOnce<R = any>(files: string | readonly string[], key: (r
     },
   }
 }
+
+/** Returns whether one of the records has a key. Without any key, a check has nothing to judge. */
+const hasKey = <R>(records: readonly R[], key: (record: R) => unknown): boolean =>
+  orFalse(() => records.some((record) => key(record) !== undefined))
 
 interface Held {
   readonly node: string
@@ -179,7 +184,9 @@ export function leadsToRecord<R = any>(
   return {
     name,
     fairPhase: within,
-    reaches: [sometimes(`a record in ${from}`, () => ({ wrote: (node) => node.readDisk(from).length > 0 }))],
+    reaches: [
+      sometimes(`a record in ${from}`, () => ({ wrote: (node) => hasKey(node.readDisk<R>(from), key) })),
+    ],
     monitor(run) {
       const owed = (): unknown[] => allOwed(run, from, targets, key)
       /** The keys without a required record after half of the allowed time. */
@@ -248,7 +255,12 @@ function allOwed<R>(
 export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Check {
   return {
     name: `${kind}-at-most-once`,
-    reaches: [sometimes(`a note of the kind ${kind}`, () => ({ kinds: [kind], noted: () => true }))],
+    reaches: [
+      sometimes(`a note of the kind ${kind}`, () => ({
+        kinds: [kind],
+        noted: (_node, _kind, data: D) => hasKey([data], key),
+      })),
+    ],
     monitor: (run) => {
       const before = new Map<string, string>()
       return {
@@ -269,7 +281,7 @@ export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Ch
 
 /**
  * Does the same as `atMostOnce` for the answers to clients: no two operations that ended as `ok` have the same key. An example of a
- * violation is a seat that two customers have booked.
+ * violation is a seat that two customers have booked. HTTP answers with a status from 400 on do not count.
  *
  * @param name - the name of the check, in kebab case
  * @param key - returns the key that must be unique; undefined for an operation that does not count
@@ -301,5 +313,5 @@ export function atMostOnceAnswered(name: string, key: (operation: Operation) => 
     }
     return domainResult(problems, before.size > 0)
   }
-  return historyCheck({ name, judge }, {})
+  return historyCheck({ name, judge, isUsable: (operation) => hasKey([operation], key) }, {})
 }

@@ -49,7 +49,10 @@ function unchecked(scenario: Scenario, until = Infinity): Scenario {
   const idle = ({ name, fairPhase }: Check): Check => ({
     name,
     ...(fairPhase !== undefined && { fairPhase }),
-    monitor: (view) => ({ changed: () => view.now() > until && 'the violation has occurred' }),
+    monitor: (view) => ({
+      changed: () => view.now() > until && 'the violation has occurred',
+      waits: () => false,
+    }),
   })
   return {
     ...scenario,

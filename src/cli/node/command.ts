@@ -38,8 +38,16 @@ export function nodeCommand(done: (exit: Exit) => void): Command {
       collect,
     )
     .option('--header <header>', 'a header of all requests: NAME: VALUE; may be given several times', collect)
-    .option('--expect <statuses>', 'statuses from 400 to 499 that count as success, separated by commas', collect)
-    .option('--optional <names>', 'programs that need not work and hosts that need not exist, separated by commas', collect)
+    .option(
+      '--expect <statuses>',
+      'statuses from 400 to 499 that count as success, separated by commas',
+      collect,
+    )
+    .option(
+      '--optional <names>',
+      'programs that need not work and hosts that need not exist, separated by commas',
+      collect,
+    )
     .option('--with <servers>', `servers beside the programs: ${COMPANIONS}, separated by commas`, collect)
     .option('--seeds <n>', 'number of seeds', wholeNumber('--seeds', 1, 1e9), NODE_SEEDS)
     .option('--from <n>', 'the first seed', wholeNumber('--from', 0, 1e9), 0)

@@ -40,7 +40,9 @@ async function visitsTo(names: readonly string[], servers: Servers): Promise<Vis
     ...(requests.length === 0
       ? ['no program listens at a port, so there are no visitors, and no check of answers or of recovery']
       : []),
-    ...(otherPorts.length > 0 ? [`visitors send nothing to ${otherPorts.join(', ')}: not an HTTP server`] : []),
+    ...(otherPorts.length > 0
+      ? [`visitors send nothing to ${otherPorts.join(', ')}: not an HTTP server`]
+      : []),
   ]
   return { requests, atLocalhost, duration: DURATION + Math.floor(readyAt / 1000), notes }
 }
@@ -100,7 +102,8 @@ ${clients}  faults: nemesis(),
 function expectedBy({ expect = [], optional = [] }: NodeArguments): SmokeTestOptions {
   const statuses = expect.flatMap((text) => text.split(','))
   const wrong = statuses.find((text) => !/^4\d\d$/.test(text))
-  if (wrong !== undefined) throw new InputError('--expect', `found ${shown(wrong)}; expected a status from 400 to 499`)
+  if (wrong !== undefined)
+    throw new InputError('--expect', `found ${shown(wrong)}; expected a status from 400 to 499`)
   return {
     ...(statuses.length > 0 && { statuses: statuses.map(Number) }),
     ...(optional.length > 0 && { optional: optional.flatMap((text) => text.split(',')) }),
@@ -111,7 +114,10 @@ function expectedBy({ expect = [], optional = [] }: NodeArguments): SmokeTestOpt
 function headerIn(text: string): [name: string, value: string] {
   const [, name, value] = /^([\w!#$%&'*+.^`|~-]+):[ \t]*([ -~]*)$/.exec(text) ?? []
   if (name === undefined)
-    throw new InputError('--header', `${shown(text)} does not have the form NAME: VALUE, such as x-api-key: 123`)
+    throw new InputError(
+      '--header',
+      `${shown(text)} does not have the form NAME: VALUE, such as x-api-key: 123`,
+    )
   return [name, value]
 }
 

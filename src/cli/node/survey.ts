@@ -62,7 +62,13 @@ export async function survey(names: readonly string[], servers: Servers): Promis
       waits: () => view.now() < PATIENCE && !servers.names!.every(isReady),
     }),
   }
-  const calm = scenario({ name: 'survey', servers, duration: seconds(5), checks: [observer], defaultChecks: false })
+  const calm = scenario({
+    name: 'survey',
+    servers,
+    duration: seconds(5),
+    checks: [observer],
+    defaultChecks: false,
+  })
   const { verdict } = await run(calm, { seed: 0, quiet: true })
   const all = names.flatMap((name) => (records.has(name) ? [[name, records.get(name)!] as const] : []))
   const hasHttp = all.some(([, { httpPorts }]) => httpPorts.size > 0)

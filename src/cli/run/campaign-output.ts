@@ -1,4 +1,4 @@
-import { campaign, type CampaignResult, ENOUGH_RUNS, neverReached, unreached } from 'seedbed/search'
+import { campaign, type CampaignResult, ENOUGH_RUNS, neverReached, unjudged, unreached } from 'seedbed/search'
 import { Exit } from '../exit-code.js'
 import { colour, jsonText, print, printable } from '../output/print.js'
 import {
@@ -12,6 +12,7 @@ import {
   timerLines,
   violationLines,
 } from '../output/describe.js'
+import { DEFAULT_STATES } from '../../scenario/default-checks.js'
 import { describeSkipped } from '../../scenario/index.js'
 import { count, table } from '../output/table.js'
 import { printResult } from '../supervised/known.js'
@@ -20,7 +21,7 @@ import { causeLines, causesJson, kindLines, kindsJson } from './kinds-output.js'
 import type { FoundFailures, Kept } from './found-failures.js'
 import { type KeptOutage, outageLines } from './outages.js'
 import type { Job } from './prepare.js'
-import { type KeptSmokeTest, smokeFailureLines, smokeJson, smokeWarningLines } from './smoke-test.js'
+import { type KeptSmokeTest, smokeFailureLines, smokeJson, smokeWarnings } from './smoke-test.js'
 import { trafficLines } from './traffic-output.js'
 
 /** How a campaign ended. */
@@ -41,7 +42,8 @@ export function exitOf(result: CampaignResult, { ended, seeds }: Course): Exit {
   if (result.failed > 0) return Exit.failed
   if (ended === 'interrupt') return Exit.interrupted
   if (unreached(result).length > 0) return Exit.failed
-  if (result.undecided > 0 || isCutShort(result, { ended, seeds })) return Exit.undecided
+  if (result.undecided > 0 || unjudged(result).length > 0 || isCutShort(result, { ended, seeds }))
+    return Exit.undecided
   return Exit.passed
 }
 
@@ -116,6 +118,7 @@ export function campaignJson(
     operations,
     reached,
     unreached: unreached(result),
+    ...(unjudged(result).length > 0 && { unjudged: unjudged(result) }),
     ...(result.skippedRules && { skippedRules: result.skippedRules }),
     strategies,
     thrown,
@@ -162,16 +165,18 @@ export function campaignText(
   full: Kept | undefined,
 ): string {
   const smoke = countedSmokeTest(result)
-  const ofSeeds = { ...result, failures: result.failures.filter(({ digest }) => digest !== smoke?.run?.digest) }
+  const ofSeeds = {
+    ...result,
+    failures: result.failures.filter(({ digest }) => digest !== smoke?.run?.digest),
+  }
   return [
     ...outageLines(course.outages ?? []),
     faultsTable(result.faults),
     ...(result.thrown.length > 0 ? ['', thrownTable(result.thrown)] : []),
     ...stateLines(result),
     ...strategyLines(result),
-    ...trafficLines(result.traffic),
-    ...(result.traffic?.unreached.length ? [] : ['']),
-    ...smokeWarningLines(result.smokeTest),
+    ...trafficLines(result.traffic, smokeWarnings(result.smokeTest)),
+    '',
     `${label('asked')}${operationsLine(result.operations)}`,
     `${label('digests')}${result.digests}`,
     ...softwareLines(result.software),
@@ -285,19 +290,30 @@ function stateLines(result: CampaignResult): string[] {
   const verdict =
     result.runs >= ENOUGH_RUNS
       ? `the campaign did not test what it claims to. If your own servers cannot reach a state, list the others: variant(scenario, { sometimes })`
-      : `${ENOUGH_RUNS} runs or more must reach every state`
-  return [...lines, '', `  ${colour.yellow(`never reached: ${missing.join('; ')}`)}`, `  ${verdict}`]
+      : unjudged(result).length > 0
+        ? 'a check had nothing to judge: compare its options with what the programs do, or run more seeds'
+        : `${ENOUGH_RUNS} runs or more must reach every state`
+  const defaults = missing.filter((name) => DEFAULT_STATES.includes(name))
+  const byDefault = `  ${defaults.map((name) => `"${name}"`).join(' and ')}: required by default; \`defaultChecks: false\` turns this off`
+  return [
+    ...lines,
+    '',
+    `  ${colour.yellow(`never reached: ${missing.join('; ')}`)}`,
+    `  ${verdict}`,
+    ...(defaults.length > 0 ? [byDefault] : []),
+  ]
 }
 
 function verdictLine(job: Job, result: CampaignResult, course: Course): string {
   const { runs, failed, undecided, events, virtualMs, passed } = result
   const missing = unreached(result).length
+  const idle = missing > 0 || failed > 0 ? 0 : unjudged(result).length
   const word =
     failed > 0 || missing > 0
       ? colour.red('failed')
       : course.ended === 'interrupt'
         ? colour.yellow('interrupted')
-        : undecided > 0 || isCutShort(result, course)
+        : undecided > 0 || idle > 0 || isCutShort(result, course)
           ? colour.yellow('undecided')
           : colour.green('passed')
   const mutant = job.mutant === undefined ? '' : ` with the mutant ${job.mutant.name}`
@@ -306,6 +322,7 @@ function verdictLine(job: Job, result: CampaignResult, course: Course): string {
     ...(failed > 0 ? [`${count(failed)} failed`] : []),
     ...(undecided > 0 ? [`${count(undecided)} undecided`] : []),
     ...(missing > 0 ? [`${missing} ${missing === 1 ? 'state' : 'states'} never reached`] : []),
+    ...(idle > 0 ? [`${idle} ${idle === 1 ? 'check' : 'checks'} had nothing to judge`] : []),
   ]
   const seconds = Math.round(virtualMs / 1000)
   return (

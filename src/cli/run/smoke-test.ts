@@ -4,7 +4,6 @@ import { failureOf, looksEmpty, runSmokeTest, type SmokeResult } from 'seedbed/s
 import { refused } from '../bad-input.js'
 import { keepFailureAs } from '../files/failure-files.js'
 import { fileLines, fromHere, keptLines, label } from '../output/describe.js'
-import { colour } from '../output/print.js'
 import { watchThisThread } from '../threads/watch.js'
 import type { Kept } from './found-failures.js'
 import type { Job } from './prepare.js'
@@ -15,7 +14,12 @@ export interface KeptSmokeTest extends SmokeResult {
 }
 
 /** Runs the smoke test of a scenario with programs, and writes its failure file unless it passes. */
-export async function keepSmokeTest({ scenario, subject, mutant, out }: Job): Promise<KeptSmokeTest | undefined> {
+export async function keepSmokeTest({
+  scenario,
+  subject,
+  mutant,
+  out,
+}: Job): Promise<KeptSmokeTest | undefined> {
   const watch = watchThisThread(scenario.name)
   watch(0)
   const result = await runSmokeTest(scenario, { parameters: subject.parameters, ...(mutant && { mutant }) })
@@ -64,10 +68,10 @@ export function reasonLines(reason: string): string[] {
 }
 
 /** Returns the warnings of a smoke test, or says that there was none. */
-export function smokeWarningLines(smokeTest: SmokeResult | undefined): string[] {
+export function smokeWarnings(smokeTest: SmokeResult | undefined): string[] {
   if (smokeTest?.verdict === 'skipped')
-    return [`${label('skipped')}the smoke test, so programs that do nothing may pass`]
-  return (smokeTest?.warnings ?? []).map((text) => `${label('warning')}${colour.yellow(`without faults, ${text}`)}`)
+    return ['the smoke test is skipped, so programs that do nothing may pass']
+  return (smokeTest?.warnings ?? []).map((text) => `without faults, ${text}`)
 }
 
 /** Returns the field `smokeTest` of `--json`. */

@@ -8,23 +8,39 @@ const MOST_ROWS = 12
 const LONGEST = 36
 const MOST_STATUSES = 4
 
-/** Returns a table of the answers by route and status, and a line with the servers that no request reached. Each part begins with an empty line. */
-export function trafficLines({ answers, unreached }: Traffic = { answers: [], unreached: [] }): string[] {
+/**
+ * Returns a table of the answers by route and status, and warnings about the traffic. Each part begins with an empty line.
+ *
+ * @param others - further warnings
+ */
+export function trafficLines(traffic: Traffic | undefined, others: readonly string[] = []): string[] {
+  const { answers = [], unreached = [], endedInErrors = 0 } = traffic ?? {}
   const rows = answers.slice(0, MOST_ROWS).map(rowOf)
   const more = answers.length - rows.length
+  const runs = `${count(endedInErrors)} ${endedInErrors === 1 ? 'run' : 'runs'}`
+  const warnings = [
+    ...(unreached.length > 0 ? [`no request reached ${unreached.join(', ')}`] : []),
+    ...(endedInErrors > 0
+      ? [
+          `${runs} ended with a status from 500 on for every client; visitors with \`mustSucceed: true\` require a recovery`,
+        ]
+      : []),
+    ...others,
+  ]
   return [
     ...(rows.length > 0 ? ['', table(['server', 'route', 'from', 'answers'], rows)] : []),
     ...(more > 0 ? [`  and ${more} more ${more === 1 ? 'route' : 'routes'}; --json lists all`] : []),
-    ...(unreached.length > 0
-      ? ['', `${label('warning')}${colour.yellow(`no request reached ${unreached.join(', ')}`)}`]
-      : []),
+    ...(warnings.length > 0 ? [''] : []),
+    ...warnings.map((text) => `${label('warning')}${colour.yellow(text)}`),
   ]
 }
 
 function rowOf({ server, route, from, statuses }: RouteAnswers): string[] {
   const all = Object.entries(statuses)
   const frequent = [...all].sort(([, a], [, b]) => b - a).slice(0, MOST_STATUSES)
-  const texts = all.filter((one) => frequent.includes(one)).map(([status, times]) => `${status} ×${count(times)}`)
+  const texts = all
+    .filter((one) => frequent.includes(one))
+    .map(([status, times]) => `${status} ×${count(times)}`)
   const shown = route.length > LONGEST ? `${route.slice(0, LONGEST - 1)}…` : route
   return [server, shown, from, [...texts, ...(all.length > texts.length ? ['…'] : [])].join(', ')]
 }

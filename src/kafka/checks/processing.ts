@@ -1,6 +1,8 @@
 import { PASS, type Check, type CheckResult, type RunView } from '../../check/index.js'
 import type { Operation } from '../../history/index.js'
-import { isConfirmed } from '../../node/confirmed.js'
+import { isConfirmed } from '../../check/confirmed.js'
+import { confirmation, judgedAtEnd, orFalse, successions } from '../../check/judged.js'
+import { InputError } from '../../input/index.js'
 import { committedOffsets, type KafkaMessage, messagesOf } from './logs.js'
 
 /** The topic, the consumer group and the finished work that the checks of a consumer compare. @public */
@@ -13,7 +15,7 @@ export interface Processing {
    * `rowsOf` for a database. The consumer itself may be wrong about its work.
    */
   readonly processed: (run: RunView) => readonly string[]
-  /** Returns the ID of a message; undefined for a message that needs no processing. Default: its key. */
+  /** Returns the ID of a message; undefined for a message that needs no processing. Default: its key; `processesMessagesInOrder` has no default. */
   readonly id?: (message: KafkaMessage) => string | null | undefined
   /**
    * Returns the ID of the message that a successful operation of a client has promised to process, or undefined. Without this function, the checks judge only
@@ -50,34 +52,25 @@ const keyOf = ({ key }: KafkaMessage): string | null => key
  */
 export function processesEveryMessage(processing: Processing): Check {
   const { topic, group, processed, id = keyOf, accepted } = processing
-  const missing = (run: RunView, done: ReadonlySet<string>): readonly KafkaMessage[] =>
-    messagesOf(run, topic).filter((message) => {
-      const name = id(message)
-      return typeof name === 'string' && !done.has(name)
-    })
   return {
     name: 'processes-every-message',
     fairPhase: REST,
     ...(accepted && { needsClients: true }),
+    reaches: [
+      accepted === undefined
+        ? judgedAtEnd(
+            'processes-every-message',
+            `a message with an ID in topic ${topic}`,
+            (run) => missingIn(run, processing, new Set()).length > 0,
+          )
+        : confirmation('processes-every-message', accepted),
+    ],
     monitor(run) {
-      let looked = -Infinity
-      let isMissing = false
-      let progress = { count: -1, at: 0 }
       return {
-        waits() {
-          const now = run.now()
-          if (now < looked + INTERVAL) return isMissing
-          looked = now
-          const done = new Set(processed(run))
-          if (done.size !== progress.count) progress = { count: done.size, at: now }
-          const left = missing(run, done)
-          const committed = committedOffsets(run, group, topic)
-          const areLost = left.every(({ partition, offset }) => offset < (committed.get(partition) ?? 0))
-          return (isMissing = left.length > 0 && !(areLost && now > progress.at + LOST))
-        },
+        waits: whileMissing(run, processing),
         end({ history }): CheckResult {
           const done = new Set(processed(run))
-          const [message] = missing(run, done)
+          const [message] = missingIn(run, processing, done)
           if (message !== undefined) {
             const { partition, offset } = message
             const committed = committedOffsets(run, group, topic).get(partition) ?? 0
@@ -92,6 +85,37 @@ export function processesEveryMessage(processing: Processing): Check {
         },
       }
     },
+  }
+}
+
+/** Returns the messages in the log that have an ID and are not among the processed ones. */
+function missingIn(
+  run: RunView,
+  { topic, id = keyOf }: Processing,
+  done: ReadonlySet<string>,
+): readonly KafkaMessage[] {
+  return messagesOf(run, topic).filter((message) => {
+    const name = id(message)
+    return typeof name === 'string' && !done.has(name)
+  })
+}
+
+/** Returns a function that keeps the fair phase going while a consumer may still process a message. */
+function whileMissing(run: RunView, processing: Processing): () => boolean {
+  const { topic, group, processed } = processing
+  let looked = -Infinity
+  let isMissing = false
+  let progress = { count: -1, at: 0 }
+  return () => {
+    const now = run.now()
+    if (now < looked + INTERVAL) return isMissing
+    looked = now
+    const done = new Set(processed(run))
+    if (done.size !== progress.count) progress = { count: done.size, at: now }
+    const left = missingIn(run, processing, done)
+    const committed = committedOffsets(run, group, topic)
+    const areLost = left.every(({ partition, offset }) => offset < (committed.get(partition) ?? 0))
+    return (isMissing = left.length > 0 && !(areLost && now > progress.at + LOST))
   }
 }
 
@@ -118,7 +142,9 @@ export function keepsAcceptedMessages({
     name: 'keeps-accepted-messages',
     fairPhase: ELECTION,
     needsClients: true,
+    reaches: [confirmation('keeps-accepted-messages', accepted)],
     monitor: (run) => ({
+      waits: () => false,
       end({ history }): CheckResult {
         const known = new Set(messagesOf(run, topic).map(id))
         return lostOf(history, accepted, known, topic) ?? PASS
@@ -128,23 +154,32 @@ export function keepsAcceptedMessages({
 }
 
 /** Returns a check that fails if a message is processed twice. The error says whether it is in the log twice or was delivered twice. @public */
-export function processesNoMessageTwice({ topic, processed, id = keyOf }: Processing): Check {
+export function processesNoMessageTwice(processing: Processing): Check {
+  const { topic, processed, id = keyOf } = processing
   return {
     name: 'processes-no-message-twice',
     fairPhase: REST,
-    monitor: (run) => ({
-      end({ history }): CheckResult {
-        const done = new Set<string>()
-        const twice = processed(run).find((name) => done.size === done.add(name).size)
-        if (twice === undefined) return PASS
-        const copies = messagesOf(run, topic).filter((message) => id(message) === twice)
-        const reason =
-          copies.length > 1
-            ? `the log contains it ${copies.length} times (${copies.map(placeOf).join('; ')})`
-            : `it was delivered again${copies.map((one) => ` (${placeOf(one)})`).join('')}`
-        return failure(`${twice} was processed twice: ${reason}`, twice, history)
-      },
-    }),
+    reaches: [
+      judgedAtEnd('processes-no-message-twice', 'a processed message', (run) => processed(run).length > 0),
+    ],
+    monitor: (run) => {
+      const waits = whileMissing(run, processing)
+      return {
+        // This check needs no log, so the topic may be missing.
+        waits: () => orFalse(waits),
+        end({ history }): CheckResult {
+          const done = new Set<string>()
+          const twice = processed(run).find((name) => done.size === done.add(name).size)
+          if (twice === undefined) return PASS
+          const copies = messagesOf(run, topic).filter((message) => id(message) === twice)
+          const reason =
+            copies.length > 1
+              ? `the log contains it ${copies.length} times (${copies.map(placeOf).join('; ')})`
+              : `it was delivered again${copies.map((one) => ` (${placeOf(one)})`).join('')}`
+          return failure(`${twice} was processed twice: ${reason}`, twice, history)
+        },
+      }
+    },
   }
 }
 
@@ -152,31 +187,45 @@ export function processesNoMessageTwice({ topic, processed, id = keyOf }: Proces
  * Returns a check that fails if messages with the same key are processed in another order than they were sent. Only the first time counts for each message, because
  * a repetition is a matter of `processesNoMessageTwice`. Messages need IDs that differ from their keys.
  *
+ * @throws InputError without the option `id`
  * @public
  */
-export function processesMessagesInOrder({ topic, processed, id = keyOf }: Processing): Check {
+export function processesMessagesInOrder(processing: Processing): Check {
+  const { topic, processed, id } = processing
+  if (id === undefined)
+    throw new InputError(
+      'processesMessagesInOrder.id',
+      'it is missing; expected a function that tells messages with the same key apart, such as ({ value }) => JSON.parse(value).id',
+    )
+  const pairsIn = (run: RunView): ReturnType<typeof successions> =>
+    successions(
+      messagesOf(run, topic).flatMap((message) => {
+        const [name, key] = [id(message), message.key]
+        return typeof name === 'string' && key !== null ? [{ name, key }] : []
+      }),
+      processed(run),
+    )
   return {
     name: 'processes-messages-in-order',
     fairPhase: REST,
+    reaches: [
+      judgedAtEnd(
+        'processes-messages-in-order',
+        'two messages with one key',
+        (run) => pairsIn(run).length > 0,
+      ),
+    ],
     monitor: (run) => ({
+      waits: whileMissing(run, processing),
       end({ history }): CheckResult {
-        const turns = new Map<string, number>()
-        for (const [turn, name] of processed(run).entries()) if (!turns.has(name)) turns.set(name, turn)
-        const last = new Map<string, { readonly name: string; readonly turn: number }>()
-        for (const message of messagesOf(run, topic)) {
-          const name = id(message)
-          const turn = typeof name === 'string' ? turns.get(name) : undefined
-          if (turn === undefined || message.key === null) continue
-          const before = last.get(message.key)
-          if (before !== undefined && before.turn > turn)
-            return failure(
-              `${name} was processed before ${before.name}, although it was sent later with the same key ${message.key}`,
-              name!,
-              history,
-            )
-          if (before === undefined || turn > before.turn) last.set(message.key, { name: name!, turn })
-        }
-        return PASS
+        const wrong = pairsIn(run).find(({ isInOrder }) => !isInOrder)
+        if (wrong === undefined) return PASS
+        const { name, before, key } = wrong
+        return failure(
+          `${name} was processed before ${before}, although it was sent later with the same key ${key}`,
+          name,
+          history,
+        )
       },
     }),
   }

@@ -123,7 +123,13 @@ export class Connections {
     const key = `${from} ${to} ${port}`
     let link = this.linksByKey.get(key)
     if (link === undefined) {
-      link = { from: this.world.nodes[from], to: this.world.nodes[to], port, isConnected: false, isAnswered: false }
+      link = {
+        from: this.world.nodes[from],
+        to: this.world.nodes[to],
+        port,
+        isConnected: false,
+        isAnswered: false,
+      }
       this.linksByKey.set(key, link)
     }
     return link

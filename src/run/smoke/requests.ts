@@ -1,3 +1,4 @@
+import { statusOf } from '../../check/confirmed.js'
 import { showValue } from '../../check/values.js'
 import type { Operation } from '../../history/index.js'
 import { OTHER_ROUTES, type RouteAnswers, statusesText, type Traffic } from './traffic.js'
@@ -33,15 +34,17 @@ export class Requests {
     const statuses = this.routes.flatMap(statusesOf)
     if (statuses.some((status) => this.expected.includes(status))) return true
     const isConfirmed = ({ outcome, output }: Operation): boolean =>
-      outcome === 'ok' && this.isSuccess(statusIn(output) ?? 200)
-    return this.history.some(isConfirmed) && (statuses.length === 0 || statuses.some((status) => status < 400))
+      outcome === 'ok' && this.isSuccess(statusOf({ output }) ?? 200)
+    return (
+      this.history.some(isConfirmed) && (statuses.length === 0 || statuses.some((status) => status < 400))
+    )
   }
 
   /** Returns the problem, if no request has succeeded or a route has only server errors. */
   problem(): Problem | undefined {
     if (this.history.length === 0) return undefined
     const broken = this.routes.filter((route) => this.isBroken(route))
-    const isServerError = ({ output }: Operation): boolean => (statusIn(output) ?? 0) >= 500
+    const isServerError = ({ output }: Operation): boolean => (statusOf({ output }) ?? 0) >= 500
     if (this.hasSucceeded) {
       if (broken.length === 0) return undefined
       return {
@@ -89,7 +92,9 @@ export class Requests {
     return [
       `name real requests: seedbed node --ask 'POST http://HOST:PORT/orders {"id":"{id}"}', or visitors([…]) in a scenario`,
       ...(needsLogin
-        ? [`send credentials: seedbed node --header 'authorization: Bearer …', or the headers of a visitor's request`]
+        ? [
+            `send credentials: seedbed node --header 'authorization: Bearer …', or the headers of a visitor's request`,
+          ]
         : []),
       ifExpected(answered),
     ]
@@ -117,11 +122,6 @@ export class Requests {
 const statusesOf = ({ statuses }: RouteAnswers): number[] =>
   Object.keys(statuses).flatMap((status) => (status === 'none' ? [] : [Number(status)]))
 
-function statusIn(output: unknown): number | undefined {
-  const { status } = Object(output) as { readonly status?: unknown }
-  return typeof status === 'number' ? status : undefined
-}
-
 function ifExpected(routes: readonly RouteAnswers[]): string {
   const statuses = [...new Set(routes.flatMap(statusesOf))].filter((status) => status >= 400)
   return `if these answers are expected, add smokeTest({ statuses: [${statuses.join(', ')}] }) to the checks`
@@ -134,4 +134,12 @@ const MOST = 3
 export function listed(routes: readonly RouteAnswers[]): string {
   const texts = routes.slice(0, MOST).map((one) => `${one.route} of ${one.server} (${statusesText(one)})`)
   return [...texts, ...(routes.length > MOST ? [`and ${routes.length - MOST} more`] : [])].join(', ')
+}
+
+/** Returns whether every client has accepted a status from 500 on as its last answer. */
+export function endsInErrors(history: readonly Operation[]): boolean {
+  const last = new Map(history.map((operation) => [String(operation.process).split('.')[0], operation]))
+  return (
+    last.size > 0 && [...last.values()].every((one) => one.outcome === 'ok' && (statusOf(one) ?? 0) >= 500)
+  )
 }

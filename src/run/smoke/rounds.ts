@@ -31,7 +31,8 @@ export async function runUntilSettled(
       if (hasProblems && now >= nextRound) {
         nextRound = now + round
         const operations = operationsByClient(plan, [...drivers.keys()])
-        for (const [i, driver] of [...drivers.values()].entries()) driver.continueWith(later(operations[i], now))
+        for (const [i, driver] of [...drivers.values()].entries())
+          driver.continueWith(later(operations[i], now))
       }
       await world.run(now + STEP)
     }

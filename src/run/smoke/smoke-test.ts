@@ -136,7 +136,9 @@ export class SmokeTest {
         !connections.links.some(({ from, to, isConnected }) => from === node && to === other && isConnected),
     )
     // Many services work without some host, such as a collector of traces. Such a host matters only if it may stand for a server of the scenario.
-    const needed = missed.filter(({ kind }) => isWorker || kind === 'server' || (kind === 'local' && unused.length > 0))
+    const needed = missed.filter(
+      ({ kind }) => isWorker || kind === 'server' || (kind === 'local' && unused.length > 0),
+    )
     const problem = { verdict: 'undecided', programs: [node.id] } as const
     if (needed.length > 0)
       return {
@@ -156,17 +158,17 @@ export class SmokeTest {
   private missedBy(node: SimNode): Missed[] {
     const { links } = this.connections
     const refused = links
-      .filter(({ from, to, port, isConnected }) => from === node && !isConnected && !portsOf(to).includes(port))
+      .filter(
+        ({ from, to, port, isConnected }) => from === node && !isConnected && !portsOf(to).includes(port),
+      )
       .map((link) => this.refused(link))
     const servers = this.world.nodes.filter(({ role }) => role === 'server').map(({ id }) => id)
-    const unknown = [...(recordOf(node)?.unknownHosts ?? [])].map(
-      (host): Missed => ({
-        host,
-        address: host,
-        why: `there is no such host; the hosts are ${servers.join(', ')}`,
-        kind: /\.[a-z]+$/i.test(host) && !/\.(local|internal)$/.test(host) ? 'foreign' : 'local',
-      }),
-    )
+    const unknown = [...(recordOf(node)?.unknownHosts ?? [])].map((host): Missed => ({
+      host,
+      address: host,
+      why: `there is no such host; the hosts are ${servers.join(', ')}`,
+      kind: /\.[a-z]+$/i.test(host) && !/\.(local|internal)$/.test(host) ? 'foreign' : 'local',
+    }))
     return [...refused, ...unknown].filter(({ host }) => !this.isOptional(host))
   }
 
@@ -175,7 +177,9 @@ export class SmokeTest {
       const ports = portsOf(to)
       const why = `${to.id} listens at ${ports.length === 0 ? 'no port' : `port ${ports.join(' and ')}`}`
       // A client may try several ports, and a program may be optional.
-      const isReached = this.connections.links.some((one) => one.from === from && one.to === to && one.isConnected)
+      const isReached = this.connections.links.some(
+        (one) => one.from === from && one.to === to && one.isConnected,
+      )
       return { host: to.id, address: `${to.id}:${port}`, why, kind: isReached ? 'foreign' : 'server' }
     }
     const meant = this.world.nodes.find((node) => portsOf(node).includes(port))
@@ -193,14 +197,20 @@ export class SmokeTest {
     const named = problems.flatMap(({ programs = [] }) => programs)
     const all = first.programs === undefined ? this.programs.map(({ id }) => id) : []
     const programs = [...new Set([...named, ...all])].map((id) => this.world.nodeNamed(id))
-    const clients = first.programs === undefined ? this.world.nodes.filter(({ role }) => role === 'client') : []
+    const clients =
+      first.programs === undefined ? this.world.nodes.filter(({ role }) => role === 'client') : []
     const others = programs.filter((node) => !named.includes(node.id) || !this.notStarted(node))
     const failing = this.connections
       .traffic()
-      .answers.filter(({ from, statuses }) => from === 'servers' && Object.keys(statuses).every((status) => !(Number(status) < 400)))
+      .answers.filter(
+        ({ from, statuses }) =>
+          from === 'servers' && Object.keys(statuses).every((status) => !(Number(status) < 400)),
+      )
     return [
       ...problems.slice(0, MOST_OUTPUTS).map(({ sentence }) => sentence),
-      ...others.flatMap((node) => (this.ends.has(node) ? [`${node.id} ${endsText(this.ends.get(node)!)}`] : [])),
+      ...others.flatMap((node) =>
+        this.ends.has(node) ? [`${node.id} ${endsText(this.ends.get(node)!)}`] : [],
+      ),
       ...new Set([...clients, ...programs].flatMap((node) => this.obstaclesOf(node))),
       ...(failing.length > 0 ? [`requests between servers fail: ${listed(failing)}`] : []),
       ...outputOf(programs),
@@ -226,7 +236,8 @@ export class SmokeTest {
     const wasAsked = this.connections.links.some(({ to, askedAt }) => to === node && askedAt !== undefined)
     const isStart = node !== undefined && violation.check === 'no-uncaught-errors' && !wasAsked
     const hasWorked = isStart && this.requests().hasSucceeded
-    const lead = isStart && !hasWorked ? `${node.id} does not start, even without faults: ` : 'even without faults, '
+    const lead =
+      isStart && !hasWorked ? `${node.id} does not start, even without faults: ` : 'even without faults, '
     const facts = node === undefined ? [] : [...this.obstaclesOf(node), ...outputOf([node])]
     return { ...violation, message: [lead + violation.message, ...facts].join('\n') }
   }
@@ -244,7 +255,8 @@ export class SmokeTest {
       { answers: [], unreached: [] },
       this.expected.statuses,
     )
-    const isSlow = this.history.operations().length > 0 && !early.hasSucceeded && this.expected.statuses.length === 0
+    const isSlow =
+      this.history.operations().length > 0 && !early.hasSucceeded && this.expected.statuses.length === 0
     return [
       ...(routes.length > 0 ? [`no request succeeds at ${listed(routes)}`] : []),
       ...(isSlow ? [`the first request succeeds ${afterwards}`] : []),
@@ -255,10 +267,7 @@ export class SmokeTest {
 
   private warningsOf(node: SimNode): string[] {
     const ends = this.ends.get(node)
-    return [
-      ...(ends?.failed ? [`${node.id} ${endsText(ends)}`] : []),
-      ...this.obstaclesOf(node).slice(0, 2),
-    ]
+    return [...(ends?.failed ? [`${node.id} ${endsText(ends)}`] : []), ...this.obstaclesOf(node).slice(0, 2)]
   }
 }
 
@@ -289,7 +298,6 @@ function portsOf(node: SimNode): readonly number[] {
 function outputOf(programs: readonly SimNode[]): string[] {
   const outputs = programs.map((node) => ({ id: node.id, lines: recordOf(node)!.lastOutput() }))
   const written = outputs.filter(({ lines }) => lines.length > 0)
-  if (written.length === 0 && programs.length === 1) return [`${programs[0].id} has written no output`]
   return written
     .slice(0, MOST_OUTPUTS)
     .flatMap(({ id, lines }) => [`last output of ${id}:`, ...lines.map((line) => `  ${line}`)])

@@ -14,6 +14,8 @@ export interface Traffic {
   readonly answers: readonly RouteAnswers[]
   /** The servers that no request reached. A program without a port is listed if it never connected to another node. */
   readonly unreached: readonly string[]
+  /** The number of runs in which the last answer of every client was a status from 500 on, and the client accepted it. Absent if 0. */
+  readonly endedInErrors?: number
 }
 
 /** The largest number of routes of one server that are counted separately. */
@@ -59,7 +61,9 @@ export function addTraffic(sum: Traffic | undefined, more: Traffic): Traffic {
   if (sum === undefined) return more
   const counts = new AnswerCounts()
   for (const answers of [...sum.answers, ...more.answers]) counts.add(answers)
-  return { answers: counts.list(), unreached: sum.unreached.filter((id) => more.unreached.includes(id)) }
+  const unreached = sum.unreached.filter((id) => more.unreached.includes(id))
+  const endedInErrors = (sum.endedInErrors ?? 0) + (more.endedInErrors ?? 0)
+  return { answers: counts.list(), unreached, ...(endedInErrors > 0 && { endedInErrors }) }
 }
 
 /** Formats the answers of a route: `200 ×14, 503 ×2, none ×1`. */
