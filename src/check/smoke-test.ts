@@ -67,9 +67,8 @@ interface Expecting extends Check {
 
 /** Returns the options of the smoke test among these checks, or its defaults. */
 export function expectationsOf(checks: readonly Expecting[]): Required<SmokeTestOptions> {
-  return (
-    checks.findLast(({ name, expects }) => name === SMOKE_TEST && expects) ?? (smokeTest() as Expecting)
-  ).expects!
+  const byDefault: Expecting = smokeTest()
+  return (checks.findLast(({ name, expects }) => name === SMOKE_TEST && expects) ?? byDefault).expects!
 }
 
 /** The name of a `ProgramRecord` among the belongings of its node. */

@@ -1,4 +1,4 @@
-import type { FairPhase, Recovery, RecoveryRequest, RunEnd, ServerState, Violation } from '../check/index.js'
+import type { Recovery, RunEnd, Violation } from '../check/index.js'
 import {
   defaultFaultModel,
   Injector,
@@ -29,6 +29,7 @@ import { Network, samplerOf } from '../network/index.js'
 import { SimulatedDisk } from '../storage/index.js'
 import { Coverage, Recorder, StateLog, type StateWindow, type Trace } from '../trace/index.js'
 import { ClientDriver } from './client-driver.js'
+import { FairPhaseRun } from './fair-phase.js'
 import { Monitors } from './monitors.js'
 import { clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js'
 import { validateDate } from '../scenario/validate-parts.js'
@@ -198,7 +199,7 @@ export class Simulation implements WorldListener {
     const { guard } = this.world
     try {
       await this.world.run(this.parts.duration)
-      if (this.smokeTest === undefined) await this.fairPhase()
+      if (this.smokeTest === undefined) this.recovery = await this.fairPhase().run()
       else await runUntilSettled(this.world, this.smokeTest, this.monitors, this.plan, this.drivers)
       await guard.rest()
       const judge = (): void => this.monitors.end(this.end())
@@ -305,88 +306,9 @@ export class Simulation implements WorldListener {
     return disks
   }
 
-  /**
-   * Runs the second phase: faults end, a core with a quorum recovers, and each client sends requests until one is answered. If the plan excludes these
-   * requests, the servers have half of the phase to recover.
-   */
-  private async fairPhase(): Promise<void> {
-    const { world, parts } = this
-    const length = Math.max(0, ...parts.checks.map((check) => check.fairPhase ?? 0))
-    if (length === 0 || this.monitors.violations.length > 0) return
-    const phase: FairPhase = { core: this.drawCore(), from: toMillis(world.now), length }
-    const { core, from } = phase
-    // Nodes restart here, and their effects must belong to a turn.
-    world.schedule(world.now, () => this.beginFairPhase(phase))
-    await world.run(from)
-    // Clients that were killed, or whose disks are damaged, need not get an answer.
-    const drivers = [...this.drivers].filter(([client]) => !this.injector.lost.has(client))
-    const unanswered = (): boolean => drivers.some(([, driver]) => driver.answered === null)
-    // The second half gives monitors time to wait: an event that begins within the phase may take as long as the phase itself.
-    for (let step = 1; step <= 40; step++) {
-      const goesOn = (step <= 20 && unanswered()) || this.monitors.wait()
-      if (!goesOn || this.monitors.violations.length > 0) break
-      // A client may wait for a message that a fault has delayed beyond the phase, and that is not sent again.
-      if (step === 11 && unanswered()) this.network.settle(from + length)
-      await world.run(from + (length * step) / 20)
-    }
-    const asking = this.plan.probes === false ? [] : drivers
-    const requests = asking.map(([client, { answered }]) => ({
-      client,
-      asked: from,
-      ...(answered === null ? this.lastAskedBy(client, from) : { answered }),
-    }))
-    this.recovery = {
-      ...phase,
-      until: toMillis(world.now),
-      requests,
-      ...(this.plan.probes === false && { isExcluded: true as const }),
-      ...(unanswered() && { servers: this.serverStates(core) }),
-    }
-  }
-
-  private beginFairPhase(phase: FairPhase): void {
-    const { parts, streams } = this
-    this.injector.heal([...phase.core, ...clientIds(parts)])
-    if (parts.network?.fifo === true) this.network.settle(phase.from)
-    this.monitors.beginFairPhase(phase)
-    if (this.plan.probes === false) return
-    for (const [client, driver] of this.drivers) {
-      const site = { client, random: streams.get(`plan/probes/${client}`), duration: parts.duration }
-      let asked = 0
-      driver.probe(() => parts.clients!.workload.probe({ ...site, asked: asked++ }))
-    }
-  }
-
-  /** Returns the last operation of a client. After an operation with unknown outcome, the client continues under its name and a number. */
-  private lastAskedBy(id: string, from: number): Omit<RecoveryRequest, 'client' | 'asked'> {
-    const { world, history } = this
-    const attempts = history
-      .operations()
-      .filter(({ process, completed = from }) => completed >= from && String(process).split('.')[0] === id)
-    const operation = attempts.at(-1)
-    const contacted = world.nodes[world.nodeNamed(id).contacted]?.id
-    return {
-      ...(operation && { operation, attempts: attempts.length }),
-      ...(contacted !== undefined && { contacted }),
-    }
-  }
-
-  private serverStates(core: readonly string[]): ServerState[] {
-    return serverIds(this.parts).map((id) => {
-      const { up, process, stopped } = this.world.nodeNamed(id)
-      const state = { id, up, inCore: core.includes(id), leads: leads(process) }
-      return up || stopped === null ? state : { ...state, stopped: stopped.why, since: toMillis(stopped.at) }
-    })
-  }
-
-  /** Draws a quorum, or more, of the servers that can recover. */
-  private drawCore(): string[] {
-    const { servers } = this.parts
-    const quorum = servers.quorum ?? Math.floor(servers.count / 2) + 1
-    const candidates = serverIds(this.parts).filter((id) => !this.injector.lost.has(id))
-    if (candidates.length < quorum) return []
-    const random = this.streams.get('plan/core')
-    return random.shuffle(candidates).slice(0, random.int(quorum, candidates.length)).sort()
+  private fairPhase(): FairPhaseRun {
+    const { world, parts, plan, streams, network, injector, monitors, history, drivers } = this
+    return new FairPhaseRun({ world, parts, plan, streams, network, injector, monitors, history, drivers })
   }
 
   /** Marks the run as undecided if a fault names messages that servers never send, because the fault has tested nothing. */
@@ -412,12 +334,3 @@ export class Simulation implements WorldListener {
 
 /** A hosted program has no handlers that its author knows, so only the node is named. */
 const whoThrows = ({ id, lastEnv }: SimNode): string => (lastEnv?.host ? id : `a handler of ${id}`)
-
-/** Returns whether a process reports that it is the leader. The field may be a getter that throws. */
-function leads(process: unknown): boolean {
-  try {
-    return (process as { role?: unknown } | null)?.role === 'leader'
-  } catch {
-    return false
-  }
-}

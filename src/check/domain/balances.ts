@@ -80,7 +80,7 @@ export function bank(options: HistoryCheckOptions & BankOptions = {}): Check {
       name: 'bank',
       judge: (history) => checkBank(history as never, options),
       telling: ['read'],
-      isUsable: ({ output }) => Object.keys(output ?? {}).length > 0,
+      isUsable: ({ output }) => Object.keys(Object(output) as object).length > 0,
     },
     options,
   )

@@ -33,8 +33,8 @@ export class Requests {
   get hasSucceeded(): boolean {
     const statuses = this.routes.flatMap(statusesOf)
     if (statuses.some((status) => this.expected.includes(status))) return true
-    const isConfirmed = ({ outcome, output }: Operation): boolean =>
-      outcome === 'ok' && this.isSuccess(statusOf({ output }) ?? 200)
+    const isConfirmed = (one: Operation): boolean =>
+      one.outcome === 'ok' && this.isSuccess(statusOf(one) ?? 200)
     return (
       this.history.some(isConfirmed) && (statuses.length === 0 || statuses.some((status) => status < 400))
     )
@@ -44,7 +44,7 @@ export class Requests {
   problem(): Problem | undefined {
     if (this.history.length === 0) return undefined
     const broken = this.routes.filter((route) => this.isBroken(route))
-    const isServerError = ({ output }: Operation): boolean => (statusOf({ output }) ?? 0) >= 500
+    const isServerError = (one: Operation): boolean => (statusOf(one) ?? 0) >= 500
     if (this.hasSucceeded) {
       if (broken.length === 0) return undefined
       return {
@@ -106,7 +106,7 @@ export class Requests {
     const failed = ended.filter(({ outcome }) => outcome !== 'ok')
     const operation = ended.findLast(fits) ?? failed.at(-1)
     if (operation === undefined) return ended.length === 0 ? ['no request has ended'] : []
-    const { process, output } = operation
+    const { process, output } = operation as Operation<unknown, unknown>
     const { status, body } = Object(output) as { readonly status?: unknown; readonly body?: unknown }
     const text =
       typeof status === 'number' && typeof body === 'string'
