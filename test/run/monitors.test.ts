@@ -209,7 +209,7 @@ describe('a check that throws', () => {
   })
 
   it.each([
-    ['end', { end: boom }, 100],
+    ['end', { end: boom }, 150],
     ['waits', { waits: boom }, 100],
   ])('in %s is a violation of the run', async (_where, parts, time) => {
     const { violations } = await run(ticking([{ ...broken(parts), fairPhase: 50 }]), { seed: 1 })
