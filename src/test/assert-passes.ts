@@ -1,5 +1,13 @@
 import { InputError, refuseUnknownFields, shown } from '../input/index.js'
-import { campaign, parseFailure, parseShard, seedPlanner, seedsOfShard, unreached } from 'seedbed/search'
+import {
+  campaign,
+  parseFailure,
+  parseShard,
+  seedPlanner,
+  seedsOfShard,
+  unjudged,
+  unreached,
+} from 'seedbed/search'
 import { fileURLToPath } from 'node:url'
 import { configure, type Mutant, type Parameters, type RunOptions, type Scenario } from 'seedbed'
 import { readFileSync } from 'node:fs'
@@ -209,6 +217,10 @@ async function hunt(
   }
   const total = await campaign(scenario, { ...range, ...chosen, bail: true })
   const [failed] = total.failures
+  const { run: smoke, message } = total.smokeTest ?? {}
+  // The smoke test is neither shrunk nor stored, because every campaign begins with it.
+  if (smoke !== undefined && smoke.digest === failed.digest)
+    return `${scenario.name} ${smoke.verdict === 'fail' ? 'fails its' : 'is undecided after its'} smoke test: ${message}`
   if (failed !== undefined) {
     const { seed } = failed
     const plan = await seedPlanner(scenario, chosen)(seed)
@@ -219,7 +231,7 @@ async function hunt(
   }
   if (total.skippedRules)
     console.warn(`seedbed: "${place.test}" skips ${describeSkipped(total.skippedRules)}`)
-  const missing = unreached(total)
+  const missing = [...new Set([...unreached(total), ...unjudged(total)])]
   if (missing.length === 0) return undefined
   return `${scenario.name}: none of ${total.runs} runs reached ${missing.join('; ')}: the test does not test what it claims to`
 }

@@ -6,6 +6,7 @@ import {
   processesMessagesInOrder,
   processesNoMessageTwice,
   type QueueProcessing,
+  type RabbitmqMessage,
 } from 'seedbed/amqp'
 import { encodeProperties } from '../../src/amqp/protocol/properties.js'
 
@@ -125,3 +126,28 @@ it('reports messages of one key that were processed in another order', () => {
   )
   expect(judged(processesMessagesInOrder, { notes, processed: ['a', 'b', 'a'] })).toBeUndefined()
 })
+
+it('accepts a copy of a message that was published again after a later one', () => {
+  const [, copy] = published('a')
+  const again: Note = ['published', { ...copy, message: { ...(copy.message as object), id: 'copy' } }]
+  const notes = [published('a'), published('b'), again]
+  expect(judged(processesMessagesInOrder, { notes, processed: ['a', 'b', 'a'] })).toBeUndefined()
+})
+
+it.each([processesEveryMessage, processesNoMessageTwice, processesMessagesInOrder])(
+  '%o has nothing to judge if messages have no ID',
+  (check) => {
+    const isReached = (
+      id: (message: RabbitmqMessage) => string | undefined,
+      processed: string[],
+    ): boolean => {
+      const run = { nodes: [], now: () => 0 } as unknown as RunView
+      const state = check({ queue: 'orders', id, processed: () => processed }).reaches![0].monitor(run)
+      for (const [kind, data] of [published('a'), published('b')])
+        state.noted!(run.nodes[0], `seedbed/rabbitmq-${kind}`, data)
+      return state.end!({ history: [], faults: {} })
+    }
+    expect(isReached(() => undefined, [])).toBe(false)
+    expect(isReached(({ messageId }) => messageId, ['a', 'b'])).toBe(true)
+  },
+)

@@ -222,6 +222,25 @@ describe('leadsTo', () => {
     ])
   }) // prettier-ignore
 
+  it('has judged nothing until its condition has held', async () => {
+    const reachedWith = async (when: boolean) => {
+      const check = leadsTo(
+        'answered',
+        () => when,
+        () => true,
+      )
+      const idle = scenario({
+        name: 'idle',
+        servers: { count: 1, process: class {} },
+        duration: 10,
+        checks: [check],
+      })
+      return (await run(idle, { seed: 1 })).reached
+    }
+    expect(await reachedWith(false)).toEqual([])
+    expect(await reachedWith(true)).toEqual(['the condition of answered'])
+  })
+
   it('may take as long as it likes while faults strike', async () => {
     const { verdict } = await judge(answers(10), { n1: [[5, 'ask'], [99, 'answer']] }) // prettier-ignore
     expect(verdict).toBe('pass')

@@ -21,6 +21,10 @@ writeFileSync(
   "require('node:http').createServer((_, response) => response.end('7')).listen(4000)\n",
 )
 writeFileSync(join(cwd, 'broken.cjs'), "throw new Error('not configured')\n")
+writeFileSync(
+  join(cwd, 'guarded.cjs'),
+  "require('node:http').createServer(({ headers }, response) => response.writeHead(headers.token ? 200 : 401).end()).listen(80)\n",
+)
 
 const both = ['node', 'shop.mjs', 'stock=store.cjs', '--env', 'STOCK=http://stock:4000']
 
@@ -51,12 +55,39 @@ describe('seedbed node', () => {
     expect(replayed.stdout).toMatch(/shop threw Error: no stock at shop\.mjs:4/)
   })
 
+  it.concurrent('fails for a program that does not start, with a file that replays', async () => {
+    const found = await warm(['node', 'broken.cjs', '--out', 'broken', '--json'], cwd)
+    expect(found.code).toBe(1)
+    const [{ runs, ended, smokeTest, failures }] = objects(found)
+    expect({ runs, ended, verdict: smokeTest.verdict }).toEqual({
+      runs: 1,
+      ended: 'smoke-test',
+      verdict: 'fail',
+    })
+    expect(failures[0].message).toMatch(
+      /^broken does not start, even without faults: broken threw Error: not configured at broken\.cjs:1/,
+    )
+    expect((await warm(['replay', failures[0].file], cwd)).stdout).toContain('reproduced: same digest')
+  })
+
+  it.concurrent('is undecided while every request is refused, also for one seed', async () => {
+    const guarded = ['node', 'guarded.cjs', '--seeds', '1', '--out', 'guarded']
+    const refused = await warm(guarded, cwd)
+    expect(refused.code).toBe(3)
+    expect(refused.stdout).toMatch(/guarded +GET \/ +clients +401 ×\d+/)
+    expect(readFileSync(join(cwd, 'guarded/guarded.scenario.mjs'), 'utf8')).toMatch(
+      /mustSucceed: true.*recovers\(/s,
+    )
+    const one = await warm(['run', 'guarded/guarded.scenario.mjs', '--seed', '1'], cwd)
+    expect(one.stdout).toContain('guarded · seed 1 · undecided')
+    expect(one.code).toBe(3)
+    expect((await warm([...guarded, '--header', 'Token: 1'], cwd)).code).toBe(0)
+    expect((await warm([...guarded, '--expect', '401'], cwd)).code).toBe(0)
+  })
+
   it.concurrent.each([
-    [
-      'a program that does not start',
-      ['node', 'broken.cjs'],
-      /without any fault, broken threw Error: not configured at broken\.cjs:1/,
-    ],
+    ['a status that is no refusal', ['node', 'store.cjs', '--expect', '500'], /--expect: found "500"/],
+    ['a header without a value', ['node', 'store.cjs', '--header', 'token'], /--header: "token"/],
     ['a file that is not there', ['node', 'shp.mjs'], /programs\.shp: there is no file/],
     [
       'a request in no form',

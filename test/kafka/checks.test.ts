@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { run, scenario, type Check } from 'seedbed'
 import {
   kafka,
+  keepsAcceptedMessages,
   processesEveryMessage,
   processesMessagesInOrder,
   processesNoMessageTwice,
@@ -81,4 +82,25 @@ it('messages with the same key must be processed in order', async () => {
   expect(await violations(check, ['o-2', 'o-1'])).toEqual([
     'o-2 was processed before o-1, although it was sent later with the same key k',
   ])
+})
+
+it('accepts a copy of a message that was sent again after a later one', async () => {
+  const all = ['o-1', 'o-2', 'o-1']
+  expect(await violations(processesMessagesInOrder(processing), all, undefined, all)).toEqual([])
+})
+
+it('takes the key for the ID by default, but not to judge the order within a key', async () => {
+  const { id: _, accepted, ...plain } = processing
+  expect(await violations(processesEveryMessage(plain), [])).toEqual([
+    expect.stringMatching(/^k was never processed/),
+  ])
+  expect(await violations(processesNoMessageTwice(plain), ['k', 'k'])).toEqual([
+    expect.stringMatching(/^k was processed twice/),
+  ])
+  const keeps = keepsAcceptedMessages({ topic: 'orders', accepted: accepted! })
+  expect(await violations(keeps, [], 'k')).toEqual([])
+  expect(await violations(keeps, [], 'other')).toEqual([
+    expect.stringMatching(/^other was accepted, but is not in the log/),
+  ])
+  expect(() => processesMessagesInOrder(plain)).toThrow('processesMessagesInOrder.id: it is missing')
 })

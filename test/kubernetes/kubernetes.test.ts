@@ -1,7 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { at, run, scenario, seconds, type Check } from 'seedbed'
-import { controllersFinish, kubernetes, resourcesIn, restartsChangeNothing } from 'seedbed/kubernetes'
+import {
+  controllersFinish,
+  keepsDependents,
+  kubernetes,
+  resourcesIn,
+  restartsChangeNothing,
+} from 'seedbed/kubernetes'
 import { client, programs } from 'seedbed/node'
 import operator from '../../examples/operator/operator.scenario.js'
 import { answersOf } from './requests.js'
@@ -144,8 +150,53 @@ it.each([
     duration: seconds(45),
     checks: [restartsChangeNothing('controller')],
   })
-  const { violations } = await run(of, { seed: 1, outsideModel: true })
+  const { violations, reached } = await run(of, { seed: 1, outsideModel: true })
+  expect(reached).toContain(
+    'a restart of controller in a quiet cluster that restarts-change-nothing can judge',
+  )
   expect(violations[0]?.message).toBe(message)
+})
+
+it('keepsDependents finds a deleted volume of a live owner, and needs an owner to judge', async () => {
+  const core = 'http://kubernetes:6443/api/v1/namespaces/default'
+  const post = async (resource: string, metadata: object) =>
+    (
+      await fetch(`${core}/${resource}`, { method: 'POST', body: JSON.stringify({ metadata, spec: {} }) })
+    ).json() as Promise<any>
+  const deleting = (isOwned: boolean) =>
+    scenario({
+      name: 'deleting',
+      servers: programs({ kubernetes: kubernetes() }),
+      clients: {
+        count: 1,
+        process: client(async () => {
+          const { uid } = (await post('configmaps', { name: 'db' })).metadata
+          const ownerReferences = isOwned ? [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'db', uid }] : []
+          await post('persistentvolumeclaims', { name: 'data', ownerReferences })
+          await fetch(`${core}/persistentvolumeclaims/data`, { method: 'DELETE' })
+        }),
+        workload: { draw: () => [{ at: 100, input: null }], probe: () => null },
+      },
+      duration: seconds(1),
+      checks: [keepsDependents(), { name: 'no-probes', fairPhase: 0, monitor: () => ({}) }],
+    })
+  const state = 'an object with an owner that keeps-persistentvolumeclaims can judge'
+  const owned = await run(deleting(true), { seed: 1 })
+  expect(owned.violations[0]?.message).toMatch(/"data" was deleted, but the ConfigMap "db"/)
+  expect(owned.reached).toContain(state)
+  expect((await run(deleting(false), { seed: 1 })).reached).not.toContain(state)
+})
+
+it('controllersFinish finds a program that never stops writing', async () => {
+  const of = scenario({
+    name: 'restless',
+    servers: programs({ kubernetes: kubernetes(), controller: './programs/never-rests.cjs' }),
+    duration: seconds(1),
+    checks: [controllersFinish],
+  })
+  const { violations, reached } = await run(of, { seed: 1 })
+  expect(violations[0]?.message).toMatch(/^configmaps ".*" was changed 1 times in the last 20 s/)
+  expect(reached).toEqual(['a change by a program that controllers-finish can judge'])
 })
 
 it('the example deletes the volume of a live database', { tags: 'long' }, async () => {

@@ -9,7 +9,8 @@ import {
   type MailboxOptions,
   mailsIn,
 } from 'seedbed/mail'
-import { client, programs } from 'seedbed/node'
+import { client, programs, stub, visitors } from 'seedbed/node'
+import { campaign, unjudged } from 'seedbed/search'
 import receipts from '../../examples/receipts/receipts.scenario.js'
 
 /** The options of a connection, and a mail. */
@@ -149,6 +150,30 @@ describe('checks of mails', () => {
       expect.stringMatching(/^ann@example.com received "Hello" twice, with the Message-IDs <.*> and <.*>$/),
       'Bye was confirmed, but no mailbox has received it',
     ])
+  })
+
+  /** A shop that answers with this status and sends no mail. */
+  const silentShop = (status: number, check: Check) =>
+    scenario({
+      name: 'silent',
+      servers: programs({ shop: stub({ 'GET /': { status } }), mail: mailbox() }),
+      clients: visitors(['http://shop/'], { count: 1, requests: 1 }),
+      duration: 500,
+      checks: [check],
+    })
+
+  it('take a success for a confirmation, but not an error', async () => {
+    const check = deliversEveryMail(() => 'ann@example.com: Hello')
+    expect((await run(silentShop(200, check), { seed: 1 })).verdict).toBe('fail')
+    expect(await run(silentShop(503, check), { seed: 1 })).toMatchObject({
+      violations: [],
+      reached: ['a client that was answered'],
+    })
+  })
+
+  it('leave a campaign without mails undecided, however small it is', async () => {
+    const result = await campaign(silentShop(200, deliversNoMailTwice()), { seeds: 1 })
+    expect(unjudged(result)).toEqual(['a mail that delivers-no-mail-twice can judge'])
   })
 })
 

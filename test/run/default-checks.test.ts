@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { at, invariant, run, scenario, type Plan } from 'seedbed'
+import { at, type Check, invariant, recovers, run, scenario, type Plan } from 'seedbed'
+import type { Monitor } from 'seedbed/check'
 import { campaign, unreached } from 'seedbed/search'
 import { Adder, smallOptions } from './small.js'
 
@@ -18,6 +19,9 @@ describe('what every scenario is judged by', () => {
   it('is that it recovers', async () => {
     const { verdict, violations } = await run(scenario(mute), { seed: 1, plan: calm })
     expect([verdict, violations[0]?.check]).toEqual(['fail', 'recovers'])
+    expect(violations[0].message).toMatch(
+      /recovers is a default check .* `defaultChecks: false` turns it off/,
+    )
     expect((await run(scenario(bare), { seed: 1, plan: calm })).verdict).toBe('pass')
   })
 
@@ -50,3 +54,22 @@ describe('what every scenario is judged by', () => {
 
 /** Waits for a recovery that it does not ask anything of. */
 const never = { ...invariant('idle', () => () => undefined), fairPhase: 1 }
+
+describe('the fair phase', () => {
+  const lengthWith = async (...checks: Check[]): Promise<number> =>
+    (await run(scenario({ ...bare, duration: 100, checks }), { seed: 1, plan: calm })).virtualMs - 100
+  const own = (fairPhase: number, monitor: Monitor = {}): Check => ({
+    name: 'own',
+    fairPhase,
+    monitor: () => monitor,
+  })
+
+  it('has the length that a check without `waits` requests', async () => {
+    expect(await lengthWith(own(60_000))).toBe(60_000)
+    expect(await lengthWith(own(6000), recovers({ within: 60_000 }))).toBe(6000)
+  })
+
+  it('ends early if all checks say that they wait for nothing', async () => {
+    expect(await lengthWith(own(60_000, { waits: () => false }))).toBe(3000)
+  })
+})

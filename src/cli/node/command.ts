@@ -1,7 +1,7 @@
 import { Command } from 'commander'
 import type { Exit } from '../exit-code.js'
 import { COMPANIONS } from './companions.js'
-import { FAILURES, MOST_WORKERS, NODE_SEEDS, pair, wholeNumber } from '../options.js'
+import { budget, FAILURES, MOST_WORKERS, NODE_SEEDS, pair, wholeNumber } from '../options.js'
 import type { NodeArguments } from './run-programs.js'
 
 const help = `
@@ -55,6 +55,11 @@ export function nodeCommand(done: (exit: Exit) => void): Command {
     .option('--out <dir>', 'the folder for the scenario and failure files', FAILURES)
     .option('--report <file>', 'write a report as one HTML file')
     .option('--no-shrink', 'do not shrink failures')
+    .option(
+      '--shrink-for <time>',
+      'time limit for shrinking failures, such as 30s or 5m (default: a fixed amount of work, the same on every machine)',
+      budget('--shrink-for'),
+    )
     .option('--json', 'print one JSON object')
     .addHelpText('after', help)
     .action(async (programs: string[], options: NodeArguments) => {

@@ -145,7 +145,9 @@ const lines = (value: unknown, indent: number): string =>
 
 /** Writes a scenario for these programs and runs it. */
 export async function runPrograms(given: readonly string[], options: NodeArguments): Promise<Exit> {
-  const { ask, out, seeds, from, workers, report, shrink, json = false } = options
+  const { ask, out, seeds, from, workers, report, shrink, shrinkFor, json = false } = options
+  if (shrinkFor !== undefined && !shrink)
+    throw new InputError('--shrink-for', 'cannot be used with --no-shrink')
   const files = named(given)
   const expected = expectedBy(options)
   const headers = options.header && Object.fromEntries(options.header.map(headerIn))
@@ -186,7 +188,14 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
   writeWhole(file, text)
   if (json) visits.notes.forEach(printNote)
   else print(`  scenario  ${file}\n${visits.notes.map((note) => `  note      ${note}\n`).join('')}`)
-  const settings = { strategy: 'portfolio', out, shrink, json, ...(report !== undefined && { report }) }
+  const settings = {
+    strategy: 'portfolio',
+    out,
+    shrink,
+    json,
+    ...(report !== undefined && { report }),
+    ...(shrinkFor !== undefined && { shrinkFor }),
+  }
   const job = await prepare(resolve(file), settings)
   return runMany(job, {
     seeds,
@@ -260,5 +269,6 @@ export interface NodeArguments {
   readonly out: string
   readonly report?: string
   readonly shrink: boolean
+  readonly shrinkFor?: number
   readonly json?: boolean
 }

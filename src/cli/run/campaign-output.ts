@@ -16,9 +16,9 @@ import { DEFAULT_STATES } from '../../scenario/default-checks.js'
 import { describeSkipped } from '../../scenario/index.js'
 import { count, table } from '../output/table.js'
 import { printResult } from '../supervised/known.js'
-import { shrunkJson } from '../files/failure-files.js'
+import { type Kept, keptJson } from '../files/failure-files.js'
 import { causeLines, causesJson, kindLines, kindsJson } from './kinds-output.js'
-import type { FoundFailures, Kept } from './found-failures.js'
+import type { FoundFailures } from './found-failures.js'
 import { type KeptOutage, outageLines } from './outages.js'
 import type { Job } from './prepare.js'
 import { type KeptSmokeTest, smokeFailureLines, smokeJson, smokeWarnings } from './smoke-test.js'
@@ -133,10 +133,7 @@ export function campaignJson(
     interrupted: ended === 'interrupt',
     failures: fails.map(({ seed, digest, violations }) => {
       const { check, kind, message, at, node, place, stack } = violations[0]
-      const found = kept(seed, digest)
-      const shrunk = found?.shrunk && shrunkJson(found.shrunk)
-      const where = { at, node, place, stack, file: found?.file ?? null }
-      return { seed, check, kind, message, ...where, ...(shrunk && { shrunk }) }
+      return { seed, check, kind, message, at, node, place, stack, ...keptJson(kept(seed, digest)) }
     }),
     kinds: kindsJson(result),
     ...(causes && { causes: causesJson(causes) }),

@@ -19,6 +19,7 @@ import {
   campaignJson,
   campaignText,
   type Course,
+  endAfterSmokeTest,
   exitOf,
   firstKept,
   progressLine,
@@ -28,6 +29,7 @@ import { keepOutages } from './outages.js'
 import { Journal } from './journal.js'
 import type { Job } from './prepare.js'
 import { reportSharedVariables } from './shared-variables.js'
+import { keepSmokeTest } from './smoke-test.js'
 import { run, type RunResult } from 'seedbed'
 
 export interface Seeds {
@@ -104,6 +106,8 @@ export async function runMany(job: Job, asked: Seeds): Promise<Exit> {
   const outOfTime = (): boolean => asked.budget !== undefined && elapsed() >= asked.budget
   let outages: Course['outages']
   try {
+    const smokeTest = await keepSmokeTest(job)
+    if (smokeTest?.endsCampaign) return await endAfterSmokeTest(job, smokeTest, elapsed())
     if (asked.outages && known.length === 0) outages = await keepOutages(job, progress, interrupt)
     for (const summary of known) found.look(summary)
     const result = await campaign(scenario, {
@@ -112,6 +116,7 @@ export async function runMany(job: Job, asked: Seeds): Promise<Exit> {
       parameters: subject.parameters,
       known,
       bail: job.bail,
+      smokeTest,
       runner: (these, onRun, signal) => found.runSeeds(these, onRun, signal),
       concurrency: crew.size,
       onRun: (summary, all) => {

@@ -17,7 +17,6 @@ import {
   exitOfRun,
   faultsTable,
   fileLines,
-  fromHere,
   keptLines,
   label,
   operationsLine,
@@ -37,6 +36,8 @@ import { watchThisThread } from '../threads/watch.js'
 import { printResult, tellFound, tellKnown } from '../supervised/known.js'
 import type { Job } from './prepare.js'
 import { reportSharedVariables } from './shared-variables.js'
+import { reasonLines, unlessEmpty } from './smoke-test.js'
+import { trafficLines } from './traffic-output.js'
 
 /** Runs one seed and prints all details. */
 export async function runOne(job: Job, seed: number): Promise<Exit> {
@@ -62,7 +63,8 @@ export async function runOne(job: Job, seed: number): Promise<Exit> {
   const wallMs = Math.round(performance.now() - begun)
   const textOf = (result: RunResult, kept?: Kept): string =>
     job.json ? jsonText(asJson(result, wallMs, kept)) : printable(runText(job, result, kept))
-  const { result, kept } = found.verdict === 'pass' ? { result: found } : await keep(job, found, textOf)
+  const { result, kept } =
+    found.verdict === 'pass' ? await unlessEmpty(job, found) : await keep(job, found, textOf)
   const exit = exitOfRun(result)
   tellKnown(textOf(result, kept), exit)
   const described = kept && (await withWholeStory(job, found, kept))
@@ -236,6 +238,7 @@ function asJson(result: RunResult, wallMs: number, kept: Kept | undefined): obje
     reached,
     ...(result.skippedRules && { skippedRules: result.skippedRules }),
     thrown,
+    ...(result.traffic && { traffic: result.traffic }),
     ...(result.plan.software && { software: result.plan.software }),
     failures: violations.map(({ check, kind, message, at, node, place, stack }) => ({
       seed,
@@ -273,13 +276,14 @@ function runText(job: Job, result: RunResult, kept: Kept | undefined): string {
   if (result.skippedRules) print(`${label('skipped')}${describeSkipped(result.skippedRules)}`)
   print()
   print(faultsTable(faults))
+  for (const line of trafficLines(result.traffic)) print(line)
   if (thrown.length > 0) print(`\n${thrownTable(thrown)}`)
   if (states.length > 0) print(`\n  states reached: ${reached.length} of ${states.length}`)
   for (const name of states)
     print(reached.includes(name) ? `  ${colour.green('✓')} ${name}` : `  ${colour.dim(`· ${name}`)}`)
   if (outsideModel.length > 0)
     print(`\n  beyond what the protocol claims to survive: ${outsideModel.join(', ')}`)
-  for (const reason of undecided) print(`\n${label('undecided')}${fromHere(reason)}`)
+  for (const reason of undecided) print(`\n${reasonLines(reason).join('\n')}`)
   if (verdict === 'undecided' && kept?.file !== undefined)
     for (const line of fileLines(kept.file)) print(line)
   if (kept === undefined || verdict !== 'fail') return lines.join('\n')

@@ -2,10 +2,9 @@ import { join } from 'node:path'
 import type { RunResult } from 'seedbed'
 import { failureOf, looksEmpty, runSmokeTest, type SmokeResult } from 'seedbed/search'
 import { refused } from '../bad-input.js'
-import { keepFailureAs } from '../files/failure-files.js'
+import { keepFailureAs, type Kept } from '../files/failure-files.js'
 import { fileLines, fromHere, keptLines, label } from '../output/describe.js'
 import { watchThisThread } from '../threads/watch.js'
-import type { Kept } from './found-failures.js'
 import type { Job } from './prepare.js'
 
 /** The result of a smoke test, and its stored run if it did not pass. */
@@ -30,8 +29,8 @@ export async function keepSmokeTest({
   if (result?.run === undefined) return result
   const failure = failureOf(result.run, scenario.name)
   const file = keepFailureAs(join(out, `${scenario.name}-smoke-test.json`), failure, subject.reference)
-  const { storyOf } = await import('../output/story.js')
-  return { ...result, kept: { failure, file, story: storyOf(result.run) } }
+  const { recordOf } = await import('../output/story.js')
+  return { ...result, kept: { failure, file, story: recordOf(result.run).story } }
 }
 
 /**

@@ -17,11 +17,13 @@ import {
   eachAnswer,
   fencing,
   leadsToRecord,
+  linearizable,
   listAppend,
   logOffsets,
   longFork,
   noStaleRead,
   recordedOnce,
+  register,
   rwRegister,
   setFull,
   totalQueue,
@@ -206,6 +208,43 @@ describe('a ready check', () => {
     )
     const viewed = bank({ view: ({ output }) => ({ input: read, output }) })
     expect(await judged(viewed, [[{ f: 'balance' }, { a: 1 }]])).toMatchObject({ looked: true })
+  })
+
+  it('linearizable catches a stale read', async () => {
+    const caught = await judged(linearizable(register()), [[{ f: 'write', value: 1 }], [read, 2]])
+    expect(caught.message).toContain('is not linearizable')
+  })
+
+  it('takes no HTTP error for a confirmation', async () => {
+    const refusals = [409, 503, 503].map((status): Line => [
+      { f: 'add', value: 1, seat: 1 },
+      { status, body: 'no' },
+    ])
+    const nothing = { verdict: 'pass', looked: false }
+    expect(await judged(uniqueIds(), refusals)).toMatchObject(nothing)
+    expect(
+      await judged(
+        atMostOnceAnswered('one-seat', ({ input }) => input.seat),
+        refusals,
+      ),
+    ).toMatchObject(nothing)
+    expect(await judged(setFull(), [...refusals, [read, []]])).toMatchObject({
+      verdict: 'pass',
+      looked: true,
+    })
+    const without5xx = eachAnswer('no-5xx', ({ output }) => (output.status >= 500 ? 'an error' : undefined))
+    expect(await judged(without5xx, refusals)).toMatchObject({ verdict: 'fail' })
+  })
+
+  it.each([
+    uniqueIds(),
+    bank(),
+    setFull(),
+    counterBounds(),
+    longFork(),
+    atMostOnceAnswered('one-seat', ({ input }) => input.seat),
+  ])('$name has looked at nothing if no answer has a value', async (check) => {
+    expect(await judged(check, [[read]])).toMatchObject({ verdict: 'pass', looked: false })
   })
 
   it('cannot judge a scenario without clients', () => {

@@ -92,8 +92,10 @@ describe('checkLinearizability', () => {
   })
   it('answers unknown, not ok, when the budget runs out', () => {
     const history = Array.from({ length: 12 }, (_, i) => write(i, 0, 100))
-    history.push(read(3, 200, 201), read(4, 202, 203))
-    expect(checkLinearizability(history, register(), { steps: 5 }).verdict).not.toBe('ok')
+    // A value that is written twice makes the checker search for an order.
+    history.push(write(3, 0, 100), read(3, 200, 201))
+    expect(checkLinearizability(history, register(), { steps: 5 }).verdict).toBe('unknown')
+    expect(checkLinearizability(history, register()).verdict).toBe('ok')
   })
   it('refuses an operation that completes before it is invoked, by name', () => {
     expect(() => verdict([{ ...write(1, 5, 4), id: 7 }])).toThrow(

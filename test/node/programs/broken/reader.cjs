@@ -2,7 +2,7 @@
 const { Kafka, logLevel } = require('kafkajs')
 
 setInterval(() => {}, 60_000)
-if (process.env.CONSUME) read()
+if (process.env.CONSUME) void read()
 else console.log('CONSUME is not set, so the consumer is disabled')
 
 async function read() {
