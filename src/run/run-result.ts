@@ -39,7 +39,7 @@ export interface RunResult {
   readonly loadedModules?: number
   /** The answers by route and status, and the servers that no request reached; absent if no server is a program. */
   readonly traffic?: Traffic
-  /** The further findings of a plan with `smoke`. */
+  /** The further findings of a plan with `smoke`. @internal */
   readonly smoke?: SmokeFindings
   readonly faults: FaultCounts
   /** The kinds of faults in the plan that the protocol does not claim to survive. Consider them when you read the verdict. */

@@ -85,6 +85,23 @@ describe('seedbed node', () => {
     expect((await warm([...guarded, '--expect', '401'], cwd)).code).toBe(0)
   })
 
+  it.concurrent('says what it cannot ask, and gives slow programs more time', { tags: 'long' }, async () => {
+    writeFileSync(
+      join(cwd, 'raw.cjs'),
+      "require('node:net').createServer((socket) => socket.on('error', () => {})).listen(7)\n",
+    )
+    writeFileSync(join(cwd, 'slow.cjs'), "setTimeout(() => require('./store.cjs'), 20_000)\n")
+    writeFileSync(join(cwd, 'job.cjs'), 'process.exit(0)\n')
+    const { code, stdout } = await warm(
+      ['node', 'slow.cjs', 'raw.cjs', 'job.cjs', '--seeds', '2', '--out', 'slow'],
+      cwd,
+    )
+    expect(stdout).toContain('visitors send nothing to raw:7')
+    expect(stdout).toContain('no request reached raw, job')
+    expect(readFileSync(join(cwd, 'slow/slow.scenario.mjs'), 'utf8')).toContain('duration: seconds(30)')
+    expect(code).toBe(0)
+  })
+
   it.concurrent.each([
     ['a status that is no refusal', ['node', 'store.cjs', '--expect', '500'], /--expect: found "500"/],
     ['a header without a value', ['node', 'store.cjs', '--header', 'token'], /--header: "token"/],

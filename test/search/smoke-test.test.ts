@@ -140,6 +140,13 @@ describe('the smoke test', () => {
       "forward: { 6379: 'redis' }",
     ],
     [
+      'a program that answers another one only with 500',
+      system({ app: moody({ port: 80, polls: 'http://stock/' }), stock: moody({ port: 80, status: 500 }) }),
+      'fail',
+      'stock answers other programs only with errors',
+      'GET / of stock (500 ×',
+    ],
+    [
       'a worker that never tries',
       system({ app, worker: moody({}), redis: redis() }),
       'undecided',

@@ -45,7 +45,7 @@ export function nodeCommand(done: (exit: Exit) => void): Command {
     )
     .option(
       '--optional <names>',
-      'programs that need not work and hosts that need not exist, separated by commas',
+      'programs that need not do any work and hosts that need not exist, separated by commas',
       collect,
     )
     .option('--with <servers>', `servers beside the programs: ${COMPANIONS}, separated by commas`, collect)

@@ -19,7 +19,7 @@ const DURATION = 10
 interface Visits {
   /** Empty if no program listens. */
   readonly requests: readonly VisitorRequest[]
-  /** Whether a server listens at `localhost` only. */
+  /** Whether a server may listen at `localhost` only. */
   readonly atLocalhost: boolean
   /** The duration of the scenario, s. */
   readonly duration: number
@@ -169,7 +169,7 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
   const visits: Visits =
     ask === undefined
       ? await visitsTo(Object.keys(files), servers)
-      : { requests: ask.map(asked), atLocalhost: false, duration: DURATION, notes: [] }
+      : { requests: ask.map(asked), atLocalhost: true, duration: DURATION, notes: [] }
   const [first] = Object.keys(files)
   const local = Object.entries(files).map(([name, program]) => [
     name,

@@ -26,6 +26,8 @@ export interface Link {
   isAnswered: boolean
   /** The last error that PostgreSQL or Redis has answered. */
   error?: string
+  /** The statements that PostgreSQL has rejected as invalid, whatever the data: their number, and the time of the last one, ms. */
+  invalid?: { readonly times: number; readonly at: number }
 }
 
 /** Finds requests among the handshakes and heartbeats that clients send to these ports. At other ports, all data is a request. */
@@ -41,6 +43,9 @@ const ERRORS: Readonly<Record<number, RegExp>> = {
   5432: /S(?:ERROR|FATAL)\0(?:[^M\0][^\0]*\0)*M([^\0]+)\0/,
   6379: /^-((?!NOSCRIPT)[A-Z]+ (?!.*setinfo)[^\r]+)\r\n/i,
 }
+
+/** Finds the codes of PostgreSQL for errors of syntax, missing tables, columns and databases, and missing rights. */
+const INVALID = /\0C(42|3D|3F|28)\w{3}\0M/
 
 /** Returns the record of the program that a node hosts; undefined for other nodes. */
 export const recordOf = (node: SimNode): ProgramRecord | undefined =>
@@ -165,7 +170,10 @@ class Exchange {
       const { link } = this
       link.isAnswered = true
       const error = ERRORS[link.port]?.exec(data)?.[1]
-      if (error !== undefined) link.error = error
+      const isInvalid = error !== undefined && INVALID.test(data)
+      if (isInvalid) link.invalid = { times: (link.invalid?.times ?? 0) + 1, at: this.now() }
+      // Later errors are often consequences, such as an aborted transaction.
+      if (error !== undefined && (isInvalid || link.invalid === undefined)) link.error = error
       this.requests.stop()
     }
   }

@@ -119,12 +119,15 @@ export class Requests {
   }
 }
 
-const statusesOf = ({ statuses }: RouteAnswers): number[] =>
+export const statusesOf = ({ statuses }: RouteAnswers): number[] =>
   Object.keys(statuses).flatMap((status) => (status === 'none' ? [] : [Number(status)]))
 
 function ifExpected(routes: readonly RouteAnswers[]): string {
   const statuses = [...new Set(routes.flatMap(statusesOf))].filter((status) => status >= 400)
-  return `if these answers are expected, add smokeTest({ statuses: [${statuses.join(', ')}] }) to the checks`
+  const flag = statuses.every((status) => status < 500)
+    ? `, or use seedbed node --expect ${statuses.join()}`
+    : ''
+  return `if this is expected, add smokeTest({ statuses: [${statuses.join(', ')}] }) to the checks${flag}`
 }
 
 /** The largest number of routes in a sentence. */

@@ -2,10 +2,11 @@ import type { Violation } from '../../check/index.js'
 import { SMOKE_TEST, type SmokeTestOptions } from '../../check/smoke-test.js'
 import type { HistoryRecorder } from '../../history/index.js'
 import { type SimNode, toMillis, type World } from '../../kernel/index.js'
-import { type Connections, isPassive, type Link, recordOf } from './connections.js'
-import { listed, type Problem, Requests } from './requests.js'
+import { type Connections, isPassive, recordOf } from './connections.js'
+import { Obstacles } from './obstacles.js'
+import { listed, type Problem, Requests, statusesOf } from './requests.js'
 
-/** What the smoke test has found in addition to its verdict. @public */
+/** What the smoke test has found in addition to its verdict. */
 export interface SmokeFindings {
   /** Whether the programs do so little that seeds with faults would test nothing. */
   readonly endsCampaign: boolean
@@ -31,13 +32,16 @@ const MOST_OUTPUTS = 3
 /** Judges a run without faults: programs must start and connect, and requests must succeed. */
 export class SmokeTest {
   private readonly ends = new Map<SimNode, Ends>()
+  private readonly obstacles: Obstacles
 
   constructor(
     private readonly world: World,
     private readonly connections: Connections,
     private readonly history: HistoryRecorder,
     readonly expected: Required<SmokeTestOptions>,
-  ) {}
+  ) {
+    this.obstacles = new Obstacles(world, connections, (name) => this.isOptional(name))
+  }
 
   noted(node: SimNode, kind: string, data: unknown): void {
     if (kind !== 'seedbed/ended') return
@@ -53,7 +57,7 @@ export class SmokeTest {
     const all = [
       ...programs.flatMap((node) => this.notStarted(node) ?? []),
       ...(ofRequests === undefined ? [] : [ofRequests]),
-      ...programs.flatMap((node) => (this.notStarted(node) ? [] : (this.notConnected(node) ?? []))),
+      ...programs.flatMap((node) => this.notWorking(node) ?? []),
     ]
     return [...all.filter(isFailure), ...all.filter((problem) => !isFailure(problem))]
   }
@@ -114,12 +118,48 @@ export class SmokeTest {
     const ends = this.ends.get(node)
     if (ends?.failed !== true || (recordOf(node)!.mayFail && this.hasAnswered(node))) return undefined
     // A program may try to connect for a long time before it gives up again.
-    const isStuck = this.connections.isIsolated(node) && this.missedBy(node).length > 0
+    const isStuck = this.connections.isIsolated(node) && this.obstacles.missedBy(node).length > 0
     if (node.up && this.now - ends.at >= UP && !isStuck) return undefined
     const what = this.hasAnswered(node) ? 'does not stay up' : 'does not start'
     return {
       verdict: 'fail',
       sentence: `${node.id} ${what}, even without faults: it ${endsText(ends)}`,
+      programs: [node.id],
+      advice: [`if this is expected, add smokeTest({ optional: ['${node.id}'] }) to the checks`],
+    }
+  }
+
+  /** Returns the problem of a program that runs, but cannot do its work. */
+  private notWorking(node: SimNode): Problem | undefined {
+    if (this.notStarted(node) !== undefined) return undefined
+    return this.notConnected(node) ?? this.notQuerying(node) ?? this.notServing(node)
+  }
+
+  /** Tools for migrations try statements that may fail, so only repeated and recent errors count. */
+  private notQuerying(node: SimNode): Problem | undefined {
+    const link = this.connections.links.find(
+      ({ from, invalid }) => from === node && invalid && invalid.times >= 3 && this.now - invalid.at < UP,
+    )
+    if (link === undefined) return undefined
+    return {
+      verdict: 'undecided',
+      sentence: `${link.to.id} rejects statements of ${node.id} again and again, even without faults`,
+      programs: [node.id],
+      advice: [ifOptional(node.id)],
+    }
+  }
+
+  /** Judges the answers of a program to other programs. Without clients, these are all requests. */
+  private notServing(node: SimNode): Problem | undefined {
+    const routes = this.connections.traffic().answers.filter(({ server }) => server === node.id)
+    const statuses = routes.flatMap(statusesOf)
+    if (statuses.length === 0 || routes.some(({ from }) => from === 'clients')) return undefined
+    if (statuses.some((status) => status < 400 || this.expected.statuses.includes(status))) return undefined
+    const isBroken = statuses.every((status) => status >= 500)
+    if (!isBroken && this.history.operations().length > 0) return undefined
+    return {
+      verdict: isBroken ? 'fail' : 'undecided',
+      sentence: `${node.id} answers other programs only with errors, even without faults`,
       programs: [node.id],
       advice: [ifOptional(node.id)],
     }
@@ -127,7 +167,7 @@ export class SmokeTest {
 
   private notConnected(node: SimNode): Problem | undefined {
     const { connections, world } = this
-    const missed = this.missedBy(node)
+    const missed = this.obstacles.missedBy(node)
     const isWorker = recordOf(node)!.ports.size === 0 && connections.isIsolated(node)
     const unused = world.nodes.filter(
       (other) =>
@@ -154,43 +194,6 @@ export class SmokeTest {
     }
   }
 
-  /** Returns the addresses that a node has tried and never reached, except optional ones. */
-  private missedBy(node: SimNode): Missed[] {
-    const { links } = this.connections
-    const refused = links
-      .filter(
-        ({ from, to, port, isConnected }) => from === node && !isConnected && !portsOf(to).includes(port),
-      )
-      .map((link) => this.refused(link))
-    const servers = this.world.nodes.filter(({ role }) => role === 'server').map(({ id }) => id)
-    const unknown = [...(recordOf(node)?.unknownHosts ?? [])].map((host): Missed => ({
-      host,
-      address: host,
-      why: `there is no such host; the hosts are ${servers.join(', ')}`,
-      kind: /\.[a-z]+$/i.test(host) && !/\.(local|internal)$/.test(host) ? 'foreign' : 'local',
-    }))
-    return [...refused, ...unknown].filter(({ host }) => !this.isOptional(host))
-  }
-
-  private refused({ from, to, port }: Link): Missed {
-    if (from !== to) {
-      const ports = portsOf(to)
-      const why = `${to.id} listens at ${ports.length === 0 ? 'no port' : `port ${ports.join(' and ')}`}`
-      // A client may try several ports, and a program may be optional.
-      const isReached = this.connections.links.some(
-        (one) => one.from === from && one.to === to && one.isConnected,
-      )
-      return { host: to.id, address: `${to.id}:${port}`, why, kind: isReached ? 'foreign' : 'server' }
-    }
-    const meant = this.world.nodes.find((node) => portsOf(node).includes(port))
-    return {
-      host: 'localhost',
-      address: `localhost:${port}`,
-      why: `localhost is its own machine${meant === undefined ? '' : `; use the host ${meant.id}, or the option forward: { ${port}: '${meant.id}' }`}`,
-      kind: meant === undefined ? 'foreign' : 'server',
-    }
-  }
-
   /** Returns the problems, the facts that may explain them, and what to do. */
   private describe(problems: readonly Problem[]): string {
     const [first] = problems
@@ -207,27 +210,18 @@ export class SmokeTest {
           from === 'servers' && Object.keys(statuses).every((status) => !(Number(status) < 400)),
       )
     return [
-      ...problems.slice(0, MOST_OUTPUTS).map(({ sentence }) => sentence),
+      ...problems
+        .filter(({ verdict }) => verdict === first.verdict)
+        .slice(0, MOST_OUTPUTS)
+        .map(({ sentence }) => sentence),
       ...others.flatMap((node) =>
         this.ends.has(node) ? [`${node.id} ${endsText(this.ends.get(node)!)}`] : [],
       ),
-      ...new Set([...clients, ...programs].flatMap((node) => this.obstaclesOf(node))),
+      ...new Set([...clients, ...programs].flatMap((node) => this.obstacles.of(node))),
       ...(failing.length > 0 ? [`requests between servers fail: ${listed(failing)}`] : []),
       ...outputOf(programs),
       ...(first.advice ?? []),
     ].join('\n')
-  }
-
-  /** Describes the connections of a node that were never accepted, and the errors that databases have sent to it. */
-  private obstaclesOf(node: SimNode): string[] {
-    const who = node.role === 'client' ? 'clients' : node.id
-    const missed = this.missedBy(node).slice(0, MOST_OUTPUTS)
-    return [
-      ...missed.map(({ address, why }) => `${who} cannot connect to ${address}: ${why}`),
-      ...this.connections.links.flatMap(({ from, to, error }) =>
-        from === node && error !== undefined ? [`${to.id} answered ${who} with the error: ${error}`] : [],
-      ),
-    ]
   }
 
   /** Adds the circumstances to a violation that every run reports, such as an uncaught error. */
@@ -238,7 +232,7 @@ export class SmokeTest {
     const hasWorked = isStart && this.requests().hasSucceeded
     const lead =
       isStart && !hasWorked ? `${node.id} does not start, even without faults: ` : 'even without faults, '
-    const facts = node === undefined ? [] : [...this.obstaclesOf(node), ...outputOf([node])]
+    const facts = node === undefined ? [] : [...this.obstacles.of(node), ...outputOf([node])]
     return { ...violation, message: [lead + violation.message, ...facts].join('\n') }
   }
 
@@ -267,32 +261,20 @@ export class SmokeTest {
 
   private warningsOf(node: SimNode): string[] {
     const ends = this.ends.get(node)
-    return [...(ends?.failed ? [`${node.id} ${endsText(ends)}`] : []), ...this.obstaclesOf(node).slice(0, 2)]
+    return [
+      ...(ends?.failed ? [`${node.id} ${endsText(ends)}`] : []),
+      ...this.obstacles.ofConnections(node).slice(0, 2),
+    ]
   }
-}
-
-/** An address that a node has never reached. */
-interface Missed {
-  readonly host: string
-  readonly address: string
-  readonly why: string
-  /** What it stands for: a server of the scenario, some machine of the same network, or something else. */
-  readonly kind: 'server' | 'local' | 'foreign'
 }
 
 const isFailure = ({ verdict }: Problem): boolean => verdict === 'fail'
 
 const ifOptional = (name: string): string =>
-  `if this is expected, add smokeTest({ optional: ['${name}'] }) to the checks`
+  `if this is expected, add smokeTest({ optional: ['${name}'] }) to the checks, or use seedbed node --optional ${name}`
 
 const endsText = ({ times, reason }: Ends): string =>
   times === 1 ? `ended with: ${reason}` : `ended ${times} times, the last time with: ${reason}`
-
-/** Returns the ports at which a program has listened, or at which another server listens. */
-function portsOf(node: SimNode): readonly number[] {
-  const { ports = [] } = (node.process ?? {}) as { readonly ports?: readonly number[] }
-  return node.lastEnv?.host ? [...(recordOf(node)?.ports ?? ports)] : []
-}
 
 /** Returns the last output of the first programs that have written any. */
 function outputOf(programs: readonly SimNode[]): string[] {

@@ -3,16 +3,16 @@ const http = require('node:http')
 const net = require('node:net')
 
 const { port, listensAt = 0, status = 200, warmAt = 0, routes = {}, ...other } = JSON.parse(process.argv[2])
-const { says = [], exits, exitsAfter = 0, needs, connects, tcpPort } = other
+const { says = [], exits, exitsAfter = 0, needs, connects, polls } = other
 const now = () => Date.now() - Date.parse('2030-01-01')
 
 for (const text of says) process.stdout.write(text)
 if (exits !== undefined) setTimeout(() => process.exit(exits), exitsAfter)
 if (needs !== undefined) net.connect(needs).on('error', () => process.exit(1))
-if (tcpPort !== undefined) net.createServer((socket) => socket.on('error', () => {})).listen(tcpPort)
 if (port === undefined) setInterval(() => {}, 60_000)
 else setTimeout(() => http.createServer(answer).listen(port), listensAt)
 if (connects !== undefined) connect()
+if (polls !== undefined) setInterval(() => http.get(polls, (reply) => reply.resume()), 500)
 
 function answer({ url }, response) {
   if (url === '/throw') throw new Error('broken route')

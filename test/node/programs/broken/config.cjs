@@ -1,9 +1,8 @@
 // Needs API_KEY, and says so on standard output.
 const express = require('express')
-const log = require('pino')()
 
 if (!process.env.API_KEY) {
-  log.fatal('config error: API_KEY is missing')
+  console.log(JSON.stringify({ level: 60, time: Date.now(), msg: 'config error: API_KEY is missing' }))
   process.exit(1)
 }
 express()
