@@ -21,20 +21,21 @@ export class Obstacles {
     private readonly isOptional: (host: string) => boolean,
   ) {}
 
-  /** Describes the connections of a node that were never accepted, and the errors that databases have sent to it. */
-  of(node: SimNode): string[] {
-    const errors = this.connections.links.flatMap(({ from, to, error }) =>
-      from === node && error !== undefined
-        ? [`${to.id} answered ${nameOf(node)} with the error: ${error}`]
-        : [],
-    )
-    return [...this.ofConnections(node), ...errors]
-  }
-
-  /** Describes the connections of a node that were never accepted. */
-  ofConnections(node: SimNode): string[] {
+  /**
+   * Describes the connections of a node that were never accepted, and the errors that databases have sent to it.
+   *
+   * @param errors - with `invalid`, ordinary errors such as a duplicate key are left out
+   */
+  of(node: SimNode, errors: 'all' | 'invalid' = 'all'): string[] {
+    const who = node.role === 'client' ? 'clients' : node.id
     const missed = this.missedBy(node).slice(0, MOST)
-    return missed.map(({ address, why }) => `${nameOf(node)} cannot connect to ${address}: ${why}`)
+    const failed = this.connections.links.filter(
+      ({ from, error, invalid }) => from === node && (errors === 'all' ? error : invalid) !== undefined,
+    )
+    return [
+      ...missed.map(({ address, why }) => `${who} cannot connect to ${address}: ${why}`),
+      ...failed.map(({ to, error }) => `${to.id} answered ${who} with the error: ${error}`),
+    ]
   }
 
   /** Returns the addresses that a node has tried and never reached, except optional ones. */
@@ -74,8 +75,6 @@ export class Obstacles {
     }
   }
 }
-
-const nameOf = ({ role, id }: SimNode): string => (role === 'client' ? 'clients' : id)
 
 /** Returns the ports at which a program has listened, or at which another server listens. */
 function portsOf(node: SimNode): readonly number[] {

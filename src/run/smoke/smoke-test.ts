@@ -62,9 +62,13 @@ export class SmokeTest {
     return [...all.filter(isFailure), ...all.filter((problem) => !isFailure(problem))]
   }
 
-  /** Whether a database, a broker or a stub has had no request. A program may still be starting. */
-  get hasUnusedServer(): boolean {
-    return this.connections.unreached().some((node) => isPassive(node) && !this.isOptional(node.id))
+  /** Whether more time may show more: a database, a broker or a stub has had no request, or a statement was rejected recently. */
+  get isUnsettled(): boolean {
+    const { connections } = this
+    return (
+      connections.unreached().some((node) => isPassive(node) && !this.isOptional(node.id)) ||
+      connections.links.some(({ invalid }) => invalid !== undefined && this.now - invalid.at < UP)
+    )
   }
 
   /**
@@ -261,10 +265,7 @@ export class SmokeTest {
 
   private warningsOf(node: SimNode): string[] {
     const ends = this.ends.get(node)
-    return [
-      ...(ends?.failed ? [`${node.id} ${endsText(ends)}`] : []),
-      ...this.obstacles.ofConnections(node).slice(0, 2),
-    ]
+    return [...(ends?.failed ? [`${node.id} ${endsText(ends)}`] : []), ...this.obstacles.of(node, 'invalid')]
   }
 }
 
