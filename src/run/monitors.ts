@@ -22,7 +22,7 @@ import {
   type World,
   type WorldListener,
 } from '../kernel/index.js'
-import { InputError, thrownAt, withPlace } from '../input/index.js'
+import { InputError, thrownAt, withHint, withPlace } from '../input/index.js'
 import { outsideHandlers } from '../kernel/guard/index.js'
 import {
   beginWatching,
@@ -314,7 +314,10 @@ export class Monitors {
   uncaught(check: string, who: string, error: unknown, node?: SimNode): void {
     // If source maps are active, the first access to a stack runs code of the host.
     const at = outsideHandlers(() => thrownAt(error))
-    this.add({ check, message: withPlace(`${who} ${errorText(error)}`, at), ...at }, node)
+    const plain = withPlace(`${who} ${errorText(error)}`, at)
+    const message =
+      node === undefined ? plain : outsideHandlers(() => withHint(plain, error, Boolean(node.lastEnv?.host)))
+    this.add({ check, message, ...at }, node)
   }
 
   private add(violation: Violation, node: SimNode | undefined): void {
