@@ -17,13 +17,13 @@ import {
   isCallMessage,
   type Micros,
   type SimNode,
-  toMicros,
   toMillis,
   type World,
   type WorldListener,
 } from '../kernel/index.js'
 import { InputError, thrownAt, withHint, withPlace } from '../input/index.js'
 import { outsideHandlers } from '../kernel/guard/index.js'
+import { waitsOf } from './waits.js'
 import {
   beginWatching,
   errorText,
@@ -162,7 +162,7 @@ export class Monitors {
       if (monitor.noted) this.noted.push({ name, kinds: monitor.kinds, call: monitor.noted.bind(monitor) })
       if (monitor.sent) this.messages.sent.push({ name, call: monitor.sent.bind(monitor) })
       if (monitor.received) this.messages.received.push({ name, call: monitor.received.bind(monitor) })
-      const waits = monitor.waits?.bind(monitor) ?? (check.fairPhase && untilEnd(run, check.fairPhase))
+      const waits = waitsOf(check, monitor, run)
       if (waits) this.waiting.push({ name, call: waits })
       if (monitor.end) this.ending.push({ name, call: monitor.end.bind(monitor) })
     }
@@ -407,10 +407,6 @@ export class Monitors {
     this.hopedEnding = this.hopedEnding.filter(others)
   }
 }
-
-/** Returns the `waits` of a check without one. It cannot tell when its events have happened, so it gets the whole phase that it has requested. */
-const untilEnd = (run: RunView, length: number) => (): boolean =>
-  toMicros(run.now()) < toMicros(run.fairPhase!.from + length)
 
 function messageOf(from: string, to: string, payload: unknown): MessageView {
   if (!isCallMessage(payload)) return { from, to, kind: 'message', body: payload }
