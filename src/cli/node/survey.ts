@@ -1,7 +1,7 @@
 import { type Check, type MessageView, type NodeView, run, scenario, seconds, type Servers } from 'seedbed'
 import type { ProgramRecord } from '../../check/smoke-test.js'
 
-/** What a start of the programs without faults and without clients has shown. */
+/** The results of a start of the programs without faults and without clients. */
 export interface Survey {
   /** The ports that get requests, by program. They are those of HTTP servers, or all ports if there is no HTTP server. */
   readonly ports: ReadonlyMap<string, readonly number[]>

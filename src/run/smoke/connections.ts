@@ -13,7 +13,7 @@ interface Segment {
   readonly data?: string
 }
 
-/** Everything that one node has sent to one port of another. Messages outside TCP have the port 0. */
+/** The traffic from one node to one port of another. Messages outside TCP have the port 0. */
 export interface Link {
   readonly from: SimNode
   readonly to: SimNode
@@ -26,7 +26,7 @@ export interface Link {
   isAnswered: boolean
   /** The last error that PostgreSQL or Redis has answered. */
   error?: string
-  /** The statements that PostgreSQL has rejected as invalid, whatever the data: their number, and the time of the last one, ms. */
+  /** The number of statements that PostgreSQL has rejected as invalid, and the time of the last one, ms. */
   invalid?: { readonly times: number; readonly at: number }
 }
 
@@ -58,7 +58,7 @@ export function isPassive(node: SimNode): boolean {
   return record === undefined || (!record.isFile && record.ports.size > 0)
 }
 
-/** Observes the messages of a run with programs: who connects to whom, and which HTTP answers are sent. */
+/** Observes the connections and the HTTP answers of a run with programs. */
 export class Connections {
   private readonly linksByKey = new Map<string, Link>()
   private readonly open = new Map<string, Exchange>()

@@ -6,7 +6,7 @@ interface Missed {
   readonly host: string
   readonly address: string
   readonly why: string
-  /** What it stands for: a server of the scenario, some machine of the same network, or something else. */
+  /** Its probable meaning: a server of the scenario, some machine of the same network, or something else. */
   readonly kind: 'server' | 'local' | 'foreign'
 }
 

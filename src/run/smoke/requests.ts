@@ -9,7 +9,7 @@ export interface Problem {
   readonly sentence: string
   /** The programs whose output may explain it. Default: all. */
   readonly programs?: readonly string[]
-  /** What the user can do about it. */
+  /** Further lines: an example, and advice. */
   readonly advice?: readonly string[]
 }
 

@@ -6,7 +6,7 @@ import { type Connections, isPassive, recordOf } from './connections.js'
 import { Obstacles } from './obstacles.js'
 import { listed, type Problem, Requests, statusesOf } from './requests.js'
 
-/** What the smoke test has found in addition to its verdict. */
+/** The findings of the smoke test in addition to its verdict. */
 export interface SmokeFindings {
   /** Whether the programs do so little that seeds with faults would test nothing. */
   readonly endsCampaign: boolean

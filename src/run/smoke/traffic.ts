@@ -9,7 +9,7 @@ export interface RouteAnswers {
   readonly statuses: Readonly<Record<string, number>>
 }
 
-/** What the programs of a run or a campaign were asked, and what they answered. @public */
+/** The requests and answers of a run or a campaign of programs. @public */
 export interface Traffic {
   readonly answers: readonly RouteAnswers[]
   /** The servers that no request reached. A program without a port is listed if it never connected to another node. */
