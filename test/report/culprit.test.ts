@@ -164,16 +164,23 @@ describe('the event list has the last errors of a node', () => {
     const list = await listOf(given)
     expect(list).toContain('50.000 ms fault: lose 10 %')
     expect(list).toContain('worker log ! cannot reach the queue')
-    expect(list).toContain('worker log gives up (the last event of worker)')
+    expect(list).toContain('worker log gives up (the last event of worker; the run ends at')
   })
 })
 
 describe('the event list shows', () => {
   it('the last events of a silent node that the check does not name', async () => {
     expect(await listOf({ worker: logging({ 100: ['consumer stopped'] }) })).toContain(
-      '100.000 ms worker log consumer stopped (the last event of worker)',
+      '100.000 ms worker log consumer stopped (the last event of worker; the run ends at',
     )
-    expect(await listOf({})).toContain('0.000 ms worker started (the last event of worker)')
+    expect(await listOf({})).toContain('0.000 ms worker started (the last event of worker; the run ends at')
+  })
+
+  it('the only request of a plan if the check names nothing, and no client without requests', async () => {
+    const clients = { count: 3, process: Buyer, workload: { draw: () => [], probe: () => 'last' } }
+    const list = await listOf({ clients, plan: {}, checks: [failsWith('one mail is missing')] })
+    expect(list).toMatch(/c1 asks: "order-7"[^]*c1 got ok: accepted/)
+    expect(list).not.toMatch(/c[23] started/)
   })
 
   it('SIGTERM, whether a process handles it or not', async () => {

@@ -1,15 +1,17 @@
 import type { Violation } from '../../check/index.js'
 import type { Operation } from '../../history/index.js'
-import type { Trace, TraceEvent } from '../../trace/index.js'
+import type { Plan } from '../../run/index.js'
+import type { Trace } from '../../trace/index.js'
 import { stallOf } from '../html/stall.js'
 import { namedOperations, nodeOf } from '../html/story-events.js'
 import type { Wire } from '../wire/wire.js'
 import { endings } from './endings.js'
 import { type ErrorLines, errorLines } from './error-lines.js'
+import { internalEvents } from './internal-events.js'
 import { isOmission, lastEvents } from './last-events.js'
 import { LogEntries } from './log-entries.js'
 import { Origins } from './origins.js'
-import { faultsIn, planFaults, type PlannedMessages } from './plan-faults.js'
+import { faultsIn, planFaults } from './plan-faults.js'
 import { type Candidate, type Decisive, KINDS, lastMention, scored } from './scored.js'
 import { type Room, select } from './select.js'
 import {
@@ -26,25 +28,8 @@ import {
 /** The parts of a run's result that are needed in addition to its trace. */
 interface Run {
   readonly history: readonly Operation[]
-  readonly plan?: PlannedMessages
-}
-
-/**
- * Returns a function that recognizes internal events of databases and brokers: the notes about statements, their timers and their records of
- * commits and queues. Messages tell the same. The timers of a client's `fetch` are internal too.
- */
-function internalEvents(trace: Trace, clients: ReadonlySet<string>): (event: TraceEvent) => boolean {
-  const kindOf = ({ kind, payload }: TraceEvent): string =>
-    kind === 'note' ? (payload as { readonly kind: string }).kind : ''
-  const isStatement = (event: TraceEvent): boolean => /^postgres\/(statement|waits)$/.test(kindOf(event))
-  const servers = new Set<string | undefined>()
-  for (const event of trace)
-    if (isStatement(event) || kindOf(event).startsWith('seedbed/rabbitmq-')) servers.add(event.node)
-  return (event) => {
-    const { kind, node = '', payload } = event
-    if (servers.has(node)) return kind === 'timeout' || kind === 'write' || isStatement(event)
-    return kind === 'timeout' && clients.has(node) && /^of \d/.test(String(payload))
-  }
+  readonly plan?: Plan
+  readonly virtualMs?: number
 }
 
 /** The number of named operations' events that take precedence over errors, if the list is too short for both. */
@@ -59,7 +44,7 @@ const LAST_RESORT = 8
  */
 export function decisiveEvents(
   trace: Trace,
-  { history, plan = {} }: Run,
+  { history, plan, virtualMs }: Run,
   violation: Violation,
   wire: Wire,
   room: Room,
@@ -70,7 +55,7 @@ export function decisiveEvents(
   const origins = new Origins(trace, wire, violation)
   const logs = new LogEntries(trace)
   const contents = new Contents(trace, wire, logs)
-  const clients = new Set(history.map(({ process }) => nodeOf(process)))
+  const clients = clientsIn(trace, history)
   const isInternal = internalEvents(trace, clients)
   const said = saidOf(
     trace,
@@ -79,7 +64,7 @@ export function decisiveEvents(
     (event) =>
       !origins.isLater(event) && event.at <= until && KINDS[event.kind] !== undefined && !isInternal(event),
   )
-  origins.name(operations, said)
+  origins.name(operations, said, violation.at === undefined ? allIfFew(history, plan) : [])
   const nodes = nodesIn(violation, new Set(trace.nodeIds()))
   const moment = violation.at ?? stallOf(violation)?.from
   const candidates = scored(said, origins, {
@@ -91,7 +76,7 @@ export function decisiveEvents(
   })
 
   const caused = moment ?? Math.min(until, lastMention(said)?.at ?? Infinity)
-  const faults = planFaults(trace, plan, caused)
+  const faults = planFaults(trace, plan ?? {}, caused)
   const names = subjects.filter(({ isName, isField }) => isName && !isField)
   const errors = errorLines(logs.all, {
     isRelated: ({ event, text }) =>
@@ -103,6 +88,8 @@ export function decisiveEvents(
     violation,
     named: nodes,
     served: origins.served,
+    isInternal,
+    end: violation.at === undefined ? virtualMs : undefined,
     clients,
     failing: new Set(errors.required.map(({ event }) => event.node)),
     holder: lastMention(said.filter(({ event }) => !clients.has(event.node ?? '')))?.node,
@@ -117,7 +104,7 @@ export function decisiveEvents(
     ...faults,
     ...outcomes.slice(0, FIRST_OUTCOMES),
     ...errors.required,
-    ...last.map((one) => errors.lineFor.get(one.event.id) ?? one),
+    ...last.map((one) => asErrorLine(one, errors)),
     ...endings(trace, until, caused, (node) => involved.has(node)),
     ...outcomes.slice(FIRST_OUTCOMES),
   ]
@@ -127,6 +114,24 @@ export function decisiveEvents(
     const entry = logs.of(one.event)
     return entry === undefined ? one : { ...one, entry }
   })
+}
+
+/** Returns the clients of a run, also those whose operations were all removed by shrinking. */
+function clientsIn(trace: Trace, history: readonly Operation[]): ReadonlySet<string> {
+  const asking = history.map(({ process }) => nodeOf(process))
+  return new Set([...asking, ...trace.nodeIds().filter((id) => /^c\d+$/.test(id))])
+}
+
+/** Returns the operations of a plan that has only a few, as a shrunk plan does. Later operations belong to the fair phase. */
+function allIfFew(history: readonly Operation[], plan: Plan | undefined): readonly Operation[] {
+  const planned = history.length > 10 * FEW ? Infinity : (plan?.operations.length ?? history.length)
+  return planned <= FEW ? history.slice(0, planned) : []
+}
+
+/** Returns the line that stands for an event and its repetitions, if the event is an error. */
+function asErrorLine(one: Decisive, { lineFor }: ErrorLines): Decisive {
+  const line = lineFor.get(one.event.id)
+  return line?.remark === undefined ? one : line
 }
 
 /** Replaces the errors among the candidates by the lines that stand for them. */

@@ -35,6 +35,10 @@ export interface Clues {
   readonly named: ReadonlySet<string>
   /** The nodes that have handled the requests that the violation names. */
   readonly served: ReadonlySet<string>
+  /** The end of the run, ms, if the violation was found then. */
+  readonly end: number | undefined
+  /** Returns whether an event only shows how a database or a broker works inside. */
+  readonly isInternal: (event: TraceEvent) => boolean
   /** The clients of the run. */
   readonly clients: ReadonlySet<string>
   /** The nodes that have logged an error. */
@@ -74,13 +78,13 @@ export function lastEvents(trace: Trace, contents: Contents, clues: Clues): Deci
   const { violation, served, operations } = clues
   const isOwed = isOmission(violation, operations)
   if (!isOwed && (violation.at !== undefined || operations.some(gotError))) return []
-  const all = activitiesIn(trace, clues.clients, violation.at ?? Infinity)
+  const all = activitiesIn(trace, clues, violation.at ?? Infinity)
   const hasPrograms = all.some(({ opens, accepts }) => opens || accepts)
   if (!isOwed && operations.length > 0 && !hasPrograms) return []
   const end = all.reduce((latest, { events }) => Math.max(latest, events.at(-1)?.at ?? 0), 0)
   const rated = all
     // Without a sign of an omission, the other events of the list explain what these nodes did.
-    .filter(({ node }) => isOwed || !served.has(node))
+    .filter(({ node, opens, accepts }) => isOwed || (!served.has(node) && (opens || !accepts)))
     .map((activity) => ({ activity, rating: suspicion(activity, clues, end) }))
     .filter(({ rating }) => rating > (isOwed ? 0 : 1))
     .sort((a, b) => b.rating - a.rating)
@@ -88,10 +92,12 @@ export function lastEvents(trace: Trace, contents: Contents, clues: Clues): Deci
   return rated
     .filter(({ activity, rating }) => isLikely(rating) || (activity.opens && !activity.hasClients))
     .slice(0, SHOWN.length)
-    .flatMap(({ activity, rating }, i) => lastOf(activity, contents, isLikely(rating) ? SHOWN[i] : 1))
+    .flatMap(({ activity, rating }, i) =>
+      lastOf(activity, contents, isLikely(rating) ? SHOWN[i] : 1, clues.end),
+    )
 }
 
-function activitiesIn(trace: Trace, clients: ReadonlySet<string>, until: number): Activity[] {
+function activitiesIn(trace: Trace, { clients, isInternal }: Clues, until: number): Activity[] {
   const servers = trace.nodeIds().filter((node) => !clients.has(node))
   const all = new Map(servers.map((node) => [node, new Activity(node)]))
   for (const event of trace) {
@@ -107,7 +113,7 @@ function activitiesIn(trace: Trace, clients: ReadonlySet<string>, until: number)
       own.isUp = kind === 'start'
       own.hasEnded ||= !own.isUp
     }
-    if (KINDS[kind] === undefined || isKeepAlive(payload)) continue
+    if (KINDS[kind] === undefined || isKeepAlive(payload) || isInternal(event)) continue
     // A message is an event of its sender too. A lost message is only an event of its sender.
     if (kind !== 'drop') own?.events.push(event)
     if (other !== own) other?.events.push(event)
@@ -140,8 +146,17 @@ function suspicion(activity: Activity, { violation, named, failing, holder }: Cl
   return signs.reduce((sum, [holds, weight]) => sum + (holds ? weight : 0), 0)
 }
 
-function lastOf({ node, events, opens, accepts }: Activity, contents: Contents, most: number): Decisive[] {
-  const told = events.slice(-COUNTED).flatMap((event): Occurrence[] => {
+function lastOf(
+  { node, events, opens, accepts }: Activity,
+  contents: Contents,
+  most: number,
+  end: number | undefined,
+): Decisive[] {
+  // A message that arrives late was not the last thing that its sender did.
+  const placeOf = ({ id, cause = id, node: receiver }: TraceEvent): number => (receiver === node ? id : cause)
+  const latest = events.slice(-COUNTED).sort((a, b) => placeOf(a) - placeOf(b))
+  const ends = end === undefined ? '' : `; the run ends at ${Math.round(end)} ms`
+  const told = latest.flatMap((event): Occurrence[] => {
     // The timers of a program have no names.
     if (event.kind === 'timeout' && (opens || accepts || /^of \d/.test(String(event.payload)))) return []
     const text = event.kind === 'start' ? '' : contents.of(event)?.[1]
@@ -153,9 +168,10 @@ function lastOf({ node, events, opens, accepts }: Activity, contents: Contents, 
     .slice(-most)
     .reverse()
     .map((group, i): Decisive => {
-      const remarks = [group.length > 2 && repetition(group), i === 0 && `the last event of ${node}`].filter(
-        Boolean,
-      )
+      const remarks = [
+        group.length > 2 && repetition(group),
+        i === 0 && `the last event of ${node}${ends}`,
+      ].filter(Boolean)
       return {
         event: group.at(-1)!.event,
         also: [],

@@ -40,22 +40,23 @@ export class Origins {
     if (this.last !== undefined) this.follow(this.last)
   }
 
-  /** Finds the requests that a violation names: its operations, or else requests that contain names from the violation. */
-  name(operations: readonly Operation[], said: readonly Said[]): void {
-    const asked = new Set(operations.map(({ process, invoked }) => `${nodeOf(process)} ${micros(invoked)}`))
+  /**
+   * Finds the requests that a violation names: its operations, or else requests that contain names from the violation.
+   *
+   * @param others - the operations that are assumed to be meant if the violation names none
+   */
+  name(operations: readonly Operation[], said: readonly Said[], others: readonly Operation[]): void {
     const strongest = said.reduce((most, { strong }) => Math.max(most, strong), 0)
     const telling = said.filter(({ strong }) => strong > 1 && strong >= strongest * 0.7)
     const requests =
-      asked.size > 0
-        ? said.flatMap(({ event: { id, kind, node, at } }) =>
-            kind === 'invoke' && asked.has(`${node} ${micros(at)}`) ? [id] : [],
-          )
+      operations.length > 0
+        ? invocationsOf(operations, said)
         : ([
             telling.filter(({ event }) => event.kind === 'invoke').map(({ event }) => event.id),
             telling.map(({ event }) => this.requests.of(event.id)).filter((id) => id !== undefined),
           ]
             .map((ids) => [...new Set(ids)])
-            .find(({ length }) => length > 0 && length <= FEW) ?? [])
+            .find(({ length }) => length > 0 && length <= FEW) ?? invocationsOf(others, said))
     for (const id of requests) {
       this.named.add(id)
       this.outcomes.add(id)
@@ -167,6 +168,14 @@ export class Origins {
       }
     }
   }
+}
+
+/** Returns the events in which operations were invoked. */
+function invocationsOf(operations: readonly Operation[], said: readonly Said[]): number[] {
+  const asked = new Set(operations.map(({ process, invoked }) => `${nodeOf(process)} ${micros(invoked)}`))
+  return said.flatMap(({ event: { id, kind, node, at } }) =>
+    kind === 'invoke' && asked.has(`${node} ${micros(at)}`) ? [id] : [],
+  )
 }
 
 /** Converts to whole microseconds. A history separates events at the same time by fractions of a microsecond. */

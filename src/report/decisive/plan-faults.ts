@@ -9,7 +9,7 @@ const ALL = 12
 const NEAREST = 4
 
 /** The single messages that a plan loses or delays. */
-export type PlannedMessages = Pick<Plan, 'losses' | 'delays'>
+type PlannedMessages = Pick<Plan, 'losses' | 'delays'>
 
 /** One fault of a plan, and the event that shows it. */
 interface Struck extends Decisive {

@@ -48,8 +48,9 @@ export const KINDS: Partial<Record<TraceEvent['kind'], number>> = {
 }
 /** The additional score for changes and losses that follow from a named request. */
 const ON_THE_WAY: Partial<Record<TraceEvent['kind'], number>> = { drop: 1, write: 0.8, note: 0.5 }
-/** Messages with little information: the start of a transaction, and the end of a connection. */
-export const MINOR = /^(?:deliver|drop) (?:BEGIN|START TRANSACTION|OK)\b|^drop closes the connection/
+/** Messages with little information: the start of a transaction or a session, and the end of a connection. */
+export const MINOR =
+  /^(?:deliver|drop) (?:BEGIN|START TRANSACTION|OK|ApiVersions)\b|^drop closes the connection/
 export const PARTING = /^deliver (?:closes the connection|connection reset)/
 /** Kinds of events that affect whole nodes, independent of requests. */
 const GENERAL = new Set<TraceEvent['kind']>(['crash', 'exit', 'start', 'fault', 'operate', 'pause', 'resume'])

@@ -33,7 +33,11 @@ export function logSummary(line: string): string {
   const said = message === undefined ? '' : String(fields[message])
   const thrown = error === undefined ? firstLine(fields.stack) : errorIn(fields[error])
   const place = placeIn(String((error && (fields[error] as Fields).stack) ?? fields.stack))
-  const texts = said.includes(thrown) ? [said] : thrown.includes(said) ? [thrown] : [said, thrown]
+  const texts = said.includes(thrown.replace(/^Error: /, ''))
+    ? [said]
+    : thrown.includes(said)
+      ? [thrown]
+      : [said, thrown]
   const used = [level, message, error, ...ROUTINE]
   const others = Object.entries(fields).filter(([name]) => !used.includes(name))
   const rest = Object.fromEntries(others.map(([name, value]) => [name, withoutHeaders(name, value)]))
