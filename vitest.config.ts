@@ -43,6 +43,9 @@ const pictureOfReports = {
 /** `npm test` leaves out the tests with this tag, and `npm run test:long` runs them. */
 const tags = [{ name: 'long' }]
 
+/** A busy machine is no reason to fail: no test is timed. */
+const patience = { testTimeout: 240_000, hookTimeout: 240_000 }
+
 export default defineConfig({
   test: {
     sequence: { sequencer: SlowOnesFirst },
@@ -61,25 +64,25 @@ export default defineConfig({
           // Loading the library anew for each cost more than most of them.
           isolate: false,
           // Most tests run a function a few times only. V8 optimizes it after more calls than by default, which saves a tenth of the CPU time.
+          // Only Node 20 has this option.
           // A larger young generation, collected by one thread, saves another 5 %.
           execArgv: [
-            '--interrupt-budget=600000',
+            ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=600000'] : []),
             '--min-semi-space-size=64',
             '--max-semi-space-size=128',
             '--single-threaded-gc',
           ],
-          // A busy machine is no reason to fail: no test is timed.
-          testTimeout: 240_000,
+          ...patience,
         },
       },
       {
         resolve: { alias },
         plugins: [constantImports, pictureOfReports],
-        test: { name: 'browser', tags, include: [inBrowser], testTimeout: 240_000 },
+        test: { name: 'browser', tags, include: [inBrowser], ...patience },
       },
       {
         // `npm run check:static` runs these beside oxlint and tsc.
-        test: { name: 'static', include: rules, testTimeout: 240_000 },
+        test: { name: 'static', include: rules, ...patience },
       },
       {
         // Runs the packed tarball: no alias, nothing from src/.
@@ -90,7 +93,7 @@ export default defineConfig({
           globalSetup: ['test/e2e/packed.ts'],
           // The files share a process, and with it the one in which `warm` runs the command.
           isolate: false,
-          testTimeout: 240_000,
+          ...patience,
         },
       },
     ],

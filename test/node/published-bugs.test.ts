@@ -1,3 +1,4 @@
+// @module-tag long
 import { existsSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { run } from 'seedbed'
@@ -27,8 +28,10 @@ const BUGS = [
 ].map((bug) => ({ ...bug, name: bug.scenario.name, installed: versionOf(bug.scenario.name) }))
 
 function versionOf(name: string): string | undefined {
-  const file = `${root}node_modules/${name}/package.json`
-  if (!existsSync(file)) return undefined
+  const file = ['examples/published-bugs/', '']
+    .map((folder) => `${root}${folder}node_modules/${name}/package.json`)
+    .find((path) => existsSync(path))
+  if (file === undefined) return undefined
   return (JSON.parse(readFileSync(file, 'utf8')) as { version: string }).version
 }
 

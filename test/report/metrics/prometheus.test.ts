@@ -56,11 +56,14 @@ describe.skipIf(!present)('Prometheus itself (which `apt-get install prometheus`
       ],
       { stdio: 'ignore' },
     )
-    while (!(await fetch(`http://${address}/-/ready`).catch(() => undefined))?.ok) await sleep(50)
+    while (!(await fetch(`http://${address}/-/ready`).catch(() => undefined))?.ok) {
+      if (server.exitCode !== null) throw new Error(`prometheus has ended with code ${server.exitCode}`)
+      await sleep(50)
+    }
   })
 
   afterAll(async () => {
-    if (server !== undefined) {
+    if (server?.exitCode === null) {
       const ended = new Promise((resolve) => server!.once('exit', resolve))
       server.kill()
       await ended
