@@ -1,12 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { type Failure, parseFailure, planSize } from 'seedbed/search'
+import { type Failure, planSize } from 'seedbed/search'
+import { refuseTooLarge } from '../load/failure.js'
 import { type Reference, writeReference } from '../load/reference.js'
 import { statOf, writeWhole } from './write-whole.js'
 import { attempt } from './unwritten.js'
-import { InputError } from '../../input/index.js'
-import { refused } from '../bad-input.js'
 import { replayCommand } from '../output/quoted.js'
 import type { Recorded } from '../output/story.js'
 import type { LimitedShrunk } from '../shrink/shrink-within.js'
@@ -23,7 +22,9 @@ export function keepFailureAs(path: string, failure: Failure, reference: Referen
 
 /** Writes a failure to this file. Throws the error of the operating system. */
 export function writeFailure(path: string, failure: Failure, reference: Reference): void {
-  writeWhole(path, failureText({ ...failure, scenario: writeReference(reference, dirname(path)) }))
+  const text = failureText({ ...failure, scenario: writeReference(reference, dirname(path)) })
+  refuseTooLarge(Buffer.byteLength(text))
+  writeWhole(path, text)
 }
 
 /** Returns the path for the shrunk version of a failure file, in the same folder. */
@@ -76,22 +77,6 @@ function failureText(failure: Failure): string {
   const fields = Object.entries(rest).map(([key, value]) => `  "${key}": ${JSON.stringify(value)}`)
   const trail = fields.pop()!
   return `{\n${[...fields, `  "plan": {\n${parts.join(',\n')}\n  }`, trail].join(',\n')}\n}\n`
-}
-
-/**
- * Reads a failure file.
- *
- * @throws InputError when the file does not exist or is not a failure file
- */
-export function readFailure(file: string): Failure {
-  const stat = statOf(file)
-  if (stat === undefined) throw new InputError('', `there is no file ${file}`)
-  if (!stat.isFile()) throw new InputError('', `${file} is not a file`)
-  try {
-    return parseFailure(readFileSync(file, 'utf8'))
-  } catch (error) {
-    throw refused(error, `${file} cannot be read`, file)
-  }
 }
 
 /** A failure, and its file if it could be written. */
