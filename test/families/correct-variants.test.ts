@@ -27,7 +27,8 @@ import {
   workQueue,
   zookeeperLock,
 } from 'seedbed/scenarios'
-import { campaign } from 'seedbed/search'
+import { campaign, unreached } from 'seedbed/search'
+import { otherMechanisms } from './other-mechanisms.js'
 
 const NEVER = { counter: 0, server: '' }
 
@@ -126,3 +127,18 @@ it.each(variants)('%s passes', async (_name, scenario, from) => {
   const { failures } = await campaign(scenario, { seeds: 2, from, bail: true })
   expect(failures.map(({ violations }) => violations)).toEqual([])
 })
+
+/** `VARIANT_SEEDS=100` runs full campaigns, which must also reach their states. */
+const seeds = Number(process.env.VARIANT_SEEDS ?? 2)
+
+it.each(Object.entries(otherMechanisms))(
+  '%s passes',
+  { timeout: seeds * 30_000 },
+  async (_name, scenario) => {
+    const result = await campaign(scenario, { seeds, bail: true })
+    expect(result.failures.map(({ seed, violations, undecided }) => [seed, violations, undecided])).toEqual(
+      [],
+    )
+    expect(unreached(result)).toEqual([])
+  },
+)
