@@ -13,7 +13,6 @@ import type { Json } from 'seedbed/protocols/state-machines'
 import { requestsAreAnswered as answersTo } from '../common/answers.js'
 import type { RegisterInput } from 'seedbed/check'
 import { noted } from '../common/noted.js'
-import { checkList } from '../common/kinds.js'
 
 const compareTimestamps = compareBy<Timestamp>('counter', 'server')
 
@@ -92,7 +91,7 @@ function newestWith(value: Json, values: readonly StampedValue[]): StampedValue 
  */
 export const answersAreKept: Check = {
   name: 'answers-are-kept',
-  kind: 'conformance',
+  kind: 'guarantee',
   monitor({ nodes }) {
     const servers = nodes.filter(({ role }) => role === 'server').map(({ id }) => id)
     const confirmed = new Confirmed()
@@ -105,11 +104,8 @@ export const answersAreKept: Check = {
         const answer = answers.of(message)
         if (answer === undefined) return undefined
         const { operation, held } = answer
-        if (held === undefined)
-          return (
-            servers.length > 1 &&
-            `${from} answered ${operation} with a value that it neither held, nor got from another replica, nor asked one to store`
-          )
+        // Other messages hide the timestamp. `linearizable` judges such an answer.
+        if (held === undefined) return undefined
         const holders = servers.filter(
           (id) => id === from || compareTimestamps(confirmed.by(id), held.timestamp) >= 0,
         )
@@ -191,11 +187,7 @@ const show = ({ timestamp, value }: StampedValue): string =>
   `${JSON.stringify(value)}, written as ${showTimestamp(timestamp)}`
 
 /** The claims of the papers, except linearizability. They hold after every event. @public */
-export const abdInvariants: readonly Check[] = checkList([
-  answersAreKept,
-  replicasNeverGoBack,
-  oneValuePerTimestamp,
-])
+export const abdInvariants: readonly Check[] = [answersAreKept, replicasNeverGoBack, oneValuePerTimestamp]
 
 /**
  * Checks that a server answers each request once a majority can be reached, even if many messages were lost or the client has

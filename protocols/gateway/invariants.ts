@@ -191,7 +191,7 @@ export const answersAreNew: Check = {
  * @public
  */
 export const limitKept = (limit: CallLimitOptions): Check =>
-  conformance(
+  guarantee(
     ofLives(
       'limit-kept',
       ['call-counted'],

@@ -111,29 +111,21 @@ export const requestsFollowTheList: Check = {
 /** The silence after which every front end must have removed a host, ms. */
 const LONGEST_SILENCE = 5 * SILENCE
 
-/** The number of requests of all front ends after which a new host must have had one, whatever their pickers and weights. */
-const NEGLECTED = 2 * PASSED_BY
-
-/** Checks that requests go only to hosts that have announced themselves in the last seconds, and that each such host gets some. */
-export const hostsComeAndGo: Check = {
-  name: 'hosts-come-and-go',
+/** Checks that requests go only to hosts that have announced themselves in the last seconds. */
+export const deadHostsGetNothing: Check = {
+  name: 'dead-hosts-get-nothing',
   kind: 'guarantee',
   monitor(run) {
     const announcements = announcementsIn(run)
-    /** By host: the number of requests that it could have got. A host with a request has -Infinity. */
-    const missed = new Map<NodeId, number>()
     return {
       received: announcements.record,
       sent({ from, to, kind }: MessageView) {
         const hosts = kind === 'request' ? announcements.of(from) : undefined
-        if (hosts === undefined) return undefined
-        const now = announcements.clockOf(from)
-        if (now - (hosts.get(to) ?? -Infinity) > LONGEST_SILENCE)
-          return `${from} sent a request to ${to}, which had not announced itself in the last ${LONGEST_SILENCE} ms`
-        missed.set(to, -Infinity)
-        for (const [host, at] of hosts) if (now - at < SILENCE) missed.set(host, (missed.get(host) ?? 0) + 1)
-        const host = [...hosts.keys()].find((one) => missed.get(one)! > NEGLECTED)
-        return host && `${host} has announced itself, but got none of ${NEGLECTED} requests since`
+        return (
+          hosts !== undefined &&
+          announcements.clockOf(from) - (hosts.get(to) ?? -Infinity) > LONGEST_SILENCE &&
+          `${from} sent a request to ${to}, which had not announced itself in the last ${LONGEST_SILENCE} ms`
+        )
       },
     }
   },

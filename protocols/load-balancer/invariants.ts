@@ -25,7 +25,7 @@ import {
 } from './share-invariants.js'
 import {
   failingHostsAreSpared,
-  hostsComeAndGo,
+  deadHostsGetNothing,
   idleHostsGetRequests,
   requestsFollowTheList,
   retriesReachOtherHosts,
@@ -373,7 +373,7 @@ export { neverTheBusiest, roundRobinIsEven, slowStartEnds, slowStartHasAFloor, w
 export const balancerInvariants: readonly Check[] = checkList([
   notesMatchMessages,
   requestsFollowTheList,
-  hostsComeAndGo,
+  deadHostsGetNothing,
   hostsServe,
   newHostsGetRequests,
   roundRobinIsEven,

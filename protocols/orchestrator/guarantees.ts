@@ -41,16 +41,40 @@ export const recreatedPodsDoNotOverlap: Check = guarantee(
   }),
 )
 
-/** Checks that a cron job starts at most one job for each of its times, and none before that time. */
+/** How long a controller may act on an old state, ms. */
+const LAG = 30_000
+
+/** Checks that a cron job starts at most one job for each of its times, none before that time, and none while it is suspended. */
 export const jobsStartOnce: Check = guarantee(
-  ofChanges('jobs-start-once', (run) => ({ object }, before) => {
-    if (object.kind !== 'Job' || before.find(object)) return undefined
-    const { time, owner } = object
-    if (time > run.now()) return `${nameOf(object)} was created before its time, ${time} ms`
-    return (
-      before.all('Job').some((job) => job.owner.uid === owner.uid && job.time === time) &&
-      `${nameOf(object)} is the second job for the time ${time} ms`
-    )
+  ofChanges('jobs-start-once', (run) => {
+    /** By uid of a suspended cron job: the beginning of its suspension, ms. */
+    const suspended = new Map<string, number>()
+    return ({ object }, before) => {
+      if (object.kind === 'CronJob' && !object.suspended) suspended.delete(object.uid)
+      else if (object.kind === 'CronJob' && !suspended.has(object.uid)) suspended.set(object.uid, run.now())
+      if (object.kind !== 'Job' || before.find(object)) return undefined
+      const { time, owner } = object
+      if (time > run.now()) return `${nameOf(object)} was created before its time, ${time} ms`
+      if (run.now() - (suspended.get(owner.uid) ?? Infinity) > LAG)
+        return `${nameOf(object)} was created, although ${owner.name} is suspended`
+      return (
+        before.all('Job').some((job) => job.owner.uid === owner.uid && job.time === time) &&
+        `${nameOf(object)} is the second job for the time ${time} ms`
+      )
+    }
+  }),
+)
+
+/** Checks that the endpoints of a deployment are its ready pods on ready machines, within a minute while nothing disturbs the cluster. */
+export const endpointsFollowPods: Check = guarantee(
+  inTime('endpoints-follow-pods', function* (objects) {
+    for (const { uid, app, node, ready, deleting } of objects.all('Pod')) {
+      if (node === undefined || objects.get('Deployment', app) === undefined) continue
+      const serves = ready && !deleting && objects.get('Node', node)?.ready === true
+      const isListed = objects.get('Endpoints', app)?.addresses.some((one) => one.uid === uid) ?? false
+      if (serves !== isListed)
+        yield { text: `${uid} was ${serves ? 'missing in' : 'still among'} the endpoints`, within: 60_000 }
+    }
   }),
 )
 

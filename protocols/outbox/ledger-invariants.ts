@@ -124,7 +124,7 @@ export const closedLedgersAreComplete = (ackQuorum: number): Check =>
  */
 export const ledgersHaveOneEnd: Check = {
   name: 'ledgers-have-one-end',
-  kind: 'conformance',
+  kind: 'guarantee',
   monitor({ nodes }) {
     const metadata = nodes.find(({ id }) => id === 'metadata')!
     const creators = new Map<number, string>()

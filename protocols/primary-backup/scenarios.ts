@@ -32,6 +32,7 @@ import { everyKindAnswered, logClient } from 'seedbed/protocols/replicated-log'
 import { kv } from 'seedbed/protocols/state-machines'
 import { kv as kvModel } from 'seedbed/check'
 import { ownScenario } from '../common/own-scenario.js'
+import { silentPrimariesAreReplaced } from './invariants/views.js'
 
 /**
  * Returns a partition: the primary, a backup and half of the clients are on one coast, the view service and all others
@@ -287,6 +288,7 @@ export const primaryBackup = ownScenario({
     checks: [
       ...primaryBackupInvariants,
       viewsFollowPings({ automatic: failover === 'automatic' }),
+      silentPrimariesAreReplaced,
       linearizable(kvModel()),
       everyoneTakesPart,
       headAnswersRetries,

@@ -173,7 +173,7 @@ export const readsAskAMajority: Check = {
 /** Makes a check that a member asks to take over only from a primary with a lower priority. Otherwise primaries change for ever. @public */
 export const takeoversNeedPriority = (priorities: Readonly<Record<NodeId, number>>): Check => ({
   name: 'takeovers-need-priority',
-  kind: 'conformance',
+  kind: 'guarantee',
   monitor: () => ({
     sent: ({ from, to, body }: MessageView<{ readonly type: string }>) =>
       body.type === 'transferLeadership' &&

@@ -31,6 +31,7 @@ import {
 import { replicaSet } from './member.js'
 import { confirmedWriteRolledBack, twoPrimaries } from './sometimes.js'
 import { ownScenario } from '../common/own-scenario.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 /** Cuts off one member at a time, with half of the clients, until the others have elected a primary. */
 const failovers: Nemesis = ({ random, duration, servers, clients }) => {
@@ -225,7 +226,7 @@ export const replicaSetPriority = ownScenario({
     checks: [
       rollsBackAtMost({ writes: 0 }),
       preferredMemberLeads(PREFERRED),
-      takeoversNeedPriority(priorities),
+      ...byOptionsOfServers({ priorities }, (given) => [takeoversNeedPriority(given.priorities)]),
       recovers({ within: seconds(60) }),
       ...ofAnswers,
     ],

@@ -131,47 +131,53 @@ const SLOWEST = 0.7
 /** The time within which the stock must notice that a reservation has expired, ms. */
 const NOTICED_AFTER = 500
 
+/** Makes a check of the ends of reservations. The stock must notice within `noticedAfter` ms that one has expired. */
+const ofReservations = (name: string, hold: number, noticedAfter: number): Check =>
+  ofStock(name, (run) => {
+    /** The monotonic time at which the stock was first active after the end of a reservation, ms. */
+    const overdue = new Map<BookedOrder, number>()
+    /** The reservations that the last event has released. A slow disk makes an event last, so they are judged when the next one begins. */
+    let released: { readonly reserved: BookedOrder; readonly at: number }[] = []
+    const tooShort = (reserved: BookedOrder, node: NodeView): string | undefined => {
+      const isSameClock = reserved.incarnation === node.incarnation
+      const lasted = isSameClock ? node.monotonic!() - reserved.since : run.now() - reserved.at
+      return lasted < (isSameClock ? hold : hold * SLOWEST) - 1
+        ? `the reservation of ${reserved.order} had ended after ${lasted.toFixed(0)} ms; it lasts ${hold} ms`
+        : undefined
+    }
+    return {
+      entry({ f, order }, { orders }) {
+        const reserved = orders.get(order)
+        if (f === 'released' && reserved?.f === 'reserved' && paymentOf(run, order) !== 'declined')
+          released.push({ reserved, at: run.now() })
+        return undefined
+      },
+      holds({ orders }, node) {
+        const due = released.filter(({ at }) => at < run.now())
+        released = released.slice(due.length)
+        const early = due.map(({ reserved }) => tooShort(reserved, node)).find(Boolean)
+        if (early !== undefined) return early
+        const now = node.monotonic!()
+        for (const order of orders.values()) {
+          if (order.f !== 'reserved' || order.incarnation !== node.incarnation || now - order.since <= hold)
+            continue
+          const first = overdue.get(order) ?? now
+          overdue.set(order, first)
+          if (now - first > noticedAfter)
+            return `the reservation of ${order.order} has lasted ${(now - order.since).toFixed(0)} ms; it ends after ${hold} ms`
+        }
+        return undefined
+      },
+    }
+  })
+
 /** Checks that an unpaid reservation ends when it expires or when its payment is declined, and not before. */
 export const reservationsLast = (hold: number): Check =>
-  conformance(
-    ofStock('reservations-last', (run) => {
-      /** The monotonic time at which the stock was first active after the end of a reservation, ms. */
-      const overdue = new Map<BookedOrder, number>()
-      /** The reservations that the last event has released. A slow disk makes an event last, so they are judged when the next one begins. */
-      let released: { readonly reserved: BookedOrder; readonly at: number }[] = []
-      const tooShort = (reserved: BookedOrder, node: NodeView): string | undefined => {
-        const isSameClock = reserved.incarnation === node.incarnation
-        const lasted = isSameClock ? node.monotonic!() - reserved.since : run.now() - reserved.at
-        return lasted < (isSameClock ? hold : hold * SLOWEST) - 1
-          ? `the reservation of ${reserved.order} had ended after ${lasted.toFixed(0)} ms; it lasts ${hold} ms`
-          : undefined
-      }
-      return {
-        entry({ f, order }, { orders }) {
-          const reserved = orders.get(order)
-          if (f === 'released' && reserved?.f === 'reserved' && paymentOf(run, order) !== 'declined')
-            released.push({ reserved, at: run.now() })
-          return undefined
-        },
-        holds({ orders }, node) {
-          const due = released.filter(({ at }) => at < run.now())
-          released = released.slice(due.length)
-          const early = due.map(({ reserved }) => tooShort(reserved, node)).find(Boolean)
-          if (early !== undefined) return early
-          const now = node.monotonic!()
-          for (const order of orders.values()) {
-            if (order.f !== 'reserved' || order.incarnation !== node.incarnation || now - order.since <= hold)
-              continue
-            const first = overdue.get(order) ?? now
-            overdue.set(order, first)
-            if (now - first > NOTICED_AFTER)
-              return `the reservation of ${order.order} has lasted ${(now - order.since).toFixed(0)} ms; it ends after ${hold} ms`
-          }
-          return undefined
-        },
-      }
-    }),
-  )
+  conformance(ofReservations('reservations-last', hold, NOTICED_AFTER))
+
+/** Checks that an unpaid reservation does not end before it expires, unless its payment is declined. */
+export const reservationsAreKept = (hold: number): Check =>
+  guarantee(ofReservations('reservations-are-kept', hold, Infinity))
 
 /** Checks that a piece is sold, and money is refunded, only if the order was paid. */
 export const soldOnlyIfPaid: Check = guarantee(

@@ -1,5 +1,11 @@
 import { at, everyFaultBut, nemesis, type Nemesis, recovers, seconds, services, uniform } from 'seedbed'
-import { confirmedWhenDone, refusedOnlyForCause, reservationsLast, soldOnlyIfPaid } from './causes.js'
+import {
+  confirmedWhenDone,
+  refusedOnlyForCause,
+  reservationsAreKept,
+  reservationsLast,
+  soldOnlyIfPaid,
+} from './causes.js'
 import {
   chargedOnce,
   customersToldTheTruth,
@@ -59,7 +65,10 @@ export const flashSale = ownScenario({
       oneOrderACart,
       limitPerCustomer,
       refusedOnlyForCause(pieces),
-      ...byOptionsOfServers({ hold }, (given) => [reservationsLast(given.hold)]),
+      ...byOptionsOfServers({ hold }, (given) => [
+        reservationsLast(given.hold),
+        reservationsAreKept(given.hold),
+      ]),
       confirmedWhenDone,
       customersToldTheTruth,
       recovers({ within: seconds(10) }),

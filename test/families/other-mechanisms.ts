@@ -210,7 +210,7 @@ class AsksAtOnce extends TransactionBroker {
   }
 }
 
-const plainRaft = { electionTimeout: [90, 180], heartbeat: 20, preVote: false, batchDelay: 60 } as const
+const plainRaft = { electionTimeout: [90, 180], heartbeat: 30, preVote: false, batchDelay: 25 } as const
 
 /** The variants, by their descriptions. */
 export const otherMechanisms: Readonly<Record<string, Scenario>> = {
@@ -224,7 +224,9 @@ export const otherMechanisms: Readonly<Record<string, Scenario>> = {
     ['storage'],
     storageServer.with(Replaces),
   ),
-  'a Raft with short timeouts and long batches': variant(ours.raftKv, { server: raft.with(Raft, plainRaft) }),
+  'a Raft with short timeouts, batches and no pre-vote': variant(ours.raftKv, {
+    server: raft.with(Raft, plainRaft),
+  }),
   'a proposer that gives up': variant(ours.paxosRegisters, { server: registers.with(GivesUp) }),
   'a Multi-Paxos with a window of 3': variant(ours.multiPaxosMembership, {
     server: multiPaxos.with(MultiPaxos, { window: 3 }),

@@ -6,7 +6,7 @@ import {
   votesNoOnlyForCause,
 } from './causes.js'
 import { answersHold, decidersAgree, decisionsAreFinal } from './decisions.js'
-import { locksAreHeld, readsSeeCommits, recordsAddUp } from './records.js'
+import { locksAreHeld, locksAreReleased, readsSeeCommits, recordsAddUp } from './records.js'
 import { participantsDecide, toldUnasked } from './progress.js'
 import { checkList } from '../../common/kinds.js'
 
@@ -26,6 +26,7 @@ export const commitInvariants: readonly Check[] = [...commitSafety, participants
 export const recordsInvariants: readonly Check[] = checkList([
   recordsAddUp,
   locksAreHeld,
+  locksAreReleased,
   readsSeeCommits,
   refusesOnlyForCause,
   votesNoOnlyForCause,

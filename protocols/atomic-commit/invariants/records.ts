@@ -121,19 +121,29 @@ export const locksAreHeld: Check = {
         )
       )
     },
-    changed(node) {
-      const records = recordsOn(node)
-      if (records === null || records.locks.size === 0) return
-      const branches = branchesOn(node)
-      for (const [name, holder] of records.locks) {
-        const transaction = holderOf(holder)
-        const branch = branches.get(transaction)
-        if (branch === undefined || !isAlive(branch))
-          return `${name} of ${node.id} is locked by transaction ${transaction}, which is ${branch?.status ?? 'not known'} there`
-      }
-      return
-    },
+    changed: leftLocked,
   }),
+}
+
+/** Checks that ended and unknown branches hold no locks. Otherwise their records could never be used again. */
+export const locksAreReleased: Check = {
+  name: 'locks-are-released',
+  kind: 'guarantee',
+  monitor: () => ({ changed: leftLocked }),
+}
+
+/** Returns an error message if a branch that has ended holds a lock. */
+function leftLocked(node: NodeView): string | undefined {
+  const records = recordsOn(node)
+  if (records === null || records.locks.size === 0) return
+  const branches = branchesOn(node)
+  for (const [name, holder] of records.locks) {
+    const transaction = holderOf(holder)
+    const branch = branches.get(transaction)
+    if (branch === undefined || !isAlive(branch))
+      return `${name} of ${node.id} is locked by transaction ${transaction}, which is ${branch?.status ?? 'not known'} there`
+  }
+  return
 }
 
 /** Returns an error message if a branch in doubt has not locked a record. */

@@ -15,7 +15,7 @@ import {
   probesDecideReadiness,
   writesKeepTheirConditions,
 } from '../index.js'
-import { podsGetAnOpenMachine, recreatedPodsDoNotOverlap } from '../guarantees.js'
+import { endpointsFollowPods, podsGetAnOpenMachine, recreatedPodsDoNotOverlap } from '../guarantees.js'
 
 /** Calls at random times. The first pods start within 10 s. */
 export const calls = (operations: number): Workload => ({
@@ -44,6 +44,7 @@ export const clusterChecks: readonly Check[] = [
   podsGetAnOpenMachine,
   probesDecideReadiness,
   partsReactInTime,
+  endpointsFollowPods,
 ]
 
 /** The machines of a cluster. */

@@ -14,7 +14,7 @@ import { logFile } from '../partition-log.js'
 import type { PartitionOperation, Skipped } from '../client.js'
 import type { Broker } from '../broker.js'
 import type { TableReader } from '../consumer.js'
-import { conformance, guarantee } from '../../common/kinds.js'
+import { guarantee } from '../../common/kinds.js'
 
 /** A message as it was committed, even if it has been removed since. */
 interface CommittedMessage extends LogEntry {
@@ -153,7 +153,7 @@ export const compactionKeepsNewest: Check = guarantee(
  * @public
  */
 export const deleteMarkersStay = (retention: number): Check =>
-  conformance(
+  guarantee(
     onRemoval('delete-markers-stay', 'deleted', (offset, committed, now) => {
       const since = now - (committed[offset]?.at ?? now)
       return since >= retention ? undefined : `a delete marker that was committed ${since} ms ago`

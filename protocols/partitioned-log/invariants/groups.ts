@@ -62,7 +62,7 @@ export function livingConsumersStay({ session } = partitionedLogSettings()): Che
 export function silentConsumersLeave({ session } = partitionedLogSettings()): Check {
   return {
     name: 'silent-consumers-leave',
-    kind: 'conformance',
+    kind: 'guarantee',
     monitor(run) {
       const watches = new Map<NodeId, Watch>()
       const nodeOf = (name: NodeId) => run.nodes.find(({ id }) => id === name)!

@@ -17,6 +17,8 @@ import {
 import { livingConsumersStay, silentConsumersLeave } from '../invariants/groups.js'
 import { messagesWorkload } from './messages-workload.js'
 import { ownScenario } from '../../common/own-scenario.js'
+import { byOptionsOfServers } from '../../common/options-of-servers.js'
+import { partitionedLogSettings } from '../options.js'
 
 const BROKERS = 3
 
@@ -94,8 +96,8 @@ export const consumerGroups = ownScenario({
     checks: [
       ...partitionedLogInvariants,
       ...promises(partitions, tolerated ? [commit] : ['before', 'after'], clients * operations * work),
-      livingConsumersStay(),
-      silentConsumersLeave(),
+      ...byOptionsOfServers(partitionedLogSettings(), (given) => [livingConsumersStay(given)]),
+      ...byOptionsOfServers(partitionedLogSettings(), (given) => [silentConsumersLeave(given)]),
       recovers({ within: seconds(5) }),
     ],
     sometimes: consumerGroupSometimes,
@@ -201,7 +203,7 @@ export const consumerGroupsTransactions = ownScenario({
     checks: [
       ...partitionedLogInvariants,
       logOffsets(),
-      livingConsumersStay(),
+      ...byOptionsOfServers(partitionedLogSettings(), (given) => [livingConsumersStay(given)]),
       allComesOut({ within: seconds(5) }),
       recovers({ within: seconds(5) }),
     ],

@@ -132,6 +132,49 @@ export const viewsFollowPings = ({
   },
 })
 
+/** The number of times `silence` after which every view service must have replaced a primary. */
+const PATIENCE = 6
+
+/**
+ * Checks that a primary is replaced when it has been silent for long while a server in sync sends pings. `recovers`
+ * cannot show this, because all servers return after the faults.
+ */
+export const silentPrimariesAreReplaced: Check = {
+  name: 'silent-primaries-are-replaced',
+  kind: 'guarantee',
+  monitor({ nodes: [service] }) {
+    const heard = new Map<string, number>()
+    /** The view and the incarnation of the service, and the time for which it could have replaced the primary since, ms. */
+    let waited = { situation: '', ms: 0, at: 0 }
+    return {
+      received({ from, to, body }: MessageView<{ type?: string } | undefined>) {
+        if (to !== service.id || body?.type !== 'ping') return undefined
+        const { view, inSync, settings } = service.process as Partial<Service> & {
+          settings?: { failover?: string }
+        }
+        if (view === undefined || settings?.failover === 'operator') return undefined
+        const [now, head, silence] = [
+          service.monotonic!(),
+          headOf(view),
+          settingOf(service, 'silence') ?? 150,
+        ]
+        const situation = `${service.incarnation} ${view.number}`
+        if (from === head || situation !== waited.situation) waited = { situation, ms: 0, at: now }
+        const gap = now - (heard.get(from) ?? -Infinity)
+        heard.set(from, now)
+        if (from === head || !inSync?.includes(from)) return undefined
+        // Only time in which pings of a successor arrive counts, because the service may be paused or cut off.
+        if (gap >= 0 && gap < silence) waited.ms += Math.min(gap, now - waited.at)
+        waited.at = now
+        return (
+          waited.ms > PATIENCE * silence &&
+          `${service.id} has not heard ${head} for ${Math.round(waited.ms)} ms and keeps it as primary, although ${from} is in sync`
+        )
+      },
+    }
+  },
+}
+
 interface Server {
   readonly view: AnyView
   readonly copy?: {

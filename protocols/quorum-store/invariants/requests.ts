@@ -69,6 +69,8 @@ class Requests {
   private readonly calls = new Map<string, ReplicaRequest<LwwRegister>>()
   /** The records by key and value, the oldest first. */
   private readonly records = new Map<string, LwwRegister[]>()
+  /** Whether servers send requests to themselves. Otherwise they may use their own copy without a message. */
+  showsOwnCopies = false
   private seen: MessageView | undefined
   private result: Asked | Answered | undefined
 
@@ -138,6 +140,7 @@ class Requests {
   private leaves({ from, to, kind, call, body }: StoreMessage): Answered | undefined {
     const message = body as Exclude<Body, true>
     if (kind === 'request') {
+      this.showsOwnCopies ||= from === to
       const request = message as ReplicaRequest<LwwRegister>
       if (request.type === 'read' || request.type === 'write') this.calls.set(`${from} ${call}`, request)
       if (request.type === 'write') this.write(from, request.key, request.record)
@@ -194,11 +197,11 @@ class Requests {
 const requestsOf = ofRun((run) => new Requests(run))
 
 /** Returns how the server has deviated from the request; undefined if it has not. */
-function deviation({ asked }: Answered): string | undefined {
+function deviation({ asked }: Answered, ownCopies: number): string | undefined {
   const { command, time, arrivals, made, copies, confirmed } = asked
   const [needed, replicas, did] =
     command.f === 'get' ? [command.r, copies, 'answered'] : [command.w, confirmed, 'confirmed']
-  if (needed !== undefined && replicas.size < needed)
+  if (needed !== undefined && replicas.size + ownCopies < needed)
     return `${replicas.size} of the ${needed} replicas that the request waits for had ${did}`
   const early = made.find(({ record }) => record.time < time)
   if (early !== undefined)
@@ -216,14 +219,14 @@ function deviation({ asked }: Answered): string | undefined {
  */
 export const quorumRequestsAsAsked: Check = {
   name: 'requests-as-asked',
-  kind: 'conformance',
+  kind: 'guarantee',
   monitor(run) {
     const requests = requestsOf(run)
     return {
       received: (message: StoreMessage) => void requests.received(message),
       sent(message: StoreMessage) {
         const answer = requests.sent(message)
-        const wrong = answer && deviation(answer)
+        const wrong = answer && deviation(answer, requests.showsOwnCopies ? 0 : 1)
         if (!wrong) return undefined
         const { server, client, command } = answer.asked
         return `${server} answered the ${command.f} of ${client} for ${command.key}: ${wrong}`

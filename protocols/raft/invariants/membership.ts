@@ -116,7 +116,7 @@ interface Transfer {
 export function handsOver({ within, settled }: HandsOverOptions): Check {
   return {
     name: 'hands-over',
-    kind: 'conformance',
+    kind: 'guarantee',
     monitor: (run: RunView) => {
       const elections: { readonly leader: string; readonly at: number }[] = []
       const disturbances = serversOf(run).map(({ id }) => ({ id, at: 0, up: true }))

@@ -168,7 +168,9 @@ export const raftHandovers = ownScenario({
     duration: seconds(length),
     checks: [
       ...raftInvariants,
-      handsOver({ within: 400, settled: 250 }),
+      ...byOptionsOfServers({ electionTimeout: [150, 300] }, ({ electionTimeout: [, longest] }) => [
+        handsOver({ within: Math.max(400, longest + 100), settled: Math.max(250, longest - 50) }),
+      ]),
       ofClients(linearizable(kvModel())),
       recovers({ within: seconds(10) }),
     ],

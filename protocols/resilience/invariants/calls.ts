@@ -42,6 +42,7 @@ type Rule<Memory> = (
 const GUARANTEES: ReadonlySet<string> = new Set([
   'calls-within-bulkhead',
   'calls-within-rate',
+  'failing-backend-is-spared',
   'requests-end-in-time',
   'answers-are-the-backends',
 ])

@@ -113,6 +113,7 @@ export {
 
 /** The limits of the policies of `Gateway`. */
 const usual = {
+  timeout: CALL_TIMEOUT,
   breaker: breakerOptions,
   retry: retryLimits,
   rate: rateLimits,
@@ -127,12 +128,14 @@ type ShownPolicies = Readonly<Record<'breaker' | 'rateLimiter' | 'hedging', { op
 }
 
 /** Returns the limits with which a gateway has created its policies. A gateway without a retry budget must keep the usual one. */
-function limitsOf({ ownPolicies }: { ownPolicies?: ShownPolicies }): object | undefined {
+function limitsOf(gateway: { ownPolicies?: ShownPolicies; callTimeout(): number }): object | undefined {
+  const { ownPolicies } = gateway
   if (ownPolicies === undefined) return undefined
   const { retry, breaker, rateLimiter, bulkhead, hedging } = ownPolicies
   const { ratio = usual.retry.ratio, reserve = usual.retry.reserve } = retry.options?.budget ?? {}
   const { concurrency = Infinity, queue = Infinity } = bulkhead.limit?.limits ?? usual.bulkhead
   return {
+    timeout: gateway.callTimeout(),
     breaker: breaker.options,
     retry: { ...usual.retry, ratio, reserve },
     rate: rateLimiter.options,
@@ -141,7 +144,7 @@ function limitsOf({ ownPolicies }: { ownPolicies?: ShownPolicies }): object | un
   }
 }
 
-const checksOf = ({ breaker, retry, rate, bulkhead, hedging }: typeof usual): readonly Check[] => [
+const checksOf = ({ timeout, breaker, retry, rate, bulkhead, hedging }: typeof usual): readonly Check[] => [
   boundedProbes(breaker),
   openRejects(breaker),
   lateAnswersChangeNothing,
@@ -152,7 +155,7 @@ const checksOf = ({ breaker, retry, rate, bulkhead, hedging }: typeof usual): re
   boundedAttempts(retry),
   onlyTransientRetried,
   noAttemptAfterDeadline,
-  timesOutWhenDue({ timeout: CALL_TIMEOUT }),
+  timesOutWhenDue({ timeout }),
   boundedConcurrency(bulkhead),
   bulkheadRejectsWhenFull(bulkhead),
   boundedRate(rate),
@@ -162,9 +165,10 @@ const checksOf = ({ breaker, retry, rate, bulkhead, hedging }: typeof usual): re
   failuresWaitForCopies,
   onlyCallersCancel,
   ...callsKeepLimits({
-    timeout: CALL_TIMEOUT,
+    timeout,
     retry,
-    breaker: { ...breaker, size: 10 },
+    // No number of failures in a row must open a breaker whose window is a time.
+    breaker: { ...breaker, size: breaker.window.kind === 'count' ? breaker.window.size : Infinity },
     rate,
     bulkhead,
     hedging,
