@@ -1,9 +1,10 @@
 import { lwwRegister, type LwwRegister } from 'seedbed/protocols/gossip'
-import type { Check, CheckResult, MessageView, NodeId, RunView } from 'seedbed'
+import type { Check, CheckResult, MessageView, NodeId, NodeView, RunView } from 'seedbed'
 import { ofRun } from 'seedbed/check'
 import type { ClientAnswer, ClientReply, ClientRequest } from 'seedbed/protocols/replicated-log'
 import type { QuorumCommand } from '../last-write-wins.js'
 import type { ReplicaRequest } from '../messages.js'
+import type { QuorumReplica } from '../quorum-replica.js'
 
 /**
  * Returns whether a record is older than another. No record counts as old as a deletion, because a server that has purged a
@@ -307,6 +308,10 @@ interface Written {
   readonly record: LwwRegister
 }
 
+/** Returns the records of a server that keeps them in other files. `confirmed-writes-are-kept` shows whether they survive a restart. */
+const recordsInMemory = ({ process }: NodeView<Partial<QuorumReplica<LwwRegister>>>): Written[] =>
+  (process?.records?.all ?? []).map(([key, record]) => ({ key, record }))
+
 /**
  * Checks that each acknowledged write is on some disk at the end of the run, at a replica or as a hint, unless a newer write has
  * replaced it.
@@ -331,8 +336,9 @@ export const quorumWritesSurvive: Check = {
         )
       },
       end(): CheckResult {
+        const hasOwnFiles = run.nodes.every((node) => node.readDisk('records').length === 0)
         const written = run.nodes.flatMap((node) => [
-          ...node.readDisk<Written>('records'),
+          ...(hasOwnFiles ? recordsInMemory(node) : node.readDisk<Written>('records')),
           ...node.readDisk<Written>('hints'),
         ])
         for (const key of newest.keys) {
