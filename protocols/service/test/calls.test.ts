@@ -274,7 +274,7 @@ describe('a service that awaits a promise from outside of its run', () => {
       () => new Promise((resolve) => setTimeout(resolve, 1)),
       /called setTimeout\(\).*: use env\.setTimer/,
     ],
-    ['a real file', () => readFile('package.json'), /work on real files: use env\.disk/],
+    ['a real file', () => readFile('package.json'), /work on real files with readFile\(\).*: use env\.disk/],
     ['a socket', () => fetch(`http://${server.address}`), /called fetch\(\).*: use env\.send or env\.call/],
   ])('fails its run, which names %s', async (_what, outside, sentence) => {
     const { servers } = sagaOrders.options(sagaOrders.parameters)
