@@ -1,6 +1,7 @@
 import {
   at,
   callers,
+  constant,
   scenario,
   seconds,
   type Check,
@@ -10,23 +11,30 @@ import {
   type Scenario,
 } from 'seedbed'
 import type { FaultSource } from 'seedbed/faults'
-import { conversation, lab, type Property } from 'seedbed/lab'
-import { allComeBack, atTheEnd, Neighbour } from '../common/clients'
+import { conversation, lab, type Part, type Property } from 'seedbed/lab'
+import { atTheEnd, Neighbour } from '../common/clients'
+import { allComeBack, storm } from '../common/faults'
+import { ever, PROMPT } from '../common/talk'
 
 type Request = (n: number, client: string, random: RandomStream) => object
 
-/** Five servers and as many clients, each of which asks one server. */
+const five = (process: ProcessFactory) => ({ count: 5, process, quorum: 5 })
+
+/** Five clients, each of which asks one server. */
+const neighbours = (request: Request, requests = 6) =>
+  callers(Neighbour as never, {
+    count: 5,
+    requests,
+    request: ({ client, n, random }) => request(n, client, random),
+  })
+
 const cluster =
   (name: string, request: Request, check: Check, faults: readonly FaultSource[] = []) =>
   (server: ProcessFactory): Scenario =>
     scenario({
       name,
-      servers: { count: 5, process: server, quorum: 5 },
-      clients: callers(Neighbour as never, {
-        count: 5,
-        requests: 6,
-        request: ({ client, n, random }) => request(n, client, random),
-      }),
+      servers: five(server),
+      clients: neighbours(request),
       faults,
       faultModel: allComeBack,
       duration: seconds(3),
@@ -35,6 +43,47 @@ const cluster =
       checks: [answered(faults === restarts ? 10 : 0), check],
       defaultChecks: false,
     })
+
+const storms = (request: Request, check: Check): Part => ({
+  seeds: 15,
+  publicSeeds: true,
+  test: (server) =>
+    storm({ servers: five(server), clients: neighbours(request), duration: seconds(2), checks: [check] }),
+})
+
+/**
+ * Crashes a server after each of its first effects from a request to n1 on. Then n1 gets another request, before any server can tell it what it
+ * has sent.
+ */
+const crashesAfterARequest = (request: Request, check: Check): Part[] =>
+  ['n1', 'n2'].flatMap((node) =>
+    [1, 2, 3, 4, 5, 6, 7].map((afterEffects) => ({
+      seeds: 1,
+      publicSeeds: true,
+      test: (server: ProcessFactory) =>
+        scenario({
+          name: 'crash',
+          servers: five(server),
+          clients: {
+            count: 1,
+            process: Neighbour,
+            workload: {
+              draw: ({ random }) =>
+                [10, 610, 1210].map((time, n) => ({ at: time, input: request(n, 'c1', random) })),
+              probe: () => ({ f: 'read' }),
+            },
+          },
+          network: { latency: constant(1) },
+          faults: [
+            at(610).fault('crash', { node, afterEffects, restartAfter: 0 }).until(1200),
+            at(node === 'n1' ? 610 : 1250).fault('loss', { rate: 1, from: ['server'], to: ['n1'] }),
+          ],
+          duration: 1300,
+          checks: [check],
+          defaultChecks: false,
+        }),
+    })),
+  )
 
 const uniqueIds = atTheEnd('unique-ids', (history) => {
   const known = new Map<string, Operation>()
@@ -81,11 +130,9 @@ function knownEverywhere<K>(
         // A few seconds without a change are enough.
         waits: () => new Set(states()).size > 1 || run.now() < seconds(5),
         end({ history }) {
-          // The check `answers` reports this, and the search for a sum would take too long.
-          if (history.filter(({ outcome }) => outcome !== 'ok').length > 15)
-            return { verdict: 'fail', message: 'most requests get no answer' }
+          const changes = history.filter(({ input }) => of(input) !== undefined)
           const asked = (wanted: boolean) =>
-            history.filter(({ outcome }) => (outcome === 'ok') === wanted).map(({ input }) => of(input))
+            changes.filter(({ outcome }) => (outcome === 'ok') === wanted).map(({ input }) => of(input))
           const wrong = servers.find(
             ({ process }) => process === null || !isRight(known(process), asked(true), asked(false)),
           )
@@ -112,9 +159,11 @@ const allValues = knownEverywhere<number[]>(
 )
 
 /** Returns whether some of the numbers have this sum. */
-const isSumOfSome = (sum: number, [first, ...others]: readonly number[]): boolean =>
-  sum === 0 ||
-  (sum > 0 && first !== undefined && (isSumOfSome(sum - first, others) || isSumOfSome(sum, others)))
+function isSumOfSome(sum: number, numbers: readonly number[]): boolean {
+  const sums = new Set([0])
+  for (const one of numbers) for (const known of [...sums]) if (known + one <= sum) sums.add(known + one)
+  return sums.has(sum)
+}
 
 const wholeSum = knownEverywhere<number>(
   'whole-sum',
@@ -141,23 +190,54 @@ const unreliable = [
 ]
 const restarts = [1, 2, 3, 4, 5].map((n) => at(400 * n).crash(`n${n}`, { restartAfter: 50 }))
 
-/** Tests that a server that gets no answers still has a number after a restart. */
+/** Tests that a server that hears no other one keeps the numbers that it has confirmed, and has none twice. */
 const keeps = (f: string, field: string, known: string) =>
   conversation(
-    async ({ ask, random, restarted, broken }) => {
-      const request = { f, [field]: random.int(1, 1e4) }
-      if ((await ask(request, 40)) === undefined)
-        broken(`n1 does not answer ${JSON.stringify(request)}`, 'serve')
-      await restarted()
-      const has = String((await ask({ f: 'read' }, 40))?.[known])
-      if (has !== String(request[field]))
-        broken(
-          `n1 answers ${JSON.stringify(request)}, restarts, and reads ${known}: ${has || 'none'}`,
+    async (talk) => {
+      const numbers = [talk.random.int(1, 99), talk.random.int(1, 99) * 100]
+      await talk.crashDuring(async () => {
+        for (const request of numbers.map((one) => ({ f, [field]: one })))
+          if ((await talk.ask(request, PROMPT)) === undefined)
+            talk.broken(`n1 does not answer ${JSON.stringify(request)}`, 'serve')
+      })
+      const confirmed = numbers.slice(0, ever(talk).all({ to: 'c1' }).length)
+      const has = (await talk.ask({ f: 'read' }, PROMPT))?.[known]
+      const sum = (some: readonly number[]) => some.reduce((total, one) => total + one, 0)
+      // A request without an answer may have been carried out.
+      if (![confirmed, numbers.slice(0, confirmed.length + 1)].map(sum).includes(sum([has].flat())))
+        talk.broken(
+          `n1 confirms ${confirmed.join(' and ') || 'nothing'}, restarts, and reads ${known}: ${JSON.stringify(has)}`,
           'serve',
         )
     },
-    { servers: 5, crash: 50 },
+    { servers: 5 },
   )
+
+/** Asks n1 for ids before and after a crash, two at a time. There are more than a block has that a server may reserve. */
+const newIds = (before: number) =>
+  conversation(
+    async (talk) => {
+      const askTwice = () => Promise.all([1, 2].map(() => talk.ask({ f: 'id' }, PROMPT)))
+      for (let n = 0; n < before; n += 2) await askTwice()
+      await talk.crashDuring(askTwice)
+      for (let n = 0; n < before + 4; n += 2) await askTwice()
+      const given = talk.said().flatMap(({ to, body }) => (to === 'c1' ? [JSON.stringify(body)] : []))
+      const twice = given.find((id, i) => given.indexOf(id) < i)
+      if (twice !== undefined) talk.broken(`n1 returns the id ${twice} twice`, 'serve')
+    },
+    { servers: 5, longest: seconds(30) },
+  )
+
+const stoppedClocks = (server: ProcessFactory): Scenario =>
+  scenario({
+    name: 'stopped-clocks',
+    servers: five(server),
+    clients: neighbours(ids),
+    faults: [at(0).fault('clock-freeze', { node: 'server' }), ...restarts],
+    duration: seconds(3),
+    checks: [uniqueIds],
+    defaultChecks: false,
+  })
 
 const property = (
   name: string,
@@ -192,12 +272,18 @@ export default lab({
           'A server that is cut off still answers: its ids contain something that no other server has.',
           cluster('ids-alone', ids, uniqueIds, cutOff),
         ),
-        property(
-          'ids after a restart',
-          10,
-          'A restarted server does not begin again with its first id.',
-          cluster('ids-restarted', ids, uniqueIds, restarts),
-        ),
+        property('ids after a restart', 10, 'A restarted server does not begin again with its first id.', [
+          { test: newIds(0) },
+          { test: newIds(130), seeds: 1 },
+          { test: cluster('ids-restarted', ids, uniqueIds, restarts) },
+          storms(ids, uniqueIds),
+          {
+            rule: 'The clock of env.now() may stand still or go back, so it cannot make ids different.',
+            seeds: 2,
+            publicSeeds: true,
+            test: stoppedClocks,
+          },
+        ]),
       ],
     },
     {
@@ -220,10 +306,12 @@ export default lab({
         property(
           'values after a restart',
           15,
-          'A value is on the disk before the client gets an answer.',
+          'A value is on the disk before a client or another server hears of it. A restarted server goes on sending it.',
           [
             { test: keeps('broadcast', 'value', 'values') },
             { test: cluster('values-restarted', values, allValues, restarts) },
+            ...crashesAfterARequest(values, allValues),
+            storms(values, allValues),
           ],
           showsValues,
         ),
@@ -249,10 +337,12 @@ export default lab({
         property(
           'the sum after a restart',
           15,
-          'An amount is on the disk before the client gets an answer.',
+          'An amount is on the disk before a client or another server hears of it. A restarted server goes on sending it.',
           [
             { test: keeps('add', 'amount', 'total') },
             { test: cluster('sums-restarted', amounts, wholeSum, restarts) },
+            ...crashesAfterARequest(amounts, wholeSum),
+            storms(amounts, wholeSum),
           ],
           showsTotal,
         ),

@@ -1,7 +1,18 @@
-import { at, nemesis, scenario, seconds, type Env, type MessageView, type ProcessFactory } from 'seedbed'
+import {
+  at,
+  nemesis,
+  scenario,
+  seconds,
+  type Check,
+  type Env,
+  type MessageView,
+  type ProcessFactory,
+  type Sometimes,
+} from 'seedbed'
 import { createProcess } from 'seedbed/kernel'
 import { lab, type Part, type Property } from 'seedbed/lab'
 import { storeClients } from '../common/clients'
+import { storm } from '../common/faults'
 import { innocent, suspects } from './staff/suspects'
 
 /** Returns a function that shows the messages between servers to a new check of the student. */
@@ -18,46 +29,65 @@ const blackouts = [1000, 2000].flatMap((time) =>
   [1, 2, 3, 4, 5].map((n) => at(time).crash(`n${n}`, { restartAfter: 50 })),
 )
 
+type Watching = { readonly checks: readonly Check[]; readonly sometimes?: readonly Sometimes[] }
+
 const cluster = (process: ProcessFactory) => ({
-  name: 'hunt',
   servers: { count: 5, process },
   clients: storeClients(),
-  faults: [nemesis({ only: ['crash', 'partition', 'loss', 'duplicate'] }), ...blackouts],
   duration: seconds(3),
-  defaultChecks: false,
 })
 
-const acquits: Part = {
-  rule: 'A check that reports a correct system is useless. This run has the correct Raft.',
-  seeds: 8,
-  test: (check) =>
-    scenario({
-      ...cluster(innocent),
-      checks: [{ name: 'your-check', monitor: () => ({ sent: watcher(check) }) }],
-    }),
-}
+const withBlackouts = (process: ProcessFactory, watching: Watching) =>
+  scenario({
+    name: 'hunt',
+    ...cluster(process),
+    faults: [nemesis({ only: ['crash', 'partition', 'loss', 'duplicate'] }), ...blackouts],
+    defaultChecks: false,
+    ...watching,
+  })
+
+const inAStorm = (process: ProcessFactory, watching: Watching) => storm({ ...cluster(process), ...watching })
+
+const accusing = (check: ProcessFactory): Watching => ({
+  checks: [{ name: 'your-check', monitor: () => ({ sent: watcher(check) }) }],
+})
+
+const rule = 'A check that reports a correct system is useless. This run has the correct Raft.'
+
+/** The runs with public seeds find false alarms. The few others only keep a check from knowing all runs. */
+const acquits: Part[] = [
+  { rule, seeds: 30, publicSeeds: true, test: (check) => inAStorm(innocent, accusing(check)) },
+  { rule, seeds: 6, publicSeeds: true, test: (check) => withBlackouts(innocent, accusing(check)) },
+  { rule, seeds: 2, test: (check) => withBlackouts(innocent, accusing(check)) },
+]
 
 function convicts([name, suspect]: [string, ProcessFactory]): Property {
   const reaches = `a message of suspect ${name} that your check reports`
-  const test: Part['test'] = (check) =>
-    scenario({
-      ...cluster(suspect),
-      checks: [],
-      sometimes: [
-        {
-          name: reaches,
-          monitor() {
-            const watch = watcher(check)
-            return { sent: (message) => watch(message) !== undefined }
-          },
+  const reporting = (check: ProcessFactory): Watching => ({
+    checks: [],
+    sometimes: [
+      {
+        name: reaches,
+        monitor() {
+          const watch = watcher(check)
+          return { sent: (message) => watch(message) !== undefined }
         },
-      ],
-    })
+      },
+    ],
+  })
   return {
     name: `convicts suspect ${name}`,
     points: 20,
     rule: 'Each suspect breaks one rule of Figure 2, in a way that its messages show.',
-    test: [acquits, { test, seeks: reaches, seeds: 60 }],
+    test: [
+      ...acquits,
+      {
+        test: (check) => withBlackouts(suspect, reporting(check)),
+        seeks: reaches,
+        seeds: 200,
+        publicSeeds: true,
+      },
+    ],
   }
 }
 

@@ -1,5 +1,4 @@
 import {
-  everyFaultBut,
   kvWorkload,
   linearizable,
   nemesis,
@@ -13,7 +12,9 @@ import {
   type Sometimes,
 } from 'seedbed'
 import { kv } from 'seedbed/check'
-import type { Property } from 'seedbed/lab'
+import type { Part, Property } from 'seedbed/lab'
+import { mostComeBack, storm } from './faults'
+import { electionRules, logRules } from './raft-rules'
 
 /** How the clients of a store talk to the servers of a lab. */
 interface Dialect {
@@ -55,9 +56,9 @@ class Client {
 }
 
 /** Three clients of a key-value store with the keys k0 and k1. */
-export function storeClients(dialect: Dialect = {}): Clients {
+export function storeClients(dialect: Dialect = {}, operations = 15): Clients {
   const mix = dialect.onlyAppends ? { get: 1, append: 1, put: 0, cas: 0, delete: 0 } : { append: 3 }
-  const workload = kvWorkload({ keys: 2, operations: 15, mix })
+  const workload = kvWorkload({ keys: 2, operations, mix })
   return {
     count: 3,
     process: (env: ClientEnv) => new Client(env, dialect),
@@ -93,24 +94,49 @@ export const atTheEnd = (
   }),
 })
 
-/** The faults of labs in which each server is needed, and must come back with its disk. */
-export const allComeBack = everyFaultBut('byzantine', 'kill', 'lying-flush', 'lost-record', 'corrupt-record')
+/** Storms on three, four and five servers of Raft, in which each message must keep the rules. */
+export const raftStorms = (rule: string, checks: readonly Check[] = []): Part[] =>
+  [
+    { count: 3, seeds: 30 },
+    { count: 4, seeds: 5 },
+    { count: 5, seeds: 10 },
+  ].map(({ count, seeds }) => ({
+    rule,
+    seeds,
+    publicSeeds: true,
+    test: (process) =>
+      storm({
+        servers: { count, process },
+        clients: storeClients({}, 30),
+        duration: seconds(4),
+        checks: [electionRules, logRules, ...checks],
+      }),
+  }))
+
+const LINEARIZABLE =
+  'Linearizability: each command takes effect once, between its request and its answer (§8).'
 
 /** The last property of the labs with a store. */
 export const oneStore = (reaches?: Sometimes): Property => ({
   name: 'clients see one store',
   points: 20,
-  seeds: 25,
-  rule: 'Linearizability: each command takes effect once, between its request and its answer (§8).',
-  reaches: reaches?.name ?? 'a client that was answered',
-  test: (server) =>
-    scenario({
-      name: 'store',
-      servers: { count: 5, process: server },
-      clients: storeClients(),
-      faults: nemesis(),
-      duration: seconds(4),
-      sometimes: reaches === undefined ? [] : [reaches],
-      checks: [linearizable(kv()), recovers({ within: seconds(5) })],
-    }),
+  rule: LINEARIZABLE,
+  test: [
+    ...raftStorms(`${LINEARIZABLE} Each message keeps the rules of Figure 2.`, [linearizable(kv())]),
+    {
+      seeds: 25,
+      reaches: reaches?.name ?? 'a client that was answered',
+      test: (server) =>
+        scenario({
+          name: 'store',
+          servers: { count: 5, process: server },
+          clients: storeClients(),
+          faults: nemesis(),
+          faultModel: mostComeBack,
+          duration: seconds(4),
+          sometimes: reaches === undefined ? [] : [reaches],
+          checks: [linearizable(kv()), recovers({ within: seconds(5) })],
+        }),
+    },
+  ],
 })

@@ -1,4 +1,9 @@
 import type { Lab, Part, Said, Talk } from 'seedbed/lab'
+import { asking, ever, fromNow, reaction, type Asked, type Listener, type Sent } from './talk'
+
+/** The longest time until an election, and between two heartbeats, ms. The tasks allow 1000 and 200. */
+export const ELECTION = 1200
+export const BEAT = 250
 
 /** Returns the conversations of an earlier lab, which a later solution must still pass. */
 export const rulesOf = ({ stages }: Lab): Part[] =>
@@ -26,29 +31,45 @@ export const laterTerm = ({ random }: Talk): number => random.int(20, 90)
 
 /** Asks n1 for a vote and returns its answer. */
 export async function askForVote(talk: Talk, from: string, request: object): Promise<Said> {
-  await talk.send(from, request)
-  const answer = await talk.next(from, 'vote', 50)
+  const answer = await reaction(talk, from, request, { type: 'vote', to: from })
   return answer ?? talk.broken('n1 does not answer a request for a vote', 'requestVote')
 }
 
-/** Waits until n1 asks for votes. */
-export async function candidacy({ next, others, broken }: Talk): Promise<Said> {
-  return (
-    (await next(others[0], 'requestVote')) ??
-    broken('n1 hears no leader for 1 s and sends no requestVote', 'election')
+/** Accepts the requests for votes of a new election. A candidate may repeat those of an earlier one. */
+function newElection(talk: Talk): (sent: Sent) => boolean {
+  const earlier = new Set(
+    ever(talk)
+      .all({ type: 'requestVote' })
+      .map(({ term }) => term),
   )
+  return ({ type, term }) => type === 'requestVote' && !earlier.has(term)
+}
+
+/** Waits until n1 starts a new election. */
+export async function candidacy(talk: Talk): Promise<Sent> {
+  const listener = fromNow(talk)
+  const request = await listener.first(newElection(talk), ELECTION)
+  const what = listener.has({ type: 'requestVote' })
+    ? 'asks for votes in no new term'
+    : 'sends no requestVote'
+  return request ?? talk.broken(`n1 hears no leader for more than 1 s and ${what}`, 'election')
 }
 
 /** Lets n1 win an election. Returns its term. */
 export async function election(talk: Talk): Promise<number> {
-  const { others, send, next, broken } = talk
-  await talk.forget()
+  const { others, send, broken } = talk
   const { term } = await candidacy(talk)
+  await talk.forget()
+  const listener = fromNow(talk)
   for (const voter of others.slice(0, Math.ceil(others.length / 2))) await send(voter, vote(term))
-  if ((await next(others[0], 'appendEntries', 100)) === undefined)
+  if ((await listener.first({ type: 'appendEntries' }, BEAT)) === undefined)
     broken(`n1 has the votes of a majority in term ${term}, and sends no heartbeat`, 'vote')
   return term
 }
+
+/** Returns whether n1 sends a heartbeat, of those that the listener hears. */
+export const leads = async (listener: Listener, within = 60): Promise<boolean> =>
+  (await listener.first({ type: 'appendEntries' }, within)) !== undefined
 
 /** The term and command of an entry that another leader has created. */
 export interface Entry {
@@ -85,11 +106,8 @@ export const appended = (term: number, matchIndex: number, success = true) => ({
 
 /** Sends a leader's message to n1 and returns the answer. */
 export async function follow(talk: Talk, from: string, message: object): Promise<Said> {
-  await talk.send(from, message)
-  return (
-    (await talk.next(from, 'appended', 50)) ??
-    talk.broken('n1 does not answer appendEntries', 'appendEntries')
-  )
+  const answer = await reaction(talk, from, message, { type: 'appended', to: from })
+  return answer ?? talk.broken('n1 does not answer appendEntries', 'appendEntries')
 }
 
 /** Returns whether the log of n1 has this entry: a heartbeat that follows the entry succeeds. */
@@ -98,16 +116,17 @@ export async function has(talk: Talk, term: number, log: readonly Entry[], index
   return answer.success === true
 }
 
-/** Sends a message every 50 ms, for a second. Returns whether n1 starts an election meanwhile. */
+/** Sends a message every 50 ms, for longer than any election timeout. Returns whether n1 starts an election meanwhile. */
 export async function standsDuring(
   talk: Talk,
   from: string,
   message: (time: number) => object,
 ): Promise<boolean> {
-  await talk.forget()
-  for (let time = 0; time < 20; time++) {
+  const [listener, isNew] = [fromNow(talk), newElection(talk)]
+  for (let time = 0; time < ELECTION / 50; time++) {
     await talk.send(from, message(time))
-    if ((await talk.next('n3', 'requestVote', 45)) !== undefined) return true
+    await talk.sleep(46)
+    if (listener.has(isNew)) return true
   }
   return false
 }
@@ -115,33 +134,41 @@ export async function standsDuring(
 /** Returns the index of the last entry in a leader's message. */
 export const lastOf = ({ prevLogIndex, entries }: Said): number => prevLogIndex + entries.length
 
+const OWN_FIELDS = ['prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit', 'snapshot', 'to', 'at']
+
+/** Returns the confirmation of a leader's message. It repeats the fields that the solution has added, such as the number of a round. */
+export function confirmationOf(message: Said): Said {
+  const added = Object.entries(message).filter(([field]) => !OWN_FIELDS.includes(field))
+  const index = message.snapshot?.lastIncludedIndex ?? lastOf(message)
+  return { ...Object.fromEntries(added), ...appended(message.term, index) }
+}
+
 /** A command that the leader n1 has sent to n2. */
-export interface Proposed {
+export interface Proposed extends Asked {
   readonly index: number
-  /** The answer to the client, which arrives later. */
-  answer?: any
 }
 
 /** Sends a command to the leader n1, and waits until n1 sends it to n2. */
 export async function propose(talk: Talk, request: { id: string } = command(talk)): Promise<Proposed> {
-  const proposed: { index: number; answer?: any } = { index: 0 }
-  void talk.ask(request, 2000).then((answer) => (proposed.answer = answer))
-  for (const end = talk.now() + 300; talk.now() < end;) {
-    const { prevLogIndex, entries } = (await talk.next('n2', 'appendEntries', 150)) ?? {}
-    const position = entries?.findIndex((entry: any) => entry?.command?.id === request.id) ?? -1
-    if (position >= 0) return Object.assign(proposed, { index: prevLogIndex + position + 1 })
-  }
-  return talk.broken('n1 leads, gets a command, and does not send it to n2', 'serve')
+  const listener = fromNow(talk)
+  const asked = asking(talk, request)
+  const position = ({ entries }: Said): number =>
+    entries?.findIndex((entry: any) => entry?.command?.id === request.id) ?? -1
+  const sent = await listener.first((one) => one.to === 'n2' && position(one) >= 0, 2 * BEAT)
+  if (sent !== undefined) return Object.assign(asked, { index: sent.prevLogIndex + position(sent) + 1 })
+  return talk.broken(
+    'n1 leads, gets a command, and does not send it to n2. A leader sends all entries from nextIndex on, without waiting for confirmations',
+    'serve',
+  )
 }
 
 /** Sends a command to the leader n1, and lets n2 confirm all entries until n1 answers. Returns the result. */
-export async function carryOut(talk: Talk, term: number, request: object): Promise<unknown> {
+export async function carryOut(talk: Talk, request: object): Promise<unknown> {
   let answer: any
-  void talk.ask(request, 400).then((given) => (answer = given ?? null))
+  void talk.ask(request, 1000).then((given) => (answer = given ?? null))
   while (answer === undefined) {
     const message = await talk.next('n2', ['appendEntries', 'installSnapshot'], 10)
-    if (message !== undefined)
-      await talk.send('n2', appended(term, message.snapshot?.lastIncludedIndex ?? lastOf(message)))
+    if (message !== undefined) await talk.send('n2', confirmationOf(message))
   }
   if (answer?.result === undefined)
     talk.broken(
@@ -151,8 +178,14 @@ export async function carryOut(talk: Talk, term: number, request: object): Promi
   return answer.result
 }
 
-/** Lets the leader n1 read the key `k`. */
-export const read = (talk: Talk, term: number): Promise<unknown> => {
-  const { value: _, ...get } = command(talk, 'get')
-  return carryOut(talk, term, get)
+/** Creates a read of the key `k`. */
+export function get(talk: Talk) {
+  const { value: _, ...request } = command(talk, 'get')
+  return request
+}
+
+/** Lets n1 win an election and read the key `k`. */
+export async function readAsLeader(talk: Talk): Promise<unknown> {
+  await election(talk)
+  return carryOut(talk, get(talk))
 }

@@ -1,6 +1,15 @@
-import { callers, nemesis, recovers, scenario, seconds, type Check } from 'seedbed'
-import { conversation, lab, type Property, type Said, type Talk } from 'seedbed/lab'
-import { allComeBack } from '../common/clients'
+import { callers, recovers, scenario, seconds, type Check, type ProcessFactory } from 'seedbed'
+import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
+import { Neighbour } from '../common/clients'
+import { allComeBack, betweenServers, storm } from '../common/faults'
+import { answerTo, asking, ever, fromNow, PROMPT, reaction, SETTLED, type Sent } from '../common/talk'
+
+/** The longest time until a text is sent for the first time, and until it is sent again, ms. A sender may wait for its next timer. */
+const FIRST = 1000
+const RETRY = 5000
+
+/** More texts than a short list of recent ids has. */
+const MANY = 300
 
 const syllable = ({ random }: Talk) => random.pick([...'bdklmnprst']) + random.pick([...'aeiou'])
 const anyText = (talk: Talk) => syllable(talk) + syllable(talk) + syllable(talk)
@@ -8,13 +17,12 @@ const anyId = ({ random }: Talk) => `n2-${random.int(10, 99)}`
 
 /** Delivers a text to n1, and expects a confirmation. */
 async function deliver(talk: Talk, id: string, text: string, when = ''): Promise<void> {
-  await talk.send('n2', { type: 'deliver', id, text })
-  if ((await talk.next('n2', 'delivered', 20))?.id !== id)
+  if (!(await reaction(talk, 'n2', { type: 'deliver', id, text }, { type: 'delivered', to: 'n2', id })))
     talk.broken(`n1 does not confirm a text${when}`, 'deliver')
 }
 
 async function inboxIs(talk: Talk, expected: readonly string[], when: string): Promise<void> {
-  const inbox = JSON.stringify(await talk.ask({ f: 'read' }, 20))
+  const inbox = JSON.stringify(await talk.ask({ f: 'read' }, PROMPT))
   if (inbox !== JSON.stringify(expected))
     talk.broken(`${when}, and the inbox of n1 is ${inbox} instead of ${JSON.stringify(expected)}`, 'deliver')
 }
@@ -27,7 +35,7 @@ const receivers: Property[] = [
     test: conversation(async (talk) => {
       const text = anyText(talk)
       await talk.send('n2', { type: 'ping', text })
-      if ((await talk.next('n2', 'pong', 20))?.text !== text)
+      if ((await talk.next('n2', 'pong', PROMPT))?.text !== text)
         talk.broken(`n1 does not answer { type: 'pong', text: '${text}' }`, 'ping')
     }),
   },
@@ -46,6 +54,14 @@ const receivers: Property[] = [
       await deliver(talk, id, text, ' that arrives again')
       await deliver(talk, 'n2-1', older)
       await inboxIs(talk, [text, other, older], 'messages have arrived late and twice')
+      for (let n = 0; n < MANY; n++)
+        await talk.send('n2', { type: 'deliver', id: `n2-${1000 + n}`, text: 'more' })
+      await deliver(talk, id, text, ' that arrives again')
+      if ((await talk.ask({ f: 'read' }, PROMPT))?.length !== MANY + 3)
+        talk.broken(
+          `a message arrives again after ${MANY} others, and n1 does not have each text once`,
+          'deliver',
+        )
     }),
   },
   {
@@ -64,30 +80,46 @@ const receivers: Property[] = [
     name: 'keeps confirmed texts',
     points: 15,
     rule: 'A text and its id are on the disk before they are confirmed. After a restart, the same message is still known.',
-    test: conversation(
-      async (talk) => {
+    test: [0, 1].map((before) => ({
+      test: conversation(async (talk) => {
         const [id, text] = [anyId(talk), anyText(talk)]
+        const earlier = [anyText(talk)].slice(0, before)
+        for (const one of earlier) await deliver(talk, 'n2-1', one)
+        await talk.crashDuring(async () => {
+          // A message that arrives twice must not be confirmed before it is on the disk either.
+          await talk.send('n2', { type: 'deliver', id, text })
+          await deliver(talk, id, text)
+          await talk.sleep(SETTLED)
+        })
+        if (ever(talk).has({ type: 'delivered', id }))
+          await inboxIs(talk, [...earlier, text], 'n1 has confirmed a text and has restarted')
         await deliver(talk, id, text)
-        await talk.restarted()
-        await inboxIs(talk, [text], 'n1 has confirmed a text and has restarted')
-        await deliver(talk, id, text)
-        await inboxIs(talk, [text], 'n1 has restarted, and the message arrives again')
-      },
-      { crash: 50 },
-    ),
+        for (const one of earlier) await deliver(talk, 'n2-1', one)
+        await inboxIs(talk, [...earlier, text], 'n1 has restarted, and the messages arrive again')
+      }),
+    })),
   },
 ]
 
-/** Asks n1 to send a text to n2, and returns its message. */
-async function sent(talk: Talk, text: string): Promise<Said> {
-  await talk.forget()
-  void talk.ask({ f: 'send', to: 'n2', text }, 3000)
-  // Earlier texts may be sent again meanwhile.
-  for (const end = talk.now() + 100; talk.now() < end;) {
-    const message = await talk.next('n2', 'deliver', 100)
-    if (message?.text === text) return message
+const sending = (talk: Talk, text: string) => asking(talk, { f: 'send', to: 'n2', text }, seconds(60))
+
+const confirm = (talk: Talk, id: string) => talk.send('n2', { type: 'delivered', id })
+
+/** Waits for the first message with this text. */
+async function sent(talk: Talk, text: string): Promise<Sent> {
+  const message = await ever(talk).first({ type: 'deliver', to: 'n2', text }, FIRST)
+  return message ?? talk.broken(`a client asks n1 to send "${text}" to n2, and n1 does not send it`, 'serve')
+}
+
+/** Asks n1 to send a text, and confirms all its messages until it answers. It may also send texts from before a restart. */
+async function sendAndConfirm(talk: Talk, text: string): Promise<void> {
+  const asked = sending(talk, text)
+  for (const end = talk.now() + 2 * FIRST; asked.answer === undefined && talk.now() < end;) {
+    const message = await talk.next('n2', 'deliver', 20)
+    if (message !== undefined) await confirm(talk, message.id)
   }
-  return talk.broken(`a client asks n1 to send "${text}" to n2, and n1 does not send it`, 'serve')
+  if (asked.answer === undefined)
+    talk.broken('n2 confirms each text, and n1 does not answer its client', 'serve')
 }
 
 const senders: Property[] = [
@@ -96,52 +128,84 @@ const senders: Property[] = [
     points: 10,
     rule: 'A text may be lost on its way. The client gets an answer when the receiver has confirmed it.',
     test: conversation(async (talk) => {
-      let answer: any
-      void talk.ask({ f: 'send', to: 'n2', text: anyText(talk) }, 3000).then((given) => (answer = given))
-      const message = await talk.next('n2', 'deliver', 100)
-      if (answer !== undefined) talk.broken('n2 has not confirmed a text, and n1 answers its client', 'serve')
-      await talk.send('n2', { type: 'delivered', id: 'n1-of-the-past' })
-      await talk.sleep(5)
-      if (answer !== undefined) talk.broken('n2 confirms another id, and n1 answers its client', 'delivered')
-      await talk.send('n2', { type: 'delivered', id: message?.id })
-      await talk.sleep(5)
-      if (answer?.delivered !== true)
+      const text = anyText(talk)
+      const asked = sending(talk, text)
+      const { id } = await sent(talk, text)
+      if (await answerTo(talk, asked, SETTLED))
+        talk.broken('n2 has not confirmed a text, and n1 answers its client', 'serve')
+      await confirm(talk, 'n1-of-the-past')
+      if (await answerTo(talk, asked, SETTLED))
+        talk.broken('n2 confirms another id, and n1 answers its client', 'delivered')
+      await confirm(talk, id)
+      if ((await answerTo(talk, asked))?.delivered !== true)
         talk.broken('n2 has confirmed a text, and n1 does not answer { delivered: true }', 'delivered')
+      const next = sending(talk, `${text}s`)
+      await sent(talk, `${text}s`)
+      await confirm(talk, id)
+      if (await answerTo(talk, next, SETTLED))
+        talk.broken('n2 confirms the first text again, and n1 answers the client of the second', 'delivered')
     }),
   },
   {
     name: 'tries again',
     points: 10,
     rule: 'A sender that gets no confirmation sends the same id again, until it gets one.',
-    test: conversation(async (talk) => {
-      const { id } = await sent(talk, anyText(talk))
-      for (let time = 2; time <= 4; time++) {
-        const again = await talk.next('n2', 'deliver', 2000)
-        if (again === undefined)
-          talk.broken('n2 confirms nothing for two seconds, and n1 does not send its text again', 'serve')
-        if (again?.id !== id)
-          talk.broken(`n1 sends its text again, with another id: ${again?.id} instead of ${id}`, 'serve')
-      }
-      await talk.send('n2', { type: 'delivered', id })
-      await talk.forget()
-      if ((await talk.next('n2', 'deliver', 1000)) !== undefined)
-        talk.broken('n2 has confirmed a text, and n1 sends it again', 'delivered')
-    }),
+    test: conversation(
+      async (talk) => {
+        const text = anyText(talk)
+        const asked = sending(talk, text)
+        const { id } = await sent(talk, text)
+        // A sender may double its pauses.
+        for (const [pause, within] of [
+          [0, RETRY],
+          [seconds(15), seconds(35)],
+        ]) {
+          await talk.sleep(pause)
+          if (
+            (await fromNow(talk).first({ type: 'deliver' }, within)) === undefined ||
+            asked.answer?.delivered === true
+          )
+            talk.broken(
+              `n2 confirms nothing for ${(pause + within) / 1000} s, and n1 gives up its text`,
+              'serve',
+            )
+          const [other] = ever(talk).all((one) => one.type === 'deliver' && one.id !== id)
+          if (other !== undefined)
+            talk.broken(`n1 sends its text again, with another id: ${other.id} instead of ${id}`, 'serve')
+        }
+        await confirm(talk, id)
+        await talk.sleep(SETTLED)
+        if (await fromNow(talk).first({ type: 'deliver' }, 1000))
+          talk.broken('n2 has confirmed a text, and n1 sends it again', 'delivered')
+      },
+      { longest: seconds(60) },
+    ),
   },
   {
     name: 'sends several texts at once',
     points: 5,
-    rule: 'A client may ask while an earlier text is not confirmed. Each text is sent again until its own id is confirmed.',
+    rule: 'A client may ask while an earlier text is not confirmed. Each text is sent, at once or in its turn, until its own id is confirmed.',
     test: conversation(async (talk) => {
-      const first = await sent(talk, anyText(talk))
-      const second = await sent(talk, anyText(talk))
-      await talk.send('n2', { type: 'delivered', id: second.id })
-      await talk.forget()
-      if ((await talk.next('n2', 'deliver', 2000))?.id !== first.id)
+      const texts = [anyText(talk), `${anyText(talk)}s`]
+      const asked = texts.map((text) => sending(talk, text))
+      const first = await sent(talk, texts[0])
+      const second = await ever(talk).first({ type: 'deliver', text: texts[1] }, FIRST)
+      if (second?.id === first.id) talk.broken(`n1 sends two texts with the id ${first.id}`, 'serve')
+      if (second !== undefined) await confirm(talk, second.id)
+      await talk.sleep(SETTLED)
+      if (
+        asked[0].answer !== undefined ||
+        !(await fromNow(talk).first({ type: 'deliver', id: first.id }, RETRY))
+      )
         talk.broken(
-          `n2 confirms only the second of two texts, and n1 does not send "${first.text}" again`,
+          `n2 has not confirmed the first of two texts, and n1 does not send "${texts[0]}" again`,
           'delivered',
         )
+      await confirm(talk, first.id)
+      if (second === undefined) await confirm(talk, (await sent(talk, texts[1])).id)
+      for (const one of asked)
+        if ((await answerTo(talk, one))?.delivered !== true)
+          talk.broken('n2 has confirmed two texts, and n1 does not answer both clients', 'delivered')
     }),
   },
   {
@@ -150,20 +214,23 @@ const senders: Property[] = [
     rule: 'Each text has an id of its own, also after a restart: write the counter to the disk before you send. Otherwise the receiver takes a new text for an old one.',
     test: conversation(
       async (talk) => {
-        const text = anyText(talk)
-        const ids: string[] = []
-        while (ids.length < 3) {
-          if (ids.length === 2) await talk.restarted()
-          ids.push((await sent(talk, text)).id)
-          await talk.send('n2', { type: 'delivered', id: ids.at(-1) })
-        }
-        if (new Set(ids).size < 3)
-          talk.broken(
-            `n1 sends three texts, the last one after a restart, with the ids ${ids.join(', ')}`,
-            'serve',
+        const [text, last] = [anyText(talk), `${anyText(talk)}s`]
+        const idsOf = (one: string) =>
+          new Set(
+            ever(talk)
+              .all({ type: 'deliver', text: one })
+              .map(({ id }) => id),
           )
+        await talk.crashDuring(async () => {
+          for (let times = 0; times < 2; times++) await sendAndConfirm(talk, text)
+          if (idsOf(text).size < 2) talk.broken('n1 sends two equal texts with the same id', 'serve')
+        })
+        for (let times = 0; times < 3; times++) await sendAndConfirm(talk, last)
+        const twice = [...idsOf(last)].find((id) => idsOf(text).has(id))
+        if (twice !== undefined)
+          talk.broken(`n1 sends a text with the id ${twice}, restarts, and uses it for another text`, 'serve')
       },
-      { crash: 60 },
+      { longest: seconds(20) },
     ),
   },
 ]
@@ -189,29 +256,40 @@ const deliveredOnce: Check = {
   }),
 }
 
+/** Each client asks the server beside it to send texts to the other one. */
+const greetings = callers(Neighbour as never, {
+  count: 2,
+  requests: 12,
+  request: ({ client, n }) => ({
+    f: 'send',
+    to: client === 'c1' ? 'n2' : 'n1',
+    text: `greeting ${n} of ${client}`,
+  }),
+})
+
+const both = (process: ProcessFactory) => ({
+  servers: { count: 2, process, quorum: 2 },
+  clients: greetings,
+  duration: seconds(3),
+  checks: [deliveredOnce, recovers({ within: seconds(20) })],
+})
+
 const together: Property[] = [
   {
     name: 'all texts arrive once',
     points: 15,
-    seeds: 30,
     rule: 'Each text arrives exactly once, while messages are lost and servers crash.',
-    reaches: 'a client that was answered',
     shows: ({ inbox }) => `an inbox of ${inbox.length} texts`,
-    test: (server) =>
-      scenario({
-        name: 'texts',
-        servers: { count: 2, process: server, quorum: 2 },
-        clients: callers('n1', {
-          count: 2,
-          requests: 8,
-          request: ({ client, n }) => ({ f: 'send', to: 'n2', text: `greeting ${n} of ${client}` }),
-        }),
-        // The request of a client arrives once at most: a request has no id.
-        faults: [nemesis({ nodes: ['n2'] }), nemesis({ only: ['crash'], nodes: ['n1'], most: 3 })],
-        faultModel: allComeBack,
-        duration: seconds(3),
-        checks: [deliveredOnce, recovers({ within: seconds(10) })],
-      }),
+    test: [
+      { seeds: 60, publicSeeds: true, test: (server) => storm(both(server)) },
+      {
+        seeds: 20,
+        reaches: 'a client that was answered',
+        // A request has no id, so it must not arrive twice.
+        test: (server) =>
+          scenario({ name: 'texts', ...both(server), faults: betweenServers, faultModel: allComeBack }),
+      },
+    ],
   },
 ]
 
@@ -220,6 +298,7 @@ export default lab({
   summary: 'each message arrives once, although the network loses and repeats them',
   file: 'deliver.ts',
   solution: 'Server',
+  messages: ['ping', 'pong', 'deliver', 'delivered'],
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'receivers', properties: receivers },

@@ -1,7 +1,12 @@
-import { callers, nemesis, recovers, scenario, seconds, type Check } from 'seedbed'
-import { conversation, lab, type Property, type Said, type Talk } from 'seedbed/lab'
-import { asPaxos, paxosInvariants } from 'seedbed/protocols/paxos'
-import { allComeBack, atTheEnd, Neighbour } from '../common/clients'
+import { callers, nemesis, recovers, scenario, seconds, type ProcessFactory, type Workload } from 'seedbed'
+import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
+import { atTheEnd, Neighbour } from '../common/clients'
+import { allComeBack, storm } from '../common/faults'
+import { asking, ever, fromNow, PROMPT, reaction, SETTLED, type Sent } from '../common/talk'
+import { paxosRules } from './staff/rules'
+
+/** The longest time until a proposer tries again, ms. */
+const RETRY = 2000
 
 const prepare = (ballot: number) => ({ type: 'prepare', ballot })
 const promise = (ballot: number, accepted: object | null = null) => ({ type: 'promise', ballot, accepted })
@@ -12,15 +17,12 @@ const anyBallot = ({ random }: Talk) => random.int(100, 900)
 const anyValue = ({ random }: Talk) => `v${random.int(1, 1e6)}`
 
 /** Asks n1 for a promise; undefined if it gives none. */
-async function promiseOf(
-  { send, next, forget }: Talk,
-  from: string,
-  ballot: number,
-): Promise<Said | undefined> {
-  await forget()
-  await send(from, prepare(ballot))
-  return next(from, 'promise', 20)
-}
+const promiseOf = (talk: Talk, to: string, ballot: number): Promise<Sent | undefined> =>
+  reaction(talk, to, prepare(ballot), { type: 'promise', to, ballot })
+
+/** Returns whether n1 accepts a proposal of n3. */
+const isAccepted = async (talk: Talk, ballot: number): Promise<boolean> =>
+  (await reaction(talk, 'n3', accept(ballot, anyValue(talk)), { type: 'accepted', ballot })) !== undefined
 
 /** Lets n1 promise a ballot. */
 async function promises(talk: Talk, ballot: number): Promise<void> {
@@ -30,9 +32,8 @@ async function promises(talk: Talk, ballot: number): Promise<void> {
 
 /** Lets n1 accept a proposal. */
 async function accepts(talk: Talk, ballot: number, value: string): Promise<void> {
-  await talk.send('n2', accept(ballot, value))
-  const told = await talk.next('n3', 'accepted', 20)
-  if (told?.ballot !== ballot || told.value !== value)
+  const told = await reaction(talk, 'n2', accept(ballot, value), { type: 'accepted', to: 'n3', ballot })
+  if (told?.value !== value)
     talk.broken(
       `n1 gets a proposal with ballot ${ballot}, has promised no higher one, and does not tell n3 that it accepts`,
       'accept',
@@ -63,8 +64,7 @@ const acceptors: Property[] = [
       await promises(talk, ballot)
       if ((await promiseOf(talk, 'n3', ballot - 1)) !== undefined)
         talk.broken(`n1 has promised ballot ${ballot}, and promises ballot ${ballot - 1}`, 'prepare')
-      await talk.send('n3', accept(ballot - 1, anyValue(talk)))
-      if ((await talk.next('n3', 'accepted', 20)) !== undefined)
+      if (await isAccepted(talk, ballot - 1))
         talk.broken(
           `n1 has promised ballot ${ballot}, and accepts a proposal with ballot ${ballot - 1}`,
           'accept',
@@ -108,89 +108,125 @@ const acceptors: Property[] = [
     name: 'remembers its promise',
     points: 7,
     rule: 'A promise is on the disk before it is sent, so that it holds after a restart.',
-    test: conversation(
-      async (talk) => {
+    test: [false, true].map((hasAccepted) => ({
+      test: conversation(async (talk) => {
         const ballot = anyBallot(talk)
-        await promises(talk, ballot)
-        await talk.restarted()
-        await talk.send('n3', accept(ballot - 1, anyValue(talk)))
-        if ((await talk.next('n3', 'accepted', 20)) !== undefined)
+        if (hasAccepted) await accepts(talk, ballot - 5, anyValue(talk))
+        await talk.crashDuring(() => promises(talk, ballot))
+        if (ever(talk).has({ type: 'promise' }) && (await isAccepted(talk, ballot - 1)))
           talk.broken(
             `n1 promises ballot ${ballot}, restarts, and accepts a proposal with ballot ${ballot - 1}`,
-            'accept',
+            'prepare',
           )
-      },
-      { crash: 50 },
-    ),
+      }),
+    })),
   },
   {
     name: 'remembers its accepted proposal',
     points: 7,
     rule: 'An accepted proposal is on the disk before the learners know of it.',
-    test: conversation(
-      async (talk) => {
+    test: [false, true].map((isPromised) => ({
+      test: conversation(async (talk) => {
         const ballot = anyBallot(talk)
-        const value = anyValue(talk)
-        await accepts(talk, ballot, value)
-        await talk.restarted()
-        if ((await promiseOf(talk, 'n3', ballot + 1))?.accepted?.value !== value)
-          talk.broken(`n1 accepts ${value}, restarts, and promises a new ballot without it`, 'prepare')
-      },
-      { crash: 50 },
-    ),
+        const values = { [ballot]: anyValue(talk), [ballot + 5]: anyValue(talk) }
+        if (isPromised) await promises(talk, ballot)
+        await talk.crashDuring(async () => {
+          for (const one of [ballot, ballot + 5]) await accepts(talk, one, values[one])
+          await promises(talk, ballot + 6)
+        })
+        const last = ever(talk).all({ type: 'accepted' }).at(-1)
+        if (last === undefined) return
+        if (await isAccepted(talk, last.ballot - 1))
+          talk.broken(
+            `n1 accepts a proposal with ballot ${last.ballot}, restarts, and accepts one with a lower ballot`,
+            'accept',
+          )
+        const told = (await promiseOf(talk, 'n3', ballot + 7))?.accepted
+        if (!(told?.ballot >= last.ballot) || told.value !== values[told.ballot])
+          talk.broken(
+            `n1 accepts ${last.value} with ballot ${last.ballot}, restarts, and promises a new ballot with ${JSON.stringify(told)}`,
+            'accept',
+          )
+      }),
+    })),
   },
 ]
 
-/** Lets n1 propose a value, and returns its ballot when it asks for promises. */
-async function ballotFor(talk: Talk, value: string): Promise<number> {
-  await talk.forget()
-  void talk.ask({ value }, 3000)
-  const asked = await talk.next('n2', 'prepare', 1000)
-  return asked?.ballot ?? talk.broken('a client proposes a value, and n1 asks n2 for no promise', 'serve')
+/** Lets n1 propose a value, and returns its ballot when it asks for promises of one that is high enough. */
+async function ballotFor(talk: Talk, value: string, above = 0): Promise<number> {
+  const listener = fromNow(talk)
+  asking(talk, { value })
+  const asked = await listener.first(({ type, ballot }) => type === 'prepare' && ballot > above, RETRY)
+  const which = above > 0 ? ` of a ballot above ${above}` : ''
+  return (
+    asked?.ballot ?? talk.broken(`a client proposes a value, and n1 asks for no promise${which}`, 'serve')
+  )
 }
+
+/** Returns a server that n1 has asked for a promise, other than these. A proposer need not ask all, nor all at once. */
+async function nextAsked(talk: Talk, ballot: number, earlier: readonly string[] = []): Promise<string> {
+  const sent = await ever(talk).first(
+    (one) => one.type === 'prepare' && one.ballot === ballot && one.to !== 'n1' && !earlier.includes(one.to),
+  )
+  return sent?.to ?? talk.broken(`n1 asks no majority for promises of ballot ${ballot}`, 'serve')
+}
+
+/** Waits for the proposal of n1 with this ballot, to any server. */
+const proposalOf = (talk: Talk, ballot: number, within = PROMPT): Promise<Sent | undefined> =>
+  ever(talk).first({ type: 'accept', ballot }, within)
 
 const proposers: Property[] = [
   {
     name: 'proposes after a majority of promises',
     points: 8,
     rule: 'Phase 2a: a proposer sends its proposal when a majority of the acceptors, itself included, has promised its ballot.',
-    test: conversation(
-      async (talk) => {
-        const value = anyValue(talk)
-        const ballot = await ballotFor(talk, value)
-        await talk.send('n2', promise(ballot))
-        await talk.send('n2', promise(ballot))
-        if ((await talk.next('n3', 'accept', 20)) !== undefined)
-          talk.broken('two of five servers have promised, and n1 sends its proposal', 'promise')
-        await talk.send('n3', promise(ballot))
-        const sent = await talk.next('n4', 'accept', 20)
-        if (sent?.ballot !== ballot || sent.value !== value)
-          talk.broken(
-            `three of five servers have promised, and n1 does not propose ${value} to n4`,
-            'promise',
-          )
-      },
-      { servers: 5 },
-    ),
+    test: [5, 4].map((servers) => ({
+      test: conversation(
+        async (talk) => {
+          const value = anyValue(talk)
+          const ballot = await ballotFor(talk, value)
+          const first = await nextAsked(talk, ballot)
+          for (let times = 0; times < 2; times++) await talk.send(first, promise(ballot))
+          if ((await proposalOf(talk, ballot, 20)) !== undefined)
+            talk.broken(`2 of ${servers} servers have promised, and n1 sends its proposal`, 'promise')
+          await talk.send(await nextAsked(talk, ballot, [first]), promise(ballot))
+          if ((await proposalOf(talk, ballot))?.value !== value)
+            talk.broken(`3 of ${servers} servers have promised, and n1 does not propose ${value}`, 'promise')
+        },
+        { servers },
+      ),
+    })),
   },
   {
     name: 'proposes an accepted value',
     points: 12,
     rule: 'If acceptors in the majority, the proposer included, have accepted proposals, the proposer must take the value of the one with the highest ballot.',
-    test: ['n1', 'n2', 'n3'].map((latest) => ({
+    test: [
+      [4, 2, 2],
+      [2, 4, 2],
+      [2, 2, 4],
+      [4, 0, 0],
+      [0, 4, 0],
+      [0, 2, 4],
+    ].map((ballots) => ({
       test: conversation(
         async (talk) => {
-          const [older, newer] = [anyValue(talk), anyValue(talk)]
-          const proposalOf = (id: string) =>
-            id === latest ? { ballot: 2, value: newer } : { ballot: 1, value: older }
-          await accepts(talk, proposalOf('n1').ballot, proposalOf('n1').value)
-          await promiseOf(talk, 'n2', 2)
-          const ballot = await ballotFor(talk, anyValue(talk))
-          for (const from of ['n2', 'n3']) await talk.send(from, promise(ballot, proposalOf(from)))
-          const value: unknown = (await talk.next('n4', 'accept', 20))?.value
-          if (value !== newer)
+          const values = { 2: anyValue(talk), 4: anyValue(talk) } as Record<number, string>
+          const [own, ...others] = ballots.map((ballot) =>
+            ballot === 0 ? null : { ballot, value: values[ballot] },
+          )
+          if (own !== null) await accepts(talk, own.ballot, own.value)
+          await promiseOf(talk, 'n2', 4)
+          const ballot = await ballotFor(talk, anyValue(talk), 4)
+          const asked: string[] = []
+          for (const proposal of others) {
+            asked.push(await nextAsked(talk, ballot, asked))
+            await talk.send(asked.at(-1)!, promise(ballot, proposal))
+          }
+          const [highest, value] = [Math.max(...ballots), (await proposalOf(talk, ballot))?.value]
+          if (value !== values[highest])
             talk.broken(
-              `${latest} has accepted ${newer} with ballot 2, two others ${older} with ballot 1, and n1 proposes ${String(value)}`,
+              `${['n1', ...asked][ballots.indexOf(highest)]} has accepted ${values[highest]} with ballot ${highest}, the highest of the majority, and n1 proposes ${String(value)}`,
               'promise',
             )
         },
@@ -205,44 +241,67 @@ const proposers: Property[] = [
     test: conversation(async (talk) => {
       await promiseOf(talk, 'n2', 1)
       const value = anyValue(talk)
-      const ballot = await ballotFor(talk, value)
-      await talk.send('n2', promise(ballot))
-      if ((await talk.next('n2', 'accept', 20)) === undefined)
+      const ballot = await ballotFor(talk, value, 1)
+      const first = await nextAsked(talk, ballot)
+      await talk.send(first, promise(ballot))
+      if ((await proposalOf(talk, ballot)) === undefined)
         talk.broken('two of three servers have promised, and n1 proposes nothing', 'promise')
-      await talk.send('n3', promise(ballot, { ballot: 1, value: anyValue(talk) }))
-      const again = await talk.next('n2', 'accept', 20)
-      if (again?.ballot === ballot && again.value !== value)
-        talk.broken(`n1 proposes ${value} and then ${again.value}, both with ballot ${ballot}`, 'promise')
+      await talk.send(first === 'n2' ? 'n3' : 'n2', promise(ballot, { ballot: 1, value: anyValue(talk) }))
+      asking(talk, { value: anyValue(talk) })
+      await talk.send(first, promise(ballot))
+      const other = await ever(talk).first(
+        (one) => one.type === 'accept' && one.ballot === ballot && one.value !== value,
+        500,
+      )
+      if (other !== undefined)
+        talk.broken(`n1 proposes ${value} and then ${other.value}, both with ballot ${ballot}`, 'promise')
     }),
   },
   {
     name: 'tries again with a higher ballot',
     points: 5,
     rule: 'A proposer that hears nothing starts again with a higher ballot. Promises of the earlier one no longer count.',
-    test: conversation(async (talk) => {
-      const first = await ballotFor(talk, anyValue(talk))
-      const second = (await talk.next('n2', 'prepare', 1500))?.ballot
-      if (!(second > first))
-        talk.broken(`n1 gets no promise for ballot ${first} for 1.5 s, and tries no higher one`, 'retry')
-      await talk.send('n2', promise(first))
-      if ((await talk.next('n3', 'accept', 20)) !== undefined)
-        talk.broken(`n1 proposes with ballot ${second} because of a promise for ballot ${first}`, 'promise')
-    }),
+    test: conversation(
+      async (talk) => {
+        const first = await ballotFor(talk, anyValue(talk))
+        const early = await nextAsked(talk, first)
+        await talk.send(early, promise(first))
+        const again = await ever(talk).first(
+          ({ type, ballot }) => type === 'prepare' && ballot > first,
+          RETRY,
+        )
+        if (again === undefined)
+          return talk.broken(
+            `n1 gets no majority for ballot ${first} for 2 s, and tries no higher one`,
+            'retry',
+          )
+        const [late, next] = talk.others.filter((other) => other !== early)
+        await talk.send(next, promise(again.ballot))
+        await talk.send(late, promise(first))
+        if ((await proposalOf(talk, again.ballot, SETTLED)) !== undefined)
+          talk.broken(
+            `n1 proposes with ballot ${again.ballot} because of a promise for ballot ${first}`,
+            'promise',
+          )
+      },
+      { servers: 5 },
+    ),
   },
   {
     name: 'uses each ballot once',
     points: 5,
     rule: 'Different proposals have different ballots, also after a restart.',
-    test: conversation(
-      async (talk) => {
-        const first = await ballotFor(talk, anyValue(talk))
-        await talk.restarted()
-        const second = await ballotFor(talk, anyValue(talk))
-        if (second <= first)
-          talk.broken(`n1 uses ballot ${first}, restarts, and uses ballot ${second}`, 'serve')
-      },
-      { crash: 50 },
-    ),
+    test: conversation(async (talk) => {
+      await talk.crashDuring(async () => {
+        const ballot = await ballotFor(talk, anyValue(talk))
+        await talk.send(await nextAsked(talk, ballot), promise(ballot))
+        await proposalOf(talk, ballot)
+      })
+      const used = ever(talk).all({ type: 'prepare' })
+      const ballot = await ballotFor(talk, anyValue(talk))
+      if (used.some((one) => one.ballot === ballot))
+        talk.broken(`n1 uses ballot ${ballot}, restarts, and uses it again`, 'serve')
+    }),
   },
 ]
 
@@ -251,36 +310,86 @@ const learners: Property[] = [
     name: 'learns from a majority',
     points: 8,
     rule: 'A value is chosen when a majority of the acceptors has accepted it with the same ballot.',
-    test: conversation(
-      async (talk) => {
-        const ballot = anyBallot(talk)
-        const value = anyValue(talk)
-        await talk.send('n2', accepted(ballot, value))
-        await talk.send('n3', accepted(ballot, value))
-        await talk.send('n3', accepted(ballot, value))
-        await talk.send('n4', accepted(ballot + 1, anyValue(talk)))
-        if ((await talk.ask({ value: 'another' }, 30)) !== undefined)
-          talk.broken(
-            'two of five servers have accepted a value, a third one another value, and n1 answers a client',
-            'accepted',
-          )
-        await talk.send('n5', accepted(ballot, value))
-        const answer = await talk.ask({ value: 'another' }, 100)
-        if (answer?.chosen !== value)
-          talk.broken(
-            `three of five servers have accepted ${value}, and n1 does not answer { chosen: '${value}' }`,
-            'accepted',
-          )
-      },
-      { servers: 5 },
-    ),
+    test: [5, 4].map((servers) => ({
+      test: conversation(
+        async (talk) => {
+          const ballot = anyBallot(talk)
+          const value = anyValue(talk)
+          await talk.send('n4', accepted(ballot - 2, anyValue(talk)))
+          await talk.send('n4', accepted(ballot - 1, value))
+          for (const from of ['n2', 'n3', 'n3']) await talk.send(from, accepted(ballot, value))
+          const early = await talk.ask({ value: 'another' }, SETTLED)
+          // A server may accept a proposal that it hears of in this way.
+          if (early !== undefined && !ever(talk).has({ type: 'accepted', ballot }))
+            talk.broken(
+              `2 of ${servers} servers have accepted a value with one ballot, a third one with another ballot, and n1 answers a client`,
+              'accepted',
+            )
+          await talk.send('n4', accepted(ballot, value))
+          if ((await talk.ask({ value: 'another' }, PROMPT))?.chosen !== value)
+            talk.broken(
+              `3 of ${servers} servers have accepted ${value}, and n1 does not answer { chosen: '${value}' }`,
+              'accepted',
+            )
+        },
+        { servers },
+      ),
+    })),
   },
 ]
 
-/** The check `validity` reads the requests of another client. */
-const invariants = paxosInvariants.filter(({ name }) => name !== 'validity')
+/** A proposer that counts its own promise must keep it, also after a crash. */
+const keepsItsOwnPromise = conversation(async (talk) => {
+  await promises(talk, 100)
+  await talk.crashDuring(async () => {
+    const ballot = await ballotFor(talk, anyValue(talk), 100)
+    await talk.send(await nextAsked(talk, ballot), promise(ballot))
+    await proposalOf(talk, ballot)
+  })
+  const [proposal] = ever(talk).all({ type: 'accept' })
+  if (proposal !== undefined && (await isAccepted(talk, 100)))
+    talk.broken(
+      `n1 counts its own promise for ballot ${proposal.ballot}, restarts, and accepts a proposal with ballot 100`,
+      'serve',
+    )
+})
 
-const fields = { chosen: ({ chosen }: any) => chosen }
+/** A proposer that has promised a higher ballot meanwhile must not accept its own proposal. */
+const isOvertaken = conversation(async (talk) => {
+  const ballot = await ballotFor(talk, anyValue(talk))
+  const first = await nextAsked(talk, ballot)
+  const listener = fromNow(talk)
+  await promises(talk, ballot + 100)
+  await talk.send(first, promise(ballot))
+  const proposal = await proposalOf(talk, ballot, SETTLED)
+  if (proposal === undefined) return
+  await talk.send(first, accepted(ballot, proposal.value))
+  if (
+    await listener.first(
+      (one) => 'chosen' in one || (one.type === 'accepted' && one.ballot === ballot),
+      SETTLED,
+    )
+  )
+    talk.broken(
+      `n1 has promised ballot ${ballot + 100}, and accepts its own proposal with ballot ${ballot}`,
+      'promise',
+    )
+})
+
+/** A proposer that accepts a proposal while it waits for promises must take that value into account. */
+const acceptsMeanwhile = conversation(async (talk) => {
+  await promises(talk, 100)
+  const ballot = await ballotFor(talk, anyValue(talk), 100)
+  const value = anyValue(talk)
+  const told = await reaction(talk, 'n2', accept(100, value), { type: 'accepted' }, 30)
+  await talk.send(await nextAsked(talk, ballot), promise(ballot))
+  const proposal = await proposalOf(talk, ballot, SETTLED)
+  if (told !== undefined && proposal !== undefined && proposal.value !== value)
+    talk.broken(
+      `n1 accepts ${value}, counts its own promise for ballot ${ballot} without it, and proposes ${proposal.value}`,
+      'promise',
+    )
+})
 
 const sameAnswers = atTheEnd('one-answer', (history) => {
   const answers = new Set(
@@ -292,44 +401,52 @@ const sameAnswers = atTheEnd('one-answer', (history) => {
   return answers.size === 0 || isProposed ? undefined : `clients get ${chosen}, which no client has proposed`
 })
 
-const ownBallots: Check = {
-  name: 'own-ballots',
-  monitor() {
-    const proposerOf = new Map<number, string>()
-    return {
-      sent({ from, body }) {
-        if (body?.type !== 'prepare') return undefined
-        const first = proposerOf.get(body.ballot) ?? from
-        proposerOf.set(body.ballot, first)
-        return first !== from && `${first} and ${from} both use ballot ${body.ballot}`
-      },
-    }
-  },
+/** All clients begin at nearly the same time, because a run chooses only one value. */
+const eager: Workload = {
+  draw: ({ client, random }) =>
+    [0, 1, 2, 3].map((n) => ({ at: 450 * n + random.int(0, 40), input: { value: `${client}-${n}` } })),
+  probe: ({ client }) => ({ value: `${client}-last` }),
 }
 
 const together: Property[] = [
   {
     name: 'all servers agree',
     points: 15,
-    seeds: 40,
-    rule: 'Different servers use different ballots. At most one of the proposed values is chosen, and all clients get it.',
-    reaches: 'a client that was answered',
+    rule: 'Different servers use different ballots, and keep their promises, also as proposers. At most one of the proposed values is chosen, and all clients get it.',
     shows: ({ promised, accepted: last, chosen }) => JSON.stringify({ promised, accepted: last, chosen }),
-    test: (server) =>
-      scenario({
-        name: 'one-value',
-        servers: { count: 5, process: asPaxos(server as never, fields), quorum: 5 },
-        clients: callers(Neighbour as never, {
-          count: 3,
-          requests: 8,
-          request: ({ client, n, random }) => ({ value: `${client}-${n}-${random.int(1, 999)}` }),
-        }),
-        faults: nemesis(),
-        // Each client asks one server, which must come back.
-        faultModel: allComeBack,
-        duration: seconds(3),
-        checks: [...invariants, ownBallots, sameAnswers, recovers({ within: seconds(10) })],
-      }),
+    test: [
+      ...[keepsItsOwnPromise, isOvertaken, acceptsMeanwhile].map((test) => ({ test })),
+      ...[3, 4, 5].map((count) => ({
+        seeds: 50,
+        publicSeeds: true,
+        test: (process: ProcessFactory) =>
+          storm({
+            servers: { count, process },
+            clients: { count, process: Neighbour, workload: eager },
+            duration: seconds(2),
+            checks: [paxosRules, sameAnswers],
+          }),
+      })),
+      {
+        seeds: 25,
+        reaches: 'a client that was answered',
+        test: (server) =>
+          scenario({
+            name: 'one-value',
+            servers: { count: 5, process: server, quorum: 5 },
+            clients: callers(Neighbour as never, {
+              count: 3,
+              requests: 8,
+              request: ({ client, n, random }) => ({ value: `${client}-${n}-${random.int(1, 999)}` }),
+            }),
+            faults: nemesis(),
+            // Each client asks one server, which must come back.
+            faultModel: allComeBack,
+            duration: seconds(3),
+            checks: [paxosRules, sameAnswers, recovers({ within: seconds(10) })],
+          }),
+      },
+    ],
   },
 ]
 
@@ -338,6 +455,7 @@ export default lab({
   summary: 'Paxos lets several servers agree on one value',
   file: 'paxos.ts',
   solution: 'Paxos',
+  messages: ['prepare', 'promise', 'accept', 'accepted'],
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'acceptors', properties: acceptors },

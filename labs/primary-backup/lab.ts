@@ -1,8 +1,23 @@
-import { at, linearizable, recovers, scenario, seconds, type Env, type ProcessFactory } from 'seedbed'
+import { at, linearizable, recovers, scenario, seconds } from 'seedbed'
 import { kv } from 'seedbed/check'
-import { createProcess } from 'seedbed/kernel'
-import { conversation, lab, type Property, type Said, type Talk } from 'seedbed/lab'
+import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { storeClients } from '../common/clients'
+import { storm } from '../common/faults'
+import {
+  answerTo,
+  asking,
+  ever,
+  fromNow,
+  PROMPT,
+  reaction,
+  SETTLED,
+  type Asked,
+  type Sent,
+} from '../common/talk'
+import { STORES, withViews } from './staff/views'
+
+/** The longest time until a message is sent again, ms. A primary may send only when its timer runs out. */
+const RETRY = 500
 
 /** The view service speaks as n3. */
 const announce = (talk: Talk, number: number, primary: string, backup: string | null) =>
@@ -17,14 +32,36 @@ const append = ({ random }: Talk, value: string) => ({
 })
 const get = ({ random }: Talk) => ({ f: 'get', id: `r${random.int(1, 1e9)}`, key: 'k' })
 
-/** Waits for the copy that the new primary n1 sends to n2, and confirms it. */
-async function confirmCopy(talk: Talk, view: number): Promise<unknown> {
-  const copy = await talk.next('n2', 'copy', 200)
-  if (copy?.view !== view)
-    talk.broken(`n1 leads view ${view} with the backup n2, and sends it no copy of its data`, 'view')
-  await talk.send('n2', { type: 'confirmed', view, id: null })
-  return copy?.data
+const confirmed = (view: number, id: string | null) => ({ type: 'confirmed', view, id })
+
+/** Waits for the copy that the new primary n1 sends to its backup. */
+async function copyOf(talk: Talk, view: number, to = 'n2'): Promise<Sent> {
+  const copy = await ever(talk).first({ type: 'copy', to, view }, RETRY)
+  return (
+    copy ??
+    talk.broken(`n1 leads view ${view} with the backup ${to}, and sends it no copy of its data`, 'view')
+  )
 }
+
+/** Confirms that copy, and returns its data. */
+async function confirmCopy(talk: Talk, view: number): Promise<unknown> {
+  const { data } = await copyOf(talk, view)
+  await talk.send('n2', confirmed(view, null))
+  return data
+}
+
+/** Sends a message to the backup n1, and returns its answer. */
+const answerOf = async (talk: Talk, message: object): Promise<string | undefined> =>
+  (await reaction(talk, 'n2', message, ({ type }) => type === 'confirmed' || type === 'refused'))?.type
+
+/** Lets n1 lead a view without a backup, and read the key. */
+async function readAlone(talk: Talk, view: number): Promise<unknown> {
+  await announce(talk, view, 'n1', null)
+  return (await talk.ask(get(talk), RETRY))?.result
+}
+
+const hasResult = async (talk: Talk, asked: Asked): Promise<boolean> =>
+  'result' in Object(await answerTo(talk, asked, SETTLED))
 
 /** Makes n1 the primary and n2 its backup. Returns the number of the view. */
 async function leads(talk: Talk): Promise<number> {
@@ -35,27 +72,23 @@ async function leads(talk: Talk): Promise<number> {
 }
 
 /** Sends a request to the primary n1, which must forward it. The answer arrives later. */
-async function forwarded(talk: Talk, request: { id: string }): Promise<{ answer?: any; message: Said }> {
-  const asked: { answer?: any } = {}
-  void talk.ask(request, 2000).then((answer) => (asked.answer = answer))
-  for (;;) {
-    const message = await talk.next('n2', 'forward', 200)
-    if (message === undefined)
-      return talk.broken('the primary n1 gets a request, and does not send it to its backup n2', 'serve')
-    if (message.request?.id === request.id) return Object.assign(asked, { message })
-  }
+async function forwarded(talk: Talk, request: { id: string }): Promise<Asked & { message: Sent }> {
+  const asked = asking(talk, request)
+  const message = await ever(talk).first((sent) => sent.to === 'n2' && sent.request?.id === request.id, RETRY)
+  return message === undefined
+    ? talk.broken('the primary n1 gets a request, and does not send it to its backup n2', 'serve')
+    : Object.assign(asked, { message })
 }
 
 /** Lets the primary n1 carry out a request, and returns its answer. It may know the answer to a repeated request already. */
 async function carriedOut(talk: Talk, view: number, request: { id: string }): Promise<any> {
-  let answer: any
-  void talk.ask(request, 2000).then((given) => (answer = given))
-  for (let looks = 0; looks < 20 && answer === undefined; looks++) {
+  const asked = asking(talk, request)
+  for (const end = talk.now() + 2 * RETRY; talk.now() < end && asked.answer === undefined;) {
     const message = await talk.next('n2', 'forward', 20)
-    if (message !== undefined) await talk.send('n2', { type: 'confirmed', view, id: message.request?.id })
+    if (message !== undefined) await talk.send('n2', confirmed(view, message.request?.id))
   }
   return (
-    answer ??
+    asked.answer ??
     talk.broken('the backup n2 confirms each request, and the primary n1 does not answer', 'confirmed')
   )
 }
@@ -69,7 +102,7 @@ const primaries: Property[] = [
       const view = anyView(talk)
       await announce(talk, view, 'n2', 'n1')
       await announce(talk, view - 1, 'n1', null)
-      const answer = await talk.ask(get(talk), 100)
+      const answer = await talk.ask(get(talk), RETRY)
       if (answer?.notPrimary !== true)
         talk.broken(`n2 leads view ${view}, and n1 answers ${JSON.stringify(answer)} to a client`, 'serve')
     }),
@@ -81,8 +114,8 @@ const primaries: Property[] = [
     test: conversation(async (talk) => {
       await announce(talk, anyView(talk), 'n1', null)
       const [a, b] = [`a${anyView(talk)}`, `b${anyView(talk)}`]
-      await talk.ask(append(talk, a), 100)
-      const answer = await talk.ask(append(talk, b), 100)
+      await talk.ask(append(talk, a), RETRY)
+      const answer = await talk.ask(append(talk, b), RETRY)
       if (answer?.result !== a + b)
         talk.broken(`"${a}" and "${b}" were appended, and n1 answers ${JSON.stringify(answer)}`, 'serve')
     }),
@@ -95,15 +128,21 @@ const primaries: Property[] = [
       const view = await leads(talk)
       const request = append(talk, 'a')
       const asked = await forwarded(talk, request)
-      await talk.sleep(20)
-      if (asked.answer !== undefined)
-        talk.broken('the backup n2 has not confirmed a request, and n1 answers', 'serve')
+      const again = asking(talk, request)
+      await talk.send('n2', confirmed(view, null))
+      await talk.send('n2', confirmed(view, 'r0'))
+      await talk.send('n2', confirmed(view - 1, request.id))
+      // A primary must not give up on its backup: only the view service decides that.
+      await talk.sleep(seconds(4))
+      if ('result' in Object(asked.answer) || 'result' in Object(again.answer))
+        talk.broken('the backup n2 has not confirmed a request in this view, and n1 answers', 'serve')
       if (asked.message.view !== view)
         talk.broken(`n1 leads view ${view} and forwards a request of view ${asked.message.view}`, 'serve')
-      await talk.send('n2', { type: 'confirmed', view, id: request.id })
-      await talk.sleep(5)
-      if (asked.answer?.result !== 'a')
-        talk.broken('the backup n2 has confirmed a request, and n1 does not answer', 'confirmed')
+      if ((await carriedOut(talk, view, request)).result !== 'a')
+        talk.broken(
+          'the backup n2 has confirmed an append of "a", and n1 answers with another result',
+          'confirmed',
+        )
     }),
   },
   {
@@ -114,7 +153,7 @@ const primaries: Property[] = [
       await leads(talk)
       const request = append(talk, 'a')
       await forwarded(talk, request)
-      const again = await talk.next('n2', 'forward', 1000)
+      const again = await fromNow(talk).first({ type: 'forward', to: 'n2' }, 2 * RETRY)
       if (again?.request?.id !== request.id)
         talk.broken(
           'the backup n2 does not confirm a request for a second, and n1 does not send it again',
@@ -131,8 +170,7 @@ const primaries: Property[] = [
       const request = get(talk)
       const asked = await forwarded(talk, request)
       await talk.send('n2', { type: 'refused', view, id: request.id })
-      await talk.sleep(20)
-      if (asked.answer !== undefined && asked.answer?.notPrimary !== true)
+      if (await hasResult(talk, asked))
         talk.broken(
           `the backup n2 refuses a read, because it knows a later view, and n1 answers ${JSON.stringify(asked.answer)}`,
           'refused',
@@ -151,7 +189,12 @@ const repeated: Property[] = [
       const request = append(talk, 'a')
       const first = await carriedOut(talk, view, request)
       const later = await carriedOut(talk, view, append(talk, 'b'))
-      await carriedOut(talk, view, request)
+      const again = await carriedOut(talk, view, request)
+      if (again.result !== first.result)
+        talk.broken(
+          `a request gets ${JSON.stringify(first.result)}, arrives again, and gets ${JSON.stringify(again.result)}`,
+          'serve',
+        )
       const read = await carriedOut(talk, view, get(talk))
       if (first.result !== 'a' || later.result !== 'ab' || read.result !== 'ab')
         talk.broken(
@@ -165,8 +208,8 @@ const repeated: Property[] = [
 /** Lets n1 take the data that another server with this solution has copied: its own copy, which it sends as a primary. */
 async function copyWith(talk: Talk, value: string, request: object): Promise<unknown> {
   await announce(talk, 1, 'n1', null)
-  await talk.ask(request, 100)
-  await talk.ask(append(talk, value), 100)
+  await talk.ask(request, RETRY)
+  await talk.ask(append(talk, value), RETRY)
   await announce(talk, 2, 'n1', 'n2')
   return confirmCopy(talk, 2)
 }
@@ -180,20 +223,24 @@ const backups: Property[] = [
       const request = append(talk, 'a')
       const data = await copyWith(talk, 'b', request)
       await announce(talk, 3, 'n2', 'n1')
-      await talk.send('n2', { type: 'copy', view: 3, data })
-      if ((await talk.next('n2', 'confirmed', 50)) === undefined)
+      if ((await answerOf(talk, { type: 'copy', view: 3, data })) !== 'confirmed')
         talk.broken('n1 does not confirm a copy', 'copy')
-      await talk.send('n2', { type: 'forward', view: 3, request: append(talk, 'c') })
-      if ((await talk.next('n2', 'confirmed', 50)) === undefined)
-        talk.broken('n1 does not confirm a request', 'forward')
-      await announce(talk, 4, 'n1', null)
-      const answer = await talk.ask(get(talk), 100)
-      if (answer?.result !== 'abc')
+      const later = append(talk, 'c')
+      for (const time of ['', ' that arrives again'])
+        if ((await answerOf(talk, { type: 'forward', view: 3, request: later })) !== 'confirmed')
+          talk.broken(`n1 does not confirm a request${time}`, 'forward')
+      const value = await readAlone(talk, 4)
+      if (value !== 'abc')
         talk.broken(
-          `the backup n1 has confirmed a copy with "ab" and a request that appends "c", leads, and reads ${JSON.stringify(answer?.result)}`,
+          `the backup n1 has confirmed a copy with "ab" and, twice, a request that appends "c". It leads, and reads ${JSON.stringify(value)}`,
           'forward',
         )
-      const again = await talk.ask(request, 100)
+      if ((await talk.ask(later, RETRY))?.result !== 'abc')
+        talk.broken(
+          'a client sends a request again that n1 has confirmed as the backup, and gets another result',
+          'forward',
+        )
+      const again = await talk.ask(request, RETRY)
       if (again?.result !== 'a')
         talk.broken(
           `a client sends its first request again, now to n1, and gets ${JSON.stringify(again?.result)} instead of "a"`,
@@ -209,12 +256,14 @@ const backups: Property[] = [
       const copy = { type: 'copy', view: 3, data: await copyWith(talk, 'b', append(talk, 'a')) }
       const forward = { type: 'forward', view: 3, request: append(talk, 'c') }
       await announce(talk, 3, 'n2', 'n1')
-      for (const message of [copy, forward, copy]) await talk.send('n2', message)
-      await announce(talk, 4, 'n1', null)
-      const answer = await talk.ask(get(talk), 100)
-      if (answer?.result !== 'abc')
+      for (const message of [copy, forward]) await answerOf(talk, message)
+      // The view service repeats its views.
+      await announce(talk, 3, 'n2', 'n1')
+      await answerOf(talk, copy)
+      const value = await readAlone(talk, 4)
+      if (value !== 'abc')
         talk.broken(
-          `the backup n1 gets a copy with "ab", a request that appends "c", and the copy again. It leads, and reads ${JSON.stringify(answer?.result)}`,
+          `the backup n1 gets a copy with "ab", a request that appends "c", and the copy again. It leads, and reads ${JSON.stringify(value)}`,
           'copy',
         )
     }),
@@ -224,65 +273,107 @@ const backups: Property[] = [
     points: 12,
     rule: 'A backup refuses copies and requests of older views, so that a replaced primary notices it.',
     test: conversation(async (talk) => {
+      const data = await copyWith(talk, 'b', append(talk, 'a'))
       const view = anyView(talk)
       await announce(talk, view, 'n3', 'n1')
-      await talk.send('n2', { type: 'forward', view: view - 1, request: append(talk, 'a') })
-      if ((await talk.next('n2', 'refused', 50)) === undefined)
-        talk.broken(`n1 is in view ${view}, and does not refuse a request of view ${view - 1}`, 'forward')
-      await talk.send('n2', { type: 'copy', view: view - 1, data: null })
-      if ((await talk.next('n2', 'refused', 50)) === undefined)
-        talk.broken(`n1 is in view ${view}, and does not refuse a copy of view ${view - 1}`, 'copy')
-      await announce(talk, view + 1, 'n1', null)
-      const answer = await talk.ask(get(talk), 100)
-      if (answer?.result !== '') talk.broken('n1 has refused a request, and has carried it out', 'forward')
+      await reaction(talk, 'n3', { type: 'copy', view, data }, { type: 'confirmed' })
+      await reaction(talk, 'n3', { type: 'forward', view, request: append(talk, 'c') }, { type: 'confirmed' })
+      for (const role of ['the backup', 'the primary']) {
+        if (
+          (await answerOf(talk, { type: 'forward', view: view - 1, request: append(talk, 'd') })) !==
+          'refused'
+        )
+          talk.broken(
+            `n1 is ${role} of a later view, and does not refuse a request of view ${view - 1}`,
+            'forward',
+          )
+        if ((await answerOf(talk, { type: 'copy', view: view - 1, data })) !== 'refused')
+          talk.broken(`n1 is ${role} of a later view, and does not refuse a copy of view ${view - 1}`, 'copy')
+        if (String(await readAlone(talk, view + 1)).includes('d'))
+          talk.broken('n1 has refused a request, and has carried it out', 'forward')
+      }
     }),
   },
 ]
 
-/** Repeats the first view. Later it tells only the backup n2 to take over, so that n1 continues as if it led. */
-class ViewService {
-  constructor(private readonly env: Env) {}
+/** The backup of a new view has confirmed nothing, whatever the last one says. */
+const newBackup = (to: string): Part => ({
+  rule: 'In each view, the backup first gets a copy. Only its confirmations of this view count, and requests follow when the copy is confirmed.',
+  test: conversation(async (talk) => {
+    const view = await leads(talk)
+    const request = append(talk, 'a')
+    const asked = await forwarded(talk, request)
+    await announce(talk, view + 2, 'n1', to)
+    await copyOf(talk, view + 2, to)
+    for (const id of [null, request.id]) await talk.send('n2', confirmed(view, id))
+    asking(talk, append(talk, 'b'))
+    if (await hasResult(talk, asked))
+      talk.broken(`n1 leads view ${view + 2}, gets a confirmation of view ${view}, and answers`, 'confirmed')
+    if (await ever(talk).first({ type: 'forward', view: view + 2 }, PROMPT))
+      talk.broken(
+        `${to} has not confirmed the copy of view ${view + 2}, and n1 forwards a request to it`,
+        'view',
+      )
+  }),
+})
 
-  start() {
-    this.timeout()
-  }
-
-  timeout() {
-    const first = { type: 'view', number: 1, primary: 'n1', backup: 'n2' }
-    this.env.send('n1', first)
-    this.env.send(
-      'n2',
-      this.env.uptime() < 1500 ? first : { type: 'view', number: 2, primary: 'n2', backup: null },
-    )
-    this.env.setTimer('views', 50)
-  }
+const oneAtATime: Part = {
+  rule: 'Messages overtake each other. To keep the order, the primary forwards one request at a time.',
+  test: conversation(async (talk) => {
+    await leads(talk)
+    const [first, second] = [append(talk, 'a'), append(talk, 'b')]
+    await forwarded(talk, first)
+    asking(talk, second)
+    if (await ever(talk).first(({ type, request }) => type === 'forward' && request?.id === second.id, RETRY))
+      talk.broken('the backup n2 has not confirmed a request, and n1 forwards the next one', 'serve')
+  }),
 }
 
 const between = { from: ['server'], to: ['server'] }
 
+const clients = storeClients({ servers: STORES, onlyAppends: true }, 25)
+
 const together: Property = {
   name: 'clients see one store',
   points: 10,
-  seeds: 15,
-  rule: 'Both servers carry out requests in the same order, so that clients notice no change of the primary. The simplest way is to forward one request at a time.',
-  reaches: 'a client that was answered',
-  test: (server: ProcessFactory) =>
-    scenario({
-      name: 'takeover',
-      servers: {
-        count: 3,
-        quorum: 3,
-        process: (env: Env) => (env.id === 'n3' ? new ViewService(env) : createProcess(server, env)),
-      },
-      clients: storeClients({ servers: ['n1', 'n2'], onlyAppends: true }),
-      faults: [
-        at(0).fault('loss', { rate: 0.2, ...between }),
-        at(0).fault('duplicate', { rate: 0.2, ...between }),
-      ],
-      schedules: true,
-      duration: seconds(3),
-      checks: [linearizable(kv()), recovers({ within: seconds(5) })],
-    }),
+  rule: 'All servers carry out requests in the same order, and a copy replaces the data of the backup, so that clients notice no change of the primary.',
+  test: [
+    newBackup('n2'),
+    newBackup('n3'),
+    oneAtATime,
+    {
+      seeds: 50,
+      publicSeeds: true,
+      // These servers have no disks, so none of them crashes.
+      test: (server) =>
+        storm(
+          {
+            servers: withViews(server, seconds(4)),
+            clients,
+            duration: seconds(5),
+            checks: [linearizable(kv())],
+          },
+          [...STORES, 'n4'],
+        ),
+    },
+    {
+      seeds: 15,
+      reaches: 'a client that was answered',
+      test: (server) =>
+        scenario({
+          name: 'takeover',
+          servers: withViews(server, seconds(2)),
+          clients,
+          faults: [
+            at(0).fault('loss', { rate: 0.2, ...between }),
+            at(0).fault('duplicate', { rate: 0.2, ...between }),
+          ],
+          schedules: true,
+          duration: seconds(3),
+          checks: [linearizable(kv()), recovers({ within: seconds(10) })],
+        }),
+    },
+  ],
 }
 
 export default lab({
@@ -290,6 +381,7 @@ export default lab({
   summary: 'a backup takes over when the primary fails',
   file: 'store.ts',
   solution: 'Store',
+  messages: ['forward', 'copy', 'confirmed', 'refused'],
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'the primary', properties: primaries },

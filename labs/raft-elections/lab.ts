@@ -1,22 +1,28 @@
 import { nemesis, scenario, seconds, type Check, type ProcessFactory, type Sometimes } from 'seedbed'
 import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
+import { mostComeBack, storm } from '../common/faults'
 import {
   appended,
   askForVote,
+  BEAT,
   candidacy,
+  confirmationOf,
+  ELECTION,
   election,
   follow,
   heartbeat,
-  lastOf,
   laterTerm,
+  leads,
   requestVote,
   standsDuring,
   vote,
 } from '../common/raft'
+import { electionRules, MESSAGES } from '../common/raft-rules'
+import { ever, fromNow, SETTLED, type Sent } from '../common/talk'
 
 /** Ends the conversation if n1 leads with these votes. */
 async function mustNotLead(talk: Talk, votes: string): Promise<void> {
-  if ((await talk.next('n2', 'appendEntries', 60)) !== undefined)
+  if (await leads(ever(talk), 30))
     talk.broken(`n1 leads ${talk.others.length + 1} servers with its own vote, ${votes}`, 'vote')
 }
 
@@ -26,10 +32,10 @@ const candidates: Property[] = [
     points: 4,
     rule: 'A follower that hears no leader for an election timeout increments its term and asks every other server for a vote (§5.2).',
     test: conversation(async (talk) => {
-      const { term } = await candidacy(talk)
-      for (const other of talk.others.slice(1))
-        if ((await talk.next(other, 'requestVote', 50))?.term !== term)
-          talk.broken(`n1 asks ${talk.others[0]} for a vote in term ${term}, and not ${other}`, 'election')
+      const { term, to: first } = await candidacy(talk)
+      for (const to of talk.others)
+        if ((await ever(talk).first({ type: 'requestVote', to, term })) === undefined)
+          talk.broken(`n1 asks ${first} for a vote in term ${term}, and not ${to}`, 'election')
     }),
   },
   {
@@ -50,12 +56,21 @@ const candidates: Property[] = [
     name: 'waits for a random time',
     points: 3,
     rule: 'A server chooses a new random timeout for each election, so that one candidate usually starts before the others (§5.2).',
-    test: conversation(async (talk) => {
-      const times: number[] = []
-      while (times.length < 7) times.push(await candidacy(talk).then(talk.now))
-      const waits = new Set(times.slice(1).map((time, i) => Math.round(time - times[i])))
-      if (waits.size === 1) talk.broken(`n1 starts an election exactly every ${[...waits][0]} ms`, 'election')
-    }),
+    test: conversation(
+      async (talk) => {
+        let last = (await candidacy(talk)).at
+        const waits = new Set<number>()
+        // A server that counts ticks has few different timeouts, which may repeat by chance.
+        for (let elections = 0; elections < 25 && waits.size < 2; elections++) {
+          const { at } = await candidacy(talk)
+          waits.add(Math.round(at - last))
+          last = at
+        }
+        if (waits.size === 1)
+          talk.broken(`n1 starts an election exactly every ${[...waits][0]} ms`, 'election')
+      },
+      { longest: seconds(35) },
+    ),
   },
   {
     name: 'leads with a majority',
@@ -65,16 +80,15 @@ const candidates: Property[] = [
       test: conversation(
         async (talk) => {
           const term = await election(talk)
-          await talk.forget()
-          for (const end = talk.now() + 600; talk.now() < end;) {
-            const sent = await talk.next(talk.others.at(-1)!, ['appendEntries', 'requestVote'], 150)
-            if (sent === undefined)
-              return talk.broken('the leader n1 sends no heartbeat for 150 ms', 'heartbeat')
-            if (sent.type === 'requestVote')
+          for (const end = talk.now() + ELECTION; talk.now() < end;) {
+            const sent = await fromNow(talk).first({ type: 'appendEntries', to: talk.others.at(-1) }, BEAT)
+            if (ever(talk).has((one) => one.type === 'requestVote' && one.term > term))
               talk.broken(`n1 leads term ${term} and starts an election`, 'election')
+            if (sent === undefined)
+              return talk.broken(`the leader n1 sends no heartbeat for ${BEAT} ms`, 'heartbeat')
             if (sent.term !== term)
               talk.broken(`n1 leads term ${term} and sends a heartbeat of term ${sent.term}`, 'heartbeat')
-            for (const other of talk.others) await talk.send(other, appended(term, lastOf(sent)))
+            await Promise.all(talk.others.map((other) => talk.send(other, confirmationOf(sent))))
           }
         },
         { servers },
@@ -108,7 +122,7 @@ const candidates: Property[] = [
       async (talk) => {
         await talk.send('n2', vote((await candidacy(talk)).term))
         await talk.send('n3', vote((await candidacy(talk)).term))
-        if ((await talk.next('n2', 'appendEntries', 60)) !== undefined)
+        if (await leads(ever(talk)))
           talk.broken(
             'n1 leads five servers with its own vote, one of this term, and one of the term before',
             'election',
@@ -122,12 +136,12 @@ const candidates: Property[] = [
     points: 4,
     rule: 'A vote counts only in the term in which it was given (§5.1: answers of older terms are ignored).',
     test: conversation(async (talk) => {
-      const { others, send, next, broken } = talk
+      const { others, send, broken } = talk
       const first = await candidacy(talk)
       const second = await candidacy(talk)
       await send(others[0], vote(first.term))
       await send(others[1], vote(first.term))
-      if ((await next(others[0], 'appendEntries', 50)) !== undefined)
+      if (await leads(ever(talk)))
         broken(`n1 leads term ${second.term} with votes of term ${first.term}`, 'vote')
     }),
   },
@@ -137,6 +151,42 @@ async function votesForN2(talk: Talk, term: number): Promise<void> {
   if ((await askForVote(talk, 'n2', requestVote(term))).granted !== true)
     talk.broken(`n1 refuses its first vote in term ${term}`, 'requestVote')
 }
+
+/** Messages of a later term, by type. */
+const NEWS: Record<string, (term: number) => object> = {
+  requestVote,
+  appendEntries: heartbeat,
+  vote: (term) => vote(term, false),
+  appended: (term) => appended(term, 0, false),
+}
+
+/** Ends the conversation if the restarted n1 votes for another candidate in a term in which it has voted. */
+async function keepsItsVotes(talk: Talk): Promise<void> {
+  for (const { to, term } of ever(talk).all({ type: 'vote', granted: true })) {
+    const other = to === 'n2' ? 'n3' : 'n2'
+    if ((await askForVote(talk, other, requestVote(term))).granted)
+      talk.broken(
+        `n1 votes for ${to}, restarts, and votes for ${other} in the same term ${term}`,
+        'requestVote',
+      )
+  }
+}
+
+/** What may happen before a crash. The term of a vote may be new or known, and a later term may replace the vote. */
+const VOTES: ((talk: Talk, term: number) => Promise<unknown>)[] = [
+  votesForN2,
+  async (talk, term) => {
+    await talk.send('n3', vote(term, false))
+    await talk.sleep(SETTLED)
+    await votesForN2(talk, term)
+    await follow(talk, 'n2', heartbeat(term))
+  },
+  async (talk, term) => {
+    await votesForN2(talk, term)
+    await askForVote(talk, 'n3', requestVote(term + 1))
+    await follow(talk, 'n2', heartbeat(term + 2))
+  },
+]
 
 const voters: Property[] = [
   {
@@ -224,63 +274,54 @@ const voters: Property[] = [
     name: 'remembers its vote',
     points: 6,
     rule: 'votedFor is on the disk before the vote is sent, so that a restarted server does not vote again (Figure 2, persistent state).',
-    test: conversation(
-      async (talk) => {
+    test: VOTES.map((steps) => ({
+      test: conversation(async (talk) => {
         const term = laterTerm(talk)
-        await votesForN2(talk, term)
-        await talk.restarted()
-        if ((await askForVote(talk, 'n3', requestVote(term))).granted)
-          talk.broken(`n1 votes for n2, restarts, and votes for n3 in the same term ${term}`, 'requestVote')
-      },
-      { crash: 50 },
-    ),
+        await talk.crashDuring(() => steps(talk, term))
+        await keepsItsVotes(talk)
+      }),
+    })),
   },
   {
     name: 'remembers its own vote',
     points: 4,
     rule: 'A candidate writes its new term and its vote for itself to the disk before it asks for votes (Figure 2, persistent state).',
-    test: conversation(
-      async (talk) => {
-        let { term } = await candidacy(talk)
-        await talk.restarted()
-        for (let later; (later = await talk.next('n2', 'requestVote', 0));) term = later.term
+    test: conversation(async (talk) => {
+      await talk.crashDuring(async () => {
+        await candidacy(talk)
+        await candidacy(talk)
+      })
+      for (const term of new Set(
+        ever(talk)
+          .all({ type: 'requestVote' })
+          .map((request) => request.term),
+      ))
         if ((await askForVote(talk, 'n3', requestVote(term))).granted)
           talk.broken(
             `n1 is a candidate in term ${term}, restarts, and votes for n3 in that term`,
             'election',
           )
-      },
-      { crash: 1100 },
-    ),
+    }),
   },
   {
     name: 'remembers its term',
     points: 4,
     rule: 'currentTerm is on the disk before the server answers (Figure 2, persistent state).',
-    test: conversation(
-      async (talk) => {
+    test: Object.entries(NEWS).map(([type, news]) => ({
+      test: conversation(async (talk) => {
         const term = laterTerm(talk)
-        await talk.send('n2', heartbeat(term))
-        await talk.restarted()
+        await talk.crashDuring(async () => {
+          await talk.send('n2', news(term))
+          await askForVote(talk, 'n3', requestVote(term - 1))
+        })
+        const told = ever(talk).has({ term })
         const answer = await askForVote(talk, 'n3', requestVote(term - 1))
-        if (answer.term !== term)
-          talk.broken(
-            `n1 was in term ${term}, restarts, and answers with term ${answer.term}`,
-            'appendEntries',
-          )
-      },
-      { crash: 50 },
-    ),
+        if (told && !(answer.term >= term))
+          talk.broken(`n1 was in term ${term}, restarts, and answers with term ${answer.term}`, type)
+      }),
+    })),
   },
 ]
-
-/** Messages of a later term, by type. */
-const NEWS: Record<string, (term: number) => object> = {
-  requestVote,
-  appendEntries: heartbeat,
-  vote: (term) => vote(term, false),
-  appended: (term) => appended(term, 0, false),
-}
 
 const leaders: Property[] = [
   {
@@ -297,8 +338,8 @@ const leaders: Property[] = [
         )
       if (await standsDuring(talk, 'n2', () => heartbeat(term)))
         talk.broken('n1 gets heartbeats every 50 ms and starts an election', 'appendEntries')
-      if ((await talk.next('n3', 'requestVote')) === undefined)
-        talk.broken('the heartbeats end, and n1 sends no requestVote for 1 s', 'appendEntries')
+      if ((await fromNow(talk).first({ type: 'requestVote' }, ELECTION)) === undefined)
+        talk.broken('the heartbeats end, and n1 sends no requestVote for more than 1 s', 'appendEntries')
     }),
   },
   {
@@ -332,8 +373,8 @@ const leaders: Property[] = [
           'n1 is asked for its vote in a new term every 50 ms, and starts an election',
           'requestVote',
         )
-      await askForVote(talk, 'n3', requestVote(term + 20))
-      if (!(await standsDuring(talk, 'n2', () => requestVote(term + 20))))
+      await askForVote(talk, 'n3', requestVote(term + 30))
+      if (!(await standsDuring(talk, 'n2', () => requestVote(term + 30))))
         talk.broken('n1 refuses a vote every 50 ms, hears no leader, and starts no election', 'requestVote')
     }),
   },
@@ -345,15 +386,15 @@ const leaders: Property[] = [
       test: conversation(async (talk) => {
         const term = await election(talk)
         await talk.send('n2', news(term + 5))
-        await talk.forget()
-        if ((await talk.next('n2', 'appendEntries', 140)) !== undefined)
+        await talk.sleep(SETTLED)
+        if (await leads(fromNow(talk), BEAT))
           talk.broken(`n1 leads term ${term}, hears of term ${term + 5}, and still sends heartbeats`, type)
-        await talk.forget()
-        await talk.send('n3', heartbeat(term + 9))
+        await follow(talk, 'n3', heartbeat(term + 19))
+        const listener = fromNow(talk)
         const own = (await candidacy(talk)).term
         await talk.send('n2', news(own + 5))
         await talk.send('n3', vote(own))
-        if ((await talk.next('n2', 'appendEntries', 60)) !== undefined)
+        if (await leads(listener))
           talk.broken(
             `n1 is a candidate in term ${own}, hears of term ${own + 5}, and still becomes leader`,
             type,
@@ -368,12 +409,12 @@ const leaders: Property[] = [
     test: conversation(async (talk) => {
       const term = await election(talk)
       // By now, a timer of the candidate has run out.
-      await talk.sleep(400)
-      await talk.send('n2', appended(term + 5, 0, false))
-      await talk.forget()
-      if (!((await talk.next('n2', 'requestVote'))?.term > term + 5))
+      await talk.sleep(ELECTION)
+      await talk.send('n2', appended(term + 25, 0, false))
+      const isLater = (sent: Sent) => sent.type === 'requestVote' && sent.term > term + 25
+      if ((await ever(talk).first(isLater, ELECTION)) === undefined)
         talk.broken(
-          `n1 has led, hears of term ${term + 5} and of no leader, and starts no election after that term`,
+          `n1 has led, hears of term ${term + 25} and of no leader, and starts no election after that term`,
           'appended',
         )
     }),
@@ -386,27 +427,11 @@ const leaders: Property[] = [
       const { term } = await candidacy(talk)
       await talk.send('n2', heartbeat(term))
       await talk.send('n3', vote(term))
-      if ((await talk.next('n3', 'appendEntries', 60)) !== undefined)
+      if (await leads(ever(talk)))
         talk.broken(`n1 follows n2 in term ${term}, and then leads the same term`, 'appendEntries')
     }),
   },
 ]
-
-/** Leaders are recognised by their heartbeats, so the check needs no field of the solution. */
-const oneLeader: Check = {
-  name: 'election-safety',
-  monitor() {
-    const leaderOf = new Map<number, string>()
-    return {
-      sent({ from, body }) {
-        if (body?.type !== 'appendEntries') return undefined
-        const first = leaderOf.get(body.term) ?? from
-        leaderOf.set(body.term, first)
-        return first !== from && `${first} and ${from} both lead term ${body.term}`
-      },
-    }
-  },
-}
 
 const settles: Check = {
   name: 'a-lasting-leader',
@@ -449,25 +474,36 @@ const together: Property[] = [
         name: 'calm-election',
         servers: five(server),
         duration: seconds(3),
-        checks: [oneLeader, settles],
+        checks: [electionRules, settles],
       }),
   },
   {
     name: 'one leader in a term',
     points: 6,
-    rule: 'Election safety: at most one leader in each term (Figure 3).',
-    seeds: 40,
-    reaches: laterLeader.name,
+    rule: 'Election safety: at most one leader in each term (Figure 3). Therefore a server votes once in a term, leads only with a majority, and keeps its term in a crash.',
     shows,
-    test: (server) =>
-      scenario({
-        name: 'elections',
-        servers: five(server),
-        faults: nemesis(),
-        duration: seconds(4),
-        sometimes: [laterLeader],
-        checks: [oneLeader],
-      }),
+    test: [
+      ...[3, 4, 5].map((count) => ({
+        seeds: 15,
+        publicSeeds: true,
+        test: (process: ProcessFactory) =>
+          storm({ servers: { count, process }, duration: seconds(5), checks: [electionRules] }),
+      })),
+      {
+        seeds: 20,
+        reaches: laterLeader.name,
+        test: (server) =>
+          scenario({
+            name: 'elections',
+            servers: five(server),
+            faults: nemesis(),
+            faultModel: mostComeBack,
+            duration: seconds(4),
+            sometimes: [laterLeader],
+            checks: [electionRules],
+          }),
+      },
+    ],
   },
 ]
 
@@ -476,6 +512,7 @@ export default lab({
   summary: 'Raft elects one leader in each term',
   file: 'raft.ts',
   solution: 'Raft',
+  messages: MESSAGES.filter((type) => type !== 'installSnapshot'),
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'candidates', properties: candidates },

@@ -1,12 +1,22 @@
 import { nemesis, recovers, scenario, seconds, type Sometimes } from 'seedbed'
 import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
-import { asRaft, raftInvariants } from 'seedbed/protocols/raft'
+import {
+  asRaft,
+  committedOnQuorum,
+  electionSafety,
+  leaderAppendOnly,
+  leaderCompleteness,
+  logMatching,
+  stateMachineSafety,
+} from 'seedbed/protocols/raft'
 import elections from '../raft-elections/lab'
-import { storeClients } from '../common/clients'
+import { raftStorms, storeClients } from '../common/clients'
+import { mostComeBack } from '../common/faults'
 import {
   append,
   appended,
   askForVote,
+  BEAT,
   candidacy,
   command,
   election,
@@ -21,6 +31,7 @@ import {
   rulesOf,
   standsDuring,
 } from '../common/raft'
+import { answerTo, ever, fromNow, PROMPT, SETTLED, until } from '../common/talk'
 
 /** Ends the conversation if n1 confirms an entry that it cannot have. */
 async function neverSent(talk: Talk, term: number, log: readonly Entry[]): Promise<void> {
@@ -29,11 +40,14 @@ async function neverSent(talk: Talk, term: number, log: readonly Entry[]): Promi
     talk.broken(`n1 confirms entry ${longer.length}, which no leader has sent`, 'appendEntries')
 }
 
-/** Returns the `leaderCommit` of the next heartbeat of the leader n1. */
-async function committed(talk: Talk): Promise<number> {
-  await talk.forget()
-  const message = await talk.next('n2', 'appendEntries', 150)
-  return message?.leaderCommit ?? talk.broken('the leader n1 sends no leaderCommit for 150 ms', 'heartbeat')
+/** Returns the `leaderCommit` that the leader n1 tells. It may take until a later heartbeat to reach the expected index. */
+async function committed(talk: Talk, expected: number): Promise<number> {
+  await talk.sleep(SETTLED / 2)
+  const listener = fromNow(talk)
+  await listener.first(({ leaderCommit }) => leaderCommit >= expected, 2 * BEAT)
+  const told = listener.all(({ leaderCommit }) => leaderCommit >= 0).map(({ leaderCommit }) => leaderCommit)
+  if (told.length === 0) talk.broken(`the leader n1 sends no leaderCommit for ${2 * BEAT} ms`, 'heartbeat')
+  return Math.max(...told)
 }
 
 const before: Property[] = [
@@ -43,7 +57,7 @@ const before: Property[] = [
     rule: 'A new leader sets nextIndex to the index of its last entry plus 1, and sends the entry before nextIndex as prevLogIndex (Figure 2, nextIndex).',
     test: conversation(async (talk) => {
       await election(talk)
-      const { prevLogIndex, prevLogTerm } = (await talk.next('n3', 'appendEntries', 150)) ?? {}
+      const { prevLogIndex, prevLogTerm } = (await talk.next('n3', 'appendEntries', BEAT)) ?? {}
       // The leader may have appended an empty entry (§8).
       if (!(prevLogIndex === 0 && prevLogTerm === 0) && !(prevLogIndex === 1 && prevLogTerm > 0))
         talk.broken(
@@ -195,7 +209,7 @@ const followers: Property[] = [
         await follow(talk, 'n3', append(term + 1, log.slice(0, after), after, leaderCommit))
         // Only a leader tells its commitIndex.
         await election(talk)
-        const index = await committed(talk)
+        const index = await committed(talk, expected)
         if (index !== expected)
           talk.broken(
             `n1 has 3 entries, 1 of them committed, and ${what} with leaderCommit: ${leaderCommit}. Later it leads and tells that ${index} are committed instead of ${expected}`,
@@ -208,26 +222,39 @@ const followers: Property[] = [
     name: 'stores entries on the disk',
     points: 5,
     rule: 'Entries are on the disk before the follower confirms them, also when they replace others (Figure 2, persistent state).',
-    test: [0, 2, 3].map((replaced) => ({
-      test: conversation(
-        async (talk) => {
-          const term = laterTerm(talk)
-          const old = entriesOf(talk, term - 1, term - 1, term - 1).slice(0, replaced)
-          await follow(talk, 'n3', append(term - 1, old, 0))
-          // The new term is written first, so that only the entries are missing.
-          await follow(talk, 'n2', heartbeat(term))
-          const log = entriesOf(talk, term, term)
-          await follow(talk, 'n2', append(term, log, 0))
-          await talk.restarted()
-          await neverSent(talk, term, log)
-          if (!(await has(talk, term, log, 2)) || (replaced === 3 && (await has(talk, term, old, 3))))
-            talk.broken(
-              `n1 has ${replaced} entries, confirms 2 others in their place, restarts, and has another log`,
-              'appendEntries',
-            )
-        },
-        { crash: 100 },
-      ),
+    test: [
+      { had: 0, kept: 0 },
+      { had: 2, kept: 0 },
+      { had: 3, kept: 0 },
+      { had: 2, kept: 2 },
+      { had: 4, kept: 1 },
+    ].map(({ had, kept }) => ({
+      test: conversation(async (talk) => {
+        const term = laterTerm(talk)
+        const old = entriesOf(talk, term - 1, term - 1, term - 1, term - 1).slice(0, had)
+        await follow(talk, 'n3', append(term - 1, old, 0))
+        // The new term is written first, so that only the entries are missing.
+        await follow(talk, 'n2', heartbeat(term))
+        const log = [...old.slice(0, kept), ...entriesOf(talk, term, term)]
+        const listener = fromNow(talk)
+        await talk.crashDuring(() => follow(talk, 'n2', append(term, log, 0)))
+        const isConfirmed = listener.has({ type: 'appended', success: true })
+        await neverSent(talk, term, log)
+        if (!(await has(talk, term, log, kept)))
+          talk.broken(
+            `n1 has confirmed entry ${kept}, gets it again with others, restarts, and has lost it`,
+            'appendEntries',
+          )
+        if (!isConfirmed) return
+        if (
+          !(await has(talk, term, log, log.length)) ||
+          (had > log.length && (await has(talk, term, old, had)))
+        )
+          talk.broken(
+            `n1 has ${had} entries, confirms 2 others from index ${kept + 1} on, restarts, and has another log`,
+            'appendEntries',
+          )
+      }),
     })),
   },
 ]
@@ -283,7 +310,7 @@ async function hasCommitted(
   when: string,
   handling = 'appended',
 ): Promise<void> {
-  const index = await committed(talk)
+  const index = await committed(talk, expected)
   if (index !== expected)
     talk.broken(`${when}, and n1 tells that ${index} entries are committed instead of ${expected}`, handling)
 }
@@ -303,10 +330,10 @@ const leaders: Property[] = [
     test: conversation(async (talk) => {
       const term = await election(talk)
       const { index } = await propose(talk)
-      await talk.sleep(60)
+      await talk.sleep(SETTLED)
       await talk.forget()
       for (let tries = 0; tries < 8; tries++) {
-        const sent = await talk.next('n3', 'appendEntries', 150)
+        const sent = await talk.next('n3', 'appendEntries', BEAT)
         // A leader may go on as if its entries had arrived, until the follower refuses.
         if (sent?.prevLogIndex > 0) await talk.send('n3', appended(term, 0, false))
         else if (sent?.entries[index - 1]?.term === term) return
@@ -326,7 +353,7 @@ const leaders: Property[] = [
       // A refusal may arrive twice, so that more follow when the leader is at the beginning already.
       let fromStart = 0
       for (let refusals = 0; refusals < 16 && fromStart < 3; refusals++) {
-        const message = await talk.next('n2', 'appendEntries', 150)
+        const message = await talk.next('n2', 'appendEntries', BEAT)
         if (message === undefined)
           return talk.broken('n2 refuses entries, and n1 sends nothing more', 'appended')
         const { prevLogIndex, prevLogTerm, entries } = message
@@ -370,7 +397,7 @@ const leaders: Property[] = [
           if (commands[0].answer !== undefined)
             talk.broken(`2 of ${servers} servers have a command, and n1 answers its client`, 'appended')
           await talk.send('n3', appended(term, index))
-          await talk.sleep(20)
+          await until(talk, () => commands.every(({ answer }) => answer !== undefined), BEAT)
           if (commands.some(({ answer }) => !('result' in Object(answer))))
             talk.broken(
               `3 of ${servers} servers have two commands, and n1 does not answer { result } to both clients`,
@@ -464,18 +491,21 @@ const leaders: Property[] = [
     name: 'stores its own entries on the disk',
     points: 4,
     rule: 'The leader counts itself as a copy, so an entry is on its disk before it is committed (Figure 2, persistent state).',
-    test: conversation(
-      async (talk) => {
-        const term = await election(talk)
-        const { index } = await propose(talk)
+    test: conversation(async (talk) => {
+      const term = await election(talk)
+      let index = Infinity
+      await talk.crashDuring(async () => {
+        const proposed = await propose(talk)
+        ;({ index } = proposed)
         await talk.send('n2', appended(term, index))
-        await talk.restarted()
-        const message = { ...heartbeat(term + 20), prevLogIndex: index, prevLogTerm: term }
-        if (!(await follow(talk, 'n2', message)).success)
-          talk.broken(`n1 leads, commits entry ${index}, restarts, and does not have it`, 'serve')
-      },
-      { crash: 1100 },
-    ),
+        await answerTo(talk, proposed, BEAT)
+      })
+      if (index === Infinity || !ever(talk).has((sent) => 'result' in sent || sent.leaderCommit >= index))
+        return
+      const message = { ...heartbeat(term + 20), prevLogIndex: index, prevLogTerm: term }
+      if (!(await follow(talk, 'n2', message)).success)
+        talk.broken(`n1 leads, commits entry ${index}, restarts, and does not have it`, 'serve')
+    }),
   },
   {
     name: 'sends clients to the leader',
@@ -485,7 +515,7 @@ const leaders: Property[] = [
       await talk.send('n2', heartbeat(laterTerm(talk)))
       for (const role of ['follower', 'candidate']) {
         if (role === 'candidate') await candidacy(talk)
-        const answer = await talk.ask(command(talk), 50)
+        const answer = await talk.ask(command(talk), PROMPT)
         if (answer?.notLeader !== true)
           talk.broken(`the ${role} n1 answers ${JSON.stringify(answer)} to a command`, 'serve')
       }
@@ -496,32 +526,49 @@ const leaders: Property[] = [
 /** Where the checks of Raft find the role. The other fields have the names of Figure 2. */
 const fields = { role: ({ state }: any) => state }
 
-const appliedEverywhere: Sometimes = {
-  name: 'a command that all servers have applied',
+const committedEverywhere: Sometimes = {
+  name: 'a command that all servers have committed',
   monitor: ({ nodes }) => ({
-    changed: () => nodes.every(({ role, process }) => role !== 'server' || process?.lastApplied > 0),
+    changed: () => nodes.every(({ role, process }) => role !== 'server' || process?.commitIndex > 0),
   }),
 }
+
+const guarantees = [
+  electionSafety,
+  leaderAppendOnly,
+  logMatching,
+  leaderCompleteness,
+  stateMachineSafety,
+  committedOnQuorum,
+]
 
 const together: Property[] = [
   {
     name: 'all logs agree',
     points: 12,
-    seeds: 25,
     rule: 'The properties of Figure 3: logs match, committed entries stay, and all servers apply the same commands in the same order.',
-    reaches: 'a command that all servers have applied',
     shows: ({ state, currentTerm, log, commitIndex }) =>
       `${state} of term ${currentTerm} with ${log.length - 1} entries, ${commitIndex} committed`,
-    test: (server) =>
-      scenario({
-        name: 'logs',
-        servers: { count: 5, process: asRaft(server as never, fields) },
-        clients: storeClients(),
-        faults: nemesis(),
-        duration: seconds(4),
-        sometimes: [appliedEverywhere],
-        checks: [...raftInvariants, recovers({ within: seconds(5) })],
-      }),
+    test: [
+      ...raftStorms(
+        'Committed entries stay (Figure 3). Therefore a server confirms only what the leader has sent, keeps it in a crash, and votes for no log without it. A leader commits only with a majority.',
+      ),
+      {
+        seeds: 25,
+        reaches: committedEverywhere.name,
+        test: (server) =>
+          scenario({
+            name: 'logs',
+            servers: { count: 5, process: asRaft(server as never, fields) },
+            clients: storeClients(),
+            faults: nemesis(),
+            faultModel: mostComeBack,
+            duration: seconds(4),
+            sometimes: [committedEverywhere],
+            checks: [...guarantees, recovers({ within: seconds(5) })],
+          }),
+      },
+    ],
   },
 ]
 
@@ -530,6 +577,7 @@ export default lab({
   summary: 'Raft copies the commands of clients to all servers',
   file: 'raft.ts',
   solution: 'Raft',
+  messages: elections.messages!,
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'elections', properties: before },

@@ -1,23 +1,27 @@
 import type { Sometimes } from 'seedbed'
-import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
+import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import store from '../raft-store/lab'
 import { oneStore } from '../common/clients'
 import {
   append,
   appended,
+  BEAT,
   candidacy,
   carryOut,
   command,
   election,
   entriesOf,
   follow,
+  get,
   has,
   heartbeat,
   laterTerm,
-  read,
+  readAsLeader,
   rulesOf,
   type Entry,
 } from '../common/raft'
+import { MESSAGES } from '../common/raft-rules'
+import { fromNow, reaction, SETTLED } from '../common/talk'
 import type { Snapshot } from './raft'
 
 const CLIENT = 'c7'
@@ -51,8 +55,8 @@ const snapshotOf = (log: Log, index: number): Snapshot => ({
 
 /** Sends the snapshot of the first entries of a log to n1, which must confirm it. */
 async function install(talk: Talk, term: number, log: Log, index: number): Promise<void> {
-  await talk.send('n2', { type: 'installSnapshot', term, snapshot: snapshotOf(log, index) })
-  const answer = await talk.next('n2', 'appended', 50)
+  const message = { type: 'installSnapshot', term, snapshot: snapshotOf(log, index) }
+  const answer = await reaction(talk, 'n2', message, { type: 'appended', to: 'n2' })
   if (answer?.success !== true || !(answer.matchIndex >= index))
     talk.broken(
       `n1 gets a snapshot of ${index} entries, and does not answer success: true, matchIndex: ${index}`,
@@ -60,15 +64,14 @@ async function install(talk: Talk, term: number, log: Log, index: number): Promi
     )
 }
 
-/** Ends the conversation unless the leader n1 reads this value. */
+/** Lets n1 lead. Ends the conversation unless it reads this value. */
 async function reads(
   talk: Talk,
-  term: number,
   expected: string,
   when: string,
   handling = 'installSnapshot',
 ): Promise<void> {
-  const value = await read(talk, term)
+  const value = await readAsLeader(talk)
   if (value !== expected)
     talk.broken(`${when}, and reads ${JSON.stringify(value)} instead of "${expected}"`, handling)
 }
@@ -80,7 +83,7 @@ async function snapshotSent(talk: Talk): Promise<{ log: Log; term: number; snaps
   await follow(talk, 'n2', append(before, log, 0, 12))
   const term = await election(talk)
   for (let refusals = 0; refusals < 40; refusals++) {
-    const sent = await talk.next('n3', ['appendEntries', 'installSnapshot'], 150)
+    const sent = await talk.next('n3', ['appendEntries', 'installSnapshot'], BEAT)
     if (sent?.snapshot?.lastIncludedIndex > 0) return { log, term, snapshot: sent!.snapshot }
     if (sent?.prevLogIndex === 0) break
     await talk.send('n3', appended(term, 0, false))
@@ -106,8 +109,8 @@ const leaders: Property[] = [
           'appendEntries',
         )
       await talk.send('n3', appended(term, index))
-      await talk.forget()
-      const sent = await talk.next('n3', 'appendEntries', 150)
+      await talk.sleep(SETTLED)
+      const sent = await fromNow(talk).first({ type: 'appendEntries', to: 'n3' }, BEAT)
       if (
         !(sent?.prevLogIndex >= index) ||
         (sent!.prevLogIndex === index && sent!.prevLogTerm !== lastIncludedTerm)
@@ -138,6 +141,29 @@ const leaders: Property[] = [
   },
 ]
 
+/** Crashes n1 while it installs a snapshot, or takes one of its committed entries. It must keep all that it has confirmed. */
+const restartsWithSnapshot = ({ had = 0, installed = 0, committed = 0 }): Part => ({
+  test: conversation(async (talk) => {
+    const term = laterTerm(talk)
+    const log = logOf(talk, term, Math.max(had, installed))
+    await follow(talk, 'n2', append(term, log.slice(0, had), 0))
+    const listener = fromNow(talk)
+    await talk.crashDuring(async () => {
+      await (installed > 0
+        ? install(talk, term, log, installed)
+        : follow(talk, 'n2', append(term, log, had, committed)))
+      await talk.sleep(SETTLED)
+    })
+    if (installed > had && !listener.has({ type: 'appended', success: true }))
+      await install(talk, term, log, installed)
+    const when = `n1 confirms ${had} entries and ${installed > 0 ? `a snapshot of ${installed}` : `applies ${committed}`}, restarts, leads`
+    await reads(talk, valueAfter(log), when, 'start')
+    await carryOut(talk, log.at(-1)!.command)
+    if ((await carryOut(talk, get(talk))) !== valueAfter(log))
+      talk.broken(`${when}, gets the last command again, and carries it out twice`, 'start')
+  }),
+})
+
 const followers: Property[] = [
   {
     name: 'installs a snapshot',
@@ -154,7 +180,7 @@ const followers: Property[] = [
           'election',
         )
       await follow(talk, 'n2', append(term + 5, log, 5, 6))
-      await reads(talk, await election(talk), valueAfter(log), 'n1 gets a snapshot and one more entry, leads')
+      await reads(talk, valueAfter(log), 'n1 gets a snapshot and one more entry, leads')
     }),
   },
   {
@@ -166,30 +192,22 @@ const followers: Property[] = [
       const log = logOf(talk, before, 5)
       await install(talk, before, log, 5)
       await follow(talk, 'n2', append(before, [...log, log[4], log[2]], 5, 7))
-      await reads(
-        talk,
-        await election(talk),
-        valueAfter(log),
-        'n1 gets a snapshot, then two of its commands again, leads',
-      )
+      await reads(talk, valueAfter(log), 'n1 gets a snapshot, then two of its commands again, leads')
     }),
   },
   {
     name: 'ignores an old snapshot',
     points: 6,
     rule: 'A snapshot may arrive late. One that ends before commitIndex changes nothing (Figure 13, 5).',
-    test: conversation(async (talk) => {
-      const term = laterTerm(talk)
-      const log = logOf(talk, term, 8)
-      await install(talk, term, log, 8)
-      await install(talk, term, log, 3)
-      await reads(
-        talk,
-        await election(talk),
-        valueAfter(log),
-        'n1 gets a snapshot of 8 entries, then one of 3, leads',
-      )
-    }),
+    test: ['a snapshot of 8 entries', '8 committed entries'].map((first, i) => ({
+      test: conversation(async (talk) => {
+        const term = laterTerm(talk)
+        const log = logOf(talk, term, 8)
+        await (i === 0 ? install(talk, term, log, 8) : follow(talk, 'n2', append(term, log, 0, 8)))
+        await install(talk, term, log, 3)
+        await reads(talk, valueAfter(log), `n1 gets ${first}, then a snapshot of 3, leads`)
+      }),
+    })),
   },
   {
     name: 'keeps only entries that continue a snapshot',
@@ -226,7 +244,6 @@ const followers: Property[] = [
         )
       await reads(
         talk,
-        await election(talk),
         valueAfter(log),
         'n1 has a snapshot of 5 entries, gets entries 3 to 7, leads',
         'appendEntries',
@@ -240,12 +257,12 @@ const followers: Property[] = [
     test: conversation(async (talk) => {
       const term = laterTerm(talk)
       await follow(talk, 'n3', heartbeat(term))
-      await talk.send('n2', {
+      const message = {
         type: 'installSnapshot',
         term: term - 1,
         snapshot: snapshotOf(logOf(talk, term - 1, 3), 3),
-      })
-      if ((await talk.next('n2', 'appended', 50))?.success !== false)
+      }
+      if ((await reaction(talk, 'n2', message, { type: 'appended', to: 'n2' }))?.success !== false)
         talk.broken(
           `n1 is in term ${term}, and does not refuse a snapshot of term ${term - 1}`,
           'installSnapshot',
@@ -255,25 +272,13 @@ const followers: Property[] = [
   {
     name: 'has its snapshot after a restart',
     points: 8,
-    rule: 'A snapshot is on the disk before it is confirmed. A restarted server begins with its values and sessions (§7).',
-    test: conversation(
-      async (talk) => {
-        const before = laterTerm(talk)
-        const log = logOf(talk, before, 5)
-        await install(talk, before, log, 5)
-        await talk.restarted()
-        const term = await election(talk)
-        await carryOut(talk, term, log[4].command)
-        await reads(
-          talk,
-          term,
-          valueAfter(log),
-          'n1 confirms a snapshot, restarts, leads, gets its last command again',
-          'start',
-        )
-      },
-      { crash: 50 },
-    ),
+    rule: 'A snapshot is on the disk before it is confirmed. A restarted server begins with its values and sessions. One flush keeps the snapshot together with the shortened log (§7).',
+    test: [
+      restartsWithSnapshot({ had: 0, installed: 5 }),
+      restartsWithSnapshot({ had: 3, installed: 5 }),
+      restartsWithSnapshot({ had: 7, installed: 5 }),
+      restartsWithSnapshot({ had: 14, committed: 12 }),
+    ],
   },
 ]
 
@@ -287,6 +292,7 @@ export default lab({
   summary: 'snapshots and sessions keep the memory of a Raft store small',
   file: 'raft.ts',
   solution: 'Raft',
+  messages: MESSAGES,
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'leaders', properties: leaders },

@@ -3,16 +3,21 @@ import log from '../raft-log/lab'
 import { oneStore } from '../common/clients'
 import {
   append,
+  appended,
+  BEAT,
   carryOut,
   command,
+  confirmationOf,
   election,
   entriesOf,
   follow,
+  get,
   laterTerm,
   propose,
-  read,
+  readAsLeader,
   rulesOf,
 } from '../common/raft'
+import { answerTo, asking, ever, fromNow, PROMPT, SETTLED } from '../common/talk'
 
 const operation = (talk: Talk, f: string, more: object = {}) => ({ ...command(talk, f), ...more })
 
@@ -23,7 +28,7 @@ const commands: Property[] = [
     points: 10,
     rule: 'get returns the value or null, put, append and delete return null, and cas returns whether it changed the value.',
     test: conversation(async (talk) => {
-      const term = await election(talk)
+      await election(talk)
       const [a, b, c] = [1, 2, 3].map(() => command(talk).value)
       const steps: [object, unknown][] = [
         [operation(talk, 'put', { value: a }), null],
@@ -35,9 +40,11 @@ const commands: Property[] = [
         [operation(talk, 'get'), c],
         [operation(talk, 'delete'), null],
         [operation(talk, 'get'), null],
+        [operation(talk, 'cas', { from: null, to: a }), true],
+        [operation(talk, 'get'), a],
       ]
       for (const [request, expected] of steps) {
-        const result = await carryOut(talk, term, request)
+        const result = await carryOut(talk, request)
         if (result !== expected)
           talk.broken(
             `n1 answers ${JSON.stringify(result)} instead of ${JSON.stringify(expected)} to ${JSON.stringify(request)}`,
@@ -59,7 +66,7 @@ const commands: Property[] = [
         'n2',
         append(first + 2, [{ term: first + 2, command: command(talk, 'put', 'other') }], 0, 1),
       )
-      const value = await read(talk, await election(talk))
+      const value = await readAsLeader(talk)
       if (value !== null)
         talk.broken(
           `two puts were replaced before they were committed, and n1 reads ${JSON.stringify(value)}`,
@@ -70,16 +77,48 @@ const commands: Property[] = [
   {
     name: 'reads only while it leads',
     points: 15,
-    rule: 'A leader that is cut off does not know of newer values. Before it answers a read, it must hear from a majority; the simplest way is an entry in the log (§8).',
-    test: conversation(async (talk) => {
-      const term = await election(talk)
-      await carryOut(talk, term, command(talk))
-      // Longer than any lease.
-      await talk.sleep(400)
-      const answer = await talk.ask(operation(talk, 'get'), 200)
-      if (answer !== undefined && answer?.notLeader !== true)
-        talk.broken('n1 leads, hears no other server, and answers a read', 'serve')
-    }),
+    rule: 'A leader that is cut off does not know of newer values. Before it answers a read, a majority must answer messages that it has sent after the request, and an entry of its term must be committed; the simplest way is an entry in the log (§8).',
+    test: [
+      {
+        test: conversation(async (talk) => {
+          await election(talk)
+          await carryOut(talk, command(talk))
+          await carryOut(talk, get(talk))
+          const earlier = ever(talk).all({ type: 'appendEntries', to: 'n2' }).at(-1)!
+          await talk.send('n2', confirmationOf(earlier))
+          const asked = asking(talk, get(talk))
+          if ('result' in Object(await answerTo(talk, asked, 20)))
+            talk.broken('n1 leads, hears no other server after the request, and answers a read', 'serve')
+          await talk.send('n2', confirmationOf(earlier))
+          if ('result' in Object(await answerTo(talk, asked, 2 * BEAT)))
+            talk.broken(
+              'n1 leads, gets a read, hears only a late answer to an earlier message, and answers the read',
+              'appended',
+            )
+        }),
+      },
+      {
+        test: conversation(async (talk) => {
+          const before = laterTerm(talk)
+          const put = command(talk)
+          await follow(talk, 'n3', append(before, [{ term: before, command: put }], 0))
+          const term = await election(talk)
+          const asked = asking(talk, get(talk))
+          // The followers answer, but have no entry of the new term.
+          for (let rounds = 0; rounds < 3 && asked.answer === undefined; rounds++) {
+            const sent = await fromNow(talk).first({ type: 'appendEntries' }, BEAT)
+            if (sent === undefined) break
+            for (const other of talk.others)
+              await talk.send(other, { ...confirmationOf(sent), ...appended(term, 1) })
+          }
+          if ('result' in Object(asked.answer) && asked.answer.result !== put.value)
+            talk.broken(
+              `the last leader may have committed a put of "${put.value}", and the new leader n1 reads ${JSON.stringify(asked.answer.result)}`,
+              'serve',
+            )
+        }),
+      },
+    ],
   },
   {
     name: 'carries out a repeated command once',
@@ -98,21 +137,34 @@ const commands: Property[] = [
           2,
         ),
       )
-      const term = await election(talk)
-      await carryOut(talk, term, add)
-      const value = await read(talk, term)
+      await election(talk)
+      await carryOut(talk, add)
+      const value = await carryOut(talk, get(talk))
       if (value !== add.value)
         talk.broken(
           `an append of "${add.value}" was sent three times with one id, and the value is ${JSON.stringify(value)}`,
           'appended',
         )
+      const early = operation(talk, 'cas', { from: 'new', to: 'newer' })
       const swap = operation(talk, 'cas', { from: value, to: 'new' })
-      const results = [await carryOut(talk, term, swap), await carryOut(talk, term, swap)]
-      if (results.some((result) => result !== true))
+      const results: unknown[] = []
+      for (const request of [early, swap, swap, early]) results.push(await carryOut(talk, request))
+      if (results[1] !== true || results[2] !== true)
         talk.broken(
-          `a cas that succeeds was sent twice with one id, and the results are ${JSON.stringify(results)}`,
+          `a cas that succeeds was sent twice with one id, and the results are ${JSON.stringify(results.slice(1, 3))}`,
           'appended',
         )
+      if (results[3] !== false)
+        talk.broken(
+          'a cas that has failed is sent again after the value has changed, and succeeds',
+          'appended',
+        )
+      for (const request of [command(talk, 'put'), command(talk, 'delete')]) {
+        const later = command(talk)
+        for (const one of [request, later, request]) await carryOut(talk, one)
+        if ((await carryOut(talk, get(talk))) !== later.value)
+          talk.broken(`a ${request.f} is sent again after another client's put, and undoes that`, 'appended')
+      }
     }),
   },
   {
@@ -123,7 +175,7 @@ const commands: Property[] = [
       const term = await election(talk)
       const proposed = await propose(talk)
       await follow(talk, 'n2', append(term + 1, entriesOf(talk, term + 1, term + 1, term + 1), 0, 3))
-      await talk.sleep(100)
+      await talk.sleep(PROMPT)
       if ('result' in Object(proposed.answer))
         talk.broken('a new leader has replaced a command, and n1 confirms it to its client', 'appendEntries')
     }),
@@ -132,18 +184,22 @@ const commands: Property[] = [
     name: 'has its data after a restart',
     points: 10,
     rule: 'A restarted server applies the committed entries of its log again, from the first one (§5.3).',
-    test: conversation(
-      async (talk) => {
-        const before = laterTerm(talk)
-        const add = command(talk, 'append')
-        await follow(talk, 'n2', append(before, [{ term: before, command: add }], 0, 1))
-        await talk.restarted()
-        const value = await read(talk, await election(talk))
-        if (value !== add.value)
-          talk.broken(`n1 had stored "${add.value}", restarts, and reads ${JSON.stringify(value)}`, 'start')
-      },
-      { crash: 50 },
-    ),
+    test: conversation(async (talk) => {
+      const before = laterTerm(talk)
+      const add = command(talk, 'append')
+      const message = append(before, [{ term: before, command: add }], 0, 1)
+      await talk.crashDuring(async () => {
+        await follow(talk, 'n2', message)
+        await talk.sleep(SETTLED)
+      })
+      if (!ever(talk).has({ type: 'appended', success: true })) await follow(talk, 'n2', message)
+      const value = await readAsLeader(talk)
+      if (value !== add.value)
+        talk.broken(`n1 had stored "${add.value}", restarts, and reads ${JSON.stringify(value)}`, 'start')
+      await carryOut(talk, add)
+      if ((await carryOut(talk, get(talk))) !== add.value)
+        talk.broken('n1 had stored an append, restarts, gets it again, and carries it out twice', 'start')
+    }),
   },
 ]
 
@@ -152,6 +208,7 @@ export default lab({
   summary: 'a key-value store on Raft that looks like one server',
   file: 'raft.ts',
   solution: 'Raft',
+  messages: log.messages!,
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'commands', properties: commands },

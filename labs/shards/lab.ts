@@ -1,8 +1,22 @@
-import { linearizable, nemesis, recovers, scenario, seconds, type Env, type Sometimes } from 'seedbed'
+import {
+  linearizable,
+  nemesis,
+  recovers,
+  scenario,
+  seconds,
+  type Env,
+  type ProcessFactory,
+  type Sometimes,
+} from 'seedbed'
 import { kv } from 'seedbed/check'
 import { createProcess } from 'seedbed/kernel'
-import { conversation, lab, type Property, type Said, type Talk } from 'seedbed/lab'
-import { allComeBack, storeClients } from '../common/clients'
+import { conversation, lab, type Part, type Property, type Said, type Talk } from 'seedbed/lab'
+import { storeClients } from '../common/clients'
+import { allComeBack, storm } from '../common/faults'
+import { ever, fromNow, PROMPT, reaction, SETTLED } from '../common/talk'
+
+/** The longest time until a handover is sent again, ms. */
+const RETRY = 2000
 
 const append = ({ random }: Talk, shard = 0) => ({
   f: 'append',
@@ -12,46 +26,63 @@ const append = ({ random }: Talk, shard = 0) => ({
   value: `v${random.int(1, 1e4)}`,
 })
 
-/** The controller speaks as n3, and moves shard 0 to n2. */
-const move = (talk: Talk, version: number) => talk.send('n3', { type: 'move', shard: 0, version, to: 'n2' })
+/** The controller speaks as n3, and moves a shard to n2. */
+const move = (talk: Talk, version: number, shard = 0) =>
+  talk.send('n3', { type: 'move', shard, version, to: 'n2' })
+
+const received = (talk: Talk, version: number, shard = 0) =>
+  talk.send('n2', { type: 'received', shard, version })
+
+const read = (talk: Talk, shard = 0) =>
+  talk.ask({ f: 'get', id: `r${talk.random.int(1, 1e9)}`, shard, key: 'k' }, PROMPT)
+
+const REFUSED = { wrongServer: true }
 
 /** Ends the conversation unless n1 gives this answer to a read. */
-async function reads(talk: Talk, expected: object, when: string, handling: string, shard = 0): Promise<void> {
-  const answer = JSON.stringify(
-    await talk.ask({ f: 'get', id: `r${talk.random.int(1, 1e9)}`, shard, key: 'k' }, 50),
+async function reads(talk: Talk, expected: Said, when: string, handling: string, shard = 0): Promise<void> {
+  const answer = await read(talk, shard)
+  if (
+    answer === undefined ||
+    answer?.result !== expected.result ||
+    !answer?.wrongServer !== !expected.wrongServer
   )
-  if (answer !== JSON.stringify(expected))
     talk.broken(
-      `${when}, and n1 answers a read with ${answer} instead of ${JSON.stringify(expected)}`,
+      `${when}, and n1 answers a read with ${JSON.stringify(answer)} instead of ${JSON.stringify(expected)}`,
       handling,
     )
 }
 
-const REFUSED = { wrongServer: true }
-
-/** Waits until n1 sends this version of shard 0 to n2. */
+/** Waits until n1 sends this version of shard 0 to n2, for the first time or again. */
 async function handover(talk: Talk, version: number, when: string, handling = 'move'): Promise<Said> {
-  const sent = await talk.next('n2', 'handover')
-  return sent?.shard === 0 && sent.version === version
-    ? sent
-    : talk.broken(`${when}, and n1 does not send version ${version} of shard 0 to n2`, handling)
+  const listener = handling === 'move' ? ever(talk) : fromNow(talk)
+  const sent = await listener.first({ type: 'handover', to: 'n2', shard: 0, version }, RETRY)
+  return sent ?? talk.broken(`${when}, and n1 does not send version ${version} of shard 0 to n2`, handling)
+}
+
+async function leaves(talk: Talk, version: number): Promise<Said> {
+  await move(talk, version)
+  return handover(talk, version, 'the controller moves shard 0')
+}
+
+/** Returns an append, and version 2 of shard 0 with it. */
+function secondVersion(talk: Talk) {
+  const request = append(talk)
+  const contents = { values: { k: request.value }, done: [request.id] }
+  return { request, message: { type: 'handover', shard: 0, version: 2, contents } }
+}
+
+async function arrives(talk: Talk, message: object, when = ''): Promise<void> {
+  if (!(await reaction(talk, 'n2', message, { type: 'received', to: 'n2', shard: 0, version: 2 })))
+    talk.broken(`n1 gets version 2 of shard 0${when}, and does not confirm it`, 'handover')
 }
 
 /** Moves shard 0 to n2, and back to n1 with one append. Returns that request and the handover. */
-async function comesBack(talk: Talk) {
-  await move(talk, 1)
-  await talk.send('n2', { type: 'received', shard: 0, version: 1 })
-  const request = append(talk)
-  const message = {
-    type: 'handover',
-    shard: 0,
-    version: 2,
-    contents: { values: { k: request.value }, done: [request.id] },
-  }
-  await talk.send('n2', message)
-  if ((await talk.next('n2', 'received', 50))?.version !== 2)
-    talk.broken('n1 gets version 2 of shard 0, and does not confirm it', 'handover')
-  return { request, message }
+async function comesBack(talk: Talk, isConfirmed = true) {
+  await leaves(talk, 1)
+  if (isConfirmed) await received(talk, 1)
+  const second = secondVersion(talk)
+  await arrives(talk, second.message)
+  return second
 }
 
 const owners: Property[] = [
@@ -61,7 +92,7 @@ const owners: Property[] = [
     rule: 'A client that gets no answer sends its request again. The shard keeps the ids of all appends.',
     test: conversation(async (talk) => {
       const [first, second] = [append(talk), append(talk)]
-      for (const request of [first, second, first]) await talk.ask(request, 50)
+      for (const request of [first, second, first]) await talk.ask(request, PROMPT)
       await reads(
         talk,
         { result: first.value + second.value },
@@ -76,15 +107,19 @@ const owners: Property[] = [
     rule: 'A shard has at most one owner. The old owner stops serving it before it sends its values and ids.',
     test: conversation(async (talk) => {
       const request = append(talk)
-      await talk.ask(request, 50)
-      await move(talk, 1)
-      const { contents } = await handover(talk, 1, 'the controller moves shard 0')
+      await talk.ask(request, PROMPT)
+      const { contents } = await leaves(talk, 1)
       if (contents?.values?.k !== request.value || contents.done?.includes(request.id) !== true)
         talk.broken(
           `n1 has carried out ${request.id}, which appends ${request.value}, and sends ${JSON.stringify(contents)}`,
           'move',
         )
       await reads(talk, REFUSED, 'n1 has sent shard 0', 'move')
+      // The new owner may have the shard although no confirmation arrives.
+      await talk.sleep(seconds(8))
+      await reads(talk, REFUSED, 'n1 has sent shard 0, gets no confirmation for seconds', 'move')
+      if ('result' in Object(await talk.ask(append(talk), PROMPT)))
+        talk.broken('n1 has sent shard 0, and carries out an append to it', 'serve')
     }),
   },
   {
@@ -92,10 +127,9 @@ const owners: Property[] = [
     points: 6,
     rule: 'A move stops only its own shard, even if the new owner does not answer.',
     test: conversation(async (talk) => {
-      await move(talk, 1)
-      await handover(talk, 1, 'the controller moves shard 0')
+      await leaves(talk, 1)
       const request = append(talk, 1)
-      await talk.ask(request, 50)
+      await talk.ask(request, PROMPT)
       await reads(
         talk,
         { result: request.value },
@@ -111,13 +145,14 @@ const owners: Property[] = [
     rule: 'A handover may be lost. The old owner sends it again until the new owner confirms this version.',
     test: conversation(async (talk) => {
       await comesBack(talk)
-      await move(talk, 3)
-      await talk.send('n2', { type: 'received', shard: 0, version: 1 })
-      await talk.forget()
-      await handover(talk, 3, 'n2 has confirmed only an older version for a second', 'received')
-      await talk.send('n2', { type: 'received', shard: 0, version: 3 })
-      await talk.forget()
-      if ((await talk.next('n2', 'handover')) !== undefined)
+      await leaves(talk, 3)
+      await received(talk, 1)
+      for (const version of [1, 3]) await received(talk, version, 1)
+      await talk.sleep(SETTLED)
+      await handover(talk, 3, 'n2 has confirmed only an older version and another shard', 'received')
+      await received(talk, 3)
+      await talk.sleep(SETTLED)
+      if (await fromNow(talk).first({ type: 'handover' }, 1000))
         talk.broken('n2 has confirmed a shard, and n1 sends it again', 'received')
     }),
   },
@@ -125,23 +160,74 @@ const owners: Property[] = [
     name: 'remembers a handover',
     points: 10,
     rule: 'A handover is on the disk before it is sent. A restarted server sends it again, and does not serve the shard.',
-    test: conversation(
-      async (talk) => {
+    test: [false, true].map((isConfirmed) => ({
+      test: conversation(async (talk) => {
         const request = append(talk)
-        await talk.ask(request, 20)
-        await move(talk, 1)
-        await talk.restarted()
+        await talk.ask(request, PROMPT)
+        let isReceived = false
+        await talk.crashDuring(async () => {
+          await leaves(talk, 1)
+          if (!isConfirmed) return
+          await move(talk, 1, 1)
+          await ever(talk).first({ type: 'handover', shard: 1 })
+          isReceived = true
+          for (const shard of [0, 1]) await received(talk, 1, shard)
+          await talk.sleep(SETTLED)
+        })
+        const isSent = ever(talk).has({ type: 'handover' })
+        // The controller repeats its moves.
+        if (!isSent) await move(talk, 1)
         await reads(talk, REFUSED, 'n1 has sent shard 0 and has restarted', 'move')
-        // The message from before the crash may have been lost.
-        await talk.next('n2', 'handover', 0)
+        if (isReceived) return
         const { contents } = await handover(talk, 1, 'n1 restarts before n2 confirms', 'start')
-        if (contents?.values?.k !== request.value)
-          talk.broken(`n1 has restarted, and sends shard 0 without ${request.value}`, 'start')
-      },
-      { crash: 50 },
-    ),
+        if (contents?.values?.k !== request.value || contents.done?.includes(request.id) !== true)
+          talk.broken(`n1 has restarted, and sends shard 0 without ${request.value} or its id`, 'start')
+      }),
+    })),
   },
 ]
+
+const remembersAShard: Part = {
+  test: conversation(async (talk) => {
+    await leaves(talk, 1)
+    await received(talk, 1)
+    const { request, message } = secondVersion(talk)
+    await talk.crashDuring(() => arrives(talk, message))
+    if (!ever(talk).has({ type: 'received' })) await arrives(talk, message, ' again')
+    await reads(talk, { result: request.value }, 'n1 confirms a shard, restarts', 'handover')
+    const later = append(talk)
+    for (const one of [request, later]) await talk.ask(one, PROMPT)
+    await arrives(talk, message, ' again')
+    const when = 'n1 confirms a shard, restarts, gets an old append, a new one and the same shard again'
+    await reads(talk, { result: request.value + later.value }, when, 'handover')
+  }),
+}
+
+const remembersAnAppend: Part = {
+  test: conversation(async (talk) => {
+    const { request } = await comesBack(talk)
+    const later = append(talk)
+    const result = request.value + later.value
+    await talk.crashDuring(() => talk.ask(later, PROMPT))
+    if (ever(talk).has({ to: 'c1' }))
+      await reads(talk, { result }, 'n1 confirms a shard and an append, restarts', 'serve')
+    await talk.ask(later, PROMPT)
+    await reads(talk, { result }, 'n1 gets an append, restarts, gets it again', 'serve')
+  }),
+}
+
+const keepsAShardThatReturns: Part = {
+  rule: 'A shard may come back before its earlier handover is confirmed. That confirmation must not delete it.',
+  test: conversation(async (talk) => {
+    const { request } = await comesBack(talk, false)
+    const when = 'n1 gets a shard back, then the confirmation of its earlier handover'
+    await talk.crashDuring(async () => {
+      await received(talk, 1)
+      await reads(talk, { result: request.value }, when, 'received')
+    })
+    await reads(talk, { result: request.value }, `${when}, restarts`, 'received')
+  }),
+}
 
 const successors: Property[] = [
   {
@@ -150,7 +236,7 @@ const successors: Property[] = [
     rule: 'The ids move with a shard, because a client may repeat its request to the new owner.',
     test: conversation(async (talk) => {
       const { request } = await comesBack(talk)
-      await talk.ask(request, 50)
+      await talk.ask(request, PROMPT)
       await reads(
         talk,
         { result: request.value },
@@ -166,19 +252,17 @@ const successors: Property[] = [
     test: conversation(async (talk) => {
       const { request, message } = await comesBack(talk)
       const later = append(talk)
-      await talk.ask(later, 50)
-      await talk.send('n2', message)
-      if ((await talk.next('n2', 'received', 50)) === undefined)
-        talk.broken('n1 does not confirm a handover that arrives again', 'handover')
+      await talk.ask(later, PROMPT)
+      await arrives(talk, message, ' again')
       await reads(
         talk,
         { result: request.value + later.value },
         'n1 gets a shard, an append, and the same shard again',
         'handover',
       )
-      await move(talk, 3)
-      await talk.send('n2', { type: 'received', shard: 0, version: 3 })
-      await talk.send('n2', message)
+      await leaves(talk, 3)
+      await received(talk, 3)
+      await arrives(talk, message, ' again')
       await reads(talk, REFUSED, 'n1 has passed a shard on, and gets its old handover again', 'handover')
     }),
   },
@@ -195,47 +279,40 @@ const successors: Property[] = [
         'n1 owns version 2 of a shard, and gets the move to version 1 again',
         'move',
       )
+      await move(talk, 5)
+      await reads(
+        talk,
+        { result: request.value },
+        'n1 owns version 2 of a shard, gets the move to version 5',
+        'move',
+      )
     }),
   },
   {
     name: 'remembers a new shard',
     points: 8,
     rule: 'A shard is on the disk before it is confirmed, because the old owner then deletes it. So is an append before it is answered.',
-    test: [false, true].map((appends) => ({
-      test: conversation(
-        async (talk) => {
-          const { request } = await comesBack(talk)
-          const later = append(talk)
-          if (appends) await talk.ask(later, 20)
-          await talk.restarted()
-          const result = request.value + (appends ? later.value : '')
-          await reads(
-            talk,
-            { result },
-            `n1 confirms a shard${appends ? ' and an append' : ''}, restarts`,
-            appends ? 'serve' : 'handover',
-          )
-        },
-        { crash: 100 },
-      ),
-    })),
+    test: [remembersAShard, remembersAnAppend, keepsAShardThatReturns],
   },
 ]
 
 const SERVERS = ['n1', 'n2', 'n3']
 
-/** Moves each shard every 400 ms, six times, and repeats all moves. The two shards go round in opposite directions. */
+/** Moves each shard every 400 ms, and repeats all moves. The two shards go round in opposite directions. */
 class Controller {
   private ticks = 0
 
-  constructor(private readonly env: Env) {}
+  constructor(
+    private readonly env: Env,
+    private readonly moves: number,
+  ) {}
 
   start() {
     this.env.setTimer('moves', 200)
   }
 
   timeout() {
-    const latest = Math.min(6, ++this.ticks / 2)
+    const latest = Math.min(this.moves, ++this.ticks / 2)
     for (const shard of [0, 1]) {
       const owner = (version: number) => SERVERS[(version * (shard + 1)) % SERVERS.length]
       for (let version = 1; version <= latest; version++)
@@ -245,36 +322,60 @@ class Controller {
   }
 }
 
+const withController = (server: ProcessFactory, moves: number) => ({
+  count: 4,
+  quorum: 4,
+  process: (env: Env) => (env.id === 'n4' ? new Controller(env, moves) : createProcess(server, env)),
+})
+
+const dialect = {
+  servers: SERVERS,
+  onlyAppends: true,
+  fields: (key: string) => ({ shard: Number(key.slice(1)) }),
+}
+
 const returns: Sometimes = {
   name: 'a shard that returns to its first owner',
   monitor: () => ({ sent: ({ body }) => body?.type === 'received' && body.version === 3 }),
 }
 
+const checks = [linearizable(kv()), recovers({ within: seconds(10) })]
+
 const together: Property = {
   name: 'clients see one store',
   points: 20,
-  seeds: 25,
   rule: 'Each request takes effect once, while shards move, messages are lost and servers crash.',
-  reaches: returns.name,
-  test: (server) =>
-    scenario({
-      name: 'moves',
-      servers: {
-        count: 4,
-        quorum: 4,
-        process: (env: Env) => (env.id === 'n4' ? new Controller(env) : createProcess(server, env)),
-      },
-      clients: storeClients({
-        servers: SERVERS,
-        onlyAppends: true,
-        fields: (key) => ({ shard: Number(key.slice(1)) }),
-      }),
-      faults: nemesis(),
-      faultModel: allComeBack,
-      duration: seconds(3),
-      sometimes: [returns],
-      checks: [linearizable(kv()), recovers({ within: seconds(10) })],
-    }),
+  test: [
+    {
+      seeds: 40,
+      publicSeeds: true,
+      test: (server) =>
+        storm(
+          {
+            servers: withController(server, 9),
+            clients: storeClients(dialect, 25),
+            duration: seconds(4),
+            checks,
+          },
+          ['n4'],
+        ),
+    },
+    {
+      seeds: 20,
+      reaches: returns.name,
+      test: (server) =>
+        scenario({
+          name: 'moves',
+          servers: withController(server, 6),
+          clients: storeClients(dialect),
+          faults: nemesis(),
+          faultModel: allComeBack,
+          duration: seconds(3),
+          sometimes: [returns],
+          checks,
+        }),
+    },
+  ],
 }
 
 export default lab({
@@ -282,6 +383,7 @@ export default lab({
   summary: 'shards move between servers while clients use them',
   file: 'shards.ts',
   solution: 'Server',
+  messages: ['handover', 'received'],
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'the old owner', properties: owners },

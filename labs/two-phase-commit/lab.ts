@@ -1,19 +1,39 @@
-import { callers, nemesis, recovers, scenario, seconds } from 'seedbed'
-import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
-import { asCommit, commitInvariants } from 'seedbed/protocols/atomic-commit'
-import { allComeBack } from '../common/clients'
+import { at, callers, recovers, scenario, seconds, type ProcessFactory, type Sometimes } from 'seedbed'
+import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
+import { Neighbour } from '../common/clients'
+import { allComeBack, betweenServers, storm } from '../common/faults'
+import {
+  answerTo,
+  asking,
+  ever,
+  fromNow,
+  PROMPT,
+  reaction,
+  SETTLED,
+  until,
+  type Asked,
+  type Listener,
+} from '../common/talk'
+import { atomicity } from './staff/rules'
+
+/** The longest time until a server repeats a message or gives up, ms. It may need several timers for that. */
+const PATIENCE = 3000
 
 const newId = ({ random }: Talk) => `t${random.int(1, 1e9)}`
 const prepare = (id: string) => ({ type: 'prepare', id, participants: ['n1', 'n3'] })
 const vote = (id: string, yes = true) => ({ type: 'vote', id, yes })
 const decision = (id: string, commit: boolean) => ({ type: 'decision', id, commit })
+const inquiry = (id: string) => ({ type: 'inquiry', id })
 
 /** Lets the coordinator n2 ask n1 for its vote. */
 async function voteOf(talk: Talk, id: string): Promise<boolean> {
-  await talk.send('n2', prepare(id))
-  const answer = await talk.next('n2', 'vote', 50)
-  return answer?.id === id ? answer.yes : talk.broken(`n1 does not vote on ${id}`, 'prepare')
+  const answer = await reaction(talk, 'n2', prepare(id), { type: 'vote', to: 'n2', id })
+  return answer === undefined ? talk.broken(`n1 does not vote on ${id}`, 'prepare') : answer.yes
 }
+
+/** Returns whether n1 asks n2 for the decision. */
+const asks = async (talk: Talk, id: string, within = PATIENCE): Promise<boolean> =>
+  (await fromNow(talk).first({ type: 'inquiry', to: 'n2', id }, within)) !== undefined
 
 const participants: Property[] = [
   {
@@ -30,17 +50,14 @@ const participants: Property[] = [
     name: 'keeps its vote',
     points: 12,
     rule: 'A vote of yes is on the disk before it is sent. A restarted participant still has to wait for the decision, and asks for it.',
-    test: conversation(
-      async (talk) => {
-        const id = newId(talk)
-        await voteOf(talk, id)
-        await talk.restarted()
-        await talk.forget()
-        if ((await talk.next('n2', 'inquiry', 1000))?.id !== id)
-          talk.broken(`n1 votes yes on ${id}, restarts, and does not ask n2 for the decision`, 'start')
-      },
-      { crash: 50 },
-    ),
+    test: conversation(async (talk) => {
+      const id = newId(talk)
+      await talk.crashDuring(() => voteOf(talk, id))
+      if (!ever(talk).has({ type: 'vote', yes: true })) return
+      if (!(await asks(talk, id)))
+        talk.broken(`n1 votes yes on ${id}, restarts, and does not ask n2 for the decision`, 'start')
+      if (!(await voteOf(talk, id))) talk.broken(`n1 votes yes on ${id}, restarts, and votes no`, 'prepare')
+    }),
   },
   {
     name: 'asks for a missing decision',
@@ -50,9 +67,9 @@ const participants: Property[] = [
       const id = newId(talk)
       await voteOf(talk, id)
       for (const time of ['', ' a second time'])
-        if ((await talk.next('n2', 'inquiry', 1000))?.id !== id)
+        if (!(await asks(talk, id)))
           talk.broken(
-            `n1 votes yes on ${id}, hears nothing for a second, and does not ask n2${time}`,
+            `n1 votes yes on ${id}, hears nothing for seconds, and does not ask n2${time}`,
             'prepare',
           )
     }),
@@ -65,8 +82,7 @@ const participants: Property[] = [
       const id = newId(talk)
       await voteOf(talk, id)
       for (const time of ['', ' when it arrives again']) {
-        await talk.send('n2', decision(id, true))
-        if ((await talk.next('n2', 'done', 50))?.id !== id)
+        if (!(await reaction(talk, 'n2', decision(id, true), { type: 'done', to: 'n2', id })))
           talk.broken(`n1 does not confirm a decision${time}`, 'decision')
       }
     }),
@@ -75,45 +91,107 @@ const participants: Property[] = [
     name: 'remembers a decision',
     points: 5,
     rule: 'A decision is on the disk before it is confirmed: afterwards, the coordinator may forget it.',
-    test: conversation(
-      async (talk) => {
-        const id = newId(talk)
-        await voteOf(talk, id)
-        await talk.send('n2', decision(id, true))
-        await talk.next('n2', 'done', 20)
-        await talk.restarted()
-        if ((await talk.next('n2', 'inquiry', 1000)) !== undefined)
-          talk.broken('n1 confirms a decision, restarts, and asks for it again', 'decision')
-      },
-      { crash: 80 },
-    ),
+    test: conversation(async (talk) => {
+      const id = newId(talk)
+      await voteOf(talk, id)
+      await talk.crashDuring(() => reaction(talk, 'n2', decision(id, true), { type: 'done' }))
+      const isConfirmed = ever(talk).has({ type: 'done' })
+      if (isConfirmed && (await asks(talk, id, 1000)))
+        talk.broken('n1 confirms a decision, restarts, and asks for it again', 'decision')
+    }),
   },
 ]
 
-/** A client asks n1 to coordinate a transaction of n2 and n3. The answer arrives later. */
-async function coordinates(talk: Talk, id: string): Promise<{ answer?: any }> {
-  const asked: { answer?: any } = {}
-  void talk.ask({ id, participants: ['n2', 'n3'] }, 2000).then((answer) => (asked.answer = answer))
-  for (const to of ['n2', 'n3'])
-    if ((await talk.next(to, 'prepare', 50))?.id !== id)
-      talk.broken(`a client asks n1 to coordinate ${id}, and n1 does not ask ${to} for its vote`, 'serve')
-  return asked
+/** A transaction of n2 and n3 that n1 coordinates. It may ask and tell them together, or one after the other in any order. */
+class Coordinated {
+  readonly id: string
+  readonly asked: Asked
+  /** The participants that have not voted. */
+  readonly silent = ['n2', 'n3']
+
+  constructor(private readonly talk: Talk) {
+    this.id = newId(talk)
+    this.asked = asking(talk, { id: this.id, participants: ['n2', 'n3'] }, 3 * PATIENCE)
+  }
+
+  /** Waits until n1 has asked a participant that has not voted, and returns it. */
+  async nextAsked(): Promise<string> {
+    const { talk, id, silent } = this
+    const sent = await ever(talk).first(
+      (one) => one.type === 'prepare' && one.id === id && silent.includes(one.to),
+    )
+    return (
+      sent?.to ??
+      talk.broken(
+        `a client asks n1 to coordinate ${id}, and n1 does not ask ${silent[0]} for its vote`,
+        'serve',
+      )
+    )
+  }
+
+  /** Lets the next participant vote, and returns it. */
+  async votes(yes = true): Promise<string> {
+    const from = await this.nextAsked()
+    this.silent.splice(this.silent.indexOf(from), 1)
+    await this.talk.send(from, vote(this.id, yes))
+    return from
+  }
+
+  /** Returns the decisions that n1 has told a participant or its client: true for a commit. */
+  told(listener: Listener = ever(this.talk)): boolean[] {
+    const sent = listener.all({ type: 'decision', id: this.id }).map(({ commit }) => commit === true)
+    return this.asked.answer === undefined ? sent : [...sent, this.asked.answer?.committed === true]
+  }
+
+  /** Ends the conversation unless n1 sends this decision, to any participant or to the given one. Returns the participant. */
+  async decides(
+    commit: boolean,
+    when: string,
+    { within = PROMPT, listener = ever(this.talk), to = '' } = {},
+  ): Promise<string> {
+    const sent = await listener.first(
+      (one) => one.type === 'decision' && one.id === this.id && [one.to, ''].includes(to),
+      within,
+    )
+    if (sent?.commit === commit) return sent.to
+    const instead =
+      sent === undefined ? 'sends no decision' : `decides to ${sent.commit === true ? 'commit' : 'abort'}`
+    return this.talk.broken(`${when}, and n1 ${instead}`, 'vote')
+  }
+
+  async commits(): Promise<string> {
+    await this.votes()
+    await this.votes()
+    return this.decides(true, 'all have voted yes')
+  }
+
+  /** Lets a participant ask for the decision. */
+  async answers(to: string, commit: boolean, when: string): Promise<void> {
+    const listener = fromNow(this.talk)
+    await this.talk.send(to, inquiry(this.id))
+    await this.decides(commit, when, { within: PATIENCE, listener, to })
+  }
+
+  /** Confirms each decision until the client has its answer, which must be this one. */
+  async answersItsClient(committed: boolean): Promise<void> {
+    const { talk, id, asked } = this
+    for (let rounds = 0; rounds < 3 && (await answerTo(talk, asked, SETTLED)) === undefined; rounds++)
+      for (const { to } of ever(talk).all({ type: 'decision', id })) await talk.send(to, { type: 'done', id })
+    if (asked.answer?.committed !== committed)
+      talk.broken(
+        `n1 has ${committed ? 'committed' : 'aborted'}, and does not answer { committed: ${committed} }`,
+        'vote',
+      )
+  }
+
+  /** Ends the conversation if n1 tells both decisions. */
+  async keepsOneDecision(when: string, handling: string): Promise<void> {
+    if (await until(this.talk, () => new Set(this.told()).size > 1, 600))
+      this.talk.broken(`${when}, and n1 tells both to commit and to abort ${this.id}`, handling)
+  }
 }
 
-/** Checks that n1 sends this decision to n2. */
-async function decides(
-  { next, broken }: Talk,
-  id: string,
-  commit: boolean,
-  when: string,
-  within = 50,
-): Promise<void> {
-  const sent = await next('n2', 'decision', within)
-  if (sent?.id === id && sent.commit === commit) return
-  const instead =
-    sent === undefined ? 'sends no decision' : `decides to ${sent.commit === true ? 'commit' : 'abort'}`
-  broken(`${when}, and n1 ${instead}`, 'vote')
-}
+const otherThan = (participant: string): string => (participant === 'n2' ? 'n3' : 'n2')
 
 const coordinators: Property[] = [
   {
@@ -121,45 +199,45 @@ const coordinators: Property[] = [
     points: 10,
     rule: 'The coordinator decides to commit when all participants have voted yes, and not before.',
     test: conversation(async (talk) => {
-      const id = newId(talk)
-      const asked = await coordinates(talk, id)
-      await talk.send('n2', vote(id))
-      await talk.send('n2', vote(id))
-      if ((await talk.next('n2', 'decision', 20)) !== undefined || asked.answer !== undefined)
-        talk.broken('only n2 has voted, and n1 decides', 'vote')
-      await talk.send('n3', vote(id))
-      await decides(talk, id, true, 'all have voted yes')
-      if (asked.answer?.committed !== true)
-        talk.broken('n1 has committed, and does not answer { committed: true }', 'vote')
+      const transaction = new Coordinated(talk)
+      const first = await transaction.votes()
+      await talk.send(first, vote(transaction.id))
+      await talk.sleep(20)
+      if (transaction.told().length > 0) talk.broken(`only ${first} has voted, and n1 decides`, 'vote')
+      await transaction.votes()
+      await transaction.decides(true, 'all have voted yes')
+      await transaction.answersItsClient(true)
     }),
   },
   {
     name: 'aborts if one votes no',
     points: 5,
     rule: 'One vote of no aborts the transaction.',
-    test: conversation(async (talk) => {
-      const id = newId(talk)
-      const asked = await coordinates(talk, id)
-      await talk.send('n2', vote(id))
-      await talk.send('n3', vote(id, false))
-      await decides(talk, id, false, 'n3 has voted no')
-      if (asked.answer?.committed !== false)
-        talk.broken('n1 has aborted, and does not answer { committed: false }', 'vote')
-    }),
+    test: [true, false].map((isLast) => ({
+      test: conversation(async (talk) => {
+        const transaction = new Coordinated(talk)
+        if (isLast) await transaction.votes()
+        const refusing = await transaction.votes(false)
+        const to = otherThan(refusing)
+        if (!isLast && (await ever(talk).first({ type: 'prepare', to }, 20))) await transaction.votes()
+        // Only a participant that has voted yes needs the decision.
+        if (transaction.silent.length === 0) await transaction.decides(false, `${refusing} has voted no`)
+        await transaction.answersItsClient(false)
+        await transaction.keepsOneDecision(`${refusing} has voted no`, 'vote')
+      }),
+    })),
   },
   {
     name: 'aborts if a vote is missing',
     points: 10,
     rule: 'The coordinator waits for votes for a limited time, and then aborts. A vote that arrives later changes nothing.',
     test: conversation(async (talk) => {
-      const id = newId(talk)
-      await coordinates(talk, id)
-      await talk.send('n2', vote(id))
-      await decides(talk, id, false, 'n3 has not voted for a second', 1000)
-      await talk.forget()
-      await talk.send('n3', vote(id))
-      if ((await talk.next('n3', 'decision', 500))?.commit === true)
-        talk.broken('n1 has aborted, gets the missing vote, and commits', 'vote')
+      const transaction = new Coordinated(talk)
+      const late = otherThan(await transaction.votes())
+      await transaction.decides(false, `${late} has not voted for seconds`, { within: PATIENCE })
+      await transaction.votes()
+      await talk.send(late, inquiry(transaction.id))
+      await transaction.keepsOneDecision('n1 has aborted, gets the missing vote', 'vote')
     }),
   },
   {
@@ -167,83 +245,167 @@ const coordinators: Property[] = [
     points: 5,
     rule: 'The coordinator sends its decision until the participant has confirmed it, and answers those who ask.',
     test: conversation(async (talk) => {
-      const id = newId(talk)
-      await coordinates(talk, id)
-      for (const from of ['n2', 'n3']) await talk.send(from, vote(id))
-      await decides(talk, id, true, 'all have voted yes')
-      await decides(talk, id, true, 'n2 has not confirmed the decision for a second', 1000)
-      await talk.forget()
-      await talk.send('n2', { type: 'inquiry', id })
-      await decides(talk, id, true, 'n2 asks for the decision', 20)
+      const transaction = new Coordinated(talk)
+      const to = await transaction.commits()
+      const again = { within: PATIENCE, listener: fromNow(talk), to }
+      await transaction.decides(true, `${to} has not confirmed the decision for seconds`, again)
+      const listener = fromNow(talk)
+      await talk.send(to, inquiry(transaction.id))
+      await transaction.decides(true, `${to} asks for the decision`, { within: SETTLED, listener, to })
+      for (let times = 0; times < 2; times++) await talk.send(to, { type: 'done', id: transaction.id })
+      const when = `only ${to} has confirmed the decision, twice`
+      await transaction.answers(otherThan(to), true, `${when}, ${otherThan(to)} asks for it`)
     }),
   },
   {
     name: 'remembers its decision',
     points: 13,
     rule: 'The decision is on the disk before anybody knows it. A restarted coordinator sends it again.',
-    test: conversation(
-      async (talk) => {
-        const id = newId(talk)
-        await coordinates(talk, id)
-        for (const from of ['n2', 'n3']) await talk.send(from, vote(id))
-        await decides(talk, id, true, 'all have voted yes')
-        await talk.restarted()
-        await talk.forget()
-        await talk.send('n2', { type: 'inquiry', id })
-        await decides(talk, id, true, 'n1 had committed, has restarted, is asked', 1000)
-      },
-      { crash: 100 },
-    ),
+    test: [false, true].map((confirms) => ({
+      test: conversation(async (talk) => {
+        const transaction = new Coordinated(talk)
+        let to = 'n2'
+        await talk.crashDuring(async () => {
+          const first = await transaction.commits()
+          to = otherThan(first)
+          if (confirms) await talk.send(first, { type: 'done', id: transaction.id })
+          await talk.sleep(SETTLED)
+        })
+        if (transaction.told().includes(true))
+          await transaction.answers(to, true, 'n1 had committed, has restarted, is asked')
+      }),
+    })),
   },
   {
     name: 'aborts undecided transactions',
     points: 5,
     rule: 'A restarted coordinator that finds no decision has not committed, and tells so to a participant that asks.',
-    test: conversation(
-      async (talk) => {
-        const id = newId(talk)
-        await coordinates(talk, id)
-        await talk.send('n2', vote(id))
-        await talk.restarted()
-        await talk.send('n2', { type: 'inquiry', id })
-        await decides(talk, id, false, 'n1 has restarted before its decision, and n2 asks', 1000)
-      },
-      { crash: 50 },
-    ),
+    test: conversation(async (talk) => {
+      const transaction = new Coordinated(talk)
+      const voter = await transaction.votes()
+      await talk.crashDuring(() => talk.sleep(20))
+      await transaction.answers(voter, false, `n1 has restarted before its decision, and ${voter} asks`)
+    }),
   },
 ]
+
+/** An inquiry overtakes a vote. The coordinator may wait or abort, but then it must not commit. */
+const earlyInquiry = (isOfVoter: boolean, restarts: boolean): Part => ({
+  test: conversation(async (talk) => {
+    const transaction = new Coordinated(talk)
+    const { id } = transaction
+    const voter = await transaction.votes()
+    const late = await transaction.nextAsked()
+    const asker = isOfVoter ? voter : late
+    const inquires = () => reaction(talk, asker, inquiry(id), { type: 'decision' }, 30)
+    await (restarts ? talk.crashDuring(inquires) : inquires())
+    for (const from of [late, voter]) await talk.send(from, vote(id))
+    await talk.send(asker, inquiry(id))
+    const when = `${asker} asks for the decision before the vote of ${late} arrives${restarts ? ', n1 restarts' : ''}`
+    await transaction.keepsOneDecision(when, 'inquiry')
+  }),
+})
+
+/** The coordinator gives up, and crashes before the last vote arrives. */
+const lateVote: Part = {
+  test: conversation(async (talk) => {
+    const transaction = new Coordinated(talk)
+    const voter = await transaction.votes()
+    const late = await transaction.nextAsked()
+    await talk.crashDuring(() =>
+      transaction.decides(false, `${late} has not voted for seconds`, { within: PATIENCE }),
+    )
+    for (const from of [late, voter]) await talk.send(from, vote(transaction.id))
+    await talk.send(late, inquiry(transaction.id))
+    await transaction.keepsOneDecision(`n1 restarts before the vote of ${late} arrives`, 'start')
+  }),
+}
+
+/** Each client asks the server beside it to coordinate the others, or some of them. */
+const transactions = (count: number, servers: number, requests: number) =>
+  callers(Neighbour as never, {
+    count,
+    requests,
+    request({ client, n, random }) {
+      const others = Array.from({ length: servers }, (_, i) => `n${i + 1}`).filter(
+        (id) => id.slice(1) !== client.slice(1),
+      )
+      const chosen = random.shuffle(others).slice(0, random.int(2, others.length))
+      const refusal = random.chance(0.2) ? `-refused-by-${random.pick(chosen)}` : ''
+      return { id: `${client}-${n}${refusal}`, participants: chosen }
+    },
+  })
+
+const committed: Sometimes = {
+  name: 'a transaction that commits',
+  monitor: () => ({ sent: ({ body }) => body?.committed === true }),
+}
+
+const three = (process: ProcessFactory) => ({ count: 3, process, quorum: 3 })
+
+/** A participant hears nothing of the coordinator for a minute after its vote. */
+const longSilence: Part = {
+  rule: 'A participant that has voted yes never decides alone, however long it waits, and the coordinator keeps a decision until it is confirmed.',
+  seeds: 1,
+  publicSeeds: true,
+  test: (server) =>
+    scenario({
+      name: 'silence',
+      servers: three(server),
+      clients: {
+        count: 1,
+        process: Neighbour,
+        workload: {
+          draw: () => [{ at: 10, input: { id: 'waits', participants: ['n2', 'n3'] } }],
+          probe: ({ asked = 0 }) => ({ id: `later-${asked}`, participants: ['n2', 'n3'] }),
+        },
+      },
+      faults: [at(0).fault('rule', { rule: { to: 'n3', type: 'decision', action: 'drop' } })],
+      duration: seconds(60),
+      checks: [{ ...atomicity, fairPhase: seconds(120) }],
+      defaultChecks: false,
+    }),
+}
 
 const together: Property[] = [
   {
     name: 'all decide alike',
     points: 15,
-    seeds: 40,
-    rule: 'All participants of a transaction reach the same decision, and commit only if all of them have voted yes.',
-    reaches: 'a client that was answered',
+    rule: 'Atomicity: all participants of a transaction reach the same decision, and commit only if all of them have voted yes.',
     shows: ({ votes, decisions }) =>
       `${Object.keys(votes).length} votes and ${Object.keys(decisions).length} decisions`,
-    test: (server) =>
-      scenario({
-        name: 'transactions',
-        servers: {
-          count: 3,
-          process: asCommit(server as never, { participants: () => ['n2', 'n3'] }),
-          quorum: 3,
-        },
-        clients: callers('n1', {
-          count: 2,
-          requests: 5,
-          request: ({ client, n, random }) => ({
-            id: `${client}-${n}${random.chance(0.2) ? '-refused-by-n3' : ''}`,
-            participants: ['n2', 'n3'],
+    test: [
+      ...[false, true].flatMap((restarts) => [earlyInquiry(true, restarts), earlyInquiry(false, restarts)]),
+      lateVote,
+      longSilence,
+      ...[3, 4].map((count) => ({
+        seeds: 25,
+        publicSeeds: true,
+        test: (process: ProcessFactory) =>
+          storm({
+            servers: { count, process, quorum: count },
+            clients: transactions(count, count, 6),
+            duration: seconds(3),
+            checks: [atomicity],
           }),
-        }),
-        faults: nemesis(),
-        // No server can be replaced.
-        faultModel: allComeBack,
-        duration: seconds(3),
-        checks: [...commitInvariants, recovers({ within: seconds(10) })],
-      }),
+      })),
+      {
+        seeds: 25,
+        reaches: committed.name,
+        test: (server) =>
+          scenario({
+            name: 'transactions',
+            servers: three(server),
+            clients: transactions(2, 3, 5),
+            faults: betweenServers,
+            // No server can be replaced.
+            faultModel: allComeBack,
+            duration: seconds(3),
+            sometimes: [committed],
+            checks: [atomicity, recovers({ within: seconds(10) })],
+          }),
+      },
+    ],
   },
 ]
 
@@ -252,6 +414,7 @@ export default lab({
   summary: 'all servers commit a transaction, or none does',
   file: 'two-phase-commit.ts',
   solution: 'Server',
+  messages: ['prepare', 'vote', 'decision', 'done', 'inquiry'],
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'participants', properties: participants },

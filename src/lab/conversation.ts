@@ -1,5 +1,5 @@
 import type { Check, MessageView } from '../check/index.js'
-import { at } from '../faults/index.js'
+import { at, type FaultSource } from '../faults/index.js'
 import {
   createProcess,
   type ClientEnv,
@@ -10,9 +10,7 @@ import {
 } from '../kernel/index.js'
 import { constant } from '../network/index.js'
 import { scenario, type Scenario } from '../scenario/index.js'
-
-/** A message that the server under test has sent. @public */
-export type Said = Readonly<Record<string, any>>
+import { type Order, Puppet, type Said } from './puppet.js'
 
 /** The actions of a conversation. The server under test is `n1`; the script speaks for all other nodes. @public */
 export interface Talk {
@@ -30,6 +28,8 @@ export interface Talk {
   readonly next: (to: NodeId, type: string | readonly string[], within?: number) => Promise<Said | undefined>
   /** Forgets all messages that have arrived, so that `next` waits for later ones. */
   readonly forget: () => Promise<void>
+  /** Returns all messages and answers that n1 has sent so far, in order, also those that `next` and `forget` have forgotten. */
+  readonly said: () => readonly Line[]
   /** Sends a request to n1 as a client. Returns undefined if there is no answer within this time. Default: 1000 ms. */
   readonly ask: (request: object, within?: number) => Promise<any>
   readonly sleep: (ms: number) => Promise<void>
@@ -37,6 +37,12 @@ export interface Talk {
   readonly now: () => number
   /** Waits until n1 has crashed and started again. The conversation needs the option `crash`. */
   readonly restarted: () => Promise<void>
+  /**
+   * Runs these steps, lets n1 crash, and waits until it has started again. `judge` repeats the conversation for each point of the crash: after
+   * the steps, and after each send, write and flush of n1 during them, up to 100. The steps end at the crash, so the rest of the script
+   * must find out with `said` what n1 has promised. A conversation may call this once, and not together with the option `crash`.
+   */
+  readonly crashDuring: (steps: () => Promise<unknown>) => Promise<void>
   /**
    * Ends the conversation: n1 has broken the rule.
    *
@@ -52,10 +58,15 @@ export interface ConversationOptions {
   readonly servers?: number
   /** The time at which n1 crashes, ms. It restarts at once. Default: no crash. */
   readonly crash?: number
+  /** The time after which a conversation that has not ended is undecided, ms. Default: 10,000. */
+  readonly longest?: number
 }
 
 /** The time for which n1 is down, ms. */
 const DOWN = 10
+
+/** The time for which n1 is down after the steps of `crashDuring`, ms. Steps that wait for the crashed server must end before it starts. */
+const DOWN_AFTER_STEPS = 3000
 
 /** The time that n1 gets to handle a message, ms. */
 const PAUSE = 2
@@ -76,15 +87,55 @@ export interface Heard {
   readonly lines: readonly Line[]
 }
 
-/** The messages of the last run of a conversation. A check can only return text. */
-const heardIn = new WeakMap<Scenario, Heard>()
+/** The times of the steps of `crashDuring`, ms. */
+interface Steps {
+  readonly from: number
+  readonly until: number
+}
+
+/** A crash after this number of effects during the steps, or at their end if they have fewer. */
+interface CrashPoint extends Steps {
+  readonly effects: number
+}
+
+/** What is known about the last run of a conversation. A check can only return text. */
+interface Transcript {
+  handling?: string | undefined
+  lines: Line[]
+  /** The time at which n1 has crashed. */
+  crashed?: number | undefined
+  steps?: Steps | undefined
+  /** Returns the same conversation with a crash. */
+  readonly withCrash: (point: CrashPoint) => Test
+}
+
+type Test = (server: ProcessFactory) => Scenario
+type Script = (talk: Talk) => Promise<void>
+
+const transcripts = new WeakMap<Scenario, Transcript>()
 
 const CONVERSATION = 'conversation'
 
 export const isConversation = ({ name }: Scenario): boolean => name === CONVERSATION
 
 /** Returns what was said in the last run; undefined if the scenario is no conversation. */
-export const heard = (of: Scenario): Heard | undefined => heardIn.get(of)
+export const heard = (of: Scenario): Heard | undefined => transcripts.get(of)
+
+/**
+ * Returns the same conversation with a crash after this number of effects; undefined if its last run has not called `crashDuring`.
+ *
+ * @param effects - Infinity for a crash after the steps
+ */
+export function crashingAfter(of: Scenario, effects: number): Test | undefined {
+  const { steps, withCrash } = transcripts.get(of) ?? {}
+  return steps && withCrash?.({ ...steps, effects })
+}
+
+/** Returns whether the crash of the last run has interrupted the steps of `crashDuring`. */
+export function wasInterrupted(of: Scenario): boolean {
+  const { crashed = Infinity, steps } = transcripts.get(of) ?? {}
+  return steps !== undefined && crashed < steps.until
+}
 
 /**
  * Tests one server by talking to it: the script plays the other servers and the clients. Such a test needs a few milliseconds, and knows which rule is broken.
@@ -104,85 +155,67 @@ export const heard = (of: Scenario): Heard | undefined => heardIn.get(of)
  */
 export function conversation(
   script: (talk: Talk) => Promise<void>,
-  { servers = 3, crash }: ConversationOptions = {},
+  options: ConversationOptions = {},
 ): (server: ProcessFactory) => Scenario {
-  return (server) => {
-    const talking: Scenario = scenario({
-      name: CONVERSATION,
-      servers: {
-        count: servers,
-        quorum: servers,
-        process: (env: Env) => (env.id === 'n1' ? createProcess(server, env) : new Puppet(env)),
-      },
-      clients: {
-        count: 1,
-        process: (env: ClientEnv) => new Director(env, script, crash),
-        workload: { draw: () => [{ at: 0, input: 'talk' }], probe: () => 'end' },
-      },
-      network: { latency: constant(1) },
-      faults: crash === undefined ? [] : [at(crash).crash('n1', { restartAfter: DOWN })],
-      // The script continues in the fair phase, which ends with it.
-      duration: (crash ?? 0) + DOWN + PAUSE,
-      schedules: false,
-      checks: [keepsTheRule((said) => heardIn.set(talking, said))],
-      defaultChecks: false,
-    })
-    return talking
-  }
+  return (server) => talkTo(server, script, options)
 }
 
-/** The longest conversation, ms. */
-const LONGEST = 10_000
-
-/** A request of the script to another server. */
-type Order =
-  | { readonly say: object }
-  | { readonly forget: true }
-  | { readonly next: readonly string[]; readonly within: number }
-
-/** Another server, which says what the script tells it. */
-class Puppet {
-  private arrived: Said[] = []
-  /** The calls of `next` that wait for a message, by the name of their timer. */
-  private readonly waiting = new Map<
-    string,
-    { types: readonly string[]; answer: (said: Said | null) => void }
-  >()
-  private calls = 0
-
-  constructor(private readonly env: Env) {}
-
-  receive(message: Said | null): void {
-    this.arrived.push(message ?? {})
-    const call = [...this.waiting].find(([, { types }]) => types.includes(message?.type as string))
-    if (call !== undefined) this.timeout(call[0])
+function talkTo(
+  server: ProcessFactory,
+  script: Script,
+  options: ConversationOptions,
+  point?: CrashPoint,
+): Scenario {
+  const { servers = 3, crash, longest = 10_000 } = options
+  const restart = point === undefined ? (crash ?? 0) + DOWN : point.until + DOWN_AFTER_STEPS
+  const transcript: Transcript = {
+    lines: [],
+    withCrash: (next) => (other) => talkTo(other, script, options, next),
   }
+  const talking = scenario({
+    name: CONVERSATION,
+    servers: {
+      count: servers,
+      quorum: servers,
+      process: (env: Env) => (env.id === 'n1' ? createProcess(server, env) : new Puppet(env)),
+    },
+    clients: {
+      count: 1,
+      process: (env: ClientEnv) => new Director(env, script, transcript, { crash, point, restart, longest }),
+      workload: { draw: () => [{ at: 0, input: 'talk' }], probe: () => 'end' },
+    },
+    network: { latency: constant(1) },
+    faults: point === undefined ? crashAt(crash) : crashAtPoint(point, restart),
+    // The script continues in the fair phase, which ends with it.
+    duration: restart + PAUSE,
+    schedules: false,
+    checks: [keepsTheRule(transcript, longest)],
+    defaultChecks: false,
+  })
+  transcripts.set(talking, transcript)
+  return talking
+}
 
-  timeout(name: string): void {
-    const { types, answer } = this.waiting.get(name)!
-    this.waiting.delete(name)
-    this.env.cancelTimer(name)
-    answer(this.take(types))
-  }
+const crashAt = (time: number | undefined): FaultSource[] =>
+  time === undefined ? [] : [at(time).crash('n1', { restartAfter: DOWN })]
 
-  serve(order: Order): unknown {
-    if ('next' in order) return this.take(order.next) ?? this.wait(order.next, order.within)
-    if ('say' in order) this.env.send('n1', order.say)
-    else if ('forget' in order) this.arrived = []
-    else throw new TypeError('the lab expects messages that are sent with env.send, not with env.call')
-    return null
-  }
+/** The second crash keeps n1 down after the first one, or strikes if the steps have fewer effects. */
+function crashAtPoint({ from, until, effects }: CrashPoint, restart: number): FaultSource[] {
+  const afterSteps = at(until).crash('n1').until(restart)
+  if (effects === Infinity) return [afterSteps]
+  const between = at(from).fault('crash', { node: 'n1', afterEffects: effects })
+  return [between.until(until + 1), afterSteps]
+}
 
-  private take(types: readonly string[]): Said | null {
-    const index = this.arrived.findIndex(({ type }) => types.includes(type as string))
-    return index < 0 ? null : this.arrived.splice(0, index + 1)[index]
-  }
+/** Ends the steps of `crashDuring` at the crash. Also ends the run without a crash, which only measures the steps. */
+class Interruption extends Error {}
 
-  private wait(types: readonly string[], within: number): Promise<Said | null> {
-    const name = `next ${++this.calls}`
-    this.env.setTimer(name, within)
-    return new Promise((answer) => this.waiting.set(name, { types, answer }))
-  }
+/** The times of a conversation, ms. */
+interface Timing {
+  readonly crash: number | undefined
+  readonly point: CrashPoint | undefined
+  readonly restart: number
+  readonly longest: number
 }
 
 /** Ends a conversation. */
@@ -195,19 +228,34 @@ class BrokenRule extends Error {
   }
 }
 
+const ACTIONS = [
+  'send',
+  'next',
+  'forget',
+  'said',
+  'ask',
+  'sleep',
+  'now',
+  'restarted',
+  'crashDuring',
+  'broken',
+] as const
+
 class Director implements Talk {
   readonly others: readonly NodeId[]
   readonly random: RandomStream
+  private isInSteps = false
 
   constructor(
     private readonly env: ClientEnv,
-    private readonly script: (talk: Talk) => Promise<void>,
-    private readonly crash?: number,
+    private readonly script: Script,
+    private readonly transcript: Transcript,
+    private readonly timing: Timing,
   ) {
     this.others = env.nodes('server').slice(1)
     this.random = env.random('conversation')
     // Scripts take the functions that they need out of the object.
-    for (const name of ['send', 'next', 'forget', 'ask', 'sleep', 'now', 'restarted', 'broken'] as const)
+    for (const name of ACTIONS)
       Object.assign(this, { [name]: (this[name] as (...given: unknown[]) => unknown).bind(this) })
   }
 
@@ -216,33 +264,37 @@ class Director implements Talk {
       if (input === 'talk') await this.script(this)
       this.env.ok()
     } catch (error) {
+      if (error instanceof Interruption) return this.env.ok()
       if (!(error instanceof BrokenRule)) throw error
       this.env.note(BROKEN, { what: error.what, handling: error.handling })
     }
   }
 
   async send(from: NodeId, message: object): Promise<void> {
-    await this.env.call(from, { say: message }, { timeout: LONGEST })
+    await this.order(from, { say: message })
     // Until n1 has handled the message.
     await this.sleep(PAUSE)
   }
 
   async next(to: NodeId, type: string | readonly string[], within = 1000): Promise<Said | undefined> {
-    const order: Order = { next: [type].flat(), within }
-    return (await this.env.call<Said | null>(to, order, { timeout: LONGEST })) ?? undefined
+    return (await this.order(to, { next: [type].flat(), within })) ?? undefined
   }
 
   async forget(): Promise<void> {
-    const { env, others } = this
-    await Promise.all(others.map((other) => env.call(other, { forget: true }, { timeout: LONGEST })))
+    await Promise.all(this.others.map((other) => this.order(other, { forget: true })))
+  }
+
+  said(): readonly Line[] {
+    return this.transcript.lines.filter(({ from, to }) => from === 'n1' && to !== undefined)
   }
 
   async ask(request: object, within = 1000): Promise<any> {
     return this.env.call('n1', request, { timeout: within }).catch(() => undefined)
   }
 
-  sleep(ms: number): Promise<void> {
-    return this.env.sleep(ms)
+  async sleep(ms: number): Promise<void> {
+    this.endStepsAtCrash()
+    await this.env.sleep(ms)
   }
 
   now(): number {
@@ -250,25 +302,58 @@ class Director implements Talk {
   }
 
   restarted(): Promise<void> {
-    if (this.crash === undefined) throw new TypeError('this conversation has no crash: set the option crash')
-    return this.sleep(Math.max(0, this.crash + DOWN + PAUSE - this.env.uptime()))
+    if (this.timing.crash === undefined)
+      throw new TypeError('this conversation has no crash: set the option crash')
+    return this.sleepUntilRestart()
+  }
+
+  async crashDuring(steps: () => Promise<unknown>): Promise<void> {
+    const { transcript, timing } = this
+    if (timing.crash !== undefined || transcript.steps !== undefined)
+      throw new TypeError('a conversation has one crash: call crashDuring once, without the option crash')
+    const from = this.now()
+    transcript.steps = timing.point
+    this.isInSteps = true
+    try {
+      await steps()
+    } catch (error) {
+      // The same steps have succeeded without a crash.
+      if (transcript.crashed === undefined) throw error
+    }
+    this.isInSteps = false
+    if (timing.point !== undefined) return this.sleepUntilRestart()
+    transcript.steps = { from, until: this.now() + 0.5 }
+    throw new Interruption()
   }
 
   broken(what: string, handling?: string): never {
     throw new BrokenRule(what, handling)
+  }
+
+  private async order(to: NodeId, order: Order): Promise<Said | null> {
+    this.endStepsAtCrash()
+    return this.env.call(to, order, { timeout: this.timing.longest })
+  }
+
+  private endStepsAtCrash(): void {
+    if (this.isInSteps && this.transcript.crashed !== undefined) throw new Interruption()
+  }
+
+  private sleepUntilRestart(): Promise<void> {
+    return this.sleep(Math.max(0, this.timing.restart + PAUSE - this.now()))
   }
 }
 
 const BROKEN = 'rule-broken'
 
 /** Fails when the script says that the rule is broken, and keeps what n1 has heard and said until then. */
-const keepsTheRule = (keep: (heard: Heard) => void): Check => ({
+const keepsTheRule = (transcript: Transcript, longest: number): Check => ({
   name: 'keeps-the-rule',
   needsClients: true,
-  fairPhase: LONGEST,
+  fairPhase: longest,
   monitor(run) {
     const lines: Line[] = []
-    keep({ lines })
+    Object.assign(transcript, { lines, handling: undefined, crashed: undefined, steps: undefined })
     const add = ({ from, to, body }: MessageView): undefined => {
       lines.push({ at: run.now(), from, to, body })
     }
@@ -276,17 +361,19 @@ const keepsTheRule = (keep: (heard: Heard) => void): Check => ({
       sent: (message) => (message.from === 'n1' ? add(message) : undefined),
       received: (message) => (message.to === 'n1' ? add(message) : undefined),
       changed({ id, up }): undefined {
-        if (!up && lines.at(-1)?.to !== undefined) lines.push({ at: run.now(), from: id })
+        if (up) return
+        transcript.crashed ??= run.now()
+        if (lines.at(-1)?.to !== undefined) lines.push({ at: run.now(), from: id })
       },
       kinds: [BROKEN],
       noted(_node, _kind, { what, handling }: { what: string; handling?: string }) {
-        keep({ handling, lines })
+        transcript.handling = handling
         return what
       },
       end: ({ history: [talk] }) =>
         talk?.outcome === 'ok'
           ? { verdict: 'pass' }
-          : { verdict: 'undecided', reason: `the conversation has not ended after ${LONGEST / 1000} s` },
+          : { verdict: 'undecided', reason: `the conversation has not ended after ${longest / 1000} s` },
     }
   },
 })

@@ -1,4 +1,4 @@
-export { conversation, type ConversationOptions, type Line, type Said, type Talk } from './conversation.js'
+export { conversation, type ConversationOptions, type Line, type Talk } from './conversation.js'
 export { judge, type JudgeOptions, type Judgement, type SeedOf } from './judge.js'
 export {
   lab,
@@ -10,3 +10,4 @@ export {
   type Staff,
   type Stage,
 } from './lab.js'
+export type { Said } from './puppet.js'

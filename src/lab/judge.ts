@@ -2,7 +2,7 @@ import type { ProcessFactory } from '../kernel/index.js'
 import { run, type RunResult } from '../run/index.js'
 import type { Scenario } from '../scenario/index.js'
 import { shrink } from '../search/index.js'
-import { heard, type Heard, isConversation } from './conversation.js'
+import { crashingAfter, heard, type Heard, isConversation, wasInterrupted } from './conversation.js'
 import type { Property } from './lab.js'
 import { Witness } from './witness.js'
 
@@ -34,6 +34,11 @@ export interface Judgement {
 export type SeedOf = (property: Property, index: number) => number
 
 const DEFAULT_SEEDS = 3
+
+/** The largest number of effects after which a conversation crashes its server. */
+const CRASH_POINTS = 100
+
+const INTERRUPTED = 'it crashed within a method'
 
 /** The number of runs for shrinking a failure: one or two seconds. */
 const SHRINKING_RUNS = 60
@@ -73,30 +78,65 @@ async function judgeRuns(
   server: ProcessFactory,
   options: JudgeOptions,
 ): Promise<Judgement> {
-  const { seeds = DEFAULT_SEEDS, seeks, reaches = seeks } = property
-  const { seedOf = (_property, index) => index } = options
+  const { seeds = DEFAULT_SEEDS, publicSeeds = false, seeks, reaches = seeks } = property
+  const seedOf = (index: number): number =>
+    publicSeeds ? index : (options.seedOf?.(property, index) ?? index)
   const scenario = test(server)
-  // Conversations happen without delays, which would change the meaning of their messages.
-  const strategy = isConversation(scenario) && { strategy: 'random' }
+  // Conversations happen without delays, which would change the meaning of their messages. Public seeds must keep their plans.
+  const strategy = (isConversation(scenario) || publicSeeds) && { strategy: 'random' }
   const reached = new Set<string>()
   for (let index = 0; index < seeds; index++) {
-    const seed = seedOf(property, index)
-    const result = await run(scenario, { ...strategy, seed, quiet: true })
-    if (seeks !== undefined && result.reached.includes(seeks)) return { property, verdict: 'pass' }
-    if (seeks !== undefined) continue
-    if (result.verdict === 'fail') {
-      const failed = { property, verdict: 'fail', seed, message: result.violations[0].message } as const
-      if (options.explain === false) return failed
-      const small = options.shrink === true ? await shrunk(scenario, result) : result
-      return { ...failed, ...(await explain(test, new Witness(server, property.shows), small, options)) }
+    const seed = seedOf(index)
+    // The effects of a solution do not depend on the values that the seed determines.
+    for (const trial of trialsOf({ test, scenario }, server, index === 0 ? CRASH_POINTS : 0)) {
+      const result = await run(trial.scenario, { ...strategy, seed, quiet: true })
+      if (seeks !== undefined && result.reached.includes(seeks)) return { property, verdict: 'pass' }
+      if (seeks !== undefined) continue
+      if (result.verdict === 'fail') return failure(property, trial, server, result, options)
+      if (result.verdict === 'undecided')
+        return { property, verdict: 'undecided', seed, message: result.undecided.join('; ') }
+      for (const state of result.reached) reached.add(state)
     }
-    if (result.verdict === 'undecided')
-      return { property, verdict: 'undecided', seed, message: result.undecided.join('; ') }
-    for (const state of result.reached) reached.add(state)
   }
-  if (options.output === true) await run(scenario, { ...strategy, seed: seedOf(property, 0) })
+  if (options.output === true) await run(scenario, { ...strategy, seed: seedOf(0) })
   if (reaches === undefined || reached.has(reaches)) return { property, verdict: 'pass' }
   return { property, verdict: 'undecided', message: `no run reached this state: ${reaches}` }
+}
+
+/** A test with its scenario for the judged servers. */
+interface Trial {
+  readonly test: Test
+  readonly scenario: Scenario
+}
+
+/** Returns the runs of one seed: the test, and then its crash points if it has called `crashDuring`. Each must run before the next is taken. */
+function* trialsOf(first: Trial, server: ProcessFactory, points: number): Generator<Trial> {
+  yield first
+  const afterSteps = crashingAfter(first.scenario, Infinity)
+  if (afterSteps === undefined) return
+  yield { test: afterSteps, scenario: afterSteps(server) }
+  for (let effects = 1; effects <= points; effects++) {
+    const test = crashingAfter(first.scenario, effects)!
+    const scenario = test(server)
+    yield { test, scenario }
+    if (!wasInterrupted(scenario)) return
+  }
+}
+
+async function failure(
+  property: Property,
+  { test, scenario }: Trial,
+  server: ProcessFactory,
+  result: RunResult,
+  options: JudgeOptions,
+): Promise<Judgement> {
+  const { seed, violations } = result
+  let failed: Judgement = { property, verdict: 'fail', seed, message: violations[0].message }
+  if (options.explain !== false) {
+    const small = options.shrink === true ? await shrunk(scenario, result) : result
+    failed = { ...failed, ...(await explain(test, new Witness(server, property.shows), small, options)) }
+  }
+  return wasInterrupted(scenario) ? { ...failed, message: `${failed.message}; ${INTERRUPTED}` } : failed
 }
 
 type Input = Pick<RunResult, 'seed' | 'plan'>

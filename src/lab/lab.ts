@@ -17,6 +17,8 @@ export interface Property {
   readonly test: ((server: ProcessFactory) => Scenario) | readonly Part[]
   /** The number of seeds to run. Default: 3. */
   readonly seeds?: number
+  /** Whether the seeds are 0, 1, 2, … with every secret, so that the result does not depend on luck. Default: false. */
+  readonly publicSeeds?: boolean
   /** The name of a `sometimes` state. If no seed reaches it, the property is undecided. Default: nothing has to be reached. */
   readonly reaches?: string
   /** The name of a `sometimes` state that is the only aim. The first seed that reaches it passes, and violations do not count. Default: none. */
@@ -26,7 +28,7 @@ export interface Property {
 }
 
 /** One of several tests of a property. Missing fields are those of the property. @public */
-export type Part = Pick<Property, 'test' | 'seeds' | 'reaches' | 'seeks' | 'shows'> & {
+export type Part = Pick<Property, 'test' | 'seeds' | 'publicSeeds' | 'reaches' | 'seeks' | 'shows'> & {
   readonly rule?: string
 }
 
@@ -65,6 +67,8 @@ export interface Lab {
   readonly stages: readonly Stage[]
   /** The modules that a solution may import, in addition to its own files. Default: `seedbed`, `seedbed/check` and `seedbed/explore`. */
   readonly imports?: readonly string[]
+  /** The types of messages that conversations know. If a solution loses one and has sent another type, the result says so. Default: any type. */
+  readonly messages?: readonly string[]
   /** Loads the solution and the mistakes of the staff. */
   readonly staff?: () => Promise<Staff>
 }
@@ -76,6 +80,7 @@ const known: Record<keyof Lab, true> = {
   solution: true,
   stages: true,
   imports: true,
+  messages: true,
   staff: true,
 }
 

@@ -1,4 +1,4 @@
-import { judge, propertiesOf, type Judgement, type Line } from 'seedbed/lab'
+import { judge, propertiesOf, type Judgement, type Lab, type Line, type Said } from 'seedbed/lab'
 import { timeInWords } from '../../report/text/times.js'
 import { plain } from '../../report/values.js'
 import { ownEntries } from '../load/module.js'
@@ -57,7 +57,12 @@ async function judgeEach(task: JudgeTask, tell: Tell): Promise<void> {
     const isReported = report !== undefined && (await writeReport(report, judgement))
     // The command ends this process after the last result.
     if (options.output) await new Promise((written) => process.stderr.write('', written))
-    tell({ judged: { ...asResult(judgement, solution), ...(isReported && { report: report! }) } })
+    tell({
+      judged: {
+        ...asResult(withOtherMessages(judgement, lab), solution),
+        ...(isReported && { report: report! }),
+      },
+    })
     if (isReported) report = undefined
     isFirst &&= judgement.result === undefined
   }
@@ -67,6 +72,22 @@ async function writeReport(path: string, { property, scenario, result }: Judgeme
   if (scenario === undefined || result === undefined) return false
   const { writeRunReport } = await import('../run/write-report.js')
   return writeRunReport(path, { scenario: { ...scenario, name: property.name } }, result, {})
+}
+
+/** Names the rule about messages if n1 has lost a conversation in which it sent types that the lab does not answer. */
+function withOtherMessages(judgement: Judgement, { messages }: Lab): Judgement {
+  const { property, message, heard = [] } = judgement
+  if (messages === undefined) return judgement
+  const sent = heard.filter(({ from, to = from }) => from === 'n1' && to !== from && to !== 'c1')
+  const types = new Set(sent.map(({ body }) => String((body as Said | null)?.type)))
+  const others = [...types].filter((type) => !messages.includes(type)).join(', ')
+  if (others === '') return judgement
+  const keep = `Keep the messages of the lab: ${messages.join(', ')}. The lab plays the other servers and does not answer ${others}, so your server must not wait for that.`
+  return {
+    ...judgement,
+    message: `${message}; it sends ${others}, which the lab does not know`,
+    property: { ...property, rule: `${keep} ${property.rule}` },
+  }
 }
 
 function asResult(judgement: Judgement, solution: Solution): Result {

@@ -1,0 +1,92 @@
+import type { Said, Talk } from 'seedbed/lab'
+
+/** The time within which a server must react, ms. It may collect writes and messages, and handle them together. */
+export const PROMPT = 150
+
+/** The time after which a server has sent all that it had collected, ms. */
+export const SETTLED = 60
+
+/** A message of n1, with its receiver and the time at which it was sent. */
+export type Sent = Said & { readonly to: string; readonly at: number }
+
+/** Fields that a message must have, or a function that accepts it. */
+type Wanted = Said | ((sent: Sent) => boolean)
+
+const fits = (sent: Sent, wanted: Wanted): boolean =>
+  typeof wanted === 'function'
+    ? wanted(sent)
+    : Object.entries(wanted).every(([field, value]) => sent[field] === value)
+
+/** Finds messages of n1 by their contents, whatever else it sends and repeats. Its answers to clients go to `c1`. */
+export class Listener {
+  constructor(
+    private readonly talk: Talk,
+    private readonly skipped: number,
+  ) {}
+
+  all(wanted: Wanted): Sent[] {
+    return this.talk
+      .said()
+      .slice(this.skipped)
+      .map(({ body, to, at }) => ({ ...(body as Said), to: to!, at }))
+      .filter((sent) => fits(sent, wanted))
+  }
+
+  has(wanted: Wanted): boolean {
+    return this.all(wanted).length > 0
+  }
+
+  /** Waits for the first such message; undefined if n1 sends none within this time. */
+  async first(wanted: Wanted, within = PROMPT): Promise<Sent | undefined> {
+    await until(this.talk, () => this.has(wanted), within)
+    return this.all(wanted).at(0)
+  }
+}
+
+/** Listens to the messages that n1 sends from now on. */
+export const fromNow = (talk: Talk): Listener => new Listener(talk, talk.said().length)
+
+/** Listens to all messages of n1, also to those that it has sent already. */
+export const ever = (talk: Talk): Listener => new Listener(talk, 0)
+
+/** Waits for a condition. Returns whether it holds within this time. */
+export async function until(talk: Talk, holds: () => boolean, within = PROMPT): Promise<boolean> {
+  const start = talk.now()
+  while (!holds()) {
+    const waited = talk.now() - start
+    if (waited >= within) return false
+    await talk.sleep(waited < 10 ? 2 : waited < 1000 ? 10 : 50)
+  }
+  return true
+}
+
+/** Sends a message to n1, and waits for the wanted reaction. */
+export async function reaction(
+  talk: Talk,
+  from: string,
+  message: object,
+  wanted: Wanted,
+  within = PROMPT,
+): Promise<Sent | undefined> {
+  const listener = fromNow(talk)
+  await talk.send(from, message)
+  return listener.first(wanted, within)
+}
+
+/** A request of a client. Its answer arrives later. */
+export interface Asked {
+  answer?: any
+}
+
+/** Sends a request to n1 without waiting for the answer. */
+export function asking(talk: Talk, request: object, within = 5000): Asked {
+  const asked: Asked = {}
+  void talk.ask(request, within).then((answer) => (asked.answer = answer))
+  return asked
+}
+
+/** Waits for the answer to a request; undefined if there is none within this time. */
+export async function answerTo(talk: Talk, asked: Asked, within = PROMPT): Promise<any> {
+  await until(talk, () => asked.answer !== undefined, within)
+  return asked.answer
+}

@@ -1,0 +1,115 @@
+import type { Check, Finding, MessageView } from 'seedbed'
+
+/** What the messages show of one server. */
+class Server {
+  /** The ballot that each of its promises reports, by the promised ballot. 0 stands for no accepted proposal. */
+  readonly promised = new Map<number, number>()
+  readonly accepted = new Set<number>()
+  /** The ballots of the proposals that it has got or made. */
+  readonly knows = new Set<number>()
+
+  /** Returns a ballot whose promise forbids it to accept this one, because the promise does not report it. */
+  promiseAgainst(ballot: number): number | undefined {
+    return [...this.promised].find(([promised, reported]) => reported < ballot && ballot < promised)?.[0]
+  }
+}
+
+/** What the messages show of one ballot. */
+interface Ballot {
+  readonly proposer: string
+  /** The ballots that the promises for it have reported, by acceptor. */
+  readonly reports: Map<string, number>
+  value?: string
+}
+
+class Ballots {
+  private readonly servers: Map<string, Server>
+  private readonly ballots = new Map<number, Ballot>()
+  private readonly majority: number
+
+  constructor(ids: readonly string[]) {
+    this.servers = new Map(ids.map((id) => [id, new Server()]))
+    this.majority = Math.floor(ids.length / 2) + 1
+  }
+
+  received({ from, to, body }: MessageView): undefined {
+    if (body?.type === 'accept') this.servers.get(to)?.knows.add(body.ballot)
+    const reports = body?.type === 'promise' ? this.ballots.get(body.ballot)?.reports : undefined
+    if (reports?.has(from) === false) reports.set(from, body.accepted?.ballot ?? 0)
+  }
+
+  sent({ kind, from, body }: MessageView): Finding {
+    const server = this.servers.get(from)
+    if (server === undefined) return undefined
+    if (kind === 'reply') return 'chosen' in Object(body) && this.answers(from, JSON.stringify(body.chosen))
+    const { type, ballot, accepted } = body ?? {}
+    if (type === 'prepare') return this.uses(from, ballot)
+    if (type === 'accept')
+      return this.uses(from, ballot) || this.proposes(from, ballot, JSON.stringify(body.value))
+    if (type === 'promise' && !server.promised.has(ballot)) server.promised.set(ballot, accepted?.ballot ?? 0)
+    else if (type === 'accepted') server.accepted.add(ballot)
+    else return undefined
+    const hidden = [...server.accepted].find((one) => server.promiseAgainst(one) !== undefined)
+    if (hidden === undefined) return undefined
+    const promised = server.promiseAgainst(hidden)
+    return type === 'promise'
+      ? `${from} has accepted a proposal with ballot ${hidden}, and promises ballot ${promised} without it`
+      : `${from} has promised ballot ${promised}, and accepts a proposal with ballot ${hidden}`
+  }
+
+  private uses(id: string, ballot: number): Finding {
+    if (!this.ballots.has(ballot)) this.ballots.set(ballot, { proposer: id, reports: new Map() })
+    const { proposer } = this.ballots.get(ballot)!
+    return proposer !== id && `${proposer} and ${id} both use ballot ${ballot}`
+  }
+
+  private proposes(id: string, ballot: number, value: string): Finding {
+    const own = this.ballots.get(ballot)!
+    if (own.value !== undefined)
+      return (
+        own.value !== value && `${id} proposes ${own.value} and then ${value}, both with ballot ${ballot}`
+      )
+    own.value = value
+    const { accepted, knows } = this.servers.get(id)!
+    knows.add(ballot)
+    const reports = new Map(own.reports).set(id, Math.max(0, ...[...accepted].filter((one) => one < ballot)))
+    if (reports.size < this.majority)
+      return `${id} proposes with ballot ${ballot}, which only ${reports.size} servers have promised`
+    // The proposer may use any majority of the promises, so the one with the oldest reports decides what is safe.
+    const latest = [...reports.values()].sort((a, b) => a - b)[this.majority - 1]
+    const isSafe = [...this.ballots].some(
+      ([one, other]) => one >= latest && one < ballot && other.value === value,
+    )
+    return (
+      latest > 0 &&
+      !isSafe &&
+      `a promise for ballot ${ballot} reports ${this.ballots.get(latest)?.value} with ballot ${latest}, and ${id} proposes ${value}`
+    )
+  }
+
+  private answers(id: string, value: string): Finding {
+    const isChosen = [...this.ballots].some(([ballot, { proposer, value: proposed }]) => {
+      // A proposer, and the server that answers, may have accepted without a message so far.
+      const acceptors = [...this.servers].filter(
+        ([one, server]) =>
+          server.accepted.has(ballot) ||
+          ((one === proposer || one === id) &&
+            server.knows.has(ballot) &&
+            server.promiseAgainst(ballot) === undefined),
+      )
+      return proposed === value && acceptors.length >= this.majority
+    })
+    return (
+      !isChosen && `${id} answers that ${value} is chosen, but no majority has accepted it with one ballot`
+    )
+  }
+}
+
+/** Checks each message against the rules of Paxos. It reads no field of a solution. */
+export const paxosRules: Check = {
+  name: 'rules-of-paxos',
+  monitor({ nodes }) {
+    const ballots = new Ballots(nodes.filter(({ role }) => role === 'server').map(({ id }) => id))
+    return { received: (message) => ballots.received(message), sent: (message) => ballots.sent(message) }
+  },
+}
