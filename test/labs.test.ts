@@ -1,5 +1,5 @@
 import type { ProcessFactory } from 'seedbed'
-import { judge, propertiesOf, type Part, type Property } from 'seedbed/lab'
+import { judge, propertiesOf, type Lab, type Part, type Property } from 'seedbed/lab'
 import { describe, expect, it } from 'vitest'
 import elections from '../labs/raft-elections/lab.js'
 import broadcast from '../labs/broadcast/lab.js'
@@ -14,11 +14,21 @@ import shards from '../labs/shards/lab.js'
 import hunt from '../labs/bug-hunt/lab.js'
 import { Check as FirstCheck } from '../labs/bug-hunt/check.js'
 
-/** `seedbed lab NAME --self-test` also judges those with many seeds or of earlier labs, and checks that mistakes keep the other points. */
-const isQuick = ({ seeds = 3 }: Property) => seeds > 1 && seeds <= 5
+/** `seedbed lab NAME --self-test` also judges all servers together and the rules of earlier labs, and checks that mistakes keep the other points. */
+const quickOf = (lab: Lab): Property[] =>
+  propertiesOf({ stages: lab.stages.filter(({ name }) => name !== 'all servers' && name !== 'both') }).filter(
+    ({ seeds }) => seeds !== 1,
+  )
+
+/** Returns a property or a part with one seed for each test. */
+const once = <P extends Part>(part: P): P => ({
+  ...part,
+  seeds: 1,
+  test: typeof part.test === 'function' ? part.test : part.test.map(once),
+})
 
 const verdictOf = async (property: Property, server: ProcessFactory) =>
-  (await judge({ ...property, seeds: 1 }, server, { explain: false })).verdict
+  (await judge(once(property), server, { explain: false })).verdict
 
 const labs = [deliver, broadcast, backup, paxos, elections, log, store, snapshots, commit, shards]
 
@@ -27,7 +37,7 @@ it.each([...labs, hunt])('the lab $name has 100 points', (lab) => {
 })
 
 describe.each(labs)('the lab $name', (lab) => {
-  const quick = propertiesOf(lab).filter(isQuick)
+  const quick = quickOf(lab)
 
   it('gives all points to the solution, and none to a server that does nothing', async () => {
     const { solution } = await lab.staff!()
@@ -41,14 +51,15 @@ describe.each(labs)('the lab $name', (lab) => {
   it('finds each mistake', async () => {
     const { mistakes } = await lab.staff!()
     for (const [mistake, { server, loses }] of Object.entries(mistakes)) {
-      const property = propertiesOf(lab).find(({ name }) => loses.includes(name))!
+      const property = [...quick, ...propertiesOf(lab)].find(({ name }) => loses.includes(name))!
       expect({ mistake, verdict: await verdictOf(property, server) }).toEqual({ mistake, verdict: 'fail' })
     }
   })
 })
 
 it('the bug hunt needs a check that reports the suspect and not the correct Raft', async () => {
-  const [acquits, convicts] = propertiesOf(hunt)[3].test as Part[]
+  const parts = propertiesOf(hunt)[3].test as Part[]
+  const [acquits, convicts] = [parts[0], parts.at(-1)!]
   const part = (one: Part): Property => ({ name: 'part', points: 1, rule: '', ...one })
   const { solution } = await hunt.staff!()
   expect(await verdictOf(part(acquits), solution)).toBe('pass')

@@ -5,6 +5,7 @@ import {
   scenario,
   seconds,
   type Check,
+  type Clients,
   type Operation,
   type ProcessFactory,
   type RandomStream,
@@ -20,13 +21,15 @@ type Request = (n: number, client: string, random: RandomStream) => object
 
 const five = (process: ProcessFactory) => ({ count: 5, process, quorum: 5 })
 
-/** Five clients, each of which asks one server. */
-const neighbours = (request: Request, requests = 6) =>
-  callers(Neighbour as never, {
+/** Five clients, each of which asks one server. After the faults they only read, because a new value could carry the lost ones with it. */
+function neighbours(request: Request): Clients {
+  const clients = callers(Neighbour as never, {
     count: 5,
-    requests,
+    requests: 6,
     request: ({ client, n, random }) => request(n, client, random),
   })
+  return { ...clients, workload: { ...clients.workload, probe: () => ({ f: 'read' }) } }
+}
 
 const cluster =
   (name: string, request: Request, check: Check, faults: readonly FaultSource[] = []) =>
@@ -45,7 +48,7 @@ const cluster =
     })
 
 const storms = (request: Request, check: Check): Part => ({
-  seeds: 15,
+  seeds: 30,
   publicSeeds: true,
   test: (server) =>
     storm({ servers: five(server), clients: neighbours(request), duration: seconds(2), checks: [check] }),
@@ -55,7 +58,7 @@ const storms = (request: Request, check: Check): Part => ({
  * Crashes a server after each of its first effects from a request to n1 on. Then n1 gets another request, before any server can tell it what it
  * has sent.
  */
-const crashesAfterARequest = (request: Request, check: Check): Part[] =>
+const crashesAfterARequest = (f: string, field: string, check: Check): Part[] =>
   ['n1', 'n2'].flatMap((node) =>
     [1, 2, 3, 4, 5, 6, 7].map((afterEffects) => ({
       seeds: 1,
@@ -68,8 +71,8 @@ const crashesAfterARequest = (request: Request, check: Check): Part[] =>
             count: 1,
             process: Neighbour,
             workload: {
-              draw: ({ random }) =>
-                [10, 610, 1210].map((time, n) => ({ at: time, input: request(n, 'c1', random) })),
+              // The last number is smaller, so that a sum with the second one would hide it.
+              draw: () => [300, 4000, 20].map((one, n) => ({ at: 10 + 600 * n, input: { f, [field]: one } })),
               probe: () => ({ f: 'read' }),
             },
           },
@@ -87,7 +90,7 @@ const crashesAfterARequest = (request: Request, check: Check): Part[] =>
 
 const uniqueIds = atTheEnd('unique-ids', (history) => {
   const known = new Map<string, Operation>()
-  for (const operation of history.filter(({ outcome }) => outcome === 'ok')) {
+  for (const operation of history.filter(({ input, outcome }) => input.f === 'id' && outcome === 'ok')) {
     const id = JSON.stringify(operation.output)
     const other = known.get(id)
     if (id === undefined || id === 'null') return `${operation.process} asks for an id, and gets none`
@@ -310,7 +313,7 @@ export default lab({
           [
             { test: keeps('broadcast', 'value', 'values') },
             { test: cluster('values-restarted', values, allValues, restarts) },
-            ...crashesAfterARequest(values, allValues),
+            ...crashesAfterARequest('broadcast', 'value', allValues),
             storms(values, allValues),
           ],
           showsValues,
@@ -341,7 +344,7 @@ export default lab({
           [
             { test: keeps('add', 'amount', 'total') },
             { test: cluster('sums-restarted', amounts, wholeSum, restarts) },
-            ...crashesAfterARequest(amounts, wholeSum),
+            ...crashesAfterARequest('add', 'amount', wholeSum),
             storms(amounts, wholeSum),
           ],
           showsTotal,

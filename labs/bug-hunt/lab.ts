@@ -3,15 +3,14 @@ import {
   nemesis,
   scenario,
   seconds,
-  type Check,
   type Env,
   type MessageView,
   type ProcessFactory,
-  type Sometimes,
+  type ScenarioOptions,
 } from 'seedbed'
 import { createProcess } from 'seedbed/kernel'
 import { lab, type Part, type Property } from 'seedbed/lab'
-import { storeClients } from '../common/clients'
+import { bursts, storeClients } from '../common/clients'
 import { storm } from '../common/faults'
 import { innocent, suspects } from './staff/suspects'
 
@@ -29,7 +28,7 @@ const blackouts = [1000, 2000].flatMap((time) =>
   [1, 2, 3, 4, 5].map((n) => at(time).crash(`n${n}`, { restartAfter: 50 })),
 )
 
-type Watching = { readonly checks: readonly Check[]; readonly sometimes?: readonly Sometimes[] }
+type Watching = Pick<ScenarioOptions, 'clients' | 'checks' | 'sometimes'>
 
 const cluster = (process: ProcessFactory) => ({
   servers: { count: 5, process },
@@ -48,6 +47,30 @@ const withBlackouts = (process: ProcessFactory, watching: Watching) =>
 
 const inAStorm = (process: ProcessFactory, watching: Watching) => storm({ ...cluster(process), ...watching })
 
+/** A leader in the minority gets many commands, and the majority replaces them by one. Then the minority asks for votes with shorter logs. */
+const withReplacedEntries = (watching: Watching) =>
+  scenario({
+    name: 'replaced',
+    ...cluster(innocent),
+    clients: {
+      ...bursts,
+      workload: {
+        ...bursts.workload,
+        draw: () => [
+          { at: 400, input: 1 },
+          { at: 510, input: 6 },
+          { at: 1100, input: 1 },
+        ],
+      },
+    },
+    faults: [
+      at(500).partition(['n1', 'n2'], ['n3', 'n4', 'n5']).until(1300),
+      ...['n3', 'n4', 'n5'].map((node) => at(1600).crash(node).until(2000)),
+    ],
+    defaultChecks: false,
+    ...watching,
+  })
+
 const accusing = (check: ProcessFactory): Watching => ({
   checks: [{ name: 'your-check', monitor: () => ({ sent: watcher(check) }) }],
 })
@@ -56,7 +79,14 @@ const rule = 'A check that reports a correct system is useless. This run has the
 
 /** The runs with public seeds find false alarms. The few others only keep a check from knowing all runs. */
 const acquits: Part[] = [
-  { rule, seeds: 30, publicSeeds: true, test: (check) => inAStorm(innocent, accusing(check)) },
+  { rule, seeds: 8, publicSeeds: true, test: (check) => withReplacedEntries(accusing(check)) },
+  {
+    rule,
+    seeds: 20,
+    publicSeeds: true,
+    test: (check) => inAStorm(innocent, { clients: bursts, ...accusing(check) }),
+  },
+  { rule, seeds: 20, publicSeeds: true, test: (check) => inAStorm(innocent, accusing(check)) },
   { rule, seeds: 6, publicSeeds: true, test: (check) => withBlackouts(innocent, accusing(check)) },
   { rule, seeds: 2, test: (check) => withBlackouts(innocent, accusing(check)) },
 ]

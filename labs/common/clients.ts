@@ -1,7 +1,6 @@
 import {
   kvWorkload,
   linearizable,
-  nemesis,
   recovers,
   scenario,
   seconds,
@@ -9,11 +8,12 @@ import {
   type ClientEnv,
   type Clients,
   type Operation,
+  type ProcessFactory,
   type Sometimes,
 } from 'seedbed'
 import { kv } from 'seedbed/check'
 import type { Part, Property } from 'seedbed/lab'
-import { mostComeBack, storm } from './faults'
+import { mostComeBack, randomFaults, storm } from './faults'
 import { electionRules, logRules } from './raft-rules'
 
 /** How the clients of a store talk to the servers of a lab. */
@@ -66,6 +66,29 @@ export function storeClients(dialect: Dialect = {}, operations = 15): Clients {
   }
 }
 
+/** Sends bursts of commands to all servers without waiting, so that the logs of two leaders get different lengths. */
+export const bursts: Clients = {
+  count: 1,
+  process: (env: ClientEnv) => ({
+    async invoke(size: number, operation: number) {
+      const calls = Array.from({ length: size }, (_, i) => `c${operation}x${i}`).flatMap((client) => {
+        const command = { id: `${client}-1`, client, serial: 1, f: 'put', key: 'k0', value: client }
+        return env.nodes('server').map((to) => env.call(to, command, { timeout: 50 }))
+      })
+      await Promise.allSettled(calls)
+      env.ok()
+    },
+  }),
+  workload: {
+    draw: ({ random, duration }) =>
+      Array.from({ length: 12 }, (_, n) => ({
+        at: ((n + random.next()) * duration) / 12,
+        input: random.pick([1, 1, 2, 6]),
+      })),
+    probe: () => 1,
+  },
+}
+
 /** The client c3 asks the server n3, once. */
 export class Neighbour {
   constructor(private readonly env: ClientEnv) {}
@@ -95,18 +118,22 @@ export const atTheEnd = (
 })
 
 /** Storms on three, four and five servers of Raft, in which each message must keep the rules. */
-export const raftStorms = (rule: string, checks: readonly Check[] = []): Part[] =>
+export const raftStorms = (
+  rule: string,
+  checks: readonly Check[],
+  seen = (server: ProcessFactory) => server,
+): Part[] =>
   [
-    { count: 3, seeds: 30 },
-    { count: 4, seeds: 5 },
-    { count: 5, seeds: 10 },
+    { count: 3, seeds: 50 },
+    { count: 4, seeds: 10 },
+    { count: 5, seeds: 20 },
   ].map(({ count, seeds }) => ({
     rule,
     seeds,
     publicSeeds: true,
-    test: (process) =>
+    test: (server) =>
       storm({
-        servers: { count, process },
+        servers: { count, process: seen(server) },
         clients: storeClients({}, 30),
         duration: seconds(4),
         checks: [electionRules, logRules, ...checks],
@@ -131,7 +158,7 @@ export const oneStore = (reaches?: Sometimes): Property => ({
           name: 'store',
           servers: { count: 5, process: server },
           clients: storeClients(),
-          faults: nemesis(),
+          faults: randomFaults,
           faultModel: mostComeBack,
           duration: seconds(4),
           sometimes: reaches === undefined ? [] : [reaches],

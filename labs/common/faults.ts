@@ -1,7 +1,7 @@
 import { everyFaultBut, nemesis, scenario, uniform, type Check, type ScenarioOptions } from 'seedbed'
 import type { Fault, Nemesis } from 'seedbed/faults'
 
-/** The guide promises that a flush keeps all writes or none, and that the clock of timers is nearly right. */
+/** The guide promises that a write succeeds, that a flush keeps all writes or none, and that timers are right. */
 const NEVER = [
   'byzantine',
   'lying-flush',
@@ -9,6 +9,7 @@ const NEVER = [
   'corrupt-record',
   'partial-write',
   'torn-write',
+  'disk-full',
   'clocks',
 ] as const
 
@@ -18,8 +19,10 @@ export const mostComeBack = everyFaultBut(...NEVER)
 /** The faults of labs in which each server is needed, and must come back with its disk. */
 export const allComeBack = everyFaultBut(...NEVER, 'kill')
 
-/** Random faults, but each request of a client arrives once. */
-export const betweenServers = nemesis({ spare: ['client'] })
+/** Faults that the secret determines. Only storms repeat messages, at rates that cannot multiply them, and no request of a client arrives twice. */
+export const randomFaults = nemesis({
+  only: ['latency', 'loss', 'reorder', 'bandwidth', 'clog', 'corrupt', 'partitions', 'nodes', 'disks'],
+})
 
 /** Crashes each server again and again, between two effects of a method. Most crashes are short, so that late messages meet the restarted server. */
 const crashes =
@@ -37,18 +40,22 @@ const crashes =
     return faults
   }
 
-/** Loses, repeats and delays messages between servers, by up to several timeouts, and cuts single servers off. */
+/** Loses, repeats and delays messages between servers, by up to several timeouts, and cuts minorities off. */
 const weather: Nemesis = ({ random, servers, duration }) => {
   const links = { at: 0, until: duration, from: servers, to: servers }
+  // With more copies than losses, the messages of a correct server that answers each one would multiply.
+  const rate = random.pick([0.05, 0.15, 0.3])
   const faults: Fault[] = [
-    { ...links, fault: 'loss', rate: random.pick([0.02, 0.1, 0.3]) },
-    { ...links, fault: 'duplicate', rate: random.pick([0.1, 0.4]) },
+    { ...links, fault: 'loss', rate },
+    { ...links, fault: 'duplicate', rate },
     { ...links, fault: 'reorder', rate: random.pick([0.1, 0.3, 0.6]), by: random.pick([40, 250, 600, 1200]) },
   ]
   for (let at = random.int(0, 1000); at < duration - 1;) {
-    const until = Math.min(duration, at + random.int(100, 700))
-    const [alone, ...others] = random.shuffle(servers)
-    faults.push({ fault: 'partition', at, until, shape: 'isolate-one', groups: [[alone], others] })
+    const until = Math.min(duration, at + random.int(100, 900))
+    const order = random.shuffle(servers)
+    const minority = random.int(1, Math.floor(servers.length / 2))
+    const groups = [order.slice(0, minority), order.slice(minority)]
+    faults.push({ fault: 'partition', at, until, shape: 'custom', groups })
     at = until + random.int(1, 600)
   }
   return faults

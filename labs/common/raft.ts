@@ -74,7 +74,7 @@ export const leads = async (listener: Listener, within = 60): Promise<boolean> =
 /** The term and command of an entry that another leader has created. */
 export interface Entry {
   readonly term: number
-  readonly command: object
+  readonly command: object | null
 }
 
 /** Creates the first command of a new client. */
@@ -160,6 +160,17 @@ export async function propose(talk: Talk, request: { id: string } = command(talk
     'n1 leads, gets a command, and does not send it to n2. A leader sends all entries from nextIndex on, without waiting for confirmations',
     'serve',
   )
+}
+
+/** Lets another leader replace a command of the leader n1, with a command or an empty entry. */
+export async function confirmsNoReplacedCommand(talk: Talk): Promise<void> {
+  const term = await election(talk)
+  const proposed = [await propose(talk), await propose(talk), await propose(talk)]
+  const [first, ...others] = entriesOf(talk, term + 1, term + 1, term + 1, term + 1)
+  await follow(talk, 'n2', append(term + 1, [first, { term: term + 1, command: null }, ...others], 0, 5))
+  await talk.sleep(BEAT)
+  if (proposed.some(({ answer }) => 'result' in Object(answer)))
+    talk.broken('a new leader has replaced a command, and n1 confirms it to its client', 'appendEntries')
 }
 
 /** Sends a command to the leader n1, and lets n2 confirm all entries until n1 answers. Returns the result. */

@@ -6,6 +6,9 @@ export const PROMPT = 150
 /** The time after which a server has sent all that it had collected, ms. */
 export const SETTLED = 60
 
+/** More requests than a short list of recent ids has. */
+export const MANY = 300
+
 /** A message of n1, with its receiver and the time at which it was sent. */
 export type Sent = Said & { readonly to: string; readonly at: number }
 

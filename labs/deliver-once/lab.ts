@@ -1,15 +1,12 @@
 import { callers, recovers, scenario, seconds, type Check, type ProcessFactory } from 'seedbed'
 import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
 import { Neighbour } from '../common/clients'
-import { allComeBack, betweenServers, storm } from '../common/faults'
-import { answerTo, asking, ever, fromNow, PROMPT, reaction, SETTLED, type Sent } from '../common/talk'
+import { allComeBack, randomFaults, storm } from '../common/faults'
+import { answerTo, asking, ever, fromNow, MANY, PROMPT, reaction, SETTLED, type Sent } from '../common/talk'
 
 /** The longest time until a text is sent for the first time, and until it is sent again, ms. A sender may wait for its next timer. */
 const FIRST = 1000
 const RETRY = 5000
-
-/** More texts than a short list of recent ids has. */
-const MANY = 300
 
 const syllable = ({ random }: Talk) => random.pick([...'bdklmnprst']) + random.pick([...'aeiou'])
 const anyText = (talk: Talk) => syllable(talk) + syllable(talk) + syllable(talk)
@@ -55,7 +52,7 @@ const receivers: Property[] = [
       await deliver(talk, 'n2-1', older)
       await inboxIs(talk, [text, other, older], 'messages have arrived late and twice')
       for (let n = 0; n < MANY; n++)
-        await talk.send('n2', { type: 'deliver', id: `n2-${1000 + n}`, text: 'more' })
+        await talk.send('n2', { type: 'deliver', id: `n2-${1000 + n}`, text: `more ${n}` })
       await deliver(talk, id, text, ' that arrives again')
       if ((await talk.ask({ f: 'read' }, PROMPT))?.length !== MANY + 3)
         talk.broken(
@@ -155,6 +152,8 @@ const senders: Property[] = [
         const text = anyText(talk)
         const asked = sending(talk, text)
         const { id } = await sent(talk, text)
+        await confirm(talk, 'n1-of-the-past')
+        await talk.sleep(SETTLED)
         // A sender may double its pauses.
         for (const [pause, within] of [
           [0, RETRY],
@@ -166,7 +165,7 @@ const senders: Property[] = [
             asked.answer?.delivered === true
           )
             talk.broken(
-              `n2 confirms nothing for ${(pause + within) / 1000} s, and n1 gives up its text`,
+              `n2 does not confirm this id for ${(pause + within) / 1000} s, and n1 gives up its text`,
               'serve',
             )
           const [other] = ever(talk).all((one) => one.type === 'deliver' && one.id !== id)
@@ -285,9 +284,8 @@ const together: Property[] = [
       {
         seeds: 20,
         reaches: 'a client that was answered',
-        // A request has no id, so it must not arrive twice.
         test: (server) =>
-          scenario({ name: 'texts', ...both(server), faults: betweenServers, faultModel: allComeBack }),
+          scenario({ name: 'texts', ...both(server), faults: randomFaults, faultModel: allComeBack }),
       },
     ],
   },

@@ -1,7 +1,7 @@
-import { callers, nemesis, recovers, scenario, seconds, type ProcessFactory, type Workload } from 'seedbed'
+import { callers, recovers, scenario, seconds, type ProcessFactory, type Workload } from 'seedbed'
 import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
 import { atTheEnd, Neighbour } from '../common/clients'
-import { allComeBack, storm } from '../common/faults'
+import { allComeBack, randomFaults, storm } from '../common/faults'
 import { asking, ever, fromNow, PROMPT, reaction, SETTLED, type Sent } from '../common/talk'
 import { paxosRules } from './staff/rules'
 
@@ -305,36 +305,54 @@ const proposers: Property[] = [
   },
 ]
 
+const answersItsClient = conversation(async (talk) => {
+  const value = anyValue(talk)
+  const ballot = await ballotFor(talk, value)
+  const other = await nextAsked(talk, ballot)
+  await talk.send(other, promise(ballot))
+  await proposalOf(talk, ballot)
+  if (await ever(talk).first({ to: 'c1' }, 20))
+    talk.broken('no other server has accepted its proposal, and n1 answers its client', 'promise')
+  if (!(await reaction(talk, other, accepted(ballot, value), { to: 'c1', chosen: value })))
+    talk.broken(
+      `n1 and ${other} have accepted ${value}, and n1 does not answer the client that waits`,
+      'accepted',
+    )
+})
+
 const learners: Property[] = [
   {
     name: 'learns from a majority',
     points: 8,
     rule: 'A value is chosen when a majority of the acceptors has accepted it with the same ballot.',
-    test: [5, 4].map((servers) => ({
-      test: conversation(
-        async (talk) => {
-          const ballot = anyBallot(talk)
-          const value = anyValue(talk)
-          await talk.send('n4', accepted(ballot - 2, anyValue(talk)))
-          await talk.send('n4', accepted(ballot - 1, value))
-          for (const from of ['n2', 'n3', 'n3']) await talk.send(from, accepted(ballot, value))
-          const early = await talk.ask({ value: 'another' }, SETTLED)
-          // A server may accept a proposal that it hears of in this way.
-          if (early !== undefined && !ever(talk).has({ type: 'accepted', ballot }))
-            talk.broken(
-              `2 of ${servers} servers have accepted a value with one ballot, a third one with another ballot, and n1 answers a client`,
-              'accepted',
-            )
-          await talk.send('n4', accepted(ballot, value))
-          if ((await talk.ask({ value: 'another' }, PROMPT))?.chosen !== value)
-            talk.broken(
-              `3 of ${servers} servers have accepted ${value}, and n1 does not answer { chosen: '${value}' }`,
-              'accepted',
-            )
-        },
-        { servers },
-      ),
-    })),
+    test: [
+      ...[5, 4].map((servers) => ({
+        test: conversation(
+          async (talk) => {
+            const ballot = anyBallot(talk)
+            const value = anyValue(talk)
+            await talk.send('n4', accepted(ballot - 2, anyValue(talk)))
+            await talk.send('n4', accepted(ballot - 1, value))
+            for (const from of ['n2', 'n3', 'n3']) await talk.send(from, accepted(ballot, value))
+            const early = await talk.ask({ value: 'another' }, SETTLED)
+            // A server may accept a proposal that it hears of in this way.
+            if (early !== undefined && !ever(talk).has({ type: 'accepted', ballot }))
+              talk.broken(
+                `2 of ${servers} servers have accepted a value with one ballot, a third one with another ballot, and n1 answers a client`,
+                'accepted',
+              )
+            await talk.send('n4', accepted(ballot, value))
+            if ((await talk.ask({ value: 'another' }, PROMPT))?.chosen !== value)
+              talk.broken(
+                `3 of ${servers} servers have accepted ${value}, and n1 does not answer { chosen: '${value}' }`,
+                'accepted',
+              )
+          },
+          { servers },
+        ),
+      })),
+      { test: answersItsClient },
+    ],
   },
 ]
 
@@ -439,7 +457,7 @@ const together: Property[] = [
               requests: 8,
               request: ({ client, n, random }) => ({ value: `${client}-${n}-${random.int(1, 999)}` }),
             }),
-            faults: nemesis(),
+            faults: randomFaults,
             // Each client asks one server, which must come back.
             faultModel: allComeBack,
             duration: seconds(3),

@@ -8,6 +8,7 @@ import {
   asking,
   ever,
   fromNow,
+  MANY,
   PROMPT,
   reaction,
   SETTLED,
@@ -189,6 +190,9 @@ const repeated: Property[] = [
       const request = append(talk, 'a')
       const first = await carriedOut(talk, view, request)
       const later = await carriedOut(talk, view, append(talk, 'b'))
+      await announce(talk, view + 1, 'n1', null)
+      for (let n = 0; n < MANY; n++) asking(talk, { ...append(talk, 'x'), key: `k${n}` })
+      await talk.sleep(RETRY)
       const again = await carriedOut(talk, view, request)
       if (again.result !== first.result)
         talk.broken(
@@ -317,6 +321,28 @@ const newBackup = (to: string): Part => ({
   }),
 })
 
+const replacesItsData: Part = {
+  rule: 'A copy replaces the data and the results of the backup. The backup may have carried out requests that the primary has dropped.',
+  test: conversation(async (talk) => {
+    const data = await copyWith(talk, 'b', append(talk, 'a'))
+    const dropped = [append(talk, 'c'), { ...append(talk, 'd'), key: 'other' }]
+    for (const view of [3, 5]) {
+      await announce(talk, view, 'n2', 'n1')
+      await answerOf(talk, { type: 'copy', view, data })
+      for (const request of view === 3 ? dropped : [])
+        await answerOf(talk, { type: 'forward', view, request })
+    }
+    const results = [await readAlone(talk, 6)]
+    for (const request of [{ ...get(talk), key: 'other' }, dropped[0], get(talk)])
+      results.push((await talk.ask(request, RETRY))?.result)
+    if (JSON.stringify(results) !== JSON.stringify(['ab', '', 'abc', 'abc']))
+      talk.broken(
+        'the backup n1 confirms requests, gets the copy of a later view without them, and keeps something of them',
+        'copy',
+      )
+  }),
+}
+
 const oneAtATime: Part = {
   rule: 'Messages overtake each other. To keep the order, the primary forwards one request at a time.',
   test: conversation(async (talk) => {
@@ -340,9 +366,10 @@ const together: Property = {
   test: [
     newBackup('n2'),
     newBackup('n3'),
+    replacesItsData,
     oneAtATime,
     {
-      seeds: 50,
+      seeds: 80,
       publicSeeds: true,
       // These servers have no disks, so none of them crashes.
       test: (server) =>

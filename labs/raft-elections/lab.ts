@@ -1,6 +1,6 @@
-import { nemesis, scenario, seconds, type Check, type ProcessFactory, type Sometimes } from 'seedbed'
+import { scenario, seconds, type Check, type ProcessFactory, type Sometimes } from 'seedbed'
 import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
-import { mostComeBack, storm } from '../common/faults'
+import { mostComeBack, randomFaults, storm } from '../common/faults'
 import {
   appended,
   askForVote,
@@ -496,7 +496,7 @@ const together: Property[] = [
           scenario({
             name: 'elections',
             servers: five(server),
-            faults: nemesis(),
+            faults: randomFaults,
             faultModel: mostComeBack,
             duration: seconds(4),
             sometimes: [laterLeader],

@@ -1,5 +1,5 @@
-import { nemesis, recovers, scenario, seconds, type Sometimes } from 'seedbed'
-import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
+import { recovers, scenario, seconds, type ProcessFactory, type Sometimes } from 'seedbed'
+import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import {
   asRaft,
   committedOnQuorum,
@@ -10,8 +10,8 @@ import {
   stateMachineSafety,
 } from 'seedbed/protocols/raft'
 import elections from '../raft-elections/lab'
-import { raftStorms, storeClients } from '../common/clients'
-import { mostComeBack } from '../common/faults'
+import { bursts, raftStorms, storeClients } from '../common/clients'
+import { mostComeBack, randomFaults, storm } from '../common/faults'
 import {
   append,
   appended,
@@ -19,6 +19,7 @@ import {
   BEAT,
   candidacy,
   command,
+  confirmsNoReplacedCommand,
   election,
   entriesOf,
   type Entry,
@@ -31,6 +32,7 @@ import {
   rulesOf,
   standsDuring,
 } from '../common/raft'
+import { electionRules, logRules } from '../common/raft-rules'
 import { answerTo, ever, fromNow, PROMPT, SETTLED, until } from '../common/talk'
 
 /** Ends the conversation if n1 confirms an entry that it cannot have. */
@@ -40,11 +42,13 @@ async function neverSent(talk: Talk, term: number, log: readonly Entry[]): Promi
     talk.broken(`n1 confirms entry ${longer.length}, which no leader has sent`, 'appendEntries')
 }
 
-/** Returns the `leaderCommit` that the leader n1 tells. It may take until a later heartbeat to reach the expected index. */
+/** Returns the `leaderCommit` that the leader n1 tells. It may commit when its timer runs out, and tell that with the next heartbeat. */
 async function committed(talk: Talk, expected: number): Promise<number> {
-  await talk.sleep(SETTLED / 2)
   const listener = fromNow(talk)
-  await listener.first(({ leaderCommit }) => leaderCommit >= expected, 2 * BEAT)
+  const heartbeats = () => listener.all(({ to, leaderCommit }) => to === 'n2' && leaderCommit >= 0)
+  const isFinal = () =>
+    new Set(heartbeats().map(({ at }) => at)).size > 1 && heartbeats().at(-1)!.leaderCommit >= expected
+  await until(talk, isFinal, 2 * BEAT)
   const told = listener.all(({ leaderCommit }) => leaderCommit >= 0).map(({ leaderCommit }) => leaderCommit)
   if (told.length === 0) talk.broken(`the leader n1 sends no leaderCommit for ${2 * BEAT} ms`, 'heartbeat')
   return Math.max(...told)
@@ -201,12 +205,14 @@ const followers: Property[] = [
       { after: 2, leaderCommit: 3, expected: 2, what: 'accepts a heartbeat that follows entry 2' },
       { after: 3, leaderCommit: 0, expected: 1, what: 'accepts a heartbeat of a new leader' },
       { after: 4, leaderCommit: 3, expected: 1, what: 'refuses a heartbeat' },
-    ].map(({ after, leaderCommit, expected, what }) => ({
+      { after: 4, more: 1, leaderCommit: 3, expected: 1, what: 'refuses entry 5' },
+      { after: 1, more: 1, leaderCommit: 3, expected: 2, what: 'accepts entry 2 again' },
+    ].map(({ after, more = 0, leaderCommit, expected, what }) => ({
       test: conversation(async (talk) => {
         const term = laterTerm(talk)
-        const log = entriesOf(talk, term, term, term, term)
+        const log = entriesOf(talk, term, term, term, term, term)
         await follow(talk, 'n2', append(term, log.slice(0, 3), 0, 1))
-        await follow(talk, 'n3', append(term + 1, log.slice(0, after), after, leaderCommit))
+        await follow(talk, 'n3', append(term + 1, log.slice(0, after + more), after, leaderCommit))
         // Only a leader tells its commitIndex.
         await election(talk)
         const index = await committed(talk, expected)
@@ -279,7 +285,7 @@ const voters: Property[] = [
         { index: 1, term: last + 1, granted: true, what: 'whose log is shorter, but ends with a later term' },
       ]
       for (const [i, { index, term, granted, what }] of cases.entries())
-        if ((await askForVote(talk, 'n3', requestVote(last + 2 + i, index, term))).granted !== granted)
+        if ((await askForVote(talk, 'n3', requestVote(last + 5 * (i + 1), index, term))).granted !== granted)
           talk.broken(
             `n1 ${granted ? 'refuses its vote to' : 'votes for'} a candidate ${what}`,
             'requestVote',
@@ -482,8 +488,13 @@ const leaders: Property[] = [
       await talk.send('n2', heartbeat(laterTerm(talk)))
       const term = await election(talk)
       const { index } = await propose(talk)
-      for (const follower of talk.others) await talk.send(follower, appended(term - 1, index))
-      await hasCommitted(talk, 0, `n1 leads term ${term} and has only answers of term ${term - 1}`)
+      for (const answer of [appended(term, 0), appended(term - 1, index)])
+        for (const follower of talk.others) await talk.send(follower, answer)
+      await hasCommitted(
+        talk,
+        0,
+        `n1 leads term ${term} and has confirmations of its entry only from term ${term - 1}`,
+      )
       await commits(talk, term)
     }),
   },
@@ -523,8 +534,8 @@ const leaders: Property[] = [
   },
 ]
 
-/** Where the checks of Raft find the role. The other fields have the names of Figure 2. */
-const fields = { role: ({ state }: any) => state }
+/** Tells the checks of Raft where to find the role. The other fields have the names of Figure 2. */
+const seen = (server: ProcessFactory) => asRaft(server as never, { role: ({ state }: any) => state })
 
 const committedEverywhere: Sometimes = {
   name: 'a command that all servers have committed',
@@ -542,6 +553,11 @@ const guarantees = [
   committedOnQuorum,
 ]
 
+const replacedCommand: Part = {
+  rule: 'A new leader may replace an entry. Its client must not get a result then (§5.3).',
+  test: conversation(confirmsNoReplacedCommand),
+}
+
 const together: Property[] = [
   {
     name: 'all logs agree',
@@ -550,18 +566,32 @@ const together: Property[] = [
     shows: ({ state, currentTerm, log, commitIndex }) =>
       `${state} of term ${currentTerm} with ${log.length - 1} entries, ${commitIndex} committed`,
     test: [
+      replacedCommand,
       ...raftStorms(
         'Committed entries stay (Figure 3). Therefore a server confirms only what the leader has sent, keeps it in a crash, and votes for no log without it. A leader commits only with a majority.',
+        guarantees,
+        seen,
       ),
+      ...[3, 5].map((count) => ({
+        seeds: 20,
+        publicSeeds: true,
+        test: (server: ProcessFactory) =>
+          storm({
+            servers: { count, process: seen(server) },
+            clients: bursts,
+            duration: seconds(4),
+            checks: [electionRules, logRules, ...guarantees],
+          }),
+      })),
       {
         seeds: 25,
         reaches: committedEverywhere.name,
         test: (server) =>
           scenario({
             name: 'logs',
-            servers: { count: 5, process: asRaft(server as never, fields) },
+            servers: { count: 5, process: seen(server) },
             clients: storeClients(),
-            faults: nemesis(),
+            faults: randomFaults,
             faultModel: mostComeBack,
             duration: seconds(4),
             sometimes: [committedEverywhere],

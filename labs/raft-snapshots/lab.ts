@@ -21,7 +21,7 @@ import {
   type Entry,
 } from '../common/raft'
 import { MESSAGES } from '../common/raft-rules'
-import { fromNow, reaction, SETTLED } from '../common/talk'
+import { ever, fromNow, reaction, SETTLED } from '../common/talk'
 import type { Snapshot } from './raft'
 
 const CLIENT = 'c7'
@@ -76,10 +76,20 @@ async function reads(
     talk.broken(`${when}, and reads ${JSON.stringify(value)} instead of "${expected}"`, handling)
 }
 
-/** Lets n1 lead with 15 entries, 12 of them applied, while n3 has none. Returns the snapshot that n3 gets. */
-async function snapshotSent(talk: Talk): Promise<{ log: Log; term: number; snapshot: Snapshot }> {
+/**
+ * Lets n1 lead with 15 entries, 12 of them applied, while n3 has none. Returns the snapshot that n3 gets.
+ *
+ * @param fields - replace those of the commands
+ */
+async function snapshotSent(
+  talk: Talk,
+  fields = {},
+): Promise<{ log: Log; term: number; snapshot: Snapshot }> {
   const before = laterTerm(talk)
-  const log = logOf(talk, before, 15)
+  const log = logOf(talk, before - 1, 15).map((entry) => ({
+    ...entry,
+    command: { ...entry.command, ...fields },
+  }))
   await follow(talk, 'n2', append(before, log, 0, 12))
   const term = await election(talk)
   for (let refusals = 0; refusals < 40; refusals++) {
@@ -92,6 +102,17 @@ async function snapshotSent(talk: Talk): Promise<{ log: Log; term: number; snaps
     'n1 has applied 12 entries, n3 has an empty log, and n1 sends it no snapshot',
     'appended',
   )
+}
+
+const keepsResults: Part = {
+  test: conversation(async (talk) => {
+    const { sessions } = (await snapshotSent(talk, { f: 'cas', from: 'never', to: 'new' })).snapshot
+    if (sessions?.[CLIENT]?.result !== false)
+      talk.broken(
+        `the last command of ${CLIENT} is a cas that fails, and the snapshot has the sessions ${JSON.stringify(sessions)}`,
+        'appendEntries',
+      )
+  }),
 }
 
 const leaders: Property[] = [
@@ -125,19 +146,24 @@ const leaders: Property[] = [
     name: 'keeps one session for each client',
     points: 8,
     rule: 'The state of the store includes the serial number and the result of the last command of each client (§8).',
-    test: conversation(async (talk) => {
-      const { sessions, values } = (await snapshotSent(talk)).snapshot
-      const serial = String(values?.k).split('v').length - 1
-      if (
-        Object.keys(sessions ?? {}).length !== 1 ||
-        sessions[CLIENT]?.serial !== serial ||
-        sessions[CLIENT].result !== null
-      )
-        talk.broken(
-          `a snapshot contains ${serial} appends of ${CLIENT}, and the sessions ${JSON.stringify(sessions)}`,
-          'appendEntries',
-        )
-    }),
+    test: [
+      {
+        test: conversation(async (talk) => {
+          const { sessions, values } = (await snapshotSent(talk)).snapshot
+          const serial = String(values?.k).split('v').length - 1
+          if (
+            Object.keys(sessions ?? {}).length !== 1 ||
+            sessions[CLIENT]?.serial !== serial ||
+            sessions[CLIENT].result !== null
+          )
+            talk.broken(
+              `a snapshot contains ${serial} appends of ${CLIENT}, and the sessions ${JSON.stringify(sessions)}`,
+              'appendEntries',
+            )
+        }),
+      },
+      keepsResults,
+    ],
   },
 ]
 
@@ -156,32 +182,80 @@ const restartsWithSnapshot = ({ had = 0, installed = 0, committed = 0 }): Part =
     })
     if (installed > had && !listener.has({ type: 'appended', success: true }))
       await install(talk, term, log, installed)
-    const when = `n1 confirms ${had} entries and ${installed > 0 ? `a snapshot of ${installed}` : `applies ${committed}`}, restarts, leads`
-    await reads(talk, valueAfter(log), when, 'start')
+    const when = `n1 confirms ${had} entries and ${installed > 0 ? `a snapshot of ${installed}` : `applies ${committed}`}, restarts`
+    const { lastLogIndex } = await candidacy(talk)
+    if (lastLogIndex !== log.length)
+      talk.broken(`${when}, and asks for votes with lastLogIndex: ${lastLogIndex}`, 'start')
+    await reads(talk, valueAfter(log), `${when}, leads`, 'start')
     await carryOut(talk, log.at(-1)!.command)
     if ((await carryOut(talk, get(talk))) !== valueAfter(log))
-      talk.broken(`${when}, gets the last command again, and carries it out twice`, 'start')
+      talk.broken(`${when}, leads, gets the last command again, and carries it out twice`, 'start')
   }),
 })
+
+const replacesTheStore: Part = {
+  test: conversation(async (talk) => {
+    const term = laterTerm(talk)
+    const message = append(term, logOf(talk, term, 2), 0, 2)
+    // A server may apply entries when its timer runs out.
+    for (let times = 0; times < 4; times++) await Promise.all([follow(talk, 'n2', message), talk.sleep(50)])
+    // The client has deleted the key, and then tried a cas.
+    const sessions = { [CLIENT]: { serial: 4, result: false } }
+    const snapshot = { lastIncludedIndex: 4, lastIncludedTerm: term, values: {}, sessions }
+    await reaction(talk, 'n2', { type: 'installSnapshot', term, snapshot }, { type: 'appended' })
+    const value = await readAsLeader(talk)
+    if (value !== null)
+      talk.broken(
+        `n1 gets a snapshot in which its only key is deleted, leads, and reads ${JSON.stringify(value)}`,
+        'installSnapshot',
+      )
+    const result = await carryOut(talk, { ...appending(talk, 4), f: 'cas', from: 'old', to: 'new' })
+    if (result !== false)
+      talk.broken(
+        `a snapshot tells that a cas has failed, the client repeats it, and n1 answers ${JSON.stringify(result)}`,
+        'installSnapshot',
+      )
+  }),
+}
+
+const confirmsOnlyTheSnapshot: Part = {
+  rule: 'The answer to a snapshot has lastIncludedIndex as matchIndex. Later entries may be different from the leader’s (Figure 2, matchIndex).',
+  test: conversation(async (talk) => {
+    const term = laterTerm(talk)
+    const log = logOf(talk, term - 1, 6)
+    await follow(talk, 'n3', append(term - 1, log, 0))
+    await install(talk, term, log, 4)
+    if (ever(talk).has(({ to, matchIndex }) => to === 'n2' && matchIndex > 4))
+      talk.broken(
+        'n1 has 6 entries of an earlier leader, gets a snapshot of 4, and confirms more than these',
+        'installSnapshot',
+      )
+  }),
+}
 
 const followers: Property[] = [
   {
     name: 'installs a snapshot',
     points: 10,
     rule: 'A snapshot replaces the store, and counts as the entries up to lastIncludedIndex, also in elections (Figure 13, 8).',
-    test: conversation(async (talk) => {
-      const term = laterTerm(talk)
-      const log = logOf(talk, term, 6)
-      await install(talk, term, log, 5)
-      const { lastLogIndex, lastLogTerm } = await candidacy(talk)
-      if (lastLogIndex !== 5 || lastLogTerm !== term)
-        talk.broken(
-          `n1 has a snapshot of 5 entries of term ${term}, and asks for votes with lastLogIndex: ${lastLogIndex}, lastLogTerm: ${lastLogTerm}`,
-          'election',
-        )
-      await follow(talk, 'n2', append(term + 5, log, 5, 6))
-      await reads(talk, valueAfter(log), 'n1 gets a snapshot and one more entry, leads')
-    }),
+    test: [
+      {
+        test: conversation(async (talk) => {
+          const term = laterTerm(talk)
+          const log = logOf(talk, term, 6)
+          await install(talk, term, log, 5)
+          const { lastLogIndex, lastLogTerm } = await candidacy(talk)
+          if (lastLogIndex !== 5 || lastLogTerm !== term)
+            talk.broken(
+              `n1 has a snapshot of 5 entries of term ${term}, and asks for votes with lastLogIndex: ${lastLogIndex}, lastLogTerm: ${lastLogTerm}`,
+              'election',
+            )
+          await follow(talk, 'n2', append(term + 5, log, 5, 6))
+          await reads(talk, valueAfter(log), 'n1 gets a snapshot and one more entry, leads')
+        }),
+      },
+      replacesTheStore,
+    ],
   },
   {
     name: 'knows the commands of a snapshot',
@@ -213,20 +287,23 @@ const followers: Property[] = [
     name: 'keeps only entries that continue a snapshot',
     points: 8,
     rule: 'If the log has the last entry of a snapshot, with the same term, the later entries stay. Otherwise the whole log is deleted (Figure 13, 6 and 7).',
-    test: [true, false].map((fits) => ({
-      test: conversation(async (talk) => {
-        const term = laterTerm(talk)
-        const log = logOf(talk, term, 6)
-        const own = fits ? log : entriesOf(talk, ...log.map(() => term - 1))
-        await follow(talk, fits ? 'n2' : 'n3', append(own[0].term, own, 0))
-        await install(talk, term, log, 4)
-        if ((await has(talk, term, own, 6)) !== fits)
-          talk.broken(
-            `n1 has 6 entries, gets a snapshot of 4 ${fits ? 'of them, and deletes' : 'others, and keeps'} the last two`,
-            'installSnapshot',
-          )
-      }),
-    })),
+    test: [
+      ...[true, false].map((fits) => ({
+        test: conversation(async (talk) => {
+          const term = laterTerm(talk)
+          const log = logOf(talk, term, 6)
+          const own = fits ? log : entriesOf(talk, ...log.map(() => term - 1))
+          await follow(talk, fits ? 'n2' : 'n3', append(own[0].term, own, 0))
+          await install(talk, term, log, 4)
+          if ((await has(talk, term, own, 6)) !== fits)
+            talk.broken(
+              `n1 has 6 entries, gets a snapshot of 4 ${fits ? 'of them, and deletes' : 'others, and keeps'} the last two`,
+              'installSnapshot',
+            )
+        }),
+      })),
+      confirmsOnlyTheSnapshot,
+    ],
   },
   {
     name: 'accepts entries that overlap its snapshot',
@@ -240,6 +317,13 @@ const followers: Property[] = [
       if (!success || matchIndex !== 7)
         talk.broken(
           `n1 has a snapshot of 5 entries, gets entries 3 to 7, and answers success: ${success}, matchIndex: ${matchIndex}`,
+          'appendEntries',
+        )
+      await follow(talk, 'n2', append(term, log.slice(0, 3), 1))
+      const { lastLogIndex } = await candidacy(talk)
+      if (lastLogIndex !== 7)
+        talk.broken(
+          `n1 has a snapshot of 5 entries, gets entries 3 to 7 and then 2 to 3, and asks for votes with lastLogIndex: ${lastLogIndex}`,
           'appendEntries',
         )
       await reads(

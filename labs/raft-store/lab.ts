@@ -1,4 +1,4 @@
-import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
+import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import log from '../raft-log/lab'
 import { oneStore } from '../common/clients'
 import {
@@ -8,6 +8,7 @@ import {
   carryOut,
   command,
   confirmationOf,
+  confirmsNoReplacedCommand,
   election,
   entriesOf,
   follow,
@@ -17,9 +18,30 @@ import {
   readAsLeader,
   rulesOf,
 } from '../common/raft'
-import { answerTo, asking, ever, fromNow, PROMPT, SETTLED } from '../common/talk'
+import { answerTo, asking, ever, fromNow, MANY, SETTLED } from '../common/talk'
 
 const operation = (talk: Talk, f: string, more: object = {}) => ({ ...command(talk, f), ...more })
+
+/** An old command of a client reaches the log again, after its next one and after those of many other clients. */
+const lateRepetition: Part = {
+  test: conversation(async (talk) => {
+    const term = laterTerm(talk)
+    const first = command(talk, 'append')
+    const second = { ...first, id: `${first.client}-2`, serial: 2, value: 'next' }
+    const others = Array.from({ length: MANY }, () => command(talk, 'put', 'other'))
+    const entries = [first, second, first, ...others, second].map((one) => ({ term, command: one }))
+    for (let after = 0; after < entries.length; after += 50) {
+      const known = entries.slice(0, after + 50)
+      await follow(talk, 'n2', append(term, known, after, known.length))
+    }
+    const value = await readAsLeader(talk)
+    if (value !== first.value + second.value)
+      talk.broken(
+        `a client appends "${first.value}" and "next", both commands reach the log again much later, and the value is ${JSON.stringify(value)}`,
+        'appendEntries',
+      )
+  }),
+}
 
 const commands: Property[] = [
   { name: 'keeps the rules of the log', points: 10, rule: log.summary, seeds: 1, test: rulesOf(log) },
@@ -124,61 +146,62 @@ const commands: Property[] = [
     name: 'carries out a repeated command once',
     points: 15,
     rule: 'A client that gets no answer sends its command again, so the log may have it twice. Each server recognises it when it applies it, and answers with the first result (§8).',
-    test: conversation(async (talk) => {
-      const before = laterTerm(talk)
-      const add = command(talk, 'append')
-      await follow(
-        talk,
-        'n2',
-        append(
-          before,
-          [1, 2].map(() => ({ term: before, command: add })),
-          0,
-          2,
-        ),
-      )
-      await election(talk)
-      await carryOut(talk, add)
-      const value = await carryOut(talk, get(talk))
-      if (value !== add.value)
-        talk.broken(
-          `an append of "${add.value}" was sent three times with one id, and the value is ${JSON.stringify(value)}`,
-          'appended',
-        )
-      const early = operation(talk, 'cas', { from: 'new', to: 'newer' })
-      const swap = operation(talk, 'cas', { from: value, to: 'new' })
-      const results: unknown[] = []
-      for (const request of [early, swap, swap, early]) results.push(await carryOut(talk, request))
-      if (results[1] !== true || results[2] !== true)
-        talk.broken(
-          `a cas that succeeds was sent twice with one id, and the results are ${JSON.stringify(results.slice(1, 3))}`,
-          'appended',
-        )
-      if (results[3] !== false)
-        talk.broken(
-          'a cas that has failed is sent again after the value has changed, and succeeds',
-          'appended',
-        )
-      for (const request of [command(talk, 'put'), command(talk, 'delete')]) {
-        const later = command(talk)
-        for (const one of [request, later, request]) await carryOut(talk, one)
-        if ((await carryOut(talk, get(talk))) !== later.value)
-          talk.broken(`a ${request.f} is sent again after another client's put, and undoes that`, 'appended')
-      }
-    }),
+    test: [
+      {
+        test: conversation(async (talk) => {
+          const before = laterTerm(talk)
+          const add = command(talk, 'append')
+          await follow(
+            talk,
+            'n2',
+            append(
+              before,
+              [1, 2].map(() => ({ term: before, command: add })),
+              0,
+              2,
+            ),
+          )
+          await election(talk)
+          await carryOut(talk, add)
+          const value = await carryOut(talk, get(talk))
+          if (value !== add.value)
+            talk.broken(
+              `an append of "${add.value}" was sent three times with one id, and the value is ${JSON.stringify(value)}`,
+              'appended',
+            )
+          const early = operation(talk, 'cas', { from: 'new', to: 'newer' })
+          const swap = operation(talk, 'cas', { from: value, to: 'new' })
+          const results: unknown[] = []
+          for (const request of [early, swap, swap, early]) results.push(await carryOut(talk, request))
+          if (results[1] !== true || results[2] !== true)
+            talk.broken(
+              `a cas that succeeds was sent twice with one id, and the results are ${JSON.stringify(results.slice(1, 3))}`,
+              'appended',
+            )
+          if (results[3] !== false)
+            talk.broken(
+              'a cas that has failed is sent again after the value has changed, and succeeds',
+              'appended',
+            )
+          for (const request of [command(talk, 'put'), command(talk, 'delete')]) {
+            const later = command(talk)
+            for (const one of [request, later, request]) await carryOut(talk, one)
+            if ((await carryOut(talk, get(talk))) !== later.value)
+              talk.broken(
+                `a ${request.f} is sent again after another client's put, and undoes that`,
+                'appended',
+              )
+          }
+        }),
+      },
+      lateRepetition,
+    ],
   },
   {
     name: 'does not confirm a replaced command',
     points: 10,
     rule: 'A new leader may replace an entry. The client of the old one must not get the result of the new one (§5.3).',
-    test: conversation(async (talk) => {
-      const term = await election(talk)
-      const proposed = await propose(talk)
-      await follow(talk, 'n2', append(term + 1, entriesOf(talk, term + 1, term + 1, term + 1), 0, 3))
-      await talk.sleep(PROMPT)
-      if ('result' in Object(proposed.answer))
-        talk.broken('a new leader has replaced a command, and n1 confirms it to its client', 'appendEntries')
-    }),
+    test: conversation(confirmsNoReplacedCommand),
   },
   {
     name: 'has its data after a restart',

@@ -1,6 +1,5 @@
 import {
   linearizable,
-  nemesis,
   recovers,
   scenario,
   seconds,
@@ -12,8 +11,8 @@ import { kv } from 'seedbed/check'
 import { createProcess } from 'seedbed/kernel'
 import { conversation, lab, type Part, type Property, type Said, type Talk } from 'seedbed/lab'
 import { storeClients } from '../common/clients'
-import { allComeBack, storm } from '../common/faults'
-import { ever, fromNow, PROMPT, reaction, SETTLED } from '../common/talk'
+import { allComeBack, randomFaults, storm } from '../common/faults'
+import { ever, asking, fromNow, MANY, PROMPT, reaction, SETTLED } from '../common/talk'
 
 /** The longest time until a handover is sent again, ms. */
 const RETRY = 2000
@@ -92,11 +91,14 @@ const owners: Property[] = [
     rule: 'A client that gets no answer sends its request again. The shard keeps the ids of all appends.',
     test: conversation(async (talk) => {
       const [first, second] = [append(talk), append(talk)]
-      for (const request of [first, second, first]) await talk.ask(request, PROMPT)
+      for (const request of [first, second]) await talk.ask(request, PROMPT)
+      for (let n = 0; n < MANY; n++) asking(talk, { ...append(talk), key: 'other' })
+      await talk.sleep(PROMPT)
+      await talk.ask(first, PROMPT)
       await reads(
         talk,
         { result: first.value + second.value },
-        'a client repeats the first of two appends',
+        `a client repeats the first of two appends, after ${MANY} to another key`,
         'serve',
       )
     }),
@@ -286,6 +288,10 @@ const successors: Property[] = [
         'n1 owns version 2 of a shard, gets the move to version 5',
         'move',
       )
+      await leaves(talk, 3)
+      await move(talk, 4)
+      if (await ever(talk).first({ type: 'handover', version: 4 }))
+        talk.broken('n1 has sent a shard away, gets the next move, and sends the shard a second time', 'move')
     }),
   },
   {
@@ -347,7 +353,7 @@ const together: Property = {
   rule: 'Each request takes effect once, while shards move, messages are lost and servers crash.',
   test: [
     {
-      seeds: 40,
+      seeds: 60,
       publicSeeds: true,
       test: (server) =>
         storm(
@@ -368,7 +374,7 @@ const together: Property = {
           name: 'moves',
           servers: withController(server, 6),
           clients: storeClients(dialect),
-          faults: nemesis(),
+          faults: randomFaults,
           faultModel: allComeBack,
           duration: seconds(3),
           sometimes: [returns],

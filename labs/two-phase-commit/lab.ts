@@ -1,7 +1,7 @@
 import { at, callers, recovers, scenario, seconds, type ProcessFactory, type Sometimes } from 'seedbed'
 import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { Neighbour } from '../common/clients'
-import { allComeBack, betweenServers, storm } from '../common/faults'
+import { allComeBack, randomFaults, storm } from '../common/faults'
 import {
   answerTo,
   asking,
@@ -52,8 +52,12 @@ const participants: Property[] = [
     rule: 'A vote of yes is on the disk before it is sent. A restarted participant still has to wait for the decision, and asks for it.',
     test: conversation(async (talk) => {
       const id = newId(talk)
+      const refused = `${id}-refused-by-n1`
+      await voteOf(talk, refused)
       await talk.crashDuring(() => voteOf(talk, id))
-      if (!ever(talk).has({ type: 'vote', yes: true })) return
+      if (await voteOf(talk, refused))
+        talk.broken(`n1 votes no on ${refused}, restarts, and votes yes`, 'prepare')
+      if (!ever(talk).has({ type: 'vote', id, yes: true })) return
       if (!(await asks(talk, id)))
         talk.broken(`n1 votes yes on ${id}, restarts, and does not ask n2 for the decision`, 'start')
       if (!(await voteOf(talk, id))) talk.broken(`n1 votes yes on ${id}, restarts, and votes no`, 'prepare')
@@ -397,7 +401,7 @@ const together: Property[] = [
             name: 'transactions',
             servers: three(server),
             clients: transactions(2, 3, 5),
-            faults: betweenServers,
+            faults: randomFaults,
             // No server can be replaced.
             faultModel: allComeBack,
             duration: seconds(3),

@@ -311,7 +311,9 @@ class Director implements Talk {
     const { transcript, timing } = this
     if (timing.crash !== undefined || transcript.steps !== undefined)
       throw new TypeError('a conversation has one crash: call crashDuring once, without the option crash')
-    const from = this.now()
+    // Earlier effects of the same instant must not count.
+    const from = this.now() + 0.5
+    await this.sleep(1)
     transcript.steps = timing.point
     this.isInSteps = true
     try {

@@ -24,6 +24,44 @@ describe('lab', () => {
     expect(stdout).toMatch(/method +onRequestVote \(raft.ts:\d+\)/)
   })
 
+  it('names the rule about messages if a solution waits for one that the lab does not know', async () => {
+    const preVote = join(import.meta.dirname, '../lab/fixtures/correct-pre-vote.ts')
+    const { code, stdout } = await seedbed(
+      ['lab', 'raft-elections', preVote, '--only', 'starts an election'],
+      cwd,
+    )
+    expect(code).toBe(1)
+    expect(stdout).toMatch(/rule +Keep the messages of the lab: requestVote, vote, appendEntries, appended\./)
+    expect(stdout).toMatch(/does\s+not\s+answer\s+preVote/)
+  })
+
+  it('accepts a loop that no handler awaits, however long it runs', { tags: 'long' }, async () => {
+    writeFileSync(
+      join(cwd, 'loop.ts'),
+      `export class Server {
+        open = new Map()
+        constructor(env) { this.env = env }
+        start() { this.repeat() }
+        async repeat() {
+          await new Promise((wake) => (this.wake = wake))
+          for (let ticks = 0; ; ticks++) {
+            for (let work = 0; work < 100; work++);
+            if (ticks % 20 === 0) for (const message of this.open.values()) this.env.send('n2', message)
+            await this.env.sleep(10)
+          }
+        }
+        serve({ text }) {
+          this.open.set(text, { type: 'deliver', id: text, text })
+          this.wake()
+          return new Promise(() => {})
+        }
+        receive({ id }) { this.open.delete(id) }
+      }`,
+    )
+    const { code, stdout } = await seedbed(['lab', 'deliver-once', 'loop.ts', '--only', 'tries again'], cwd)
+    expect({ code, stdout }).toMatchObject({ code: 0, stdout: expect.stringContaining('10 of 10 points') })
+  })
+
   it(
     'grades a folder, with submissions that never end, read files, or are missing',
     { tags: 'long' },

@@ -1,4 +1,5 @@
 import type { Staff } from 'seedbed/lab'
+import { flushingLate } from '../../common/flushing-late'
 import type { Message } from '../deliver'
 import { Server } from './deliver'
 
@@ -61,6 +62,10 @@ class NewIdForEachTry extends Server {
 const staff: Staff = {
   solution: Server,
   mistakes: {
+    'flushes after it sends': {
+      server: flushingLate(Server),
+      loses: ['keeps confirmed texts', 'uses each id once', 'all texts arrive once'],
+    },
     'stores repeated messages': {
       server: StoresTwice,
       loses: ['stores a text once', 'keeps confirmed texts', 'all texts arrive once'],

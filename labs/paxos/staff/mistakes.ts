@@ -1,4 +1,5 @@
 import type { Staff } from 'seedbed/lab'
+import { flushingLate } from '../../common/flushing-late'
 import { Paxos, type Message } from './paxos'
 
 type MessageOf<T> = Extract<Message, { type: T }>
@@ -70,6 +71,15 @@ class ProposesAgain extends Paxos {
 const staff: Staff = {
   solution: Paxos,
   mistakes: {
+    'flushes after it sends': {
+      server: flushingLate(Paxos),
+      loses: [
+        'remembers its promise',
+        'remembers its accepted proposal',
+        'uses each ballot once',
+        'all servers agree',
+      ],
+    },
     'promises any ballot': {
       server: PromisesAnything,
       loses: ['keeps its promise', 'accepts'],
@@ -77,7 +87,7 @@ const staff: Staff = {
     },
     'accepts in spite of its promise': {
       server: AcceptsAnything,
-      loses: ['keeps its promise', 'remembers its promise'],
+      loses: ['keeps its promise', 'remembers its promise', 'remembers its accepted proposal'],
       mayLose: ['all servers agree'],
     },
     'hides its accepted proposal': {
@@ -107,7 +117,12 @@ const staff: Staff = {
     'half of the servers are enough': {
       server: HalfIsEnough,
       loses: ['proposes after a majority of promises', 'learns from a majority'],
-      mayLose: ['proposes an accepted value', 'proposes one value in a ballot', 'all servers agree'],
+      mayLose: [
+        'tries again with a higher ballot',
+        'proposes an accepted value',
+        'proposes one value in a ballot',
+        'all servers agree',
+      ],
     },
     'adds acceptances of different ballots': {
       server: MixesBallots,

@@ -19,7 +19,9 @@ interface Ballot {
   readonly proposer: string
   /** The ballots that the promises for it have reported, by acceptor. */
   readonly reports: Map<string, number>
+  /** The value of its proposal, and whether the proposer has sent that. */
   value?: string
+  isProposed?: true
 }
 
 class Ballots {
@@ -46,6 +48,10 @@ class Ballots {
     if (type === 'prepare') return this.uses(from, ballot)
     if (type === 'accept')
       return this.uses(from, ballot) || this.proposes(from, ballot, JSON.stringify(body.value))
+    // A proposer may accept its own proposal, and crash before it has sent it.
+    const proposal = type === 'promise' ? accepted : type === 'accepted' && body
+    const known = this.ballots.get(proposal?.ballot)
+    if (known?.proposer === from) known.value ??= JSON.stringify(proposal.value)
     if (type === 'promise' && !server.promised.has(ballot)) server.promised.set(ballot, accepted?.ballot ?? 0)
     else if (type === 'accepted') server.accepted.add(ballot)
     else return undefined
@@ -65,11 +71,10 @@ class Ballots {
 
   private proposes(id: string, ballot: number, value: string): Finding {
     const own = this.ballots.get(ballot)!
-    if (own.value !== undefined)
-      return (
-        own.value !== value && `${id} proposes ${own.value} and then ${value}, both with ballot ${ballot}`
-      )
-    own.value = value
+    if ((own.value ??= value) !== value)
+      return `${id} proposes ${own.value} and then ${value}, both with ballot ${ballot}`
+    if (own.isProposed) return undefined
+    own.isProposed = true
     const { accepted, knows } = this.servers.get(id)!
     knows.add(ballot)
     const reports = new Map(own.reports).set(id, Math.max(0, ...[...accepted].filter((one) => one < ballot)))

@@ -82,10 +82,11 @@ const staff: Staff = {
       'asks the backup for reads, too',
     ),
     'reads without the backup': mistake(ReadsAlone, 'asks the backup for reads, too'),
-    'believes old views': mistake(BelievesOldViews, 'only the primary answers'),
+    'believes old views': mistake(BelievesOldViews, 'only the primary answers', 'ignores a late copy'),
     'sends once': mistake(SendsOnce, 'sends requests again'),
     'carries out repeated requests': mistake(
       RepeatsRequests,
+      'answers after the backup',
       'carries out a repeated request once',
       'takes over',
       'clients see one store',

@@ -1,4 +1,5 @@
 import type { Staff } from 'seedbed/lab'
+import { flushingLate } from '../../common/flushing-late'
 import { Raft, type Message } from '../../raft-log/raft'
 
 type MessageOf<T> = Extract<Message, { type: T }>
@@ -114,6 +115,10 @@ const mayLose = ['one leader in a term']
 const staff: Staff = {
   solution: Raft,
   mistakes: {
+    'flushes after it sends': {
+      server: flushingLate(Raft),
+      loses: ['remembers its vote', 'remembers its own vote', 'remembers its term', 'one leader in a term'],
+    },
     'votes twice in a term': {
       server: VotesTwice,
       loses: [

@@ -1,4 +1,5 @@
 import type { Mistake, Staff } from 'seedbed/lab'
+import { flushingLate } from '../../common/flushing-late'
 import { Raft, type Entry, type Message } from '../../raft-store/raft'
 
 type MessageOf<T> = Extract<Message, { type: T }>
@@ -117,6 +118,10 @@ const mistake = (server: typeof Raft, ...loses: string[]): Mistake => ({
 const staff: Staff = {
   solution: Raft,
   mistakes: {
+    'flushes after it sends': {
+      server: flushingLate(Raft),
+      loses: ['keeps the rules of elections', 'stores entries on the disk', 'all logs agree'],
+    },
     'votes twice in a term': mistake(VotesTwice, 'keeps the rules of elections'),
     'replaces all that follows': mistake(TruncatesAlways, 'an old message deletes nothing'),
     'never deletes entries': mistake(
@@ -124,7 +129,11 @@ const staff: Staff = {
       'deletes conflicting entries',
       'stores entries on the disk',
     ),
-    'ignores prevLogTerm': mistake(SkipsTheCheck, 'refuses entries that do not fit'),
+    'ignores prevLogTerm': mistake(
+      SkipsTheCheck,
+      'refuses entries that do not fit',
+      'stores entries on the disk',
+    ),
     'confirms its whole log': mistake(ConfirmsItsWholeLog, 'confirms only entries of the leader'),
     'commits up to the end of its log': mistake(CommitsItsWholeLog, 'commits what the leader has committed'),
     'forgets entries in a crash': mistake(

@@ -1,4 +1,5 @@
 import type { Mistake, Staff } from 'seedbed/lab'
+import { flushingLate } from '../../common/flushing-late'
 import { Raft as WithoutSnapshots, type Command, type Message, type Snapshot } from '../raft'
 import { Raft } from './raft'
 
@@ -77,10 +78,15 @@ const mistake = (server: typeof Raft, ...loses: string[]): Mistake => ({
 const staff: Staff = {
   solution: Raft,
   mistakes: {
+    'flushes after it sends': {
+      server: flushingLate(Raft),
+      loses: ['keeps the rules of the store', 'has its snapshot after a restart', 'clients see one store'],
+    },
     'sends no sessions': mistake(SendsNoSessions, 'keeps one session for each client'),
     'names its last entry in a snapshot': mistake(
       NamesItsLastEntry,
       'sends a snapshot instead of old entries',
+      'has its snapshot after a restart',
     ),
     'restores no sessions': mistake(
       RestoresNoSessions,
@@ -95,6 +101,7 @@ const staff: Staff = {
     'deletes its log for each snapshot': mistake(
       DeletesItsLog,
       'keeps only entries that continue a snapshot',
+      'has its snapshot after a restart',
     ),
     'keeps entries that contradict a snapshot': mistake(
       KeepsConflicts,

@@ -1,4 +1,5 @@
 import type { Staff } from 'seedbed/lab'
+import { flushingLate } from '../../common/flushing-late'
 import { Raft, type Command, type Entry } from '../../raft-snapshots/raft'
 
 class ReadsFromMemory extends Raft {
@@ -50,6 +51,10 @@ const mayLose = ['clients see one store']
 const staff: Staff = {
   solution: Raft,
   mistakes: {
+    'flushes after it sends': {
+      server: flushingLate(Raft),
+      loses: ['keeps the rules of the log', 'has its data after a restart', 'clients see one store'],
+    },
     'reads from memory': {
       server: ReadsFromMemory,
       loses: ['reads only while it leads', 'has its data after a restart'],
@@ -57,7 +62,7 @@ const staff: Staff = {
     },
     'carries out repeated commands': {
       server: RepeatsCommands,
-      loses: ['carries out a repeated command once'],
+      loses: ['carries out a repeated command once', 'has its data after a restart'],
       mayLose,
     },
     'carries out commands when they arrive': {
@@ -80,7 +85,10 @@ const staff: Staff = {
         'clients see one store',
       ],
     },
-    'cas always succeeds': { server: SwapsInVain, loses: ['carries out commands', 'clients see one store'] },
+    'cas always succeeds': {
+      server: SwapsInVain,
+      loses: ['carries out commands', 'carries out a repeated command once', 'clients see one store'],
+    },
   },
 }
 

@@ -1,4 +1,5 @@
 import type { Mistake, Staff } from 'seedbed/lab'
+import { flushingLate } from '../../common/flushing-late'
 import type { Message, Request } from '../shards'
 import { Server } from './shards'
 
@@ -63,11 +64,15 @@ const mistake = (server: typeof Server, ...loses: string[]): Mistake => ({
 const staff: Staff = {
   solution: Server,
   mistakes: {
+    'flushes after it sends': {
+      server: flushingLate(Server),
+      loses: ['remembers a handover', 'remembers a new shard', 'clients see one store'],
+    },
     'reads a shard that it has sent': mistake(ReadsWhatLeaves, 'hands a shard over', 'remembers a handover'),
     'stops all shards during a move': mistake(StopsAllShards, 'serves its other shards'),
-    'sends a shard once': mistake(SendsOnce, 'sends a shard until it is received'),
-    'drops the ids of a shard': mistake(DropsIds, 'takes a shard over'),
-    'takes each handover': mistake(TakesEachHandover, 'ignores old handovers'),
+    'sends a shard once': mistake(SendsOnce, 'sends a shard until it is received', 'remembers a handover'),
+    'drops the ids of a shard': mistake(DropsIds, 'takes a shard over', 'remembers a new shard'),
+    'takes each handover': mistake(TakesEachHandover, 'ignores old handovers', 'remembers a new shard'),
     'obeys old moves': mistake(ObeysOldMoves, 'ignores old moves'),
     'believes old confirmations': mistake(BelievesOldConfirmations, 'sends a shard until it is received'),
     'forgets all in a crash': mistake(ForgetsAll, 'remembers a handover', 'remembers a new shard'),

@@ -1,4 +1,5 @@
 import type { Staff } from 'seedbed/lab'
+import { flushingLate } from '../../common/flushing-late'
 import type { Message } from '../two-phase-commit'
 import { Server } from './two-phase-commit'
 
@@ -59,6 +60,10 @@ class DecidesAlone extends Server {
 const staff: Staff = {
   solution: Server,
   mistakes: {
+    'flushes after it sends': {
+      server: flushingLate(Server),
+      loses: ['keeps its vote', 'remembers a decision', 'remembers its decision', 'all decide alike'],
+    },
     'forgets all in a crash': {
       server: ForgetsAll,
       loses: ['keeps its vote', 'remembers its decision'],

@@ -60,7 +60,11 @@ export const atomicity: Check = {
             body.committed ? 'commit' : 'abort',
             `${from} tells its client that all`,
           )
-        if (body?.type === 'vote' && body.yes) transaction.yes.add(from)
+        if (body?.type === 'vote' && body.yes) {
+          if (transaction.id.includes(`refused-by-${from}`))
+            return `${from} cannot commit ${transaction.id}, and votes yes`
+          transaction.yes.add(from)
+        }
         if (body?.type === 'done') for (const set of [transaction.done, transaction.informed]) set.add(from)
         // A coordinator may forget a confirmed decision, and answer a late inquiry with an abort that the participant ignores.
         if (body?.type !== 'decision' || from !== transaction.coordinator || transaction.done.has(to))

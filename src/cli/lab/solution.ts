@@ -148,6 +148,7 @@ export class Solution {
     if (module === undefined) {
       // The inner function lets a solution declare a variable named `process` or `global`.
       const code = `return (() => {${compile(path, this.nameOf(path))}\n})()`
+      this.steps.hasAsyncCode ||= /\basync\b|\.then\(/.test(code)
       module = compileFunction(code, [...VARIABLES, ...Object.keys(HIDDEN)], { filename: path }) as () => void
       this.compiled.set(path, module)
     }

@@ -10,6 +10,11 @@ export const STEP = '__seedbedStep'
 
 /** Counts the steps of a solution, to end endless loops at the same place on every machine and under any load. */
 export class Steps {
+  /**
+   * Whether the solution may start loops that it does not await. Its handlers then return promises, so that the simulation continues such a
+   * loop within the event that wakes it, and ends it at a crash.
+   */
+  hasAsyncCode = false
   private inEvent = 0
   private inProperty = 0
   private isHandling = false
@@ -30,15 +35,26 @@ export class Steps {
   counted(create: (env: Env) => Process): ProcessFactory {
     return (env: Env) => {
       this.inEvent = 0
+      // A lab may create the class without a machine, and read what its methods return.
+      const isAsync = this.hasAsyncCode && 'sleep' in env
+      if (isAsync) this.countWakesAsEvents(env)
       const process = create(env) as Process & Record<string, unknown>
       for (const name of HANDLERS) {
         const method = process[name] as (...given: unknown[]) => unknown
         if (typeof method !== 'function') continue
-        const value = (...given: unknown[]): unknown => this.handle(() => method.apply(process, given))
+        const handle = (given: unknown[]): unknown => this.handle(() => method.apply(process, given))
+        const settle = async (given: unknown[]): Promise<unknown> => await handle(given)
+        const value = (...given: unknown[]): unknown =>
+          isAsync && name !== 'serve' && !this.isHandling ? settle(given) : handle(given)
         Object.defineProperty(process, name, { value, configurable: true, writable: true })
       }
       return process
     }
+  }
+
+  private countWakesAsEvents(env: Env): void {
+    const sleep = env.sleep.bind(env)
+    env.sleep = (ms) => sleep(ms).then(() => void (this.inEvent = 0))
   }
 
   private handle(handler: () => unknown): unknown {
