@@ -292,12 +292,20 @@ const proposers: Property[] = [
     points: 5,
     rule: 'Different proposals have different ballots, also after a restart.',
     test: conversation(async (talk) => {
+      const value = anyValue(talk)
       await talk.crashDuring(async () => {
-        const ballot = await ballotFor(talk, anyValue(talk))
+        const ballot = await ballotFor(talk, value)
         await talk.send(await nextAsked(talk, ballot), promise(ballot))
         await proposalOf(talk, ballot)
       })
       const used = ever(talk).all({ type: 'prepare' })
+      for (const { to, ballot } of used) await talk.send(to, promise(ballot))
+      const other = await ever(talk).first((one) => one.type === 'accept' && one.value !== value, SETTLED)
+      if (other !== undefined)
+        talk.broken(
+          `n1 uses ballot ${other.ballot} for ${value}, restarts, gets late promises, and proposes ${other.value} with it`,
+          'promise',
+        )
       const ballot = await ballotFor(talk, anyValue(talk))
       if (used.some((one) => one.ballot === ballot))
         talk.broken(`n1 uses ballot ${ballot}, restarts, and uses it again`, 'serve')

@@ -367,6 +367,7 @@ const keepsTheRule = (transcript: Transcript, longest: number): Check => ({
         transcript.crashed ??= run.now()
         if (lines.at(-1)?.to !== undefined) lines.push({ at: run.now(), from: id })
       },
+      waits: () => false,
       kinds: [BROKEN],
       noted(_node, _kind, { what, handling }: { what: string; handling?: string }) {
         transcript.handling = handling

@@ -48,7 +48,7 @@ it.each([
   { lab: elections, server: Resends, style: 'repeats its requests for votes' },
   { lab: commit, server: OneByOne, style: 'asks one participant after the other' },
 ])('a solution that $style loses nothing', async ({ lab, server }) => {
-  expect(await lostBy(server, lab, 2)).toEqual([])
+  expect(await lostBy(server, lab, 6)).toEqual([])
 })
 
 /** Returns servers that flush every 20 ms, and only then answer and send. They send each request twice. */

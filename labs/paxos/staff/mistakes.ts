@@ -68,6 +68,13 @@ class ProposesAgain extends Paxos {
   }
 }
 
+class GoesOnAfterARestart extends Paxos {
+  override start() {
+    super.start()
+    this.promises.set(this.env.id, null)
+  }
+}
+
 const staff: Staff = {
   solution: Paxos,
   mistakes: {
@@ -127,6 +134,11 @@ const staff: Staff = {
     'adds acceptances of different ballots': {
       server: MixesBallots,
       loses: ['learns from a majority'],
+      mayLose: ['all servers agree'],
+    },
+    'goes on with its ballot after a restart': {
+      server: GoesOnAfterARestart,
+      loses: ['uses each ballot once'],
       mayLose: ['all servers agree'],
     },
     'never tries again': {

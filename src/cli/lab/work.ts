@@ -14,7 +14,7 @@ const MOST_LINES = 14
 /** Mistakes that break no rule of a protocol, by their message, with the rule to show instead. */
 const GENERAL_RULES: readonly (readonly [RegExp, string])[] = [
   [
-    /TypeError: .*(not extensible|read only|Cannot delete)/,
+    /TypeError: .*(not extensible|read only|Cannot delete|Cannot redefine property|sealed array)/,
     'Messages and records of the disk are frozen, with all arrays and objects in them. Send and write copies, and copy what you receive or recover before you change it: structuredClone(value).',
   ],
   [
@@ -98,13 +98,15 @@ function asResult(judgement: Judgement, solution: Solution): Result {
     return place === undefined ? one : `${one} (${place})`
   }
   const happened = heard === undefined ? (result?.trace ? storyOf(result) : []) : conversationLines(heard)
+  const general = GENERAL_RULES.find(([pattern]) => pattern.test(message ?? ''))?.[1]
   return {
     name,
     points: verdict === 'pass' ? points : 0,
     of: points,
-    rule: GENERAL_RULES.find(([pattern]) => pattern.test(message ?? ''))?.[1] ?? rule,
+    rule: general ?? rule,
     verdict,
-    ...(message !== undefined && { message }),
+    // Further lines are hints, which a general rule repeats.
+    ...(message !== undefined && { message: general === undefined ? message : message.split('\n')[0] }),
     ...(seed !== undefined && { seed }),
     ...(method !== undefined && { method: placed(method) }),
     ...(helpers.length > 0 && { helpers: helpers.map(placed) }),
