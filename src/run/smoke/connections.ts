@@ -120,7 +120,7 @@ export class Connections {
       if (node.role !== 'server' || node.name !== node.id || reached.has(node)) return false
       const record = recordOf(node)
       if (isPassive(node) || (record?.ports.size ?? 0) > 0) return true
-      return record?.isFile !== false && this.isIsolated(node)
+      return record?.isFile !== false && this.world.nodes.length > 1 && this.isIsolated(node)
     })
   }
 
