@@ -217,10 +217,10 @@ async function hunt(
   }
   const total = await campaign(scenario, { ...range, ...chosen, bail: true })
   const [failed] = total.failures
-  const { run: smoke, message } = total.smokeTest ?? {}
-  // The smoke test is neither shrunk nor stored, because every campaign begins with it.
-  if (smoke !== undefined && smoke.digest === failed.digest)
-    return `${scenario.name} ${smoke.verdict === 'fail' ? 'fails its' : 'is undecided after its'} smoke test: ${message}`
+  const smoke = total.smokeTest?.run
+  // Only the smoke test has no strategy. It has no faults to shrink.
+  if (smoke !== undefined && failed.strategy === undefined)
+    return tellFailure(smoke, { ...place, shrinkRuns: 0 })
   if (failed !== undefined) {
     const { seed } = failed
     const plan = await seedPlanner(scenario, chosen)(seed)

@@ -105,7 +105,7 @@ describe('the smoke test', () => {
       'an exit at the start, after text without a line break',
       system({ app: moody({ says: ['starting\n', 'API_KEY is missing'], exits: 1 }) }),
       'fail',
-      'app does not start, even without faults',
+      'app does not start, even without faults: it ended 10 times',
       '  API_KEY is missing',
     ],
     [

@@ -22,6 +22,8 @@ interface Hosted {
 
 /** The time that programs have to open their ports, ms. */
 const PATIENCE = seconds(60)
+/** The number of failed starts after which a program is given up. Each may cost seconds. */
+const MOST_STARTS = 10
 
 /**
  * Starts the programs once and finds where they listen.
@@ -32,7 +34,12 @@ export async function survey(names: readonly string[], servers: Servers): Promis
   const records = new Map<string, ProgramRecord>()
   const finished = new Set<string>()
   const contacted = new Set<string>()
-  let [atLocalhost, hasFailed, readyAt, opened] = [false, false, 0, 0]
+  const callers = new Set<string>()
+  const failures = new Map<string, number>()
+  let [atLocalhost, readyAt, opened] = [false, 0, 0]
+  // A program that calls another one may be waiting for it.
+  const isGivenUp = (id: string): boolean =>
+    (failures.get(id) ?? 0) >= MOST_STARTS && (names.length === 1 || !callers.has(id))
   const isReady = (id: string): boolean =>
     names.includes(id) ? finished.has(id) || (records.get(id)?.ports.size ?? 0) > 0 : contacted.has(id)
   const observer: Check = {
@@ -42,7 +49,7 @@ export async function survey(names: readonly string[], servers: Servers): Promis
       kinds: ['seedbed/ended'],
       noted({ id }, _kind, { reason }: { readonly reason: string }) {
         if (reason === 'exit with code 0') finished.add(id)
-        else hasFailed = true
+        else failures.set(id, (failures.get(id) ?? 0) + 1)
         return undefined
       },
       changed({ id, process }: NodeView<Hosted>) {
@@ -54,12 +61,13 @@ export async function survey(names: readonly string[], servers: Servers): Promis
         return undefined
       },
       sent({ from, to }: MessageView) {
+        if (from !== to) callers.add(from)
         if (from === to || contacted.has(to)) return undefined
         contacted.add(to)
         if (!names.includes(to)) readyAt = view.now()
         return undefined
       },
-      waits: () => view.now() < PATIENCE && !servers.names!.every(isReady),
+      waits: () => view.now() < PATIENCE && !servers.names!.every(isReady) && !names.some(isGivenUp),
     }),
   }
   const calm = scenario({
@@ -77,6 +85,6 @@ export async function survey(names: readonly string[], servers: Servers): Promis
     [...record.ports].filter((port) => !ports.get(name)!.includes(port)).map((port) => `${name}:${port}`),
   )
   const hasMissed = all.some(([, { unknownHosts }]) => unknownHosts.size > 0)
-  const hasActed = verdict !== 'pass' || hasFailed || hasMissed || contacted.size > 0
+  const hasActed = verdict !== 'pass' || failures.size > 0 || hasMissed || contacted.size > 0
   return { ports, otherPorts, atLocalhost, readyAt, hasActed }
 }

@@ -26,6 +26,8 @@ interface Ends {
 
 /** A program has started when it has run for this time, ms. */
 const UP = 10_000
+/** The number of failed starts after which a program is given up, for each minute of the time limit. */
+const MOST_STARTS = 10
 /** The largest number of programs whose output is shown. */
 const MOST_OUTPUTS = 3
 
@@ -68,6 +70,18 @@ export class SmokeTest {
     return (
       connections.unreached().some((node) => isPassive(node) && !this.isOptional(node.id)) ||
       connections.links.some(({ invalid }) => invalid !== undefined && this.now - invalid.at < UP)
+    )
+  }
+
+  /** Whether a program has failed so often that more time will not help, and waits for no other program. Each start may cost seconds. */
+  get isHopeless(): boolean {
+    const { programs, connections, expected } = this
+    return programs.some(
+      (node) =>
+        (this.ends.get(node)?.times ?? 0) >= (MOST_STARTS * expected.within) / 60_000 &&
+        !this.isOptional(node.id) &&
+        this.notStarted(node) !== undefined &&
+        (programs.length === 1 || !connections.links.some(({ from, to }) => from === node && to !== node)),
     )
   }
 
