@@ -123,7 +123,7 @@ function violationOf({ verdict, violations, undecided }: RunResult): Violation |
  * @public
  */
 export function parseFailure(text: string): Failure {
-  if (!/^\uFEFF?\s*[{/#]/.test(text.slice(0, 1_000)))
+  if (!/^\uFEFF?\s*[{[/#]/.test(text.slice(0, 1_000)))
     throw new InputError('', 'this is not a failure file: it is not whole JSON that begins with {')
   const data = parseJson(text)
   const failure = namingLines(text, () => failureIn(data))

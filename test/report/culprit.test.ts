@@ -11,6 +11,7 @@ import {
   type Plan,
   type ScenarioOptions,
 } from 'seedbed'
+import type { HostEnv } from '../../src/kernel/index.js'
 import { decisiveLines, traceLines } from 'seedbed/report'
 import { keepingError, logSummary } from '../../src/report/text/log-text.js'
 
@@ -84,7 +85,7 @@ function resultOf({ worker = class {}, plan, traceAround, width: _, ...parts }: 
 
 async function listOf(given: Case): Promise<string> {
   const lines = decisiveLines(await resultOf(given), { width: given.width ?? 160 })
-  expect(lines.length).toBeLessThanOrEqual(30)
+  expect(lines.length).toBeLessThanOrEqual(32)
   for (const line of lines) expect(line.length).toBeLessThanOrEqual(given.width ?? 160)
   return lines.join('\n').replace(/ +/g, ' ')
 }
@@ -109,6 +110,15 @@ describe('the event list has the faults', () => {
     const list = await listOf({ plan, checks: [failsWith('the sum is wrong')] })
     expect(list).toContain('22.000 ms shop ← c1 request order-7 (delayed by 7 ms)')
     expect(list).toContain('shop → c1 reply accepted, lost')
+  })
+
+  it('of a shrunk plan, even if it needs many', async () => {
+    const faults = Array.from({ length: 18 }, (_, i) =>
+      at(100 + 20 * i)
+        .loss(0.1)
+        .lasting(5),
+    )
+    expect((await listOf({ plan: { faults, duration: 500 } })).match(/fault: lose/g)).toHaveLength(18)
   })
 
   it('of a large plan as a few lines and a count', async () => {
@@ -181,6 +191,18 @@ describe('the event list shows', () => {
     const list = await listOf({ clients, plan: {}, checks: [failsWith('one mail is missing')] })
     expect(list).toMatch(/c1 asks: "order-7"[^]*c1 got ok: accepted/)
     expect(list).not.toMatch(/c[23] started/)
+  })
+
+  it('the line that a program logs when it exits with an error code', async () => {
+    class Worker {
+      constructor(private readonly env: HostEnv) {}
+      start() {
+        this.env.log('no address of the queue is set')
+        this.env.exit('exit with code 1')
+      }
+    }
+    const list = await listOf({ worker: Worker as never, checks: [failsWith('the sum is wrong', true)] })
+    expect(list).toMatch(/worker log no address of the queue is set\n.*worker stopped: exit with code 1/)
   })
 
   it('SIGTERM, whether a process handles it or not', async () => {

@@ -4,8 +4,9 @@ import type { Plan } from '../../run/index.js'
 import type { Trace } from '../../trace/index.js'
 import { stallOf } from '../html/stall.js'
 import { namedOperations, nodeOf } from '../html/story-events.js'
+import { isOfConnection } from '../messages.js'
 import type { Wire } from '../wire/wire.js'
-import { endings } from './endings.js'
+import { endings, lastWords } from './endings.js'
 import { type ErrorLines, errorLines } from './error-lines.js'
 import { internalEvents } from './internal-events.js'
 import { isOmission, lastEvents } from './last-events.js'
@@ -64,7 +65,10 @@ export function decisiveEvents(
     (event) =>
       !origins.isLater(event) && event.at <= until && KINDS[event.kind] !== undefined && !isInternal(event),
   )
-  origins.name(operations, said, violation.at === undefined ? allIfFew(history, plan) : [])
+  const hasPrograms = hasConnections(trace)
+  const names = subjects.filter(({ isName, isField }) => isName && !isField)
+  const isVague = hasPrograms || (names.length === 0 && isOmission(violation, []))
+  origins.name(operations, said, violation.at === undefined && isVague ? allIfFew(history, plan) : [])
   const nodes = nodesIn(violation, new Set(trace.nodeIds()))
   const moment = violation.at ?? stallOf(violation)?.from
   const candidates = scored(said, origins, {
@@ -77,7 +81,6 @@ export function decisiveEvents(
 
   const caused = moment ?? Math.min(until, lastMention(said)?.at ?? Infinity)
   const faults = planFaults(trace, plan ?? {}, caused)
-  const names = subjects.filter(({ isName, isField }) => isName && !isField)
   const errors = errorLines(logs.all, {
     isRelated: ({ event, text }) =>
       origins.roleOf(event) >= 2 || names.some(({ pattern }) => pattern.test(text)),
@@ -89,6 +92,7 @@ export function decisiveEvents(
     named: nodes,
     served: origins.served,
     isInternal,
+    hasPrograms,
     end: violation.at === undefined ? virtualMs : undefined,
     clients,
     failing: new Set(errors.required.map(({ event }) => event.node)),
@@ -96,6 +100,7 @@ export function decisiveEvents(
     operations: judged(history, violation),
   })
   const involved = new Set([...nodes, ...origins.served, ...last.map(({ event }) => event.node)])
+  const ended = endings(trace, until, caused, (node) => involved.has(node))
   const outcomes = candidates
     .filter(({ event }) => origins.isOutcome(event))
     .slice(-room.most)
@@ -105,7 +110,8 @@ export function decisiveEvents(
     ...outcomes.slice(0, FIRST_OUTCOMES),
     ...errors.required,
     ...last.map((one) => asErrorLine(one, errors)),
-    ...endings(trace, until, caused, (node) => involved.has(node)),
+    ...ended,
+    ...ended.flatMap(({ event }) => lastWords(event, logs.all)).map((one) => asErrorLine(one, errors)),
     ...outcomes.slice(FIRST_OUTCOMES),
   ]
   const chosen = select(required, withFoldedErrors(candidates, errors), nodes, room)
@@ -114,6 +120,11 @@ export function decisiveEvents(
     const entry = logs.of(one.event)
     return entry === undefined ? one : { ...one, entry }
   })
+}
+
+function hasConnections(trace: Trace): boolean {
+  for (const { kind, payload } of trace) if (kind === 'send' && isOfConnection(payload)) return true
+  return false
 }
 
 /** Returns the clients of a run, also those whose operations were all removed by shrinking. */

@@ -19,7 +19,7 @@ export interface DecisivePart {
   readonly isNamed: (text: string) => boolean
 }
 
-const USUAL_ROOM: Room = { usual: 16, most: 24, limit: 36 }
+const USUAL_ROOM: Room = { usual: 16, most: 24, limit: 48 }
 
 /** The largest number of events to read. In a longer trace, those near the violation are read. */
 const MOST_READ = 200_000

@@ -1,4 +1,5 @@
 import type { Trace, TraceEvent } from '../../trace/index.js'
+import type { LogEntry } from './log-entries.js'
 import { grouped, repetition } from './repeats.js'
 import type { Decisive } from './scored.js'
 import { isSurvivedSigterm } from './subjects.js'
@@ -38,4 +39,11 @@ export function endings(
     })
     .sort(nearestFirst)
   return lines.length <= MOST ? lines : lines.filter(({ event }) => isInvolved(event.node!)).slice(0, MOST)
+}
+
+/** Returns the line that a program logged when it ended with an error code. The line may give the reason without looking like an error. */
+export function lastWords({ id, at, node, payload }: TraceEvent, entries: readonly LogEntry[]): Decisive[] {
+  if (!/^exit with code [1-9]/.test(String(payload))) return []
+  const last = entries.findLast(({ event }) => event.node === node && event.id < id)
+  return last?.event.at === at ? [{ event: last.event, also: [] }] : []
 }

@@ -39,6 +39,8 @@ export interface Clues {
   readonly end: number | undefined
   /** Returns whether an event only shows how a database or a broker works inside. */
   readonly isInternal: (event: TraceEvent) => boolean
+  /** Whether hosted programs have communicated in the run. */
+  readonly hasPrograms: boolean
   /** The clients of the run. */
   readonly clients: ReadonlySet<string>
   /** The nodes that have logged an error. */
@@ -49,8 +51,8 @@ export interface Clues {
   readonly operations: readonly Operation[]
 }
 
-/** The number of different events that are shown for the most likely node, for the second one, and for the third. */
-const SHOWN = [3, 2, 1]
+/** The number of different events that are shown for the most likely node, and for the next ones. */
+const SHOWN = { ofPrograms: [3, 2, 1], ofProcesses: [2, 1] }
 /** The share of the highest rating from which on another node is likely too. */
 const LIKELY = 0.7
 /** The number of last events of a node among which repetitions are counted. */
@@ -67,6 +69,16 @@ class Activity {
   isUp = true
 
   constructor(readonly node: string) {}
+
+  /** The time of its last event, ms. */
+  get lastAt(): number {
+    return this.events.at(-1)?.at ?? 0
+  }
+
+  /** Returns whether it has done nothing in the second half of the time until `end`. */
+  isSilentAt(end: number): boolean {
+    return this.lastAt < end / 2
+  }
 }
 
 /**
@@ -75,26 +87,37 @@ class Activity {
  * background.
  */
 export function lastEvents(trace: Trace, contents: Contents, clues: Clues): Decisive[] {
-  const { violation, served, operations } = clues
+  const { violation, operations, hasPrograms } = clues
   const isOwed = isOmission(violation, operations)
-  if (!isOwed && (violation.at !== undefined || operations.some(gotError))) return []
+  // Protocols also say "never" about the past, when an invariant is violated.
+  const isTimed = violation.at !== undefined && stallOf(violation) === undefined
+  if (isTimed && !(isOwed && hasPrograms)) return []
+  if (!isOwed && (operations.some(gotError) || (operations.length > 0 && !hasPrograms))) return []
   const all = activitiesIn(trace, clues, violation.at ?? Infinity)
-  const hasPrograms = all.some(({ opens, accepts }) => opens || accepts)
-  if (!isOwed && operations.length > 0 && !hasPrograms) return []
-  const end = all.reduce((latest, { events }) => Math.max(latest, events.at(-1)?.at ?? 0), 0)
+  const end = all.reduce((latest, { lastAt }) => Math.max(latest, lastAt), 0)
   const rated = all
-    // Without a sign of an omission, the other events of the list explain what these nodes did.
-    .filter(({ node, opens, accepts }) => isOwed || (!served.has(node) && (opens || !accepts)))
+    .filter((activity) => isOwed || isUnexplained(activity, clues, end))
     .map((activity) => ({ activity, rating: suspicion(activity, clues, end) }))
-    .filter(({ rating }) => rating > (isOwed ? 0 : 1))
+    .filter(({ rating }) => rating > 0)
     .sort((a, b) => b.rating - a.rating)
   const isLikely = (rating: number): boolean => rating >= LIKELY * rated[0].rating
+  const shown = hasPrograms ? SHOWN.ofPrograms : SHOWN.ofProcesses
   return rated
     .filter(({ activity, rating }) => isLikely(rating) || (activity.opens && !activity.hasClients))
-    .slice(0, SHOWN.length)
+    .slice(0, shown.length)
     .flatMap(({ activity, rating }, i) =>
-      lastOf(activity, contents, isLikely(rating) ? SHOWN[i] : 1, clues.end),
+      lastOf(activity, contents, isLikely(rating) ? shown[i] : 1, clues.end),
     )
+}
+
+/** Returns whether a server may have failed to act, although the violation does not say that something is missing. */
+function isUnexplained(activity: Activity, { served, failing, hasPrograms }: Clues, end: number): boolean {
+  const { node, opens, accepts, hasClients, isUp } = activity
+  // The other events of the list show what these nodes did.
+  if (served.has(node)) return false
+  return hasPrograms
+    ? opens || !accepts
+    : !isUp || failing.has(node) || (activity.isSilentAt(end) && !hasClients)
 }
 
 function activitiesIn(trace: Trace, { clients, isInternal }: Clues, until: number): Activity[] {
@@ -127,10 +150,9 @@ function isKeepAlive(message: unknown): boolean {
 
 /** Rates how likely it is that a server is the one that should have acted. */
 function suspicion(activity: Activity, { violation, named, failing, holder }: Clues, end: number): number {
-  const { node, events, opens, accepts, hasClients, hasEnded, isUp } = activity
+  const { node, opens, accepts, hasClients, hasEnded, isUp } = activity
   const role = node.replace(/[-_]?\d+$/, '').toLowerCase()
   const isMeant = role.length > 3 && `${violation.check} ${violation.message}`.toLowerCase().includes(role)
-  const isSilent = (events.at(-1)?.at ?? 0) < end / 2
   const signs: readonly (readonly [boolean, number])[] = [
     [true, 1],
     [named.has(node), 6],
@@ -139,7 +161,7 @@ function suspicion(activity: Activity, { violation, named, failing, holder }: Cl
     [failing.has(node), 2],
     [node === holder, 2],
     [hasEnded, 1],
-    [isSilent, 1],
+    [activity.isSilentAt(end), 1],
     [(opens || !accepts) && !hasClients, 2],
     [accepts && !opens && !hasClients, -3],
   ]
@@ -147,7 +169,7 @@ function suspicion(activity: Activity, { violation, named, failing, holder }: Cl
 }
 
 function lastOf(
-  { node, events, opens, accepts }: Activity,
+  { node, events, opens, accepts, lastAt }: Activity,
   contents: Contents,
   most: number,
   end: number | undefined,
@@ -155,7 +177,7 @@ function lastOf(
   // A message that arrives late was not the last thing that its sender did.
   const placeOf = ({ id, cause = id, node: receiver }: TraceEvent): number => (receiver === node ? id : cause)
   const latest = events.slice(-COUNTED).sort((a, b) => placeOf(a) - placeOf(b))
-  const ends = end === undefined ? '' : `; the run ends at ${Math.round(end)} ms`
+  const ends = end === undefined || lastAt > end / 2 ? '' : `; the run ends at ${Math.round(end)} ms`
   const told = latest.flatMap((event): Occurrence[] => {
     // The timers of a program have no names.
     if (event.kind === 'timeout' && (opens || accepts || /^of \d/.test(String(event.payload)))) return []

@@ -3,13 +3,13 @@ import type { Plan } from '../../run/index.js'
 import type { Trace, TraceEvent } from '../../trace/index.js'
 import type { Decisive } from './scored.js'
 
-/** The largest number of faults that are all shown. Nearly every shrunk plan has fewer. */
-const ALL = 12
+/** The largest number of faults that are all shown: of a plan that a seed has drawn, and of a shrunk plan, which needs each of them. */
+const ALL = { drawn: 12, shrunk: 30 }
 /** The number of faults that are shown of a larger plan. */
 const NEAREST = 4
 
-/** The single messages that a plan loses or delays. */
-type PlannedMessages = Pick<Plan, 'losses' | 'delays'>
+/** The parts of a plan that the trace does not show. */
+type Planned = Pick<Plan, 'losses' | 'delays' | 'duration' | 'calm'>
 
 /** One fault of a plan, and the event that shows it. */
 interface Struck extends Decisive {
@@ -22,13 +22,15 @@ interface Struck extends Decisive {
  *
  * @param moment - the time at which the violation is assumed to have been caused, ms
  */
-export function planFaults(trace: Trace, plan: PlannedMessages, moment: number): readonly Decisive[] {
+export function planFaults(trace: Trace, plan: Planned, moment: number): readonly Decisive[] {
   const faults = faultsIn(trace)
   const messages = messagesIn(trace, plan)
-  if (faults.length + messages.length <= ALL) return [...faults, ...messages]
+  // Shrinking sets these fields. A seed does not.
+  const most = plan.duration !== undefined || plan.calm === true ? ALL.shrunk : ALL.drawn
+  if (faults.length + messages.length <= ALL.drawn) return [...faults, ...messages]
   const losses = messages.filter(({ kind }) => kind === 'lost message')
   const all = [...faults, ...losses].sort((a, b) => a.event.id - b.event.id)
-  if (all.length <= ALL) return all
+  if (all.length <= most) return all
   const end = Math.max(NEAREST, all.findLastIndex(({ event }) => event.at <= moment) + 1)
   const nearest = all.slice(end - NEAREST, end)
   const others = all.filter((one) => !nearest.includes(one))
@@ -38,10 +40,15 @@ export function planFaults(trace: Trace, plan: PlannedMessages, moment: number):
 /** Returns an event for each fault that has begun. */
 export function faultsIn(trace: Trace): Struck[] {
   const faults: Struck[] = []
+  const effects = new Set<number>()
   for (const event of trace) {
     if (event.kind !== 'fault' || (event.payload as { readonly ended?: Fault }).ended !== undefined) continue
     const fault = event.payload as Fault
-    faults.push({ event: effectOf(fault, event, trace) ?? event, also: [], kind: fault.fault })
+    const effect = effectOf(fault, event, trace)
+    // Two faults that wait for an effect of one node may end in the same crash.
+    const isOwn = effect !== undefined && !effects.has(effect.id)
+    if (isOwn) effects.add(effect.id)
+    faults.push({ event: isOwn ? effect : event, also: [], kind: fault.fault })
   }
   return faults
 }
@@ -59,7 +66,7 @@ function effectOf(fault: Fault, { id }: TraceEvent, trace: Trace): TraceEvent | 
   return undefined
 }
 
-function messagesIn(trace: Trace, { losses = [], delays = [] }: PlannedMessages): Struck[] {
+function messagesIn(trace: Trace, { losses = [], delays = [] }: Planned): Struck[] {
   if (losses.length + delays.length === 0) return []
   const lost = new Set(losses.map(({ link, n }) => `${link} ${n}`))
   const delayed = new Map(delays.map(({ link, n, ms }) => [`${link} ${n}`, ms]))

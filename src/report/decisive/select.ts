@@ -60,10 +60,13 @@ export function select(
   nodes: ReadonlySet<string>,
   { usual, most, limit }: Room,
 ): readonly Decisive[] {
-  const must = asCandidates(required, candidates).slice(0, limit)
+  const all = asCandidates(required, candidates).slice(0, limit)
+  // The last events of nodes show a result. They do not displace the events that show its cause.
+  const last = all.filter(({ isLast }) => isLast)
+  const must = all.filter(({ isLast }) => !isLast)
   const wanted = Math.min(most, Math.max(usual, must.length + OTHERS))
-  const room = Math.min(limit, Math.max(wanted, must.length + FEWEST_OTHERS))
-  const taken = new Set(must.map(({ event }) => event.id))
+  const room = Math.min(limit - last.length, Math.max(wanted, must.length + FEWEST_OTHERS))
+  const taken = new Set(all.map(({ event }) => event.id))
   const chosen: Candidate[] = []
   const counts = new Map<string, number>()
   const countOf = (name: string): number => counts.get(name) ?? 0
@@ -99,7 +102,7 @@ export function select(
     choose(rest.splice(best, 1)[0])
   }
   const earlier = saidBeforeCrash(chosen, candidates).filter(({ event }) => !taken.has(event.id))
-  return [...chosen, ...earlier].sort((a, b) => a.event.id - b.event.id)
+  return [...chosen, ...last, ...earlier].sort((a, b) => a.event.id - b.event.id)
 }
 
 /** Returns each required event once, with what is known about it as a candidate. */

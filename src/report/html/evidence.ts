@@ -20,7 +20,7 @@ export interface Evidence {
 }
 
 /** The number of events to show. */
-const ROOM = { usual: 16, most: 24, limit: 24 }
+const ROOM = { usual: 16, most: 24, limit: 36 }
 
 const LONGEST = 110
 

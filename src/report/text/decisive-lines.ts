@@ -11,7 +11,7 @@ import { shorten } from './shorten.js'
 
 /** Options of `decisiveLines`. @public */
 export interface DecisiveLinesOptions {
-  /** The largest number of events. Default: about 16, and up to 36 if there are many faults, errors and named operations. */
+  /** The largest number of events. Default: about 16, and up to 48 if there are many faults, errors and named operations. */
   readonly most?: number
   /** The largest number of characters in a line. Default: 160. */
   readonly width?: number
@@ -65,7 +65,7 @@ export function decisiveLines(result: RunResult, options: DecisiveLinesOptions =
     const head = lineHead(event, { time, names, width })
     const isError =
       event.kind === 'exit' || ERROR_ANSWER.test(wire.textOf(event) ?? '') || entry?.severity !== undefined
-    if (isError || room - head.length < Math.min(text.length, NARROWEST))
+    if (isError || (remark !== undefined && room - head.length < Math.min(text.length, NARROWEST)))
       return wrapped(head, `${keepingError(text, isError ? LONGEST_ERROR : NARROWEST)}${end}`, width)
     return `${eventLine(event, text, { time, names, width: room })}${end}`
   })
@@ -74,7 +74,7 @@ export function decisiveLines(result: RunResult, options: DecisiveLinesOptions =
 /** The largest number of characters of an error. */
 const LONGEST_ERROR = 240
 /** The smallest number of characters of an event beside a remark. */
-const NARROWEST = 40
+const NARROWEST = 80
 
 /** Describes a message without content for a program, which a plan has lost or delayed. */
 function bareText(event: TraceEvent, trace: Trace): string {
