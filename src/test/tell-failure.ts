@@ -226,7 +226,10 @@ function keep(
     }
   }
   const before = readRegressions(testFile).flatMap((one) => (one.test === test ? one.failure.digest : []))
-  const remembered = attempt(regressionsFile(testFile), () => keepRegression(testFile, { test, failure }))
+  // A smoke test is not stored, because every campaign begins with it.
+  const remembered =
+    failure.plan.smoke !== true &&
+    attempt(regressionsFile(testFile), () => keepRegression(testFile, { test, failure }))
   const reference = home ?? { name: scenario.name }
   // If no module identifies the scenario, a file counts as this test's if the test found its failure.
   const isOlder = ({ digest = '' }: Partial<Failure>): boolean =>
