@@ -53,6 +53,7 @@ const failureSchema = v.strictObject({
   digest: v.pipe(v.string('16 hexadecimal digits'), v.regex(/^[0-9a-f]{16}$/, '16 hexadecimal digits')),
   violation: v.object({
     check: v.string('the name of a check'),
+    kind: v.optional(v.literal('conformance', '"conformance", or no kind at all')),
     message: v.string('a sentence'),
     at: v.optional(v.number('a number of ms')),
     node: v.optional(v.string('the name of a node')),
@@ -78,7 +79,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
   if (violation === undefined || trace === null)
     throw new RangeError(`the run of seed ${seed} was not traced, or passed`)
   const { software, ...others } = plan
-  const { check, message, at, node, place, stack } = violation
+  const { check, kind, message, at, node, place, stack } = violation
   return {
     seedbed: 'failure',
     version: FAILURE_VERSION,
@@ -91,6 +92,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
     digest,
     violation: {
       check,
+      ...(kind !== undefined && { kind }),
       message,
       ...(at !== undefined && { at }),
       ...(node !== undefined && { node }),
