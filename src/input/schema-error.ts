@@ -17,9 +17,9 @@ interface Shape {
 export interface Naming {
   /** The place of the whole value, such as `plan.faults[2]`. */
   readonly field: string
-  /** What the whole value is, such as `a plan`. */
+  /** The name of the whole value, such as `a plan`. */
   readonly whole: string
-  /** What the objects in its fields are, such as `{ operations: 'an operation' }`. Default: the name of the field. */
+  /** The names of the objects in its fields, such as `{ operations: 'an operation' }`. Default: the name of the field. */
   readonly parts?: Readonly<Record<string, string>>
 }
 

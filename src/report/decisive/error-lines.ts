@@ -17,7 +17,7 @@ export interface ErrorLines {
   readonly lineFor: ReadonlyMap<number, Decisive>
 }
 
-/** What is known about the cause of a violation. */
+/** The clues to the cause of a violation. */
 interface Focus {
   /** Returns whether an entry belongs to a request or contains a name that the violation names. */
   readonly isRelated: (entry: LogEntry) => boolean

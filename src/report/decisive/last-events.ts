@@ -28,7 +28,7 @@ function gotError({ outcome, output }: Operation<unknown, unknown>): boolean {
   )
 }
 
-/** What is known about the node that should have acted. */
+/** The clues to the node that should have acted. */
 export interface Clues {
   readonly violation: Violation
   /** The nodes that the violation names. */
@@ -58,7 +58,7 @@ const LIKELY = 0.7
 /** The number of last events of a node among which repetitions are counted. */
 const COUNTED = 2_000
 
-/** What a server has done in a run. */
+/** The events of one server in a run. */
 class Activity {
   readonly events: TraceEvent[] = []
   /** Whether it has opened connections, or accepted them. A database or a stub only accepts them. */

@@ -11,7 +11,7 @@ export interface Decisive {
   readonly also: readonly string[]
   /** The log entry that begins with the event. It may have several lines in the trace. */
   readonly entry?: LogEntry
-  /** What the event alone does not show, such as the number of its repetitions. */
+  /** A fact that the event alone does not show, such as the number of its repetitions. */
   readonly remark?: string
   /** Whether it is shown as one of the last events of a node. It may then be much later than the cause of the violation. */
   readonly isLast?: true
