@@ -26,6 +26,8 @@ const nothingLost: Check = {
   name: 'nothing-lost',
   fairPhase: 5000,
   monitor: (run) => ({
+    // The run may end when the clients have their answers, because the database is then up.
+    waits: () => false,
     end({ history }) {
       const rows = rowsOf(run, 'SELECT reference FROM orders')
       if (rows === undefined) return { verdict: 'undecided', reason: 'the database is down' }

@@ -1,12 +1,12 @@
 import { expectationsOf } from '../check/smoke-test.js'
 import { isHosting } from '../kernel/index.js'
 import { drawPlan, fieldsOf, planOf } from '../run/plan.js'
+import { run } from '../run/run.js'
 import type { RunResult } from '../run/run-result.js'
 import { subjectOf } from '../run/simulate.js'
 import { Requests } from '../run/smoke/requests.js'
 import type { Traffic } from '../run/smoke/traffic.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
-import { runAlone } from './verify/confirm.js'
 
 /** The result of the run without faults with which a campaign of programs begins. @public */
 export interface SmokeResult {
@@ -39,7 +39,7 @@ export async function runSmokeTest(
   if (expectationsOf(parts.checks).skip) return { verdict: 'skipped', endsCampaign: false, warnings: [] }
   const plan = planOf({ ...fieldsOf(drawPlan({ ...parts, faults: [] }, 0)), smoke: true })
   const kept = { trace: true, traceAround: [Infinity], quiet: true, ...(mutant && { mutant }) }
-  const { result } = await runAlone(scenario, { seed: 0, parameters, plan, ...kept })
+  const result = await run(scenario, { seed: 0, parameters, plan, ...kept })
   const { verdict, violations, undecided, smoke, traffic } = result
   const found = { verdict, ...smoke!, traffic: traffic! }
   if (verdict === 'pass') return found
