@@ -116,7 +116,9 @@ class Entries implements Contents {
       return
     }
     const before = new Map(entries as readonly (readonly [string, unknown])[])
-    for (const key of Object.keys(object)) if (!before.has(key)) Reflect.deleteProperty(object, key)
+    // Getters were not read, so they stay.
+    for (const [key] of entriesOf(object, Infinity))
+      if (!before.has(key as string)) Reflect.deleteProperty(object, key as string)
     for (const [key, value] of before) Reflect.set(object, key, value)
   }
 }

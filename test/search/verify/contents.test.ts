@@ -71,3 +71,16 @@ describe('what an object holds', () => {
     expect(() => contents.putBack()).not.toThrow()
   })
 })
+
+it('putting back the fields of an object keeps its getters', () => {
+  const object: Record<string, number> = {
+    old: 1,
+    get computed() {
+      return 2
+    },
+  }
+  const contents = contentsOf(object)
+  Object.assign(object, { old: 3, added: 4 })
+  contents.putBack()
+  expect(object).toEqual({ old: 1, computed: 2 })
+})
