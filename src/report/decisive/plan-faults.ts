@@ -27,7 +27,8 @@ export function planFaults(trace: Trace, plan: Planned, moment: number): readonl
   const messages = messagesIn(trace, plan)
   // Shrinking sets these fields. A seed does not.
   const most = plan.duration !== undefined || plan.calm === true ? ALL.shrunk : ALL.drawn
-  if (faults.length + messages.length <= ALL.drawn) return [...faults, ...messages]
+  if (faults.length + messages.length <= ALL.drawn)
+    return [...faults, ...messages, ...openEnds(trace, moment)]
   const losses = messages.filter(({ kind }) => kind === 'lost message')
   const all = [...faults, ...losses].sort((a, b) => a.event.id - b.event.id)
   if (all.length <= most) return all
@@ -51,6 +52,17 @@ export function faultsIn(trace: Trace): Struck[] {
     faults.push({ event: isOwn ? effect : event, also: [], kind: fault.fault })
   }
   return faults
+}
+
+/** Returns the ends of partitions without `until` before a moment. They end with the plan, which their first line does not say. */
+function openEnds(trace: Trace, moment: number): Decisive[] {
+  const ends: Decisive[] = []
+  for (const event of trace) {
+    if (event.kind !== 'fault' || event.at >= moment) continue
+    const { ended } = event.payload as { readonly ended?: Fault }
+    if (ended?.fault === 'partition' && ended.until === undefined) ends.push({ event, also: [] })
+  }
+  return ends
 }
 
 /** Returns the crash or the pause that a fault has caused; undefined for other faults, and if the node was already down. */

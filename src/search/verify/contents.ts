@@ -117,8 +117,9 @@ class Entries implements Contents {
     }
     const before = new Map(entries as readonly (readonly [string, unknown])[])
     // Getters were not read, so they stay.
-    for (const [key] of entriesOf(object, Infinity))
-      if (!before.has(key as string)) Reflect.deleteProperty(object, key as string)
+    for (const key of Object.keys(object))
+      if (!before.has(key) && 'value' in Object.getOwnPropertyDescriptor(object, key)!)
+        Reflect.deleteProperty(object, key)
     for (const [key, value] of before) Reflect.set(object, key, value)
   }
 }

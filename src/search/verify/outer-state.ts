@@ -248,7 +248,8 @@ export class OuterState {
     // The loop adds items to the list that it reads.
     for (const [value, name, by] of waiting) {
       if (this.holders.size >= MOST_OBJECTS) break
-      if (!isObject(value) || this.holders.has(value)) continue
+      // Node and the guard change global variables. Restoring them would break later runs.
+      if (!isObject(value) || value === globalThis || this.holders.has(value)) continue
       if (typeof value !== 'function') {
         const contents = contentsOf(value, allowance)
         this.holders.set(value, { name, by, contents })
