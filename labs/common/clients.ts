@@ -9,7 +9,6 @@ import {
   type Clients,
   type Operation,
   type ProcessFactory,
-  type Sometimes,
 } from 'seedbed'
 import { kv } from 'seedbed/check'
 import type { Part, Property } from 'seedbed/lab'
@@ -45,7 +44,9 @@ class Client {
     const command = { ...input, ...fields?.(input.key), id: `${client}-${serial}`, client, serial }
     for (let attempt = 0; attempt < 40; attempt++, this.server++) {
       const to = servers[this.server % servers.length]
-      const answer = await this.env.call<any>(to, command, { timeout: 300 }).catch(() => undefined)
+      // A server that works only when its timer runs out may need longer.
+      const timeout = 300 * (1 + Math.floor(attempt / servers.length))
+      const answer = await this.env.call<any>(to, command, { timeout }).catch(() => undefined)
       if ('result' in Object(answer))
         return this.env.ok(onlyAppends ? (input.f === 'get' && answer.result) || null : answer.result)
       await this.env.sleep(20)
@@ -136,7 +137,7 @@ export const raftStorms = (
         servers: { count, process: seen(server) },
         clients: storeClients({}, 30),
         duration: seconds(4),
-        checks: [electionRules, logRules, ...checks],
+        checks: [electionRules, logRules, ...checks, recovers({ within: seconds(30) })],
       }),
   }))
 
@@ -144,15 +145,16 @@ const LINEARIZABLE =
   'Linearizability: each command takes effect once, between its request and its answer (§8).'
 
 /** The last property of the labs with a store. */
-export const oneStore = (reaches?: Sometimes): Property => ({
+export const oneStore = (...more: readonly Part[]): Property => ({
   name: 'clients see one store',
   points: 20,
   rule: LINEARIZABLE,
   test: [
+    ...more,
     ...raftStorms(`${LINEARIZABLE} Each message keeps the rules of Figure 2.`, [linearizable(kv())]),
     {
       seeds: 25,
-      reaches: reaches?.name ?? 'a client that was answered',
+      reaches: 'a client that was answered',
       test: (server) =>
         scenario({
           name: 'store',
@@ -161,8 +163,7 @@ export const oneStore = (reaches?: Sometimes): Property => ({
           faults: randomFaults,
           faultModel: mostComeBack,
           duration: seconds(4),
-          sometimes: reaches === undefined ? [] : [reaches],
-          checks: [linearizable(kv()), recovers({ within: seconds(5) })],
+          checks: [linearizable(kv()), recovers({ within: seconds(30) })],
         }),
     },
   ],

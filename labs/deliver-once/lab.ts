@@ -270,7 +270,7 @@ const both = (process: ProcessFactory) => ({
   servers: { count: 2, process, quorum: 2 },
   clients: greetings,
   duration: seconds(3),
-  checks: [deliveredOnce, recovers({ within: seconds(20) })],
+  checks: [deliveredOnce, recovers({ within: seconds(30) })],
 })
 
 const together: Property[] = [

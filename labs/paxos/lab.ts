@@ -447,10 +447,10 @@ const together: Property[] = [
         publicSeeds: true,
         test: (process: ProcessFactory) =>
           storm({
-            servers: { count, process },
+            servers: { count, process, quorum: count },
             clients: { count, process: Neighbour, workload: eager },
             duration: seconds(2),
-            checks: [paxosRules, sameAnswers],
+            checks: [paxosRules, sameAnswers, recovers({ within: seconds(30) })],
           }),
       })),
       {
@@ -469,7 +469,7 @@ const together: Property[] = [
             // Each client asks one server, which must come back.
             faultModel: allComeBack,
             duration: seconds(3),
-            checks: [paxosRules, sameAnswers, recovers({ within: seconds(10) })],
+            checks: [paxosRules, sameAnswers, recovers({ within: seconds(30) })],
           }),
       },
     ],

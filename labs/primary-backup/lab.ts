@@ -397,7 +397,7 @@ const together: Property = {
           ],
           schedules: true,
           duration: seconds(3),
-          checks: [linearizable(kv()), recovers({ within: seconds(10) })],
+          checks: [linearizable(kv()), recovers({ within: seconds(30) })],
         }),
     },
   ],

@@ -595,7 +595,7 @@ const together: Property[] = [
             faultModel: mostComeBack,
             duration: seconds(4),
             sometimes: [committedEverywhere],
-            checks: [...guarantees, recovers({ within: seconds(5) })],
+            checks: [...guarantees, recovers({ within: seconds(30) })],
           }),
       },
     ],

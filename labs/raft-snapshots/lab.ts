@@ -1,7 +1,8 @@
-import type { Sometimes } from 'seedbed'
+import { at, linearizable, scenario, seconds, type Sometimes } from 'seedbed'
+import { kv } from 'seedbed/check'
 import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import store from '../raft-store/lab'
-import { oneStore } from '../common/clients'
+import { oneStore, storeClients } from '../common/clients'
 import {
   append,
   appended,
@@ -371,6 +372,23 @@ const snapshotArrives: Sometimes = {
   monitor: () => ({ received: ({ body }) => body?.type === 'installSnapshot' }),
 }
 
+/** A server misses most commands, and must then replace one of the others. */
+const catchesUp: Part = {
+  seeds: 3,
+  publicSeeds: true,
+  reaches: snapshotArrives.name,
+  test: (process) =>
+    scenario({
+      name: 'catching-up',
+      servers: { count: 3, process },
+      clients: storeClients(),
+      faults: [at(0).crash('n3').until(seconds(12)), at(seconds(15)).crash('n1')],
+      duration: seconds(20),
+      sometimes: [snapshotArrives],
+      checks: [linearizable(kv())],
+    }),
+}
+
 export default lab({
   name: 'raft-snapshots',
   summary: 'snapshots and sessions keep the memory of a Raft store small',
@@ -381,6 +399,6 @@ export default lab({
   stages: [
     { name: 'leaders', properties: leaders },
     { name: 'followers', properties: followers },
-    { name: 'all servers', properties: [oneStore(snapshotArrives)] },
+    { name: 'all servers', properties: [oneStore(catchesUp)] },
   ],
 })

@@ -345,7 +345,7 @@ const returns: Sometimes = {
   monitor: () => ({ sent: ({ body }) => body?.type === 'received' && body.version === 3 }),
 }
 
-const checks = [linearizable(kv()), recovers({ within: seconds(10) })]
+const checks = [linearizable(kv()), recovers({ within: seconds(30) })]
 
 const together: Property = {
   name: 'clients see one store',

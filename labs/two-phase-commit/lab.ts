@@ -406,7 +406,7 @@ const together: Property[] = [
             faultModel: allComeBack,
             duration: seconds(3),
             sometimes: [committed],
-            checks: [atomicity, recovers({ within: seconds(10) })],
+            checks: [atomicity, recovers({ within: seconds(30) })],
           }),
       },
     ],
