@@ -151,6 +151,7 @@ const staff: Staff = {
     'counts what it has sent': mistake(
       CountsWhatItHasSent,
       'counts only what was confirmed',
+      'ignores answers of old terms',
       'commits only entries of its own term',
     ),
     'keeps matchIndex of an earlier term': mistake(KeepsMatchIndex, 'counts anew in each term'),

@@ -95,6 +95,7 @@ const staff: Staff = {
     ),
     'recognises only the last command of a client': mistake(
       KnowsOnlyTheLastSerial,
+      'keeps the rules of the store',
       'knows the commands of a snapshot',
     ),
     'installs old snapshots': mistake(InstallsOldSnapshots, 'ignores an old snapshot'),
