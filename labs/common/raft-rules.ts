@@ -80,7 +80,7 @@ export const MESSAGES = ['requestVote', 'vote', 'appendEntries', 'appended', 'in
 
 const TYPES = new Set(MESSAGES)
 
-/** What the messages of one leader show. */
+/** The state of one leader, as its messages show it. */
 class Reign {
   /** The terms of its entries, by index. */
   readonly terms = new Map<number, number>()

@@ -300,7 +300,7 @@ const backups: Property[] = [
   },
 ]
 
-/** The backup of a new view has confirmed nothing, whatever the last one says. */
+/** Changes the view while a request waits. Late confirmations of the old view must not count. */
 const newBackup = (to: string): Part => ({
   rule: 'In each view, the backup first gets a copy. Only its confirmations of this view count, and requests follow when the copy is confirmed.',
   test: conversation(async (talk) => {

@@ -172,7 +172,7 @@ async function keepsItsVotes(talk: Talk): Promise<void> {
   }
 }
 
-/** What may happen before a crash. The term of a vote may be new or known, and a later term may replace the vote. */
+/** The steps before a crash. The term of a vote may be new or known, and a later term may replace the vote. */
 const VOTES: ((talk: Talk, term: number) => Promise<unknown>)[] = [
   votesForN2,
   async (talk, term) => {

@@ -98,7 +98,7 @@ interface CrashPoint extends Steps {
   readonly effects: number
 }
 
-/** What is known about the last run of a conversation. A check can only return text. */
+/** The record of the last run of a conversation. A check can only return text. */
 interface Transcript {
   handling?: string | undefined
   lines: Line[]

@@ -1,6 +1,6 @@
 import type { Check, Finding, MessageView } from 'seedbed'
 
-/** What the messages show of one server. */
+/** The state of one server, as its messages show it. */
 class Server {
   /** The ballot that each of its promises reports, by the promised ballot. 0 stands for no accepted proposal. */
   readonly promised = new Map<number, number>()
@@ -14,7 +14,7 @@ class Server {
   }
 }
 
-/** What the messages show of one ballot. */
+/** The state of one ballot, as the messages show it. */
 interface Ballot {
   readonly proposer: string
   /** The ballots that the promises for it have reported, by acceptor. */

@@ -2,7 +2,7 @@ import type { Check, Finding } from 'seedbed'
 
 type Decision = 'commit' | 'abort'
 
-/** What a run has shown of one transaction. */
+/** The state of one transaction in a run. */
 interface Transaction {
   readonly id: string
   readonly coordinator: string
