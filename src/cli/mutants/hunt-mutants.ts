@@ -61,9 +61,9 @@ export function printHunts(hunted: readonly Hunted[], asked: number, runs: numbe
     const paint = caught.length === outcomes.length ? colour.green : colour.red
     const plan = caught[0]?.planEvents ?? '-'
     const small = shrunk === undefined ? '-' : eventsOf(shrunk.after)
-    return [name, difficulty, caughtBy, kind, paint(by), medianRuns(outcomes) ?? '-', plan, small]
+    return [name, difficulty, caughtBy, paint(by), medianRuns(outcomes) ?? '-', plan, small, kind]
   })
-  print(table(['mutant', 'level', 'expected', 'kind', 'caught by', 'runs', 'plan', 'shrunk'], rows))
+  print(table(['mutant', 'level', 'expected', 'caught by', 'runs', 'plan', 'shrunk', 'kind'], rows))
   for (const { mutant, outcomes } of hunted) {
     const others = Object.entries(othersFirst(outcomes))
     if (outcomes.every(({ seed }) => seed !== undefined) || others.length === 0) continue
