@@ -4,7 +4,7 @@ import { nameOf, ofChanges, settles } from './invariants.js'
 import type { ObjectMap } from './objects.js'
 import { inTime } from './rules/troubles.js'
 
-// What users need of every scheduler, controller and autoscaler. The checks in `rules/` add how ours achieve it.
+// Guarantees of every scheduler, controller and autoscaler. The conformance rules in `rules/` are stricter.
 
 /** Checks that a pod gets one machine, which was ready and not cordoned at some time while the pod waited. */
 export const podsGetAnOpenMachine: Check = guarantee(

@@ -41,6 +41,7 @@ describe('the mutants of a file', () => {
     expect(code).toBe(1)
     expect(stdout).toMatch(/charges-twice +- +charges-recorded-once +same +\d/)
     expect(stdout).toMatch(/harmless +- +charges-recorded-once +no check +-/)
+    expect(stdout).toMatch(/ guarantee\n[^]*1 by guarantees, 0 by conformance rules/)
   })
 
   it.concurrent('can be run by name from a list', async () => {
@@ -65,5 +66,25 @@ describe('the mutants of a file', () => {
     const { code, stdout, stderr } = await warm(['mutants', file], cwd)
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
     expect(stderr).toMatch(sentence)
+  })
+})
+
+it('says which kind of check has caught each mutant', async () => {
+  const { stdout } = await warm([
+    'mutants',
+    '--only',
+    'votes-twice',
+    '--only',
+    'load-without-bound',
+    '--no-shrink',
+    '--json',
+  ])
+  const lines = stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as { mutant: string; kind: string })
+  expect(Object.fromEntries(lines.map(({ mutant, kind }) => [mutant, kind]))).toEqual({
+    'votes-twice': 'guarantee',
+    'load-without-bound': 'conformance',
   })
 })

@@ -7,13 +7,15 @@ import {
   run,
   scenario,
   services,
+  sometimes,
   variant,
   type Check,
   type Env,
   type Replacement,
   type Scenario,
 } from 'seedbed'
-import { checkList, conformance } from '../../protocols/common/kinds.js'
+import { campaign, unreached } from 'seedbed/search'
+import { checkList, conformance, guarantee } from '../../protocols/common/kinds.js'
 import { ownScenario } from '../../protocols/common/own-scenario.js'
 
 class Counter {
@@ -107,7 +109,18 @@ describe('a conformance rule', () => {
   it('judges a mutant of our class', async () => {
     const mutant = { name: 'twice', caughtBy: 'steps-of-one', server: twice } as never
     const { violations } = await run(ours, { seed: 1, mutant })
+    expect(violations).toMatchObject([{ check: 'steps-of-one', kind: 'conformance' }])
+  })
+
+  it('judges the mutant of another server if the mutant names it', async () => {
+    const mutant = { name: 'twice', caughtBy: 'steps-of-one', server: CountsTwice } as never
+    const { violations } = await run(variant(ours, { server: Counter }), { seed: 1, mutant })
     expect(violations).toMatchObject([{ check: 'steps-of-one' }])
+  })
+
+  it('is named in the result of a campaign that it has not judged', async () => {
+    const { skippedRules } = await campaign(variant(ours, { server: twice }), { seeds: 2 })
+    expect(skippedRules).toEqual(['steps-of-one'])
   })
 
   it('is not reported as skipped if the scenario also lists it alone', () => {
@@ -132,4 +145,13 @@ it.each([
   ['yes', 'variant.conformance: "yes" is not true, false or a list'],
 ])('the option conformance rejects %j', (given, message) => {
   expect(() => variant(ours, { conformance: given as never }).options({})).toThrow(message)
+})
+
+it('other servers must reach only the states that are marked as guarantees', async () => {
+  const never = (name: string) => sometimes(name, () => ({ sent: () => true }))
+  const states = [never('of our mechanism'), guarantee(never('of every server'))]
+  const of = ownScenario({ ...mine, checks: [], sometimes: states })
+  const missing = async (one: Scenario): Promise<string[]> => unreached(await campaign(one, { seeds: 100 }))
+  expect(await missing(of)).toEqual(['of our mechanism', 'of every server'])
+  expect(await missing(variant(of, { server: Counter }))).toEqual(['of every server'])
 })
