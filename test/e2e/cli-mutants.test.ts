@@ -70,11 +70,11 @@ describe('the mutants of a file', () => {
 })
 
 it('says which kind of check has caught each mutant', async () => {
-  const { stdout } = await warm(
+  const printed = await warm(
     ['mutants', '--only', 'votes-twice', '--only', 'load-without-bound', '--no-shrink', '--json'],
     cwd,
   )
-  const lines = objects(stdout) as { mutant: string; kind: string }[]
+  const lines = objects(printed) as { mutant: string; kind: string }[]
   expect(Object.fromEntries(lines.map(({ mutant, kind }) => [mutant, kind]))).toEqual({
     'votes-twice': 'guarantee',
     'load-without-bound': 'conformance',

@@ -309,8 +309,11 @@ interface Written {
 }
 
 /** Returns the records of a server that keeps them in other files. `confirmed-writes-are-kept` shows whether they survive a restart. */
-const recordsInMemory = ({ process }: NodeView<Partial<QuorumReplica<LwwRegister>>>): Written[] =>
-  (process?.records?.all ?? []).map(([key, record]) => ({ key, record }))
+const recordsInMemory = ({ process }: NodeView): Written[] =>
+  ((process as Partial<QuorumReplica<LwwRegister>> | null)?.records?.all ?? []).map(([key, record]) => ({
+    key,
+    record,
+  }))
 
 /**
  * Checks that each acknowledged write is on some disk at the end of the run, at a replica or as a hint, unless a newer write has
