@@ -1,17 +1,9 @@
 import { InputError, refuseUnknownFields, shown } from '../input/index.js'
-import {
-  campaign,
-  parseFailure,
-  parseShard,
-  seedPlanner,
-  seedsOfShard,
-  unjudged,
-  unreached,
-} from 'seedbed/search'
+import { campaign, parseShard, seedPlanner, seedsOfShard, unjudged, unreached } from 'seedbed/search'
 import { fileURLToPath } from 'node:url'
 import { configure, type Mutant, type Parameters, type RunOptions, type Scenario } from 'seedbed'
-import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { readFailure } from '../cli/load/failure.js'
 import { describeSkipped } from '../scenario/index.js'
 import type { Home } from './home.js'
 import { judgeStored } from './judge-stored.js'
@@ -189,7 +181,7 @@ async function judge(
   const { rerun } = options
   const place: Place = { scenario, mutant, testFile, test: name, home, shrinkRuns, shrinkMs, deadline, rerun }
   if (range.replay !== undefined) {
-    const failure = parseFailure(readFileSync(range.replay, 'utf8'))
+    const failure = readFailure(range.replay)
     if (!isOther(failure.scenario, scenario)) return tellReplay(failure, range.replay, place)
     skip?.(`${range.replay} is of another scenario`)
     return undefined

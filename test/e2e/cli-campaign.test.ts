@@ -24,7 +24,7 @@ const json = async (...args: string[]) => objects(await run(...args, '--json'))[
 /** What must not depend on how a campaign was carried out. */
 const essence = ({ wallMs: _wall, known: _known, failures, ...rest }: any) => ({
   ...rest,
-  failures: failures.map(({ file, shrunk, ...failure }: any) => ({
+  failures: failures.map(({ file, shrunk, replay: _replay, ...failure }: any) => ({
     ...failure,
     kept: file !== null,
     ...(shrunk && { shrunk: { ...shrunk, file: basename(shrunk.file) } }),

@@ -8,7 +8,8 @@ import {
   type Model,
 } from 'seedbed/explore'
 import { colour, print, printJson } from '../output/print.js'
-import { label, verdictWord } from '../output/describe.js'
+import { verdictWord } from '../output/describe.js'
+import { label } from '../output/layout.js'
 import { count } from '../output/table.js'
 import { setImmediate } from 'node:timers/promises'
 import { InputError } from '../../input/index.js'

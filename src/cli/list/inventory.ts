@@ -3,7 +3,7 @@ import { buildModel } from 'seedbed/explore'
 import { explorables, mutants, scenarios } from 'seedbed/scenarios'
 import { unknownWord } from '../../input/index.js'
 import { colour, print, printJson } from '../output/print.js'
-import { label } from '../output/describe.js'
+import { label } from '../output/layout.js'
 import { wrapped } from '../output/table.js'
 
 /** A scenario in the list. */

@@ -10,8 +10,6 @@ import { replayCommand } from './quoted.js'
 import { count, table } from './table.js'
 import { Exit } from '../exit-code.js'
 
-export { INDENT, label, traceWidth } from './layout.js'
-
 /** Returns a table of faults: how often each was injected, and how often it had an effect. */
 export function faultsTable(faults: FaultCounts): string {
   const rows = Object.keys(faults)

@@ -14,12 +14,12 @@ import { colour, jsonText, print, printable, printJson } from '../output/print.j
 import {
   exitOfRun,
   fileLines,
-  label,
   softwareLines,
   unusedLines,
   verdictWord,
   violationLines,
 } from '../output/describe.js'
+import { label } from '../output/layout.js'
 import { quotedPath } from '../output/quoted.js'
 import type { Played } from '../run/write-report.js'
 import { tellKnown } from '../supervised/known.js'

@@ -5,13 +5,13 @@ import {
   faultsTable,
   fromHere,
   keptLines,
-  label,
   operationsLine,
   softwareLines,
   thrownTable,
   timerLines,
   violationLines,
 } from '../output/describe.js'
+import { label } from '../output/layout.js'
 import { DEFAULT_STATES } from '../../scenario/default-checks.js'
 import { describeSkipped } from '../../scenario/index.js'
 import { count, table } from '../output/table.js'

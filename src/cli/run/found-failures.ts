@@ -11,7 +11,7 @@ import {
 } from 'seedbed/search'
 import type { Cause } from '../causes/find-causes.js'
 import { keepFailure, keepShrunk, type Kept, notYetShrunk, shrunkPath } from '../files/failure-files.js'
-import { traceWidth } from '../output/describe.js'
+import { traceWidth } from '../output/layout.js'
 import type { Progress } from '../output/progress.js'
 import type { Recorded } from '../output/story.js'
 import { count } from '../output/table.js'
@@ -26,8 +26,6 @@ export const MOST_FILES = 20
 export const MOST_KINDS = 20
 /** The most runs that are repeated to find causes. */
 const MOST_REPEATED = { fail: 3_000, pass: 1_000, undecided: 0 }
-
-export type { Kept }
 
 /** Callbacks for news about the failures of a running campaign. */
 interface Listener {

@@ -4,7 +4,8 @@ import { colour } from '../output/print.js'
 import { replayCommand } from '../output/quoted.js'
 import { count } from '../output/table.js'
 import { sizeText } from '../shrink/shrunk-line.js'
-import { type FoundFailures, type Kept, MOST_KINDS } from './found-failures.js'
+import type { Kept } from '../files/failure-files.js'
+import { type FoundFailures, MOST_KINDS } from './found-failures.js'
 import type { Job } from './prepare.js'
 
 /** The most characters of a message, and the most seeds, that are printed for a kind. */

@@ -24,7 +24,8 @@ import {
   firstKept,
   progressLine,
 } from './campaign-output.js'
-import { FoundFailures, type Kept } from './found-failures.js'
+import type { Kept } from '../files/failure-files.js'
+import { FoundFailures } from './found-failures.js'
 import { keepOutages } from './outages.js'
 import { Journal } from './journal.js'
 import type { Job } from './prepare.js'

@@ -18,14 +18,13 @@ import {
   faultsTable,
   fileLines,
   keptLines,
-  label,
   operationsLine,
   softwareLines,
   thrownTable,
   timerLines,
-  traceWidth,
   verdictWord,
 } from '../output/describe.js'
+import { label, traceWidth } from '../output/layout.js'
 import type { Recorded } from '../output/story.js'
 import { describeSkipped } from '../../scenario/index.js'
 import { count } from '../output/table.js'

@@ -1,6 +1,6 @@
 import { type OutageResult, runOutages } from 'seedbed/search'
 import { keepFailureAs } from '../files/failure-files.js'
-import { label } from '../output/describe.js'
+import { label } from '../output/layout.js'
 import { colour } from '../output/print.js'
 import type { Progress } from '../output/progress.js'
 import { quotedPath } from '../output/quoted.js'

@@ -1,5 +1,5 @@
 import type { RouteAnswers, Traffic } from 'seedbed/search'
-import { label } from '../output/describe.js'
+import { label } from '../output/layout.js'
 import { colour } from '../output/print.js'
 import { count, table } from '../output/table.js'
 

@@ -31,11 +31,12 @@ export function caller(): Caller {
   const inPackage = /.*node_modules[/\\]((?:@[^/\\]+[/\\])?[^/\\]+)/.exec(outer[0])?.[1]
   const through =
     inPackage === undefined ? '' : `, ${users === undefined ? 'in' : 'through'} the package ${inPackage}`
-  return { call: callIn(frames[first - 1] ?? ''), line: `${lineOf(users ?? outer[0])}${through}` }
+  return { call: callBefore(frames, first), line: `${lineOf(users ?? outer[0])}${through}` }
 }
 
-/** Returns the function in a stack frame of Node, as a program calls it. */
-function callIn(frame: string): string | undefined {
+/** Returns the function of Node that the frame at a position has called. Functions of this package may stand between them. */
+function callBefore(frames: readonly string[], position: number): string | undefined {
+  const frame = frames.slice(0, position).findLast((one) => one.includes('node:')) ?? ''
   const [, isNew = '', name, alias] =
     /at (?:async )?(new )?(?:[\w$.]+\.)?([\w$]+)(?: \[as ([\w$]+)\])? \(node:/.exec(frame) ?? []
   return name === undefined ? undefined : `${isNew}${alias ?? name}()`
@@ -59,7 +60,7 @@ export function programCall(): string | undefined {
   const [here, ...frames] = wholeStack()
   const own = folderOf(here)
   const first = frames.findIndex((frame) => !frame.includes(own) && !/node:|\(<anonymous>\)/.test(frame))
-  return callIn(frames.slice(0, first).findLast((frame) => frame.includes('node:')) ?? '')
+  return callBefore(frames, first)
 }
 
 /** Returns the complete stack from here on, including functions of the host. Does not change the stacks that a program sees. */
