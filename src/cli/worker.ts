@@ -1,8 +1,8 @@
 /** The tasks of a campaign's worker threads, by name. */
 export {
-  describeSeed,
   huntMutant,
   probe,
+  recordSeed,
   runFirst,
   runSeedsThere,
   shrinkFailureThere,

@@ -177,7 +177,7 @@ export const planSchema = v.strictObject({
   ...decisionSchemas,
 })
 
-/** What errors call the objects in a plan, by the field that contains them. */
+/** The names of the objects in a plan for error messages, by the field that contains them. */
 export const PARTS_OF_PLANS: Readonly<Record<string, string>> = {
   plan: 'a plan',
   operations: 'an operation',

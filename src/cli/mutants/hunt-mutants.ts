@@ -104,7 +104,7 @@ export async function keepHunt(
   const { name: scenario, parameters } = await loadScenario(reference, 'scenario')
   const recorded = await crew.recordSeed({ reference, parameters, mutant: mutant.name, strategy, seed })
   if (recorded === undefined) return {}
-  const failure: Failure = { ...recorded, scenario }
+  const failure: Failure = { ...recorded.failure, scenario }
   const file = out === undefined ? undefined : keepFailure(failure, reference, out)
   if (!shrink || signal.aborted) return { ...(file !== undefined && { file }) }
   const task = { reference, mutant: mutant.name, failure: caughtBy(mutant, failure) }

@@ -5,7 +5,7 @@ import { printNote } from '../output/print.js'
 import type { LimitedShrunk, ShrinkWatch } from '../shrink/shrink-within.js'
 import {
   type Crew,
-  describeSeed,
+  recordSeed,
   type NotedSummary,
   type SeedsTask,
   type ShrinkTask,
@@ -30,7 +30,7 @@ const MOST_REJECTIONS = 5
 export class RemoteCrew implements Crew {
   readonly size = 1
   readonly remote = true
-  readonly describeSeed = describeSeed
+  readonly recordSeed = recordSeed
   /** The results of the batch that was read last, by seed. */
   private results = new Map<number, RunSummary>()
   private readonly audit: Audit

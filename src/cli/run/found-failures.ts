@@ -158,8 +158,7 @@ export class FoundFailures {
   }
 
   private async keep({ seed }: RunSummary, given: Recorded | undefined): Promise<Kept | undefined> {
-    const recorded =
-      given ?? (await this.crew.describeSeed({ ...this.job.subject, seed, width: traceWidth() }))
+    const recorded = given ?? (await this.crew.recordSeed({ ...this.job.subject, seed, width: traceWidth() }))
     if (recorded === undefined) return undefined
     const kept = this.keepFile(recorded)
     this.kept.set(seed, kept)

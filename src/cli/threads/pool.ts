@@ -68,13 +68,11 @@ export async function pool(size: number): Promise<LocalCrew> {
       localPort.close()
     }
   }
-  const describeSeed: Crew['describeSeed'] = ask('describeSeed')
   let dismissed: Promise<void> | undefined
   return {
     size,
     runSeeds: watched(runSeeds, watchAnother),
-    describeSeed,
-    recordSeed: async (task) => (await describeSeed(task))?.failure,
+    recordSeed: ask('recordSeed'),
     huntMutant: ask('huntMutant'),
     shrinkFailure,
     dismiss: () => (dismissed ??= threads.destroy()),
@@ -87,7 +85,7 @@ export async function gather(size: number): Promise<LocalCrew> {
 }
 
 async function alone(): Promise<LocalCrew> {
-  const { runSeeds, describeSeed, huntMutant, shrinkFailure } = await import('./tasks.js')
+  const { runSeeds, recordSeed, huntMutant, shrinkFailure } = await import('./tasks.js')
   const { watched, watchThisThread } = await import('./watch.js')
   /** Lets signals and timers be handled between runs. A run with synchronous handlers never yields the thread. */
   const breathing =
@@ -99,8 +97,7 @@ async function alone(): Promise<LocalCrew> {
   return {
     size: 1,
     runSeeds: watched(runSeeds, watchThisThread),
-    describeSeed: breathing(describeSeed),
-    recordSeed: async (task) => (await describeSeed(task))?.failure,
+    recordSeed: breathing(recordSeed),
     huntMutant: breathing(huntMutant),
     shrinkFailure,
     dismiss: async () => undefined,

@@ -145,7 +145,7 @@ async function record(result: RunResult, width: number | undefined): Promise<Rec
 }
 
 /** Runs one seed again with a trace and returns its record. Returns undefined if it passes. */
-export async function describeSeed({ seed, width, ...subject }: SeedTask): Promise<Recorded | undefined> {
+export async function recordSeed({ seed, width, ...subject }: SeedTask): Promise<Recorded | undefined> {
   const { scenario, ...options } = await loaded(subject)
   const result = await run(scenario, { ...options, seed, trace: true, quiet: true }).catch(cannotRun(seed))
   return record(result, width)
@@ -282,7 +282,7 @@ export interface Crew {
   /** Whether other machines do the work. It then waits in a queue, for a time that no limit covers. */
   readonly remote?: true
   runSeeds(task: SeedsTask, onRun: (summary: NotedSummary) => void, signal: Signal): Promise<void>
-  describeSeed(task: SeedTask): Promise<Recorded | undefined>
+  recordSeed(task: SeedTask): Promise<Recorded | undefined>
   shrinkFailure(task: ShrinkTask, watch: ShrinkWatch): Promise<LimitedShrunk | null>
   /** Ends its threads. It may be called several times. */
   dismiss(): Promise<void>
@@ -291,5 +291,4 @@ export interface Crew {
 /** A crew of this machine. */
 export interface LocalCrew extends Crew {
   huntMutant(task: HuntTask): Promise<HuntOutcome>
-  recordSeed(task: SeedTask): Promise<Recorded['failure'] | undefined>
 }
