@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { callers, nemesis, run, scenario, type Scenario, type ScenarioOptions } from 'seedbed'
 import { client, type ProgramFile, programs, smokeTest, staysUp, stub, visitors } from 'seedbed/node'
+import { rabbitmq } from 'seedbed/amqp'
 import { redis } from 'seedbed/redis'
 import { campaign, failureOf, parseFailure, replay, type RunSummary, seedRunner } from 'seedbed/search'
 
@@ -11,6 +12,7 @@ const moody = (behaviour: object, options: object = {}): ProgramFile => ({
   ...options,
 })
 
+const subscriber = '../node/programs/broken/subscriber.cjs'
 const app = moody({ port: 80 })
 const asking = (...paths: string[]) =>
   visitors(
@@ -147,6 +149,12 @@ describe('the smoke test', () => {
       'GET / of stock (500 ×',
     ],
     [
+      'a worker that subscribes to a missing queue',
+      system({ app, worker: subscriber, rabbitmq: rabbitmq() }),
+      'undecided',
+      "rabbitmq answered worker with the error: NOT_FOUND - no queue 'orders'",
+    ],
+    [
       'a worker that never tries',
       system({ app, worker: moody({}), redis: redis() }),
       'undecided',
@@ -164,7 +172,15 @@ describe('the smoke test', () => {
 
   it.each<[string, Scenario, string?]>([
     ['a job that exits with 0', system({ app, job: moody({ exits: 0 }), redis: redis() })],
-    ['a worker with a timer', system({ app, worker: moody({}) })],
+    [
+      'a worker with a timer',
+      system({ app, worker: moody({ says: ['waiting\n'] }) }),
+      'its last output: waiting',
+    ],
+    [
+      'a worker that creates its queue after an error',
+      system({ app, worker: { file: subscriber, args: ['declares'] }, rabbitmq: rabbitmq() }),
+    ],
     [
       'a worker with a queue',
       system({ app, worker: moody({ connects: { host: 'redis', port: 6379 } }), redis: redis() }),

@@ -29,12 +29,13 @@ interface Visits {
 
 /** Starts the programs once, and returns a request for each port. The smoke test reports programs that do not start. */
 async function visitsTo(names: readonly string[], servers: Servers): Promise<Visits> {
-  const { ports, otherPorts, atLocalhost, readyAt, hasActed } = await survey(names, servers)
+  const { ports, otherPorts, atLocalhost, readyAt, hasActed, lastLines } = await survey(names, servers)
   const requests = [...ports].flatMap(([name, at]) => at.map((port) => ({ url: `http://${name}:${port}/` })))
   if (requests.length === 0 && !hasActed)
     throw new InputError(
       'programs',
-      `none of ${names.join(', ')} listens at a port or connects to a server within 60 s, so faults would test nothing`,
+      `none of ${names.join(', ')} listens at a port or connects to a server within 60 s, so faults would test nothing` +
+        [...lastLines].map(([name, line]) => `. Last output of ${name}: ${line}`).join(''),
     )
   const notes = [
     ...(requests.length === 0

@@ -13,6 +13,8 @@ export interface Survey {
   readonly readyAt: number
   /** Whether a program has ended with an error, or has connected to another server. */
   readonly hasActed: boolean
+  /** The last line of each program that has written any. */
+  readonly lastLines: ReadonlyMap<string, string>
 }
 
 interface Hosted {
@@ -86,5 +88,13 @@ export async function survey(names: readonly string[], servers: Servers): Promis
   )
   const hasMissed = all.some(([, { unknownHosts }]) => unknownHosts.size > 0)
   const hasActed = verdict !== 'pass' || failures.size > 0 || hasMissed || contacted.size > 0
-  return { ports, otherPorts, atLocalhost, readyAt, hasActed }
+  const lastLines = new Map(
+    all.flatMap(([name, record]) =>
+      record
+        .lastOutput()
+        .slice(-1)
+        .map((line) => [name, line] as const),
+    ),
+  )
+  return { ports, otherPorts, atLocalhost, readyAt, hasActed, lastLines }
 }

@@ -24,25 +24,35 @@ export interface Link {
   askedAt?: number
   /** Whether the server has sent data other than an HTTP error from 500 on. */
   isAnswered: boolean
-  /** The last error that PostgreSQL or Redis has answered. */
+  /** The last error that PostgreSQL, Redis or RabbitMQ has answered. */
   error?: string
+  /** Whether RabbitMQ has closed a channel with an error, and has accepted no command since then. */
+  isRejected?: boolean
   /** The number of statements that PostgreSQL has rejected as invalid, and the time of the last one, ms. */
   invalid?: { readonly times: number; readonly at: number }
 }
+
+const AMQP = 5672
 
 /** Finds requests among the handshakes and heartbeats that clients send to these ports. At other ports, all data is a request. */
 const REQUESTS: Readonly<Record<number, RegExp>> = {
   5432: /[QP]\0\0/,
   6379: /\*\d+\r\n\$\d+\r\n(?!(info|client|hello|ping|auth|select|quit)\r)[\w.]+\r/i,
   // oxlint-disable-next-line no-control-regex -- a method frame on a channel other than 0
-  5672: /\xCE\x01\0[^\0]/,
+  [AMQP]: /\xCE\x01\0[^\0]/,
   27017: /(find|insert|update|delete|aggregate|findAndModify|count|distinct|bulkWrite)\0/,
 }
 
 const ERRORS: Readonly<Record<number, RegExp>> = {
   5432: /S(?:ERROR|FATAL)\0(?:[^M\0][^\0]*\0)*M([^\0]+)\0/,
   6379: /^-((?!NOSCRIPT)[A-Z]+ (?!.*setinfo)[^\r]+)\r\n/i,
+  // oxlint-disable-next-line no-control-regex -- the method channel.close or connection.close, with its code and its text
+  [AMQP]: /\0(?:\x14\0\x28|\n\0\x32)[\x01\x02]..([A-Z_]+ - [ -~]+)/s,
 }
+
+/** Finds a method frame of the classes exchange, queue or basic. RabbitMQ sends these only if it has accepted a command. */
+// oxlint-disable-next-line no-control-regex -- the bytes of a frame
+const ACCEPTED = /(?:^|\xCE)\x01..\0\0..\0[\x28\x32\x3C]\0/s
 
 /** Finds the codes of PostgreSQL for errors of syntax, missing tables, columns and databases, and missing rights. */
 const INVALID = /\0C(42|3D|3F|28)\w{3}\0M/
@@ -174,6 +184,8 @@ class Exchange {
       if (isInvalid) link.invalid = { times: (link.invalid?.times ?? 0) + 1, at: this.now() }
       // Later errors are often consequences, such as an aborted transaction.
       if (error !== undefined && (isInvalid || link.invalid === undefined)) link.error = error
+      if (link.port === AMQP && (error !== undefined || ACCEPTED.test(data)))
+        link.isRejected = error !== undefined
       this.requests.stop()
     }
   }

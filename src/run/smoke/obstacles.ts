@@ -30,7 +30,8 @@ export class Obstacles {
     const who = node.role === 'client' ? 'clients' : node.id
     const missed = this.missedBy(node).slice(0, MOST)
     const failed = this.connections.links.filter(
-      ({ from, error, invalid }) => from === node && (errors === 'all' ? error : invalid) !== undefined,
+      ({ from, error, invalid, isRejected }) =>
+        from === node && (isRejected || (errors === 'all' ? error : invalid) !== undefined),
     )
     return [
       ...missed.map(({ address, why }) => `${who} cannot connect to ${address}: ${why}`),

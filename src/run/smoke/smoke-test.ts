@@ -150,7 +150,9 @@ export class SmokeTest {
   /** Returns the problem of a program that runs, but cannot do its work. */
   private notWorking(node: SimNode): Problem | undefined {
     if (this.notStarted(node) !== undefined) return undefined
-    return this.notConnected(node) ?? this.notQuerying(node) ?? this.notServing(node)
+    return (
+      this.notConnected(node) ?? this.notQuerying(node) ?? this.notConsuming(node) ?? this.notServing(node)
+    )
   }
 
   /** Tools for migrations try statements that may fail, so only repeated and recent errors count. */
@@ -162,6 +164,18 @@ export class SmokeTest {
     return {
       verdict: 'undecided',
       sentence: `${link.to.id} rejects statements of ${node.id} again and again, even without faults`,
+      programs: [node.id],
+      advice: [ifOptional(node.id)],
+    }
+  }
+
+  /** Returns the problem of a worker whose last command to a broker was rejected, such as a subscription to a missing queue. */
+  private notConsuming(node: SimNode): Problem | undefined {
+    const link = this.connections.links.find(({ from, isRejected }) => from === node && isRejected)
+    if (link === undefined || recordOf(node)!.ports.size > 0) return undefined
+    return {
+      verdict: 'undecided',
+      sentence: `${link.to.id} has rejected the last command of ${node.id}, even without faults`,
       programs: [node.id],
       advice: [ifOptional(node.id)],
     }
@@ -279,7 +293,15 @@ export class SmokeTest {
 
   private warningsOf(node: SimNode): string[] {
     const ends = this.ends.get(node)
-    return [...(ends?.failed ? [`${node.id} ${endsText(ends)}`] : []), ...this.obstacles.of(node, 'invalid')]
+    const record = recordOf(node)!
+    const isIdle = ends === undefined && record.ports.size === 0 && this.connections.isIsolated(node)
+    return [
+      ...(ends?.failed ? [`${node.id} ${endsText(ends)}`] : []),
+      ...(isIdle ? record.lastOutput().slice(-1) : []).map(
+        (line) => `${node.id} listens at no port and connects to nothing; its last output: ${line}`,
+      ),
+      ...this.obstacles.of(node, 'invalid'),
+    ]
   }
 }
 
