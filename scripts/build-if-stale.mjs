@@ -43,19 +43,20 @@ function newest(path) {
 const remove = (file) => rmSync(file, { recursive: true, force: true })
 
 /**
- * Removes the sources of bundled libraries from the source maps of a folder. Errors still name their files and lines.
+ * Removes the sources of bundled libraries and of the command from the source maps of a folder. Errors still name their files and lines.
  *
  * @param {string} folder
  */
-function dropForeignSources(folder) {
+function dropSources(folder) {
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
     if (!name.endsWith('.map')) continue
     const text = readFileSync(`${folder}/${name}`, 'utf8')
-    if (!text.includes('node_modules/')) continue
+    const isCommand = /^cli[/\\]/.test(name)
+    if (!isCommand && !text.includes('node_modules/')) continue
     /** @type {{ sources: string[], sourcesContent: (string | null)[] }} */
     const map = JSON.parse(text)
     map.sourcesContent = map.sourcesContent.map((code, i) =>
-      map.sources[i].includes('node_modules/') ? null : code,
+      isCommand || map.sources[i].includes('node_modules/') ? null : code,
     )
     writeFileSync(`${folder}/${name}`, JSON.stringify(map))
   }
@@ -90,7 +91,7 @@ if (force || !fresh) {
     process.exit(status ?? 1)
   }
   try {
-    dropForeignSources(out)
+    dropSources(out)
     const { writeStudioFile } = await import('./studio.mjs')
     await writeStudioFile(`${out}/studio/studio.html`)
     if (contents === 'js and types') {

@@ -1,3 +1,4 @@
+// @module-tag long
 import { copyFileSync, existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
@@ -24,7 +25,6 @@ describe('a failure of programs', () => {
 
   it.concurrent.each([[['--seeds', '2']], [['--seed', '0', '--workers', '1']]])(
     'has a file, events and a replay line after the shortest time limit: %j',
-    { tags: 'long' },
     async (seeds) => {
       const args = ['run', 'counted.ts', ...seeds, '--shrink-for', '1ms', '--out', `short-${seeds.length}`]
       const { code, stdout } = await seedbed(args, cwd, { SLOW: '700' })
@@ -35,7 +35,7 @@ describe('a failure of programs', () => {
     },
   )
 
-  it.concurrent('has the same report with slow runs and two threads', { tags: 'long' }, async () => {
+  it.concurrent('has the same report with slow runs and two threads', async () => {
     const report = async (workers: string, SLOW: string) => {
       const args = ['run', 'counted.ts', '--seeds', '2', '--workers', workers, '--out', 'same']
       return (await seedbed(args, cwd, { SLOW })).stdout.replace(/ in [\d.]+ s\n$/, '')

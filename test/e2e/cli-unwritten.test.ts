@@ -1,3 +1,4 @@
+// @module-tag long
 import { execFile } from 'node:child_process'
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -39,23 +40,19 @@ describe('a failure is reported, with its exit code,', () => {
     )
   })
 
-  it.runIf(existsSync(full))(
-    'where the disk is full: a report, and a history',
-    { tags: 'long' },
-    async () => {
-      const files = ['--report', full, '--history', full]
-      const { code, stdout, stderr } = await seedbed(failing('kept', '--seed', '1', ...files), here)
-      expect(code).toBe(1)
-      expect(stdout).toMatch(/violated +few-pings/)
-      expect(stdout).toContain('npx seedbed replay kept/pings-seed-1.min.json')
-      expect(stdout).not.toContain(full)
-      expect(stderr).toMatch(/--report: \/dev\/full cannot be written: ENOSPC/)
-      expect(stderr).toMatch(/--history: \/dev\/full cannot be written: ENOSPC/)
-      const passed = await seedbed(['run', 'pings.ts', '--seed', '1', '--report', full], here)
-      expect(passed.code).toBe(2)
-      expect(passed.stdout).toContain('passed')
-    },
-  )
+  it.runIf(existsSync(full))('where the disk is full: a report, and a history', async () => {
+    const files = ['--report', full, '--history', full]
+    const { code, stdout, stderr } = await seedbed(failing('kept', '--seed', '1', ...files), here)
+    expect(code).toBe(1)
+    expect(stdout).toMatch(/violated +few-pings/)
+    expect(stdout).toContain('npx seedbed replay kept/pings-seed-1.min.json')
+    expect(stdout).not.toContain(full)
+    expect(stderr).toMatch(/--report: \/dev\/full cannot be written: ENOSPC/)
+    expect(stderr).toMatch(/--history: \/dev\/full cannot be written: ENOSPC/)
+    const passed = await seedbed(['run', 'pings.ts', '--seed', '1', '--report', full], here)
+    expect(passed.code).toBe(2)
+    expect(passed.stdout).toContain('passed')
+  })
 
   it.runIf(existsSync(full))('where nothing can be printed', async () => {
     const found = await before(`> ${full}`, ...failing('unprinted', '--seeds', '2'))
