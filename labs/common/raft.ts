@@ -1,4 +1,4 @@
-import type { Lab, Part, Said, Talk } from 'seedbed/lab'
+import { conversation, type Lab, type Part, type Said, type Talk } from 'seedbed/lab'
 import { asking, ever, fromNow, reaction, type Asked, type Listener, type Sent } from './talk'
 
 /** The longest time until an election, and between two heartbeats, ms. The tasks allow 1000 and 200. */
@@ -162,16 +162,40 @@ export async function propose(talk: Talk, request: { id: string } = command(talk
   )
 }
 
-/** Lets another leader replace a command of the leader n1, with a command or an empty entry. */
-export async function confirmsNoReplacedCommand(talk: Talk): Promise<void> {
-  const term = await election(talk)
-  const proposed = [await propose(talk), await propose(talk), await propose(talk)]
-  const [first, ...others] = entriesOf(talk, term + 1, term + 1, term + 1, term + 1)
-  await follow(talk, 'n2', append(term + 1, [first, { term: term + 1, command: null }, ...others], 0, 5))
-  await talk.sleep(BEAT)
-  if (proposed.some(({ answer }) => 'result' in Object(answer)))
-    talk.broken('a new leader has replaced a command, and n1 confirms it to its client', 'appendEntries')
-}
+/**
+ * Lets another leader replace three commands of the leader n1. Their clients must get no result.
+ *
+ * @param replace - plays the leader of this term
+ */
+export const replacing = (
+  how: string,
+  handling: string,
+  replace: (talk: Talk, term: number) => Promise<unknown>,
+): Part => ({
+  rule: 'A new leader may replace an entry. The client of the old one must not get a result then (§5.3).',
+  test: conversation(async (talk) => {
+    const term = await election(talk)
+    const proposed = [await propose(talk), await propose(talk), await propose(talk)]
+    await replace(talk, term + 1)
+    await talk.sleep(BEAT)
+    if (proposed.some(({ answer }) => 'result' in Object(answer)))
+      talk.broken(`a new leader has replaced a command${how}, and n1 confirms it to its client`, handling)
+  }),
+})
+
+/** The other entries are commands and empty ones. n1 commits them as a follower, or when it leads again. */
+export const replacedCommands: Part[] = [
+  replacing('', 'appendEntries', (talk, term) => {
+    const [first, ...others] = entriesOf(talk, term, term, term, term)
+    return follow(talk, 'n2', append(term, [first, { term, command: null }, ...others], 0, 5))
+  }),
+  replacing(', n1 leads again', 'appended', async (talk, term) => {
+    await follow(talk, 'n2', append(term, entriesOf(talk, term, term), 0))
+    const own = await election(talk)
+    await propose(talk)
+    await talk.send('n2', appended(own, (await propose(talk)).index))
+  }),
+]
 
 /** Sends a command to the leader n1, and lets n2 confirm all entries until n1 answers. Returns the result. */
 export async function carryOut(talk: Talk, request: object): Promise<unknown> {

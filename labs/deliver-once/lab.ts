@@ -1,5 +1,5 @@
-import { callers, recovers, scenario, seconds, type Check, type ProcessFactory } from 'seedbed'
-import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
+import { at, callers, recovers, scenario, seconds, type Check, type ProcessFactory } from 'seedbed'
+import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
 import { answerTo, asking, ever, fromNow, MANY, PROMPT, reaction, SETTLED, type Sent } from '../common/talk'
@@ -273,6 +273,23 @@ const both = (process: ProcessFactory) => ({
   checks: [deliveredOnce, recovers({ within: seconds(30) })],
 })
 
+const stoppedClocks: Part = {
+  rule: 'The clock of env.now() may stand still, so it cannot make ids different after a restart.',
+  seeds: 3,
+  publicSeeds: true,
+  test: (server) =>
+    scenario({
+      name: 'stopped-clocks',
+      ...both(server),
+      faults: [
+        at(0).fault('clock-freeze', { node: 'server' }),
+        ...[700, 1400, 2100].map((time) => at(time).crash('n1', { restartAfter: 10 })),
+      ],
+      checks: [deliveredOnce],
+      defaultChecks: false,
+    }),
+}
+
 const together: Property[] = [
   {
     name: 'all texts arrive once',
@@ -281,6 +298,7 @@ const together: Property[] = [
     shows: ({ inbox }) => `an inbox of ${inbox.length} texts`,
     test: [
       { seeds: 60, publicSeeds: true, test: (server) => storm(both(server)) },
+      stoppedClocks,
       {
         seeds: 20,
         reaches: 'a client that was answered',

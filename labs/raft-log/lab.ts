@@ -1,5 +1,5 @@
 import { recovers, scenario, seconds, type ProcessFactory, type Sometimes } from 'seedbed'
-import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
+import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
 import {
   asRaft,
   committedOnQuorum,
@@ -19,7 +19,6 @@ import {
   BEAT,
   candidacy,
   command,
-  confirmsNoReplacedCommand,
   election,
   entriesOf,
   type Entry,
@@ -28,6 +27,7 @@ import {
   heartbeat,
   laterTerm,
   propose,
+  replacedCommands,
   requestVote,
   rulesOf,
   standsDuring,
@@ -553,11 +553,6 @@ const guarantees = [
   committedOnQuorum,
 ]
 
-const replacedCommand: Part = {
-  rule: 'A new leader may replace an entry. Its client must not get a result then (§5.3).',
-  test: conversation(confirmsNoReplacedCommand),
-}
-
 const together: Property[] = [
   {
     name: 'all logs agree',
@@ -566,7 +561,7 @@ const together: Property[] = [
     shows: ({ state, currentTerm, log, commitIndex }) =>
       `${state} of term ${currentTerm} with ${log.length - 1} entries, ${commitIndex} committed`,
     test: [
-      replacedCommand,
+      ...replacedCommands,
       ...raftStorms(
         'Committed entries stay (Figure 3). Therefore a server confirms only what the leader has sent, keeps it in a crash, and votes for no log without it. A leader commits only with a majority.',
         guarantees,

@@ -18,6 +18,7 @@ import {
   heartbeat,
   laterTerm,
   readAsLeader,
+  replacing,
   rulesOf,
   type Entry,
 } from '../common/raft'
@@ -256,6 +257,9 @@ const followers: Property[] = [
         }),
       },
       replacesTheStore,
+      replacing(' by a snapshot', 'installSnapshot', (talk, term) =>
+        install(talk, term, logOf(talk, term, 5), 5),
+      ),
     ],
   },
   {

@@ -8,7 +8,6 @@ import {
   carryOut,
   command,
   confirmationOf,
-  confirmsNoReplacedCommand,
   election,
   entriesOf,
   follow,
@@ -16,6 +15,7 @@ import {
   laterTerm,
   propose,
   readAsLeader,
+  replacedCommands,
   rulesOf,
 } from '../common/raft'
 import { answerTo, asking, ever, fromNow, MANY, SETTLED } from '../common/talk'
@@ -201,7 +201,7 @@ const commands: Property[] = [
     name: 'does not confirm a replaced command',
     points: 10,
     rule: 'A new leader may replace an entry. The client of the old one must not get the result of the new one (§5.3).',
-    test: conversation(confirmsNoReplacedCommand),
+    test: replacedCommands,
   },
   {
     name: 'has its data after a restart',

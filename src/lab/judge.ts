@@ -130,14 +130,18 @@ async function failure(
   result: RunResult,
   options: JudgeOptions,
 ): Promise<Judgement> {
-  const { seed, violations } = result
-  let failed: Judgement = { property, verdict: 'fail', seed, message: violations[0].message }
+  const { seed } = result
+  let failed: Judgement = { property, verdict: 'fail', seed, message: causeOf(result).message }
   if (options.explain !== false) {
     const small = options.shrink === true ? await shrunk(scenario, result) : result
     failed = { ...failed, ...(await explain(test, new Witness(server, property.shows), small, options)) }
   }
   return wasInterrupted(scenario) ? { ...failed, message: `${failed.message}; ${INTERRUPTED}` } : failed
 }
+
+/** Returns the violation to explain. An error of the solution comes first, because other violations of its run follow from it. */
+const causeOf = ({ violations }: RunResult): RunResult['violations'][number] =>
+  violations.find(({ check }) => check === 'no-uncaught-errors') ?? violations[0]
 
 type Input = Pick<RunResult, 'seed' | 'plan'>
 
@@ -158,7 +162,7 @@ async function explain(
   const result = await run(scenario, { seed, plan, quiet: !output, trace: !isConversation(scenario) })
   if (result.verdict !== 'fail') return {}
   const said = heard(scenario)
-  const [{ message, node: acting, stack }] = result.violations
+  const { message, node: acting, stack } = causeOf(result)
   const node = said === undefined ? acting : 'n1'
   // No single event is responsible for a violation at the end of a run.
   const handling = node === undefined ? undefined : witness.handlerOf(node, said?.handling)

@@ -35,6 +35,24 @@ describe('lab', () => {
     expect(stdout).toMatch(/does\s+not\s+answer\s+preVote/)
   })
 
+  it('names the error of a loop that no handler awaits, after a long event', { tags: 'long' }, async () => {
+    writeFileSync(
+      join(cwd, 'throws.ts'),
+      `export class Server {
+        constructor(env) { this.env = env }
+        start() { this.repeat() }
+        async repeat() {
+          await this.env.sleep(10)
+          for (let work = 0; work < 3 * 300 * 300; work++);
+          throw new Error('no such text')
+        }
+        serve() { return new Promise(() => {}) }
+      }`,
+    )
+    const { stdout } = await seedbed(['lab', 'deliver-once', 'throws.ts', '--only', 'tries again'], cwd)
+    expect(stdout).toMatch(/no\s+such\s+text/)
+  })
+
   it('accepts a loop that no handler awaits, however long it runs', { tags: 'long' }, async () => {
     writeFileSync(
       join(cwd, 'loop.ts'),

@@ -1,4 +1,4 @@
-import type { Env, Process, ProcessFactory } from 'seedbed'
+import type { Env, MessageView, Process, ProcessFactory } from 'seedbed'
 import { judge, propertiesOf, type Lab, type Part } from 'seedbed/lab'
 import { expect, it } from 'vitest'
 import broadcast from '../../labs/broadcast/lab.js'
@@ -11,6 +11,8 @@ import snapshots from '../../labs/raft-snapshots/lab.js'
 import store from '../../labs/raft-store/lab.js'
 import shards from '../../labs/shards/lab.js'
 import commit from '../../labs/two-phase-commit/lab.js'
+import { paxosRules } from '../../labs/paxos/staff/rules.js'
+import { Raft as Snapshots } from '../../labs/raft-snapshots/staff/raft.js'
 import { seedsOf } from '../../src/cli/lab/seeds.js'
 import { Server as OneByOne } from './fixtures/correct-one-by-one.js'
 import { Raft as Resends } from './fixtures/correct-resends.js'
@@ -49,6 +51,50 @@ it.each([
   { lab: commit, server: OneByOne, style: 'asks one participant after the other' },
 ])('a solution that $style loses nothing', async ({ lab, server }) => {
   expect(await lostBy(server, lab, 6)).toEqual([])
+})
+
+it.each([
+  { promised: true, finding: false },
+  { promised: false, finding: 'a promise for ballot 7 reports "old" with ballot 2, and n1 proposes "own"' },
+])(
+  'a proposer may reuse a value that it has accepted and never sent, if a majority had promised: $promised',
+  ({ promised, finding }) => {
+    const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, role: 'server' }))
+    const monitor = paxosRules.monitor({ nodes } as never)
+    const message = (from: string, body: object) => ({ from, to: 'n1', body }) as MessageView
+    const old = { ballot: 2, value: 'old' }
+    monitor.sent!(message('n2', { type: 'prepare', ballot: 2 }))
+    monitor.sent!(message('n2', { type: 'accepted', ...old }))
+    monitor.sent!(message('n1', { type: 'prepare', ballot: 4 }))
+    if (promised) monitor.received!(message('n3', { type: 'promise', ballot: 4, accepted: null }))
+    monitor.sent!(message('n1', { type: 'prepare', ballot: 7 }))
+    monitor.received!(message('n2', { type: 'promise', ballot: 7, accepted: old }))
+    expect(monitor.sent!(message('n1', { type: 'accept', ballot: 7, value: 'own' }))).toBe(finding)
+  },
+)
+
+class ConfirmsWhileItLeads extends Snapshots {
+  override apply(index: number) {
+    const client = this.waiting.get(index)
+    if (client !== undefined && this.state === 'leader') client.term = this.entryAt(index).term
+    super.apply(index)
+  }
+}
+
+class ConfirmsWithSnapshots extends Snapshots {
+  override restore() {
+    super.restore()
+    for (const [index, { answer }] of this.waiting) if (index <= this.lastApplied) answer({ result: null })
+  }
+}
+
+it.each([
+  { lab: log, server: ConfirmsWhileItLeads, loses: 'all logs agree' },
+  { lab: store, server: ConfirmsWhileItLeads, loses: 'does not confirm a replaced command' },
+  { lab: snapshots, server: ConfirmsWithSnapshots, loses: 'installs a snapshot' },
+])('$lab.name notices that $server.name confirms a replaced command', async ({ lab, server, loses }) => {
+  const property = propertiesOf(lab).find(({ name }) => name === loses)!
+  expect((await judge(property, server, { explain: false })).message).toContain('confirms it to its client')
 })
 
 /** Returns servers that flush every 20 ms, and only then answer and send. They send each request twice. */

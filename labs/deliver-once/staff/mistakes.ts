@@ -44,6 +44,14 @@ class CountsFromOne extends Server {
   }
 }
 
+class IdsFromTheClock extends Server {
+  private next = 0
+
+  override nextId() {
+    return `${this.env.id}-${this.env.now()}-${this.next++}`
+  }
+}
+
 class SendsOnce extends Server {
   override timeout() {}
 }
@@ -90,6 +98,7 @@ const staff: Staff = {
       loses: ['uses each id once'],
       mayLose: ['all texts arrive once'],
     },
+    'takes ids from the clock': { server: IdsFromTheClock, loses: ['all texts arrive once'] },
     'sends once': {
       server: SendsOnce,
       loses: ['tries again', 'sends several texts at once'],

@@ -75,21 +75,37 @@ class Ballots {
       return `${id} proposes ${own.value} and then ${value}, both with ballot ${ballot}`
     if (own.isProposed) return undefined
     own.isProposed = true
-    const { accepted, knows } = this.servers.get(id)!
-    knows.add(ballot)
-    const reports = new Map(own.reports).set(id, Math.max(0, ...[...accepted].filter((one) => one < ballot)))
-    if (reports.size < this.majority)
-      return `${id} proposes with ballot ${ballot}, which only ${reports.size} servers have promised`
+    this.servers.get(id)!.knows.add(ballot)
+    const reports = this.reportsFor(ballot)
+    if (reports.length < this.majority)
+      return `${id} proposes with ballot ${ballot}, which only ${reports.length} servers have promised`
     // The proposer may use any majority of the promises, so the one with the oldest reports decides what is safe.
-    const latest = [...reports.values()].sort((a, b) => a - b)[this.majority - 1]
-    const isSafe = [...this.ballots].some(
-      ([one, other]) => one >= latest && one < ballot && other.value === value,
-    )
+    const latest = reports[this.majority - 1]
     return (
-      latest > 0 &&
-      !isSafe &&
+      latest > this.lastWith(value, id, ballot) &&
       `a promise for ballot ${ballot} reports ${this.ballots.get(latest)?.value} with ballot ${latest}, and ${id} proposes ${value}`
     )
+  }
+
+  /** Returns the ballots that the promises for this one report, with that of its proposer, from the lowest to the highest. */
+  private reportsFor(ballot: number): number[] {
+    const { proposer, reports } = this.ballots.get(ballot)!
+    const own = Math.max(0, ...[...this.servers.get(proposer)!.accepted].filter((one) => one < ballot))
+    return [...new Map(reports).set(proposer, own).values()].sort((a, b) => a - b)
+  }
+
+  /**
+   * Returns the highest earlier ballot that may have this value; 0 if there is none. A proposer may have accepted its own proposal, and crashed
+   * before any message has shown the value. Such a ballot counts if its promises have allowed the value.
+   */
+  private lastWith(value: string, id: string, below: number): number {
+    let last = 0
+    for (const [ballot, one] of [...this.ballots].sort(([a], [b]) => a - b)) {
+      if (ballot >= below) break
+      const isUnsent = one.value === undefined && one.proposer === id
+      if (isUnsent ? this.reportsFor(ballot)[this.majority - 1] <= last : one.value === value) last = ballot
+    }
+    return last
   }
 
   private answers(id: string, value: string): Finding {

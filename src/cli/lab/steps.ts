@@ -1,7 +1,7 @@
 import type { Env, Process, ProcessFactory } from 'seedbed'
 
 /** The limits of a solution. A step is a call of one of its functions, or a round of one of its loops. */
-const MOST = { event: 100_000, property: 200_000_000 }
+const MOST = { event: 1_000_000, property: 200_000_000 }
 
 const HANDLERS = ['start', 'receive', 'timeout', 'serve']
 
