@@ -32,9 +32,11 @@ import type { TendermintOptions } from './tendermint-options.js'
 import { votesFollowTheRules } from './tendermint-rules.js'
 import { stepsKeepTheirTimeouts } from './tendermint-timeouts.js'
 import { forkLeaders, WithholdingLeader } from './withholding-leader.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
 import { cometBft } from './tendermint-options.js'
+
+const ownScenario = ownScenarioOf('byzantine')
 
 /** Disks keep what was flushed. One server may have a twin. */
 const faultModel: FaultModel = {

@@ -35,7 +35,9 @@ import { bank, kv } from 'seedbed/check'
 import type { AccountOperation } from 'seedbed/protocols/shards'
 import { freeLocksToOldest, locksLostToOlder } from './transactions/lock-invariants.js'
 import { oneBank } from '../shards/scenarios.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('commit-wait')
 
 /** Crashes servers just after a write and restarts them at once, so that the timestamp of the transaction has not passed. */
 const restartsAfterCommits: Nemesis = Object.assign(

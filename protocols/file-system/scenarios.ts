@@ -18,8 +18,10 @@ import {
   replicasAreFenced,
 } from './replica-invariants.js'
 import { fileSystemSometimes } from './sometimes.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
+
+const ownScenario = ownScenarioOf('file-system')
 
 const { survives } = everyFaultBut('byzantine', 'kill', 'lying-flush', 'lost-record', 'corrupt-record')
 

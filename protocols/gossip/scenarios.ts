@@ -24,7 +24,9 @@ import {
   shoppingListInvariants,
   shoppingListSometimes,
 } from './index.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('gossip')
 
 /** The requests of clients. Each has a unique text. */
 interface Requests {

@@ -21,8 +21,10 @@ import {
 } from './ledger-invariants.js'
 import { LedgerMetadata } from './ledger-metadata.js'
 import { ledgerWriter } from './ledger-writer.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
+
+const ownScenario = ownScenarioOf('outbox')
 
 const bookies = ['bookie-1', 'bookie-2', 'bookie-3']
 const ackQuorum = 2

@@ -23,7 +23,9 @@ import {
 import { GapCheckDatabase, HighestIdDatabase } from './readers.js'
 import { ChangeCapture, OutboxRelay, outboxRelay } from './relay.js'
 import { deliveredAgain } from './sometimes.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('outbox')
 
 /** The ways in which a relay finds the rows that it has not sent. */
 const relays = {

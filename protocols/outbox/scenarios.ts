@@ -16,8 +16,10 @@ import {
 } from './invariants.js'
 import { checkBacksAreCounted, halvesEnd, reportsAreTrue } from './half-invariants.js'
 import { halfMessageSometimes, outboxSometimes, slotSometimes } from './sometimes.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
+
+const ownScenario = ownScenarioOf('outbox')
 
 /** Servers must come back, and must keep the data that they have flushed. */
 const faultModel: FaultModel = everyFaultBut(

@@ -16,7 +16,9 @@ import {
 } from './index.js'
 import { transfers } from '../common/workloads.js'
 import { crashesBetweenEffects, together } from '../common/faults.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('paxos-commit')
 
 /**
  * No faults: ballot 0 must suffice, and no server may ask for a decision. The participant that works last votes without

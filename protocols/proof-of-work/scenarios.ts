@@ -16,8 +16,10 @@ import {
   minersFollowTheSteps,
 } from './miner-invariants.js'
 import { chainSometimes } from './sometimes.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
+
+const ownScenario = ownScenarioOf('proof-of-work')
 
 const faultModel: FaultModel = onlyFaults('partition', 'crash', 'kill', 'pause', 'loss', 'latency', 'clog')
 

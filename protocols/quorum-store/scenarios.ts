@@ -35,8 +35,10 @@ import {
 import { withTimeFor } from './invariants/convergence.js'
 import { setFull } from 'seedbed/check'
 import { crashesBetweenEffects } from '../common/faults.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
+
+const ownScenario = ownScenarioOf('quorum-store')
 
 /** Adds a random quorum size to some of the operations on a key-value store. */
 function ownQuorums(operations: Workload, n: number): Workload {

@@ -30,8 +30,10 @@ import {
 } from './invariants.js'
 import { replicaSet } from './member.js'
 import { confirmedWriteRolledBack, twoPrimaries } from './sometimes.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
+
+const ownScenario = ownScenarioOf('replica-set')
 
 /** Cuts off one member at a time, with half of the clients, until the others have elected a primary. */
 const failovers: Nemesis = ({ random, duration, servers, clients }) => {

@@ -29,7 +29,9 @@ import {
   backwardSometimes,
 } from './index.js'
 import { lastUnitsAreSold } from './invariants/outcomes.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('saga')
 
 /** Orders as orchestrated sagas. A saga is aborted and undone if a step does not answer. @public */
 export const sagaOrders = sagaScenario({

@@ -42,8 +42,10 @@ import { type AppendRecord, streamSource } from './source.js'
 import type { StreamRecord } from './task.js'
 import { windowsFollowWatermarks } from './window-invariants.js'
 import { streamWindows, timedSource } from './windows.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
+
+const ownScenario = ownScenarioOf('stream')
 
 /** Servers must come back, and must keep the data that they have flushed. */
 const faultModel: FaultModel = everyFaultBut(
@@ -223,15 +225,18 @@ export const streamLateData = ownScenario({
       duration: seconds(length),
       checks: [
         ...jobChecks,
-        ...byOptionsOfServers({ outOfOrderness: eventTime.outOfOrderness, idleTimeout: IDLE }, (source) => {
-          const given = { ...eventTime, ...source }
-          return [
-            punctualRecordsCount(given),
-            watermarksFollowRecords(given, source.idleTimeout),
-            windowsFollowWatermarks(inputs, given.size),
-            windowsEnd(given, seconds(5)),
-          ]
-        }),
+        // The sources start first and show their limits. Then the task with the windows shows their size.
+        ...byOptionsOfServers({ outOfOrderness: eventTime.outOfOrderness, idleTimeout: IDLE }, (source) =>
+          byOptionsOfServers({ size: eventTime.size }, ({ size }) => {
+            const given = { size, ...source }
+            return [
+              punctualRecordsCount(given),
+              watermarksFollowRecords(given, source.idleTimeout),
+              windowsFollowWatermarks(inputs, size),
+              windowsEnd(given, seconds(5)),
+            ]
+          }),
+        ),
       ],
       sometimes: [recordDropped(eventTime.size)],
     }

@@ -1,7 +1,9 @@
 import { everyFaultBut, nemesis, recovers, seconds, uniform, type Workload } from 'seedbed'
 import { stock, tcc, tccClient, tccInvariants, tccSometimes, type Branch } from './index.js'
 import { lastUnitsAreSold } from './invariants.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('tcc')
 
 /** Journeys that are booked at three participants with TCC, under every fault that it should survive. @public */
 export const tccBookings = ownScenario({

@@ -39,7 +39,9 @@ import {
 } from './index.js'
 import { transfers } from '../common/workloads.js'
 import { crashesBetweenEffects, lateMessages, together } from '../common/faults.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('two-phase-commit')
 
 /** Returns whether the coordinator is down and participants that have voted yes know no outcome. */
 const blocked = ({ nodes }: RunView): boolean =>

@@ -28,7 +28,9 @@ import {
   jobLost,
   workQueueSometimes,
 } from './index.js'
-import { ownScenario } from '../common/own-scenario.js'
+import { ownScenarioOf } from '../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('work-queue')
 
 /** Servers must come back, and must keep the data that they have flushed. */
 const beyond = ['byzantine', 'kill', 'lying-flush', 'lost-record', 'corrupt-record'] as const

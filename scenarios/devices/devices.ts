@@ -10,7 +10,9 @@ import {
 import { meterDevice } from './device.js'
 import { Dashboard, looks, devices as meters } from './dashboard.js'
 import { ingestServer } from './ingest.js'
-import { ownScenario } from '../../protocols/common/own-scenario.js'
+import { ownScenarioOf } from '../../protocols/common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('devices')
 
 /** Meters that are often disconnected. Dashboards must not show invented values. @public */
 export const devices = ownScenario({

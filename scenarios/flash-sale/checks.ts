@@ -101,8 +101,9 @@ export const customersToldTheTruth: Check = guarantee(
 const entered = (name: string, state: OrderState): Sometimes =>
   sometimes(name, () => ({ wrote: (node) => node.readDisk<StockEntry>('stock').at(-1)?.f === state }))
 
+export const pieceSold: Sometimes = guarantee(entered('a piece that was sold', 'sold'))
+
 export const flashSaleSometimes: readonly Sometimes[] = [
-  guarantee(entered('a piece that was sold', 'sold')),
   entered('a customer who came too late', 'sold-out'),
   entered('a customer who wanted more than allowed', 'limit-reached'),
   entered('a late payment that got another piece', 'sold-late'),

@@ -10,6 +10,7 @@ import {
   chargedOnce,
   customersToldTheTruth,
   flashSaleSometimes,
+  pieceSold,
   limitPerCustomer,
   oneOrderACart,
   paymentBringsGoodsOrRefund,
@@ -21,8 +22,10 @@ import { rush, SaleCustomer } from './customer.js'
 import { paymentServer } from './payment-provider.js'
 import { stockServer } from './stock.js'
 import { fronts, frontServer } from './store-front.js'
-import { ownScenario } from '../../protocols/common/own-scenario.js'
+import { ownScenarioOf } from '../../protocols/common/own-scenario.js'
 import { byOptionsOfServers } from '../../protocols/common/options-of-servers.js'
+
+const ownScenario = ownScenarioOf('flash-sale')
 
 /**
  * Drops the messages of the stock to the payment provider during the rush, and restarts the stock several times. The provider then
@@ -61,7 +64,7 @@ export const flashSale = ownScenario({
       paymentBringsGoodsOrRefund(seconds(10)),
       paymentCountsOnce,
       chargedOnce,
-      soldOnlyIfPaid,
+      { ...soldOnlyIfPaid, reaches: [pieceSold] },
       oneOrderACart,
       limitPerCustomer,
       refusedOnlyForCause(pieces),

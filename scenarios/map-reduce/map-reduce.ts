@@ -12,7 +12,9 @@ import { masterServer } from './master.js'
 import { Reader, texts } from './reader.js'
 import { storageServer } from './storage.js'
 import { workerServer } from './worker.js'
-import { ownScenario } from '../../protocols/common/own-scenario.js'
+import { ownScenarioOf } from '../../protocols/common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('map-reduce')
 
 /** Counts words on four workers. Each of them may fail, or repeat the task of another one. @public */
 export const mapReduce = ownScenario({

@@ -12,7 +12,9 @@ import { Courier, rounds, terminals } from './courier.js'
 import { trackingServer } from './tracking.js'
 import { terminalServer } from './terminal.js'
 import { mailServer } from './mailer.js'
-import { ownScenario } from '../../protocols/common/own-scenario.js'
+import { ownScenarioOf } from '../../protocols/common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('parcels')
 
 /** Parcels that are scanned at terminals which are often disconnected. @public */
 export const parcels = ownScenario({

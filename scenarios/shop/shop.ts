@@ -34,7 +34,9 @@ import { Customer, shopping } from './customer.js'
 import { stock } from './order.js'
 import { at } from './order.js'
 import { sagaShop, tccShop } from './services.js'
-import { ownScenario } from '../../protocols/common/own-scenario.js'
+import { ownScenarioOf } from '../../protocols/common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('shop')
 
 /** The servers and the additional checks of each protocol. */
 const protocols = {

@@ -18,7 +18,9 @@ import {
 import { exchanges, exchangeServer, onAll, routers } from './exchange.js'
 import { OldRouter, orderRouter } from './router.js'
 import { Trader, trading as trades } from './trader.js'
-import { ownScenario } from '../../protocols/common/own-scenario.js'
+import { ownScenarioOf } from '../../protocols/common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('trading')
 
 /** An exchange on a replicated log, and a broker that divides large orders into small ones. @public */
 export const trading = ownScenario({

@@ -1,6 +1,7 @@
 import type { Check, Sometimes } from '../check/index.js'
 import { InputError, shown, unknownWord } from '../input/index.js'
 import type { ScenarioOptions } from './options.js'
+import { READS } from './other-layout.js'
 
 /** Returns whether a check or a state belongs to one implementation. */
 export const isRule = ({ kind }: Check | Sometimes): boolean => kind === 'conformance'
@@ -71,8 +72,17 @@ function validateChoice(field: string, choice: unknown, checks: readonly Check[]
   }
 }
 
-/** Returns a line that names the rules that did not judge a run, and the option that turns them on. */
-export function describeSkipped(rules: readonly string[]): string {
+/** Returns a line that names the checks that did not judge a run, and says how to turn them on. */
+export function describeSkipped(skipped: readonly string[]): string {
+  const rules = skipped.filter((entry) => !entry.includes(READS))
+  const guarantees = skipped.filter((entry) => entry.includes(READS))
+  if (guarantees.length === 0) return describeRules(rules)
+  const count = guarantees.length === 1 ? '1 guarantee' : `${guarantees.length} guarantees`
+  const line = `${count}, because the servers use other files: ${guarantees.join(', ')}`
+  return rules.length === 0 ? line : `${line}; and ${describeRules(rules)}`
+}
+
+function describeRules(rules: readonly string[]): string {
   const [count, them] =
     rules.length === 1 ? ['1 conformance rule', 'it'] : [`${rules.length} conformance rules`, 'them']
   return `${count}, written for other processes: ${rules.join(', ')}. To apply ${them}, add \`conformance: true\` to the variant or scenario`

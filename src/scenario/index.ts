@@ -13,6 +13,7 @@ export { onDemand, type Timetable, type Workload, type WorkloadSite } from './wo
 export type { Difficulty, Mutant } from './mutant.js'
 export { clientIds, serverIds } from './node-ids.js'
 export { describeSkipped, isRule } from './conformance.js'
+export { OtherLayout } from './other-layout.js'
 export { mutated } from './mutated.js'
 export { replaced, variant, type Replacement } from './variant.js'
 export { adaptable, adapted, type Adaptable, type AdaptableOptions } from './adaptable.js'

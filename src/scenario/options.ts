@@ -58,6 +58,10 @@ export interface ScenarioOptions {
   readonly conformance?: boolean | readonly string[]
   /** The conformance rules that were removed from `checks`, because they were written for other processes. @internal */
   readonly skippedRules?: readonly Check[]
+  /** Matches the names of the files that the scenario's own servers use. @internal */
+  readonly ownFiles?: RegExp
+  /** Set if a variant has replaced the servers. @internal */
+  readonly hasOtherServers?: true
   /** States that a campaign must reach. */
   readonly sometimes?: readonly Sometimes[]
   /**

@@ -18,6 +18,8 @@ const fields: Record<keyof ScenarioOptions, true> = {
   checks: true,
   conformance: true,
   skippedRules: true,
+  ownFiles: true,
+  hasOtherServers: true,
   sometimes: true,
   defaultChecks: true,
   limits: true,

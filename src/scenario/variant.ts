@@ -77,7 +77,11 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
       const own = scenario.options({ ...parameters, ...given })
       const conformance = replacement.conformance ?? rulesOfNewChecks(own, replacement)
       const parts = withChosenRules(
-        { ...replaced(own, replacement), ...(conformance !== undefined && { conformance }) },
+        {
+          ...replaced(own, replacement),
+          ...(replacement.server && own.ownFiles && { hasOtherServers: true }),
+          ...(conformance !== undefined && { conformance }),
+        },
         'variant.conformance',
       )
       const { server, client, sometimes } = replacement

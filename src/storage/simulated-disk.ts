@@ -23,6 +23,8 @@ const NOTHING: readonly never[] = Object.freeze([])
 export class SimulatedDisk implements DiskDevice {
   readonly conditions: DiskCondition[] = []
   version = 0
+  /** The files that a process has read or written, even if they are absent. @internal */
+  readonly opened = new Set<string>()
   private readonly files = new Map<string, FileContents>()
   private pending: PendingWrite[] = []
   private unflushedLost = 0
@@ -42,6 +44,7 @@ export class SimulatedDisk implements DiskDevice {
   }
 
   read<R>(file: string): readonly R[] {
+    this.opened.add(file)
     const state = this.files.get(file)
     if (state === undefined) return []
     if (state.flaws.size > 0) {
@@ -54,6 +57,7 @@ export class SimulatedDisk implements DiskDevice {
   }
 
   recover<R>(file: string): readonly R[] {
+    this.opened.add(file)
     const state = this.files.get(file)
     if (state === undefined) return []
     for (let last = state.records.length - 1; state.flaws.get(last)?.torn; last--) {
@@ -65,6 +69,7 @@ export class SimulatedDisk implements DiskDevice {
   }
 
   readUnchecked<R>(file: string): readonly R[] {
+    this.opened.add(file)
     const state = this.files.get(file)
     if (state === undefined) return []
     return state.records.map((record, index) => {
@@ -79,6 +84,7 @@ export class SimulatedDisk implements DiskDevice {
   }
 
   append(file: string, record: unknown, safeFrom?: Micros): void {
+    this.opened.add(file)
     this.refuseWhenFull(file)
     this.version++
     const state = this.file(file)
@@ -87,6 +93,7 @@ export class SimulatedDisk implements DiskDevice {
   }
 
   truncate(file: string, length: number, safeFrom?: Micros): void {
+    this.opened.add(file)
     const state = this.file(file)
     if (length >= state.records.length) return
     this.version++
@@ -94,6 +101,7 @@ export class SimulatedDisk implements DiskDevice {
   }
 
   replace(file: string, records: readonly unknown[], safeFrom?: Micros): void {
+    this.opened.add(file)
     this.refuseWhenFull(file)
     this.version++
     this.pending.push(pendingWrite(file, 'replace', 0, undefined, this.file(file), safeFrom))

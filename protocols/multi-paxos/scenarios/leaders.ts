@@ -28,7 +28,9 @@ import { logClient, retriesAnswered } from 'seedbed/protocols/replicated-log'
 import { kv } from 'seedbed/protocols/state-machines'
 import { electionStorm } from '../../common/faults.js'
 import { ofClients, operated } from '../../common/workloads.js'
-import { ownScenario } from '../../common/own-scenario.js'
+import { ownScenarioOf } from '../../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('multi-paxos')
 
 /** Leaders change so often that each finds proposals of earlier ones. @public */
 export const multiPaxosLeaders = ownScenario({

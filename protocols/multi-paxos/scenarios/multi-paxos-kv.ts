@@ -24,7 +24,9 @@ import { catchesUp, logClient, retriesAnswered } from 'seedbed/protocols/replica
 import { kv } from 'seedbed/protocols/state-machines'
 import { votesDropped } from '../votes-dropped.js'
 import { together } from '../../common/faults.js'
-import { ownScenario } from '../../common/own-scenario.js'
+import { ownScenarioOf } from '../../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('multi-paxos')
 
 /** The time before the end in which no fault begins, ms. In short runs, it is half of the duration. */
 const LAST = 4_000

@@ -11,8 +11,10 @@ import {
 } from '../index.js'
 import { replicasReduced } from '../sometimes.js'
 import { clusterChecks, command, controlPlane, machines } from './cluster.js'
-import { ownScenario } from '../../common/own-scenario.js'
+import { ownScenarioOf } from '../../common/own-scenario.js'
 import { overloadAddsReplicas, replicasFitTheLoad } from '../guarantees.js'
+
+const ownScenario = ownScenarioOf('orchestrator')
 
 /** The wanted usage of a pod, in percent. */
 const TARGET = 50

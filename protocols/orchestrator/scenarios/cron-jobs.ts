@@ -15,8 +15,10 @@ import {
 } from '../index.js'
 import { jobFailed } from '../sometimes.js'
 import { apiChecks, command } from './cluster.js'
-import { ownScenario } from '../../common/own-scenario.js'
+import { ownScenarioOf } from '../../common/own-scenario.js'
 import { jobsStartOnce } from '../guarantees.js'
+
+const ownScenario = ownScenarioOf('orchestrator')
 
 /** The time between two jobs, ms. Kubernetes allows one minute or more. */
 const PERIOD = 5_000

@@ -15,7 +15,9 @@ import {
 } from '../index.js'
 import { podEvicted } from '../sometimes.js'
 import { apply, clusterChecks, controlPlane, machines } from './cluster.js'
-import { ownScenario } from '../../common/own-scenario.js'
+import { ownScenarioOf } from '../../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('orchestrator')
 
 /** The number of pods of a machine. */
 const CAPACITY = 3

@@ -11,7 +11,9 @@ import {
 } from '../index.js'
 import { deletedPodCalled } from '../sometimes.js'
 import { apply, calls, clusterChecks, controlPlane, machines } from './cluster.js'
-import { ownScenario } from '../../common/own-scenario.js'
+import { ownScenarioOf } from '../../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('orchestrator')
 
 /** Users roll out new revisions. Some do not work, and are replaced. A process of the control plane may crash, and the database may be slow. */
 const rollouts: Nemesis = ({ random, duration }) => {

@@ -14,7 +14,9 @@ import {
 } from '../index.js'
 import { releaseWithdrawn } from '../sometimes.js'
 import { apply, calls, clusterChecks, controlPlane, machines } from './cluster.js'
-import { ownScenario } from '../../common/own-scenario.js'
+import { ownScenarioOf } from '../../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('orchestrator')
 
 interface Strategy {
   readonly recreate?: boolean

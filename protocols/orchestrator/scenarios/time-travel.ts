@@ -10,7 +10,9 @@ import {
 } from '../index.js'
 import { wentBackInTime } from '../sometimes.js'
 import { apiChecks } from './cluster.js'
-import { ownScenario } from '../../common/own-scenario.js'
+import { ownScenarioOf } from '../../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('orchestrator')
 
 /**
  * Users delete a database and create it again. In the meantime an API server may lose its connection to the store, and the operator may

@@ -1,5 +1,7 @@
 import { controllerTrial, databaseOperator, type Manifest } from '../index.js'
-import { ownScenario } from '../../common/own-scenario.js'
+import { ownScenarioOf } from '../../common/own-scenario.js'
+
+const ownScenario = ownScenarioOf('orchestrator')
 
 const database = (name: string, size: number): Manifest => ({ kind: 'Database', name, size })
 

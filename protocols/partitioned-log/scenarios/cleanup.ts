@@ -17,8 +17,10 @@ import {
 } from '../index.js'
 import { messagesWorkload } from './messages-workload.js'
 import { logOffsets } from 'seedbed/check'
-import { ownScenario } from '../../common/own-scenario.js'
+import { ownScenarioOf } from '../../common/own-scenario.js'
 import { byOptionsOfServers } from '../../common/options-of-servers.js'
+
+const ownScenario = ownScenarioOf('partitioned-log')
 
 const BROKERS = 3
 

@@ -16,9 +16,11 @@ import {
 } from '../index.js'
 import { livingConsumersStay, silentConsumersLeave } from '../invariants/groups.js'
 import { messagesWorkload } from './messages-workload.js'
-import { ownScenario } from '../../common/own-scenario.js'
+import { ownScenarioOf } from '../../common/own-scenario.js'
 import { byOptionsOfServers } from '../../common/options-of-servers.js'
 import { partitionedLogSettings } from '../options.js'
+
+const ownScenario = ownScenarioOf('partitioned-log')
 
 const BROKERS = 3
 

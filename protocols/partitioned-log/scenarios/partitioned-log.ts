@@ -27,8 +27,10 @@ import { everyKindAnswered } from 'seedbed/protocols/replicated-log'
 import { entriesCutOff } from '../sometimes.js'
 import { lateMessages } from '../../common/faults.js'
 import { messagesWorkload } from './messages-workload.js'
-import { ownScenario } from '../../common/own-scenario.js'
+import { ownScenarioOf } from '../../common/own-scenario.js'
 import { byOptionsOfServers } from '../../common/options-of-servers.js'
+
+const ownScenario = ownScenarioOf('partitioned-log')
 
 /** Partitions with a leader and replicas, under every fault that they should survive. @public */
 export const partitionedLog = ownScenario({

@@ -1,7 +1,8 @@
-import { type Check, invariant, type NodeId, type NodeView, recordInvariant } from 'seedbed'
-import type { SagaOutcome } from '../messages.js'
+import { type Check, type MessageView, type NodeId, type NodeView, recordInvariant } from 'seedbed'
+import type { SagaOutcome, StepRequest } from '../messages.js'
 import { stepKey, type StepRecord } from '../participant.js'
 import { orchestratorOn, participantOn, recordsOf, stepsOnRecord, type StepsOnRecord } from './evidence.js'
+import { StepCalls } from './step-calls.js'
 import { JournalReader, settles } from 'seedbed/protocols/journal'
 import type { SagaLogEntry } from '../orchestrator.js'
 import { conformance, guarantee } from '../../common/kinds.js'
@@ -112,31 +113,38 @@ export const everySagaEnds: Check = guarantee(
 )
 
 /**
- * Checks that no saga is aborted in the fair phase unless one of its steps was refused, because then every step gets an answer.
- * Only sagas that start in this phase count.
+ * Checks that no saga is aborted in the fair phase unless one of its steps was refused, or the network took longer than the orchestrator's
+ * `stepTimeout`. A timeout that no step has ever met is no cause. Only sagas that start in this phase count.
  * @public
  */
-export const abortedOnlyForCause: Check = guarantee(
-  invariant('aborted-only-for-cause', (run) => {
+export const abortedOnlyForCause: Check = {
+  name: 'aborted-only-for-cause',
+  kind: 'guarantee',
+  monitor(run) {
     const log = new JournalReader<SagaLogEntry>('log', () => undefined)
     const steps = stepsOnRecord(run)
+    const calls = new StepCalls(run)
     const started = new Set<string>()
     let listening = false
-    return (node) => {
-      if (run.fairPhase === undefined || orchestratorOn(node) === null) return undefined
-      const entries = log.next(node)
-      // The first read returns all earlier entries. They are skipped.
-      if (listening)
-        for (const { type, saga } of entries) {
-          if (type === 'started') started.add(saga)
-          if (type === 'aborted' && started.has(saga) && !refused(steps, saga))
-            return `${saga} was aborted, although the faults had ended and none of its steps was refused`
-        }
-      listening = true
-      return undefined
+    return {
+      sent: (message: MessageView<StepRequest | undefined>) => void calls.sent(message),
+      received: (message) => void calls.received(message),
+      changed(node) {
+        if (run.fairPhase === undefined || orchestratorOn(node) === null) return undefined
+        const entries = log.next(node)
+        // The first read returns all earlier entries. They are skipped.
+        if (listening)
+          for (const { type, saga } of entries) {
+            if (type === 'started') started.add(saga)
+            if (type === 'aborted' && started.has(saga) && !refused(steps, saga) && !calls.isDelayed(saga))
+              return `${saga} was aborted, although the faults had ended and none of its steps was refused`
+          }
+        listening = true
+        return undefined
+      },
     }
-  }),
-)
+  },
+}
 
 /** Checks that a step of a choreographed saga is compensated only if another step was refused. There are no timeouts. @public */
 export const compensatedOnlyForCause: Check = guarantee(
