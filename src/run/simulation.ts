@@ -31,7 +31,7 @@ import { Coverage, Recorder, StateLog, type StateWindow, type Trace } from '../t
 import { ClientDriver } from './client-driver.js'
 import { FairPhaseRun } from './fair-phase.js'
 import { Monitors } from './monitors.js'
-import { clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js'
+import { OtherLayout, clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js'
 import { validateDate } from '../scenario/validate-parts.js'
 import { operationsByClient, type Plan, validateDecisions } from './plan.js'
 import { factsOfPrograms, startDateOf } from './programs.js'
@@ -69,6 +69,7 @@ export class Simulation implements WorldListener {
   private readonly world: World
   private readonly injector: Injector
   private readonly monitors: Monitors
+  private readonly layout: OtherLayout
   private readonly history = new HistoryRecorder()
   private readonly drivers = new Map<string, ClientDriver>()
   private readonly outside: readonly FaultKind[]
@@ -134,8 +135,10 @@ export class Simulation implements WorldListener {
     if (isHosting(parts.servers.process)) this.connections = new Connections(this.world)
     if (plan.smoke === true && this.connections !== undefined)
       this.smokeTest = new SmokeTest(this.world, this.connections, this.history, expectationsOf(parts.checks))
+    this.layout = new OtherLayout(parts, () => serverIds(parts).flatMap((id) => [...disks.get(id)!.opened]))
     // The checks of the scenario judge the seeds. They must not end the smoke test before it has its verdict.
-    const { checks, sometimes = [] } = this.smokeTest === undefined ? parts : { checks: [] }
+    const { checks, sometimes = [] } =
+      this.smokeTest === undefined ? { ...parts, checks: this.layout.checks } : { checks: [] }
     this.monitors = new Monitors(this.world, checks, sometimes)
     this.listenToMessages()
     this.world.start()
@@ -158,12 +161,14 @@ export class Simulation implements WorldListener {
     const smoke = this.smokeTest?.judge(this.monitors, this.parts.duration)
     const traffic = this.traffic()
     this.world.end()
-    const { violations, undecided, reached, optionalStates, unusable } = this.monitors
+    const { violations, undecided, reached, unusable } = this.monitors
+    const optionalStates = [...this.monitors.optionalStates, ...this.layout.optionalStates()]
     if (unusable !== undefined) throw unusable
     const { missing, used } = this.world.software
     if (missing !== undefined) throw new InputError('plan.software', missing)
     const { counts: thrown } = this.thrown
     const { checks, skippedRules = [] } = this.parts
+    const skipped = [...skippedRules.map(({ name }) => name), ...this.layout.skipped()]
     const withKind = (violation: Violation): Violation =>
       checks.some(({ name, kind }) => name === violation.check && kind === 'conformance')
         ? { ...violation, kind: 'conformance' }
@@ -183,7 +188,7 @@ export class Simulation implements WorldListener {
       outsideModel: this.outside,
       reached: [...reached],
       ...(optionalStates.length > 0 && { optionalStates }),
-      ...(skippedRules.length > 0 && { skippedRules: skippedRules.map(({ name }) => name) }),
+      ...(skipped.length > 0 && { skippedRules: skipped }),
       history: this.history.operations(),
       ...(thrown.length > 0 && { thrown }),
       ...(this.world.silence?.dropped && { silenced: true as const }),

@@ -117,8 +117,8 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
     sum.effective += effective
   }
   result.thrown = addThrown(result.thrown, summary.thrown ?? [])
-  if (summary.optionalStates) result.optionalStates = summary.optionalStates
-  if (summary.skippedRules) result.skippedRules = summary.skippedRules
+  for (const list of ['optionalStates', 'skippedRules'] as const)
+    if (summary[list]) result[list] = [...new Set([...(result[list] ?? []), ...summary[list]])]
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }
   for (const [timer, fired] of Object.entries(summary.longTimers ?? {}))

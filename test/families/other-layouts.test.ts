@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { createProcess, run, variant, type Env, type Scenario } from 'seedbed'
-import { mutants, sagaOrders, streamLateData } from 'seedbed/scenarios'
+import { createProcess, invariant, run, variant, type Check, type Env, type Scenario } from 'seedbed'
+import { flashSale, mutants, sagaOrders, streamLateData } from 'seedbed/scenarios'
+import { describeSkipped } from '../../src/scenario/index.js'
 
 /** Returns the scenario with its own servers, which `change` may alter before they start. */
 function withServers(of: Scenario, change: (create: (env: Env) => any, env: Env) => object): Scenario {
@@ -8,7 +9,77 @@ function withServers(of: Scenario, change: (create: (env: Env) => any, env: Env)
   return variant(of, { server: (env: Env) => change((given) => createProcess(process, given), env) })
 }
 
+/** Returns an environment whose files have other names. Writes to a file without a name are lost. */
+function renamed(env: Env, nameOf: (file: string) => string | undefined): Env {
+  const disk = new Proxy(env.disk, {
+    get:
+      (own: any, method) =>
+      (file?: string, ...rest: unknown[]) => {
+        if (file === undefined) return own[method]()
+        const name = nameOf(file)
+        return name === undefined ? [] : own[method](name, ...rest)
+      },
+  })
+  return new Proxy(env, {
+    get: (own: any, key) =>
+      key === 'disk' ? disk : typeof own[key] === 'function' ? own[key].bind(own) : own[key],
+  })
+}
+
+const withFiles = (of: Scenario, nameOf: (file: string) => string | undefined): Scenario =>
+  withServers(of, (create, env) => create(renamed(env, nameOf)))
+
+const other = (file: string): string => `my-${file}`
 const short = { seed: 1, parameters: { seconds: 2 } }
+
+describe('guarantees that read our files', () => {
+  it('do not judge servers with other files, and are named', async () => {
+    const { verdict, skippedRules } = await run(withFiles(sagaOrders, other), short)
+    expect(verdict).toBe('pass')
+    expect(describeSkipped(skippedRules!)).toMatch(
+      /^\d+ guarantees, because the servers use other files: .*answers-hold reads "records".*; and \d+ conformance rules/,
+    )
+  })
+
+  it('do not require their states of such servers', async () => {
+    const { verdict, optionalStates } = await run(withFiles(flashSale, other), { seed: 1 })
+    expect(verdict).toBe('pass')
+    expect(optionalStates).toContain('a piece that was sold')
+  })
+
+  it.each<[string, (file: string) => string | undefined]>([
+    ['omit one of our files', (file) => (file === 'records' ? undefined : file)],
+    ['rename only some files', (file) => (file === 'records' ? other(file) : file)],
+    ['use no file', () => undefined],
+  ])('judge servers that %s', async (_what, nameOf) => {
+    const { verdict, skippedRules } = await run(withFiles(sagaOrders, nameOf), short)
+    expect(verdict).toBe('fail')
+    expect(describeSkipped(skippedRules!)).not.toContain('guarantee')
+  })
+
+  it('report an earlier violation if a server opens one of our files later', async () => {
+    const late = withServers(sagaOrders, (create, env) =>
+      create(renamed(env, (file) => (file === 'log' && env.uptime() > 1000 ? file : other(file)))),
+    )
+    const once = invariant(
+      'once',
+      ({ now }) =>
+        (node) =>
+          node.readDisk('log').length === 0 && now() > 100 && now() < 900 && 'empty',
+    )
+    const { violations } = await run(variant(late, { checks: [once] }), {
+      ...short,
+      plan: { ...(await run(late, short)).plan, faults: [] },
+    })
+    expect(violations).toMatchObject([{ check: 'once', message: 'empty' }])
+  })
+
+  it('leave the checks of other files in force', async () => {
+    const mine: Check = invariant('mine', () => (node) => node.readDisk('my-log').length > 0 && 'written')
+    const { violations } = await run(variant(withFiles(sagaOrders, other), { checks: [mine] }), short)
+    expect(violations).toMatchObject([{ check: 'mine' }])
+  })
+})
 
 describe('guarantees follow the settings of the servers', () => {
   it.each([250, 1000])('with windows of %i ms', async (size) => {
