@@ -159,6 +159,9 @@ async function asFits(subject: Subject, plan: Plan, seed: number, options: Watch
   if (first !== undefined && !lightly.suspected) return first
   const second = await once('close', subjectOf(scenario, subject), true).run()
   if (second.violations.some(({ check }) => check === 'determinism')) return second
+  // Only a close watch stops the node of a promise that fails unawaited, so the two runs differ.
+  if (second.violations.some(({ message }) => message.includes('neither returned nor awaited, threw')))
+    return second
   if (first === undefined || first.digest !== second.digest) return otherwiseTheSecondTime(second)
   innocent.add(scenario)
   return second
