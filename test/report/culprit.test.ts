@@ -205,6 +205,11 @@ describe('the event list shows', () => {
     expect(list).toMatch(/worker log no address of the queue is set\n.*worker stopped: exit with code 1/)
   })
 
+  it('the restart of a process that has ended', async () => {
+    const faults = [at(100).fault('exit', { node: 'worker' }).until(130)]
+    expect(await listOf({ faults })).toMatch(/worker stopped: .*130\.000 ms worker restarted/s)
+  })
+
   it('SIGTERM, whether a process handles it or not', async () => {
     const faults = [at(100).fault('stop', { node: 'worker', grace: 50 })]
     expect(await listOf({ faults })).toMatch(/100\.000 ms worker stopped: .*SIGTERM/)

@@ -6,7 +6,7 @@ import { stallOf } from '../html/stall.js'
 import { namedOperations, nodeOf } from '../html/story-events.js'
 import { isOfConnection } from '../messages.js'
 import type { Wire } from '../wire/wire.js'
-import { endings, lastWords } from './endings.js'
+import { endings, lastWords, restartAfter } from './endings.js'
 import { type ErrorLines, errorLines } from './error-lines.js'
 import { internalEvents } from './internal-events.js'
 import { isOmission, lastEvents } from './last-events.js'
@@ -113,6 +113,7 @@ export function decisiveEvents(
     ...ended,
     ...ended.flatMap(({ event }) => lastWords(event, logs.all)).map((one) => asErrorLine(one, errors)),
     ...outcomes.slice(FIRST_OUTCOMES),
+    ...ended.flatMap(({ event }) => restartAfter(event, trace, until)),
   ]
   const chosen = select(required, withFoldedErrors(candidates, errors), nodes, room)
   const events = chosen.length > 0 ? chosen : lastResort(trace, contents).slice(-room.limit)

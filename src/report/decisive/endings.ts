@@ -41,6 +41,16 @@ export function endings(
   return lines.length <= MOST ? lines : lines.filter(({ event }) => isInvolved(event.node!)).slice(0, MOST)
 }
 
+/** Returns the restart after an ending, if it comes before a time. Without it, a stopped node would seem to answer. */
+export function restartAfter({ id, kind, node }: TraceEvent, trace: Trace, until: number): Decisive[] {
+  for (let next = id + 1; kind === 'exit' && next < trace.length; next++) {
+    const event = trace.get(next)
+    if (event.at > until) break
+    if (event.kind === 'start' && event.node === node) return [{ event, also: [] }]
+  }
+  return []
+}
+
 /** Returns the line that a program logged when it ended with an error code. The line may give the reason without looking like an error. */
 export function lastWords({ id, at, node, payload }: TraceEvent, entries: readonly LogEntry[]): Decisive[] {
   if (!/^exit with code [1-9]/.test(String(payload))) return []
