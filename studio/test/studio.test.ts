@@ -60,7 +60,7 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
   })
   afterAll(() => browser?.close())
 
-  it('runs ten families with the digests of Node', async () => {
+  it('runs ten families with the digests of Node', { tags: 'long' }, async () => {
     const { page, problems } = await open(browser, studio)
     const subjects = scenarios.flatMap((scenario) =>
       Array.from({ length: SEEDS }, (_, seed) => ({ scenario, seed })),

@@ -1,3 +1,4 @@
+// @module-tag long
 import {
   appendFileSync,
   copyFileSync,
@@ -52,19 +53,15 @@ describe('--strategy', () => {
     expect(alone.strategies).toEqual({ pos: { runs: 10, failures: alone.failed } })
   })
 
-  it.concurrent(
-    'of a seed is printed, and is the same in the library and in a campaign',
-    { tags: 'long' },
-    async () => {
-      const one = await json('--seed', '19', '--out', 'one')
-      expect(one.strategy).toBe('guided')
-      const { digests } = await json('--seeds', '1', '--from', '19', '--out', 'one')
-      const again = await json('--seed', '19', '--strategy', 'portfolio', '--out', 'one')
-      expect(again.digest).toBe(one.digest)
-      expect(digests).toMatch(/^[0-9a-f]{16}$/)
-      expect((await json('--seed', '19', '--strategy', 'swarm', '--out', 'one')).digest).not.toBe(one.digest)
-    },
-  )
+  it.concurrent('of a seed is printed, and is the same in the library and in a campaign', async () => {
+    const one = await json('--seed', '19', '--out', 'one')
+    expect(one.strategy).toBe('guided')
+    const { digests } = await json('--seeds', '1', '--from', '19', '--out', 'one')
+    const again = await json('--seed', '19', '--strategy', 'portfolio', '--out', 'one')
+    expect(again.digest).toBe(one.digest)
+    expect(digests).toMatch(/^[0-9a-f]{16}$/)
+    expect((await json('--seed', '19', '--strategy', 'swarm', '--out', 'one')).digest).not.toBe(one.digest)
+  })
 })
 
 describe('--shard', () => {

@@ -1,3 +1,4 @@
+// @module-tag long
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -112,51 +113,47 @@ describe.skipIf(!hasRedis)('a queue', () => {
     appendFileSync(join(changed, 'pings.ts'), '// changed\n')
   })
 
-  it(
-    'gives the results of one machine, although workers and Redis fail and the user leaves',
-    { tags: 'long' },
-    async () => {
-      const unreachable = seedbed(['campaigns', '--queue', url], here)
-      expect(await unreachable.code).toBe(2)
-      expect(unreachable.stderr).toContain(`Redis at 127.0.0.1:${port} cannot be used`)
-      await startRedis()
-      const asked = ['--set', 'limit=70', '--seeds', '25', '--from', '3', '--shrink-for', '5m', '--json']
-      const first = seedbed([...composed('campaign'), ...asked], here)
-      const other = seedbed(composed('worker'), changed)
-      await until(() => first.stderr.includes('refuses the campaign: pings.ts differs'))
-      expect(other.stderr).toContain('refused, because pings.ts differs')
-      first.child.kill('SIGINT')
-      expect(await first.code).toBe(130)
+  it('gives the results of one machine, although workers and Redis fail and the user leaves', async () => {
+    const unreachable = seedbed(['campaigns', '--queue', url], here)
+    expect(await unreachable.code).toBe(2)
+    expect(unreachable.stderr).toContain(`Redis at 127.0.0.1:${port} cannot be used`)
+    await startRedis()
+    const asked = ['--set', 'limit=70', '--seeds', '25', '--from', '3', '--shrink-for', '5m', '--json']
+    const first = seedbed([...composed('campaign'), ...asked], here)
+    const other = seedbed(composed('worker'), changed)
+    await until(() => first.stderr.includes('refuses the campaign: pings.ts differs'))
+    expect(other.stderr).toContain('refused, because pings.ts differs')
+    first.child.kill('SIGINT')
+    expect(await first.code).toBe(130)
 
-      const second = seedbed([...composed('campaign'), ...asked], there)
-      await until(() => second.stderr.includes('is in the queue already'))
-      server.child.kill('SIGKILL')
-      await server.code
-      await startRedis()
+    const second = seedbed([...composed('campaign'), ...asked], there)
+    await until(() => second.stderr.includes('is in the queue already'))
+    server.child.kill('SIGKILL')
+    await server.code
+    await startRedis()
 
-      // This worker takes the first job and never finishes it, like one that is killed.
-      const redis = new Redis(url, { maxRetriesPerRequest: null })
-      const [, id] = /campaign (\w+) is/.exec(second.stderr)!
-      const { Worker } = await import('bullmq')
-      const dead = new Worker(id, null, { connection: redis, prefix: 'seedbed', lockDuration: 500 })
-      const taken = await vi.waitUntil(() => dead.getNextJob('token', { block: false }), { timeout: 120_000 })
-      expect(taken.data).toEqual({ from: 3, seeds: 7 })
-      await dead.close()
+    // This worker takes the first job and never finishes it, like one that is killed.
+    const redis = new Redis(url, { maxRetriesPerRequest: null })
+    const [, id] = /campaign (\w+) is/.exec(second.stderr)!
+    const { Worker } = await import('bullmq')
+    const dead = new Worker(id, null, { connection: redis, prefix: 'seedbed', lockDuration: 500 })
+    const taken = await vi.waitUntil(() => dead.getNextJob('token', { block: false }), { timeout: 120_000 })
+    expect(taken.data).toEqual({ from: 3, seeds: 7 })
+    await dead.close()
 
-      const worker = seedbed(composed('worker'), here)
-      expect(await second.code).toBe(1)
-      const [alone] = objects(await warm(['run', 'service.ts', ...asked, '--workers', '1'], here))
-      expect(alone.failures[0].shrunk.minimal).toBe(true)
-      expect({ ...JSON.parse(second.stdout), wallMs: 0 }).toEqual({ ...alone, wallMs: 0 })
-      expect(await redis.hlen('seedbed:campaigns')).toBe(0)
-      redis.disconnect()
-      for (const { child, code } of [worker, other]) {
-        child.kill('SIGKILL')
-        await code
-      }
-      expect(other.stderr).not.toContain('working on')
-    },
-  )
+    const worker = seedbed(composed('worker'), here)
+    expect(await second.code).toBe(1)
+    const [alone] = objects(await warm(['run', 'service.ts', ...asked, '--workers', '1'], here))
+    expect(alone.failures[0].shrunk.minimal).toBe(true)
+    expect({ ...JSON.parse(second.stdout), wallMs: 0 }).toEqual({ ...alone, wallMs: 0 })
+    expect(await redis.hlen('seedbed:campaigns')).toBe(0)
+    redis.disconnect()
+    for (const { child, code } of [worker, other]) {
+      child.kill('SIGKILL')
+      await code
+    }
+    expect(other.stderr).not.toContain('working on')
+  })
 
   describe('with files that only some seeds use', () => {
     const shop = {
@@ -204,21 +201,18 @@ if (Math.random() < 0.2 && require('./policy.cjs') + require('retries') + JSON.p
     it('discards the results of a worker with other data, and the worker then refuses', () =>
       discards({ 'limit.json': '0' }, 'limit.json differs'))
 
-    it('does so for other code', { tags: 'long' }, () =>
-      discards({ 'policy.cjs': 'module.exports = 0' }, 'policy.cjs differs'),
-    )
+    it('does so for other code', () => discards({ 'policy.cjs': 'module.exports = 0' }, 'policy.cjs differs'))
 
-    it('does so for another version of a package', { tags: 'long' }, () =>
+    it('does so for another version of a package', () =>
       discards(
         {
           'node_modules/retries/package.json': '{ "version": "2.0.0" }',
           'node_modules/retries/index.js': 'module.exports = 0',
         },
         'the campaign needs retries 1.0.0, and this is retries 2.0.0',
-      ),
-    )
+      ))
 
-    it('is one campaign in every copy of the project', { tags: 'long' }, async () => {
+    it('is one campaign in every copy of the project', async () => {
       if (server === undefined) await startRedis()
       for (const state of ['has started', 'is in the queue already']) {
         const watcher = seedbed([...asked, '--from', '100', '--queue', url], project())
