@@ -136,6 +136,7 @@ export class Simulation implements WorldListener {
     if (plan.smoke === true && this.connections !== undefined)
       this.smokeTest = new SmokeTest(this.world, this.connections, this.history, expectationsOf(parts.checks))
     this.layout = new OtherLayout(parts, () => serverIds(parts).flatMap((id) => [...disks.get(id)!.opened]))
+    if (parts.hasOtherServers) for (const disk of disks.values()) disk.onPeek = this.layout.peeked
     // The checks of the scenario judge the seeds. They must not end the smoke test before it has its verdict.
     const { checks, sometimes = [] } =
       this.smokeTest === undefined ? { ...parts, checks: this.layout.checks } : { checks: [] }

@@ -1,4 +1,4 @@
-import type { Check, Finding, Monitor, NodeView, RunView } from '../check/index.js'
+import type { Check, Finding, Monitor, RunView } from '../check/index.js'
 import type { ScenarioOptions } from './options.js'
 
 /** The words between a guarantee and its file, in the list of the checks that did not judge a run. */
@@ -14,6 +14,8 @@ export class OtherLayout {
   /** For each guarantee, the first file of the scenario's own servers that it has read. */
   private readonly needs = new Map<string, string>()
   private readonly files: RegExp | undefined
+  /** The guarantee whose monitor is running. */
+  private asking: string | undefined
 
   /** @param opened - returns the files that the servers have read or written so far */
   constructor(
@@ -26,6 +28,13 @@ export class OtherLayout {
         ? check
         : { ...check, name: check.name, monitor: (run) => this.monitor(check, run) },
     )
+  }
+
+  /** Called when a check reads a file. All checks keep the same view of the run, because they share data through it. */
+  readonly peeked = (file: string): void => {
+    const { asking } = this
+    if (asking !== undefined && !this.needs.has(asking) && this.files!.test(file))
+      this.needs.set(asking, file)
   }
 
   /** Returns each guarantee that has not judged the run, such as `answers-hold reads "log"`. */
@@ -49,15 +58,12 @@ export class OtherLayout {
 
   private monitor(check: Check, run: RunView): Monitor {
     const { name } = check
-    const read = (file: string): void => {
-      if (!this.needs.has(name) && this.files!.test(file)) this.needs.set(name, file)
-    }
-    const views = new Map(run.nodes.map((node) => [node, watched(node, read)]))
-    const inner = check.monitor(Object.create(run, { nodes: { value: [...views.values()] } }) as RunView)
+    const inner = check.monitor(run)
     /** Repeats the first finding or error that was excused. It counts after all if a server opens one of the files later. */
     let excused: (() => Finding) | undefined
     const ask = <T>(judge: () => T): T | undefined => {
       if (excused !== undefined) return undefined
+      this.asking = name
       try {
         const finding = judge()
         if (typeof finding !== 'string' || finding === '' || !this.excuses(name)) return finding
@@ -67,13 +73,15 @@ export class OtherLayout {
         excused = () => {
           throw error
         }
+      } finally {
+        this.asking = undefined
       }
       return undefined
     }
     return {
-      ...(inner.changed && { changed: (node) => ask(() => inner.changed!(views.get(node)!)) }),
-      ...(inner.wrote && { wrote: (node) => ask(() => inner.wrote!(views.get(node)!)) }),
-      ...(inner.noted && { noted: (node, ...note) => ask(() => inner.noted!(views.get(node)!, ...note)) }),
+      ...(inner.changed && { changed: (node) => ask(() => inner.changed!(node)) }),
+      ...(inner.wrote && { wrote: (node) => ask(() => inner.wrote!(node)) }),
+      ...(inner.noted && { noted: (node, ...note) => ask(() => inner.noted!(node, ...note)) }),
       ...(inner.kinds && { kinds: inner.kinds }),
       ...(inner.sent && { sent: (message) => ask(() => inner.sent!(message)) }),
       ...(inner.received && { received: (message) => ask(() => inner.received!(message)) }),
@@ -86,18 +94,4 @@ export class OtherLayout {
       },
     }
   }
-}
-
-/** Returns a view of the node that reports each file that is read through it. */
-function watched(node: NodeView, read: (file: string) => void): NodeView {
-  const readDisk = (file: string): readonly unknown[] => {
-    read(file)
-    return node.readDisk(file)
-  }
-  return new Proxy(node, {
-    get(_, key: keyof NodeView): unknown {
-      if (key === 'readDisk') return readDisk
-      return key === 'now' || key === 'monotonic' ? node[key]?.bind(node) : node[key]
-    },
-  })
 }

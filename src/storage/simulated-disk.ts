@@ -25,6 +25,8 @@ export class SimulatedDisk implements DiskDevice {
   version = 0
   /** The files that a process has read or written, even if they are absent. @internal */
   readonly opened = new Set<string>()
+  /** Called when a check reads a file. @internal */
+  onPeek: ((file: string) => void) | undefined
   private readonly files = new Map<string, FileContents>()
   private pending: PendingWrite[] = []
   private unflushedLost = 0
@@ -80,6 +82,7 @@ export class SimulatedDisk implements DiskDevice {
   }
 
   peek<R>(file: string): readonly R[] {
+    this.onPeek?.(file)
     return (this.files.get(file)?.records ?? NOTHING) as readonly R[]
   }
 
