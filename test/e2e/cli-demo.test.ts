@@ -1,3 +1,4 @@
+// @module-tag long
 import { rmSync } from 'node:fs'
 import { afterAll, expect, it } from 'vitest'
 import { folder, text, warm } from './command.js'

@@ -1,3 +1,4 @@
+// @module-tag long
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
 import { kv } from 'seedbed/protocols/state-machines'
 import {

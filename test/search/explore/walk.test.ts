@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { buildModel, explore, shrinkPath, walk, type Explorable } from 'seedbed/search'
 import { paxosSpec } from 'seedbed/protocols/paxos/specification'
