@@ -141,7 +141,7 @@ class Coordinated {
     return from
   }
 
-  /** Returns the decisions that n1 has told a participant or its client: true for a commit. */
+  /** Returns the decisions that n1 has sent to a participant or its client: true for a commit. */
   told(listener: Listener = ever(this.talk)): boolean[] {
     const sent = listener.all({ type: 'decision', id: this.id }).map(({ commit }) => commit === true)
     return this.asked.answer === undefined ? sent : [...sent, this.asked.answer?.committed === true]

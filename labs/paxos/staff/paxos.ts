@@ -85,7 +85,7 @@ export class Paxos {
   }
 
   onPromise({ ballot, accepted }: MessageOf<'promise'>, from: string) {
-    // A restarted proposer has no promises, and does not know what it has proposed with its last ballot.
+    // A restarted proposer has lost its promises and the value of its last ballot.
     if (this.promises.size === 0) return
     if (ballot !== this.ballot || this.isMajority(this.promises.size)) return
     this.promises.set(from, accepted)

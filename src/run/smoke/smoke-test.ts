@@ -26,7 +26,7 @@ interface Ends {
 
 /** A program has started when it has run for this time, ms. */
 const UP = 10_000
-/** The number of failed starts after which a program is given up, for each minute of the time limit. */
+/** The number of failed starts that a program may have per minute of the time limit. */
 const MOST_STARTS = 10
 /** The largest number of programs whose output is shown. */
 const MOST_OUTPUTS = 3
