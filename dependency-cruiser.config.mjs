@@ -63,6 +63,20 @@ const modulesOf = {
     'fast-check': ['input', 'faults', 'scenario', 'run', 'search'],
     // Exercises for courses.
     lab: ['input', 'kernel', 'network', 'faults', 'check', 'scenario', 'run', 'search'],
+    // Finds races in services without a check.
+    races: [
+      'input',
+      'kernel',
+      'network',
+      'trace',
+      'check',
+      'scenario',
+      'run',
+      'search',
+      'node',
+      'server',
+      'report',
+    ],
     cli: null,
     test: null,
     vitest: null,

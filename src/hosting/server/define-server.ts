@@ -4,6 +4,7 @@ import { type MessageFormat, withFormat } from '../../engine/trace/message-forma
 import { amongNeighbours } from '../node/addresses.js'
 import { callersFolder, located } from '../node/callers-folder.js'
 import { checkedOptions, type ServerOption, type ServerOptions } from './option.js'
+import type { DataTables, ServerData } from './server-data.js'
 
 /**
  * Everything that scenarios, the command and reports know about a kind of server.
@@ -33,6 +34,14 @@ export interface ServerDefinition<Options = any, Settings = any> {
   create(env: HostEnv, settings: Settings): Process
   /** Describes its messages for event lists and reports. Default: they are shown as text, or as HTTP. */
   readonly messages?: MessageFormat
+  /** Lets `seedbed races` hold its statements and compare its data. Default: its data is not compared. */
+  readonly data?: ServerData
+  /**
+   * Returns the mails or messages that programs have sent to a running server, by queue or topic, for `seedbed races`. The lists only grow.
+   *
+   * @param server - the process that `create` has returned
+   */
+  received?(server: any): DataTables
   /** Its word for `seedbed node --with`, which is also its host name there. Default: `name`. */
   readonly word?: string
   /** The meaning of `--with word=VALUE`. Default: it takes no value. */
@@ -62,8 +71,15 @@ export interface Server<Options> {
 
 const FIELDS: Record<keyof ServerDefinition, true> = {
   ...{ name: true, options: true, prepare: true, join: true, create: true },
-  ...{ messages: true, word: true, argument: true, env: true, files: true },
+  ...{ messages: true, data: true, received: true, word: true, argument: true, env: true, files: true },
 }
+
+/** A property of the factory instead of a WeakMap, because a process may load this module twice. */
+const mark = Symbol.for('seedbed.server-definition')
+
+/** Returns the definition of the server that a factory creates; undefined for a program or a stub. */
+export const definitionOf = (factory: ProcessFactory): ServerDefinition | undefined =>
+  (factory as { readonly [mark]?: ServerDefinition })[mark]
 
 /**
  * Defines a kind of server for hosted programs. Returns the function that declares one in a scenario.
@@ -94,7 +110,10 @@ export function defineServer<Options, Settings = Options>(
   const { name, messages } = definition
   const factoryFor = (settings: Settings): ProcessFactory =>
     withFormat(
-      hosting((env: HostEnv) => definition.create(env, settings)),
+      Object.assign(
+        hosting((env: HostEnv) => definition.create(env, settings)),
+        { [mark]: definition },
+      ),
       messages,
     )
   const declare = (given: unknown = {}): ProcessFactory => {
@@ -128,7 +147,7 @@ function check(definition: ServerDefinition): void {
   expect('options', options, 'an object such as { port: option.port(4222) }', isObject)
   for (const [field, one] of Object.entries(options!))
     expect(`options.${field}`, one, 'an option such as option.port(4222)', hasFunction(one, 'accepts'))
-  for (const field of ['create', 'prepare', 'join', 'env', 'files'] as const) {
+  for (const field of ['create', 'prepare', 'join', 'received', 'env', 'files'] as const) {
     const { [field]: found } = definition as unknown as Readonly<Record<string, unknown>>
     expect(
       field,
@@ -141,6 +160,13 @@ function check(definition: ServerDefinition): void {
     expect('options.port', options!.port, 'an option, because the server has join', 'port' in options!)
   if (messages !== undefined)
     expect('messages', messages, 'an object with a function read', hasFunction(messages, 'read'))
+  for (const method of definition.data === undefined ? [] : ['statements', 'tables', 'save', 'restore'])
+    expect(
+      'data',
+      definition.data,
+      `an object with a function ${method}`,
+      hasFunction(definition.data, method),
+    )
   if (argument !== undefined)
     expect('argument', argument, 'an object with a function options', hasFunction(argument, 'options'))
 }

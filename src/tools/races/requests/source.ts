@@ -1,0 +1,73 @@
+import type { DataTables } from '../../../hosting/server/index.js'
+
+/** An HTTP request with all its values. */
+export interface HttpRequest {
+  /** The method and the path with the names of its parameters, such as `PUT /orders/{id}`. */
+  readonly route: string
+  readonly method: string
+  /** With the name of the node as its host, such as `http://api:3000/v1/orders/7?full=1`. */
+  readonly url: string
+  /** Names are in lower case. */
+  readonly headers: Readonly<Record<string, string>>
+  readonly body?: string
+  /** Whether the characters of `body` are bytes. Default: it is sent as UTF-8. */
+  readonly isBinary?: boolean
+  /** The user whose credentials it has, such as `user 1`. */
+  readonly user?: string
+}
+
+export interface HttpAnswer {
+  /** 0 if there was no answer. */
+  readonly status: number
+  /** Names are in lower case. Only `set-cookie` has a list. */
+  readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>
+  readonly text: string
+  /** The parsed text if it is JSON. */
+  readonly json?: unknown
+}
+
+export interface Sending {
+  /** Whether the data is restored afterwards, so that a request that deletes or logs out does not spoil later ones. Default: false. */
+  readonly isUndone?: boolean
+  /** Requests of the same route that race with this one: from another user, or with other values. They are used only if they succeed in its place. */
+  readonly variants?: readonly HttpRequest[]
+}
+
+/** The running service, as a source of requests sees it. */
+export interface Session {
+  /** The HTTP servers among the programs, such as `http://api:3000`. */
+  readonly origins: readonly string[]
+  /** Sends a request, and waits until the service has finished its work. Each request that succeeds and writes is raced later. */
+  send(request: HttpRequest, sending?: Sending): Promise<HttpAnswer>
+  /** Returns the mails, messages and calls to stubs so far, by names such as `mail/mails`. */
+  sent(): Promise<DataTables>
+  /** Returns the data of all servers, by names such as `db/users`. */
+  tables(): Promise<DataTables>
+}
+
+/** Requests for a service, such as those of an OpenAPI document. */
+export interface Source {
+  /** The file or the URL from which they come. */
+  readonly name: string
+  /** All its routes, in the form of `HttpRequest.route`. */
+  readonly routes: readonly string[]
+  /** Sentences about parts of the document that are not used. */
+  readonly notes: readonly string[]
+  /**
+   * Sends the requests, one after the other. It runs in a simulated client, once in each run, and must send the same requests if it gets the same answers.
+   * It cannot read files.
+   */
+  play(session: Session): Promise<void>
+}
+
+/** The options of `findRaces` that concern requests. */
+export interface RequestOptions {
+  /** OpenAPI documents, Postman collections and `.http` files, or URLs of the simulated service that serve a document. Default: they are searched. */
+  readonly requests?: string | readonly string[]
+  /** The address to which the paths of a document are added, such as `http://api:3000/v1`. Default: it is found by trying. */
+  readonly url?: string
+  /** Headers for all requests, such as an API key. */
+  readonly headers?: Readonly<Record<string, string>>
+  /** Values for the fields, parameters and variables with these names. */
+  readonly values?: Readonly<Record<string, string | number | boolean>>
+}

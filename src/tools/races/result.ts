@@ -1,0 +1,149 @@
+import type { Failure } from '../../runs/search/index.js'
+import type { HttpRequest } from './requests/source.js'
+
+/**
+ * The kinds of findings, worst first.
+ *
+ * - `died`: a process ends.
+ * - `data`: concurrent requests leave rows, mails, messages or calls that no serial order leaves.
+ * - `partial`: after a lost connection and a retry, the request is neither done nor undone.
+ * - `leftover`: the retry succeeds, but a part of the first attempt stays as well.
+ * - `overwritten`: the data differs only in which of two given values is stored last, or in the order of a list.
+ * - `accepted`: the data is that of a serial order, but the statuses are not.
+ * - `refused`: one request is refused without effect, although it succeeds in a serial order or gets another error.
+ * - `answer`: only the body of an answer differs.
+ * - `repaired`: a partial write that the retry completes.
+ * - `repeated`: the retry does everything a second time.
+ *
+ * @public
+ */
+export type RaceKind = (typeof KINDS)[number]
+
+export const KINDS = [
+  ...(['died', 'data', 'partial', 'leftover', 'overwritten'] as const),
+  ...(['accepted', 'refused', 'answer', 'repaired', 'repeated'] as const),
+] as const
+
+/** The kinds that are confirmed, shown and counted as failures without the option `all`. */
+export const SERIOUS: readonly RaceKind[] = ['died', 'data', 'partial']
+
+/** A statement or a call of a request, in the order in which they were executed. */
+export interface RaceStep {
+  /** The position of its request in `requests`. */
+  readonly by: number
+  /** The node that has received it. */
+  readonly server: string
+  readonly text: string
+  /** The answer of the server, for people. Missing if there was none. */
+  readonly answer?: string
+  /** The lines of the service that have sent it, such as `src/cart.js:31`: the innermost first, then its callers. Only confirmed findings have them. */
+  readonly place: readonly string[]
+  /** Whether this is the statement that acts on an outdated read, or at which the connection was reset. */
+  readonly isDecisive?: boolean
+  /** When its connection was reset. */
+  readonly reset?: 'before' | 'after'
+}
+
+/** A row that a trial has added, changed or removed, or a mail, message or call. New ids, times and tokens are replaced, as in `<new orders>`. */
+export interface RaceRow {
+  /** Such as `db/orders` or `mail/mails`. */
+  readonly table: string
+  readonly change: 'added' | 'changed' | 'removed'
+  /** The whole row. */
+  readonly row: Readonly<Record<string, unknown>>
+  /** The earlier values of the fields that have changed. */
+  readonly before?: Readonly<Record<string, unknown>>
+  /** In the outcome of a finding: whether the closest serial order lacks it. In a serial order: whether the finding lacks it. */
+  readonly differs: boolean
+}
+
+/** The result of sending requests in one way. */
+export interface RaceOutcome {
+  /** Such as `at the same time`, `A, then B`, `not sent` or `sent once`. */
+  readonly label: string
+  /** For each of `requests`; null if it was not sent. Status 0 means no answer. */
+  readonly answers: readonly ({ readonly status: number; readonly text: string } | null)[]
+  readonly rows: readonly RaceRow[]
+}
+
+/**
+ * A request that can be sent to another instance of the service. In its URL, headers and body, `{{seedbed:2:json:/user/token}}` stands for a value of the
+ * answer to `setUp[2]`. See `filled` in `links.ts`.
+ */
+export type LinkedRequest = HttpRequest
+
+/** A difference from all serial orders, or a process that has ended. @public */
+export interface RaceFinding {
+  /** Names its cause in a way that stays the same between runs, such as `data in db/seats: POST /bookings twice`. The file of accepted findings lists it. */
+  readonly id: string
+  readonly kind: RaceKind
+  /** One sentence about what has happened. */
+  readonly summary: string
+  /** Whether the option `accepted` contains its id. */
+  readonly isAccepted: boolean
+  /** Whether one request was interrupted. `requests` then has the request and its retry. */
+  readonly isInterrupted: boolean
+  /** The requests A and B, as they were sent. */
+  readonly requests: readonly HttpRequest[]
+  readonly steps: readonly RaceStep[]
+  readonly outcome: RaceOutcome
+  /** The outcomes that would have been correct, the closest first. */
+  readonly serial: readonly RaceOutcome[]
+  /** A request that afterwards gets a server error, which it gets after no serial order. */
+  readonly breaks?: { readonly route: string; readonly status: number; readonly text: string }
+  /** The program that has ended, and its last output. */
+  readonly death?: { readonly node: string; readonly reason: string; readonly output: readonly string[] }
+  /** Other requests that show the same cause, such as `PUT /cart and DELETE /cart`. */
+  readonly also: readonly string[]
+  /** The requests that lead to the race, the racing ones, and those that read the result. */
+  readonly script: {
+    readonly setUp: readonly LinkedRequest[]
+    readonly requests: readonly LinkedRequest[]
+    readonly reads: readonly LinkedRequest[]
+  }
+  /** The run that has confirmed it. Its field `scenario` is `races:` and the name of the scenario. Missing for a finding that is not shown. */
+  readonly failure?: Failure
+}
+
+/** What has become of a route. */
+export interface RouteResult {
+  readonly route: string
+  /** `raced`: it writes, and was tested. `reads`: it has succeeded without writing. `failed`: it has never succeeded. `skipped`: see `reason`. */
+  readonly state: 'raced' | 'reads' | 'failed' | 'skipped'
+  /** The last answer of a route that has failed. Missing if it was never sent. */
+  readonly answer?: { readonly status: number; readonly text: string }
+  readonly reason?: string
+}
+
+/** The result of `findRaces`. @public */
+export interface RacesResult {
+  readonly scenario: string
+  /** `fail` if a shown finding is not accepted. `undecided` if no request that writes could be tested. */
+  readonly verdict: 'pass' | 'fail' | 'undecided'
+  /** The confirmed findings of the kinds that are shown, worst first, one for each cause. */
+  readonly findings: readonly RaceFinding[]
+  /** The findings of the other kinds. They are not confirmed. Empty with the option `all`. */
+  readonly minor: readonly RaceFinding[]
+  /** The accepted ids that no finding has. */
+  readonly unusedAccepted: readonly string[]
+  /** The files and URLs from which the requests come. */
+  readonly sources: readonly string[]
+  readonly routes: readonly RouteResult[]
+  /** The numbers of requests that were tried, of pairs that were raced and left out, and of trials. */
+  readonly counts: Readonly<
+    Record<'requests' | 'pairs' | 'skippedPairs' | 'concurrent' | 'interrupted', number>
+  >
+  /** Sentences about what was not tested, and why. */
+  readonly notes: readonly string[]
+}
+
+/** The state of a search. `total` is 0 while it is unknown. */
+export interface RacesProgress {
+  readonly phase: 'starting' | 'requests' | 'races' | 'interruptions' | 'confirming'
+  readonly done: number
+  readonly total: number
+  /** The routes that are being tested. */
+  readonly subject: string
+  /** The number of serious differences so far, before they are merged and confirmed. */
+  readonly suspects: number
+}
