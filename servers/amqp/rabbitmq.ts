@@ -47,6 +47,7 @@ export const rabbitmq: Server<RabbitmqOptions> = defineServer({
   },
   create: (env, settings) => new RabbitmqNode(env, settings),
   messages: amqpMessages,
+  received: (node: RabbitmqNode) => node.received,
   env: (host) => ({
     AMQP_URL: `amqp://${host}`,
     RABBITMQ_URL: `amqp://${host}`,

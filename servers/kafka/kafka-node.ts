@@ -1,10 +1,11 @@
 import type { PartitionedLogMessage } from 'seedbed/protocols/partitioned-log'
 import type { HostEnv, NodeId } from 'seedbed'
-import { type Peer, type PeerHandler, ServerProcess } from 'seedbed/server'
+import { type DataTables, type Peer, type PeerHandler, ServerProcess } from 'seedbed/server'
 import { KafkaBroker, type Machine } from './broker.js'
 import { changesTopic, type ChangeTopic, type ControllerSettings, KafkaController } from './controller.js'
 import { Conversation, type Handlers } from './conversation.js'
 import { GroupCoordinator } from './groups/coordinator.js'
+import { ReceivedMessages } from './received.js'
 import { clusterHandlers } from './requests/cluster.js'
 import { configHandlers } from './requests/configs.js'
 import { groupHandlers } from './requests/groups.js'
@@ -20,6 +21,7 @@ export class KafkaNode extends ServerProcess {
   readonly #controller: KafkaController | undefined
   readonly #broker: KafkaBroker | undefined
   #transactions: TransactionCoordinator | undefined
+  readonly #received: ReceivedMessages | undefined
   readonly #env: HostEnv
   readonly #port: number
 
@@ -37,6 +39,11 @@ export class KafkaNode extends ServerProcess {
       log: (text) => this.log(text),
     }
     this.#broker = new KafkaBroker(env, settings, machine)
+    this.#received = new ReceivedMessages(this.#broker)
+  }
+
+  get received(): DataTables {
+    return this.#received?.tables ?? {}
   }
 
   protected begin(): void {

@@ -35,6 +35,7 @@ export const kafka: Server<KafkaOptions> = defineServer({
   prepare: (options) => filled('kafka', { ...singleBroker, ...options }),
   create: (env, given) => new KafkaNode(env, settingsOf(given, [env.id], env.id)),
   messages: kafkaMessages,
+  received: (node: KafkaNode) => node.received,
   env: (host, { port }) => ({
     KAFKA_BROKERS: `${host}:${port}`,
     KAFKA_BROKER: `${host}:${port}`,
@@ -53,6 +54,7 @@ const clusterNode = defineServer({
   },
   create: (env, settings) => new KafkaNode(env, settings),
   messages: kafkaMessages,
+  received: (node: KafkaNode) => node.received,
 })
 
 function nodesOf({

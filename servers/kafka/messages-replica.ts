@@ -82,6 +82,13 @@ export class MessagesReplica extends KafkaReplica {
     return bytes
   }
 
+  /** Returns the batches from a position on that an isolated consumer can read, and the position after them. */
+  visibleFrom(from: number): { readonly batches: readonly string[]; readonly end: number } {
+    const end = Math.max(from, this.stablePlace)
+    const all = this.log.entries.slice(from, end).map((entry) => batchOf(entry).bytes)
+    return { batches: all.filter((bytes, i) => this.producers.isVisible(headerOf(bytes), from + i)), end }
+  }
+
   /** Returns the first offset whose message is not older than a time, with the time of its batch. */
   since(time: number): { readonly offset: number; readonly timestamp: number } | undefined {
     const committed = this.log.entries.slice(0, this.highWatermark)

@@ -1,6 +1,6 @@
 import { DiskFullError, type HostEnv } from 'seedbed'
-import { ServerProcess } from 'seedbed/server'
-import { headersIn } from './content.js'
+import { type DataTables, ReceivedLog, ServerProcess } from 'seedbed/server'
+import { contentOf, headersIn } from './content.js'
 import { MAILS, type StoredMail } from './mails.js'
 import { type Postmaster, Session } from './session.js'
 
@@ -20,6 +20,7 @@ export class MailboxNode extends ServerProcess implements Postmaster {
   readonly #delivered = new Set<string>()
   /** The time of the first attempt, by client, sender and recipient, ms. */
   readonly #firstAttempts = new Map<string, number>()
+  readonly #received = new ReceivedLog()
 
   constructor(env: HostEnv, settings: MailboxSettings) {
     super(env, 'mailbox')
@@ -31,9 +32,12 @@ export class MailboxNode extends ServerProcess implements Postmaster {
     return this.#settings.auth
   }
 
+  get received(): DataTables {
+    return this.#received.tables
+  }
+
   protected begin(): void {
-    for (const { to, source } of this.disk.recover<StoredMail>(MAILS))
-      for (const recipient of to) this.#delivered.add(deliveryOf(recipient, source))
+    for (const mail of this.disk.recover<StoredMail>(MAILS)) this.#keep(mail)
     for (const port of this.#settings.ports) this.listen(port, (peer) => new Session(this, peer))
   }
 
@@ -60,8 +64,16 @@ export class MailboxNode extends ServerProcess implements Postmaster {
       if (error instanceof DiskFullError) return false
       throw error
     }
-    for (const recipient of to) this.#delivered.add(deliveryOf(recipient, source))
+    this.#keep({ from, to, source })
     return true
+  }
+
+  #keep({ from, to, source }: StoredMail): void {
+    for (const recipient of to) this.#delivered.add(deliveryOf(recipient, source))
+    this.#received.add(MAILS, () => {
+      const { headers, text, html } = contentOf(source)
+      return { from, to, subject: headers.subject ?? '', text, html }
+    })
   }
 }
 

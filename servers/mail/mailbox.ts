@@ -44,5 +44,6 @@ export const mailbox: Server<MailboxOptions> = defineServer({
   create: (env, { port, ...others }) =>
     new MailboxNode(env, { ports: port === undefined ? [25, 587] : [port], ...others }),
   messages: smtpMessages,
+  received: (node: MailboxNode) => node.received,
   env: (host) => ({ SMTP_URL: `smtp://${host}`, SMTP_HOST: host, SMTP_PORT: '587' }),
 })

@@ -60,12 +60,14 @@ export class ChangeStream {
   next(): readonly Document[] {
     const { committed } = this.server.member
     const events: Document[] = []
-    for (let entry = Math.max(1, this.place.entry); entry <= committed; entry++)
-      for (const [change, one] of this.server.oplog.at(entry).changes.entries()) {
+    for (let entry = Math.max(1, this.place.entry); entry <= committed; entry++) {
+      const { changes, isRestore = false } = this.server.oplog.at(entry)
+      for (const [change, one] of isRestore ? [] : changes.entries()) {
         const isNew = entry > this.place.entry || change > this.place.change
         if (isNew && one.op in OPERATIONS && this.includes(one.ns))
           events.push(this.event({ entry, change }, one))
       }
+    }
     if (committed > this.place.entry) this.place = { entry: committed, change: Infinity }
     return aggregate(events, this.pipeline, this.server, { collection: () => [] })
   }

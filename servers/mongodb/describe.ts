@@ -28,14 +28,16 @@ function readMongodb(bytes: string, fromClient: boolean): DecodedMessage[] {
     }
     const to = from + size
     const isMessage = OPERATIONS.indexOf(bytes.slice(from + 12, from + 16)) === 0
-    const text = !isMessage ? '' : (fromClient ? request : reply)(sectionsOf(buffer.subarray(from, to)))
+    const text = !isMessage
+      ? ''
+      : (fromClient ? describeCommand : reply)(sectionsOf(buffer.subarray(from, to)))
     messages.push({ text: text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text, from, to })
     from = to
   }
   return messages
 }
 
-function request(command: Document): string {
+export function describeCommand(command: Document): string {
   const [[name, collection] = ['', '']] = Object.entries(command)
   if (WATCHING.has(name)) return ''
   const words = [name, ...(typeof collection === 'string' ? [collection] : [])]

@@ -94,6 +94,11 @@ export class Member {
     return this.oplog.length
   }
 
+  /** Writes changes that bring back saved data, as the primary. */
+  restore(changes: Entry['changes']): void {
+    this.oplog.write({ term: this.term, at: this.machine.now(), changes, isRestore: true })
+  }
+
   /** Waits until enough members have the entry at `position` on disk. Returns false at the time limit. */
   *replicated(
     position: number,

@@ -1,5 +1,6 @@
 import { type HostEnv, InputError } from 'seedbed'
 import { defineServer, option, type Server, type ServerOption, shown } from 'seedbed/server'
+import { mongodbData } from './data.js'
 import { mongodbMessages } from './describe.js'
 import { MongodbNode } from './mongodb-node.js'
 
@@ -77,6 +78,7 @@ export const mongodb: Server<MongodbOptions> = defineServer({
     return new MongodbNode(env, { ...settings, members, portOf: (node) => ports[node] ?? settings.port })
   },
   messages: mongodbMessages,
+  data: mongodbData,
   env: (host) => ({
     MONGODB_URI: `mongodb://${host}/app`,
     MONGO_URI: `mongodb://${host}/app`,

@@ -20,6 +20,8 @@ export interface Entry {
   readonly at: number
   readonly changes: readonly Change[]
   readonly retry?: Retry
+  /** Whether it brings back saved data. Change streams do not show it. */
+  readonly isRestore?: boolean
 }
 
 /** An entry as it is stored and sent. */

@@ -162,7 +162,9 @@ export class Store {
     for (const one of indexes) {
       const present = entries.get(one.name)
       if (present === undefined) continue
-      if (before !== undefined) for (const entry of entriesOf(one, before)) present.delete(entry)
+      // An earlier change of the same entry of the oplog may have given the value to another document.
+      for (const entry of before === undefined ? [] : entriesOf(one, before))
+        if (present.get(entry) === key) present.delete(entry)
       if (doc !== undefined) for (const entry of entriesOf(one, doc)) present.set(entry, key)
     }
     if (doc === undefined) documents.delete(key)

@@ -58,6 +58,21 @@ const streamedHello = (id: number, command: Document): Request => ({
   next: ({ topologyVersion }) => streamedHello(0, { ...command, topologyVersion }),
 })
 
+/** Returns the command in a message of any client; undefined for other operations, and for a message that cannot be read. */
+export function commandIn(message: Buffer): Document | undefined {
+  try {
+    const operation = message.readInt32LE(12)
+    if (operation !== OP_QUERY) return operation === OP_MSG ? sectionsOf(message) : undefined
+    const end = message.indexOf(0, 20)
+    const collection = message.toString('utf8', message.indexOf('.', 20) + 1, end)
+    const given = decode(documentAt(message, end + 9))
+    const query = (given.$query ?? given) as Document
+    return collection === '$cmd' ? query : { find: collection, filter: query }
+  } catch {
+    return undefined
+  }
+}
+
 /** Reads the sections of an OP_MSG: the command, and lists of documents. */
 export function sectionsOf(message: Buffer): Document {
   const command: Record<string, unknown> = {}

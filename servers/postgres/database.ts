@@ -1,6 +1,30 @@
 /** A row of a query's result: the values as text, by column. @public */
 export type SqlRow = Readonly<Record<string, string | null>>
 
+/** A query of `DirectAccess` would have to wait for a lock of a client. */
+export class LockedError extends Error {}
+
+/** Reads and writes the data of a server beside its clients. */
+export interface DirectAccess {
+  databases(): readonly string[]
+  /** Returns a number that changes whenever a statement of a client has run. */
+  activity(): number
+  /**
+   * Runs SQL as a superuser. A transaction that fails is rolled back.
+   *
+   * @throws LockedError instead of waiting for a lock
+   */
+  run(database: string, sql: string): readonly SqlRow[]
+  /**
+   * Rolls back the open transactions of clients. Their connections stay.
+   *
+   * @param cancels - whether statements that sleep or wait for a lock are cancelled too
+   */
+  rollBack(cancels: boolean): void
+  /** Passes on what `run` has written, to the replicas. */
+  written(): void
+}
+
 /** The exports of a database node's process. Checks query the database with them. */
 export abstract class Database {
   /** Whether it replicates another database. Queries of checks do not select it by default. */
@@ -10,6 +34,8 @@ export abstract class Database {
 
   /** Makes a replica a primary. */
   promote(): void {}
+
+  abstract directAccess(): DirectAccess
 
   /** Returns the template from which runs begin after set-up steps with this digest. The database cannot be used afterwards. */
   abstract saveTemplate(digest: string): unknown

@@ -8,6 +8,7 @@ import {
   serverProgram,
   shown,
 } from 'seedbed/server'
+import { postgresData } from './data.js'
 import type { Database } from './database.js'
 import { postgresMessages } from './describe.js'
 import type { DatabaseOptions } from './edition.js'
@@ -96,6 +97,7 @@ export const postgres: Server<PostgresOptions> = defineServer({
   },
   create: (env, program) => serverProgram(env, program),
   messages: postgresMessages,
+  data: postgresData,
   argument: { example: 'schema.sql', isPath: true, options: (schema) => ({ schema }) },
   env: (host) => ({
     DATABASE_URL: `postgres://postgres@${host}/postgres`,

@@ -142,3 +142,22 @@ const READS = /^(SELECT|SHOW|SET|RESET|BEGIN|START|ROLLBACK|FETCH|LISTEN|DISCARD
 /** Returns whether an answer confirms a transaction that may have written. */
 export const committed = ({ inTransaction, done }: Answer): boolean =>
   inTransaction === false && done.some((tag) => !READS.test(tag))
+
+/** Returns the parameters in a `Bind` message as text. */
+export function parametersIn(bytes: Buffer): (string | null)[] {
+  const afterName = bytes.indexOf(0, bytes.indexOf(0, HEAD) + 1) + 1
+  const formats = bytes.readInt16BE(afterName)
+  let at = afterName + 2 + 2 * formats
+  const isBinary = (n: number): boolean =>
+    formats > 0 && bytes.readInt16BE(afterName + 2 + 2 * (formats === 1 ? 0 : n)) === 1
+  const values: (string | null)[] = []
+  const count = bytes.readInt16BE(at)
+  at += 2
+  for (let n = 0; n < count; n++) {
+    const size = bytes.readInt32BE(at)
+    at += 4
+    values.push(size < 0 ? null : bytes.toString(isBinary(n) ? 'hex' : 'utf8', at, at + size))
+    at += Math.max(0, size)
+  }
+  return values
+}

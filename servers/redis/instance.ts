@@ -1,5 +1,5 @@
 import { InputError } from 'seedbed'
-import { type Uplink, type UplinkHandler, shown } from 'seedbed/server'
+import { asData, asText, ReceivedLog, type Uplink, type UplinkHandler, shown } from 'seedbed/server'
 import type { AppendOnlyFile, Appendfsync } from './append-only-file.js'
 import { Channels, type Client, keyIn } from './client.js'
 import type { Cluster, ClusterSettings } from './cluster/cluster.js'
@@ -10,6 +10,7 @@ import { MasterLink, Replicas } from './replication.js'
 import { RedisError } from './resp/reply.js'
 import { Scripts } from './scripts.js'
 import { restore, type SavePoint, type SnapshotFile, snapshotOf } from './snapshot-file.js'
+import { tableOf } from './statements.js'
 import { isMessage, Store, type Change, type StoreHost } from './store.js'
 import { Waiters } from './waiters.js'
 
@@ -54,6 +55,8 @@ export interface RedisSettings {
 export class Instance implements StoreHost {
   readonly clients = new Map<number, Client>()
   readonly channels = new Channels()
+  /** The messages that programs have published. */
+  readonly published = new ReceivedLog()
   readonly port: number
   readonly replicas: Replicas
   readonly store: Store = new Store(this, (db, key) => this.keyChanged(keyIn(db, key)))
@@ -128,6 +131,8 @@ export class Instance implements StoreHost {
   publish(channel: string, message: string): number {
     // Replicas receive the message with the other changes of their master.
     if (!this.store.repeats) this.cluster?.publish(channel, message)
+    if (!this.store.repeats && !channel.startsWith('__sentinel__'))
+      this.published.add(tableOf(channel), () => ({ channel: asText(channel), message: asData(message) }))
     return this.channels.publish(channel, message)
   }
 

@@ -43,6 +43,11 @@ export class RedisNode extends ServerProcess implements Machine {
     this.#server = new Instance(this, settings, snapshots)
   }
 
+  /** The data, for `seedbed races`. */
+  get database(): Instance {
+    return this.#server
+  }
+
   protected get server(): Instance {
     return this.#server
   }

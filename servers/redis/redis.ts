@@ -1,6 +1,7 @@
 import { defineServer, option, type Server } from 'seedbed/server'
 import type { Appendfsync } from './append-only-file.js'
 import { checkNames, clusterOf, clusterOption } from './cluster/plan.js'
+import { redisData } from './data.js'
 import { redisMessages } from './describe.js'
 import { RedisNode } from './redis-node.js'
 import { SAVE_POINTS, savePointsOf } from './snapshot-file.js'
@@ -104,5 +105,7 @@ export const redis: Server<RedisOptions> = defineServer({
   },
   create: (env, settings) => new RedisNode(env, settings),
   messages: redisMessages,
+  data: redisData,
+  received: (node: RedisNode) => node.database.published.tables,
   env: (host, { port }) => ({ REDIS_URL: `redis://${host}:${port}`, REDIS_HOST: host }),
 })

@@ -34,6 +34,8 @@ const DATABASES = 16
 export class Store implements Surroundings {
   readonly databases: readonly Keyspace[]
   repeats = false
+  /** Called with each key that has changed or expired. */
+  observer: ((db: Keyspace, key: string) => void) | undefined
   private at: number | undefined
   private steps: Change['steps'][number][] = []
   /** Whether replicas and the append-only file must repeat the current command. */
@@ -69,12 +71,14 @@ export class Store implements Surroundings {
   changed(db: Keyspace, key: string): void {
     this.isToRepeat = true
     this.keyChanged(db.index, key)
+    this.observer?.(db, key)
   }
 
   expired(db: Keyspace, key: string): boolean {
     if (this.host.isReplica) return false
     this.steps.push([db.index, 'DEL', key])
     this.keyChanged(db.index, key)
+    this.observer?.(db, key)
     return true
   }
 

@@ -1,4 +1,5 @@
 import { defineServer, option, type Server, serverProgram } from 'seedbed/server'
+import { s3Data } from './data.js'
 import { serve } from './server.js'
 
 /** Options of `s3`. @public */
@@ -35,6 +36,7 @@ export const s3: Server<S3Options> = defineServer({
     port: option.port(80),
   },
   create: (env, settings) => serverProgram(env, { main: ({ effects }) => serve(effects, settings) }),
+  data: s3Data,
   argument: { example: 'bucket', options: (bucket) => ({ buckets: [bucket] }) },
   env: (host) => ({
     AWS_ENDPOINT_URL_S3: `http://${host}`,

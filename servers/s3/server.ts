@@ -12,7 +12,7 @@ export interface S3Settings {
 }
 
 /** Starts the server in the current hosted program. */
-export function serve(effects: Effects, { port, buckets }: S3Settings): void {
+export function serve(effects: Effects, { port, buckets }: S3Settings): Store {
   const store = new Store(effects, buckets)
   const { env } = effects
   http
@@ -34,6 +34,7 @@ export function serve(effects: Effects, { port, buckets }: S3Settings): void {
       })
     })
     .listen(port)
+  return store
 }
 
 function answered(store: Store, request: S3Request, log: (text: string) => void): S3Answer {

@@ -1,4 +1,3 @@
-import { gunzipSync } from 'node:zlib'
 import { logFile, type LogEntry } from 'seedbed/protocols/partitioned-log'
 import { InputError } from 'seedbed'
 import type { NodeView, RunView } from 'seedbed/check'
@@ -8,7 +7,7 @@ import type { CommittedOffset } from '../groups/coordinator.js'
 import { batchOf } from '../messages-replica.js'
 import { ProducerStates } from '../producer-states.js'
 import { headerOf } from '../wire/batches.js'
-import { type KafkaRecord, recordsIn } from '../wire/records.js'
+import { inflate, type KafkaRecord, recordsIn } from '../wire/records.js'
 
 /** A message in the log of a topic. Keys, values and headers are text. @public */
 export interface KafkaMessage extends KafkaRecord {
@@ -65,11 +64,4 @@ function entriesOf({ nodes }: RunView, { partitions }: KafkaView, name: string):
   const { leader, inSync } = partitions[name]
   const node = nodes.find(({ id }: NodeView) => id === (leader ?? inSync[0]))
   return node?.readDisk<LogEntry>(logFile(name)) ?? []
-}
-
-function inflate(bytes: string, compression: number): string {
-  if (compression === 1) return gunzipSync(Buffer.from(bytes, 'latin1')).toString('latin1')
-  throw new Error(
-    'checks can read messages without compression or with gzip, not with Snappy, LZ4 or Zstandard',
-  )
 }

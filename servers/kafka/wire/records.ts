@@ -1,3 +1,4 @@
+import { gunzipSync } from 'node:zlib'
 import { HEADER, headerOf } from './batches.js'
 import { int64, textOf } from './bytes.js'
 
@@ -51,4 +52,12 @@ export function recordsIn(
     at = end
     return { offset, timestamp, key, value, headers }
   })
+}
+
+/** Unpacks the records of a batch. */
+export function inflate(bytes: string, compression: number): string {
+  if (compression === 1) return gunzipSync(Buffer.from(bytes, 'latin1')).toString('latin1')
+  throw new Error(
+    'checks can read messages without compression or with gzip, not with Snappy, LZ4 or Zstandard',
+  )
 }

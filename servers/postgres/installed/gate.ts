@@ -6,6 +6,7 @@ import { Connection, type Wait } from './connection.js'
 import { Control } from './control.js'
 import { Limits } from './limits.js'
 import type { Machine } from './machine.js'
+import { OwnConnections } from './own-connections.js'
 import { Sleepers } from './sleepers.js'
 import { settingOf } from './translate.js'
 import { connected, DATABASE, parametersOf, timesOf } from './template.js'
@@ -67,6 +68,9 @@ export class Gate {
   private readonly sleepers = new Sleepers((database) =>
     database === DATABASE ? this.control.connection : connected(this.cluster, database, this.pids),
   )
+  readonly own: OwnConnections
+  /** How often a backend of a client has worked. */
+  activity = 0
   private waits = 0
   /** When a commit was confirmed that may not be flushed yet. */
   private unflushedSince: number | undefined
@@ -76,7 +80,9 @@ export class Gate {
     private readonly machine: Machine,
     /** Whether commits are confirmed before they are flushed. */
     private isAsynchronous: boolean,
-  ) {}
+  ) {
+    this.own = new OwnConnections(cluster, this.pids)
+  }
 
   start(settings: Readonly<Record<string, string | number | boolean>>): void {
     this.cluster.startWith(settings)
@@ -151,6 +157,7 @@ export class Gate {
 
   /** Calls `act` while no process is stopped. Backends that wait for a lock continue to wait, unless `act` releases it. */
   private withAllRunning(act: () => void): void {
+    this.own.close()
     const waiting = [...this.clients.values()].filter(({ connection }) => connection.wait !== undefined)
     for (const { connection } of waiting) this.cluster.signal(connection.pid, 'SIGCONT')
     this.control.releaseWriters()
@@ -197,6 +204,19 @@ export class Gate {
     if (client?.connection.wait !== undefined)
       this.interrupt(client, 'SIGINT', { M: 'canceling statement due to user request' })
     return this.settled()
+  }
+
+  /** Rolls back the transactions of idle clients, and those that begin or continue as a result. With `cancels`, statements that wait are cancelled first. */
+  rollBack(cancels: boolean, deliver: (deliveries: readonly Delivery[]) => void): void {
+    if (cancels) for (const id of this.clients.keys()) deliver(this.cancel(id))
+    const isOpen = ({ connection: one }: Client): boolean =>
+      one.isIdle && one.status !== 'I' && !one.isCopying
+    for (let left = 2 * this.clients.size; left > 0; left--) {
+      const client = [...this.clients.values()].find(isOpen)
+      if (client === undefined) return
+      client.connection.rows('ROLLBACK')
+      deliver(this.settled())
+    }
   }
 
   /** Closes the connection of a client that has gone. If its statement waits for a lock, it still takes place. */
@@ -365,6 +385,7 @@ export class Gate {
   /** Called when a backend has answered or begun to wait. */
   private worked(client: Client): void {
     const { connection } = client
+    this.activity++
     client.restsSince = this.machine.uptime()
     this.hold(connection)
     if (connection.wait === undefined) return client.limits.update(connection)

@@ -1,6 +1,6 @@
 import { cachedTemplate, type ServerHost, type Installation, ServerPool, setUpOf } from 'seedbed/server'
 import { Admission } from '../admission.js'
-import { Database } from '../database.js'
+import { Database, type DirectAccess } from '../database.js'
 import { type DatabaseOptions, type Edition, isAsynchronous } from '../edition.js'
 import type { Answer } from '../protocol.js'
 import { Cluster, FILE } from './cluster.js'
@@ -32,6 +32,7 @@ function poolOf(installation: Installation): ServerPool<Cluster> {
 class InstalledDatabase extends Database {
   private constructor(
     private readonly gate: Gate,
+    private readonly server: Server,
     private readonly receiver: LogReceiver | undefined,
     /** Everything except set-up steps that its files depend on. */
     private readonly origin: unknown,
@@ -68,11 +69,12 @@ class InstalledDatabase extends Database {
     gate.start({ ...settings, max_connections: admission.all + 5, superuser_reserved_connections: 0 })
     if (isSetUp && isNew && primary === undefined) gate.control.rows(watchExtensions)
     const recovery = isNew ? 0 : env.random('postgres recovery').between(500, 2000)
-    new Server(host, gate, isAsynchronous(options), admission).listen(port, recovery)
+    const server = new Server(host, gate, isAsynchronous(options), admission)
+    server.listen(port, recovery)
     const receiver =
       primary && new LogReceiver(host, gate, primary, () => pool.serverOf(env, primary.node).log)
     receiver?.connect()
-    return new InstalledDatabase(gate, receiver, [env.id, template, settings, watchExtensions])
+    return new InstalledDatabase(gate, server, receiver, [env.id, template, settings, watchExtensions])
   }
 
   override get isReplica(): boolean {
@@ -81,6 +83,17 @@ class InstalledDatabase extends Database {
 
   override promote(): void {
     this.receiver?.promote()
+  }
+
+  directAccess(): DirectAccess {
+    const { gate, server } = this
+    return {
+      databases: () => gate.own.databases,
+      activity: () => gate.activity,
+      run: (database, sql) => gate.own.run(database, sql),
+      rollBack: (cancels) => gate.rollBack(cancels, (deliveries) => server.deliver(deliveries)),
+      written: () => server.deliver([]),
+    }
   }
 
   saveTemplate(digest: string): string {

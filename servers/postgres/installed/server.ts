@@ -5,10 +5,10 @@ import {
   type Answer,
   answerOf,
   committed,
-  HEAD,
   joined,
   type Message,
   messagesIn,
+  parametersIn,
   tagged,
   textIn,
 } from '../protocol.js'
@@ -169,13 +169,13 @@ export class Server {
       const { name, sql } = textIn(type, bytes)
       if (type === 'P') session.prepared.set(name!, sql!)
       else if (type === 'Q') found = { sql: sql!, values: [] }
-      else if (type === 'B') found = { sql: session.prepared.get(name!) ?? '', values: valuesOf(bytes) }
+      else if (type === 'B') found = { sql: session.prepared.get(name!) ?? '', values: parametersIn(bytes) }
     }
     return found
   }
 
   /** Sends the messages of the server to its clients. */
-  private deliver(deliveries: readonly Delivery[]): void {
+  deliver(deliveries: readonly Delivery[]): void {
     for (const { to, messages, isClosed } of deliveries) {
       const session = this.sessions.get(to)
       if (session === undefined) continue
@@ -251,22 +251,3 @@ const sizeOf = (messages: readonly Message[]): number =>
 
 /** The number of rows of an answer that a report can show. */
 const ROWS_SHOWN = 5
-
-/** Returns the parameters in a `Bind` message as text. */
-function valuesOf(bytes: Buffer): (string | null)[] {
-  const afterName = bytes.indexOf(0, bytes.indexOf(0, HEAD) + 1) + 1
-  const formats = bytes.readInt16BE(afterName)
-  let at = afterName + 2 + 2 * formats
-  const isBinary = (n: number): boolean =>
-    formats > 0 && bytes.readInt16BE(afterName + 2 + 2 * (formats === 1 ? 0 : n)) === 1
-  const values: (string | null)[] = []
-  const count = bytes.readInt16BE(at)
-  at += 2
-  for (let n = 0; n < count; n++) {
-    const size = bytes.readInt32BE(at)
-    at += 4
-    values.push(size < 0 ? null : bytes.toString(isBinary(n) ? 'hex' : 'utf8', at, at + size))
-    at += Math.max(0, size)
-  }
-  return values
-}

@@ -1,6 +1,6 @@
 import { DiskError } from 'seedbed'
 import { type ServerHost, setUpOf } from 'seedbed/server'
-import { Database } from '../database.js'
+import { Database, type DirectAccess } from '../database.js'
 import { Engine } from './engine.js'
 import type { FileChange, TemplateFile } from './data-files.js'
 import { type Answer, answerIn, query, textIn } from '../protocol.js'
@@ -42,6 +42,9 @@ export class PgliteDatabase extends Database {
   /** How long the server rejects connections after a crash, ms: between 500 and 2,000. */
   recovery = 0
 
+  /** The server that passes it the requests of clients. */
+  clients!: { readonly activity: number; rollBack(): void }
+
   private start(template: readonly TemplateFile[], settings: readonly string[]): void {
     const { effects } = this.host
     const changes = effects.attempt(() => effects.env.disk.recover<FileChange>(FILE), [])
@@ -82,13 +85,33 @@ export class PgliteDatabase extends Database {
    * @throws Error when PostgreSQL rejects the query
    */
   rows(sql: string): Answer['rows'] {
+    return this.run(`BEGIN READ ONLY; ${PLAIN}; ${sql}\n; COMMIT`, sql)
+  }
+
+  directAccess(): DirectAccess {
+    const { clients } = this
+    return {
+      databases() {
+        // The only backend cannot see committed data while a transaction is open.
+        clients.rollBack()
+        return ['postgres']
+      },
+      activity: () => clients.activity,
+      run: (_database, sql) => this.run(sql),
+      rollBack: () => clients.rollBack(),
+      written() {},
+    }
+  }
+
+  /** @param shown - the query for errors */
+  private run(sql: string, shown = sql): Answer['rows'] {
     this.looking = true
     try {
       if (this.inTransaction) this.ask(query('ROLLBACK'))
-      const { rows, error } = this.ask(query(`BEGIN READ ONLY; ${PLAIN}; ${sql}\n; COMMIT`))
+      const { rows, error } = this.ask(query(sql))
       if (error === undefined) return rows
       this.ask(query('ROLLBACK'))
-      throw new Error(`${error.message}, in the query ${sql}`)
+      throw new Error(`${error.message}, in the query ${shown}`)
     } finally {
       this.looking = false
     }

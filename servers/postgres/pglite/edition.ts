@@ -20,10 +20,15 @@ export function pgliteEdition(): Edition | undefined {
         const given = Object.entries(settings).map(([name, value]) => `${name}=${value}`)
         const database = await PgliteDatabase.start(incarnation, { template, settings: given })
         const backend = new Backend(database, scripts)
-        new Server(incarnation, database, backend, new Admission(options), isAsynchronous(options)).listen(
-          port,
-          database.recovery,
+        const server = new Server(
+          incarnation,
+          database,
+          backend,
+          new Admission(options),
+          isAsynchronous(options),
         )
+        database.clients = server
+        server.listen(port, database.recovery)
         return database
       }
     },

@@ -42,6 +42,8 @@ export class Server {
   private owner: Session | null = null
   /** Closed connections whose state the backend still has to remove. */
   private readonly leaving: Session[] = []
+  /** The number of requests that the backend has got. */
+  activity = 0
   private sleeps = false
   private count = 0
   private hasWarned = false
@@ -60,6 +62,16 @@ export class Server {
   listen(port: number, recovery: number): void {
     net.createServer((socket) => this.accept(socket)).listen(port)
     this.admission.startsFor(recovery)
+  }
+
+  /** Rolls back the open transaction, and those that waiting connections then begin. The connections stay. */
+  rollBack(): void {
+    while (this.owner !== null) {
+      this.database.ask(query('ROLLBACK'))
+      this.owner = null
+      this.retry()
+      this.answerRequests()
+    }
   }
 
   private accept(socket: Socket): void {
@@ -168,6 +180,7 @@ export class Server {
   }
 
   private ask(session: Session, messages: Buffer, texts: readonly string[], rows?: Uint8Array): void {
+    this.activity++
     const discarded = this.owner === null ? texts.find((sql) => DISCARD.test(sql)) : undefined
     if (discarded !== undefined) this.discard(session, discarded)
     const answer = this.backend.ask(session, discarded === undefined ? messages : harmless(messages), rows)

@@ -16,6 +16,11 @@ import { scoreText } from '../values/numbers.js'
 export class Requests {
   private text = ''
 
+  /** The number of bytes after the last command that `next` has returned. */
+  get unread(): number {
+    return this.text.length
+  }
+
   add(data: string): void {
     this.text += data
   }
