@@ -1,4 +1,23 @@
+import { resolve } from 'node:path'
+import { InputError, shown } from '../../../engine/input/index.js'
+import { nameOf, parsed, textOf } from './documents.js'
+import { readHttpFile } from './http-file.js'
+import { isOpenApi, readOpenApi } from './openapi.js'
+import { Player } from './player.js'
+import { environmentIn, isCollection, readCollection } from './postman.js'
+import type { Document } from './references.js'
+import { scriptSource } from './script.js'
+import {
+  codeAmong,
+  documentIn,
+  documentPaths,
+  documentsAmong,
+  fetchDocuments,
+  filesIn,
+  isHttpFile,
+} from './search.js'
 import type { RequestOptions, Session, Source } from './source.js'
+import { visitorsSource } from './visitors.js'
 
 /** The service whose requests are wanted. */
 export interface Site {
@@ -10,11 +29,141 @@ export interface Site {
   visit<T>(act: (session: Session) => Promise<T>): Promise<T>
 }
 
+/** The largest number of documents that are used if none is named. */
+const MOST_FOUND = 10
+
 /**
  * Reads the documents that the options name, or searches for some.
  *
  * @throws InputError when there is none, or one is invalid
  */
-export function sourcesOf(_options: RequestOptions, _site: Site): Promise<Source[]> {
-  return Promise.resolve([])
+export async function sourcesOf(given: RequestOptions, site: Site): Promise<Source[]> {
+  const headers = Object.entries(given.headers ?? {}).map(
+    ([name, value]) => [name.toLowerCase(), value] as const,
+  )
+  const options = { ...given, headers: Object.fromEntries(headers) }
+  if (options.url !== undefined && !isUrl(options.url))
+    throw new InputError('url', `${shown(options.url)} is not an address such as http://api:3000/v1`)
+  const named = [options.requests ?? []].flat()
+  if (named.length === 0) return searched(options, site)
+  const urls = named.filter((one) => /^https?:/i.test(one))
+  const wrong = urls.find((url) => !isUrl(url))
+  if (wrong !== undefined) throw new InputError('requests', `${shown(wrong)} is not a URL`)
+  const reader = new Reader(options, site.folder, true)
+  const sources = reader.files(named.filter((one) => !urls.includes(one)).map((file) => resolve(file)))
+  const served =
+    urls.length === 0 ? [] : await site.visit((session) => fetchDocuments(session, { urls }, options))
+  sources.push(...served.map((one) => reader.source(documentIn(one))))
+  if (sources.length === 0) throw new InputError(named[0], 'this is an environment; also name its collection')
+  return sources
+}
+
+const isUrl = (text: string): boolean => /^https?:\/\//i.test(text) && URL.canParse(text)
+
+async function searched(options: RequestOptions, site: Site): Promise<Source[]> {
+  const reader = new Reader(options, site.folder, false)
+  const files = filesIn(site.folder)
+  let sources = distinct(reader.files(documentsAmong(files)))
+  if (sources.length === 0) {
+    const paths = documentPaths(codeAmong(files))
+    const served = await site.visit((session) => fetchDocuments(session, { paths }, options))
+    sources = distinct(served.flatMap((one) => reader.tried(() => reader.source(documentIn(one)))))
+  }
+  // Visitors would hide that the document of the service is broken.
+  if (sources.length === 0 && reader.errors.length > 0) throw reader.errors[0]
+  const first = sources[0] ?? visitorsSource(site.inputs, options)
+  if (first === undefined)
+    throw new InputError(
+      'requests',
+      `found no OpenAPI document, Postman collection or .http file in ${nameOf(site.folder)} or at the service, and the scenario has no visitors. Name one, or write a .http file with a line such as "POST /orders"`,
+    )
+  const skipped = reader.errors.slice(0, 5).map(({ message }) => `not used: ${message}`)
+  return [{ ...first, notes: [...first.notes, ...skipped] }, ...sources.slice(1)]
+}
+
+/** Leaves out documents that mostly repeat the routes of earlier ones. */
+function distinct(sources: readonly Source[]): Source[] {
+  const known = new Set<string>()
+  const keyOf = (route: string): string =>
+    route.replace(/\{[^}]*\}/g, '{}').replace(/ (\/api)?(\/v\d+)?|\/$/g, '')
+  return sources
+    .filter(({ routes }) => {
+      const isNew = routes.filter((route) => !known.has(keyOf(route))).length * 2 > routes.length
+      if (isNew) for (const route of routes) known.add(keyOf(route))
+      return isNew
+    })
+    .slice(0, MOST_FOUND)
+}
+
+/** Turns documents into sources. */
+class Reader {
+  /** The errors of documents that were found, and not named. */
+  readonly errors: InputError[] = []
+  private readonly environment = new Map<string, string>()
+
+  constructor(
+    private readonly options: RequestOptions,
+    private readonly folder: string,
+    private readonly isNamed: boolean,
+  ) {}
+
+  tried<T>(read: () => T): T[] {
+    try {
+      return [read()]
+    } catch (error) {
+      if (this.isNamed || !(error instanceof InputError)) throw error
+      this.errors.push(error)
+      return []
+    }
+  }
+
+  files(files: readonly string[]): Source[] {
+    const documents = files
+      .filter((file) => !isHttpFile(file))
+      .flatMap((file) =>
+        this.tried(() => ({ name: nameOf(file), file, value: parsed(nameOf(file), textOf(file)) })),
+      )
+      .filter(({ name, value }) => {
+        const variables = isOpenApi(value) || isCollection(value) ? undefined : environmentIn(value)
+        // The secrets of production are of no use in a simulation.
+        if (this.isNamed || !/prod|stag/i.test(name))
+          for (const [key, one] of variables ?? []) this.environment.set(key, one)
+        return variables === undefined
+      })
+      .sort((a, b) => Number(isOpenApi(b.value)) - Number(isOpenApi(a.value)))
+    const sources = documents.flatMap((document) => this.tried(() => this.source(document)))
+    const scripts = files
+      .filter(isHttpFile)
+      .flatMap((file) =>
+        this.tried(() => ({ name: nameOf(file), ...readHttpFile(file, this.folder, this.environment) })),
+      )
+    if (scripts.length === 0) return sources
+    // One file often has the login that the others need.
+    const name =
+      scripts.length > 3
+        ? `${scripts[0].name} and ${scripts.length - 1} more`
+        : scripts.map((one) => one.name).join(', ')
+    const [steps, notes] = [scripts.flatMap((one) => one.steps), scripts.flatMap((one) => one.notes)]
+    return [...sources, ...this.tried(() => scriptSource(name, steps, notes, this.options))]
+  }
+
+  source(document: Document): Source {
+    const { name, value, file } = document
+    if (isOpenApi(value)) {
+      const { operations, notes } = readOpenApi(document, this.folder, this.isNamed && file !== undefined)
+      const play = async (session: Session): Promise<void> => {
+        const player = new Player(session, operations, this.options)
+        await player.locate()
+        await player.play()
+      }
+      return { name, routes: operations.map(({ route }) => route), notes, play }
+    }
+    if (!isCollection(value))
+      throw new InputError(
+        name,
+        'expected an OpenAPI document with `openapi` or `swagger`, a Postman collection of version 2 with `item`, or a file whose name ends in .http',
+      )
+    const { steps, notes } = readCollection(document, this.environment)
+    return scriptSource(name, steps, notes, this.options)
+  }
 }

@@ -1,0 +1,168 @@
+import { readFileSync, statSync } from 'node:fs'
+import { isAbsolute, relative, sep } from 'node:path'
+import { type Document, isAlias, LineCounter, parseDocument, visit } from 'yaml'
+import { InputError } from '../../../engine/input/index.js'
+
+/** The sizes of the largest documents, in bytes. YAML is much slower to parse than JSON. */
+const LARGEST = 10_000_000
+const LARGEST_YAML = 2_000_000
+const MOST_ROUTES = 2000
+const DEEPEST = 100
+/** The largest number of values in a document, with its aliases expanded. */
+const MOST_VALUES = 1_000_000
+const MOST_ALIASES = 2000
+
+/** Returns the name of a file in messages. */
+export const nameOf = (path: string): string => relative(process.cwd(), path).split(sep).join('/') || '.'
+
+export const isInside = (file: string, folders: readonly string[]): boolean =>
+  folders.map((folder) => relative(folder, file)).some((way) => !way.startsWith('..') && !isAbsolute(way))
+
+/** Returns the size of a file in bytes; undefined if the path is not that of a file. */
+export function sizeOf(path: string): number | undefined {
+  try {
+    const stat = statSync(path)
+    return stat.isFile() ? stat.size : undefined
+  } catch {
+    return undefined
+  }
+}
+
+/**
+ * Returns the text of a file in UTF-8, UTF-16 or Latin-1, without a byte order mark, and with `\n` as its line break.
+ *
+ * @throws InputError when it is missing, too large or no text
+ */
+export function textOf(file: string): string {
+  const text = decoded(bytesOf(file)).replace(/\r\n?/g, '\n')
+  if (text.includes('\0'))
+    throw atLine(nameOf(file), lineAt(text, text.indexOf('\0')), 'found a zero byte; save the file as UTF-8')
+  return text
+}
+
+/** @throws InputError when the file is missing or too large */
+function bytesOf(file: string): Buffer {
+  const size = sizeOf(file)
+  if (size === undefined) throw new InputError(nameOf(file), 'there is no such file')
+  refuseSize(nameOf(file), size, LARGEST, 'a document')
+  try {
+    return readFileSync(file)
+  } catch (error) {
+    throw new InputError(nameOf(file), `the file cannot be read (${(error as NodeJS.ErrnoException).code})`)
+  }
+}
+
+function decoded(bytes: Buffer): string {
+  const isLittle = bytes.toString('hex', 0, 2) === 'fffe' || (bytes[1] === 0 && bytes[0] !== 0)
+  const isBig = bytes.toString('hex', 0, 2) === 'feff' || (bytes[0] === 0 && bytes[1] !== 0)
+  try {
+    return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8', { fatal: true }).decode(
+      bytes,
+    )
+  } catch {
+    return bytes.toString('latin1')
+  }
+}
+
+function refuseSize(name: string, size: number, limit: number, what: string): void {
+  const megabytes = (Math.ceil(size / 1e5) / 10).toFixed(1)
+  if (size > limit) throw new InputError(name, `it has ${megabytes} MB; ${what} may have ${limit / 1e6} MB`)
+}
+
+export function refuseManyRoutes(name: string, count: number): void {
+  if (count > MOST_ROUTES)
+    throw new InputError(name, `it has ${count} requests; a document may have ${MOST_ROUTES}. Split it`)
+}
+
+export const atLine = (name: string, line: number, cause: string): InputError =>
+  new InputError(`${name}, line ${line}`, cause)
+
+const lineAt = (text: string, position: number): number => text.slice(0, position).split('\n').length
+
+/**
+ * Returns the value of a text in JSON or YAML.
+ *
+ * @throws InputError when it is invalid, or beyond the limits of size and depth
+ */
+export function parsed(name: string, text: string): unknown {
+  refuseSize(name, text.length, LARGEST, 'a document')
+  const isJson = /^\s*[[{]/.test(text) && !/\.ya?ml$/i.test(name)
+  const value = isJson ? fromJson(name, text) : fromYaml(name, text)
+  refuseDepth(name, value)
+  return value
+}
+
+function fromJson(name: string, text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch (error) {
+    const { message } = error as Error
+    // For an unexpected token, Node quotes the text around it and names no position.
+    const quoted = /, (?:\.\.\.)?"(.*)"(?:\.\.\.)? is not valid/s.exec(message)?.[1]
+    const near = quoted === undefined ? text.length : text.indexOf(quoted) + Math.min(10, quoted.length)
+    const position = Number(/position (\d+)/.exec(message)?.[1] ?? near)
+    const cause = message.replace(/ in JSON at .*|, (\.\.\.)?".*/s, '')
+    throw atLine(name, lineAt(text, position), `this is not JSON: ${cause}`)
+  }
+}
+
+function fromYaml(name: string, text: string): unknown {
+  refuseSize(name, text.length, LARGEST_YAML, 'convert it to JSON, because YAML')
+  const lineCounter = new LineCounter()
+  const at = (position: number, cause: string): InputError =>
+    atLine(name, lineCounter.linePos(position).line, cause)
+  try {
+    // The check for duplicate keys takes quadratic time.
+    const options = { lineCounter, merge: true, uniqueKeys: false, prettyErrors: false } as const
+    const document = parseDocument(text, { ...options, logLevel: 'error' })
+    const [error] = document.errors
+    if (error?.code === 'RESOURCE_EXHAUSTION') throw new RangeError()
+    if (error !== undefined) throw at(error.pos[0], `this is not YAML: ${error.message}`)
+    refuseAliases(document, at)
+    return document.toJS({ maxAliasCount: -1 })
+  } catch (error) {
+    if (error instanceof InputError) throw error
+    const isDeep = error instanceof RangeError
+    throw new InputError(name, isDeep ? TOO_DEEP : `this is not YAML: ${(error as Error).message}`)
+  }
+}
+
+/** Refuses aliases that contain themselves, or expand to too much. The parser's own limit refuses ordinary documents and names no line. */
+function refuseAliases(document: Document, at: (position: number, cause: string) => InputError): void {
+  const anchors = new Map<string, unknown>()
+  const sizes = new Map<unknown, number>()
+  let [total, aliases] = [0, 0]
+  visit(document, {
+    Node(_, node, parents) {
+      let size = 1
+      if (isAlias(node)) {
+        const target = anchors.get(node.source)
+        const refuse = (cause: string): InputError => at(node.range![0], `the alias *${node.source} ${cause}`)
+        if (target === undefined) throw refuse('has no anchor before it')
+        if (parents.includes(target as never))
+          throw refuse('is inside its own anchor; use $ref for recursion')
+        if (++aliases > MOST_ALIASES) throw refuse(`is one too many; a document may have ${MOST_ALIASES}`)
+        size = sizes.get(target)!
+        if (total + size > MOST_VALUES)
+          throw refuse(`expands the document to more than ${MOST_VALUES} values`)
+      } else if (node.anchor !== undefined) {
+        anchors.set(node.anchor, node)
+        sizes.set(node, 1)
+      }
+      total += size
+      for (const parent of parents) if (sizes.has(parent)) sizes.set(parent, sizes.get(parent)! + size)
+    },
+  })
+}
+
+const TOO_DEEP = `its values are nested more than ${DEEPEST} levels deep`
+
+function refuseDepth(name: string, value: unknown, keys: string[] = []): void {
+  if (typeof value !== 'object' || value === null) return
+  if (keys.length >= DEEPEST) throw new InputError(`${name}, at ${keys.slice(0, 6).join('.')}…`, TOO_DEEP)
+  for (const [key, one] of Object.entries(value)) {
+    keys.push(key)
+    refuseDepth(name, one, keys)
+    keys.pop()
+  }
+}

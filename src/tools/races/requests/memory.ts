@@ -1,0 +1,122 @@
+import type { DataTables } from '../../../hosting/server/index.js'
+import { isRecord, isScalar, plain, type Scalar, singular } from './operation.js'
+
+/** Where a value comes from, the most reliable last. */
+const ORIGINS = ['table', 'read', 'written'] as const
+
+interface Fact {
+  /** What it belongs to, such as `order`. The best name comes first. */
+  readonly kinds: readonly string[]
+  readonly key: string
+  readonly value: Scalar
+  readonly weight: number
+  readonly user: string | undefined
+  readonly order: number
+}
+
+/** Keys that hold the actual answer. */
+const WRAPPER =
+  /^(data|result|item|doc|row|record|payload|content|response|value|list|edge|node|body|entity|attribute|)$/
+/** Parts of a path that name no resource. */
+const NO_RESOURCE = /^(api|v\d+|create|add|new|all|list|get|update|my|search|admin|\w?)$/
+/** Matches the plain names of fields that refer to something. */
+const REFERENCE = /^(.*?)(uuid|id|slug|code|name|key|number|token|sku)s?$/
+const MOST_OF_A_KIND = 6
+
+/** Returns the names of the things that a path is about, the most likely first. */
+export function kindsOf(path: string): string[] {
+  const parts = path.split('/').filter((part) => part.includes('{') || !NO_RESOURCE.test(plain(part)))
+  const words = parts
+    .flatMap((part, i) => (part.includes('{') ? [] : [{ part, next: parts[i + 1] ?? '' }]))
+    .reverse()
+  // In `/comments/post/{postId}`, the post is only the place of the comment.
+  const free = words.filter(
+    ({ next }, i) => !next.includes('{') || (i === 0 && /^\{_?(id|uuid|slug)\}/.test(next)),
+  )
+  return (free.length > 0 ? free : words).slice(0, 2).flatMap(({ part }) => {
+    const bare = part.replace(/^(create|add|new|get|list)(?=[-_A-Z])/, '')
+    return [...new Set([singular(bare), singular(bare.split(/[-_]/).at(-1)!)])]
+  })
+}
+
+/** Remembers the values of answers, and finds them by the names of fields and parameters. */
+export class Memory {
+  private readonly facts = new Map<string, Fact[]>()
+  private count = 0
+
+  /** Remembers the values in an answer that is about these kinds of things. */
+  learn(value: unknown, kinds: readonly string[], origin: (typeof ORIGINS)[number], user?: string): void {
+    const walk = (one: unknown, own: readonly string[], key: string, depth: number): void => {
+      if (isScalar(one)) {
+        const weight = ORIGINS.indexOf(origin) * 12 - depth * 2
+        if (one !== '' && String(one).length < 4000)
+          this.add({ kinds: own, key: key || 'id', value: one, weight, user, order: ++this.count })
+      } else if (Array.isArray(one)) {
+        // The latest fact wins, and the first item should.
+        for (const item of one.slice(0, 3).reverse()) walk(item, own, key, depth)
+      } else if (isRecord(one) && depth < 4) {
+        const kind = singular(key.replace(/^(created|new|updated|saved)/, ''))
+        const inner = WRAPPER.test(kind) ? own : [kind, ...(/author|owner/.test(kind) ? ['user'] : [])]
+        const below = WRAPPER.test(kind) || own.includes(kind) ? depth + 0.25 : depth + 1
+        for (const [name, field] of Object.entries(one).slice(0, 100)) walk(field, inner, plain(name), below)
+      }
+    }
+    walk(value, kinds, '', 0)
+  }
+
+  learnTables(tables: DataTables): void {
+    for (const [name, rows] of Object.entries(tables))
+      this.learn(rows, [singular(name.split(/[/.]/).at(-1)!)], 'table')
+  }
+
+  private add(fact: Fact): void {
+    for (const index of [fact.key, ...fact.kinds.map((kind) => `${kind} ${fact.key}`)]) {
+      const before = this.facts.get(index) ?? []
+      const same = before.find(({ value }) => value === fact.value)
+      // Reading a value again does not make it less reliable, or another user's.
+      if (same !== undefined && same.weight >= fact.weight) continue
+      const all = [fact, ...before.filter((one) => one !== same)].sort((a, b) => b.weight - a.weight)
+      this.facts.set(index, all.slice(0, MOST_OF_A_KIND))
+    }
+  }
+
+  /**
+   * Returns the values that a name may stand for, the most likely first.
+   *
+   * @param context - what the name may be about if it does not say so itself, such as `order` for `id`
+   */
+  find(name: string, context: readonly string[], user?: string): Scalar[] {
+    const key = plain(name)
+    const [, , end] = REFERENCE.exec(key) ?? [key, key, '']
+    const words = name
+      .split(/[^\p{L}\d]+|(?<=[a-z])(?=[A-Z])/u)
+      .map(plain)
+      .filter(Boolean)
+    // `toBeFollowedUserId` may be the id of a `followeduser`, or of a `user`.
+    const tails = words.map((_, i) =>
+      singular(
+        words
+          .slice(i)
+          .join('')
+          .replace(new RegExp(`${end}s?$`), ''),
+      ),
+    )
+    const own = tails.filter(Boolean)
+    const keys = end === '' || /id$/.test(end) ? [...new Set([end || 'id', 'id', 'uuid'])] : [end]
+    const indexes = [
+      ...own.flatMap((kind) => keys.map((one) => [`${kind} ${one}`, kind === own[0] ? 100 : 80] as const)),
+      ...context.map((kind, i) => [`${kind} ${key}`, 95 - i * 25] as const),
+      ...(own.length === 0 ? context.map((kind, i) => [kind + key, 85 - i * 25] as const) : []),
+      ...(/^(uu)?ids?$/.test(key) ? [] : [[key, 75] as const, [singular(key), 70] as const]),
+      ...context.flatMap((kind, i) => keys.map((one) => [`${kind} ${one}`, 50 - i * 25] as const)),
+    ]
+    const scored = indexes.flatMap(([index, score]) =>
+      (this.facts.get(index) ?? []).map((fact) => ({
+        fact,
+        score: score + fact.weight + (fact.user === user ? 5 : 0),
+      })),
+    )
+    scored.sort((a, b) => b.score - a.score || b.fact.order - a.fact.order)
+    return [...new Set(scored.map(({ fact }) => fact.value))]
+  }
+}

@@ -1,0 +1,164 @@
+import { dirname } from 'node:path'
+import { InputError, shown } from '../../../engine/input/index.js'
+import { refuseManyRoutes } from './documents.js'
+import {
+  type Credential,
+  type Fields,
+  fieldsOf,
+  isRecord,
+  itemsOf,
+  type Operation,
+  type Parameter,
+  type Schema,
+  textIn,
+} from './operation.js'
+import { type Document, References } from './references.js'
+
+const METHODS = ['post', 'get', 'put', 'patch', 'delete']
+/** The types of bodies, the best first. */
+const TYPES = [/json|\*\/\*/, /urlencoded/, /multipart/, /./]
+
+export const isOpenApi = (value: unknown): boolean =>
+  isRecord(value) && ('openapi' in value || 'swagger' in value)
+
+/**
+ * Returns the operations of an OpenAPI document of version 2, 3.0 or 3.1.
+ *
+ * @param isStrict - whether a broken reference in a request is an error. Otherwise it becomes a note.
+ * @throws InputError when the document is invalid
+ */
+export function readOpenApi(
+  document: Document,
+  folder: string,
+  isStrict: boolean,
+): { operations: Operation[]; notes: string[] } {
+  const { name, file } = document
+  const api = fieldsOf(document.value)
+  const expected = (place: string, what: string, found: unknown): InputError =>
+    new InputError(`${name}, at ${place}`, `expected ${what}, found ${described(found)}`)
+  const version = api.openapi ?? api.swagger
+  if (!/^[23](\.|$)/.test(textIn(version)))
+    throw expected('openapi' in api ? 'openapi' : 'swagger', 'version 2.0, 3.0 or 3.1', version)
+  if (!isRecord(api.paths)) throw expected('paths', 'an object with the routes', api.paths)
+  const references = new References(document, file === undefined ? [] : [dirname(file), folder])
+  references.resolve()
+  const fatal = references.broken.find(({ isNeeded }) => isNeeded && isStrict)
+  if (fatal !== undefined) throw fatal.error
+  const notes = references.broken.slice(0, 3).map(({ error }) => error.message)
+  if (references.broken.length > 3)
+    notes.push(`${name}: ${references.broken.length - 3} more $ref are broken`)
+
+  const found = Object.entries(fieldsOf(api.paths)).flatMap(([path, item]) => {
+    if (path.startsWith('x-') || item === null) return []
+    if (!isRecord(item)) throw expected(`paths.${path}`, 'an object with methods', item)
+    return METHODS.filter((method) => method in item).map((method) => ({ path, item, method }))
+  })
+  refuseManyRoutes(name, found.length)
+  if (found.length === 0) throw new InputError(`${name}, at paths`, 'there is no route')
+  const operations = found.map(({ path, item, method }) => {
+    const own = item[method] ?? {}
+    if (!isRecord(own)) throw expected(`paths.${path}.${method}`, 'an object', own)
+    const lists = [item.parameters ?? [], own.parameters ?? []]
+    const wrong = lists.find((list) => !Array.isArray(list))
+    if (wrong !== undefined && isStrict) throw expected(`paths.${path}.${method}.parameters`, 'a list', wrong)
+    const declared = lists.flatMap(itemsOf).map(fieldsOf)
+    // Documents that are written for Express often keep its form of parameters.
+    const template = path.replace(/^\/?/, '/').replace(/\/:(\w+)/g, '/{$1}')
+    return {
+      route: `${method.toUpperCase()} ${template}`,
+      method: method.toUpperCase(),
+      path: template,
+      servers: serversOf(own.servers ?? item.servers ?? api.servers, api),
+      parameters: parametersOf(template, declared),
+      body: method === 'get' ? undefined : bodyOf(own, declared, api),
+      credentials: credentialsOf(own, api),
+    }
+  })
+  return { operations: [...new Map(operations.map((one) => [one.route, one])).values()], notes }
+}
+
+const described = (value: unknown): string =>
+  value === undefined
+    ? 'nothing'
+    : Array.isArray(value)
+      ? 'a list'
+      : isRecord(value)
+        ? 'an object'
+        : shown(value)
+
+function serversOf(servers: unknown, api: Fields): string[] {
+  const urls = itemsOf(servers)
+    .slice(0, 5)
+    .map(fieldsOf)
+    .map(({ url, variables }) =>
+      textIn(url).replace(/\$?\{+(\w+)\}+/g, (_, key: string) =>
+        textIn(fieldsOf(fieldsOf(variables)[key]).default),
+      ),
+    )
+  return api.basePath === undefined ? urls : [textIn(api.basePath), ...urls]
+}
+
+/** Returns the schema of a parameter or a body, with the example that stands beside it. */
+function schemaOf(holder: Fields): Schema {
+  const [first] = isRecord(holder.examples) ? Object.values(holder.examples) : []
+  const example = holder.example ?? fieldsOf(first).value ?? holder['x-example']
+  // In version 2, a parameter is its own schema.
+  const schema = holder.schema ?? ('in' in holder ? holder : {})
+  return { allOf: [schema], ...(example !== undefined && { example }) }
+}
+
+function parametersOf(path: string, declared: readonly Fields[]): Parameter[] {
+  const all = new Map<string, Parameter>()
+  const inPath = [...path.matchAll(/\{([^{}]+)\}/g)].map(([, name]) => name)
+  for (const name of inPath) all.set(`path ${name}`, { name, place: 'path', schema: {} })
+  for (const one of declared) {
+    const [name, place] = [textIn(one.name), textIn(one.in) as Parameter['place']]
+    const isSent =
+      place === 'path'
+        ? inPath.includes(name)
+        : /^(query|header|cookie)$/.test(place) &&
+          (one.required === true || (place === 'query' && /token|^(code|hash)$/i.test(name))) &&
+          (place === 'query' || /^(?!(authorization|content-type|accept|cookie)$)[\w.-]+$/i.test(name))
+    if (isSent) all.set(`${place} ${name}`, { name, place, schema: schemaOf(one) })
+  }
+  return [...all.values()]
+}
+
+function bodyOf(own: Fields, declared: readonly Fields[], api: Fields): Operation['body'] {
+  const content = fieldsOf(fieldsOf(own.requestBody).content)
+  const [type] = TYPES.flatMap((pattern) => Object.keys(content).filter((one) => pattern.test(one)))
+  if (type !== undefined)
+    return { type: type.includes('*') ? 'application/json' : type, schema: schemaOf(fieldsOf(content[type])) }
+  const whole = declared.find((one) => one.in === 'body')
+  if (whole !== undefined) return { type: 'application/json', schema: schemaOf(whole) }
+  const form = declared.filter((one) => one.in === 'formData')
+  if (form.length === 0) return undefined
+  const types = itemsOf(own.consumes ?? api.consumes).map(textIn)
+  const isMultipart = form.some((one) => one.type === 'file') || types[0] === 'multipart/form-data'
+  return {
+    type: isMultipart ? 'multipart/form-data' : 'application/x-www-form-urlencoded',
+    schema: {
+      properties: Object.fromEntries(form.map((one) => [textIn(one.name), schemaOf(one)])),
+      required: form.filter((one) => one.required === true).map((one) => one.name),
+    },
+  }
+}
+
+function credentialsOf(own: Fields, api: Fields): Credential[] {
+  const schemes = fieldsOf(fieldsOf(api.components).securitySchemes ?? api.securityDefinitions)
+  const named = Object.keys(fieldsOf(itemsOf(own.security ?? api.security)[0])).filter(
+    (key) => key in schemes,
+  )
+  // Many documents do not mark the routes that need a login.
+  return (named.length > 0 ? named : Object.keys(schemes).slice(0, 1)).map((key): Credential => {
+    const { type, scheme, name, in: place, description } = fieldsOf(schemes[key])
+    if (/^basic$/i.test(textIn(scheme ?? type)))
+      return { place: 'basic', name: 'authorization', prefix: 'Basic ' }
+    if (type === 'apiKey' && (place === 'query' || place === 'cookie'))
+      return { place, name: textIn(name), prefix: '' }
+    if (type === 'apiKey' && /^(?!authorization$|bearer$)[\w-]+$/i.test(textIn(name)))
+      return { place: 'header', name: textIn(name).toLowerCase(), prefix: '' }
+    const word = /(?:Authorization: *|["'`])(Token|JWT) /.exec(textIn(description))?.[1] ?? 'Bearer'
+    return { place: 'header', name: 'authorization', prefix: `${word} ` }
+  })
+}

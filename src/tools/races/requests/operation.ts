@@ -1,0 +1,70 @@
+export type Fields = Readonly<Record<string, unknown>>
+export type Scalar = string | number | boolean
+
+/** A JSON schema whose references are resolved. It may contain itself. */
+export type Schema = Fields
+
+export interface Parameter {
+  readonly name: string
+  readonly place: 'path' | 'query' | 'header' | 'cookie'
+  readonly schema: Schema
+}
+
+/** How a request carries a token. */
+export interface Credential {
+  readonly place: 'header' | 'query' | 'cookie' | 'basic'
+  readonly name: string
+  /** The text before the token, such as `Bearer `. */
+  readonly prefix: string
+}
+
+/** A route, and what a document says about its requests. */
+export interface Operation {
+  readonly route: string
+  readonly method: string
+  /** With parameters in braces. */
+  readonly path: string
+  /** The addresses to which the document adds the path. Their hosts may be missing or wrong. */
+  readonly servers: readonly string[]
+  /** The parameters that are sent. */
+  readonly parameters: readonly Parameter[]
+  readonly body?: { readonly type: string; readonly schema: Schema }
+  readonly credentials: readonly Credential[]
+}
+
+export const isRecord = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+export const isScalar = (value: unknown): value is Scalar =>
+  typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
+
+/** Returns the fields of an object; none for other values. */
+export const fieldsOf = (value: unknown): Fields => (isRecord(value) ? value : {})
+
+/** Returns the items of a list; none for other values. */
+export const itemsOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : [])
+
+/** Returns a string, a number or a boolean as text, and other values as an empty text. */
+export const textIn = (value: unknown): string => (isScalar(value) ? String(value) : '')
+
+/** Returns the value of a JSON text; undefined if it is invalid. */
+export function jsonIn(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
+/** Returns a name in the form in which names are compared: `user_id` and `userId` are equal. */
+export const plain = (name: string): string => name.toLowerCase().replace(/[^\p{L}\d]/gu, '')
+
+export const singular = (word: string): string =>
+  plain(word)
+    .replace(/ies$/, 'y')
+    .replace(/(?<=ss|x|ch|sh|tus)es$|(?<![su])s$/, '')
+
+export const isSuccess = ({ status }: { readonly status: number }): boolean => status >= 200 && status < 400
+
+export const isReading = ({ method }: { readonly method: string }): boolean =>
+  /^(GET|HEAD|OPTIONS)$/.test(method)

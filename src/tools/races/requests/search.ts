@@ -1,0 +1,181 @@
+import { type Dirent, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { InputError } from '../../../engine/input/index.js'
+import { parsed, sizeOf, textOf } from './documents.js'
+import { fieldsOf, jsonIn } from './operation.js'
+import type { Document } from './references.js'
+import type { RequestOptions, Session } from './source.js'
+
+const SKIPPED = /^(\.(?!postman).*|node_modules|dist|build|out|coverage|vendor|fixtures|seedbed-failures)$/
+/** The largest numbers of files that are listed, of files of each kind that are read, and of paths that are tried at one origin. */
+const [MOST_LISTED, MOST_READ, MOST_PATHS] = [20_000, 2000, 40]
+const USUAL = [
+  '/openapi.json',
+  '/swagger.json',
+  '/docs-json',
+  '/api-json',
+  '/api-docs.json',
+  '/docs/json',
+  '/documentation/json',
+]
+/** swagger-ui-express serves its document in this script. */
+const SCRIPT = '/swagger-ui-init.js'
+
+/** Returns the files in a folder and below it, nearest first, without builds and installed packages. */
+export function filesIn(folder: string): string[] {
+  const entriesOf = (one: string): Dirent[] => {
+    try {
+      return readdirSync(one, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1))
+    } catch {
+      return []
+    }
+  }
+  const [folders, files] = [[folder], [] as string[]]
+  for (const one of folders)
+    for (const entry of files.length + folders.length < MOST_LISTED ? entriesOf(one) : [])
+      if (!SKIPPED.test(entry.name)) (entry.isDirectory() ? folders : files).push(join(one, entry.name))
+  return files
+}
+
+function textOrNothing(file: string, largest: number): string {
+  try {
+    return (sizeOf(file) ?? Infinity) > largest ? '' : textOf(file)
+  } catch {
+    return ''
+  }
+}
+
+export const isHttpFile = (file: string): boolean => /\.(http|rest)$/i.test(file)
+
+/** Returns the files that look like OpenAPI documents, Postman collections or environments, or `.http` files. */
+export function documentsAmong(files: readonly string[]): string[] {
+  const mark =
+    /(^|[{,\s])["']?(openapi|swagger)["']? *: *["']?[23](\.\d+){0,2}["']? *([,}#]|$)|schema\.(get)?postman\.com|"_postman_variable_scope"/m
+  const settings = files
+    .filter((file) => /(?<!lock|package|tsconfig)\.(json|ya?ml)$/i.test(file))
+    .slice(0, MOST_READ)
+  const isHuge = (file: string): boolean =>
+    /(openapi|swagger|postman)[^/\\]*$/i.test(file) && (sizeOf(file) ?? 0) > 1e7
+  return [
+    ...settings.filter((file) => isHuge(file) || mark.test(textOrNothing(file, 1e7))),
+    ...files.filter(isHttpFile),
+  ]
+}
+
+/** Returns the texts of the source files that may serve a document. */
+export const codeAmong = (files: readonly string[]): string[] =>
+  files
+    .filter((file) => /(?<![.-](test|spec|min|d|scenario))\.[cm]?[jt]s$/.test(file))
+    .slice(0, MOST_READ)
+    .map((file) => textOrNothing(file, 200_000))
+
+/** Returns the paths at which a service with this code may serve its OpenAPI document, the most likely first. */
+export function documentPaths(code: readonly string[]): string[] {
+  const found = (pattern: RegExp, texts = code): string[] =>
+    texts.flatMap((text) =>
+      [...text.matchAll(pattern)].map(([, path]) => `/${path}`.replace(/\/+/g, '/').replace(/\/$/, '')),
+    )
+  const related = code.filter((text) => /swagger|openapi|docs/i.test(text))
+  const uses = (pattern: RegExp): boolean => related.some((text) => pattern.test(text))
+  const named = found(
+    /['"`](\/(?:[\w-]+\/){0,3}[\w.-]{0,30}(?:docs?|documentation|swagger|openapi|explorer)(?:[/.-][\w./-]{0,30})?)['"`]/gi,
+    related,
+  )
+  const ends = [
+    ...(uses(/swagger-ui-express/) ? [SCRIPT] : []),
+    ...(uses(/@nestjs\/swagger/) ? ['-json'] : []),
+    ...(uses(/fastify.swagger|elysia/) ? ['/json'] : []),
+    ...(uses(/swagger|openapi/i) ? [''] : []),
+  ]
+  const own = [
+    ...found(/SwaggerModule\.setup\(\s*['"`]([\w/-]+)/g, related).map((path) => `${path}-json`),
+    ...found(/\.use\(\s*['"`]([\w/-]+)['"`],[^;]{0,100}?\.serve/g, related).map((path) => path + SCRIPT),
+    ...named.filter((path) => /\.(json|ya?ml)$/.test(path)),
+    ...ends.flatMap((end) =>
+      [...named.filter((path) => !path.includes('.')), ...(end === '' ? [] : ['/docs', '/api-docs'])].map(
+        (path) => path + end,
+      ),
+    ),
+  ]
+  const prefixed = ['/api', '/v1', '/api/v1'].flatMap((prefix) =>
+    [...new Set(own)].slice(0, 7).map((path) => prefix + path),
+  )
+  return [...new Set([...own.slice(0, 12), ...USUAL, ...prefixed])].slice(0, MOST_PATHS)
+}
+
+/** The text of a document that the service has served. */
+export interface Served {
+  readonly url: string
+  readonly status: number
+  readonly text: string
+}
+
+export const holdsDocument = ({ status, text }: Served): boolean =>
+  status === 200 && !/^\s*</.test(text) && /["']?(openapi|swagger)["']? *: *["']?\d/.test(text)
+
+/** Returns the answers to these URLs, or the first document of each origin. Runs in the simulation. */
+export async function fetchDocuments(
+  session: Session,
+  wanted: { readonly urls: readonly string[] } | { readonly paths: readonly string[] },
+  { headers = {} }: RequestOptions,
+): Promise<Served[]> {
+  const get = async (url: string): Promise<Served> => {
+    const { status, text } = await session.send({
+      route: `GET ${new URL(url).pathname}`,
+      method: 'GET',
+      url,
+      headers,
+    })
+    return { url, status, text }
+  }
+  const served: Served[] = []
+  if ('urls' in wanted) {
+    for (const url of wanted.urls) {
+      const { origin, hostname, pathname, search } = new URL(url)
+      const origins = /^(localhost|127\.0\.0\.1)$/.test(hostname)
+        ? session.origins
+        : session.origins.filter((one) => new URL(one).origin === origin)
+      let answer: Served = { url, status: -1, text: session.origins.join(', ') }
+      for (const one of origins) {
+        if (!holdsDocument(answer)) answer = await get(one + pathname + search)
+        // The URL may be that of the page that shows the document.
+        for (const end of [SCRIPT, '-json', '/json']) {
+          if (holdsDocument(answer) || answer.status >= 400 || /^\s*\{/.test(answer.text)) break
+          const other = await get(one + pathname.replace(/\/$/, '') + end)
+          if (holdsDocument(other)) answer = other
+        }
+      }
+      served.push(answer)
+    }
+    return served
+  }
+  for (const origin of session.origins)
+    for (const path of wanted.paths) {
+      const answer = await get(origin + path)
+      if (holdsDocument(answer)) served.push(answer)
+      if (holdsDocument(answer) || answer.status === 0) break
+    }
+  return served
+}
+
+/** @throws InputError when the answer is no document */
+export function documentIn({ url, status, text }: Served): Document {
+  if (status === -1)
+    throw new InputError(
+      url,
+      `only the simulated service is asked, at ${text || 'no address'}. Save other documents as files`,
+    )
+  if (status !== 200)
+    throw new InputError(
+      url,
+      status === 0 ? 'the service does not answer' : `the service answers with status ${status}`,
+    )
+  if (/^\s*</.test(text))
+    throw new InputError(url, 'the service answers with a page; name the URL of its JSON or YAML')
+  const options = /\b(?:var|let|const) options = (\{\n[^]*?\n\s*\});\n/.exec(text.replaceAll('\r', ''))?.[1]
+  if (!url.endsWith(SCRIPT) || options === undefined)
+    return { name: url, value: parsed(url, text.replace(/^\uFEFF/, '')) }
+  // The options after the document may contain functions.
+  const json = jsonIn(options) === undefined ? `${options.split(/,\n\s*"customOptions"/)[0]}}` : options
+  return { name: url, value: fieldsOf(parsed(url, json)).swaggerDoc }
+}

@@ -1,0 +1,107 @@
+import { type Credential, fieldsOf, isScalar, plain, type Scalar, textIn } from './operation.js'
+import { IDENTITY, PASSWORD } from './roles.js'
+import type { HttpAnswer } from './source.js'
+
+const ACCESS = /^(access|auth|authentication|session|bearer|jwt|user|api|id)?token$|^(jwt|access|apikey)$/
+
+/** Returns the scalars in a value with the plain names of their fields and of the objects around them, the outermost first. */
+function leavesOf(value: unknown, parent = '', depth = 0): { key: string; parent: string; value: Scalar }[] {
+  const entries = depth > 3 ? [] : Object.entries(fieldsOf(value))
+  return [
+    ...entries.flatMap(([key, one]) => (isScalar(one) ? [{ key: plain(key), parent, value: one }] : [])),
+    ...entries.flatMap(([key, one]) => leavesOf(one, plain(key), depth + 1)),
+  ]
+}
+
+/** A user of the service, with the credentials that a browser or an app would keep. */
+export class User {
+  /** Its id, address, password and the like, by plain names. */
+  readonly fields = new Map<string, Scalar>()
+  readonly cookies = new Map<string, string>()
+  /** The access tokens that it has received. */
+  readonly tokens: string[] = []
+  refreshToken: string | undefined
+  private csrfToken: string | undefined
+
+  constructor(readonly label: string) {}
+
+  get token(): string | undefined {
+    return this.tokens.at(-1)
+  }
+
+  get isLoggedIn(): boolean {
+    return this.token !== undefined || [...this.cookies.keys()].some((name) => !/[cx]srf/i.test(name))
+  }
+
+  /** Returns its value for a field of a login. */
+  valueFor(key: string): Scalar | undefined {
+    if (PASSWORD.test(key)) return this.fields.get('password')
+    if (!IDENTITY.test(key)) return undefined
+    return (
+      this.fields.get(key) ??
+      this.fields.get('email') ??
+      this.fields.get('username') ??
+      this.fields.get('login')
+    )
+  }
+
+  /** Keeps who it is from the request and the answer of a sign-up or a login. */
+  identify(sent: unknown, { json }: HttpAnswer): void {
+    for (const { key, parent, value } of [
+      ...leavesOf(sent),
+      ...leavesOf(json).filter(({ key }) => !PASSWORD.test(key)),
+    ]) {
+      const isOwn = /^(|data|result|user|account|customer|profile)$/.test(parent)
+      const name = PASSWORD.test(key) ? 'password' : key === 'userid' ? 'id' : key
+      const isKept = name === 'password' || name === 'id' || IDENTITY.test(name)
+      if (isOwn && isKept && !this.fields.has(name)) this.fields.set(name, value)
+    }
+  }
+
+  /** Keeps the cookies of an answer, and with `hasTokens` also its tokens. */
+  receive({ json, text, headers }: HttpAnswer, hasTokens: boolean): void {
+    for (const line of [headers['set-cookie'] ?? []].flat()) {
+      const [, name, value] = /^\s*([^=;]*)=?([^;]*)/.exec(line)!
+      if (value === '' || /max-age=(0|-)|expires=[^;]*1970/i.test(line)) this.cookies.delete(name)
+      else this.cookies.set(name, value)
+    }
+    const leaves = leavesOf(json).filter(({ value }) => typeof value === 'string' && value !== '')
+    const find = (test: (key: string, parent: string) => boolean): string | undefined =>
+      leaves.find(({ key, parent }) => test(key, parent))?.value as string | undefined
+    this.csrfToken = find((key) => /[cx]srf/.test(key)) ?? (textIn(headers['x-csrf-token']) || this.csrfToken)
+    if (!hasTokens) return
+    const token =
+      find((key) => key === 'accesstoken') ??
+      find((key, parent) => ACCESS.test(key) && !/refresh/.test(parent)) ??
+      (textIn(
+        headers.authorization ??
+          headers['x-auth-token'] ??
+          headers['x-access-token'] ??
+          headers['auth-token'],
+      ) ||
+        /\beyJ[\w-]+\.[\w-]+\.[\w-]+/.exec(text)?.[0])
+    if (token !== undefined) this.tokens.push(token.replace(/^(Bearer|Token|JWT) /i, ''))
+    this.refreshToken =
+      find(
+        (key, parent) => /^refresh(token)?$/.test(key) || (/refresh/.test(parent) && /token|value/.test(key)),
+      ) ?? this.refreshToken
+  }
+
+  /** Adds its credentials to the parts of a request. */
+  sign(
+    parts: Record<'header' | 'query' | 'cookie', Record<string, unknown>>,
+    credentials: readonly Credential[],
+    token = this.token,
+  ): void {
+    for (const { place, name, prefix } of credentials) {
+      const pair = `${this.valueFor('username')}:${this.valueFor('password')}`
+      if (place !== 'basic' && token !== undefined) parts[place][name] = prefix + token
+      else if (place === 'basic' && this.fields.has('password'))
+        parts.header[name] = prefix + Buffer.from(pair).toString('base64')
+    }
+    for (const [name, value] of this.cookies) parts.cookie[name] = value
+    const [cookie, value] = [...this.cookies].find(([name]) => /[cx]srf/i.test(name)) ?? ['', undefined]
+    const csrf = this.csrfToken ?? value?.replaceAll('%3D', '=').replaceAll('%7C', '|')
+    if (csrf !== undefined) parts.header[/xsrf/i.test(cookie) ? 'x-xsrf-token' : 'x-csrf-token'] = csrf
+  }
+}

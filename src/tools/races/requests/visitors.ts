@@ -1,0 +1,54 @@
+import { fieldsOf, isReading, textIn } from './operation.js'
+import type { HttpRequest, RequestOptions, Source } from './source.js'
+
+/** Matches what `visitors` puts in place of `{id}`. */
+const ID = /\bc\d+-\d+\b/g
+const MOST_ROUTES = 200
+
+/** Returns the requests of `visitors` among the inputs of clients; undefined if there are none. */
+export function visitorsSource(inputs: readonly unknown[], options: RequestOptions): Source | undefined {
+  const routes = new Map<string, Map<string, HttpRequest>>()
+  for (const { url, method, body, headers } of inputs.map(fieldsOf)) {
+    if (typeof url !== 'string' || !/^https?:\/\//.test(url) || !URL.canParse(url)) continue
+    const verb = (textIn(method) || (body === undefined ? 'GET' : 'POST')).toUpperCase()
+    const route = `${verb} ${new URL(url).pathname.replace(ID, '{id}')}`
+    const own = Object.entries(fieldsOf(headers)).map(
+      ([name, value]) => [name.toLowerCase(), textIn(value)] as const,
+    )
+    const request = {
+      route,
+      method: verb,
+      url,
+      headers: {
+        ...(body !== undefined && { 'content-type': 'application/json' }),
+        ...Object.fromEntries(own),
+        ...options.headers,
+      },
+      ...(body !== undefined && { body: JSON.stringify(body) }),
+    }
+    const known = routes.get(route) ?? new Map<string, HttpRequest>()
+    if (routes.size < MOST_ROUTES)
+      routes.set(route, known.set(JSON.stringify(request).replace(ID, '{id}'), request))
+  }
+  if (routes.size === 0) return undefined
+  const withId = (request: HttpRequest, id: string): HttpRequest =>
+    JSON.parse(JSON.stringify(request).replace(ID, id)) as HttpRequest
+  const rank = ([{ method }]: HttpRequest[]): number =>
+    ['POST', 'PUT', 'PATCH', 'GET', 'DELETE'].indexOf(method)
+  const groups = [...routes.values()].map((all) => [...all.values()]).sort((a, b) => rank(a) - rank(b))
+  return {
+    name: 'the visitors of the scenario',
+    routes: [...routes.keys()],
+    notes: [],
+    async play(session) {
+      // All routes get the same id, so that one finds what another has created.
+      for (const [first, ...others] of groups) {
+        const request = withId(first, 'c1-0')
+        const variants = [withId(first, 'c2-0'), ...others.map((one) => withId(one, 'c2-0'))]
+          .filter((one) => JSON.stringify(one) !== JSON.stringify(request))
+          .slice(0, isReading(request) ? 0 : 2)
+        await session.send(request, { isUndone: request.method === 'DELETE', variants })
+      }
+    },
+  }
+}
