@@ -17,9 +17,10 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { type Check, InputError, type Operation, run, type RunResult, type Scenario } from 'seedbed'
 import type { RunView } from 'seedbed/check'
 import { campaign } from 'seedbed/search'
-import { type Server, shown } from 'seedbed/server'
+import { type DataTables, type Server, shown } from 'seedbed/server'
 import { root } from '../scripts/entries.mjs'
-import { CRASH, RESTART, suiteScenario } from './server/suite-scenario.mjs'
+import { type DataLab, withData } from './server/data-lab.js'
+import { CRASH, RESTART, suiteScenario, suiteService } from './server/suite-scenario.mjs'
 
 /** What the suite must know about a server. */
 export interface ServerUnderTest<Options> {
@@ -54,7 +55,7 @@ const answerOf = ({ output }: Operation): Answer => (output ?? {}) as Answer
 /** Values that no option accepts. */
 const NONSENSE = [null, -1.5, [7]]
 
-/** Defines the tests that every server must pass: invalid options, crash, restart, determinism and interruption. */
+/** Defines the tests that every server must pass: invalid options, crash, restart, determinism, interruption, and its data. */
 export function serverSuite<Options>(server: Server<Options>, tested: ServerUnderTest<Options>): void {
   const { name, options: known } = server.definition
   const { options = {}, isDurable = true, isInstalled = false, title = name } = tested
@@ -76,6 +77,11 @@ export function serverSuite<Options>(server: Server<Options>, tested: ServerUnde
   const expectSameRun = async ({ digest, history }: RunResult): Promise<void> => {
     expect(history).toEqual((await reference()).history)
     expect(digest).toBe((await reference()).digest)
+  }
+
+  const withService = (script: (lab: DataLab) => Promise<void>): Promise<string> => {
+    const service = suiteService(server, 'db', options as object, fileURLToPath(tested.client))
+    return withData(server, { options: options as Options, others: { service } }, script)
   }
 
   describe(`${title}: invalid options`, () => {
@@ -135,6 +141,29 @@ export function serverSuite<Options>(server: Server<Options>, tested: ServerUnde
       await expectSameRun(again)
     })
 
+    it.runIf(server.definition.data)(
+      'data: each saved state comes back, in the same way in each run',
+      async () => {
+        expect(await withService(savesAndRestores)).toBe(await withService(savesAndRestores))
+      },
+    )
+
+    it.runIf(server.definition.received && !server.definition.data)(
+      'received: it lists each message once',
+      async () => {
+        await withService(async (lab) => {
+          await put('key-0')
+          const first = await lab.received()
+          await put('key-1')
+          await put('key-1')
+          const rows = Object.values(await lab.received()).flat()
+          expect(rows.map((row) => keysIn({ row: [row] }))).toEqual([['key-0'], ['key-1'], ['key-1']])
+          expect(rows[2], 'equal messages give equal rows').toEqual(rows[1])
+          expect(Object.values(first).flat()).toEqual([rows[0]])
+        })
+      },
+    )
+
     it('interruption: a run and a campaign that end early do not change the next run', async () => {
       await reference()
       const ends: Check = {
@@ -166,6 +195,34 @@ export function serverSuite<Options>(server: Server<Options>, tested: ServerUnde
       },
     )
   })
+}
+
+const ask = async (path: string, method: string): Promise<Answer> =>
+  (await fetch(`http://service/${path}`, { method })).json() as Promise<Answer>
+
+const put = async (key: string): Promise<void> => expect(await ask(key, 'PUT')).toEqual({ stored: key })
+
+const keysIn = (tables: DataTables): string[] => [...new Set(JSON.stringify(tables).match(/key-\d/g))]
+
+/** Goes back and forth between three states, and compares the tables and the client's view with each. */
+async function savesAndRestores(lab: DataLab): Promise<void> {
+  await lab.prepare(700_000_000)
+  const states: { keys: string[]; saved: unknown; tables: DataTables }[] = []
+  const keys = ['key-0', 'key-1', 'key-2']
+  for (const [i, key] of keys.entries()) {
+    await put(key)
+    const tables = await lab.tables()
+    expect(keysIn(tables)).toEqual(keys.slice(0, i + 1))
+    expect(JSON.parse(JSON.stringify(tables))).toStrictEqual(tables)
+    for (const [name, rows] of Object.entries(await lab.tables())) expect(rows).toBe(tables[name])
+    states.push({ keys: keysIn(tables), saved: await lab.save(), tables })
+  }
+  for (const state of [0, 2, 1, 1, 0].map((i) => states[i])) {
+    await lab.restore(state.saved)
+    expect(await lab.tables()).toEqual(state.tables)
+    expect(await ask('', 'GET')).toEqual({ keys: state.keys })
+    await put('key-9')
+  }
 }
 
 /** Returns the message of the InputError that a call throws, or a sentence about what it did instead. */

@@ -1,5 +1,5 @@
 import net from 'node:net'
-import { at, defineFault, type ProcessFactory, run, scenario } from 'seedbed'
+import { at, defineFault, run, scenario } from 'seedbed'
 import { client, programs } from 'seedbed/node'
 import type { DataStatement, DataTables, Server, StatementReader } from 'seedbed/server'
 
@@ -16,7 +16,7 @@ export interface DataLab {
   onServer<T>(act: (server: unknown) => T): Promise<T>
 }
 
-/** The port of a proxy in the client's machine, which reads the statements. */
+/** The port of a proxy in the client's machine. It reads the statements, and passes them to the option `port` of `withData`. */
 export const PROXY = 9000
 
 /** The time between two events in which the server can be called, ms. */
@@ -27,7 +27,7 @@ export const sleep = (ms: number): Promise<void> => new Promise((resolve) => set
 /** Runs a script against a server, and throws its error. Returns the digest of the run. */
 export async function withData<Options>(
   server: Server<Options>,
-  { port, options, others }: { port: number; options?: Options; others?: Record<string, ProcessFactory> },
+  { port, options, others }: { port?: number; options?: Options; others?: Parameters<typeof programs>[0] },
   script: (lab: DataLab) => Promise<void>,
 ): Promise<string> {
   const { definition } = server
@@ -61,7 +61,8 @@ export async function withData<Options>(
   let outcome: { readonly error?: unknown } | undefined
   const runs = client(
     async () => {
-      net.createServer((socket) => forward(socket, port, data.statements(), seen)).listen(PROXY)
+      if (port !== undefined)
+        net.createServer((socket) => forward(socket, port, data.statements(), seen)).listen(PROXY)
       outcome = await script(lab).then(
         () => ({}),
         (error: unknown) => ({ error }),

@@ -20,6 +20,24 @@ const ask = client(
 )
 
 /**
+ * Returns the service that stores keys in the server at `host`.
+ *
+ * @param {import('seedbed/server').Server<any>} server
+ * @param {string} host
+ * @param {object} options
+ * @param {string} clientFile
+ */
+export function suiteService({ definition }, host, options, clientFile) {
+  const defaults = Object.entries(definition.options).map(([name, one]) => [name, one.default])
+  const all = { ...Object.fromEntries(defaults), ...options }
+  return {
+    file: fileURLToPath(new URL('../node/programs/suite-service.cjs', import.meta.url)),
+    env: { ...definition.env?.(host, all), CLIENT: clientFile },
+    files: definition.files?.(host, all) ?? {},
+  }
+}
+
+/**
  * Returns a scenario in which a service stores keys in a server that crashes once, and reads them at the end. The service finds the server as with `--with`.
  *
  * @param {import('seedbed/server').Server<any>} server
@@ -30,13 +48,7 @@ const ask = client(
 export function suiteScenario(server, options, clientFile, checks = []) {
   const { definition } = server
   const host = definition.word ?? definition.name
-  const defaults = Object.entries(definition.options).map(([name, one]) => [name, one.default])
-  const all = { ...Object.fromEntries(defaults), ...options }
-  const service = {
-    file: fileURLToPath(new URL('../node/programs/suite-service.cjs', import.meta.url)),
-    env: { ...definition.env?.(host, all), CLIENT: clientFile },
-    files: definition.files?.(host, all) ?? {},
-  }
+  const service = suiteService(server, host, options, clientFile)
   const operations = [
     ...PUTS.map((time, i) => ({ at: time, input: `key-${i}` })),
     { at: 401_000, input: null },
