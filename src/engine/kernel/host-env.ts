@@ -123,6 +123,10 @@ export interface HostEnv<M = any> extends Env<M> {
   withdraw(node: NodeId, grace: number): void
   /** Starts the program of another machine, in this version if one is given. */
   launch(node: NodeId, version?: string): void
+  /** Calls `act` in an event of another node, after the current one, unless that node is down. Event lists show `command`. @internal */
+  actOn(node: NodeId, command: string, act: (process: any) => unknown): void
+  /** Ends the run after the current event. @internal */
+  endRun(): void
   /** Returns the state of another machine's program. */
   statusOf(node: NodeId): ProgramStatus
   /** Ends the process. The machine keeps running, and everything written to its disk stays. Code after this call does not run. */

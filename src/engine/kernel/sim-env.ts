@@ -17,7 +17,7 @@ import {
 } from './env.js'
 import { outsideHandlers, type WorldGuard } from './guard/index.js'
 import { hashString, mix } from './hash.js'
-import { OpenCall, type SimNode, type WorldListener } from './sim-node.js'
+import { OpenCall, type OperatorCommand, type SimNode, type WorldListener } from './sim-node.js'
 import { EventKind, NONE } from './observer.js'
 import type { RandomStream, RandomStreams } from './random.js'
 import type { Roster } from './roster.js'
@@ -54,6 +54,8 @@ export interface Surroundings {
   /** Stops and starts another node, as a deployment does. */
   withdraw(node: SimNode, grace: Micros): void
   launch(node: SimNode, version?: string): void
+  operate(node: SimNode, command: OperatorCommand): void
+  stop(): void
   /** Restarts a node after a delay. */
   restartAfter(node: SimNode, delay: Micros): void
   /** Counts an effect of a node that is to crash between two effects. Returns whether the node has crashed. */
@@ -241,6 +243,16 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   launch(node: NodeId, version?: string): void {
     this.guard()
     this.world.launch(this.nodeNamed(node), version)
+  }
+
+  actOn(node: NodeId, command: string, act: (process: any) => unknown): void {
+    this.guard()
+    this.world.operate(this.nodeNamed(node), { command, given: undefined, run: act })
+  }
+
+  endRun(): void {
+    this.guard()
+    this.world.stop()
   }
 
   statusOf(node: NodeId): ProgramStatus {

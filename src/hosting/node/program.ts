@@ -307,8 +307,8 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     }, undefined)
   }
 
-  /** Runs code of the program. */
-  protected act(work: () => unknown): Promise<void> {
+  /** Runs code of the program in its event. @internal */
+  act(work: () => unknown): Promise<void> {
     // Outside its own events, the program would use real sockets and files.
     if (current() !== this) throw new Error(`${this.node} was called outside of a turn of its world`)
     this.#acts = true
@@ -338,7 +338,8 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     const text = error instanceof Error ? (error.stack ?? String(error)) : String(error)
     for (const line of text.split('\n')) this.line('stderr', line)
     const reason = portable(error instanceof Error ? error.message : String(error))
-    this.#failure = { reason, ...(this.options.mayFail !== true && { error }) }
+    const mayFail = this.options.mayFail === true || this.#tcp.tap !== undefined
+    this.#failure = { reason, ...(!mayFail && { error }) }
     this.#attempt(() => this.#emitExit(1))
     return this.#terminate(reason)
   }
@@ -392,6 +393,7 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     if (over) throw CRASH_SIGNAL
     this.#threads.stop()
     this.#tcp.reset()
+    this.#tcp.tap?.ended(this, reason)
     env.note('seedbed/ended', { reason, ...(this.#idleness.isOver && { finished: true }) })
     this.#effects.over = true
     return env.exit(reason, {

@@ -1,10 +1,33 @@
 import type { HttpAnswer, HttpRequest } from './requests/source.js'
+import type { Outcome } from './trials/trial.js'
 
-/** Matches a link: the position of an answer, its part, and the place in this part. `|url` marks a value that is encoded for a URL. */
-export const LINK = /\{\{seedbed:(\d+):(json|cookie|header):([^|}]*)(\|url)?\}\}/g
+/**
+ * Matches a link: the position of an answer, its part, and the place in this part. `|url` marks a value that is encoded for a URL. The part `effect` is for values
+ * that no answer contains, such as the token in a mail.
+ */
+export const LINK = /\{\{seedbed:(\d+):(json|cookie|header|effect):([^|}]*)(\|url)?\}\}/g
+
+/** An answer, with the values that its request has written to rows and mails. */
+export interface Answered extends HttpAnswer {
+  readonly effects?: unknown
+}
+
+/** Matches the words that may be a token, an id or a code. */
+const WORD = /[\w-]{16,}(?:\.[\w-]{16,})*|\b\d{6,9}\b/g
+
+/** Returns the words in the rows that a request has added or changed, by table and field. */
+export function effectsOf({ changes }: Outcome): Record<string, string[]> {
+  const words: Record<string, string[]> = {}
+  for (const { table, row, change } of changes)
+    for (const [field, value] of change === 'removed' ? [] : Object.entries(row)) {
+      const text = typeof value === 'string' ? value : JSON.stringify(value)
+      ;(words[`${table}.${field}`] ??= []).push(...(text?.match(WORD) ?? []))
+    }
+  return words
+}
 
 /** Returns the value of an answer that a link names: by a JSON pointer, or by the name of a cookie or a header. */
-export function valueIn(answer: HttpAnswer, part: string, place: string): unknown {
+export function valueIn(answer: Answered, part: string, place: string): unknown {
   if (part === 'header') return answer.headers[place]
   if (part === 'cookie') return cookiesOf(answer).findLast(([name]) => name === place)?.[1]
   return place
@@ -13,18 +36,83 @@ export function valueIn(answer: HttpAnswer, part: string, place: string): unknow
     .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'))
     .reduce<unknown>(
       (at, key) => (at as Readonly<Record<string, unknown>> | null | undefined)?.[key],
-      answer.json,
+      part === 'json' ? answer.json : answer.effects,
     )
 }
 
 /** Returns a request with the values of these answers in place of its links. */
-export function filled(request: HttpRequest, answers: readonly (HttpAnswer | undefined)[]): HttpRequest {
+export function filled(request: HttpRequest, answers: readonly (Answered | undefined)[]): HttpRequest {
   return mapped(request, (text) =>
     text.replace(LINK, (_, n: string, part: string, place: string, encoding?: string) => {
       const answer = answers[Number(n)]
       const value = String((answer && valueIn(answer, part, place)) as string | undefined)
       return encoding === undefined ? value : encodeURIComponent(value)
     }),
+  )
+}
+
+/** Returns the positions of the answers to which a request links. */
+export const linksOf = (request: HttpRequest): number[] =>
+  [...JSON.stringify(request).matchAll(LINK)].map(([, n]) => Number(n))
+
+/** Returns a request whose links name other positions. */
+export const renumbered = (request: HttpRequest, positions: readonly number[]): HttpRequest =>
+  mapped(request, (text) =>
+    text.replace(LINK, (link, n: string) => link.replace(n, String(positions.indexOf(Number(n))))),
+  )
+
+/** The values that a service has generated, each with the answer that has shown it first. */
+export class Generated {
+  /** The links by value, without their end. */
+  private readonly links = new Map<string, string>()
+  private sent = ''
+
+  /** Adds the values of an answer that no request so far has contained. */
+  add(n: number, request: HttpRequest, answer: Answered): void {
+    this.sent += JSON.stringify(request)
+    const found = [
+      ...cookiesOf(answer).map(([name, value]) => ['cookie', name, value]),
+      ...leavesOf(answer.json, '').map(([place, value]) => ['json', place, value]),
+      ...Object.entries(answer.headers)
+        .filter(([name]) => /token|auth|session|location/.test(name))
+        .map(([name, value]) => ['header', name, String(value)]),
+      ...leavesOf(answer.effects, '').map(([place, value]) => ['effect', place, value]),
+    ]
+    for (const [part, place, value] of found) {
+      const mayVary = value.length >= 16 || (value.length >= 6 && /\d/.test(value))
+      const isPlain = !/[\s"\\]/.test(value) && !/[|}"\\]/.test(place)
+      const known = this.links.get(value)
+      // A script can read answers, but no rows.
+      const isNew = known === undefined || (known.includes(':effect:') && part !== 'effect')
+      if (mayVary && isPlain && isNew && !this.sent.includes(value))
+        this.links.set(value, `{{seedbed:${n}:${part}:${place}`)
+    }
+  }
+
+  /** Returns a request with links in place of generated values. */
+  linked(request: HttpRequest): HttpRequest {
+    const whole = JSON.stringify(request)
+    const forms = new Map<string, string>()
+    for (const [value, link] of this.links) {
+      const encoded = encodeURIComponent(Buffer.from(value).toString())
+      if (whole.includes(encoded)) forms.set(encoded, `${link}|url}}`)
+      if (whole.includes(value)) forms.set(value, `${link}}}`)
+    }
+    if (forms.size === 0) return request
+    const choices = [...forms.keys()]
+      .sort((a, b) => b.length - a.length)
+      .map((value) =>
+        value.replace(/[^\w]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`),
+      )
+    const pattern = new RegExp(String.raw`(?<![a-zA-Z\d])(?:${choices.join('|')})(?![a-zA-Z\d])`, 'g')
+    return mapped(request, (text) => text.replace(pattern, (value) => forms.get(value)!))
+  }
+}
+
+function leavesOf(value: unknown, place: string): (readonly [place: string, value: string])[] {
+  if (typeof value === 'string' || typeof value === 'number') return [[place, String(value)]]
+  return Object.entries(value ?? {}).flatMap(([key, item]) =>
+    leavesOf(item, `${place}/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`),
   )
 }
 

@@ -20,6 +20,8 @@ export interface RacesOptions extends RequestOptions {
   readonly accepted?: readonly string[]
   /** The seed of the simulation. Default: 0. */
   readonly seed?: number
+  /** Ends the search early. The result then contains what was found and confirmed so far. */
+  readonly signal?: AbortSignal
   /** Called outside the simulation, before each request and each group of trials. */
   readonly onProgress?: (progress: RacesProgress) => void
 }

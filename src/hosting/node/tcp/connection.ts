@@ -73,6 +73,8 @@ export class Connection {
     readonly id: string,
     /** Whether this is the client's end. */
     readonly up: boolean,
+    /** The node of the other end. */
+    readonly peer: string,
     private readonly host: ConnectionHost,
   ) {
     const giveUp = (): void => this.lose('ETIMEDOUT')

@@ -8,6 +8,7 @@ import { forgetTimeout } from './idle.js'
 import { onReadOf, owner, type SocketOfNode, type Written } from './internals.js'
 import type { Probing } from './retry.js'
 import { Reader } from './reader.js'
+import type { TappedLine } from './tap.js'
 
 export type Socket = SocketOfNode<SocketHandle>
 
@@ -42,6 +43,7 @@ export class SocketHandle implements User {
   bytesRead = 0
   bytesWritten = 0
   private connection: Connection | undefined
+  private line: TappedLine | undefined
   private connecting: Request | null = null
   private referenced = true
   /** Called when there is room for the last data that was written. */
@@ -131,7 +133,7 @@ export class SocketHandle implements User {
       typeof data === 'string' || data instanceof Uint8Array
         ? latin1(data, encoding)
         : data.map((one) => latin1(one.chunk, one.encoding)).join('')
-    const taken = this.connection!.write(bytes)
+    const taken = (this.line ?? this.connection!).write(bytes)
     if (typeof taken === 'string') return callback(systemError('write', taken))
     this.bytesWritten += bytes.length
     if (taken) return callback()
@@ -153,6 +155,7 @@ export class SocketHandle implements User {
   }
 
   shutdown(request: Request): number {
+    this.line?.closes()
     this.connection?.end()
     process.nextTick(() => request.oncomplete(0))
     return 0
@@ -203,6 +206,7 @@ export class SocketHandle implements User {
   }
 
   close(callback?: () => void): void {
+    this.line?.closes()
     this.connection?.close()
     this.closed(callback)
   }
@@ -263,7 +267,8 @@ export class SocketHandle implements User {
     this.connection = connection
     this.local = local
     this.remote = remote
-    connection.user = this
+    this.line = this.incarnation.tcp.tap?.attach(this.incarnation, connection, this, this.scope)
+    connection.user = this.line ?? this
   }
 
   private written(code?: string): void {

@@ -4,6 +4,7 @@ import type { Timers } from '../timers.js'
 import { Connection, type ConnectionHost } from './connection.js'
 import type { Clock } from './retry.js'
 import { isSegment, type Segment } from './segment.js'
+import { TAP, type Tap } from './tap.js'
 
 const FIRST_PORT = 32_768
 const PORTS = 28_000
@@ -37,6 +38,8 @@ export class Tcp {
   readonly sockets = new Set<{ released(): void; readonly keepsRunning: boolean }>()
   /** Listening servers. */
   readonly servers = new Set<{ readonly keepsRunning: boolean }>()
+  /** Set while `seedbed races` watches the sockets of this program. */
+  readonly tap: Tap | undefined
   private readonly connections = new Map<string, Connection>()
   private readonly listeners = new Set<Listener>()
   private readonly toFlush = new Set<Connection>()
@@ -59,6 +62,7 @@ export class Tcp {
       return timer
     }
     this.clock = { now: () => effects.uptime(), after }
+    this.tap = effects.env.belongingsOf(effects.env.id).get(TAP) as Tap | undefined
     this.entropy = effects.env.random('tcp')
     // Connections of an earlier incarnation must not get the same numbers.
     this.nextNumber = Math.floor(this.entropy.next() * 2 ** 32)
@@ -155,6 +159,7 @@ export class Tcp {
 
   /** Sends the data of all connections at the end of an event. */
   flush(): void {
+    this.tap?.rested()
     for (const connection of this.toFlush) connection.flush()
     this.toFlush.clear()
   }
@@ -200,7 +205,7 @@ export class Tcp {
       contact: () => effects.contact(peer),
       forget: () => void this.connections.delete(key),
     }
-    const connection = new Connection(id, up, host)
+    const connection = new Connection(id, up, peer, host)
     this.connections.set(key, connection)
     return connection
   }

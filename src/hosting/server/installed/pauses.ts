@@ -1,5 +1,8 @@
 import type { HostEnv } from '../../../engine/kernel/index.js'
 
+/** The name of the belonging that switches off the pauses of a node. */
+export const WITHOUT_PAUSES = 'seedbed/without-pauses'
+
 /** The longest pause, ms. */
 const LONGEST_MS = 60
 
@@ -19,7 +22,9 @@ export class Pauses {
     private readonly name: string,
   ) {
     const random = env.random(`${name} pauses`)
-    this.share = [0, 0.2, 0.5, 0.9][Math.floor(random.next() * 4)]
+    const share = [0, 0.2, 0.5, 0.9][Math.floor(random.next() * 4)]
+    // `seedbed races` chooses the order of requests itself.
+    this.share = env.belongingsOf(env.id).has(WITHOUT_PAUSES) ? 0 : share
     this.longest = LONGEST_MS * random.next()
   }
 

@@ -1,0 +1,29 @@
+import type { Connection, User } from './connection.js'
+import type { Effects } from '../effects.js'
+import type { RecordOfProgram } from '../record.js'
+
+/** The name of the `Tap` among the belongings of a node. */
+export const TAP = 'seedbed/tap'
+
+/** The parts of a program that a tap uses. */
+export interface Tapped {
+  readonly effects: Effects
+  readonly record: RecordOfProgram
+}
+
+/** Stands between a socket and its connection, and may delay the data in both directions. */
+export interface TappedLine extends User {
+  write: Connection['write']
+  /** The socket is about to close or to end its direction. */
+  closes(): void
+}
+
+/** Watches the sockets of programs. A program with a tap may end with an uncaught error: the tap reports it. */
+export interface Tap {
+  /** @param scope - the asynchronous resource in which the callbacks of the socket run */
+  attach(program: Tapped, connection: Connection, socket: User, scope: object): TappedLine
+  /** An event of a program ends. */
+  rested(): void
+  ended(program: Tapped, reason: string): void
+  release(): void
+}

@@ -1,0 +1,127 @@
+import { type Difference, isDead, judgeInterruption, judgeRace, type Reference } from './judge/judge.js'
+import { type Context, learnNoise, normalise } from './judge/normalise.js'
+import type { HttpRequest } from './requests/source.js'
+import { type Service, sleep, type Snapshot } from './trials/service.js'
+import { type Interruption, type Outcome, type Pace, Trial, type Turn } from './trials/trial.js'
+
+/** A way to disturb requests. */
+export type Disturbance = { readonly schedule: readonly Turn[] } | { readonly interruption: Interruption }
+
+/** The outcomes of a trial with two parts: after the first request or attempt, and at the end. */
+export interface Course {
+  readonly first: Outcome
+  readonly last: Outcome
+}
+
+export interface Setting {
+  /** The data with which each trial begins. */
+  readonly base: Snapshot
+  /** The requests A and B. They are the same object if a request is sent twice. */
+  readonly requests: readonly HttpRequest[]
+  readonly pace: Pace
+  readonly isKnown: Context['isKnown']
+  readonly noise: Set<string>
+  /** Whether the programs start anew for each trial, because they keep state in memory. */
+  readonly restarts: boolean
+}
+
+/** A trial must not begin later in a second, ms. Tokens and keys that contain the second would make some trials differ. */
+const LATEST = 600
+
+/** Trials with two requests that all begin with the same data. */
+export class Experiment {
+  /** Requests that are sent after each trial. */
+  reads: readonly HttpRequest[] = []
+  /** The serial orders that have run: A first, and B first. */
+  readonly serial: Course[] = []
+  private readonly context: Context
+
+  /** @param isFresh - whether the servers have the data of `base` now */
+  constructor(
+    private readonly service: Service,
+    readonly setting: Setting,
+    private isFresh = false,
+  ) {
+    this.context = { ...setting, now: Date.now() }
+  }
+
+  get isSame(): boolean {
+    return this.setting.requests[0] === this.setting.requests[1]
+  }
+
+  /** Whether the requests end a program or hang even one after the other. */
+  get diesSerially(): boolean {
+    return this.serial.some(({ last }) => isDead({ outcome: last }))
+  }
+
+  /** Sends one request, and then the other. */
+  async inOrder(first: number): Promise<Course> {
+    const trial = await this.begin()
+    const course = { first: await trial.alone(first), last: await trial.alone(1 - first) }
+    return (this.serial[first] = { ...course, last: await this.read(trial, course.last) })
+  }
+
+  /** Runs the serial orders again, and learns which values are noise. Returns false if they end differently now. */
+  async repeat(): Promise<boolean> {
+    for (const [first, earlier] of [...this.serial].entries())
+      if (!this.agree(earlier.last, (await this.inOrder(first)).last)) return false
+    return true
+  }
+
+  /** See `learnNoise`. */
+  agree(a: Outcome, b: Outcome): boolean {
+    return learnNoise(a, b, this.context, this.setting.noise)
+  }
+
+  /** Returns undefined if the request does not reach the place of an interruption. */
+  async disturb(how: Disturbance): Promise<Course | undefined> {
+    const trial = await this.begin()
+    const first = await ('schedule' in how
+      ? trial.together(how.schedule)
+      : trial.interrupted(how.interruption))
+    if (first === undefined) return undefined
+    return { first, last: await this.read(trial, 'schedule' in how ? first : await trial.retried(first)) }
+  }
+
+  /** Compares a trial with the serial orders. */
+  judge(how: Disturbance, { first, last }: Course): Difference | undefined {
+    const reference = (label: string, outcome: Outcome): Reference => ({
+      label,
+      ...normalise(outcome, this.context),
+    })
+    const [a, b = mirrored(a)] = this.serial
+    if ('schedule' in how) {
+      const serial = [reference('A, then B', a.last), reference('B, then A', b.last)]
+      const alone = [reference('', a.first), reference('', b.first)]
+      return judgeRace(reference('', last), serial, alone, this.setting.requests)
+    }
+    const nothing = { answers: [undefined, undefined], changes: [], steps: [], death: undefined }
+    return judgeInterruption(reference('', first), reference('', last), {
+      none: reference('not sent', nothing),
+      once: reference('sent once', a.first),
+      twice: reference('sent twice', a.last),
+    })
+  }
+
+  private read(trial: Trial, outcome: Outcome): Promise<Outcome> {
+    return this.reads.length === 0 ? Promise.resolve(outcome) : trial.reading(outcome, this.reads)
+  }
+
+  private async begin(): Promise<Trial> {
+    const { service } = this
+    const { base, requests, pace, restarts } = this.setting
+    if (restarts) await service.restart(() => service.restore(base))
+    else if (!this.isFresh) await service.restore(base)
+    this.isFresh = false
+    const late = Date.now() % 1000
+    if (late > LATEST) await sleep(1000 - late)
+    // Programs may write when they start.
+    return Trial.of(service, restarts ? await service.tables() : base.tables, requests, pace)
+  }
+}
+
+/** Returns the other serial order of two equal requests. */
+function mirrored({ first, last }: Course): Course {
+  const swapped = (outcome: Outcome): Outcome => ({ ...outcome, answers: [...outcome.answers].reverse() })
+  return { first: swapped(first), last: swapped(last) }
+}

@@ -1,0 +1,172 @@
+import type { MessageFormat } from '../../engine/trace/message-format.js'
+import type { DataRow } from '../../hosting/server/index.js'
+import { readHttp } from '../report/wire/http.js'
+import type { Disturbance } from './experiment.js'
+import { compared, type Difference } from './judge/judge.js'
+import { canonical, type Normal, type NormalRow } from './judge/normalise.js'
+import { meet } from './judge/schedules.js'
+import type { HttpRequest } from './requests/source.js'
+import type { RaceFinding, RaceKind, RaceOutcome, RaceStep } from './result.js'
+import { nameOf } from './search.js'
+import type { Step } from './trials/line.js'
+
+/** Returns the requests of a trial as text. */
+export const subjectOf = ([request, other]: readonly HttpRequest[], how: Disturbance): string =>
+  'schedule' in how ? nameOf({ visit: { request }, other }) : `${request.route} interrupted`
+
+/** Returns the name under which a finding is accepted. */
+export function idOf(
+  { kind, tables, trial }: Difference,
+  requests: readonly HttpRequest[],
+  how: Disturbance,
+): string {
+  const where = kind === 'died' ? [trial.outcome.death?.node ?? 'no answer'] : tables
+  return `${kind}${where.length === 0 ? '' : ` in ${where.join(', ')}`}: ${subjectOf(requests, how)}`
+}
+
+/** Returns one sentence about a difference. */
+export function summaryOf(
+  difference: Difference,
+  requests: readonly HttpRequest[],
+  how: Disturbance,
+): string {
+  const { kind, trial, references } = difference
+  const { death } = trial.outcome
+  const tables = difference.tables.join(', ')
+  const statusesOf = ({ statuses }: Normal): string => statuses.join(' and ')
+  const statuses = `the statuses are ${statusesOf(trial)}, but ${statusesOf(references[0])} one after the other`
+  const effects: Record<RaceKind, string> = {
+    died: death ? `${death.node} ends with "${death.reason}"` : 'a request is never answered',
+    data: `no serial order leaves such data in ${tables}`,
+    partial: `it is neither done nor undone in ${tables}`,
+    leftover: `it leaves other data in ${tables} than one successful request`,
+    overwritten: `${tables} has a mixture of the values of both`,
+    accepted: statuses,
+    refused: statuses,
+    answer: 'an answer differs from those of all serial orders',
+    repaired: `${tables} is incomplete until the client retries`,
+    repeated: 'a retry carries it out a second time',
+  }
+  const subject =
+    'schedule' in how
+      ? `${subjectOf(requests, how)} at the same time`
+      : `${requests[0].route} loses a connection`
+  return `${subject}: ${effects[kind]}`
+}
+
+/** Returns the step that was reset, or else the write that comes after another request has changed what its own request has read. */
+export function decisiveOf({ trial, tables, kind }: Difference): Step | undefined {
+  const { steps } = trial.outcome
+  const byOf = ({ cause }: Step): number => cause.owner.by
+  const isOutdated = (step: Step, at: number): boolean =>
+    steps
+      .slice(0, at)
+      .some(
+        (other, k) =>
+          byOf(other) !== byOf(step) &&
+          steps.slice(0, k).some((read) => byOf(read) === byOf(step) && meet(read.reads, other.writes)),
+      )
+  const writes = steps.filter((step, at) => step.writes.length > 0 && isOutdated(step, at))
+  const resumed = steps.find(
+    (step, at) => at > 1 && byOf(step) === byOf(steps[0]) && byOf(steps[at - 1]) !== byOf(step),
+  )
+  return (
+    steps.find(({ reset }) => reset !== undefined) ??
+    (kind === 'died' ? steps.at(-1) : undefined) ??
+    writes.find((step) => meet(step.writes, tables)) ??
+    writes[0] ??
+    resumed ??
+    steps.findLast((step) => step.writes.length > 0)
+  )
+}
+
+/** Returns a text that is equal for differences with the same cause. With lines of the service, it finds more such differences. */
+export function causeOf(difference: Difference, how: Disturbance): string {
+  const { kind, tables, trial } = difference
+  const { death } = trial.outcome
+  if (death !== undefined) return `${'schedule' in how} ${death.node} ${withoutValues(death.reason)}`
+  const step = decisiveOf(difference)
+  if (step !== undefined && step.cause.place.length > 0)
+    return `${kind} ${step.cause.place.slice(0, 2).join()}`
+  return `${kind} ${tables.join()} ${withoutValues(step?.text ?? '')}`
+}
+
+const withoutValues = (text: string): string =>
+  text.replace(/'(?:[^']|'')*'|"[^"]*"(?!\s*[:.,=)])|[\da-f-]*\d[\da-f-]*/g, '?')
+
+/** Returns the parts of a finding that a difference determines. */
+export function findingOf(
+  difference: Difference,
+  { requests, reads }: { readonly requests: readonly HttpRequest[]; readonly reads: readonly HttpRequest[] },
+  how: Disturbance,
+  formats: ReadonlyMap<string, MessageFormat>,
+): Omit<RaceFinding, 'isAccepted' | 'also' | 'script'> {
+  const { kind, trial, references, breaks } = difference
+  const { death, steps } = trial.outcome
+  const decisive = decisiveOf(difference)
+  const own = compared(trial, references[0])
+  const isRace = 'schedule' in how
+  const broken = breaks === undefined ? undefined : trial.outcome.reads![breaks]
+  return {
+    id: idOf(difference, requests, how),
+    kind,
+    summary: summaryOf(difference, requests, how),
+    isInterrupted: !isRace,
+    requests,
+    steps: steps.map((step) => stepOf(step, step === decisive, formats.get(step.server))),
+    outcome: outcomeOf(isRace ? 'at the same time' : 'interrupted', trial, own.a, own.extra),
+    serial: references.slice(0, requests[0] === requests[1] && isRace ? 1 : undefined).map((reference) => {
+      const { b, missing } = compared(trial, reference)
+      return outcomeOf(reference.label, reference, b, missing)
+    }),
+    ...(broken && { breaks: { route: reads[breaks!].route, status: broken.status, text: broken.text } }),
+    ...(death && { death }),
+  }
+}
+
+function stepOf(step: Step, isDecisive: boolean, format: MessageFormat | undefined): RaceStep {
+  const { cause, server, text, reset, asked } = step
+  const messages = format === undefined ? readHttp(step.answer) : format.read(step.answer, false, () => asked)
+  const answer = messages
+    .map((message) => message.text)
+    .filter(Boolean)
+    .join('; ')
+  return {
+    by: cause.owner.by,
+    server,
+    text,
+    ...(answer !== '' && { answer }),
+    place: cause.place,
+    ...(isDecisive && { isDecisive }),
+    ...(reset && { reset }),
+  }
+}
+
+function outcomeOf(
+  label: string,
+  { outcome }: Normal,
+  rows: readonly NormalRow[],
+  differing: readonly NormalRow[],
+): RaceOutcome {
+  return {
+    label,
+    answers: outcome.answers.map((answer) => (answer ? { status: answer.status, text: answer.text } : null)),
+    rows: rows.map((one) => {
+      const { table, change, row, before } = one
+      return {
+        table,
+        change,
+        row,
+        ...(before && { before: changedIn(before, row) }),
+        differs: differing.includes(one),
+      }
+    }),
+  }
+}
+
+const changedIn = (before: DataRow, row: DataRow): DataRow =>
+  Object.fromEntries(
+    Object.keys({ ...before, ...row })
+      .filter((field) => canonical(before[field]) !== canonical(row[field]))
+      .map((field) => [field, before[field] ?? null]),
+  )

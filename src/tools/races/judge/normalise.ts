@@ -1,0 +1,202 @@
+import { hashString } from '../../../engine/kernel/hash.js'
+import type { DataRow } from '../../../hosting/server/index.js'
+import type { HttpRequest } from '../requests/source.js'
+import { type Change, keyOf } from '../trials/changes.js'
+import type { Outcome } from '../trials/trial.js'
+
+const DAY = 86_400_000
+const DATE = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?`
+const TIME = new RegExp(String.raw`${DATE}|(?<![\da-f])[12]\d{9}(?:\d{3})?(?:\.\d+)?(?![\da-f])`, 'g')
+/** Matches UUIDs, ObjectIds, and integers from `FIRST_ID` on. */
+const ID = /(?<![\da-z])(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{24}|7\d{8})(?![\da-z])/gi
+/** Matches JSON Web Tokens, hashes of passwords, and long hexadecimal numbers. */
+const TOKEN =
+  /eyJ[\w-]+\.[\w-]+\.[\w-]+|\$(?:2[aby]|argon2\w+)\$[\w$./+=,]+|(?<![\da-z])[\da-f]{32,}(?![\da-z])/g
+
+/** Returns the ids and tokens in a value. */
+export function identifiersIn(value: unknown): string[] {
+  const text = JSON.stringify(value) ?? ''
+  return [...(text.match(ID) ?? []), ...(text.match(TOKEN) ?? [])]
+}
+
+/** A change without the values that differ each time. */
+export interface NormalRow extends Change {
+  readonly text: string
+}
+
+export interface Normal {
+  readonly outcome: Outcome
+  readonly rows: readonly NormalRow[]
+  /** The rows in which new ids also say where else they occur. */
+  readonly linked: readonly NormalRow[]
+  /** Equal for outcomes with the same data. */
+  readonly state: string
+  readonly statuses: readonly (number | undefined)[]
+  readonly answers: string
+  /** The values of rows and answers, by path. */
+  readonly leaves: ReadonlyMap<string, readonly string[]>
+}
+
+/** The facts with which the outcomes of the same requests are normalised. */
+export interface Context {
+  readonly requests: readonly HttpRequest[]
+  /** Returns whether an id or a token has existed before the trials. It then keeps its identity. */
+  readonly isKnown: (identifier: string) => boolean
+  /** The time of the trials, ms since 1970. */
+  readonly now: number
+  /** The tables, and the paths such as `db/users.slug`, that are not compared. */
+  readonly noise: ReadonlySet<string>
+}
+
+/** Replaces new ids, times, tokens and noise, and sorts rows and lists. */
+export function normalise(outcome: Outcome, context: Context): Normal {
+  const changes = outcome.changes.filter(({ table }) => !context.noise.has(table))
+  const homes = new Map(
+    changes
+      .filter(({ change, isSent }) => change === 'added' && !isSent)
+      .flatMap(({ table, row }) =>
+        'id' in row || '_id' in row ? [[keyOf(row).replaceAll('"', ''), table.replace(/^[^/]*\//, '')]] : [],
+      ),
+  )
+  const nameOf = (id: string): string => `new ${homes.get(id) ?? 'id'}`
+  const plain = new Normaliser(context, nameOf)
+  const rows = plain.rowsOf(changes)
+  const places = (id: string): string => [...(plain.occurrences.get(id) ?? [])].sort().join()
+  const linkOf = (id: string): string => (hashString(places(id)) >>> 0).toString(36).slice(0, 4)
+  const linked = new Normaliser(context, (id) => `${nameOf(id)} ${linkOf(id)}`).rowsOf(changes)
+  const answers = outcome.answers.map(
+    (answer, i) =>
+      answer && plain.valueOf(answer.json ?? answer.text, `${context.requests[i].route} ${answer.status}`),
+  )
+  return {
+    outcome,
+    rows,
+    linked,
+    state: linked.map(({ text }) => text).join('\n'),
+    statuses: outcome.answers.map((answer) => answer?.status),
+    answers: JSON.stringify(answers),
+    leaves: plain.leaves,
+  }
+}
+
+const byText = (a: { readonly text: string }, b: { readonly text: string }): number =>
+  a.text < b.text ? -1 : Number(a.text > b.text)
+
+class Normaliser {
+  readonly leaves = new Map<string, string[]>()
+  /** The rows and paths at which each new id occurs. */
+  readonly occurrences = new Map<string, string[]>()
+  private found: (readonly [id: string, path: string])[] = []
+
+  constructor(
+    private readonly context: Context,
+    private readonly nameOf: (id: string) => string,
+  ) {}
+
+  rowsOf(changes: readonly Change[]): NormalRow[] {
+    return changes.flatMap((change) => this.rowOf(change) ?? []).sort(byText)
+  }
+
+  valueOf(value: unknown, path: string): unknown {
+    if (this.context.noise.has(path) && value !== null) return '<varies>'
+    if (Array.isArray(value))
+      return value
+        .map((item) => this.valueOf(item, path))
+        .map((item) => ({ item, text: JSON.stringify(item) }))
+        .sort(byText)
+        .map(({ item }) => item)
+    if (typeof value === 'object' && value !== null) return this.fieldsOf(value, path)
+    const text = typeof value === 'string' || typeof value === 'number' ? String(value) : undefined
+    const replaced = text && this.textOf(text, path)
+    const leaf = replaced === text ? value : replaced
+    append(this.leaves, path, JSON.stringify(leaf))
+    return leaf
+  }
+
+  /** Returns undefined for a row in which only times or noise have changed. */
+  private rowOf(change: Change): NormalRow | undefined {
+    const { table } = change
+    const before = change.before && new Normaliser(this.context, this.nameOf).fieldsOf(change.before, table)
+    this.found = []
+    const row = this.fieldsOf(change.row, table)
+    if (before !== undefined && canonical(before) === canonical(row)) return undefined
+    const text = `${table} ${change.change} ${canonical(row)}`
+    for (const [id, path] of this.found) append(this.occurrences, id, `${path} ${text}`)
+    return { ...change, row, ...(before && { before }), text }
+  }
+
+  private fieldsOf(fields: object, path: string): DataRow {
+    // mongoose counts the changes of lists in `__v`.
+    const entries = Object.entries(fields).filter(([key]) => key !== '__v')
+    return Object.fromEntries(
+      entries.map(([key, value]) => {
+        const name = this.textOf(key, path)
+        return [name, this.valueOf(value, `${path}.${name}`)]
+      }),
+    )
+  }
+
+  private textOf(text: string, path: string): string {
+    if (text.length < 9) return text
+    const { isKnown } = this.context
+    return text
+      .replace(TOKEN, (token) => (isKnown(token) ? `<token ${token.slice(-6)}>` : '<new token>'))
+      .replace(ID, (id) => {
+        if (isKnown(id)) return id
+        this.found.push([id, path])
+        return `<${this.nameOf(id)}>`
+      })
+      .replace(TIME, (time) => this.timeOf(time))
+  }
+
+  /** Keeps the day of a time, so that a lost extension of a deadline is still seen. */
+  private timeOf(text: string): string {
+    const isNumber = !text.includes(':')
+    const zone = /Z|[+-]\d\d(:?\d\d)?$/.test(text.slice(10)) ? '' : 'Z'
+    const ms = isNumber
+      ? Number(text) * (Number(text) < 1e10 ? 1000 : 1)
+      : Date.parse(text.replace(' ', 'T').replace(/(?<=:[\d.]+[+-]\d\d)$/, ':00') + zone)
+    // Usual periods, such as 12 hours, must not end at the border between two days.
+    const days = Math.round((ms - this.context.now) / DAY + 0.13)
+    if (isNumber && Math.abs(days) > 400) return text
+    return days === 0 ? '<now>' : `<now ${days > 0 ? '+' : '-'} ${Math.abs(days)} d>`
+  }
+}
+
+function append(lists: Map<string, string[]>, key: string, item: string): void {
+  if (lists.has(key)) lists.get(key)!.push(item)
+  else lists.set(key, [item])
+}
+
+/** Returns a value as JSON with sorted keys. */
+export const canonical = (value: unknown): string =>
+  JSON.stringify(value, (_, item: unknown) =>
+    typeof item === 'object' && item !== null && !Array.isArray(item)
+      ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : item,
+  )
+
+/**
+ * Compares two outcomes of the same trial, and adds what differs to `noise`. Returns false if the statuses differ, or the number of rows in a table that the
+ * requests write: the service then has state that was not restored.
+ */
+export function learnNoise(a: Outcome, b: Outcome, context: Context, noise: Set<string>): boolean {
+  const statusesOf = ({ answers }: Outcome): string =>
+    answers.flatMap((answer) => answer?.status ?? []).join()
+  if (statusesOf(a) !== statusesOf(b)) return false
+  const written = new Set([...a.steps, ...b.steps].flatMap(({ writes }) => writes))
+  const countIn = ({ changes }: Outcome, name: string): string =>
+    ['added', 'removed']
+      .map((kind) => changes.filter(({ table, change }) => table === name && change === kind).length)
+      .join()
+  const uneven = [...a.changes, ...b.changes].filter(
+    ({ table }) => !context.noise.has(table) && countIn(a, table) !== countIn(b, table),
+  )
+  if (uneven.some(({ table, isSent }) => isSent === true || written.has(table))) return false
+  for (const { table } of uneven) noise.add(table)
+  const [first, second] = [a, b].map((outcome) => normalise(outcome, context).leaves)
+  const valuesOf = (values: readonly string[] = []): string => [...values].sort().join()
+  for (const path of new Set([...first.keys(), ...second.keys()]))
+    if (valuesOf(first.get(path)) !== valuesOf(second.get(path))) noise.add(path)
+  return true
+}

@@ -1,0 +1,300 @@
+import { outsideHandlers } from '../../engine/kernel/guard/index.js'
+import { type Course, type Disturbance, Experiment } from './experiment.js'
+import { type Group, pairsOf, readersOf, twice, withVariants, writersIn } from './groups.js'
+import type { Difference } from './judge/judge.js'
+import { interruptionsOf, schedulesOf } from './judge/schedules.js'
+import type { RacesOptions } from './options.js'
+import type { Source } from './requests/source.js'
+import { KINDS, type RacesProgress, SERIOUS } from './result.js'
+import { isSuccess } from './trials/http.js'
+import type { Service } from './trials/service.js'
+import { type Visit, Walk, widened, writesOf } from './walk.js'
+
+/** A difference that is not confirmed yet. */
+export interface Suspect {
+  readonly group: Group
+  readonly how: Disturbance
+  readonly difference: Difference
+  readonly experiment: Experiment
+  /** The visits that read its result. */
+  readonly readers: readonly Visit[]
+}
+
+interface Task {
+  readonly group: Group
+  readonly phase: 'races' | 'interruptions'
+  readonly isPair?: boolean
+}
+
+/** The largest numbers of trials: for a request with itself, for a pair, and for the interruptions of a request. */
+const MOST = { twice: 8, pair: 6, interruptions: 16 }
+/** The largest numbers of starts: of the programs within runs, and of runs. */
+const RESTARTS = 60
+const RUNS = 20
+/** After this number of deaths for one reason, connections are reset only between two writes. */
+const DEATHS = 3
+const TOO_MANY_REQUESTS = 429
+
+/** A trial has shown that the service has state which was not restored. */
+class Stale extends Error {
+  constructor(readonly status: number | undefined) {
+    super('stale')
+  }
+}
+
+/** Tests all requests of the sources. It continues in a new run if one ends early, or if its tokens have expired. */
+export class Search {
+  readonly suspects: Suspect[] = []
+  readonly noise = new Set<string>()
+  readonly counts = { requests: 0, pairs: 0, skippedPairs: 0, concurrent: 0, interrupted: 0 }
+  /** The routes that were raced, and the reasons why others were not. */
+  readonly raced = new Set<string>()
+  readonly skipped = new Map<string, string>()
+  readonly notes = new Set<string>()
+  visits: readonly Visit[] = []
+  isDone = false
+  /** The routes that end the run, with the reason. */
+  private readonly refused = new Map<string, string>()
+  private readonly deaths = new Map<string, number>()
+  private next = 0
+  private runs = 0
+  private restarts = 0
+  private current: { readonly route: string } | Task | undefined
+
+  constructor(
+    private readonly sources: readonly Source[],
+    private readonly options: RacesOptions,
+  ) {}
+
+  /** Runs in the client of a simulation. */
+  async continue(service: Service): Promise<void> {
+    this.runs++
+    const walk = await this.walk(service)
+    const tasks = this.tasksOf(walk)
+    for (const first = this.next; this.next < tasks.length && !this.isAborted; this.next++) {
+      const task = (this.current = tasks[this.next])
+      this.report(task.phase, this.next, tasks.length, nameOf(task.group))
+      const before = service.restarts
+      const mayRenew = this.next > first && this.runs < RUNS
+      const isFinished = await this.carryOut(task, service, walk, mayRenew)
+      this.restarts += service.restarts - before
+      if (!isFinished) return
+    }
+    this.isDone = true
+  }
+
+  /** Leaves out what was being tested when the run has ended, for this reason. Returns false if the search cannot go on. */
+  survive(reason: string): boolean {
+    const { current } = this
+    this.current = undefined
+    if (current === undefined || this.runs >= RUNS) return false
+    if ('route' in current) this.refused.set(current.route, reason)
+    else this.skip(current.group, reason)
+    if ('group' in current) this.next++
+    return true
+  }
+
+  /** The routes that the simulation cannot run. */
+  get unsupported(): ReadonlyMap<string, string> {
+    return this.refused
+  }
+
+  private get isAborted(): boolean {
+    return this.options.signal?.aborted === true
+  }
+
+  private report(phase: RacesProgress['phase'], done: number, total: number, subject: string): void {
+    const suspects = this.suspects.filter(({ difference }) => SERIOUS.includes(difference.kind)).length
+    outsideHandlers(() => this.options.onProgress?.({ phase, done, total, subject, suspects }))
+  }
+
+  private async walk(service: Service): Promise<Walk> {
+    const total = new Set(this.sources.flatMap(({ routes }) => routes)).size
+    const tried = new Set<string>()
+    const walk = new Walk(service, ({ route }) => {
+      this.current = { route }
+      this.report('requests', Math.min(tried.add(route).size, total), total, route)
+      return this.isAborted ? 'the search was interrupted' : this.refused.get(route)
+    })
+    this.visits = walk.visits
+    for (const source of this.sources) await source.play(walk)
+    this.counts.requests = walk.visits.length
+    for (const node of service.opaque)
+      this.notes.add(`the data of ${node} is not compared: its server has no \`data\``)
+    return walk
+  }
+
+  private tasksOf({ visits }: Walk): Task[] {
+    const { only, pairs = 3, interrupt = true } = this.options
+    const isWanted = ({ request }: Visit): boolean =>
+      only?.some((text) => request.route.includes(text)) ?? true
+    const writers = writersIn(visits).filter(isWanted)
+    const { groups, skipped } = pairsOf(writers, pairs)
+    this.counts.skippedPairs = skipped
+    return [
+      ...writers.map((visit): Task => ({ phase: 'races', group: twice(visit) })),
+      ...writers.flatMap(withVariants).map((group): Task => ({ phase: 'races', group })),
+      ...groups.map((group): Task => ({ phase: 'races', group, isPair: true })),
+      ...(interrupt ? writers : []).map((visit): Task => ({ phase: 'interruptions', group: twice(visit) })),
+    ]
+  }
+
+  /** Tries a task with more and more care for state in memory. Returns false if it needs a new run. */
+  private async carryOut(task: Task, service: Service, walk: Walk, mayRenew: boolean): Promise<boolean> {
+    const { group } = task
+    if (this.skipped.has(group.visit.request.route) && !this.raced.has(group.visit.request.route)) return true
+    let status: number | undefined
+    for (const care of ['none', 'once', 'always'] as const) {
+      if (care !== 'none' && this.restarts >= RESTARTS) break
+      try {
+        if (care === 'once') await service.restart(() => service.restore(group.visit.base))
+        await this.test(task, group, service, walk, care)
+        return true
+      } catch (error) {
+        if (!(error instanceof Stale)) throw error
+        status = error.status
+        if (mayRenew && (status === 401 || status === 403)) return false
+      }
+    }
+    this.skip(
+      group,
+      status === TOO_MANY_REQUESTS
+        ? 'a rate limit refuses it: raise the limit in the scenario'
+        : `it ends differently when it is sent again with the same data${status ? ` (status ${status})` : ''}: it depends on files, memory or the time`,
+    )
+    return true
+  }
+
+  private skip(group: Group, reason: string): void {
+    if (group.other === group.visit.request) this.skipped.set(group.other.route, reason)
+    else this.notes.add(`${nameOf(group)} was not tested: ${reason}`)
+  }
+
+  private async test(
+    task: Task,
+    group: Group,
+    service: Service,
+    walk: Walk,
+    care: 'none' | 'once' | 'always',
+  ): Promise<void> {
+    const { visit, partner, other } = group
+    const requests = [visit.request, other]
+    const experiment = new Experiment(service, {
+      base: visit.base,
+      requests,
+      pace: {
+        patience: Math.max(visit.pace.patience, partner.pace.patience),
+        linger: Math.max(visit.pace.linger, partner.pace.linger),
+      },
+      isKnown: walk.knownBefore(visit.n, requests),
+      noise: this.noise,
+      restarts: care === 'always',
+    })
+    if (!experiment.isSame) {
+      const { first } = await experiment.inOrder(1)
+      if (first.answers[1]?.status === TOO_MANY_REQUESTS) throw new Stale(TOO_MANY_REQUESTS)
+      if (!isSuccess(first.answers[1]) || first.changes.length === 0)
+        return group.otherwise && this.test(task, group.otherwise, service, walk, care)
+    }
+    const { first } = await experiment.inOrder(0)
+    if (!experiment.agree(visit.outcome, first)) throw new Stale(first.answers[0]?.status)
+    if (care === 'once' && !(await experiment.repeat())) throw new Stale(undefined)
+    const death = experiment.serial.find(({ last }) => last.death)?.last.death
+    if (experiment.diesSerially)
+      return this.skip(
+        group,
+        `it fails even without a race: ${death ? `${death.node} ends with ${death.reason}` : 'there is no answer'}`,
+      )
+    await this.disturb(task, group, experiment)
+    if (task.phase === 'races') this.raced.add(visit.request.route)
+    if (task.isPair === true) this.counts.pairs++
+  }
+
+  private *disturbancesOf(
+    { phase }: Task,
+    { visit, partner }: Group,
+    experiment: Experiment,
+  ): Generator<Disturbance> {
+    const [a, b = a] = experiment.serial.map(({ first }) => widened(first))
+    if (phase === 'races') {
+      const schedules = schedulesOf([a, b], experiment.isSame, visit.hasPollers || partner.hasPollers)
+      for (const schedule of schedules.slice(0, experiment.isSame ? MOST.twice : MOST.pair))
+        yield { schedule }
+      return
+    }
+    const all = interruptionsOf(a)
+    if (all.length > MOST.interruptions)
+      this.notes.add(`long requests were interrupted at ${MOST.interruptions} places each`)
+    for (const { isBetweenWrites, ...interruption } of all.slice(0, MOST.interruptions)) {
+      const isFragile = [...this.deaths.values()].some((count) => count >= DEATHS)
+      if (!isFragile || isBetweenWrites) yield { interruption }
+      else
+        this.notes.add(
+          'a program dies when it loses a connection, so later requests were interrupted only between two writes',
+        )
+    }
+  }
+
+  /** Runs the trials of a task, and keeps the worst difference and the first death. */
+  private async disturb(task: Task, group: Group, experiment: Experiment): Promise<void> {
+    const found = new Map<boolean, Suspect>()
+    const rankOf = ({ kind, breaks }: Difference): number =>
+      KINDS.indexOf(kind) - (breaks === undefined ? 0 : 0.5)
+    let readers: Visit[] | undefined
+    const trial = async (how: Disturbance): Promise<Course | undefined> => {
+      const course = await experiment.disturb(how)
+      this.counts['schedule' in how ? 'concurrent' : 'interrupted']++
+      if (
+        course?.last.answers.some((answer) => answer?.status === TOO_MANY_REQUESTS) &&
+        !isLimited(experiment)
+      )
+        throw new Stale(TOO_MANY_REQUESTS)
+      return course
+    }
+    for (const how of this.disturbancesOf(task, group, experiment)) {
+      let course = await trial(how)
+      let difference = course && experiment.judge(how, course)
+      if (difference !== undefined && readers === undefined && this.needsCloserLook(difference)) {
+        readers = readersOf(this.visits, [...writesOf(group.visit), ...writesOf(group.partner)], group)
+        experiment.reads = readers.map(({ request }) => request)
+        if (!(await experiment.repeat())) throw new Stale(undefined)
+        if (readers.length > 0) course = await trial(how)
+        difference = course && experiment.judge(how, course)
+      }
+      if (difference === undefined) continue
+      const { death } = difference.trial.outcome
+      if (death !== undefined && 'interruption' in how)
+        this.deaths.set(death.reason, (this.deaths.get(death.reason) ?? 0) + 1)
+      const isDeath = difference.kind === 'died'
+      const worst = found.get(isDeath)?.difference
+      if (worst === undefined || rankOf(difference) < rankOf(worst))
+        found.set(isDeath, { group, how, difference, experiment, readers: readers ?? [] })
+      if (isDeath && 'schedule' in how) break
+    }
+    this.suspects.push(...found.values())
+  }
+
+  /** Returns whether noise may explain a difference, or later requests may show that it is harmful. */
+  private needsCloserLook({ kind }: Difference): boolean {
+    return (
+      kind !== 'died' &&
+      (this.options.all === true || ['data', 'partial', 'leftover', 'overwritten'].includes(kind))
+    )
+  }
+}
+
+/** Returns whether a rate limit also refuses the second request of a serial order. */
+const isLimited = ({ serial }: Experiment): boolean =>
+  serial.some(({ last }) => last.answers.some((answer) => answer?.status === TOO_MANY_REQUESTS))
+
+/** Returns the routes of a group as text. It does not depend on which of them is A. */
+export function nameOf({
+  visit,
+  other,
+}: Pick<Group, 'other'> & { readonly visit: Pick<Visit, 'request'> }): string {
+  const { route, user } = visit.request
+  const users = user !== undefined && other.user !== undefined && user !== other.user ? ' by two users' : ''
+  return other.route === route
+    ? `${route} twice${users}`
+    : `${[route, other.route].sort().join(' and ')}${users}`
+}

@@ -1,0 +1,42 @@
+import http from 'node:http'
+import type { HttpAnswer, HttpRequest } from '../requests/source.js'
+
+/** The time after which a request counts as never answered, ms. */
+export const FOR_EVER = 30_000
+
+export const noAnswer = (text: string): HttpAnswer => ({ status: 0, headers: {}, text })
+
+export const isSuccess = (answer: HttpAnswer | undefined): boolean =>
+  answer !== undefined && answer.status > 0 && answer.status < 400
+
+export const NEVER_ANSWERED = `no answer within ${FOR_EVER / 1000} s`
+
+/** Sends a request on a connection of its own. Errors become an answer with status 0. */
+export function ask({ method, url, headers, body, isBinary }: HttpRequest): Promise<HttpAnswer> {
+  const bytes = body === undefined ? undefined : Buffer.from(body, isBinary === true ? 'latin1' : 'utf8')
+  const all = { ...headers, ...(bytes && { 'content-length': bytes.length }) }
+  return new Promise<HttpAnswer>((resolve, reject) => {
+    const request = http.request(url, { method, headers: all, agent: false }, (response) => {
+      const chunks: Buffer[] = []
+      response.on('data', (chunk: Buffer) => chunks.push(chunk))
+      response.on('error', reject)
+      response.on('end', () => resolve(answerOf(response, Buffer.concat(chunks).toString())))
+    })
+    const timer = setTimeout(() => request.destroy(new Error(NEVER_ANSWERED)), FOR_EVER)
+    request.on('error', reject)
+    request.on('close', () => {
+      clearTimeout(timer)
+      setImmediate(reject, new Error('the connection was closed'))
+    })
+    request.end(bytes)
+  }).catch((error: Error) => noAnswer(error.message))
+}
+
+function answerOf({ statusCode = 0, headers }: http.IncomingMessage, text: string): HttpAnswer {
+  const answer = { status: statusCode, headers: { ...headers }, text }
+  try {
+    return { ...answer, json: JSON.parse(text) as unknown }
+  } catch {
+    return answer
+  }
+}

@@ -1,0 +1,178 @@
+import type { Connection, User } from '../../../hosting/node/tcp/connection.js'
+import type { Tapped, TappedLine } from '../../../hosting/node/tcp/tap.js'
+import type { DataStatement, StatementReader } from '../../../hosting/server/index.js'
+import type { Cause, Owners } from './owners.js'
+
+/** A statement of a request, on its way to a server and back. */
+export interface Step extends DataStatement {
+  readonly cause: Cause
+  readonly line: Line
+  readonly server: string
+  /** The bytes of the statement and of its answer. */
+  readonly asked: string
+  answer: string
+  state: 'waiting' | 'running' | 'answered' | 'delivered'
+  reset?: 'before' | 'after'
+}
+
+/** The parts of a tap that its lines use. */
+export interface Board {
+  readonly owners: Owners
+  /** Whether statements of requests and their answers wait until they are released. */
+  readonly holds: boolean
+  /** The cause of the last data that was written to each connection, by its id. */
+  readonly causes: Map<string, Cause | undefined>
+  /** The lines with an incomplete statement. */
+  readonly incomplete: Set<Line>
+  /** A step is new, or has another state. */
+  changed(step: Step): void
+  /** A program has sent something to a server, for this cause. */
+  sent(line: Line, cause: Cause | undefined, statement: DataStatement | undefined): void
+}
+
+interface Piece {
+  readonly bytes: string
+  readonly step?: Step | undefined
+}
+
+/** One end of a connection. Data keeps its order in each direction, so a statement that is held also holds those behind it. */
+export class Line implements TappedLine {
+  private readonly up: Piece[] = []
+  private readonly down: Piece[] = []
+  /** The beginning of a statement, and how much of it was passed on. */
+  private unread = ''
+  private passed = 0
+  /** The statement to which arriving data belongs. */
+  private running: Step | undefined
+  private isClosed = false
+
+  /** @param reader - undefined if nothing is held on this connection */
+  constructor(
+    private readonly board: Board,
+    readonly program: Tapped,
+    readonly connection: Connection,
+    private readonly socket: User,
+    private readonly scope: object,
+    private readonly reader: StatementReader | undefined,
+  ) {}
+
+  get most(): number | undefined {
+    return this.socket.most
+  }
+
+  get isOpen(): boolean {
+    return !this.isClosed && !this.program.effects.over
+  }
+
+  write(data: string): boolean | string {
+    const { board, connection, reader } = this
+    const cause = board.owners.current()
+    board.causes.set(connection.id, cause)
+    if (reader === undefined) {
+      board.sent(this, cause, undefined)
+      return connection.write(data)
+    }
+    this.unread += data
+    for (let next; this.unread !== '' && (next = reader(this.unread));) {
+      const { size, statement } = next
+      const asked = this.unread.slice(0, size)
+      const step = statement && cause && this.stepOf(statement, cause, asked)
+      this.up.push({ bytes: asked.slice(this.passed), step })
+      this.unread = this.unread.slice(size)
+      this.passed = Math.max(0, this.passed - size)
+      if (statement !== undefined) board.sent(this, cause, statement)
+      if (step !== undefined) board.changed(step)
+    }
+    if (this.unread.length > this.passed) board.incomplete.add(this)
+    this.send()
+    return connection.write('')
+  }
+
+  /** Passes on the beginning of a statement, because the program may wait for an answer to it. */
+  sendIncomplete(): void {
+    this.up.push({ bytes: this.unread.slice(this.passed) })
+    this.passed = this.unread.length
+    this.send()
+  }
+
+  /** Sends what is not held, and everything up to this step. */
+  send(upTo?: Step): void {
+    for (const { bytes, step } of this.take(this.up, upTo)) {
+      this.connection.write(bytes)
+      if (step === undefined) continue
+      this.running = step
+      this.set(step, 'running')
+    }
+  }
+
+  /** Gives the program the answers that are not held, and everything up to the answer of this step. */
+  deliver(upTo?: Step): void {
+    for (const { bytes, step } of this.take(this.down, upTo)) {
+      if (step?.state === 'answered') this.set(step, 'delivered')
+      if (this.isOpen) this.enter(step).received(bytes)
+    }
+  }
+
+  /** Resets the connection. Held statements and answers are lost. */
+  cut(): void {
+    this.up.length = this.down.length = 0
+    this.connection.cut()
+  }
+
+  received(bytes: string): void {
+    const { running } = this
+    if (running !== undefined) running.answer += bytes
+    if (running?.state === 'running') this.set(running, 'answered')
+    this.down.push({ bytes, step: running?.state === 'answered' ? running : undefined })
+    this.deliver()
+  }
+
+  connected(): void {
+    this.socket.connected()
+  }
+
+  drained(): void {
+    this.socket.drained()
+  }
+
+  ended(): void {
+    this.deliver(this.down.findLast(({ step }) => step)?.step)
+    this.enter().ended()
+  }
+
+  failed(code: string): void {
+    this.isClosed = true
+    this.enter().failed(code)
+  }
+
+  closes(): void {
+    this.sendIncomplete()
+    this.send(this.up.findLast(({ step }) => step)?.step)
+  }
+
+  /** Removes the pieces from a queue that may pass now. */
+  private take(queue: Piece[], upTo: Step | undefined): Piece[] {
+    const released = upTo === undefined ? -1 : queue.findLastIndex(({ step }) => step === upTo)
+    const held = queue.findIndex(({ step }, i) => i > released && step?.cause.owner.isOver === false)
+    return queue.splice(0, this.board.holds && held !== -1 ? held : queue.length)
+  }
+
+  private stepOf(statement: DataStatement, cause: Cause, asked: string): Step {
+    const server = this.connection.peer
+    const named = (tables: readonly string[]): string[] => tables.map((table) => `${server}/${table}`)
+    const [reads, writes] = [named(statement.reads), named(statement.writes)]
+    return { ...statement, reads, writes, cause, line: this, server, asked, answer: '', state: 'waiting' }
+  }
+
+  private set(step: Step, state: Step['state']): void {
+    step.state = state
+    this.board.changed(step)
+  }
+
+  /** Returns the socket, after the callbacks that it will call have got their cause. */
+  private enter(step?: Step): User {
+    const { owners, causes } = this.board
+    owners.delivers(this.scope, step?.cause ?? causes.get(this.connection.id))
+    return this.socket
+  }
+}

@@ -1,0 +1,102 @@
+import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks'
+import path from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
+import { isOwnFile } from '../../../hosting/node/callers-folder.js'
+import { positionInSource } from '../../../hosting/node/graph/compile.js'
+import { realCwd } from '../../../hosting/node/portable.js'
+
+/** A request of a trial, as the cause of work in the programs. */
+export interface Owner {
+  /** Its position among the requests of the trial. */
+  readonly by: number
+  /** Work that outlives the trial belongs to no request. */
+  isOver: boolean
+}
+
+/** The request for which code runs, and the lines of the service that have started this code. */
+export interface Cause {
+  readonly owner: Owner
+  readonly place: readonly string[]
+}
+
+const CAUSE = Symbol('cause')
+type Resource = { [CAUSE]?: Cause | undefined }
+
+/** The numbers of stack frames that are searched, and of lines that are kept. */
+const DEPTH = 40
+const LINES = 3
+
+/** Follows each request through promises, timers and callbacks, as `AsyncLocalStorage` does. */
+export class Owners {
+  /** Whether causes get the lines of the service. This takes a stack trace for each promise. */
+  findsPlaces = false
+  /** The cause of the data that the current event has delivered. */
+  private ofEvent: Cause | undefined
+  private readonly hook = outsideHandlers(() =>
+    createHook({
+      init: (_id, _type, _trigger, resource: Resource) => {
+        const cause = this.current()
+        if (cause !== undefined) resource[CAUSE] = cause
+      },
+    }).enable(),
+  )
+
+  /** Returns the cause of the running code; undefined for work in the background. */
+  current(): Cause | undefined {
+    const inherited = (executionAsyncResource() as Resource)[CAUSE]
+    const cause = inherited?.owner.isOver === false ? inherited : this.ofEvent
+    if (cause === undefined || !this.findsPlaces) return cause
+    const place = linesOfService()
+    return place.length === 0 ? cause : { owner: cause.owner, place }
+  }
+
+  /** Calls `act` for a request. */
+  as<T>(owner: Owner, act: () => T): T {
+    const scope: AsyncResource & Resource = new AsyncResource('seedbed')
+    scope[CAUSE] = { owner, place: [] }
+    return scope.runInAsyncScope(act)
+  }
+
+  /** Says that a socket delivers data for this cause now. A pooled connection serves one request after the other. */
+  delivers(scope: Resource, cause: Cause | undefined): void {
+    scope[CAUSE] = this.ofEvent = cause?.owner.isOver === false ? cause : undefined
+  }
+
+  endEvent(): void {
+    this.ofEvent = undefined
+  }
+
+  release(): void {
+    this.hook.disable()
+  }
+}
+
+/** Returns the frames of the stack that are neither in Node nor in a package. */
+function linesOfService(): string[] {
+  const { stackTraceLimit } = Error
+  const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace')
+  Object.assign(Error, { stackTraceLimit: DEPTH, prepareStackTrace: (_: Error, sites: unknown) => sites })
+  const sites = new Error().stack as unknown
+  Object.assign(Error, { stackTraceLimit, prepareStackTrace })
+  const lines = (Array.isArray(sites) ? (sites as NodeJS.CallSite[]) : []).flatMap((site) => {
+    const name = site.getFileName() ?? ''
+    const file = fileOfService(name)
+    if (file === undefined) return []
+    const [line] = positionInSource(name, site.getLineNumber() ?? 0, site.getColumnNumber() ?? 0)
+    return `${file}:${line}`
+  })
+  return [...new Set(lines)].slice(0, LINES)
+}
+
+const files = new Map<string, string | undefined>()
+
+function fileOfService(name: string): string | undefined {
+  if (!files.has(name)) {
+    const file = name.startsWith('file:') ? fileURLToPath(name) : name
+    const isOfService = path.isAbsolute(file) && !/[\\/]node_modules[\\/]/.test(file) && !isOwnFile(file)
+    files.set(name, isOfService ? file : undefined)
+  }
+  const file = files.get(name)
+  return file && path.relative(realCwd(), file).replaceAll(path.sep, '/')
+}

@@ -1,0 +1,269 @@
+import { PROGRAM_RECORD } from '../../../checks/check/smoke-test.js'
+import { InputError } from '../../../engine/input/index.js'
+import type { HostEnv, Process, ProcessFactory } from '../../../engine/kernel/index.js'
+import { current } from '../../../hosting/node/incarnation.js'
+import type { Program } from '../../../hosting/node/program.js'
+import type { RecordOfProgram } from '../../../hosting/node/record.js'
+import type { StubRequest } from '../../../hosting/node/stub.js'
+import { TAP, type Tapped } from '../../../hosting/node/tcp/tap.js'
+import { definitionOf, type ServerDefinition } from '../../../hosting/server/define-server.js'
+import type { DataRow, DataTables, StatementReader } from '../../../hosting/server/index.js'
+import { WITHOUT_PAUSES } from '../../../hosting/server/installed/pauses.js'
+import type { Step } from './line.js'
+import { Switchboard } from './switchboard.js'
+
+/** Counted ids begin here, so that they are recognised in any column, answer or URL. */
+export const FIRST_ID = 700_000_000
+/** The client that sends the requests. */
+export const DRIVER = 'c1'
+/** The longest time that programs may need to open their ports, and then to finish their start, ms. */
+const START = 120_000
+const BUSY = 10_000
+
+/** The data of all servers at one moment. */
+export interface Snapshot {
+  readonly tables: DataTables
+  readonly saved: ReadonlyMap<string, unknown>
+}
+
+/** The programs and servers of one run, as the client sees them. Its asynchronous methods run in that client. */
+export class Service {
+  readonly board = new Switchboard({
+    readerFor: (node) => this.readerFor(node),
+    isBroker: (node) => this.servers.get(node)?.received !== undefined,
+    wake: (program) => this.wake(program),
+  })
+  /** The number of times that the client has restarted the programs. */
+  restarts = 0
+  private readonly servers = new Map<string, ServerDefinition>()
+  private readonly programs = new Map<string, Partial<Program>>()
+  private waiting: { readonly isDone: () => boolean; readonly end: () => void } | undefined
+
+  constructor(readonly factories: Readonly<Record<string, ProcessFactory>>) {
+    for (const [node, factory] of Object.entries(factories)) {
+      const definition = definitionOf(factory)
+      if (definition !== undefined) this.servers.set(node, definition)
+    }
+  }
+
+  /** Creates the process of a node. */
+  host(env: HostEnv, create: () => Process): Process {
+    const isServer = this.servers.has(env.id)
+    env.belongingsOf(env.id).set(isServer ? WITHOUT_PAUSES : TAP, this.board)
+    const process = create()
+    if (!isServer && env.id !== DRIVER) this.programs.set(env.id, process as Partial<Program>)
+    return process
+  }
+
+  /** The servers whose data is not compared. */
+  get opaque(): string[] {
+    return [...this.servers].filter(([, { data, received }]) => !data && !received).map(([node]) => node)
+  }
+
+  get origins(): string[] {
+    return [...this.programs.keys()]
+      .filter((node) => !this.isStub(node))
+      .flatMap((node) => [...(this.recordOf(node)?.httpPorts ?? [])].map((port) => `http://${node}:${port}`))
+  }
+
+  /** @throws InputError when no program opens a port for HTTP */
+  async start(): Promise<void> {
+    const failed = (): boolean => this.board.deaths.length >= 5 * this.files.length
+    await this.poll(() => this.origins.length > 0 || failed(), START)
+    if (this.origins.length === 0) {
+      const output = this.files.flatMap((node) =>
+        this.recordOf(node)!
+          .lastOutput()
+          .map((line) => `  ${node}: ${line}`),
+      )
+      const advice = 'no program listens for HTTP requests; `seedbed run` shows why they do not start'
+      throw new InputError('', [advice, ...output].join('\n'))
+    }
+    // Other programs may be slower.
+    await sleep(2000)
+    await this.ready()
+    await this.atServers('prepare', ({ data }, server) => data?.prepare?.(server, FIRST_ID))
+  }
+
+  /** Waits until the programs listen again and have finished their start. */
+  async ready(): Promise<void> {
+    const isUp = (node: string): boolean =>
+      this.recordOf(node)!.ports.size === 0 ||
+      (this.env.statusOf(node).up && this.programs.get(node)!.ports!.length > 0)
+    await this.poll(() => this.files.every(isUp), START)
+    await this.quiet(1000, BUSY)
+  }
+
+  /** Ends the programs, calls `between`, and starts them again. */
+  async restart(between?: () => Promise<void>): Promise<void> {
+    this.restarts++
+    for (const node of this.files) this.env.withdraw(node, 0)
+    await sleep(5)
+    await between?.()
+    for (const node of this.files) this.env.launch(node)
+    await sleep(1)
+    await this.ready()
+  }
+
+  /** Waits until programs have not worked for `ms`, but at most for `longest`. */
+  async quiet(ms: number, longest: number): Promise<void> {
+    const end = Date.now() + longest
+    for (let seen = -1; seen !== this.board.work && Date.now() < end;) {
+      seen = this.board.work
+      await sleep(ms)
+    }
+  }
+
+  /** Waits until the condition holds, but at most for `ms`. Returns whether it holds. */
+  until(isDone: () => boolean, ms: number): Promise<boolean> {
+    if (isDone()) return Promise.resolve(true)
+    return new Promise((resolve) => {
+      const end = (): void => {
+        clearTimeout(timer)
+        this.waiting = undefined
+        resolve(isDone())
+      }
+      const timer = setTimeout(end, ms)
+      this.waiting = { isDone, end }
+    })
+  }
+
+  /** Lets `until` check its condition, after an event of this program or of the client. */
+  wake({ effects }: Tapped = current()!): void {
+    const { waiting } = this
+    if (waiting?.isDone() !== true) return
+    this.waiting = undefined
+    effects.attempt(
+      () => effects.env.actOn(DRIVER, 'continue', (client: Program) => client.act(waiting.end)),
+      undefined,
+    )
+  }
+
+  /** Acts on the connection of a step, in an event of its program. */
+  async atLine({ line }: Step, command: string, act: () => void): Promise<void> {
+    const node = line.program.effects.env.id
+    this.env.actOn(node, command, (program: Program) => program.act(() => line.isOpen && act()))
+    await sleep(0)
+  }
+
+  async tables(): Promise<DataTables> {
+    return named(await this.atServers('read', ({ data }, server) => data?.tables(server)))
+  }
+
+  async save(): Promise<Snapshot> {
+    const saved = await this.atServers('save', ({ data }, server) => data?.save(server))
+    return { saved, tables: await this.tables() }
+  }
+
+  async restore({ saved }: Snapshot): Promise<void> {
+    await this.atServers('restore', ({ data }, server, node) => data?.restore(server, saved.get(node)))
+  }
+
+  /** Returns the mails and messages, the calls to stubs that may change something, and the lists that programs export. */
+  async sent(): Promise<DataTables> {
+    const all = await this.atServers(
+      'list',
+      (definition, server) => definition.received?.(server),
+      'received',
+    )
+    for (const [node, { exports }] of this.programs)
+      all.set(node, this.isStub(node) ? { calls: callsIn(exports) } : listsIn(exports))
+    return named(all)
+  }
+
+  isStub(node: string): boolean {
+    const { exports, record } = this.programs.get(node) ?? {}
+    return record?.isFile === false && Array.isArray((exports as Partial<Stubbed> | undefined)?.requests)
+  }
+
+  private get env(): HostEnv {
+    return current()!.effects.env
+  }
+
+  /** The nodes that run a file of the service. */
+  private get files(): string[] {
+    return [...this.programs.keys()].filter((node) => this.recordOf(node)?.isFile === true)
+  }
+
+  private recordOf(node: string): RecordOfProgram | undefined {
+    return this.env.belongingsOf(node).get(PROGRAM_RECORD) as RecordOfProgram | undefined
+  }
+
+  private readerFor(node: string): StatementReader | undefined {
+    return this.isStub(node) ? readCall : this.servers.get(node)?.data?.statements()
+  }
+
+  private async poll(isDone: () => boolean, longest: number): Promise<void> {
+    for (let waited = 0; !isDone() && waited < longest; waited += 100) await sleep(100)
+  }
+
+  /** Calls `act` in an event of each server that has this part. Returns the results by node. */
+  private async atServers<T>(
+    command: string,
+    act: (definition: ServerDefinition, server: unknown, node: string) => T,
+    part: 'data' | 'received' = 'data',
+  ): Promise<Map<string, T>> {
+    const results = new Map<string, T>()
+    const errors: unknown[] = []
+    for (const [node, definition] of this.servers) {
+      if (definition[part] === undefined) continue
+      this.env.actOn(node, command, (server) => {
+        try {
+          results.set(node, act(definition, server, node))
+        } catch (error) {
+          errors.push(error)
+        }
+      })
+    }
+    await sleep(0)
+    if (errors.length > 0) throw errors[0]
+    return results
+  }
+}
+
+/** With 0, it ends after the events that are due now. */
+export const sleep = (ms: number): Promise<void> =>
+  new Promise((resolve) => void current()!.timers.after(ms, resolve))
+
+const named = (byNode: ReadonlyMap<string, DataTables | undefined>): DataTables =>
+  Object.fromEntries(
+    [...byNode].flatMap(([node, tables = {}]) =>
+      Object.entries(tables).map(([table, rows]) => [`${node}/${table}`, rows]),
+    ),
+  )
+
+interface Stubbed {
+  readonly requests: readonly StubRequest[]
+}
+
+const ONLY_READS = /^(GET|HEAD|OPTIONS)$/
+
+/** Reads the calls to a stub. */
+const readCall: StatementReader = (bytes) => {
+  const [, method, path] = /^([A-Z]+) (\S+) HTTP\/1/.exec(bytes) ?? []
+  if (method === undefined) return { size: bytes.length }
+  const writes = ONLY_READS.test(method) ? [] : ['calls']
+  return { size: bytes.length, statement: { text: `${method} ${path}`, reads: [], writes } }
+}
+
+function callsIn(exports: unknown): DataRow[] {
+  return (exports as Stubbed).requests
+    .filter(({ method }) => !ONLY_READS.test(method))
+    .map(({ method, path, query, headers, body }) => {
+      const key = Object.keys(headers).find((name) => /idempoten|^paypal-request-id$/.test(name))
+      return { method, path, query, body, ...(key !== undefined && { idempotencyKey: headers[key] }) }
+    })
+}
+
+function listsIn(exports: unknown): DataTables {
+  if (typeof exports !== 'object' || exports === null) return {}
+  if (![null, Object.prototype].includes(Object.getPrototypeOf(exports) as object | null)) return {}
+  try {
+    const lists = Object.entries(exports).filter(([, list]) => Array.isArray(list)) as [string, unknown[]][]
+    const rows = lists.map(([name, list]) => [name, list.map((value) => ({ value }))])
+    return JSON.parse(JSON.stringify(Object.fromEntries(rows))) as DataTables
+  } catch {
+    // Such lists contain objects of the program, and no messages.
+    return {}
+  }
+}

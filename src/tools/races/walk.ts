@@ -1,0 +1,133 @@
+import type { DataStatement, DataTables } from '../../hosting/server/index.js'
+import { identifiersIn } from './judge/normalise.js'
+import { POLL } from './judge/schedules.js'
+import type { HttpAnswer, HttpRequest, Sending, Session } from './requests/source.js'
+import { changesBetween, sentBetween } from './trials/changes.js'
+import { isSuccess, noAnswer } from './trials/http.js'
+import { type Service, sleep, type Snapshot } from './trials/service.js'
+import { type Outcome, type Pace, Trial } from './trials/trial.js'
+
+/** A request of a source, and what it has done. */
+export interface Visit extends Sending {
+  /** Its position in the walk. */
+  readonly n: number
+  readonly request: HttpRequest
+  readonly answer: HttpAnswer
+  /** The data before it. */
+  readonly base: Snapshot
+  readonly outcome: Outcome
+  /** Its statements. The last write also names the tables that triggers, cascades and workers have changed. */
+  readonly statements: readonly DataStatement[]
+  readonly pace: Pace
+  /** Whether programs have sent statements or messages long after the answer. */
+  readonly hasPollers: boolean
+}
+
+export const writesOf = ({ statements }: Pick<Visit, 'statements'>): string[] => [
+  ...new Set(statements.flatMap(({ writes }) => writes)),
+]
+
+export const isWriter = ({ answer, outcome }: Visit): boolean =>
+  isSuccess(answer) && outcome.changes.length > 0
+
+/** The time without work after which a service without pollers has finished a request, ms. */
+const SHORT = 30
+export const UNHURRIED: Pace = { patience: SHORT, linger: POLL }
+
+/** Sends requests one after the other, and remembers the data before each. */
+export class Walk implements Session {
+  readonly visits: Visit[] = []
+  /** The position of the visit in which each id and token has appeared; -1 for those from before the walk. */
+  private readonly born = new Map<string, number>()
+  private base: Snapshot | undefined
+
+  /** @param refusalOf - is called before each request, and returns the reason if it must not be sent */
+  constructor(
+    private readonly service: Service,
+    private readonly refusalOf: (request: HttpRequest) => string | undefined = () => undefined,
+  ) {}
+
+  get origins(): readonly string[] {
+    return this.service.origins
+  }
+
+  sent(): Promise<DataTables> {
+    return this.service.sent()
+  }
+
+  tables(): Promise<DataTables> {
+    return this.service.tables()
+  }
+
+  /** Returns a test for the ids and tokens that exist before a visit, or that these requests contain. */
+  knownBefore(n: number, requests: readonly HttpRequest[]): (identifier: string) => boolean {
+    const given = new Set(identifiersIn(requests))
+    return (identifier) => (this.born.get(identifier) ?? n) < n || given.has(identifier)
+  }
+
+  /** Returns the data that the servers have now. */
+  async snapshot(): Promise<Snapshot> {
+    const { service, base } = this
+    const changes = changesBetween(base?.tables ?? {}, await service.tables())
+    if (base !== undefined && changes.length === 0) return base
+    this.remember(changes, this.visits.length - 1)
+    return (this.base = await service.save())
+  }
+
+  async send(request: HttpRequest, sending: Sending = {}): Promise<HttpAnswer> {
+    const refusal = this.refusalOf(request)
+    if (refusal !== undefined) return noAnswer(refusal)
+    const { service, visits } = this
+    const { board } = service
+    const [base, sent] = [await this.snapshot(), await service.sent()]
+    const trial = await Trial.of(service, base.tables, [request], { patience: SHORT, linger: SHORT })
+    const early = await trial.alone(0)
+    const answer = early.answers[0]!
+    const patience = Math.ceil(2 * board.longestGap) + SHORT
+    const { traffic } = board
+    // Code takes no time, and two tokens from the same second would be equal.
+    if (isSuccess(answer) && (request.method !== 'GET' || early.changes.length > 0)) await sleep(POLL)
+    const [late] = board.deaths
+    if (late !== undefined) await service.ready()
+    const hasPollers = board.traffic > traffic
+    const changes = [
+      ...changesBetween(base.tables, await service.tables()),
+      ...sentBetween(sent, await service.sent()),
+    ]
+    const outcome = { ...early, changes, death: early.death ?? late }
+    const pace = { patience, linger: hasPollers || changes.length > early.changes.length ? POLL : SHORT }
+    const n = visits.length
+    visits.push({
+      ...sending,
+      n,
+      request,
+      answer,
+      base,
+      outcome,
+      statements: widened(outcome),
+      pace,
+      hasPollers,
+    })
+    this.remember([changes, request], n)
+    if (sending.isUndone === true) await service.restore(base)
+    return answer
+  }
+
+  private remember(values: unknown, n: number): void {
+    for (const identifier of identifiersIn(values))
+      if (!this.born.has(identifier)) this.born.set(identifier, n)
+  }
+}
+
+/** Returns the statements of an outcome, after adding the changed tables that none of them names to its last write. */
+export function widened({ steps, changes }: Outcome): DataStatement[] {
+  const named = new Set(steps.flatMap(({ writes }) => writes))
+  const others = [...new Set(changes.map(({ table }) => table))].filter((table) => !named.has(table))
+  const last = steps.findLastIndex(({ writes }) => writes.length > 0)
+  return steps.map(({ text, reads, writes, commits = false }, i) => ({
+    text,
+    reads,
+    writes: i === last ? [...writes, ...others] : writes,
+    commits,
+  }))
+}
