@@ -58,7 +58,7 @@ function partsOf({ servers, startDate }: ScenarioOptions, link: Link): ScenarioO
     monitor: () => ({
       kinds: [DIFFERS],
       noted: (_node, _kind, summary: string) => summary,
-      end: () => (undecided === undefined ? PASS : { verdict: 'undecided', message: undecided }),
+      end: () => (undecided === undefined ? PASS : { verdict: 'undecided', reason: undecided }),
     }),
   }
   return {
