@@ -22,8 +22,7 @@ describe.skipIf(!hasServer)('examples/races without their checks', () => {
     { timeout: 120_000 },
     async (name, id, line) => {
       const scenario = (await import(`../../examples/races/${name}.scenario.ts`)).default
-      // The other examples have visitors. The folder has no documents.
-      const options = name === 'jobs' ? { requests: 'examples/races/jobs.http' } : { folder: 'bench' }
+      const options = { folder: 'examples/races' }
       const { verdict, findings } = await findRaces(scenario, options)
       expect([verdict, findings.map((one) => one.id)]).toEqual(['fail', [id]])
       const [{ steps, failure }] = findings

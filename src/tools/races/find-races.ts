@@ -1,10 +1,11 @@
 import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
 import type { MessageFormat } from '../../engine/trace/message-format.js'
-import { drawPlan, run, type RunResult } from '../../runs/run/index.js'
+import { run, type RunResult } from '../../runs/run/index.js'
 import { formatsOf } from '../../runs/run/programs.js'
 import { checkSeed } from '../../runs/run/simulate.js'
-import { configure, type Parameters, type Scenario, type ScenarioOptions } from '../../runs/scenario/index.js'
+import { configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import { failureOf } from '../../runs/search/index.js'
+import { requestsOfClients } from './client-requests.js'
 import type { SetUpInput, TestInput } from './confirm.js'
 import { causeOf, findingOf, idOf, subjectOf } from './findings.js'
 import type { RacesOptions } from './options.js'
@@ -57,7 +58,6 @@ class Finder {
   private readonly link: Link = {}
   private readonly races: Scenario
   private readonly parameters: Parameters
-  private readonly parts: ScenarioOptions
   private readonly formats: ReadonlyMap<string, MessageFormat>
   private readonly notes: string[] = []
 
@@ -67,7 +67,6 @@ class Finder {
   ) {
     this.races = linkedRacesOf(scenario, this.link)
     this.parameters = configure(scenario, options.parameters ?? {})
-    this.parts = scenario.options(this.parameters)
     this.formats = formatsOf(this.races.options(this.parameters).servers)
   }
 
@@ -75,7 +74,8 @@ class Finder {
     const { options } = this
     const { accepted = [], all = false, folder = process.cwd() } = options
     options.onProgress?.({ phase: 'starting', done: 0, total: 0, subject: '', suspects: 0 })
-    const inputs = drawPlan({ ...this.parts, faults: [] }, 0).operations.map(({ input }) => input)
+    const inputs =
+      options.requests === undefined ? await requestsOfClients(this.scenario, this.parameters) : []
     const sources = await sourcesOf(options, { folder, inputs, visit: (act) => this.visit(act) })
     const search = await this.search(sources)
     const isShown = ({ kind }: { readonly kind: RaceFinding['kind'] }): boolean =>

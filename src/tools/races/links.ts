@@ -45,7 +45,7 @@ export function filled(request: HttpRequest, answers: readonly (Answered | undef
   return mapped(request, (text) =>
     text.replace(LINK, (_, n: string, part: string, place: string, encoding?: string) => {
       const answer = answers[Number(n)]
-      const value = String((answer && valueIn(answer, part, place)) as string | undefined)
+      const value = String(answer && valueIn(answer, part, place))
       return encoding === undefined ? value : encodeURIComponent(value)
     }),
   )

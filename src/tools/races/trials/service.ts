@@ -57,7 +57,9 @@ export class Service {
 
   /** The servers whose data is not compared. */
   get opaque(): string[] {
-    return [...this.servers].filter(([, { data, received }]) => !data && !received).map(([node]) => node)
+    return [...this.servers]
+      .filter(([, server]) => !('data' in server || 'received' in server))
+      .map(([node]) => node)
   }
 
   get origins(): string[] {
@@ -151,7 +153,7 @@ export class Service {
   }
 
   async save(): Promise<Snapshot> {
-    const saved = await this.atServers('save', ({ data }, server) => data?.save(server))
+    const saved = await this.atServers('save', ({ data }, server): unknown => data?.save(server))
     return { saved, tables: await this.tables() }
   }
 
