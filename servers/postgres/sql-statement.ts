@@ -1,6 +1,6 @@
 import type { DataStatement } from 'seedbed/server'
 
-/** What SQL does to the data. */
+/** The tables that SQL reads and writes. */
 export type SqlAccess = Omit<DataStatement, 'text'>
 
 /** Stands for every table. */
