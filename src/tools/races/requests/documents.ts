@@ -5,7 +5,7 @@ import { InputError } from '../../../engine/input/index.js'
 
 /** The sizes of the largest documents, in bytes. YAML is much slower to parse than JSON. */
 const LARGEST = 10_000_000
-const LARGEST_YAML = 2_000_000
+const LARGEST_YAML = 5_000_000
 const MOST_ROUTES = 2000
 const DEEPEST = 100
 /** The largest number of values in a document, with its aliases expanded. */

@@ -255,7 +255,7 @@ class Script {
 
   private requestOf(step: Prepared): { request: HttpRequest; data: unknown } {
     const { operation, method, body } = step
-    const fill = (text: string): string => expanded(text, (name) => this.valueOf(name, step), step.place)
+    const fill = (text: string): string => expanded(text, (name) => this.valueOf(name, step), step.place).replaceAll(BRACES, '{{')
     const target = step.target.replace(
       /(?<=\/):(\w+)(?=[/?]|$)/g,
       (_, name: string) => step.inPath?.get(name) || `{{${name}}}`,
@@ -356,7 +356,8 @@ class Script {
 }
 
 /** Text from a service is not searched for variables. */
-const inert = (text: string): string => text.replaceAll('{{', '{ {')
+const inert = (text: string): string => text.replaceAll('{{', BRACES)
+const BRACES = '\0braces\0'
 
 const cookieOf = ({ cookies }: User): string =>
   [...cookies].map(([name, value]) => `${name}=${value}`).join('; ')
