@@ -59,7 +59,10 @@ describe('a .http file', () => {
   })
 
   it('keeps the text of an answer as text', async () => {
-    const service = new FakeService({ 'POST /a': () => [200, { x: '{{secret}} $&' }], 'POST /b': () => [200] })
+    const service = new FakeService({
+      'POST /a': () => [200, { x: '{{secret}} $&' }],
+      'POST /b': () => [200],
+    })
     const text = '@secret = 1\n# @name a\nPOST /a\n###\nPOST /b\n\n"{{a.response.body.$.x}}"'
     await missed({ 'a.http': text }, service)
     expect(service.good('POST /b')[0].body).toBe('"{{secret}} $&"')
@@ -67,8 +70,12 @@ describe('a .http file', () => {
 
   it('sends a multipart body with line breaks of HTTP', async () => {
     const service = new FakeService({ 'POST /files': () => [201] })
-    const part = '--part\nContent-Disposition: form-data; name="f"; filename="a.png"\n\n< ./gone.png\n--part--'
-    await missed({ 'a.http': `POST /files\nContent-Type: multipart/form-data; boundary=part\n\n${part}` }, service)
+    const part =
+      '--part\nContent-Disposition: form-data; name="f"; filename="a.png"\n\n< ./gone.png\n--part--'
+    await missed(
+      { 'a.http': `POST /files\nContent-Type: multipart/form-data; boundary=part\n\n${part}` },
+      service,
+    )
     const [{ body, headers }] = service.good('POST /files')
     const form = await new Response(Buffer.from(body!, 'latin1'), { headers }).formData()
     expect((form.get('f') as Blob).size).toBe(70)
@@ -98,7 +105,10 @@ describe('a Postman collection', () => {
         item('POST', '{{url}}/auth/login', account, { event: [{ script: { exec } }] }),
         {
           auth: { type: 'apikey', apikey },
-          item: [item('POST', '{{url}}/products', { name: '{{title}}', categoryId: 77 }), item('DELETE', product)],
+          item: [
+            item('POST', '{{url}}/products', { name: '{{title}}', categoryId: 77 }),
+            item('DELETE', product),
+          ],
         },
       ],
     }

@@ -18,7 +18,8 @@ interface Fact {
 const WRAPPER =
   /^(data|result|item|doc|row|record|payload|content|response|value|list|edge|node|body|entity|attribute|)$/
 /** Parts of a path that name no resource. */
-const NO_RESOURCE = /^(api|v\d+|create|add|new|all|list|get|update|my|search|admin|\w?)$/
+const NO_RESOURCE =
+  /^(api|v\d+|create|add|new|all|list|get|update|my|search|admin|edit|delete|remove|by(id)?|\w?)$/
 /** Matches the plain names of fields that refer to something. */
 const REFERENCE = /^(.*?)(uuid|id|slug|code|name|key|number|token|sku)s?$/
 const MOST_OF_A_KIND = 6
@@ -27,16 +28,38 @@ const MOST_OF_A_KIND = 6
 export function kindsOf(path: string): string[] {
   const parts = path.split('/').filter((part) => part.includes('{') || !NO_RESOURCE.test(plain(part)))
   const words = parts
-    .flatMap((part, i) => (part.includes('{') ? [] : [{ part, next: parts[i + 1] ?? '' }]))
+    .flatMap((part, i) =>
+      part.includes('{') ? [] : [{ part, next: plain(parts[i + 1]?.match(/\{.*/)?.[0] ?? '') }],
+    )
     .reverse()
   // In `/comments/post/{postId}`, the post is only the place of the comment.
-  const free = words.filter(
-    ({ next }, i) => !next.includes('{') || (i === 0 && /^\{_?(id|uuid|slug)\}/.test(next)),
-  )
-  return (free.length > 0 ? free : words).slice(0, 2).flatMap(({ part }) => {
-    const bare = part.replace(/^(create|add|new|get|list)(?=[-_A-Z])/, '')
-    return [...new Set([singular(bare), singular(bare.split(/[-_]/).at(-1)!)])]
-  })
+  const isPlace = ({ part, next }: (typeof words)[number], i: number): boolean =>
+    next !== '' &&
+    (i > 0 ||
+      (next.startsWith(singular(part)) &&
+        words[1]?.next === '' &&
+        /s$/.test(words[1].part) &&
+        !/s$/.test(part)))
+  return words
+    .filter((word, i) => !isPlace(word, i))
+    .slice(0, 2)
+    .flatMap(({ part }, i) => {
+      const bare = part.replace(/^(create|add|new|get|list)(?=[-_A-Z])|[-_](create|add)$/, '')
+      // A word before a plural is the name of a module, as in `/shop/products`.
+      if (i > 0 && /s$/.test(words[0].part) && !isPlace(words[0], 0)) return []
+      return [...new Set([singular(bare), singular(bare.split(/[-_]|(?<=[a-z])(?=[A-Z])/).at(-1)!)])]
+    })
+}
+
+/** Returns the kind under which the answers of a path are remembered. */
+export const kindOfPath = (path: string): string =>
+  path.replace(/\{[^}]*\}/g, '{}').replace(/\/(create|add|new)?$/, '')
+
+/** Returns what a parameter or a field of a route may be about: first the path above it, then the words of this path. */
+export function contextOf(path: string, name: string): string[] {
+  const above = path.includes(`{${name}}`) ? path.split(`{${name}}`)[0] : path.replace(/[^/]+\/?$/, '')
+  const word = above.split('/').findLast((part) => !part.includes('{') && !NO_RESOURCE.test(plain(part)))
+  return [kindOfPath(above), ...new Set([singular(word ?? ''), ...kindsOf(above)])]
 }
 
 /** Remembers the values of answers, and finds them by the names of fields and parameters. */
@@ -56,7 +79,10 @@ export class Memory {
         for (const item of one.slice(0, 3).reverse()) walk(item, own, key, depth)
       } else if (isRecord(one) && depth < 4) {
         const kind = singular(key.replace(/^(created|new|updated|saved)/, ''))
-        const inner = WRAPPER.test(kind) ? own : [kind, ...(/author|owner/.test(kind) ? ['user'] : [])]
+        const inner =
+          WRAPPER.test(kind) || own.includes(kind)
+            ? own
+            : [kind, ...(/author|owner/.test(kind) ? ['user'] : [])]
         const below = WRAPPER.test(kind) || own.includes(kind) ? depth + 0.25 : depth + 1
         for (const [name, field] of Object.entries(one).slice(0, 100)) walk(field, inner, plain(name), below)
       }
@@ -83,7 +109,7 @@ export class Memory {
   /**
    * Returns the values that a name may stand for, the most likely first.
    *
-   * @param context - what the name may be about if it does not say so itself, such as `order` for `id`
+   * @param context - what the name may be about if it does not say so itself, as `contextOf` returns it
    */
   find(name: string, context: readonly string[], user?: string): Scalar[] {
     const key = plain(name)
@@ -105,10 +131,13 @@ export class Memory {
     const keys = end === '' || /id$/.test(end) ? [...new Set([end || 'id', 'id', 'uuid'])] : [end]
     const indexes = [
       ...own.flatMap((kind) => keys.map((one) => [`${kind} ${one}`, kind === own[0] ? 100 : 80] as const)),
-      ...context.map((kind, i) => [`${kind} ${key}`, 95 - i * 25] as const),
-      ...(own.length === 0 ? context.map((kind, i) => [kind + key, 85 - i * 25] as const) : []),
+      ...context.map((kind, i) => [`${kind} ${key}`, 95 - i * 8] as const),
+      ...(own.length === 0 ? context.map((kind, i) => [kind + key, 85 - i * 8] as const) : []),
+      ...(/id$/.test(end) ? own.map((kind) => [kind, 60] as const) : []),
       ...(/^(uu)?ids?$/.test(key) ? [] : [[key, 75] as const, [singular(key), 70] as const]),
-      ...context.flatMap((kind, i) => keys.map((one) => [`${kind} ${one}`, 50 - i * 25] as const)),
+      ...context
+        .slice(0, own.length > 0 && end !== '' ? 1 : 2)
+        .flatMap((kind) => keys.map((one) => [`${kind} ${one}`, 70] as const)),
     ]
     const scored = indexes.flatMap(([index, score]) =>
       (this.facts.get(index) ?? []).map((fact) => ({
@@ -117,6 +146,7 @@ export class Memory {
       })),
     )
     scored.sort((a, b) => b.score - a.score || b.fact.order - a.fact.order)
-    return [...new Set(scored.map(({ fact }) => fact.value))]
+    const likely = scored.filter(({ score }) => score > scored[0].score - 45)
+    return [...new Set(likely.map(({ fact }) => fact.value))]
   }
 }

@@ -13,6 +13,7 @@ import {
   textIn,
 } from './operation.js'
 import { type Document, References } from './references.js'
+import { isMaintenance } from './roles.js'
 
 const METHODS = ['post', 'get', 'put', 'patch', 'delete']
 /** The types of bodies, the best first. */
@@ -74,7 +75,11 @@ export function readOpenApi(
       credentials: credentialsOf(own, api),
     }
   })
-  return { operations: [...new Map(operations.map((one) => [one.route, one])).values()], notes }
+  const avoided = operations.filter(isMaintenance).map(({ route }) => route)
+  if (avoided.length > 0)
+    notes.push(`${name}: routes for maintenance are not sent: ${avoided.slice(0, 10).join(', ')}`)
+  const sent = operations.filter((one) => !isMaintenance(one))
+  return { operations: [...new Map(sent.map((one) => [one.route, one])).values()], notes }
 }
 
 const described = (value: unknown): string =>

@@ -1,26 +1,19 @@
 import { Addresses } from './addresses.js'
+import { adjust } from './attempts.js'
 import { type Attempt, Builder, type Built } from './builder.js'
-import { complaintsIn, correctionFor } from './complaints.js'
+
 import { tokensIn } from './mails.js'
-import { kindsOf, Memory } from './memory.js'
-import {
-  fieldsOf,
-  isReading,
-  isScalar,
-  isSuccess,
-  jsonIn,
-  type Operation,
-  plain,
-  type Schema,
-  textIn,
-} from './operation.js'
+import { kindOfPath, kindsOf, Memory } from './memory.js'
+import { isReading, isScalar, isSuccess, jsonIn, type Operation, plain, textIn } from './operation.js'
 import { fieldNames, PASSWORD, type Role, roleOf } from './roles.js'
 import type { HttpAnswer, HttpRequest, RequestOptions, Session } from './source.js'
 import { User } from './user.js'
-import { Values } from './values.js'
+import { USUAL_PASSWORD, Values } from './values.js'
 
 /** The largest numbers of requests for one route: in a row, and in all. */
 const [MOST_IN_A_ROW, MOST_TRIES] = [5, 8]
+/** The largest numbers of passes over the routes that wait for others, and of readings of all tables. */
+const [MOST_PASSES, MOST_TABLE_READS] = [50, 40]
 const PREFIXES = ['Bearer ', 'Token ', '', 'JWT ']
 
 /** A route, and how far it has come. */
@@ -30,6 +23,8 @@ interface Progress extends Attempt {
   /** The number of successful writes at its last try. */
   writes: number
   status: number
+  /** The first URL of its last series of requests. */
+  last?: string
 }
 
 /** Sends each route until it succeeds: it signs up and logs in, creates things before it uses them, and learns from refusals. */
@@ -44,7 +39,9 @@ export class Player {
   private writes = 0
   /** The number of routes for which other prefixes of the token may still be tried. */
   private doubts = 2
-  private hasTables = false
+  /** The number of successful writes when the tables were read last. */
+  private tablesAt = -1
+  private tableReads = 0
   private isEnrolled = false
 
   constructor(
@@ -70,7 +67,7 @@ export class Player {
 
   private progressOf(operation: Operation, user: User): Progress {
     const start = {
-      choice: 0,
+      tried: new Set<string>(),
       isMinimal: false,
       isFresh: false,
       mailed: [],
@@ -104,42 +101,76 @@ export class Player {
   async play(): Promise<void> {
     if (this.routes.every(({ isDone }) => isDone)) return
     await this.enrol()
-    const open = (...roles: Role[]): Progress[] =>
-      roles.flatMap((role) => this.routes.filter((one) => one.role === role && !one.isDone))
-    await this.inOrder(open('create', 'sign-up', 'update', 'finish'))
-    for (const route of open('read')) await this.send(route)
+    await this.write()
+    for (const route of this.open('read')) await this.send(route)
     for (let round = 0; round < 2; round++)
-      for (const route of open('create', 'update', 'finish', 'read'))
-        if (route.writes < this.writes && route.status !== 401 && route.status !== 403)
-          await this.send(route, 2)
-    for (const route of open('login', 'confirm', 'refresh', 'reset', 'spoil')) await this.send(route)
+      for (const route of this.open('create', 'update', 'finish', 'read'))
+        if (this.isWorthRetrying(route, round)) await this.send(route, 2)
+    // A service may keep logins in its memory, which is not restored.
+    const rank = ({ operation: { path } }: Progress): number =>
+      /log-?o|sign-?o|revoke|password|\/(me|users?|accounts?)(\/\{[^}]*\})?$/i.test(path)
+        ? 1
+        : -path.split('/').length
+    const spoiling = this.open('spoil').sort((a, b) => rank(a) - rank(b))
+    for (const route of [...this.open('login', 'confirm', 'refresh', 'reset'), ...spoiling])
+      await this.send(route)
   }
 
-  /** Sends each route when the things that it refers to are known. */
-  private async inOrder(routes: readonly Progress[]): Promise<void> {
-    let left = routes
-    const lists = this.routes.filter(
-      ({ role, operation }) => role === 'read' && operation.parameters.length === 0,
-    )
-    const missing = (route: Progress): readonly string[] =>
-      this.builder.build({ ...route, user: this.actor }).missing
-    for (let round = 0; left.length > 0; round++) {
-      const waiting: Progress[] = []
-      for (const route of left) {
-        // What uses things up waits for what prepares them.
-        const isEarly = route.role === 'finish' && round < 2 && waiting.length > 0
-        if (round < 6 && (isEarly || missing(route).length > 0)) waiting.push(route)
-        else await this.send(route)
-      }
-      if (round === 1 && waiting.length > 0) for (const list of lists) if (!list.isDone) await this.send(list)
-      if (round === 3 && waiting.length > 0) await this.readTables()
-      left = waiting
+  private open(...roles: Role[]): Progress[] {
+    return roles.flatMap((role) => this.routes.filter((one) => one.role === role && !one.isDone))
+  }
+
+  private preview(route: Progress): Built {
+    return this.builder.build({
+      ...route,
+      pick: undefined,
+      user: route.tries === 0 ? this.actor : route.user,
+    })
+  }
+
+  private isWorthRetrying(route: Progress, round: number): boolean {
+    const { status, operation, writes, last } = route
+    if (writes === this.writes || [0, 401, 403, 405, 429].includes(status)) return false
+    const { request, missing } = this.preview(route)
+    return missing.length === 0 && (request.url !== last || (round === 0 && !isReading(operation)))
+  }
+
+  /** Sends each writing route when the things that it refers to are known. What uses things up comes after what prepares them. */
+  private async write(): Promise<void> {
+    const waiting = (...roles: Role[]): Progress[] => this.open(...roles).filter(({ tries }) => tries === 0)
+    const sendAll = async (routes: Progress[], isReady: (built: Built) => boolean): Promise<boolean> => {
+      for (const route of routes) if (isReady(this.preview(route))) await this.send(route)
+      return routes.some(({ tries }) => tries > 0)
     }
+    const isComplete = ({ missing, isIncomplete }: Built): boolean => missing.length === 0 && !isIncomplete
+    const isPossible = ({ missing }: Built): boolean => missing.length === 0
+    const isList = ({ operation }: Progress): boolean => !operation.path.includes('{')
+    const isCart = ({ operation }: Progress): boolean => /cart|basket/i.test(operation.path)
+    const isEarly = ({ operation }: Progress): boolean =>
+      operation.method === 'POST' || !operation.path.includes('{')
+    for (let pass = 0; pass < MOST_PASSES; pass++) {
+      if (await sendAll(waiting('create', 'sign-up'), isComplete)) continue
+      if (await sendAll(waiting('update'), isComplete)) continue
+      const needy = waiting('create', 'finish', 'update').filter(
+        (one) => isEarly(one) && !isComplete(this.preview(one)),
+      )
+      if (needy.length > 0 && (await sendAll(waiting('read').filter(isList), isPossible))) continue
+      if (needy.length > 0 && (await this.readTables())) continue
+      if (await sendAll(waiting('create', 'sign-up', 'update'), isPossible)) continue
+      if (waiting('finish').length > 0) await sendAll(waiting('spoil').filter(isCart), isPossible)
+      if (await sendAll(waiting('finish'), isPossible)) continue
+      // Without known values, a creation may still succeed with those of its example.
+      if (!(await sendAll(waiting('create').filter(isList), () => true))) break
+    }
+    await sendAll(waiting('create', 'sign-up', 'update', 'finish'), () => true)
   }
 
-  private async readTables(): Promise<void> {
-    this.hasTables = true
+  /** Remembers the rows of all tables. Returns false if they were known. */
+  private async readTables(): Promise<boolean> {
+    if (this.tablesAt === this.writes || this.tableReads++ >= MOST_TABLE_READS) return false
+    this.tablesAt = this.writes
     this.memory.learnTables(await this.session.tables())
+    return true
   }
 
   private get actor(): User {
@@ -160,7 +191,7 @@ export class Player {
     )
     const as = async (user: User, routes: readonly Progress[], isLiteral = false): Promise<boolean> => {
       for (const route of routes) {
-        const own = { ...route, user, isLiteral, tries: 0, choice: 0, isDone: false, isFresh: route.isDone }
+        const own = { ...route, user, isLiteral, tries: 0, isDone: false, isFresh: route.isDone }
         if (!(await this.send(own, isLiteral ? 1 : MOST_IN_A_ROW, true))) continue
         Object.assign(route, { isDone: true, added: own.added, isMinimal: own.isMinimal })
         return true
@@ -187,7 +218,11 @@ export class Player {
     }
     const seeded = await newUser(this.isAccountGiven ? 'given user' : 'example user')
     if (this.isAccountGiven) seeded.identify(this.options.values, { status: 0, headers: {}, text: '' })
-    if (await as(seeded, this.isAccountGiven ? logins : logins.slice(0, 1), !this.isAccountGiven))
+    const hasExample = (route: Progress): boolean => {
+      const { body = USUAL_PASSWORD } = this.builder.build({ ...route, isLiteral: true }).request
+      return !body.includes(USUAL_PASSWORD)
+    }
+    if (await as(seeded, this.isAccountGiven ? logins : logins.filter(hasExample), !this.isAccountGiven))
       this.users.push(seeded)
     this.users.sort((a, b) => Number(b.isLoggedIn) - Number(a.isLoggedIn))
   }
@@ -196,7 +231,7 @@ export class Player {
   private async send(route: Progress, most = MOST_IN_A_ROW, isUserFixed = false): Promise<boolean> {
     const { operation, role } = route
     if (!isUserFixed && route.tries === 0) route.user = this.actor
-    if (role === 'confirm' || role === 'reset')
+    if (role === 'confirm' || role === 'reset' || /invit/i.test(operation.path))
       route.mailed = tokensIn(
         await this.session.sent(),
         textIn(route.user.valueFor('email')),
@@ -205,17 +240,13 @@ export class Player {
     const refused = new Set<User>()
     const prefixes = this.doubts > 0 && !isUserFixed ? [...PREFIXES] : []
     const { prefix } = this.builder
-    route.choice = 0
+    route.pick = undefined
+    route.tried.clear()
     for (let n = 0; n < most && route.tries < MOST_TRIES; n++) {
       let built = this.builder.build(route)
-      if (
-        built.missing.length > 0 &&
-        (!this.hasTables || role === 'confirm' || role === 'reset') &&
-        role !== 'sign-up'
-      ) {
-        await this.readTables()
+      if (built.missing.length > 0 && role !== 'sign-up' && (await this.readTables()))
         built = this.builder.build(route)
-      }
+      if (n === 0) route.last = built.request.url
       const isUndone = this.isUndone(route, isUserFixed)
       const variants =
         isReading(operation) || (isUserFixed && role !== 'sign-up') ? [] : this.variantsOf(route, built)
@@ -235,7 +266,14 @@ export class Player {
         this.builder.prefix = prefixes[0] ?? prefix
         if (prefixes.length > 0) continue
       }
-      if (!this.adjust(route, built, answer, isUserFixed ? undefined : refused)) break
+      // A seeded user is most likely an administrator. The second user has the rights of the first.
+      const isRefused = !isUserFixed && (answer.status === 401 || answer.status === 403)
+      refused.add(route.user)
+      const next = isRefused
+        ? this.users.findLast((one) => !refused.has(one) && !one.label.startsWith('user'))
+        : undefined
+      if (next !== undefined) route.user = next
+      else if (!adjust(route, built, answer)) break
     }
     this.builder.prefix = prefix
     return false
@@ -273,58 +311,6 @@ export class Player {
     ]
   }
 
-  /** Changes the next request of a route after a refusal. Returns false if there is nothing left to change. */
-  private adjust(route: Progress, built: Built, answer: HttpAnswer, refused: Set<User> | undefined): boolean {
-    const { status, text } = answer
-    const hasChoice = route.choice + 1 < built.choices
-    if (status === 0 || status === 429 || status === 405 || status > 500) return false
-    if (status === 401 || status === 403) {
-      refused?.add(route.user)
-      // A seeded user is most likely an administrator. The second user has the rights of the first.
-      const next = refused && this.users.findLast((one) => !refused.has(one) && !/^user /.test(one.label))
-      if (next !== undefined) route.user = next
-      else if (hasChoice && route.choice === 0) route.choice++
-      else return false
-      return true
-    }
-    const isTaken = status === 409 || /already|duplicate|taken|unique|in use/i.test(text)
-    if (isTaken && !route.isFresh && built.data !== undefined) return (route.isFresh = true)
-    if (status !== 404 && !isTaken && this.correct(route, built, answer)) return true
-    const mayShrink =
-      !route.isMinimal &&
-      status !== 404 &&
-      !isTaken &&
-      route.operation.body !== undefined &&
-      built.missing.length === 0
-    if (hasChoice && (route.choice === 0 || !mayShrink)) route.choice++
-    else if (mayShrink && route.role !== 'login') Object.assign(route, { isMinimal: true, choice: 0 })
-    else return false
-    return true
-  }
-
-  /** Corrects the fields that an answer complains about. Returns whether anything has changed. */
-  private correct(route: Progress, { data }: Built, answer: HttpAnswer): boolean {
-    const { corrections, operation } = route
-    const before = JSON.stringify([...corrections])
-    const sent = new Set([...operation.parameters.map(({ name }) => plain(name)), ...namesIn(data)])
-    for (const complaint of complaintsIn(answer)) {
-      const key = plain(complaint.path.at(-1)!)
-      const correction = correctionFor(complaint)
-      const isNew = !sent.has(key)
-      if (
-        isNew &&
-        (isReading(operation) ||
-          correction === null ||
-          !/requir|empty|missing|must|blank|expected/i.test(complaint.text))
-      )
-        continue
-      corrections.set(key, correction && { ...corrections.get(key), ...correction })
-      if (isNew && !fieldNames(operation).includes(key))
-        route.added = withField(route.added ?? {}, complaint.path)
-    }
-    return JSON.stringify([...corrections]) !== before
-  }
-
   /** Remembers a successful request and its answer. */
   learn(
     operation: Operation,
@@ -335,7 +321,7 @@ export class Player {
   ): void {
     const route = this.byRoute.get(operation.route)!
     const isAccount = route.role === 'sign-up' || route.role === 'login'
-    const kinds = isAccount ? ['user', ...kindsOf(operation.path)] : kindsOf(operation.path)
+    const kinds = [kindOfPath(operation.path), ...(isAccount ? ['user'] : []), ...kindsOf(operation.path)]
     const origin = isReading(operation) ? 'read' : 'written'
     route.isDone = true
     if (origin === 'written') this.writes++
@@ -356,16 +342,4 @@ export class Player {
       .reverse())
       this.memory.learn(value, kinds, value === sent.data ? 'read' : origin, user.label)
   }
-}
-
-const namesIn = (value: unknown): string[] =>
-  [value]
-    .flat()
-    .flatMap((item) => Object.entries(fieldsOf(item)).flatMap(([key, one]) => [plain(key), ...namesIn(one)]))
-
-function withField(schema: Schema, [name, ...rest]: readonly string[]): Schema {
-  if (name === undefined) return schema
-  const properties = fieldsOf(schema.properties)
-  const all = { ...properties, [name]: withField(fieldsOf(properties[name]), rest) }
-  return { properties: all, required: Object.keys(all) }
 }

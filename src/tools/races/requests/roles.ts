@@ -35,6 +35,11 @@ export function fieldNames({ body }: Operation): string[] {
   return below(body?.schema).flatMap(([key, one]) => [key, ...below(one).map(([name]) => name)].map(plain))
 }
 
+/** Whether a route fills or empties the whole database, or ends the program. */
+export const isMaintenance = ({ path, method }: Operation): boolean =>
+  /\/(seed|seeder|(reset|drop|flush|wipe|clear|seed)[-_]?(db|database|data)|shutdown)(\/|$)/i.test(path) &&
+  (method !== 'GET' || !/\/seed\/./.test(path))
+
 export function roleOf(operation: Operation): Role {
   const { method, parameters } = operation
   const path = operation.path
@@ -73,10 +78,13 @@ export function roleOf(operation: Operation): Role {
     /pass|mail|verif/.test(path)
   )
     return 'update'
-  const isAccount = /\/(me|users?|accounts?|profile|email)$/.test(path) && method !== 'POST'
+  const isAccount =
+    /\/(me|users?|accounts?|profile|email)$/.test(path) &&
+    method !== 'POST' &&
+    (hasPassword || fields.some((name) => IDENTITY.test(name)))
   if (isAccount || /password|role|2fa|mfa|totp/.test(path.split('/').at(-1)!)) return 'spoil'
   if (
-    /[/-](seed|flush|purge|wipe|shutdown|restart|delete|remove|clear|cancel|archive|reject|decline|ban|block|suspend|leave|close|reset|disable|deactivate|un(?!it|iq|iv)\w+)\b/.test(
+    /[/-](flush|purge|wipe|delete|remove|clear|cancel|archive|reject|decline|ban|block|suspend|leave|close|reset|disable|deactivate|un(?!it|iq|iv)\w+)\b/.test(
       path,
     )
   )

@@ -1,7 +1,7 @@
 import { refuseManyRoutes } from './documents.js'
 import { asBytes, encoded, escaped, IMAGE } from './encoding.js'
 import { tokensIn } from './mails.js'
-import { kindsOf } from './memory.js'
+import { contextOf } from './memory.js'
 import {
   type Credential,
   type Fields,
@@ -255,7 +255,8 @@ class Script {
 
   private requestOf(step: Prepared): { request: HttpRequest; data: unknown } {
     const { operation, method, body } = step
-    const fill = (text: string): string => expanded(text, (name) => this.valueOf(name, step), step.place).replaceAll(BRACES, '{{')
+    const fill = (text: string): string =>
+      expanded(text, (name) => this.valueOf(name, step), step.place).replaceAll(BRACES, '{{')
     const target = step.target.replace(
       /(?<=\/):(\w+)(?=[/?]|$)/g,
       (_, name: string) => step.inPath?.get(name) || `{{${name}}}`,
@@ -335,9 +336,12 @@ class Script {
       this.kept.set(declared, kept)
       return kept
     }
-    const before = step.target.split(new RegExp(`/[:{ ]+${word}`))[0]
+
     const isLink = /(id|slug|code|token|key|number)$/.test(key) || step.operation.path.includes(`{${word}}`)
-    const [linked] = isLink && !this.kept.has(name) ? memory.find(word, kindsOf(before), this.user.label) : []
+    const [linked] =
+      isLink && !this.kept.has(name)
+        ? memory.find(word, contextOf(step.operation.path, word), this.user.label)
+        : []
     if (linked !== undefined) return inert(String(linked))
     const value = this.kept.get(name) ?? generated(name, values)
     if (!isLink) this.kept.set(name, value)

@@ -3,7 +3,8 @@ import { type Fields, fieldsOf, isRecord, itemsOf, plain, type Schema, textIn } 
 
 /** Stands for an uploaded file. */
 export const FILE = Object.freeze({ file: 'image.png' })
-const PASSWORD = 'Seedbed-pass1!'
+
+export const USUAL_PASSWORD = 'Seedbed-pass1!'
 const DAY = 86_400_000
 /** The limits for one value: the levels of optional fields, the levels of all fields, and the number of parts. */
 const [DEEPEST_OPTIONAL, DEEPEST, MOST_PARTS] = [3, 8, 500]
@@ -207,7 +208,7 @@ const DATE = /(^d|_d|D)ate(time|Time)?$|[a-z](At|_at)$|^(dob|birthday|deadline)$
 
 /** Values for formats and plain names. */
 const USUAL: readonly (readonly [RegExp, string])[] = [
-  [/password|^pass(wd)?$|^pwd$/, PASSWORD],
+  [/password|^pass(wd)?$|^pwd$/, USUAL_PASSWORD],
   [/^ur[il]|ur[il]$|website|link$|^(image|avatar|photo|picture)$/, 'https://example.com/WORD.png'],
   [/phone|mobile/, '+1415555DIGITS'],
   [/^ipv4$|^ip(address)?$/, '192.0.2.1'],
