@@ -11,7 +11,7 @@ import { findRaces, type RacesResult } from 'seedbed/races'
 import { redis } from 'seedbed/redis'
 
 interface Service {
-  /** The name of its files in `stores/`. */
+  /** The name of its files in `test/node/programs/stores/`. */
   readonly file: string
   readonly env?: Readonly<Record<string, string>>
   readonly servers: () => Readonly<Record<string, ProcessFactory>>
@@ -61,7 +61,7 @@ const services: Readonly<Record<string, Service>> = {
 }
 
 function racesOf({ file, env, servers }: Service, isFixed: boolean): Promise<RacesResult> {
-  const path = fileURLToPath(new URL(`stores/${file}`, import.meta.url))
+  const path = fileURLToPath(new URL(`../node/programs/stores/${file}`, import.meta.url))
   const api = { file: `${path}.cjs`, env: { ...env, FIXED: String(isFixed) } }
   const system = scenario({
     name: file,
