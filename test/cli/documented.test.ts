@@ -11,6 +11,7 @@ import { listCommand } from '../../src/tools/cli/list/command.js'
 import { mutantsCommand } from '../../src/tools/cli/mutants/command.js'
 import { nodeCommand } from '../../src/tools/cli/node/command.js'
 import { campaignsCommand, workerCommand } from '../../src/tools/cli/queue/command.js'
+import { racesCommand } from '../../src/tools/cli/races/command.js'
 import { replayCommand } from '../../src/tools/cli/replay/command.js'
 import { runCommand } from '../../src/tools/cli/run/command.js'
 import { shrinkCommand } from '../../src/tools/cli/shrink/command.js'
@@ -28,6 +29,7 @@ const commands = [
   listCommand,
   mutantsCommand,
   nodeCommand,
+  racesCommand,
   replayCommand,
   runCommand,
   shrinkCommand,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { safeText } from '../../src/tools/cli/output/safe-text.js'
+import { safeText } from '../../src/tools/report/text/safe-text.js'
 
 it.each([
   ['a \u001b[2J screen', 'a \\u001b[2J screen'],

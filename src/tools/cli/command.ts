@@ -2,7 +2,7 @@
 import { thrownAt, withPlace } from '../../engine/input/index.js'
 import type { Exit } from './exit-code.js'
 import { leftOpen } from './load/left-open.js'
-import { oneLine, safeText } from './output/safe-text.js'
+import { oneLine, safeText } from '../report/text/safe-text.js'
 import { supervision } from './supervised/supervision.js'
 import { writeAtOnce } from './supervised/output-streams.js'
 

@@ -10,6 +10,7 @@ import { mutantsCommand } from './mutants/command.js'
 import { nodeCommand } from './node/command.js'
 import { withoutMisplacedSecrets } from './queue/address.js'
 import { campaignsCommand, workerCommand } from './queue/command.js'
+import { racesCommand } from './races/command.js'
 import { replayCommand } from './replay/command.js'
 import { runCommand } from './run/command.js'
 import { shrinkCommand } from './shrink/command.js'
@@ -51,6 +52,7 @@ export async function main(args: readonly string[]): Promise<Exit> {
     .addCommand(campaignsCommand(done))
     .addCommand(compareCommand(done))
     .addCommand(initCommand(done))
+    .addCommand(racesCommand(done))
     .addCommand(nodeCommand(done))
     .addCommand(replayCommand(done))
     .addCommand(shrinkCommand(done))

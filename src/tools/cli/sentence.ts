@@ -1,6 +1,6 @@
 import { CommanderError } from 'commander'
 import { isInputError } from './bad-input.js'
-import { oneLine, safeText } from './output/safe-text.js'
+import { oneLine, safeText } from '../report/text/safe-text.js'
 
 /** Returns an error as one sentence on one line. `SEEDBED_STACK=1` adds the stack trace. */
 export function sentence(error: unknown): string {

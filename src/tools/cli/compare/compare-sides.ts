@@ -8,7 +8,7 @@ import { Exit } from '../exit-code.js'
 import { attempt } from '../files/unwritten.js'
 import { assertWritableFile, writeWhole } from '../files/write-whole.js'
 import { Interrupt } from '../supervised/supervision.js'
-import { parseReference } from '../load/reference.js'
+import { parseRunnable } from '../load/reference.js'
 import { loadScenario, settings } from '../load/scenario.js'
 import { Progress } from '../output/progress.js'
 import { refused } from '../bad-input.js'
@@ -81,7 +81,7 @@ function pictures({ sides }: Comparison): string[] {
 /** Runs the scenario with each value and prints the comparison. */
 export async function compareSides(named: string, options: CompareArguments): Promise<Exit> {
   const { seeds, from, within, set = {}, report, json = false } = options
-  const scenario = await loadScenario(parseReference(named, process.cwd()), 'scenario')
+  const scenario = await loadScenario(parseRunnable(named), 'scenario')
   const { name: by, values } = sidesOf(scenario, options.by)
   if (Object.hasOwn(set, by)) throw new InputError('--set', `${by} is the parameter to compare`)
   const parameters = settings(scenario, set)

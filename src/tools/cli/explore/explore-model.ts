@@ -19,7 +19,7 @@ import { Interrupt } from '../supervised/supervision.js'
 import { builtModel, loadExplorable } from '../load/explorable.js'
 import { parseReference } from '../load/reference.js'
 import { Progress } from '../output/progress.js'
-import { oneLine } from '../output/safe-text.js'
+import { oneLine } from '../../report/text/safe-text.js'
 
 /** An exploration with everything that is printed about it. */
 export interface Explored {

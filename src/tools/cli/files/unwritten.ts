@@ -1,6 +1,6 @@
 import { InputError } from '../../../engine/input/index.js'
 import { Exit } from '../exit-code.js'
-import { oneLine, safeText } from '../output/safe-text.js'
+import { oneLine, safeText } from '../../report/text/safe-text.js'
 
 /** The reasons why files could not be written, by option. */
 const reasons = new Map<string, string[]>()

@@ -181,7 +181,7 @@ async function smokeTest(file: string, lacksStep: boolean): Promise<Exit> {
     isPass && lacksStep
       ? `${colour.yellow('works in part')}: a set-up step has failed · edit ${file}, then: ${next}`
       : isPass
-        ? `${colour.green('works')} without faults · now inject faults: ${next}`
+        ? `${colour.green('works')} without faults\n${label('faults')}${next}\n${label('races')}npx seedbed races ${quoted(file)}`
         : `${colour.red('does not work yet')} · edit ${file}, then: ${next}`
   const lines = [
     ...trafficLines(result.traffic, smokeWarnings(result)),

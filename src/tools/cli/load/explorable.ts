@@ -1,7 +1,7 @@
 import { buildModel, explorable, type BuiltModel, type Explorable, type Model } from 'seedbed/explore'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { isInputError } from '../bad-input.js'
-import { oneLine } from '../output/safe-text.js'
+import { oneLine } from '../../report/text/safe-text.js'
 import { exported, loadModule } from './module.js'
 import type { Reference } from './reference.js'
 

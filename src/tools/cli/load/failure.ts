@@ -50,7 +50,7 @@ function refuseBeyondMemory(size: number): void {
 }
 
 /** Decodes UTF-8, or UTF-16 as Windows writes it. */
-function decoded(bytes: Buffer): string {
+export function decoded(bytes: Buffer): string {
   const isLittle = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] !== 0 && bytes[1] === 0)
   const isBig = (bytes[0] === 0xfe && bytes[1] === 0xff) || (bytes[0] === 0 && bytes[1] !== 0)
   if (isLittle || isBig) return new TextDecoder(isLittle ? 'utf-16le' : 'utf-16be').decode(bytes)

@@ -8,7 +8,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { Jiti, JitiOptions } from 'jiti'
 import { statOf } from '../files/write-whole.js'
 import { builtFile, cacheFolder, entryNames } from '../../../hosting/node/own-package.js'
-import { oneLine } from '../output/safe-text.js'
+import { oneLine } from '../../report/text/safe-text.js'
 import { notingWhatStarts } from './left-open.js'
 
 let refused = false

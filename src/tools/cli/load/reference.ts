@@ -1,4 +1,6 @@
 import { relative, resolve, sep } from 'node:path'
+import { InputError } from '../../../engine/input/index.js'
+import { quotedPath } from '../output/quoted.js'
 
 /** Identifies a scenario: by its name in the package, or by a file and optionally the name of an export. */
 export interface Reference {
@@ -6,7 +8,11 @@ export interface Reference {
   /** An absolute path. */
   readonly file?: string
   readonly member?: string
+  /** Whether it is the scenario in which `seedbed races` runs the programs of this one. Its text begins with `races:`. */
+  readonly isRaces?: true
 }
+
+const RACES = 'races:'
 
 const ENDING = String.raw`\.[cm]?[jt]sx?`
 const looksLikeFile = new RegExp(String.raw`[\\/]|${ENDING}(#[^#]*)?$`)
@@ -15,6 +21,7 @@ const withMember = new RegExp(String.raw`^(.*${ENDING})#([^#]*)$|^(?!.*${ENDING}
 
 /** Parses a reference from the command line or a failure file. Paths are relative to `base`. */
 export function parseReference(text: string, base: string): Reference {
+  if (text.startsWith(RACES)) return { ...parseReference(text.slice(RACES.length), base), isRaces: true }
   if (!looksLikeFile.test(text)) return { name: text }
   const [, path, member, bare, named] = withMember.exec(text) ?? []
   const file = path ?? bare
@@ -23,8 +30,25 @@ export function parseReference(text: string, base: string): Reference {
     : { file: resolve(base, file), member: member ?? named }
 }
 
+/**
+ * Parses the argument of a command that runs seeds of a scenario.
+ *
+ * @throws InputError for `races:…`, which has a meaning only with the plan of a failure file
+ */
+export function parseRunnable(text: string): Reference {
+  const reference = parseReference(text, process.cwd())
+  if (!reference.isRaces) return reference
+  const command = `npx seedbed races ${quotedPath(text.slice(RACES.length))}`
+  throw new InputError(
+    'scenario',
+    `"${RACES}" occurs only in failure files; to search for races, run: ${command}`,
+  )
+}
+
 /** Returns a reference as text for a file in the folder `base`. Paths are relative to it, so that both can be moved together. */
-export function writeReference({ name, file, member }: Reference, base: string): string {
+export function writeReference({ isRaces, ...reference }: Reference, base: string): string {
+  if (isRaces) return RACES + writeReference(reference, base)
+  const { name, file, member } = reference
   if (file === undefined) return name!
   const path = relative(base, file).split(sep).join('/')
   const local = /^(\.\.\/|\/|[A-Za-z]:)/.test(path) ? path : `./${path}`

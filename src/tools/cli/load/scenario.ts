@@ -16,7 +16,11 @@ const wanted = {
  * @param field - the argument that contains the reference, for errors
  * @throws InputError
  */
-export async function loadScenario(reference: Reference, field: string): Promise<Scenario> {
+export async function loadScenario({ isRaces, ...reference }: Reference, field: string): Promise<Scenario> {
+  if (isRaces) {
+    const scenario = await loadScenario(reference, field)
+    return (await import('seedbed/races')).racesOf(scenario)
+  }
   const { name, file, member } = reference
   if (file !== undefined) return scenarioIn(await loadModule(file, field), file, member, field)
   const { scenarioNamed } = await import('../../../../scenarios/by-name.js')

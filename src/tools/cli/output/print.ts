@@ -1,6 +1,6 @@
 import pc from 'picocolors'
 import { Progress } from './progress.js'
-import { safeText } from './safe-text.js'
+import { safeText } from '../../report/text/safe-text.js'
 
 const wanted = pc.isColorSupported && (process.stdout.isTTY || 'FORCE_COLOR' in process.env)
 

@@ -1,4 +1,4 @@
-import stringWidth from 'string-width'
+import { widthOf } from '../../report/text/width.js'
 import { colour } from './print.js'
 
 /** Returns a table without borders. Columns that contain only numbers are aligned to the right. A cell may have several lines. */
@@ -20,11 +20,6 @@ function linesOf(row: readonly (string | number | undefined)[]): string[][] {
   const cells = row.map((cell = '') => (typeof cell === 'number' ? count(cell) : cell).split('\n'))
   const length = Math.max(...cells.map((cell) => cell.length))
   return Array.from({ length }, (_, line) => cells.map((cell) => cell[line] ?? ''))
-}
-
-/** Returns the number of columns that a text takes on a terminal. The library is slow, and plain ASCII does not need it. */
-function widthOf(text: string): number {
-  return /^[ -~]*$/.test(text) ? text.length : stringWidth(text)
 }
 
 /** Returns a number with thousands separators. */

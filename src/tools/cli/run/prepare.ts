@@ -3,7 +3,7 @@ import { assertWritableFile, assertWritableFolder } from '../files/write-whole.j
 import type { Mutant, Scenario } from 'seedbed'
 import { strategyNamed } from 'seedbed/search'
 import { leftOpen } from '../load/left-open.js'
-import { parseReference } from '../load/reference.js'
+import { parseRunnable } from '../load/reference.js'
 import { loadMutant } from '../load/mutant.js'
 import { loadScenario, settings } from '../load/scenario.js'
 import { FAILURES } from '../options.js'
@@ -97,7 +97,7 @@ export async function prepare(named: string, options: RunArguments): Promise<Job
     bail = false,
     json = false,
   } = options
-  const reference = parseReference(named, process.cwd())
+  const reference = parseRunnable(named)
   const scenario = await loadScenario(reference, 'scenario')
   const loadsOnce = leftOpen().length > 0
   const parameters = settings(scenario, set)

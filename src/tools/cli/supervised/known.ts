@@ -1,7 +1,7 @@
 import type { Failure } from 'seedbed/search'
 import { Exit } from '../exit-code.js'
 import { printRaw } from '../output/print.js'
-import { oneLine, safeText } from '../output/safe-text.js'
+import { oneLine, safeText } from '../../report/text/safe-text.js'
 import { supervision, type Known } from './supervision.js'
 
 let known: Known | undefined

@@ -1,7 +1,7 @@
 import { isatty } from 'node:tty'
 import { SHARE_ENV, Worker } from 'node:worker_threads'
 import { Exit } from '../exit-code.js'
-import { oneLine, safeText } from '../output/safe-text.js'
+import { oneLine, safeText } from '../../report/text/safe-text.js'
 import { COMMAND, overdue, type Activity, type Given, type Known, type Report } from './supervision.js'
 import { writeWhole } from './output-streams.js'
 
@@ -63,7 +63,9 @@ class Supervisor {
     if (this.struck) stop()
     this.struck = true
     Atomics.store(this.interrupted, 0, 1)
-    setTimeout(stop, GRACE)
+    const { grace } = this.activity ?? {}
+    if (grace !== undefined) print(2, `${CLEAR}seedbed: finishing; a second Ctrl-C ends it at once\n`)
+    setTimeout(stop, grace ?? GRACE)
   }
 
   private handleReport(report: Report): void {

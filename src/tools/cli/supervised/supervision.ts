@@ -28,6 +28,8 @@ export interface Activity {
   readonly what: string
   /** The time after which it is reported as overdue, ms. Default: never. */
   readonly patience?: number
+  /** The time that the command has to end by itself after an interrupt, ms. Default: less than a second. */
+  readonly grace?: number
 }
 
 /** Returns the message about work that may never end, such as `seed 7 of shop`. */

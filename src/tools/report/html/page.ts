@@ -82,7 +82,7 @@ ${pictureStyle}
 `
 
 /** Returns a complete page in one file, which needs no network access. */
-export function page(title: string, body: string, script = ''): string {
+export function page(title: string, body: string, script = '', moreStyle = ''): string {
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -90,7 +90,7 @@ export function page(title: string, body: string, script = ''): string {
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'">
 <title>${escape(title)}</title>
-<style>${style}</style>
+<style>${style}${moreStyle}</style>
 </head>
 <body>
 <main>

@@ -2,7 +2,7 @@
 const MOST = 1_000
 
 /** Characters that move the cursor or change the direction of text, and unpaired surrogates. */
-const unprintable = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu
+const unprintable = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufffe\uffff]/gu
 const ESCAPE = String.fromCharCode(27)
 const colours = new RegExp(`(${ESCAPE}\\[\\d+m)`)
 /** Lines that GitHub Actions or Azure Pipelines would run as a command when they appear in a log. */
@@ -20,12 +20,17 @@ export function safeText(text: string, coloured = false): string {
     .join('\n')
 }
 
+/** Escapes the characters that a reader cannot see, including line breaks: `\u001b`. */
+export function visible(text: string): string {
+  return text.replace(unprintable, escaped)
+}
+
 function safeLine(line: string, coloured: boolean): string {
   const more = line.length - MOST
   const short = more <= 0 ? line : line.slice(0, MOST)
   const parts = coloured ? short.split(colours) : [short]
   // Every second part is a colour code.
-  const safe = parts.map((part, i) => (i % 2 === 1 ? part : part.replace(unprintable, escaped))).join('')
+  const safe = parts.map((part, i) => (i % 2 === 1 ? part : visible(part))).join('')
   const plain = command.test(safe) ? safe.replace(/::|##/, String.raw`\$&`) : safe
   return more <= 0 ? plain : `${plain}${coloured ? `${ESCAPE}[0m` : ''}… and ${more} more characters`
 }

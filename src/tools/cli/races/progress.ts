@@ -1,0 +1,43 @@
+import type { RacesProgress } from '../../races/result.js'
+import { visible } from '../../report/text/safe-text.js'
+import { printNote } from '../output/print.js'
+import { Progress } from '../output/progress.js'
+import { supervision } from '../supervised/supervision.js'
+import { overdueAfter } from '../threads/watch.js'
+
+const PHASES: Readonly<Record<RacesProgress['phase'], string>> = {
+  starting: 'starting the service',
+  requests: 'sending requests',
+  races: 'racing',
+  interruptions: 'interrupting',
+  confirming: 'confirming',
+}
+
+/** The time between two lines in a log, ms. */
+const LOG_EVERY = 10_000
+/** The time to confirm findings after Ctrl-C, ms. */
+const GRACE = 20_000
+
+/** Shows the progress of a search, and tells the main thread which step it has to watch. */
+export class ShownSearch {
+  private readonly line = new Progress()
+  private readonly patience = overdueAfter()
+  private loggedAt = performance.now()
+
+  show({ phase, done, total, subject, suspects }: RacesProgress): void {
+    const doing = visible(`${PHASES[phase]} ${subject}`.trim()).slice(0, 200)
+    supervision?.begin({ what: doing, patience: this.patience, ...(suspects > 0 && { grace: GRACE }) })
+    const count = total > 0 ? ` ${done}/${total}` : done > 0 ? ` ${done}` : ''
+    const parts = [PHASES[phase] + count, suspects > 0 ? `${suspects} suspected` : '', visible(subject)]
+    const text = parts.filter(Boolean).join(' · ')
+    this.line.show(() => text)
+    if (process.stderr.isTTY || performance.now() - this.loggedAt < LOG_EVERY) return
+    this.loggedAt = performance.now()
+    printNote(text)
+  }
+
+  end(): void {
+    supervision?.begin(null)
+    this.line.clear()
+  }
+}

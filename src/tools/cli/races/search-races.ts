@@ -1,0 +1,195 @@
+import { readdirSync } from 'node:fs'
+import { basename, dirname, join, relative, resolve } from 'node:path'
+import type { RacesOptions, RacesResult, RaceFinding } from 'seedbed/races'
+import type { Scenario } from 'seedbed'
+import { InputError, shown } from '../../../engine/input/index.js'
+import { racesPage } from '../../races/report/html.js'
+import { racesJunit } from '../../races/report/junit.js'
+import { newFindings } from '../../races/report/parts.js'
+import { RacesText } from '../../races/report/text.js'
+import { counted } from '../../report/html/page.js'
+import { safeText } from '../../report/text/safe-text.js'
+import { refused } from '../bad-input.js'
+import { Exit } from '../exit-code.js'
+import { attempt } from '../files/unwritten.js'
+import { assertWritableFile, assertWritableFolder, statOf, writeWhole } from '../files/write-whole.js'
+import { parseRunnable, type Reference } from '../load/reference.js'
+import { loadScenario, settings } from '../load/scenario.js'
+import { FAILURES } from '../options.js'
+import { colour, jsonText } from '../output/print.js'
+import { quotedPath } from '../output/quoted.js'
+import { printResult } from '../supervised/known.js'
+import { Interrupt } from '../supervised/supervision.js'
+import { addAccepted, readAccepted } from './accepted.js'
+import { keepFinding, type KeptFinding } from './finding-files.js'
+import { ShownSearch } from './progress.js'
+
+/** The options of `seedbed races`. */
+export interface RacesArguments extends Pick<
+  RacesOptions,
+  'url' | 'only' | 'pairs' | 'interrupt' | 'all' | 'seed'
+> {
+  readonly requests?: readonly string[]
+  readonly header?: readonly string[]
+  readonly value?: Readonly<Record<string, string>>
+  readonly set?: Readonly<Record<string, string>>
+  readonly accepted?: string
+  readonly accept?: boolean
+  readonly out: string
+  readonly report?: string
+  readonly junit?: string
+  readonly json?: boolean
+}
+
+/** Searches for races in the programs of a scenario, prints the result, and writes its files. */
+export async function searchRaces(named: string | undefined, given: RacesArguments): Promise<Exit> {
+  const { header, value, set = {}, accepted, accept, out, report, junit, json, ...passed } = given
+  const reference = parseRunnable(named ?? onlyScenario())
+  const acceptedFile = accepted ?? acceptedFileOf(reference)
+  checkFiles(given, acceptedFile, reference)
+  const options = {
+    ...passed,
+    ...(header && { headers: headersOf(header) }),
+    ...(value && { values: value }),
+    accepted: readAccepted(acceptedFile),
+    folder: dirname(reference.file ?? resolve('scenario')),
+  }
+  const scenario = await loadScenario(reference, 'scenario')
+  const parameters = settings(scenario, set)
+  const { result: found, isInterrupted } = await search(scenario, { ...options, parameters })
+  const fresh = newFindings(found)
+  const kept = new Map(fresh.map((finding) => [finding.id, keepFinding(finding, reference, parameters, out)]))
+  const ids = fresh.map(({ id }) => id)
+  const isAdded =
+    accept === true &&
+    ids.length > 0 &&
+    attempt('--accept', acceptedFile, () => addAccepted(acceptedFile, ids))
+  const result = isAdded ? withAllAccepted(found, isInterrupted) : found
+  const written = Object.entries({
+    report: [report, racesPage],
+    junit: [junit, racesJunit],
+  } as const).flatMap(([name, [path, format]]) =>
+    path !== undefined && attempt(`--${name}`, path, () => writeWhole(path, format(result, kept)))
+      ? [`${name}: ${path}`]
+      : [],
+  )
+  const exit = exitOf(result, isInterrupted)
+  if (json)
+    printResult(jsonText({ ...asJson(result, kept), ...(isInterrupted && { interrupted: true }) }), exit)
+  else {
+    const closing = [
+      ...(isInterrupted ? ['Interrupted: the search is incomplete.'] : []),
+      ...(isAdded
+        ? [
+            `Added ${counted(ids.length, 'finding')} to ${acceptedFile}:`,
+            ...ids.map((id) => `  ${id.replaceAll('\n', ' ')}`),
+          ]
+        : []),
+      ...(result.verdict === 'fail' && !accept
+        ? ['If these findings are harmless, --accept records them, and only new ones fail.']
+        : []),
+      ...written,
+    ]
+    const text = new RacesText(kept, colour).of(result)
+    printResult(closing.length === 0 ? text : `${text}\n\n${safeText(closing.join('\n'))}`, exit)
+  }
+  return exit
+}
+
+/** Returns the only scenario file of the working directory. */
+function onlyScenario(): string {
+  const files = readdirSync('.')
+    .filter((name) => /^[^.].*\.scenario\.[cm]?[jt]s$/.test(name))
+    .sort()
+  if (files.length === 1) return `./${files[0]}`
+  throw new InputError(
+    '',
+    files.length === 0
+      ? 'this folder has no file *.scenario.*; write one with `npx seedbed init`, or give the path of a scenario'
+      : `this folder has several scenarios (${files.slice(0, 10).join(', ')}); name one, as in: npx seedbed races ${quotedPath(files[0])}`,
+  )
+}
+
+/** Returns the default file for accepted findings: `shop.accepted-races.txt` for `shop.scenario.mjs`. */
+function acceptedFileOf({ name, file = resolve(name!), member }: Reference): string {
+  const stem = basename(file).replace(/(\.scenario)?\.[cm]?[jt]sx?$/, '')
+  return relative(
+    '.',
+    join(dirname(file), `${member === undefined ? stem : `${stem}.${member}`}.accepted-races.txt`),
+  )
+}
+
+/** @throws InputError when a requested file cannot be read or written, or would replace another one */
+function checkFiles(given: RacesArguments, acceptedFile: string, { file }: Reference): void {
+  const { accepted, accept, out, report, junit, requests = [] } = given
+  if (accepted !== undefined && !accept && statOf(accepted) === undefined)
+    throw new InputError('--accepted', `there is no file ${accepted}; --accept creates it`)
+  // The default folder is needed only for findings, which are printed even if it is not writable.
+  if (out !== FAILURES) assertWritableFolder(out, '--out')
+  const taken = new Set(
+    [file, ...requests, ...(accept ? [] : [acceptedFile])].map((path) => path && resolve(path)),
+  )
+  const paths = { '--accepted': accept ? acceptedFile : undefined, '--report': report, '--junit': junit }
+  for (const [option, path] of Object.entries(paths)) {
+    if (path === undefined) continue
+    assertWritableFile(path, option)
+    if (taken.has(resolve(path)))
+      throw new InputError(option, `${path} is already used by this command; give another file`)
+    taken.add(resolve(path))
+  }
+}
+
+function headersOf(lines: readonly string[]): Record<string, string> {
+  return Object.fromEntries(
+    lines.map((line) => {
+      const [, name, text] = /^([\w!#$%&'*+.^`|~-]+):[ \t]*([\t -~\x80-\xff]*)$/.exec(line) ?? []
+      if (name === undefined)
+        throw new InputError('--header', `${shown(line)} does not have the form 'Name: value'`)
+      return [name.toLowerCase(), text.trim()]
+    }),
+  )
+}
+
+async function search(
+  scenario: Scenario,
+  options: RacesOptions,
+): Promise<{ result: RacesResult; isInterrupted: boolean }> {
+  const { findRaces } = await import('seedbed/races')
+  const interrupt = new Interrupt()
+  const stop = new AbortController()
+  const progress = new ShownSearch()
+  const onProgress: RacesOptions['onProgress'] = (state) => {
+    if (interrupt.aborted) stop.abort()
+    progress.show(state)
+  }
+  try {
+    onProgress({ phase: 'starting', done: 0, total: 0, subject: '', suspects: 0 })
+    const result = await findRaces(scenario, { ...options, onProgress, signal: stop.signal })
+    return { result, isInterrupted: stop.signal.aborted }
+  } catch (error) {
+    throw refused(error, `the search in ${scenario.name} has failed`)
+  } finally {
+    progress.end()
+    interrupt.release()
+  }
+}
+
+function withAllAccepted(result: RacesResult, isInterrupted: boolean): RacesResult {
+  const findings = result.findings.map((finding) => ({ ...finding, isAccepted: true }))
+  return { ...result, findings, verdict: isInterrupted ? 'undecided' : 'pass' }
+}
+
+function exitOf({ verdict }: RacesResult, isInterrupted: boolean): Exit {
+  if (verdict === 'fail') return Exit.failed
+  if (isInterrupted) return Exit.interrupted
+  return verdict === 'pass' ? Exit.passed : Exit.undecided
+}
+
+/** Returns a result with the paths of files in place of the failures. */
+function asJson(result: RacesResult, kept: ReadonlyMap<string, KeptFinding>): object {
+  const withFiles = ({ failure: _failure, ...finding }: RaceFinding): object => {
+    const { file = null, scriptFile = null, replay } = kept.get(finding.id) ?? {}
+    return { ...finding, file, scriptFile, replay }
+  }
+  return { ...result, findings: result.findings.map(withFiles), minor: result.minor.map(withFiles) }
+}

@@ -1,0 +1,198 @@
+/** The parts that the text and the page of a result have in common. */
+import { readFileSync, statSync } from 'node:fs'
+import { isAbsolute, relative, resolve } from 'node:path'
+import { counted } from '../../report/html/page.js'
+import { brief } from '../../report/values.js'
+import type { HttpRequest } from '../requests/source.js'
+import type { RaceFinding, RaceKind, RaceStep, RacesResult, RouteResult } from '../result.js'
+import { nameOfRequest } from './compared.js'
+
+/** The commands that repeat a finding. */
+export interface Commands {
+  readonly replay?: string
+  /** Runs its script against a real instance. */
+  readonly script?: string
+}
+
+/** The commands of findings, by their ids. */
+export type CommandsById = ReadonlyMap<string, Commands>
+
+export const TITLES: Readonly<Record<RaceKind, string>> = {
+  died: 'a process dies',
+  data: 'wrong data',
+  partial: 'partial write',
+  leftover: 'leftover of a first attempt',
+  overwritten: 'other last write',
+  accepted: 'other statuses',
+  refused: 'needless refusal',
+  answer: 'other answer',
+  repaired: 'partial write that a retry repairs',
+  repeated: 'retry that writes twice',
+}
+
+export const BLIND_SPOTS =
+  'The search cannot see bugs that also occur when requests run one after the other, or bugs in routes that did not succeed.'
+
+/** Returns the findings that make the search fail. */
+export function newFindings({ findings }: RacesResult): RaceFinding[] {
+  return findings.filter(({ isAccepted }) => !isAccepted)
+}
+
+/** Returns the result in a few words. */
+export function headline(result: RacesResult): string {
+  const { length } = newFindings(result)
+  const noun = length < result.findings.length ? 'new finding' : 'finding'
+  if (length > 0) return counted(length, noun)
+  if (result.verdict === 'pass') return `no ${noun}s`
+  return result.routes.some(({ state }) => state === 'raced')
+    ? 'the search is incomplete'
+    : 'no request that writes was tested'
+}
+
+/** Returns the lines about the whole search, each with its heading. */
+export function overview(result: RacesResult): [heading: string, text: string][] {
+  const { findings, minor, unusedAccepted, sources, routes, counts } = result
+  const having = (wanted: RouteResult['state']): number =>
+    routes.filter(({ state }) => state === wanted).length
+  const kinds = [...new Set(minor.map(({ kind }) => kind))].map(
+    (kind) => `${minor.filter((finding) => finding.kind === kind).length} × ${TITLES[kind]}`,
+  )
+  const accepted = findings.filter(({ isAccepted }) => isAccepted)
+  const reached = `${having('raced') + having('reads')} of ${routes.length} reached, ${having('raced')} raced`
+  const leftOut =
+    counts.skippedPairs > 0 ? `; --pairs allows ${counted(counts.skippedPairs, 'more pair')}` : ''
+  const lines: [string, string | false][] = [
+    ['minor', minor.length > 0 && `${kinds.join(', ')}; --all confirms and shows them`],
+    ['accepted', accepted.length > 0 && counted(accepted.length, 'finding')],
+    ...unusedAccepted.map((id, i): [string, string] => [i === 0 ? 'not found' : '', `${id} (accepted)`]),
+    ['routes', sources.length > 0 ? `${reached}; from ${sources.join(', ')}` : reached],
+    ['trials', `${counts.concurrent} concurrent, ${counts.interrupted} interrupted${leftOut}`],
+  ]
+  return lines.filter((line): line is [string, string] => line[1] !== false)
+}
+
+/** Returns the routes that were not tested, each with its last answer or another reason. */
+export function untested({ routes }: RacesResult): { readonly route: string; readonly why: string }[] {
+  return (['failed', 'skipped'] as const)
+    .flatMap((wanted) => routes.filter(({ state }) => state === wanted))
+    .map(({ route, answer, reason }) => {
+      const last =
+        answer && (answer.status === 0 ? 'no answer' : `${answer.status} ${brief(answer.text, 200)}`.trim())
+      return { route, why: [reason, last].filter(Boolean).join(': ') || 'never sent' }
+    })
+}
+
+/** Returns the requests of a finding. The second one has no body if it equals the first. */
+export function requestsOf({
+  requests,
+  isInterrupted,
+}: RaceFinding): { name: string; line: string; body?: string }[] {
+  const lineOf = ({ method, url, user }: HttpRequest): string =>
+    `${method} ${pathOf(url)}${user === undefined ? '' : ` as ${user}`}`
+  const [first] = requests
+  return requests.map((request, by) => {
+    const name = nameOfRequest(by, isInterrupted)
+    const { body, isBinary, url } = request
+    if (by > 0 && url === first.url && lineOf(request) === lineOf(first) && body === first.body)
+      return { name, line: 'the same request' }
+    return {
+      name,
+      line: lineOf(request),
+      ...(body && { body: isBinary ? counted(body.length, 'byte') : body }),
+    }
+  })
+}
+
+/** Matches the beginning of a URL, up to its path. */
+export const ORIGIN = /^https?:\/\/[^/?#]*/
+
+const pathOf = (url: string): string => url.replace(ORIGIN, '') || '/'
+
+/**
+ * Returns the steps nearest to the decisive one. A number stands for so many steps that are left out. The last steps of each request before the decisive one are
+ * kept, because the outdated read is among them.
+ */
+export function shownSteps({ steps }: RaceFinding, most: number): (RaceStep | number)[] {
+  const found = steps.findIndex(({ isDecisive }) => isDecisive)
+  const centre = found < 0 ? steps.length - 1 : found
+  const order = [...steps.keys()].sort((a, b) => Math.abs(a - centre) - Math.abs(b - centre))
+  const before = [0, 1].flatMap((by) =>
+    order.filter((i) => i < centre && steps[i].by === by).slice(0, Math.floor(most / 4)),
+  )
+  const kept = new Set([...new Set([...before, ...order])].slice(0, most))
+  const shown: (RaceStep | number)[] = []
+  for (const [i, step] of steps.entries()) {
+    if (kept.has(i)) shown.push(step)
+    else shown.push(typeof shown.at(-1) === 'number' ? (shown.pop() as number) + 1 : 1)
+  }
+  return shown
+}
+
+/** Returns the text of a step. It names the server if the finding has several. The columns of a long `SELECT` are left out, because its condition says more. */
+export function statementOf({ server, text }: RaceStep, { steps }: RaceFinding): string {
+  const line = text.replace(/\s+/g, ' ').trim()
+  const short = line
+    .replace(/^(SELECT) (?:(?! FROM |\(SELECT ).){60,}( FROM )/i, '$1 …$2')
+    .replace(/ (RETURNING) .{40,}$/i, ' $1 …')
+  return steps.some((step) => step.server !== server) ? `${server}: ${short}` : short
+}
+
+/** Returns what has become of a step: its answer, and the reset of its connection. */
+export function outcomeOf({ answer, reset }: RaceStep): string | undefined {
+  if (reset === 'before') return 'the connection is reset before this arrives'
+  if (reset === 'after') return 'executed, but the connection is reset before the answer'
+  return answer === '' ? undefined : answer
+}
+
+/** The code that has sent the decisive statement. */
+export interface Code {
+  /** The place and its callers, relative to the working directory. */
+  readonly places: readonly string[]
+  /** The lines around the first place, without their common indentation. Empty if its file cannot be read. */
+  readonly lines: readonly { readonly number: number; readonly text: string; readonly isDecisive: boolean }[]
+}
+
+const LARGEST_SOURCE = 5_000_000
+
+/** Returns the code that has sent the decisive statement, with `context` lines before it and half as many after it. */
+export function codeOf({ steps }: RaceFinding, context: number): Code | undefined {
+  const places = steps.find(({ isDecisive }) => isDecisive)?.place.map(localPlace) ?? []
+  if (places.length === 0) return undefined
+  const [, file = '', digits] = /^(.*?):(\d+)(?::\d+)?$/.exec(places[0]) ?? []
+  const at = Number(digits)
+  const all = linesIn(file)
+  if (!(at <= all.length)) return { places, lines: [] }
+  const first = Math.max(1, at - context)
+  const texts = all
+    .slice(first - 1, at + Math.ceil(context / 2))
+    .map((line) => line.replaceAll('\t', '  ').trimEnd())
+  const indent = Math.min(...texts.filter(Boolean).map((line) => line.search(/\S/)))
+  return {
+    places,
+    lines: texts.map((line, i) => ({
+      number: first + i,
+      text: line.slice(indent),
+      isDecisive: first + i === at,
+    })),
+  }
+}
+
+const localPlace = (place: string): string => (isAbsolute(place) ? relative(process.cwd(), place) : place)
+
+function linesIn(file: string): string[] {
+  try {
+    const stats = statSync(resolve(file))
+    if (!stats.isFile() || stats.size > LARGEST_SOURCE) return []
+    return readFileSync(file, 'utf8')
+      .replace(/^\uFEFF/, '')
+      .trimEnd()
+      .split('\n')
+  } catch {
+    return []
+  }
+}
+
+/** Returns the sentence about a later request that fails. */
+export function breaksText({ route, status, text }: NonNullable<RaceFinding['breaks']>): string {
+  return status === 0 ? `${route} gets no answer` : `${route} answers ${status} ${brief(text, 160)}`.trim()
+}
