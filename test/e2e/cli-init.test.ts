@@ -36,6 +36,7 @@ it('writes a scenario with a request that does work, and overwrites nothing', as
   const cwd = project({ 'shop.scenario.mjs': '// mine' })
   const { code, stdout } = await seedbed(['init'], cwd)
   expect(stdout).toMatch(/shop +GET \/items +clients +200 ×\d+.*\n\nshop · works without faults/)
+  expect(stdout).toMatch(/npx seedbed races shop-2\.scenario\.mjs\n$/)
   expect(code).toBe(0)
   expect(readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8')).toBe('// mine')
   expect(readFileSync(join(cwd, 'shop-2.scenario.mjs'), 'utf8')).toContain("setUp: ['./migrate.cjs']")

@@ -42,6 +42,17 @@ export function pair(option: string): (text: string, before?: Pairs) => Pairs {
   }
 }
 
+/** Parses a header of the form `name: value`. */
+export function headerIn(text: string): [name: string, value: string] {
+  const [, name, value] = /^([\w!#$%&'*+.^`|~-]+):[ \t]*([ -~]*)$/.exec(text) ?? []
+  if (name === undefined)
+    throw new InputError(
+      '--header',
+      `${shown(text)} does not have the form NAME: VALUE, such as x-api-key: 123`,
+    )
+  return [name, value]
+}
+
 /** The largest number of worker threads. */
 export const MOST_WORKERS = 256
 

@@ -5,7 +5,7 @@ import { existsSync, lstatSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import type { Exit } from '../exit-code.js'
 import { assertWritableFolder, writeWhole } from '../files/write-whole.js'
-import { NODE_SEEDS } from '../options.js'
+import { NODE_SEEDS, headerIn } from '../options.js'
 import { print, printNote } from '../output/print.js'
 import { runMany } from '../run/many.js'
 import { prepare } from '../run/prepare.js'
@@ -53,17 +53,6 @@ function expectedBy({ expect = [], optional = [] }: NodeArguments): SmokeTestOpt
     ...(statuses.length > 0 && { statuses: statuses.map(Number) }),
     ...(optional.length > 0 && { optional: optional.flatMap((text) => text.split(',')) }),
   }
-}
-
-/** Parses a header of the form `name: value`. */
-function headerIn(text: string): [name: string, value: string] {
-  const [, name, value] = /^([\w!#$%&'*+.^`|~-]+):[ \t]*([ -~]*)$/.exec(text) ?? []
-  if (name === undefined)
-    throw new InputError(
-      '--header',
-      `${shown(text)} does not have the form NAME: VALUE, such as x-api-key: 123`,
-    )
-  return [name, value]
 }
 
 /** Parses a request of the form `[METHOD] URL [JSON]`. */

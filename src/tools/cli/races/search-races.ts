@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import type { RacesOptions, RacesResult, RaceFinding } from 'seedbed/races'
 import type { Scenario } from 'seedbed'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError } from '../../../engine/input/index.js'
 import { racesPage } from '../../races/report/html.js'
 import { racesJunit } from '../../races/report/junit.js'
 import { newFindings } from '../../races/report/parts.js'
@@ -15,7 +15,7 @@ import { attempt } from '../files/unwritten.js'
 import { assertWritableFile, assertWritableFolder, statOf, writeWhole } from '../files/write-whole.js'
 import { parseRunnable, type Reference } from '../load/reference.js'
 import { loadScenario, settings } from '../load/scenario.js'
-import { FAILURES } from '../options.js'
+import { FAILURES, headerIn } from '../options.js'
 import { colour, jsonText } from '../output/print.js'
 import { quotedPath } from '../output/quoted.js'
 import { printResult } from '../supervised/known.js'
@@ -49,7 +49,7 @@ export async function searchRaces(named: string | undefined, given: RacesArgumen
   checkFiles(given, acceptedFile, reference)
   const options = {
     ...passed,
-    ...(header && { headers: headersOf(header) }),
+    ...(header && { headers: Object.fromEntries(header.map(headerIn)) }),
     ...(value && { values: value }),
     accepted: readAccepted(acceptedFile),
     folder: dirname(reference.file ?? resolve('scenario')),
@@ -137,17 +137,6 @@ function checkFiles(given: RacesArguments, acceptedFile: string, { file }: Refer
       throw new InputError(option, `${path} is already used by this command; give another file`)
     taken.add(resolve(path))
   }
-}
-
-function headersOf(lines: readonly string[]): Record<string, string> {
-  return Object.fromEntries(
-    lines.map((line) => {
-      const [, name, text] = /^([\w!#$%&'*+.^`|~-]+):[ \t]*([\t -~\x80-\xff]*)$/.exec(line) ?? []
-      if (name === undefined)
-        throw new InputError('--header', `${shown(line)} does not have the form 'Name: value'`)
-      return [name.toLowerCase(), text.trim()]
-    }),
-  )
 }
 
 async function search(

@@ -25,7 +25,8 @@ import {
 type Colours = ReturnType<typeof pc.createColors>
 type Paint = (text: string) => string
 
-const WIDTH = 100
+/** One column is left for the backslash that `safeText` may add. */
+const WIDTH = 99
 /** The column at which the text after a heading begins. */
 const INDENT = 14
 const GAP = 2
@@ -112,7 +113,7 @@ export class RacesText {
   private stepLines(finding: RaceFinding): string[] {
     if (finding.steps.length === 0) return []
     const { dim, red } = this.colour
-    const column = (WIDTH - 4 - 2 * GAP) / 2
+    const column = Math.floor((WIDTH - 4 - 2 * GAP) / 2)
     const placed = (by: number, mark: string, text: string): string =>
       `  ${' '.repeat(Math.min(by, 1) * (column + 2 * GAP))}${mark} ${text}`
     const names = [0, 1].map((by) => `${nameOfRequest(by, finding.isInterrupted)} `.padEnd(column, '─'))

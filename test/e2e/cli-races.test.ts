@@ -1,0 +1,79 @@
+// @module-tag long
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { expect, inject, it, onTestFinished } from 'vitest'
+import { root } from '../../scripts/entries.mjs'
+import { endless, folder, objects, seedbed, text, warm } from './command.js'
+
+/** Returns a folder with the service of `examples/races/seats.js`, its scenario and its request. */
+function project(change = (code: string): string => code): string {
+  const cwd = mkdtempSync(join(inject('project'), 'races-'))
+  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }))
+  cpSync(join(root, 'examples/races/seats.scenario.ts'), join(cwd, 'seats.scenario.ts'))
+  writeFileSync(join(cwd, 'seats.js'), change(text(root, 'examples/races/seats.js')))
+  writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }')
+  mkdirSync(join(cwd, 'node_modules'))
+  for (const name of ['express', 'pg', '@electric-sql'])
+    symlinkSync(join(root, 'node_modules', name), join(cwd, 'node_modules', name))
+  return cwd
+}
+
+it('finds a race, replays it, and passes once it is accepted', async () => {
+  const cwd = project()
+  const found = await seedbed(
+    ['races', '--no-interrupt', '--report', 'races.html', '--junit', 'races.xml'],
+    cwd,
+  )
+  expect(found.stdout).toMatch(
+    /▶ UPDATE shows[^]*seats\.js:12[^]*≠ +free +1 → -1 +1 → 0[^]*seats · failed · 1 finding/,
+  )
+  expect(found.code).toBe(1)
+  expect(text(cwd, 'races.html')).toContain('seats.js:12')
+  expect(text(cwd, 'races.xml')).toContain('failures="1"')
+  const [, file] = /npx seedbed replay (\S+)/.exec(found.stdout)!
+  expect(JSON.parse(text(cwd, file)).scenario).toBe('races:../seats.scenario.ts')
+  expect(existsSync(join(cwd, /try it +node (\S+)/.exec(found.stdout)![1]))).toBe(true)
+
+  const replayed = await seedbed(['replay', file, '--report', 'replay.html'], cwd)
+  expect(replayed).toMatchObject({ code: 1, stdout: expect.stringContaining('reproduced: same digest') })
+
+  const accepted = await seedbed(['races', '--no-interrupt', '--accept', '--json'], cwd)
+  const [{ findings }] = objects(accepted)
+  expect(findings).toMatchObject([{ file, isAccepted: true }])
+  expect(text(cwd, 'seats.accepted-races.txt')).toContain(`\n${findings[0].id}\n`)
+  expect(accepted.code).toBe(0)
+
+  const again = await seedbed(['races', '--no-interrupt'], cwd)
+  expect(again).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('seats · passed · no new findings'),
+  })
+})
+
+it('names the request in which a service loops for ever', async () => {
+  const cwd = project((code) => code.replace('const isBooked', 'for (;;);\nconst isBooked'))
+  expect(await endless(['races'], cwd)).toMatch(/seedbed: .* has not ended/)
+})
+
+it.each([
+  [['races'], 'npx seedbed init'],
+  [['races', 'pings.ts', '--report', 'pings.ts/a.html'], '--report: nothing can be written'],
+  [['races', 'pings.ts', '--junit', 'pings.ts'], '--junit: pings.ts is already used'],
+  [['races', 'pings.ts', '--accepted', 'none.txt'], '--accepted: there is no file none.txt'],
+  [['races', 'pings.ts', '--header', 'token'], '--header: "token" does not have the form'],
+  [['run', 'races:pings.ts'], 'npx seedbed races pings.ts'],
+])('refuses %j before it writes anything', async (args, message) => {
+  const cwd = folder()
+  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }))
+  expect(await warm(args, cwd)).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(message) })
+  expect(readdirSync(cwd)).toEqual(['pings.ts'])
+})
