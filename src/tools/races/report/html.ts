@@ -30,7 +30,7 @@ main { max-width: 1100px; overflow-wrap: anywhere }
 .race { table-layout: fixed } .race td { padding: 4px 8px } .race th { padding-left: 8px } .race .gap { text-align: center; color: var(--soft) }
 .decisive, .differs .own, pre mark { background: color-mix(in srgb, var(--bad) 13%, transparent); color: inherit }
 .race td.decisive { box-shadow: inset 3px 0 var(--bad) } .race small { display: block; color: var(--bad); font-weight: 600 }
-pre { font: 13px/1.55 ui-monospace, monospace; margin: 6px 0 0; padding: 8px 10px; border: 1px solid var(--line); border-radius: 6px; background: var(--ground); overflow-x: auto }
+pre { font: 13px/1.55 ui-monospace, monospace; white-space: pre; margin: 6px 0 0; padding: 8px 10px; border: 1px solid var(--line); border-radius: 6px; background: var(--ground); overflow-x: auto }
 pre mark { display: inline-block; min-width: 100% } pre i { color: var(--soft); font-style: normal; user-select: none }
 .compared { table-layout: fixed } .compared td, .compared th { padding: 3px 8px; white-space: normal } .compared td + td { font: 13px/1.6 ui-monospace, monospace }
 .compared .field td { border-top: 0 } .compared .field td:first-child { padding-left: 22px; color: var(--soft) } .compared .row td:first-child { font-weight: 650 }
