@@ -125,6 +125,17 @@ it('sends and prints text of a service as text', async () => {
   expect(code).toBe(3)
 })
 
-it('is not written for an interrupted request', () => {
+it('accepts either order of the statuses for the same request twice', async () => {
+  const swapped = { ...signUps, outcome: outcome('at the same time', [409, 201]), serial: [seats.serial[0]] }
+  const { code, stdout } = await run(swapped, await serve(accounts(true)))
+  expect(stdout).toContain('The statuses cannot show this race')
+  expect(code).toBe(3)
+})
+
+it('is not written for what a client cannot do', () => {
+  const reset = request('POST /reset', { body: '{{seedbed:0:effect:/mail~1mails.text/0}}' })
+  expect(
+    raceScript({ ...seats, script: { setUp: [signUp], requests: [reset, reset], reads: [] } }),
+  ).toBeUndefined()
   expect(raceScript({ ...seats, isInterrupted: true })).toBeUndefined()
 })

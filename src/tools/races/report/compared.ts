@@ -69,7 +69,15 @@ function answerLine(outcomes: readonly RaceOutcome[], by: number, name: string):
     const isShown = isAllThatDiffers || answer.status >= 400 || answer.text.length <= LONG
     return isShown ? `${answer.status} ${texts[i]}`.trim() : String(answer.status)
   })
-  const differs = closest !== undefined && own?.status !== closest.status
+  // For the same request twice, it does not matter which one gets which status.
+  const [got, wanted] = outcomes.map(({ answers: all }) =>
+    all
+      .map((answer) => String(answer?.status))
+      .sort()
+      .join(),
+  )
+  const isSwapped = outcomes.length === 2 && got === wanted
+  const differs = closest !== undefined && own?.status !== closest.status && !isSwapped
   return { kind: 'answer', name: `answer to ${name}`, cells, differs }
 }
 

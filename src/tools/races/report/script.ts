@@ -1,6 +1,6 @@
 import { visible } from '../../report/text/safe-text.js'
 import { LINK } from '../links.js'
-import type { RaceFinding, RaceOutcome } from '../result.js'
+import type { LinkedRequest, RaceFinding, RaceOutcome } from '../result.js'
 import { compared } from './compared.js'
 import { ORIGIN } from './parts.js'
 
@@ -10,12 +10,12 @@ export function originsOf({ script: { setUp, requests, reads } }: RaceFinding): 
 }
 
 /**
- * Returns a program for plain Node that tries a race against a running instance. Returns undefined for an interrupted request, because a client cannot reset the
- * connection between a service and its database.
+ * Returns a program for plain Node that tries a race against a running instance. Returns undefined if a client cannot do that: it can neither reset the connection
+ * between a service and its database, nor read a token in a row or a mail.
  */
 export function raceScript(finding: RaceFinding): string | undefined {
   const { summary, script, outcome, serial, breaks, death, isInterrupted } = finding
-  if (isInterrupted || script.requests.length === 0) return undefined
+  if (isInterrupted || [...script.setUp, ...script.requests].some(needsEffect)) return undefined
   const statusesOf = ({ label, answers }: RaceOutcome): object => ({
     label,
     statuses: answers.map((answer) => answer?.status ?? 0),
@@ -24,6 +24,7 @@ export function raceScript(finding: RaceFinding): string | undefined {
     summary,
     origins: originsOf(finding),
     ...script,
+    reads: script.reads.filter((request) => !needsEffect(request)),
     outcome: statusesOf(outcome),
     serial: serial.map(statusesOf),
     breaks: breaks?.route ?? null,
@@ -34,6 +35,9 @@ export function raceScript(finding: RaceFinding): string | undefined {
   const data = JSON.stringify(race, null, 2).split('\n').map(visible).join('\n')
   return `${HEAD}\nconst race = ${data}\n\nconst LINK = ${String(LINK)}\nconst ORIGIN = ${String(ORIGIN)}\n${PROGRAM}`
 }
+
+const needsEffect = (request: LinkedRequest): boolean =>
+  [...JSON.stringify(request).matchAll(LINK)].some((link) => link[2] === 'effect')
 
 /** Returns sentences about the data that shows the race. */
 function differencesOf(finding: RaceFinding): string[] {
@@ -208,8 +212,11 @@ async function unreachable() {
 }
 
 const textOf = (statuses) => statuses.map((status, i) => 'AB'[i] + ' ' + (status || 'no answer')).join(', ')
-const isSerial = (statuses) => race.serial.some((order) => textOf(order.statuses) === textOf(statuses))
-const isLikeRace = (statuses) => statuses.toSorted().join() === race.outcome.statuses.toSorted().join()
+const sorted = (statuses) => statuses.toSorted().join()
+// For the same request twice, one serial order stands for both.
+const keyOf = race.serial.length === 1 ? sorted : textOf
+const isSerial = (statuses) => race.serial.some((order) => keyOf(order.statuses) === keyOf(statuses))
+const isLikeRace = (statuses) => sorted(statuses) === sorted(race.outcome.statuses)
 const canTell = race.dies || race.breaks !== null || !isSerial(race.outcome.statuses)
 const whereToLook = race.differences.length === 0 ? ['Compare the answers with those in the report.'] : ['Look at the data:', ...race.differences.map((line) => '  ' + line)]
 
