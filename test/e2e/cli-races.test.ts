@@ -12,6 +12,7 @@ import {
 import { join } from 'node:path'
 import { expect, inject, it, onTestFinished } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
+import { installation } from '../../servers/postgres/test/installation.js'
 import { endless, folder, objects, seedbed, text, warm } from './command.js'
 
 /** Returns a folder with the service of `examples/races/seats.js`, its scenario and its request. */
@@ -27,7 +28,9 @@ function project(change = (code: string): string => code): string {
   return cwd
 }
 
-it('finds a race, replays it, and passes once it is accepted', async () => {
+const withServer = it.skipIf(installation === undefined)
+
+withServer('finds a race, replays it, and passes once it is accepted', async () => {
   const cwd = project()
   const found = await seedbed(
     ['races', '--no-interrupt', '--report', 'races.html', '--junit', 'races.xml'],
@@ -59,7 +62,7 @@ it('finds a race, replays it, and passes once it is accepted', async () => {
   })
 })
 
-it('names the request in which a service loops for ever', async () => {
+withServer('names the request in which a service loops for ever', async () => {
   const cwd = project((code) => code.replace('const isBooked', 'for (;;);\nconst isBooked'))
   expect(await endless(['races'], cwd)).toMatch(/seedbed: .* has not ended/)
 })

@@ -1,4 +1,5 @@
 export { findRaces } from './find-races.js'
 export type { RacesOptions } from './options.js'
+export { describeRaces } from './report/text.js'
 export type { RaceFinding, RaceKind, RacesResult } from './result.js'
 export { racesOf } from './scenario.js'

@@ -73,7 +73,11 @@ describe('the text', () => {
     const routes = [
       { route: 'POST /a', state: 'raced' },
       { route: 'GET /a', state: 'reads' },
-      { route: 'PUT /admin', state: 'failed', answer: { status: 403, text: 'admins\nonly' } },
+      {
+        route: 'PUT /admin',
+        state: 'failed',
+        answer: { status: 403, text: '<!DOCTYPE html><title>Error</title><body><pre>admins\nonly</pre>' },
+      },
     ] as const
     const minor = [
       { ...seats, kind: 'refused' },

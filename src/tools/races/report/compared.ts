@@ -55,10 +55,20 @@ export function nameOfRequest(by: number, isInterrupted: boolean): string {
   return (isInterrupted ? ['request', 'retry'] : ['A', 'B'])[by] ?? `request ${by + 1}`
 }
 
+/** Returns the body of an answer. Of an error page in HTML, it returns only the text. */
+export function bodyText(body: string): string {
+  if (!/^\s*<(!doctype )?html/i.test(body)) return body.trim()
+  const text = body
+    .slice(0, 5_000)
+    .replace(/^[^]*<body[^<>]*>/i, '')
+    .replace(/<[^<>]*>|&nbsp;/g, ' ')
+  return text.replaceAll('&quot;', '"').replaceAll('&#39;', "'").replace(/\s+/g, ' ').trim()
+}
+
 function answerLine(outcomes: readonly RaceOutcome[], by: number, name: string): ComparedLine {
   const answers = outcomes.map(({ answers: all }) => all[by] ?? undefined)
   const [own, closest] = answers
-  const texts = focused(answers.map((answer) => answer?.text.trim() ?? ''))
+  const texts = focused(answers.map((answer) => bodyText(answer?.text ?? '')))
   // Long bodies differ in ids and times, so they are shown only if nothing else differs.
   const isAllThatDiffers = outcomes.every(
     ({ rows, answers: all }) => rows.every(({ differs }) => !differs) && all[by]?.status === own?.status,

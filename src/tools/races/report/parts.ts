@@ -5,7 +5,7 @@ import { counted } from '../../report/html/page.js'
 import { brief } from '../../report/values.js'
 import type { HttpRequest } from '../requests/source.js'
 import type { RaceFinding, RaceKind, RaceStep, RacesResult, RouteResult } from '../result.js'
-import { nameOfRequest } from './compared.js'
+import { bodyText, nameOfRequest } from './compared.js'
 
 /** The commands that repeat a finding. */
 export interface Commands {
@@ -77,7 +77,8 @@ export function untested({ routes }: RacesResult): { readonly route: string; rea
     .flatMap((wanted) => routes.filter(({ state }) => state === wanted))
     .map(({ route, answer, reason }) => {
       const last =
-        answer && (answer.status === 0 ? 'no answer' : `${answer.status} ${brief(answer.text, 200)}`.trim())
+        answer &&
+        (answer.status === 0 ? 'no answer' : `${answer.status} ${brief(bodyText(answer.text), 200)}`.trim())
       return { route, why: [reason, last].filter(Boolean).join(': ') || 'never sent' }
     })
 }
@@ -138,10 +139,10 @@ export function statementOf({ server, text }: RaceStep, { steps }: RaceFinding):
 }
 
 /** Returns what has become of a step: its answer, and the reset of its connection. */
-export function outcomeOf({ answer, reset }: RaceStep): string | undefined {
+export function outcomeOf({ text, answer, reset }: RaceStep): string | undefined {
   if (reset === 'before') return 'the connection is reset before this arrives'
   if (reset === 'after') return 'executed, but the connection is reset before the answer'
-  return answer === '' ? undefined : answer
+  return answer === '' || answer === text ? undefined : answer
 }
 
 /** The code that has sent the decisive statement. */
@@ -194,5 +195,7 @@ function linesIn(file: string): string[] {
 
 /** Returns the sentence about a later request that fails. */
 export function breaksText({ route, status, text }: NonNullable<RaceFinding['breaks']>): string {
-  return status === 0 ? `${route} gets no answer` : `${route} answers ${status} ${brief(text, 160)}`.trim()
+  return status === 0
+    ? `${route} gets no answer`
+    : `${route} answers ${status} ${brief(bodyText(text), 160)}`.trim()
 }
