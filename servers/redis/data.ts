@@ -14,7 +14,9 @@ interface Entry {
   readonly key: string
   /** The value as `savedValue` writes it. */
   readonly text: string
-  readonly row: DataRow
+  readonly expires: boolean
+  /** Undefined for a key that is restored, but not compared. */
+  readonly row: DataRow | undefined
 }
 
 /** The keys of one pattern. */
@@ -113,7 +115,7 @@ class Keys {
       const name = tableOf(key)
       const before = this.tables.get(name)?.entries
       const entry = entryOf(db, key, before?.get(place))
-      if (entry?.row.expires === true) this.expiring.set(place, entry)
+      if (entry?.expires === true) this.expiring.set(place, entry)
       else this.expiring.delete(place)
       if (entry === before?.get(place)) continue
       if (!edited.has(name)) edited.set(name, new Map(before))
@@ -126,7 +128,11 @@ class Keys {
     const tables = new Map(this.tables)
     for (const [name, entries] of edited)
       if (entries.size === 0) tables.delete(name)
-      else tables.set(name, { entries, rows: [...entries].sort(byName).map(([, { row }]) => row) })
+      else
+        tables.set(name, {
+          entries,
+          rows: [...entries].sort(byName).flatMap(([, { row }]) => (row === undefined ? [] : [row])),
+        })
     this.tables = tables
     this.shown = undefined
   }
@@ -138,14 +144,27 @@ function entryOf(db: Keyspace, key: string, before: Entry | undefined): Entry | 
   if (type === 'none') return undefined
   const text = savedValue(db, key)
   const expires = db.until(key) !== null
-  if (before?.text === text && (before.row.expires === true) === expires) return before
+  if (before?.text === text && before.expires === expires) return before
   const row = {
     ...(db.index > 0 && { db: db.index }),
     key: decoded(key),
     value: plain(db.get(key, type)!),
     ...(expires && { expires }),
   }
-  return { db: db.index, key, text, row }
+  return { db: db.index, key, text, expires, row: OF_BULL.test(key) ? jobIn(key, row.value) : row }
+}
+
+/** Matches the keys of Bull and BullMQ with their default prefix. */
+const OF_BULL = /^(bull|\{bull\}):[^:]+:/
+
+/** Returns the job in a key of a queue. Its other keys and fields are bookkeeping, which depends on the timing of the workers. */
+function jobIn(key: string, value: unknown): DataRow | undefined {
+  const { name, data, opts, failedReason } = value as DataRow
+  if (opts === undefined) return undefined
+  return {
+    key: tableOf(key),
+    value: { name: name ?? null, data: data ?? null, ...(failedReason !== undefined && { failedReason }) },
+  }
 }
 
 const known = new WeakMap<Instance, Keys>()

@@ -51,6 +51,13 @@ const services: Readonly<Record<string, Service>> = {
     table: 'out/mails',
     rows: twice({ subject: 'Order 7' }),
   },
+  'a job of BullMQ': {
+    file: 'notify',
+    env: { VIA: 'bullmq' },
+    servers: () => ({ db: redis(), out: redis() }),
+    table: 'out/bull:paid:*',
+    rows: twice({ value: { name: 'announce', data: { order: 7 } } }),
+  },
   'a message to RabbitMQ': {
     file: 'notify',
     env: { VIA: 'rabbitmq' },

@@ -15,6 +15,13 @@ const ways = {
         text: 'Paid',
       })
   },
+  async bullmq() {
+    const { Queue, Worker } = require('bullmq')
+    const options = { connection: { host: 'out' } }
+    const queue = new Queue('paid', options)
+    new Worker('paid', async () => {}, options).on('error', () => {})
+    return (order) => queue.add('announce', { order })
+  },
   async rabbitmq() {
     const connection = await require('amqplib').connect('amqp://out')
     const channel = await connection.on('error', () => {}).createConfirmChannel()
