@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest'
 import { stringify } from 'yaml'
-import { FakeService, missed, type Reply, shop } from './fake-service.js'
+import { type Call, FakeService, missed, type Reply, shop } from './fake-service.js'
 
 const text = { type: 'string' }
 const taking = (properties: object, type = 'application/json'): object => ({
@@ -253,4 +253,61 @@ it('sends a number of requests that is linear in the number of routes', async ()
   })
   expect(await missed({ 'api.json': api(paths) }, service, { url: 'http://api:3000' })).toEqual([])
   expect(service.log).toHaveLength(300)
+})
+
+it('offers the last piece, and creates another for the next route that needs one', async () => {
+  const take = ({ body, data }: Call): Reply =>
+    data.stock[body.productId] >= body.quantity
+      ? [201, void data.stock[body.productId]--]
+      : [400, { error: 'Out of stock' }]
+  const service = new FakeService(
+    {
+      'POST /products': ({ body, data }) => [201, { outcome: { id: data.stock.push(body.stock) - 1 } }],
+      'POST /reservations': take,
+      'POST /orders': take,
+    },
+    { stock: [] },
+  )
+  const demand = { post: taking({ productId: { type: 'integer' }, quantity: { example: 3 } }) }
+  const paths = {
+    '/orders': demand,
+    '/reservations': demand,
+    '/products': { post: taking({ stock: { example: 50 } }) },
+  }
+  expect(await missed({ 'api.json': api(paths) }, service)).toEqual([])
+  expect(service.data.stock).toEqual([0, 0])
+})
+
+it('opens two accounts for a transfer', async () => {
+  const service = new FakeService(
+    {
+      'POST /accounts': ({ data }) => [201, { id: ++data.n }],
+      'POST /transfers': ({ body }) => [
+        [body.fromAccountId, body.toAccountId].sort().join() === '1,2' ? 201 : 400,
+      ],
+    },
+    { n: 0 },
+  )
+  const paths = {
+    '/transfers': { post: taking({ fromAccountId: text, toAccountId: text }) },
+    '/accounts': { post: {} },
+  }
+  expect(await missed({ 'api.json': api(paths) }, service)).toEqual([])
+})
+
+it('logs in although the document names no fields, and lets the other user bid', async () => {
+  const service = new FakeService({
+    'POST /register': ({ body }) => [body.email && body.password ? 201 : 400],
+    'POST /login': ({ body }) => [200, { token: body.email }],
+    'POST /lots': ({ headers, data }) => [201, { id: 5, owner: (data.owner = headers.authorization) }],
+    'POST /lots/5/bids': ({ headers, data }) =>
+      headers.authorization === data.owner ? [400, 'This is your own lot'] : [201],
+    'DELETE /reset-db': () => [200],
+  })
+  const paths = Object.fromEntries(
+    ['/lots/{id}/bids', '/lots', '/login', '/register'].map((path) => [path, { post: {} }]),
+  )
+  expect(await missed({ 'api.json': api({ ...paths, '/reset-db': { delete: {} } }) }, service)).toEqual([])
+  expect(service.good('POST /lots/{id}/bids')[0].user).toBe('user 2')
+  expect(service.good('DELETE /reset-db')).toEqual([])
 })

@@ -20,7 +20,7 @@ export function adjust(attempt: Attempt, built: Built, answer: HttpAnswer): bool
     attempt.pick = next
     return true
   }
-  if (status === 401 || status === 403) return attempt.tried.size === 0 && pick()
+  if (status === 401 || status === 403) return /^(confirm|reset|refresh)$/.test(attempt.role) && pick()
   const isTaken = status === 409 || /already|duplicate|taken|unique|in use/i.test(text.slice(0, 500))
   if (isTaken && !attempt.isFresh && built.data !== undefined) return (attempt.isFresh = true)
   if (status !== 404 && !isTaken && correct(attempt, built, answer)) return true

@@ -46,6 +46,8 @@ export interface Built {
   readonly missing: readonly string[]
   /** Whether optional references are left out because no value is known. */
   readonly isIncomplete: boolean
+  /** Whether it refers to known things, and whether it does so in optional fields. */
+  readonly isLinked: boolean
   readonly hasOptionalLinks: boolean
   readonly alternatives: readonly Alternative[]
 }
@@ -85,7 +87,7 @@ export class Builder {
     const missing: string[] = []
     const alternatives: Alternative[] = []
     const situation = { ...attempt, users: this.users, memory: this.memory }
-    let [hasToken, isIncomplete, hasOptionalLinks] = [false, false, false]
+    let [hasToken, isIncomplete, isLinked, hasOptionalLinks] = [false, false, false, false]
     const known = (field: Field, place: string): unknown => {
       const key = plain(field.name)
       hasToken ||= /token/.test(key)
@@ -97,6 +99,7 @@ export class Builder {
       if (found === undefined) return undefined
       alternatives.push(...found.slice(1).map((_, i) => ({ name, index: i + 1 })))
       const index = attempt.pick?.name === name ? Math.min(attempt.pick.index, found.length - 1) : 0
+      isLinked ||= found.length > 0 && (isRequired || place === 'path')
       hasOptionalLinks ||= !isRequired && found.length > 0
       if (found.length > 0) return typed(found[index], field.schema)
       if (isRequired) missing.push(name)
@@ -104,7 +107,11 @@ export class Builder {
       return isRequired ? undefined : null
     }
     const valueOf = (name: string, schema: Schema, place: string): unknown =>
-      this.values.of(name, schema, { ...attempt, known: (field) => known(field, place) })
+      this.values.of(name, schema, {
+        ...attempt,
+        isUpdate: /^(PUT|PATCH)$/.test(method),
+        known: (field) => known(field, place),
+      })
     const parts = { path: {}, query: {}, header: {}, cookie: {} } as Record<
       'path' | 'query' | 'header' | 'cookie',
       Record<string, unknown>
@@ -148,7 +155,16 @@ export class Builder {
       ...(user.isLoggedIn && { user: user.label }),
     }
     alternatives.reverse().sort((a, b) => a.index - b.index)
-    return { request, data, inPath: parts.path, missing, isIncomplete, hasOptionalLinks, alternatives }
+    return {
+      request,
+      data,
+      inPath: parts.path,
+      missing,
+      isIncomplete,
+      isLinked,
+      hasOptionalLinks,
+      alternatives,
+    }
   }
 }
 

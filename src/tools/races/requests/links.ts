@@ -20,6 +20,7 @@ export interface Situation {
 const ID = /(^_?|[a-z\d]_|-)(id|uuid|ID)s?$|[a-z\d](Id|ID|Uuid|UUID)s?$|[a-z]_?[sS]lug$/
 const BARE_ID = /^_?(uu)?id$/
 const LOOKS_LIKE_ID = /^([\da-f]{24}|[\da-f]{8}-[\da-f-]{27}|c[a-z\d]{24}|\{\{.*\}\})$/i
+const FORMS = [/^[\da-f]{24}$/i, /^[\da-f]{8}-[\da-f-]{27}$/i]
 const PERSON =
   /(user|author|owner|member|customer|profile|friend|assignee|recipient|receiver|sender|participant|follow(ee|er|ing)?)$/
 /** Matches routes and fields that are about another user. */
@@ -90,7 +91,13 @@ export function linksFor(field: Field, place: string, situation: Situation): Sca
   // A new thing gets a new id, even if the client chooses it.
   if (place === 'body' && field.parent === '' && BARE_ID.test(name) && /^(create|sign-up)$/.test(role))
     return field.isRequired ? undefined : []
-  if (place === 'path' || ID.test(name) || schema.format === 'uuid' || LOOKS_LIKE_ID.test(textIn(example)))
+  if (
+    place === 'path' ||
+    ID.test(name) ||
+    /[aA]ccount_?[nN]umber$/.test(DESTINATION.test(name) || /^(from|source|sender)/.test(name) ? name : '') ||
+    schema.format === 'uuid' ||
+    LOOKS_LIKE_ID.test(textIn(example))
+  )
     return idsFor(field, place, situation)
   // `couponCode` refers to a coupon, except in the request that creates one.
   const [kind = ''] = kindsOf(operation.path)
@@ -99,7 +106,7 @@ export function linksFor(field: Field, place: string, situation: Situation): Sca
     !/apply|redeem|use|validate|check|join|accept|claim/.test(kind)
   const isOwnKind = isNew && (key.startsWith(kind) || /^(code|sku|key|number)$/.test(key))
   if (
-    /(code|token|sku|key|accountnumber)$/.test(key) &&
+    /(code|token|sku|key)$/.test(key) &&
     !isOwnKind &&
     !/zip|post|pin|country|currency|phone|area|lang/.test(key)
   ) {
@@ -111,7 +118,10 @@ export function linksFor(field: Field, place: string, situation: Situation): Sca
   }
   // A field with the name of a resource, such as `category`, may hold its id.
   const isSuspect = situation.corrections.has(key) || /\b(id|objectid)s?\b/i.test(textIn(schema.description))
-  const ids = isSuspect ? idsFor({ ...field, name: `${singular(name)}Id` }, 'other', situation) : []
+  if (!isSuspect || schema.format !== undefined) return undefined
+  const ids = idsFor({ ...field, name: `${singular(name)}Id` }, 'other', situation).filter(
+    (one) => !/[\s/]/.test(String(one)),
+  )
   return ids.length > 0 ? ids.slice(0, 2) : undefined
 }
 
@@ -127,8 +137,12 @@ function idsFor({ name, parent, schema, example }: Field, place: string, situati
   const isNested = place === 'body' && parent !== '' && parent !== name && BARE_ID.test(name)
   const context = isNested ? ['', singular(parent)] : place === 'other' ? [] : contextOf(operation.path, name)
   const about = singular(plain(name).replace(/(uuid|id)s?$/, '')) || (context[1] ?? '')
-  const people = PERSON.test(about) ? peopleFor(name, situation).map((one) => one.fields.get('id')) : []
-  const known = memory.find(name, context, user.label)
+  const isPerson = PERSON.test(about) || situation.role === 'confirm' || situation.role === 'reset'
+  const people = isPerson ? peopleFor(name, situation).map((one) => one.fields.get('id')) : []
+  const isFile = /photo|image|avatar|picture|attachment|cover|media|document/.test(about)
+  const known = [name, ...(isFile ? ['fileId', 'uploadId'] : [])].flatMap((one) =>
+    memory.find(one, context, user.label),
+  )
   // A customer or an author is a user only if the service has no such things of their own.
   const isUser = /user$/.test(about) || known.length === 0
   const found = isUser ? defined(...people.slice(0, 2), ...known) : defined(...known.slice(0, 2), ...people)
@@ -136,8 +150,11 @@ function idsFor({ name, parent, schema, example }: Field, place: string, situati
   const fitting = all.filter(
     (one) => !/integer|number/.test(textIn(schema.type)) || !Number.isNaN(Number(one)),
   )
+  // An id of a payment provider has another form than those of the service.
+  const form = schema.format === 'uuid' ? FORMS[1] : FORMS.find((one) => one.test(textIn(example)))
+  fitting.sort((a, b) => Number(form?.test(String(b)) ?? 0) - Number(form?.test(String(a)) ?? 0))
   // The two ends of a transfer differ.
-  if (DESTINATION.test(name) && people.length === 0 && fitting.length > 1) fitting.push(fitting.shift()!)
+  if (DESTINATION.test(name) && people.length === 0 && !/^target/.test(name)) fitting.shift()
   const isPlausible = fitting.length > 0 && place === 'path' && !LOOKS_LIKE_ID.test(textIn(example))
   return defined(...fitting.slice(0, 3), isPlausible ? (example as Scalar | undefined) : undefined)
 }

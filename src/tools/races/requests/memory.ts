@@ -69,22 +69,30 @@ export class Memory {
 
   /** Remembers the values in an answer that is about these kinds of things. */
   learn(value: unknown, kinds: readonly string[], origin: (typeof ORIGINS)[number], user?: string): void {
-    const walk = (one: unknown, own: readonly string[], key: string, depth: number): void => {
+    const walk = (one: unknown, own: readonly string[], key: string, depth: number, isSole = false): void => {
       if (isScalar(one)) {
         const weight = ORIGINS.indexOf(origin) * 12 - depth * 2
         if (one !== '' && String(one).length < 4000)
           this.add({ kinds: own, key: key || 'id', value: one, weight, user, order: ++this.count })
       } else if (Array.isArray(one)) {
         // The latest fact wins, and the first item should.
-        for (const item of one.slice(0, 3).reverse()) walk(item, own, key, depth)
+        for (const item of one.slice(0, 3).reverse()) walk(item, own, key, depth, isSole)
       } else if (isRecord(one) && depth < 4) {
         const kind = singular(key.replace(/^(created|new|updated|saved)/, ''))
         const inner =
           WRAPPER.test(kind) || own.includes(kind)
             ? own
-            : [kind, ...(/author|owner/.test(kind) ? ['user'] : [])]
+            : [kind, ...(/author|owner/.test(kind) ? ['user'] : []), ...(isSole ? own : [])]
         const below = WRAPPER.test(kind) || own.includes(kind) ? depth + 0.25 : depth + 1
-        for (const [name, field] of Object.entries(one).slice(0, 100)) walk(field, inner, plain(name), below)
+        const entries = Object.entries(one).slice(0, 100)
+        // An object without an id, and with one object in it, only wraps that.
+        const parts = entries.filter(
+          ([name, field]) =>
+            /^_?id$|slug/.test(name) ||
+            (typeof field === 'object' && field !== null && !/meta|pagin|error|link/i.test(name)),
+        )
+        for (const [name, field] of entries)
+          walk(field, inner, plain(name), below, depth < 1 && parts.length === 1)
       }
     }
     walk(value, kinds, '', 0)
@@ -139,14 +147,16 @@ export class Memory {
         .slice(0, own.length > 0 && end !== '' ? 1 : 2)
         .flatMap((kind) => keys.map((one) => [`${kind} ${one}`, 70] as const)),
     ]
-    const scored = indexes.flatMap(([index, score]) =>
-      (this.facts.get(index) ?? []).map((fact) => ({
-        fact,
-        score: score + fact.weight + (fact.user === user ? 5 : 0),
-      })),
-    )
+    const scored = indexes
+      .filter(([index]) => index !== 'id')
+      .flatMap(([index, score]) =>
+        (this.facts.get(index) ?? []).map((fact) => ({
+          fact,
+          score: score + fact.weight + (fact.user === user ? 5 : 0),
+        })),
+      )
     scored.sort((a, b) => b.score - a.score || b.fact.order - a.fact.order)
-    const likely = scored.filter(({ score }) => score > scored[0].score - 45)
+    const likely = scored.filter(({ score }) => score > scored[0].score - 55)
     return [...new Set(likely.map(({ fact }) => fact.value))]
   }
 }

@@ -2,18 +2,34 @@ import { Addresses } from './addresses.js'
 import { adjust } from './attempts.js'
 import { type Attempt, Builder, type Built } from './builder.js'
 
+import { enrol } from './enrol.js'
 import { tokensIn } from './mails.js'
 import { kindOfPath, kindsOf, Memory } from './memory.js'
-import { isReading, isScalar, isSuccess, jsonIn, type Operation, plain, textIn } from './operation.js'
+import {
+  isReading,
+  isScalar,
+  isSuccess,
+  jsonIn,
+  type Operation,
+  plain,
+  type Schema,
+  textIn,
+} from './operation.js'
 import { fieldNames, PASSWORD, type Role, roleOf } from './roles.js'
 import type { HttpAnswer, HttpRequest, RequestOptions, Session } from './source.js'
 import { User } from './user.js'
-import { USUAL_PASSWORD, Values } from './values.js'
+import { SCARCE, USUAL_PASSWORD, Values } from './values.js'
 
 /** The largest numbers of requests for one route: in a row, and in all. */
 const [MOST_IN_A_ROW, MOST_TRIES] = [5, 8]
-/** The largest numbers of passes over the routes that wait for others, and of readings of all tables. */
-const [MOST_PASSES, MOST_TABLE_READS] = [50, 40]
+/** The largest numbers of passes over the routes that wait for others, of readings of all tables, and of new supplies. */
+const [MOST_PASSES, MOST_TABLE_READS, MOST_RESTOCKS] = [50, 40, 4]
+/** The fields of routes whose document names none. */
+const USUAL_FIELDS: Partial<Record<Role, Schema>> = {
+  'sign-up': { required: ['name', 'username', 'email', 'password'] },
+  login: { required: ['email', 'password'] },
+}
+const SOLD_OUT = /stock|sold.?out|insufficient|not enough|(no|not|un).{0,20}available|is full|fully|capacity/i
 const PREFIXES = ['Bearer ', 'Token ', '', 'JWT ']
 
 /** A route, and how far it has come. */
@@ -25,7 +41,10 @@ interface Progress extends Attempt {
   status: number
   /** The first URL of its last series of requests. */
   last?: string
+  isRestocked?: boolean
 }
+
+const isCart = ({ operation }: Progress): boolean => /cart|basket/i.test(operation.path)
 
 /** Sends each route until it succeeds: it signs up and logs in, creates things before it uses them, and learns from refusals. */
 export class Player {
@@ -42,6 +61,7 @@ export class Player {
   /** The number of successful writes when the tables were read last. */
   private tablesAt = -1
   private tableReads = 0
+  private restocks = 0
   private isEnrolled = false
 
   constructor(
@@ -76,7 +96,9 @@ export class Player {
       writes: -1,
       status: 0,
     }
-    return { ...start, operation, role: roleOf(operation), user, corrections: new Map() }
+    const role = roleOf(operation)
+    const added = fieldNames(operation).length === 0 ? USUAL_FIELDS[role] : undefined
+    return { ...start, operation, role, user, added, corrections: new Map() }
   }
 
   locate(): Promise<void> {
@@ -138,14 +160,28 @@ export class Player {
   /** Sends each writing route when the things that it refers to are known. What uses things up comes after what prepares them. */
   private async write(): Promise<void> {
     const waiting = (...roles: Role[]): Progress[] => this.open(...roles).filter(({ tries }) => tries === 0)
+    const destinations = new Set(
+      this.routes.flatMap(({ operation }) =>
+        fieldNames(operation).flatMap(
+          (name) =>
+            /^(?:to|dest|destination|target|recipient|receiver)(.+?)(?:id|number)$/.exec(name)?.[1] ?? [],
+        ),
+      ),
+    )
     const sendAll = async (routes: Progress[], isReady: (built: Built) => boolean): Promise<boolean> => {
-      for (const route of routes) if (isReady(this.preview(route))) await this.send(route)
+      for (const route of routes) {
+        if (!isReady(this.preview(route)) || !(await this.send(route))) continue
+        // A transfer needs two accounts.
+        const isPaired = route.role === 'create' && destinations.has(kindsOf(route.operation.path)[0])
+        const user = this.users[1] ?? this.actor
+        if (isPaired) await this.send({ ...route, user, tries: 1, isFresh: true }, 2)
+      }
       return routes.some(({ tries }) => tries > 0)
     }
     const isComplete = ({ missing, isIncomplete }: Built): boolean => missing.length === 0 && !isIncomplete
     const isPossible = ({ missing }: Built): boolean => missing.length === 0
     const isList = ({ operation }: Progress): boolean => !operation.path.includes('{')
-    const isCart = ({ operation }: Progress): boolean => /cart|basket/i.test(operation.path)
+
     const isEarly = ({ operation }: Progress): boolean =>
       operation.method === 'POST' || !operation.path.includes('{')
     for (let pass = 0; pass < MOST_PASSES; pass++) {
@@ -165,6 +201,21 @@ export class Player {
     await sendAll(waiting('create', 'sign-up', 'update', 'finish'), () => true)
   }
 
+  /** Creates the things again that an earlier request has used up, because supplies are only 1. Returns false if it does not. */
+  private async restock(needy: Progress): Promise<boolean> {
+    const done = this.routes.filter(({ isDone, role }) => isDone && role === 'create')
+    const supplies = done.filter(({ operation }) => fieldNames(operation).some((name) => SCARCE.test(name)))
+    if (needy.isRestocked || supplies.length === 0 || this.restocks++ >= MOST_RESTOCKS) return false
+    needy.isRestocked = true
+    const carts = done.filter((one) => !supplies.includes(one) && isCart(one))
+    for (const route of [...supplies.sort((a, b) => Number(isCart(a)) - Number(isCart(b))), ...carts].slice(
+      0,
+      6,
+    ))
+      await this.send({ ...route, tries: 0, isFresh: true, isRestocked: true }, 2)
+    return true
+  }
+
   /** Remembers the rows of all tables. Returns false if they were known. */
   private async readTables(): Promise<boolean> {
     if (this.tablesAt === this.writes || this.tableReads++ >= MOST_TABLE_READS) return false
@@ -181,50 +232,22 @@ export class Player {
   async enrol(): Promise<void> {
     if (this.isEnrolled) return
     this.isEnrolled = true
-    const having = (role: Role): Progress[] => this.routes.filter((one) => one.role === role)
-    const rank = ({ operation }: Progress): number =>
-      Number(!fieldNames(operation).some((name) => PASSWORD.test(name))) * 4 +
-      Number(/admin/i.test(operation.path)) * 2 +
-      Number(!/regist|sign|log/i.test(operation.path))
-    const [signUps, logins] = [having('sign-up'), having('login')].map((all) =>
-      all.sort((a, b) => rank(a) - rank(b)).slice(0, 2),
-    )
-    const as = async (user: User, routes: readonly Progress[], isLiteral = false): Promise<boolean> => {
-      for (const route of routes) {
-        const own = { ...route, user, isLiteral, tries: 0, isDone: false, isFresh: route.isDone }
-        if (!(await this.send(own, isLiteral ? 1 : MOST_IN_A_ROW, true))) continue
-        Object.assign(route, { isDone: true, added: own.added, isMinimal: own.isMinimal })
-        return true
-      }
-      return false
-    }
-    const newUser = async (label: string): Promise<User> => {
-      const user = new User(label)
-      const csrf = having('read').find(({ operation }) => /[cx]srf/i.test(operation.path))
-      if (csrf !== undefined) await as(user, [csrf])
-      return user
-    }
-    while (this.users.length < 2) {
-      const user = await newUser(`user ${this.users.length + 1}`)
-      if (!(await as(user, signUps))) break
-      const isIn = await as(user, logins.slice(0, 1))
-      // If the second user can log in without it, the confirmation is left to the first.
-      if (!isIn || this.users.length === 0) {
-        const mailed = tokensIn(await this.session.sent(), textIn(user.valueFor('email')), false)
-        if (!isIn || mailed.length > 0) await as(user, having('confirm').slice(0, 2))
-        if (!isIn) await as(user, logins)
-      }
-      this.users.push(user)
-    }
-    const seeded = await newUser(this.isAccountGiven ? 'given user' : 'example user')
-    if (this.isAccountGiven) seeded.identify(this.options.values, { status: 0, headers: {}, text: '' })
-    const hasExample = (route: Progress): boolean => {
-      const { body = USUAL_PASSWORD } = this.builder.build({ ...route, isLiteral: true }).request
-      return !body.includes(USUAL_PASSWORD)
-    }
-    if (await as(seeded, this.isAccountGiven ? logins : logins.filter(hasExample), !this.isAccountGiven))
-      this.users.push(seeded)
-    this.users.sort((a, b) => Number(b.isLoggedIn) - Number(a.isLoggedIn))
+    await enrol<Progress>({
+      routes: this.routes,
+      users: this.users,
+      account: this.isAccountGiven ? this.options.values : undefined,
+      send: async (route, user, isLiteral) => {
+        const own = { ...route, user, isLiteral, tries: 0, isFresh: route.isDone || route.isFresh }
+        const isDone = await this.send(own, isLiteral ? 1 : MOST_IN_A_ROW, true)
+        Object.assign(route, { added: own.added }, isDone && { isDone, isMinimal: own.isMinimal })
+        return isDone
+      },
+      hasExamplePassword: (route) =>
+        !JSON.stringify(this.builder.build({ ...route, isLiteral: true }).data ?? USUAL_PASSWORD).includes(
+          USUAL_PASSWORD,
+        ),
+      hasMail: async (address) => tokensIn(await this.session.sent(), address, false).length > 0,
+    })
   }
 
   /** Sends a route, and changes the request after each refusal. Returns whether it has succeeded. */
@@ -244,8 +267,7 @@ export class Player {
     route.tried.clear()
     for (let n = 0; n < most && route.tries < MOST_TRIES; n++) {
       let built = this.builder.build(route)
-      if (built.missing.length > 0 && role !== 'sign-up' && (await this.readTables()))
-        built = this.builder.build(route)
+      if (built.missing.length > 0 && (await this.readTables())) built = this.builder.build(route)
       if (n === 0) route.last = built.request.url
       const isUndone = this.isUndone(route, isUserFixed)
       const variants =
@@ -269,11 +291,23 @@ export class Player {
       // A seeded user is most likely an administrator. The second user has the rights of the first.
       const isRefused = !isUserFixed && (answer.status === 401 || answer.status === 403)
       refused.add(route.user)
-      const next = isRefused
-        ? this.users.findLast((one) => !refused.has(one) && !one.label.startsWith('user'))
-        : undefined
+      const others = isUserFixed ? [] : this.users.filter((one) => !refused.has(one))
+      // Nobody may buy or rate their own things.
+      const isOwn =
+        /\b(own|yourself)\b/i.test(answer.text) ||
+        (answer.status === 403 && operation.method === 'POST' && built.isLinked)
+      const next =
+        others.findLast((one) => isRefused && !one.label.startsWith('user')) ??
+        (isOwn ? others[0] : undefined)
       if (next !== undefined) route.user = next
-      else if (!adjust(route, built, answer)) break
+      else if (!isUserFixed && SOLD_OUT.test(answer.text.slice(0, 300)) && (await this.restock(route)))
+        continue
+      else if (!adjust(route, built, answer)) {
+        // The tables may have the id that no answer has named.
+        const mayHelp = built.isLinked && !isRefused && !isUserFixed && (await this.readTables())
+        if (!mayHelp || this.preview(route).request.url === route.last) break
+        route.pick = undefined
+      }
     }
     this.builder.prefix = prefix
     return false

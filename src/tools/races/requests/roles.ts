@@ -59,7 +59,7 @@ export function roleOf(operation: Operation): Role {
   if (/log-?(out|off)|sign-?out|revoke/.test(path) || method === 'DELETE') return 'spoil'
   if (/refresh|renew-?token/.test(path) || (fields.includes('refreshtoken') && !hasPassword)) return 'refresh'
   if (hasToken && /reset|recover|forgot|password/.test(path)) return 'reset'
-  if (hasToken && /verif|confirm|activat/.test(path) && !/pay|order/.test(path)) return 'confirm'
+  if (hasToken && /verif|confirm|activat|otp/.test(path) && !/pay|order/.test(path)) return 'confirm'
   if (isReading(operation)) return 'read'
   if (mayLogIn && /(regist(er|ration)|sign-?up)[^/]*(\/(email|local|user))?$/.test(path)) return 'sign-up'
   if (mayLogIn && /(log-?in|sign-?in|authenticate)[^/]*(\/(email|local|password))?$/.test(path))

@@ -4,7 +4,10 @@ import { type Fields, fieldsOf, isRecord, itemsOf, plain, type Schema, textIn } 
 /** Stands for an uploaded file. */
 export const FILE = Object.freeze({ file: 'image.png' })
 
-export const USUAL_PASSWORD = 'Seedbed-pass1!'
+export const USUAL_PASSWORD = 'Seedbed1@Pas'
+/** Matches the plain names of supplies and demands. They are 1, so that two requests compete for the last piece. */
+export const SCARCE =
+  /^(initial|available|total|max|in|countin|quantityin|numberof)?(stock|inventory|capacity|quantity|qty|seats|tickets|slots|spots|copies|attendees|participants|uses|redemptions|usagelimit)(quantity|count|available)?$/
 const DAY = 86_400_000
 /** The limits for one value: the levels of optional fields, the levels of all fields, and the number of parts. */
 const [DEEPEST_OPTIONAL, DEEPEST, MOST_PARTS] = [3, 8, 500]
@@ -30,6 +33,8 @@ export interface Choices {
   readonly isMinimal: boolean
   /** Whether examples of names and titles are made unique. */
   readonly isFresh: boolean
+  /** Whether the values should differ from those with which the thing was created. */
+  readonly isUpdate?: boolean
 }
 
 /** Returns a schema without `allOf`, `oneOf` and `anyOf`. Of alternatives, it takes the first that is not null. */
@@ -81,9 +86,17 @@ export class Values {
     }
     const written = given.example ?? schema.example ?? itemsOf(schema.examples)[0] ?? schema.default
     const isIgnored = correction !== undefined || (choices.isMinimal && schema.type !== undefined)
-    const example = isIgnored || written === 'string' || written === '' ? undefined : (written ?? undefined)
+    // Generators of documents write these in place of an example.
+    const isBlank = typeof written === 'string' && /^(string|any|<[\w-]+>|)$/.test(written)
+    const example = isIgnored || isBlank ? undefined : (written ?? undefined)
     const field = { ...given, schema, example }
-    const type = schema.type ?? typeOf(schema, written)
+    // An id of several types is often declared as an object.
+    const isOpaque =
+      schema.type === 'object' &&
+      schema.properties === undefined &&
+      !isRecord(example) &&
+      /(^i|_i|I)d$/.test(name)
+    const type = isOpaque ? 'any' : (schema.type ?? typeOf(schema, isBlank ? textIn(written) : written, name))
     const shape = schema.properties === undefined ? undefined : Object.values(fieldsOf(schema.properties))[0]
     const isDeep = above.length > DEEPEST_OPTIONAL || (isRecord(shape) && above.includes(shape))
     if (++this.parts > MOST_PARTS || above.length > DEEPEST || (isDeep && !isRequired)) return undefined
@@ -111,11 +124,13 @@ export class Values {
     const allowed = itemsOf(schema.enum).filter((one) => one !== null)
     // An administrator reaches more routes.
     const admin = /role/i.test(name) ? allowed.find((one) => /^admin/i.test(textIn(one))) : undefined
-    if (allowed.length > 0) return admin ?? (allowed.includes(example) ? example : allowed[0])
+    const next = choices.isUpdate && !choices.isMinimal && /stat(e|us)$/i.test(name) ? allowed[1] : undefined
+    if (allowed.length > 0) return admin ?? (allowed.includes(example) ? example : (next ?? allowed[0]))
     if (type === 'boolean')
       return example ?? !/delet|archiv|block|disabl|complet|done|private|draft/i.test(name)
-    if (type === 'integer' || type === 'number') return numberFor(field)
-    return this.text(field, choices.isFresh)
+    if (type === 'integer' || type === 'number')
+      return numberFor(field, SCARCE.test(plain(name)) && !choices.isUpdate)
+    return this.text(field, choices.isFresh || (choices.isUpdate === true && /^(name|title)$/.test(name)))
   }
 
   private object({ name, schema, example, isRequired }: Field, choices: Choices, above: unknown[]): unknown {
@@ -128,7 +143,10 @@ export class Values {
         required.includes(key) ||
         fieldsOf(properties[key]).required === true ||
         choices.corrections.has(plain(key))
-      const isLeftOut = choices.isMinimal ? required.length > 0 : isRecord(example) && !(key in examples)
+      // A threshold, such as the least value of an order, only makes later requests fail.
+      const isLeftOut =
+        /^min(imum)?[A-Z_]/.test(key) ||
+        (choices.isMinimal ? required.length > 0 : isRecord(example) && !(key in examples))
       if (!isNeeded && isLeftOut && !/binary/.test(JSON.stringify(flattened(properties[key]).format ?? '')))
         return []
       const own = { name: key, parent: name, schema: fieldsOf(properties[key]), example: examples[key] }
@@ -148,7 +166,9 @@ export class Values {
     const isEmail = format === 'email' || /email(address)?$/.test(key)
     const isUnique = isEmail || /^(username|login|handle|nickname|slug)$/.test(key)
     const isVaried =
-      isFresh && /(name|title|code|sku|key|label|isbn|phone|mobile|number|reference)$/.test(key)
+      isFresh &&
+      !/country|currency|lang|zip|post|pin|area/.test(key) &&
+      /(name|title|code|sku|key|label|isbn|phone|mobile|number|reference)$/.test(key)
     if (example !== undefined && !isUnique && !isVaried) return example
     const word = this.word()
     const [least, most] = [
@@ -236,14 +256,21 @@ function varied(example: string, word: string, digits: string): string {
 
 const numberIn = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined)
 
-function typeOf(schema: Fields, example: unknown): string {
-  if (schema.properties !== undefined || isRecord(example)) return 'object'
+function typeOf(schema: Fields, example: unknown, name: string): string {
+  if (schema.properties !== undefined || itemsOf(schema.required).length > 0 || isRecord(example))
+    return 'object'
   if (schema.items !== undefined || Array.isArray(example)) return 'array'
-  return typeof example === 'number' || typeof example === 'boolean' ? typeof example : 'string'
+  if (example === undefined || example === null || example === 'any') {
+    if (name === '') return 'object'
+    if (/^(is|has)[A-Z_]|^(completed|done|active|published)$/.test(name)) return 'boolean'
+    return /(price|amount|quantity|stock|rating|capacity|^age|^qty)$/i.test(name) ? 'number' : 'string'
+  }
+  const stated = /^<(integer|number|boolean)>$/.exec(textIn(example))?.[1]
+  return stated ?? (typeof example === 'number' || typeof example === 'boolean' ? typeof example : 'string')
 }
 
-function numberFor({ name, schema, example }: Field): unknown {
-  if (example !== undefined && example !== 0) return example
+function numberFor({ name, schema, example }: Field, isScarce: boolean): unknown {
+  if (example !== undefined && example !== 0 && !isScarce) return example
   const bound = (inclusive: unknown, exclusive: unknown, step: number): number | undefined => {
     const value = numberIn(exclusive) ?? numberIn(inclusive)
     return value === undefined || exclusive === undefined || exclusive === false ? value : value + step
@@ -251,9 +278,9 @@ function numberFor({ name, schema, example }: Field): unknown {
   const least = bound(schema.minimum, schema.exclusiveMinimum, 1) ?? -Infinity
   const most = bound(schema.maximum, schema.exclusiveMaximum, -1) ?? Infinity
   if (least > most) return (least + most) / 2
-  // Supplies are larger than demands, so that a demand succeeds.
-  const isSupply = /stock|balance|capacity|price|total|limit|max|seats|available|^age$/i.test(name)
-  const usual = Math.min(most, Math.max(least, /year/i.test(name) ? 2020 : isSupply ? 20 : 1))
+  const isLarge =
+    !isScarce && /stock|balance|capacity|price|total|limit|max|seats|available|^age$/i.test(name)
+  const usual = Math.min(most, Math.max(least, /year/i.test(name) ? 2020 : isLarge ? 20 : 1))
   const step = numberIn(schema.multipleOf)
   return step === undefined || step <= 0 ? usual : Math.ceil(usual / step) * step
 }
