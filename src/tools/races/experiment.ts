@@ -110,13 +110,12 @@ export class Experiment {
   private async begin(): Promise<Trial> {
     const { service } = this
     const { base, requests, pace, restarts } = this.setting
-    if (restarts) await service.restart(() => service.restore(base))
+    if (restarts) await service.restart(base)
     else if (!this.isFresh) await service.restore(base)
     this.isFresh = false
     const late = Date.now() % 1000
     if (late > LATEST) await sleep(1000 - late)
-    // Programs may write when they start.
-    return Trial.of(service, restarts ? await service.tables() : base.tables, requests, pace)
+    return Trial.of(service, base.tables, requests, pace)
   }
 }
 

@@ -147,7 +147,7 @@ export class Search {
     for (const care of ['none', 'once', 'always'] as const) {
       if (care !== 'none' && this.restarts >= RESTARTS) break
       try {
-        if (care === 'once') await service.restart(() => service.restore(group.visit.base))
+        if (care === 'once') await service.restart(group.visit.base)
         await this.test(task, group, service, walk, care)
         return true
       } catch (error) {

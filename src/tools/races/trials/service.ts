@@ -96,15 +96,16 @@ export class Service {
     await this.quiet(1000, BUSY)
   }
 
-  /** Ends the programs, calls `between`, and starts them again. */
-  async restart(between?: () => Promise<void>): Promise<void> {
+  /** Ends the programs and starts them again, with this data. Programs may both read and write when they start. */
+  async restart(data?: Snapshot): Promise<void> {
     this.restarts++
     for (const node of this.files) this.env.withdraw(node, 0)
     await sleep(5)
-    await between?.()
+    if (data !== undefined) await this.restore(data)
     for (const node of this.files) this.env.launch(node)
     await sleep(1)
     await this.ready()
+    if (data !== undefined) await this.restore(data)
   }
 
   /** Waits until programs have not worked for `ms`, but at most for `longest`. */
