@@ -132,6 +132,10 @@ class Finder {
     const search = new Search(sources, this.options)
     while (!search.isDone) {
       const result = await this.run([null], (service) => search.continue(service))
+      if (Object.values(result.plan.software ?? {}).some((name) => name.startsWith('PGlite')))
+        search.notes.add(
+          'PGlite runs one transaction at a time: install PostgreSQL to find races between transactions',
+        )
       if (result.verdict === 'pass' || search.survive(reasonOf(result))) continue
       if (search.visits.length === 0)
         throw new InputError('', `the service does not run: ${reasonOf(result)}`)

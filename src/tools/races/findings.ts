@@ -20,7 +20,9 @@ export function idOf(
   requests: readonly HttpRequest[],
   how: Disturbance,
 ): string {
-  const where = kind === 'died' ? [trial.outcome.death?.node ?? 'no answer'] : tables
+  const { death } = trial.outcome
+  if (kind === 'died' && death === undefined) return `no answer: ${subjectOf(requests, how)}`
+  const where = death === undefined ? tables : [death.node]
   return `${kind}${where.length === 0 ? '' : ` in ${where.join(', ')}`}: ${subjectOf(requests, how)}`
 }
 

@@ -33,7 +33,7 @@ const RESTARTS = 60
 const RUNS = 20
 /** After this number of deaths for one reason, connections are reset only between two writes. */
 const DEATHS = 3
-const TOO_MANY_REQUESTS = 429
+const [UNAUTHORIZED, FORBIDDEN, TOO_MANY_REQUESTS] = [401, 403, 429]
 
 /** A trial has shown that the service has state which was not restored. */
 class Stale extends Error {
@@ -153,7 +153,7 @@ export class Search {
       } catch (error) {
         if (!(error instanceof Stale)) throw error
         status = error.status
-        if (mayRenew && (status === 401 || status === 403)) return false
+        if (mayRenew && (status === UNAUTHORIZED || status === FORBIDDEN)) return false
       }
     }
     this.skip(
@@ -190,15 +190,20 @@ export class Search {
       noise: this.noise,
       restarts: care === 'always',
     })
+    const runFirst = async (): Promise<void> => {
+      const { first } = await experiment.inOrder(0)
+      if (!experiment.agree(visit.outcome, first)) throw new Stale(first.answers[0]?.status)
+    }
     if (!experiment.isSame) {
       const { first } = await experiment.inOrder(1)
-      if (first.answers[1]?.status === TOO_MANY_REQUESTS) throw new Stale(TOO_MANY_REQUESTS)
+      const { status } = first.answers[1]!
+      if (status === TOO_MANY_REQUESTS) throw new Stale(status)
+      if (status === UNAUTHORIZED) await runFirst()
       if (!isSuccess(first.answers[1]) || first.changes.length === 0)
         return group.otherwise && this.test(task, group.otherwise, service, walk, care)
     }
-    const { first } = await experiment.inOrder(0)
-    if (!experiment.agree(visit.outcome, first)) throw new Stale(first.answers[0]?.status)
-    if (care === 'once' && !(await experiment.repeat())) throw new Stale(undefined)
+    await runFirst()
+    if (care === 'once') await repeat(experiment)
     const death = experiment.serial.find(({ last }) => last.death)?.last.death
     if (experiment.diesSerially)
       return this.skip(
@@ -244,11 +249,7 @@ export class Search {
     const trial = async (how: Disturbance): Promise<Course | undefined> => {
       const course = await experiment.disturb(how)
       this.counts['schedule' in how ? 'concurrent' : 'interrupted']++
-      if (
-        course?.last.answers.some((answer) => answer?.status === TOO_MANY_REQUESTS) &&
-        !isLimited(experiment)
-      )
-        throw new Stale(TOO_MANY_REQUESTS)
+      if (course !== undefined && isLockedOut(course, experiment)) await repeat(experiment)
       return course
     }
     for (const how of this.disturbancesOf(task, group, experiment)) {
@@ -257,7 +258,7 @@ export class Search {
       if (difference !== undefined && readers === undefined && this.needsCloserLook(difference)) {
         readers = readersOf(this.visits, [...writesOf(group.visit), ...writesOf(group.partner)], group)
         experiment.reads = readers.map(({ request }) => request)
-        if (!(await experiment.repeat())) throw new Stale(undefined)
+        await repeat(experiment)
         if (readers.length > 0) course = await trial(how)
         difference = course && experiment.judge(how, course)
       }
@@ -283,9 +284,21 @@ export class Search {
   }
 }
 
-/** Returns whether a rate limit also refuses the second request of a serial order. */
-const isLimited = ({ serial }: Experiment): boolean =>
-  serial.some(({ last }) => last.answers.some((answer) => answer?.status === TOO_MANY_REQUESTS))
+/** @throws Stale if the serial orders end differently now */
+async function repeat(experiment: Experiment): Promise<void> {
+  const before = statusesOf(experiment.serial)
+  if (await experiment.repeat()) return
+  throw new Stale(statusesOf(experiment.serial).find((status) => !before.includes(status)))
+}
+
+const statusesOf = (courses: readonly Course[]): number[] =>
+  courses.flatMap(({ last }) => last.answers.flatMap((answer) => answer?.status ?? []))
+
+/** Returns whether a trial may have met a rate limit or an expired token. */
+const isLockedOut = (course: Course, { serial }: Experiment): boolean =>
+  statusesOf([course]).some(
+    (status) => [UNAUTHORIZED, TOO_MANY_REQUESTS].includes(status) && !statusesOf(serial).includes(status),
+  )
 
 /** Returns the routes of a group as text. It does not depend on which of them is A. */
 export function nameOf({
