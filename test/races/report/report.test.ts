@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { compared } from '../../../src/tools/races/report/compared.js'
 import { racesPage } from '../../../src/tools/races/report/html.js'
 import { racesJunit } from '../../../src/tools/races/report/junit.js'
+import { statementOf } from '../../../src/tools/races/report/parts.js'
 import { describeRaces } from '../../../src/tools/races/report/text.js'
 import type { RaceRow, RaceStep } from '../../../src/tools/races/result.js'
 import { ODD, outcome, request, resultOf, resultWith, seats } from './results.js'
@@ -67,6 +68,16 @@ describe('the text', () => {
       /SELECT free[^]*… 19\d more statements[^]*SELECT 199\n +▶ UPDATE[^]*… 19\d more statements/,
     )
     expect(text.split('\n').length).toBeLessThan(60)
+  })
+
+  it('shortens the SQL of libraries, but not its values', () => {
+    const columns = ['id', 'email', 'username', 'password', 'bio', 'image', 'createdAt']
+      .map((name) => `"U"."${name}"`)
+      .join(',')
+    const text = `SELECT ${columns} FROM "Users" AS "U" WHERE "U"."bio" = '"a"."b",''0'' x';`
+    expect(statementOf({ ...seats.steps[0], text }, seats)).toBe(
+      `SELECT … FROM Users WHERE bio = '"a"."b",''0'' x'`,
+    )
   })
 
   it('counts minor and accepted findings, and names what was not tested', () => {
@@ -200,7 +211,7 @@ describe('text of a service', () => {
 
 it('marks the decisive statement, its line and the differing field on the page', () => {
   const html = racesPage(resultOf([seats]))
-  expect(html).toMatch(/class="decisive" data-who="A"><code>UPDATE shows/)
+  expect(html).toMatch(/class="decisive" data-who="A"><code title="[^"]*">UPDATE shows/)
   expect(html).toMatch(/<mark><i> +12 +<\/i> *await db\.query\(&#39;UPDATE/)
   expect(html).toContain('<td>≠ free</td><td class="own">1 → -1</td><td>1 → 0</td>')
 })

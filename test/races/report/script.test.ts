@@ -95,7 +95,7 @@ it('fills links as the simulation does, keeps the name of a login, and names the
     [new URL(url).pathname, headers.cookie, body].join(' '),
   ])
   expect(stdout).toMatch(
-    /The statuses cannot show this race[^]*db\/shows, field free: 1 → -1 in the race; 1 → 0 is correct/,
+    /The statuses cannot show this race[^]*db\/shows, field free: 1 → -1, but should be 1 → 0/,
   )
   expect(code).toBe(3)
 })

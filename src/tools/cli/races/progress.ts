@@ -15,7 +15,7 @@ const PHASES: Readonly<Record<RacesProgress['phase'], string>> = {
 
 /** The time between two lines in a log, ms. */
 const LOG_EVERY = 10_000
-/** The time to confirm findings after Ctrl-C, ms. */
+/** The time for each remaining step, such as the confirmation of a finding, after Ctrl-C, ms. */
 const GRACE = 20_000
 
 /** Shows the progress of a search, and tells the main thread which step it has to watch. */

@@ -37,6 +37,7 @@ class Supervisor {
   private known: Known | undefined
   private activity: Activity | null = null
   private overdue: NodeJS.Timeout | undefined
+  private stopping: NodeJS.Timeout | undefined
   private outOfTime: NodeJS.Timeout | undefined
 
   constructor(
@@ -56,16 +57,22 @@ class Supervisor {
 
   /** A first signal asks the command to end after the run in progress, which may take too long; a second ends it at once. */
   strike(): void {
-    const stop = (): void => {
-      const { what } = this.activity ?? {}
-      this.giveUp(`interrupted${what === undefined ? '' : ` (${what})`}`, Exit.interrupted)
-    }
-    if (this.struck) stop()
+    if (this.struck) this.stop()
     this.struck = true
     Atomics.store(this.interrupted, 0, 1)
     const { grace } = this.activity ?? {}
     if (grace !== undefined) print(2, `${CLEAR}seedbed: finishing; a second Ctrl-C ends it at once\n`)
-    setTimeout(stop, grace ?? GRACE)
+    this.stopAfter(grace ?? GRACE)
+  }
+
+  private stopAfter(delay: number): void {
+    clearTimeout(this.stopping)
+    this.stopping = setTimeout(() => this.stop(), delay)
+  }
+
+  private stop(): never {
+    const { what } = this.activity ?? {}
+    this.giveUp(`interrupted${what === undefined ? '' : ` (${what})`}`, Exit.interrupted)
   }
 
   private handleReport(report: Report): void {
@@ -88,7 +95,8 @@ class Supervisor {
   private watch(activity: Activity | null): void {
     this.activity = activity
     clearTimeout(this.overdue)
-    const { what, patience } = activity ?? {}
+    const { what, patience, grace } = activity ?? {}
+    if (this.struck && grace !== undefined) this.stopAfter(grace)
     if (what === undefined || patience === undefined) return
     this.overdue = setTimeout(() => {
       void import('./where.js')

@@ -28,7 +28,7 @@ export interface Activity {
   readonly what: string
   /** The time after which it is reported as overdue, ms. Default: never. */
   readonly patience?: number
-  /** The time that the command has to end by itself after an interrupt, ms. Default: less than a second. */
+  /** The time that this work may still take after an interrupt, ms. Default: less than a second. */
   readonly grace?: number
 }
 

@@ -42,7 +42,7 @@ export function compared({ outcome, serial, requests, isInterrupted }: RaceFindi
   const byTable = [...new Set(shown.map(tableOf))].flatMap((table) =>
     shown.filter((row) => tableOf(row) === table),
   )
-  const answers = requests.map((_, by) => answerLine(outcomes, by, nameOfRequest(by, isInterrupted)))
+  const answers = requests.map((_, by) => answerLine(outcomes, by, isInterrupted))
   return {
     labels: outcomes.map(({ label }) => label),
     lines: [...answers, ...byTable.flatMap(rowLines)],
@@ -65,7 +65,7 @@ export function bodyText(body: string): string {
   return text.replaceAll('&quot;', '"').replaceAll('&#39;', "'").replace(/\s+/g, ' ').trim()
 }
 
-function answerLine(outcomes: readonly RaceOutcome[], by: number, name: string): ComparedLine {
+function answerLine(outcomes: readonly RaceOutcome[], by: number, isInterrupted: boolean): ComparedLine {
   const answers = outcomes.map(({ answers: all }) => all[by] ?? undefined)
   const [own, closest] = answers
   const texts = focused(answers.map((answer) => bodyText(answer?.text ?? '')))
@@ -87,8 +87,9 @@ function answerLine(outcomes: readonly RaceOutcome[], by: number, name: string):
       .join(),
   )
   const isSwapped = outcomes.length === 2 && got === wanted
-  const differs = closest !== undefined && own?.status !== closest.status && !isSwapped
-  return { kind: 'answer', name: `answer to ${name}`, cells, differs }
+  // An interrupted request may fail.
+  const differs = closest !== undefined && own?.status !== closest.status && !isSwapped && !isInterrupted
+  return { kind: 'answer', name: `answer to ${nameOfRequest(by, isInterrupted)}`, cells, differs }
 }
 
 const tableOf = (versions: Versions): string => versions.find((row) => row !== undefined)!.table

@@ -110,7 +110,7 @@ function stepsTable(finding: RaceFinding): string {
     const outcome = outcomeOf(step)
     const classes = [by > 0 && 'second', isDecisive && 'decisive'].filter(Boolean).join(' ')
     const content = [
-      code(statementOf(step, finding)),
+      `<code title="${text(step.text)}">${text(statementOf(step, finding))}</code>`,
       outcome === undefined ? '' : `<br><span class="sub">→ ${text(outcome)}</span>`,
       isDecisive
         ? `<small>▶ ${place.length === 0 ? 'the decisive statement' : text(codeOf(finding, 0)?.places[0] ?? place[0])}</small>`

@@ -58,7 +58,7 @@ export function overview(result: RacesResult): [heading: string, text: string][]
     (kind) => `${minor.filter((finding) => finding.kind === kind).length} × ${TITLES[kind]}`,
   )
   const accepted = findings.filter(({ isAccepted }) => isAccepted)
-  const reached = `${having('raced') + having('reads')} of ${routes.length} reached, ${having('raced')} raced`
+  const reached = `${routes.length - having('failed')} of ${routes.length} reached, ${having('raced')} raced`
   const leftOut =
     counts.skippedPairs > 0 ? `; --pairs allows ${counted(counts.skippedPairs, 'more pair')}` : ''
   const lines: [string, string | false][] = [
@@ -110,17 +110,27 @@ export const ORIGIN = /^https?:\/\/[^/?#]*/
 const pathOf = (url: string): string => url.replace(ORIGIN, '') || '/'
 
 /**
- * Returns the steps nearest to the decisive one. A number stands for so many steps that are left out. The last steps of each request before the decisive one are
- * kept, because the outdated read is among them.
+ * Returns the steps that explain a finding: the decisive one, the earlier ones on its tables, and those near it. A number stands for so many steps that are left
+ * out.
  */
-export function shownSteps({ steps }: RaceFinding, most: number): (RaceStep | number)[] {
+export function shownSteps({ steps, outcome, serial }: RaceFinding, most: number): (RaceStep | number)[] {
   const found = steps.findIndex(({ isDecisive }) => isDecisive)
   const centre = found < 0 ? steps.length - 1 : found
-  const order = [...steps.keys()].sort((a, b) => Math.abs(a - centre) - Math.abs(b - centre))
-  const before = [0, 1].flatMap((by) =>
-    order.filter((i) => i < centre && steps[i].by === by).slice(0, Math.floor(most / 4)),
+  const wordsOf = (i: number): string[] => steps[i].text.slice(0, 2_000).split(/[^\w$]+/)
+  const written = new Set(
+    [outcome, ...serial].flatMap(({ rows }) => rows.map(({ table }) => table.split(/[/.]/).at(-1))),
   )
-  const kept = new Set([...new Set([...before, ...order])].slice(0, most))
+  const own = found < 0 ? [] : wordsOf(centre).filter((word) => written.has(word))
+  const tables = own.length > 0 ? new Set(own) : written
+  // What follows the decisive step matters less.
+  const distance = (i: number): number => (i < centre ? centre - i : 2 * (i - centre))
+  const order = [...steps.keys()].sort((a, b) => distance(a) - distance(b))
+  const earlier = [0, 1].flatMap((by) => {
+    const all = order.filter((i) => i < centre && steps[i].by === by)
+    const related = all.filter((i) => wordsOf(i).some((word) => tables.has(word)))
+    return (related.length > 0 ? related : all).slice(0, Math.floor((most - 1) / 2))
+  })
+  const kept = new Set([...new Set([...earlier, ...order])].slice(0, most))
   const shown: (RaceStep | number)[] = []
   for (const [i, step] of steps.entries()) {
     if (kept.has(i)) shown.push(step)
@@ -129,13 +139,26 @@ export function shownSteps({ steps }: RaceFinding, most: number): (RaceStep | nu
   return shown
 }
 
-/** Returns the text of a step. It names the server if the finding has several. The columns of a long `SELECT` are left out, because its condition says more. */
+/** Returns the text of a step. It names the server if the finding has several. */
 export function statementOf({ server, text }: RaceStep, { steps }: RaceFinding): string {
-  const line = text.replace(/\s+/g, ' ').trim()
-  const short = line
-    .replace(/^(SELECT) (?:(?! FROM |\(SELECT ).){60,}( FROM )/i, '$1 …$2')
-    .replace(/ (RETURNING) .{40,}$/i, ' $1 …')
+  const line = text.slice(0, 20_000).replace(/\s+/g, ' ').trim()
+  const short = /^(SELECT|INSERT INTO|UPDATE|DELETE FROM) /i.test(line) ? shortSql(line) : line
   return steps.some((step) => step.server !== server) ? `${server}: ${short}` : short
+}
+
+/** Removes what libraries add to SQL, so that tables, values and conditions fit: quotes and prefixes of names, and long lists of result columns. */
+function shortSql(sql: string): string {
+  const hasOneTable = !/ JOIN |\(SELECT /i.test(sql)
+  const values: string[] = []
+  // The quotes of a value stay, so that its place can be found again.
+  const bare = sql
+    .replace(/'(?:[^']|'')*'/g, (value) => `'${values.push(value) - 1}'`)
+    .replace(hasOneTable ? /"\w+"\.(?=")|(?<=FROM "\w+") AS "\w+"|;$/g : /;$/, '')
+    .replace(/"(\w+)"/g, '$1')
+    .replace(/,(?! )/g, ', ')
+    .replace(/^(SELECT) (?:(?! FROM |\(SELECT ).){40,}( FROM )/i, '$1 …$2')
+    .replace(/ (RETURNING) .{30,}$/i, ' $1 …')
+  return bare.replace(/'(\d+)'/g, (whole, n: string) => values[Number(n)] ?? whole)
 }
 
 /** Returns what has become of a step: its answer, and the reset of its connection. */

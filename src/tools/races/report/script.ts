@@ -45,9 +45,9 @@ function differencesOf(finding: RaceFinding): string[] {
   return compared(finding).lines.flatMap(({ kind, name, cells: [own, correct], differs }) => {
     if (kind === 'row') table = name
     if (!differs || kind === 'answer' || own === '') return []
-    if (kind === 'field') return [`${table}, field ${name}: ${own} in the race; ${correct} is correct`]
-    const [got, wanted] = [own, correct].map((change) => (/^\w/.test(change) ? change : 'not written'))
-    return [`${table}: a row is ${got} in the race; ${wanted} is correct`]
+    if (kind === 'field') return [`${table}, field ${name}: ${own}, but should be ${correct}`]
+    if (!/^\w/.test(own)) return [`${table}: a row is not ${correct}, but should be`]
+    return [`${table}: a row is ${own}, but should ${/^\w/.test(correct) ? `be ${correct}` : 'not be'}`]
   })
 }
 
@@ -218,7 +218,7 @@ const keyOf = race.serial.length === 1 ? sorted : textOf
 const isSerial = (statuses) => race.serial.some((order) => keyOf(order.statuses) === keyOf(statuses))
 const isLikeRace = (statuses) => sorted(statuses) === sorted(race.outcome.statuses)
 const canTell = race.dies || race.breaks !== null || !isSerial(race.outcome.statuses)
-const whereToLook = race.differences.length === 0 ? ['Compare the answers with those in the report.'] : ['Look at the data:', ...race.differences.map((line) => '  ' + line)]
+const whereToLook = race.differences.length === 0 ? ['Compare the answers with those in the report.'] : ['In the data, the race looks like this:', ...race.differences.map((line) => '  ' + line)]
 
 say(race.summary)
 say('This script writes data to ' + addresses.map(({ origin }) => origin).join(' and ') + '.')
@@ -256,7 +256,7 @@ for (let n = 0; n < offsets.length; n++) {
   if (isBroken) end(1, ...reads, 'The race occurred: ' + race.breaks + ' now fails.')
   if (isRace) end(1, ...reads, 'The race occurred: no serial order gives these statuses.', ...(race.differences.length > 0 ? whereToLook : []))
   if (!isUsable)
-    end(3, ...answers.map((answer, i) => '  ' + shown(race.requests[i], answer)), 'No request has succeeded, so more attempts would not help. Reset the data of the service, and try again.')
+    end(3, ...answers.map((answer, i) => '  ' + shown(race.requests[i], answer)), (n === 0 ? 'No request has succeeded.' : 'The race has not occurred so far, and the requests no longer succeed.') + ' Reset the data of the service, and try again.')
 }
 if (!canTell) end(3, 'The statuses cannot show this race, because a serial order has the same.', ...whereToLook)
 end(0, ...reads, 'The race did not occur in ' + offsets.length + ' attempts. It may be fixed, or need timing that is rare on this machine.')

@@ -30,9 +30,10 @@ const WIDTH = 99
 /** The column at which the text after a heading begins. */
 const INDENT = 14
 const GAP = 2
-const MOST_STEPS = 12
+const MOST_STEPS = 9
 const MOST_OUTPUT = 10
 const MOST_UNTESTED = 20
+const MOST_NAMED = 4
 
 /**
  * Returns the result of `findRaces` as the text that `seedbed races` prints, without colours.
@@ -55,7 +56,7 @@ export class RacesText {
     const word = { pass: green('passed'), fail: red('failed'), undecided: yellow('undecided') }[
       result.verdict
     ]
-    const routes = untested(result)
+    const routes = byReason(untested(result))
     const more = routes.length - MOST_UNTESTED
     return this.joined([
       ...newFindings(result).flatMap((finding, i) => [...this.findingLines(finding, `${i + 1}. `), '']),
@@ -63,8 +64,8 @@ export class RacesText {
       '',
       ...overview(result).flatMap(([heading, text]) => this.paragraph(heading, text)),
       ...this.labelled('not tested', [
-        ...routes.slice(0, MOST_UNTESTED).flatMap(({ route, why }) => hanging(`${route}: ${why}`, 2)),
-        ...(more > 0 ? [`and ${more} more; --report and --json list all`] : []),
+        ...routes.slice(0, MOST_UNTESTED).flatMap((line) => hanging(line, 4)),
+        ...(more > 0 ? [`and ${counted(more, 'other reason')}; --report and --json list all routes`] : []),
       ]),
       ...result.notes.flatMap((note) => this.paragraph('note', note)),
       ...this.paragraph('limits', BLIND_SPOTS),
@@ -125,10 +126,10 @@ export class RacesText {
         const outcome = outcomeOf(step)
         const paint: Paint = isDecisive ? red : String
         return [
-          ...fitted(statementOf(step, finding), column, isDecisive ? 5 : 3).map((line, i) =>
+          ...fitted(statementOf(step, finding), column, isDecisive ? 4 : 2).map((line, i) =>
             placed(by, isDecisive && i === 0 ? red('▶') : ' ', paint(line)),
           ),
-          ...(outcome === undefined ? [] : fitted(`→ ${outcome}`, column, 2)).map((line) =>
+          ...(outcome === undefined ? [] : fitted(`→ ${outcome}`, column, reset ? 2 : 1)).map((line) =>
             placed(by, ' ', (reset ? red : dim)(line)),
           ),
         ]
@@ -189,6 +190,15 @@ export class RacesText {
   private labelled(heading: string, lines: readonly string[]): string[] {
     return lines.map((line, i) => `  ${this.colour.dim((i === 0 ? heading : '').padEnd(INDENT - 2))}${line}`)
   }
+}
+
+/** Returns a line for each reason, with its routes. */
+function byReason(routes: ReturnType<typeof untested>): string[] {
+  return [...new Set(routes.map(({ why }) => why))].map((why) => {
+    const same = routes.filter((one) => one.why === why).map(({ route }) => route)
+    const more = same.length > MOST_NAMED ? ` and ${same.length - MOST_NAMED} more` : ''
+    return `${same.slice(0, MOST_NAMED).join(', ')}${more}: ${brief(why, 140)}`
+  })
 }
 
 /** Returns a text without control characters, in at most `most` lines. */
