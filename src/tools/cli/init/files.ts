@@ -1,17 +1,18 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { join, relative, sep } from 'node:path'
+import { join } from 'node:path'
 import { parseDocument } from 'yaml'
 import { InputError } from '../../../engine/input/index.js'
+import { lineAt, nameOf, textOf as documentText } from '../../races/requests/documents.js'
+import { fieldsOf, isRecord } from '../../races/requests/operation.js'
 import { statOf } from '../files/write-whole.js'
+
+export { fieldsOf, isRecord, lineAt, nameOf }
 
 /** The size of the largest file that is read, in bytes. */
 const LARGEST = 4_000_000
 
 export const isFile = (path: string): boolean => statOf(path)?.isFile() === true
 export const isFolder = (path: string): boolean => statOf(path)?.isDirectory() === true
-
-/** Returns the name of a file in messages. */
-export const nameOf = (path: string): string => relative(process.cwd(), path).split(sep).join('/') || '.'
 
 /** Returns the sorted names in a folder; none if it cannot be read. */
 export function namesIn(folder: string): string[] {
@@ -30,37 +31,16 @@ export const firstFile = (folder: string, names: readonly string[]): string | un
 export const invalid = (file: string, line: number, cause: string): InputError =>
   new InputError(`${nameOf(file)}, line ${line}`, cause)
 
-/** Returns the number of the line that contains a position. */
-export const lineAt = (text: string, position: number): number => text.slice(0, position).split('\n').length
-
 /**
  * Returns the text of a file in UTF-8, UTF-16 or Latin-1, without a byte order mark, and with `\n` as its line break.
  *
  * @throws InputError when it is missing, too large or no text
  */
 export function textOf(file: string): string {
-  if (!isFile(file)) throw new InputError(nameOf(file), 'there is no such file')
-  if (statOf(file)!.size > LARGEST) throw new InputError(nameOf(file), 'the file is larger than 4 MB')
-  const text = decoded(readFileSync(file)).replace(/\r\n?/g, '\n')
-  if (text.includes('\0'))
-    throw invalid(file, lineAt(text, text.indexOf('\0')), 'found a zero byte; save the file as UTF-8')
-  return text
+  if (isFile(file) && statOf(file)!.size > LARGEST)
+    throw new InputError(nameOf(file), 'the file is larger than 4 MB')
+  return documentText(file)
 }
-
-function decoded(bytes: Buffer): string {
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8'
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes)
-  } catch {
-    return bytes.toString('latin1')
-  }
-}
-
-export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
-
-/** Returns the fields of an object; none for other values. */
-export const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> => (isRecord(value) ? value : {})
 
 /** Returns the strings in a list, or the one that stands in its place. */
 export const stringsIn = (value: unknown): string[] => [value].flat().filter((one) => typeof one === 'string')

@@ -1,8 +1,9 @@
 import type { VisitorRequest } from 'seedbed/node'
+import { documentIn, documentPaths, holdsDocument, type Served } from '../../races/requests/search.js'
 import type { Visit } from '../node/survey.js'
 import { fieldsOf } from './files.js'
 import type { Hints } from './project.js'
-import { descriptionPaths, type Route, routesIn, routesOf, schemaBodies } from './routes.js'
+import { type Route, routesIn, routesOf, schemaBodies } from './routes.js'
 
 interface Answer {
   /** 0 if there was no answer. */
@@ -39,7 +40,11 @@ export class RequestFinder {
     this.routes = new Map(
       [...hints].map(([name, own]) => [
         name,
-        { guessed: routesOf(own), described: descriptionPaths(own), bodies: schemaBodies(own) },
+        {
+          guessed: routesOf(own),
+          described: documentPaths([...own.sources.code.values()]),
+          bodies: schemaBodies(own),
+        },
       ]),
     )
   }
@@ -54,7 +59,7 @@ export class RequestFinder {
     for (const path of described) {
       if (served.length > 0 || unanswered > 0) break
       const { status, text } = await ask({ path })
-      if (status === 200) served.push(...routesIn(jsonIn(text)))
+      served.push(...routesServed({ url: path, status, text }))
       if (status === 0) unanswered++
     }
     const unknown = new Map<string, Answer>()
@@ -107,9 +112,11 @@ export class RequestFinder {
     this.failing.push(...broken.slice(0, 1).map((path) => ({ url: origin + path })))
     if (kept.length === 0)
       this.notes.push(`no request to ${origin} was found that succeeds: add one to \`visitors\``)
-    if (refused.length > 0)
+    // These routes refuse wrong values, not a missing login.
+    const guarded = refused.filter((path) => !/log-?in|sign-?in|refresh|reset|verif/i.test(path))
+    if (guarded.length > 0)
       this.notes.push(
-        `${name} needs a login for ${some(refused)}: add requests with \`headers\` to \`visitors\``,
+        `${name} needs a login for ${some(guarded)}: add requests with \`headers\` to \`visitors\``,
       )
     if (broken.length > 0) this.notes.push(`${name} fails without faults at ${some(broken)}`)
   }
@@ -140,10 +147,10 @@ function some(all: readonly string[]): string {
   return paths.slice(0, 3).join(', ') + (paths.length > 3 ? ` and ${paths.length - 3} more` : '')
 }
 
-function jsonIn(text: string): Readonly<Record<string, unknown>> {
+function routesServed(served: Served): Route[] {
   try {
-    return fieldsOf(JSON.parse(text))
+    return holdsDocument(served) ? routesIn(fieldsOf(documentIn(served).value)) : []
   } catch {
-    return {}
+    return []
   }
 }

@@ -15,28 +15,11 @@ type Fields = Readonly<Record<string, unknown>>
 const AVOIDED =
   /log-?out|sign-?out|shutdown|exit|kill|crash|delete|remove|reset|clear|flush|swagger|docs\b|metrics|favicon|\*/i
 const USUAL = ['/health', '/healthz', '/api/health', '/status', '/ping', '/api', '/']
-const DESCRIPTIONS = [
-  '/openapi.json',
-  '/swagger.json',
-  '/docs-json',
-  '/api-json',
-  '/api-docs.json',
-  '/docs/json',
-  '/documentation/json',
-]
 /** The largest number of guessed paths for one port. */
 const MOST_GUESSES = 200
 
 const joined = (...parts: readonly string[]): string =>
   `/${parts.join('/')}`.replace(/\/+/g, '/').replace(/(?<=.)\/$/, '')
-
-/** Returns the paths at which a program may serve its OpenAPI description. */
-export function descriptionPaths({ sources }: Hints): string[] {
-  const own = matchesIn(sources, /SwaggerModule\.setup\(\s*['"`]([\w/-]+)/g).map(
-    ([, path]) => `${joined(path)}-json`,
-  )
-  return [...new Set([...own, ...DESCRIPTIONS])]
-}
 
 /** Returns requests from the OpenAPI files, the health check and the code of a program, the most reliable first. */
 export function routesOf(hints: Hints): Route[] {

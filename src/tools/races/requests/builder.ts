@@ -95,6 +95,9 @@ export class Builder {
       if (this.given.has(key)) return this.given.get(key)
       const { name, isRequired } = field
       if (attempt.isLiteral) return isScalar(field.example) ? field.example : undefined
+      // Hashing takes long, and an update of an account races with many requests.
+      const isCostly = /^(PUT|PATCH)$/.test(method) && PASSWORD.test(key) && !/pass/i.test(path)
+      if (isCostly && !isRequired && !attempt.isMinimal) return null
       const found = linksFor(field, place, situation)
       if (found === undefined) return undefined
       alternatives.push(...found.slice(1).map((_, i) => ({ name, index: i + 1 })))

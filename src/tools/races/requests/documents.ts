@@ -77,7 +77,8 @@ export function refuseManyRoutes(name: string, count: number): void {
 export const atLine = (name: string, line: number, cause: string): InputError =>
   new InputError(`${name}, line ${line}`, cause)
 
-const lineAt = (text: string, position: number): number => text.slice(0, position).split('\n').length
+/** Returns the number of the line that contains a position. */
+export const lineAt = (text: string, position: number): number => text.slice(0, position).split('\n').length
 
 /**
  * Returns the value of a text in JSON or YAML.

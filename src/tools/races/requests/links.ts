@@ -146,12 +146,13 @@ function idsFor({ name, parent, schema, example }: Field, place: string, situati
   // A customer or an author is a user only if the service has no such things of their own.
   const isUser = /user$/.test(about) || known.length === 0
   const found = isUser ? defined(...people.slice(0, 2), ...known) : defined(...known.slice(0, 2), ...people)
-  const all = found.length === 0 && PERSON.test(about) ? memory.find('userId', []) : found
-  const fitting = all.filter(
-    (one) => !/integer|number/.test(textIn(schema.type)) || !Number.isNaN(Number(one)),
-  )
+  const fitting = found.length === 0 && PERSON.test(about) ? memory.find('userId', []) : found
   // An id of a payment provider has another form than those of the service.
-  const form = schema.format === 'uuid' ? FORMS[1] : FORMS.find((one) => one.test(textIn(example)))
+  const form = /integer|number/.test(textIn(schema.type))
+    ? /^\d+$/
+    : schema.format === 'uuid'
+      ? FORMS[1]
+      : FORMS.find((one) => one.test(textIn(example)))
   fitting.sort((a, b) => Number(form?.test(String(b)) ?? 0) - Number(form?.test(String(a)) ?? 0))
   // The two ends of a transfer differ.
   if (DESTINATION.test(name) && people.length === 0 && !/^target/.test(name)) fitting.shift()

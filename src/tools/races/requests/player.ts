@@ -127,7 +127,7 @@ export class Player {
     for (const route of this.open('read')) await this.send(route)
     for (let round = 0; round < 2; round++)
       for (const route of this.open('create', 'update', 'finish', 'read'))
-        if (this.isWorthRetrying(route, round)) await this.send(route, 2)
+        if (this.isWorthRetrying(route, round)) await this.send(Object.assign(route, { isMinimal: false }), 2)
     // A service may keep logins in its memory, which is not restored.
     const rank = ({ operation: { path } }: Progress): number =>
       /log-?o|sign-?o|revoke|password|\/(me|users?|accounts?)(\/\{[^}]*\})?$/i.test(path)

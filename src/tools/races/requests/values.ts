@@ -143,16 +143,20 @@ export class Values {
         required.includes(key) ||
         fieldsOf(properties[key]).required === true ||
         choices.corrections.has(plain(key))
+      const isLink = /(^_?i|_i|I)ds?$/.test(key)
+      const isExtra =
+        choices.isMinimal && choices.isUpdate && (isLink || 'properties' in flattened(properties[key]))
       // A threshold, such as the least value of an order, only makes later requests fail.
       const isLeftOut =
         /^min(imum)?[A-Z_]/.test(key) ||
+        isExtra ||
         (choices.isMinimal ? required.length > 0 : isRecord(example) && !(key in examples))
       if (!isNeeded && isLeftOut && !/binary/.test(JSON.stringify(flattened(properties[key]).format ?? '')))
         return []
       const own = { name: key, parent: name, schema: fieldsOf(properties[key]), example: examples[key] }
       // Where a schema requires nothing, its author has often not said what is required.
       const isLikely = isNeeded || (required.length === 0 && above.length === 1 && key in examples)
-      const value = this.make({ ...own, isRequired: isLikely }, choices, above)
+      const value = this.make({ ...own, isRequired: isLikely && (isRequired || !isLink) }, choices, above)
       return value === undefined ? [] : [[key, value] as const]
     })
     return entries.length === 0 && !isRequired ? undefined : Object.fromEntries(entries)
