@@ -183,7 +183,7 @@ export default defineConfig({
       files: [
         'examples/**/*.{js,cjs}',
         'test/node/programs/**',
-        'servers/*/test/programs/**',
+        'servers/*/test/{programs,probes}/**',
         'bench/clients/*.cjs',
       ],
       rules: {
