@@ -80,6 +80,13 @@ describe('the text', () => {
     )
   })
 
+  it('shortens tokens and ids in statements', () => {
+    const text = `find tokens {"token":"eyJ${'a.'.repeat(40)}ending","user":"70dbd883ebf1a003e802d375"}`
+    expect(statementOf({ ...seats.steps[0], text }, seats)).toBe(
+      'find tokens {"token":"eyJ…ending","user":"70d…02d375"}',
+    )
+  })
+
   it('counts minor and accepted findings, and names what was not tested', () => {
     const routes = [
       { route: 'POST /a', state: 'raced' },

@@ -132,6 +132,14 @@ it('accepts either order of the statuses for the same request twice', async () =
   expect(code).toBe(3)
 })
 
+it('leaves out a set-up request whose token no answer contains', async () => {
+  const verify = request('POST /verify', { body: '{{seedbed:0:effect:/mail~1mails.text/0}}' })
+  const script = { ...signUps.script, setUp: [request('POST /invite'), verify] }
+  const { code, stdout } = await run({ ...signUps, script }, await serve(accounts(false)))
+  expect(stdout).toContain('It leaves out POST /verify')
+  expect(code).toBe(1)
+})
+
 it('is not written for what a client cannot do', () => {
   const reset = request('POST /reset', { body: '{{seedbed:0:effect:/mail~1mails.text/0}}' })
   expect(

@@ -99,7 +99,7 @@ export function requestsOf({
     return {
       name,
       line: lineOf(request),
-      ...(body && { body: isBinary ? counted(body.length, 'byte') : body }),
+      ...(body && { body: isBinary ? counted(body.length, 'byte') : abbreviated(body) }),
     }
   })
 }
@@ -141,9 +141,15 @@ export function shownSteps({ steps, outcome, serial }: RaceFinding, most: number
 
 /** Returns the text of a step. It names the server if the finding has several. */
 export function statementOf({ server, text }: RaceStep, { steps }: RaceFinding): string {
-  const line = text.slice(0, 20_000).replace(/\s+/g, ' ').trim()
+  const line = abbreviated(text.slice(0, 20_000)).replace(/\s+/g, ' ').trim()
   const short = /^(SELECT|INSERT INTO|UPDATE|DELETE FROM) /i.test(line) ? shortSql(line) : line
   return steps.some((step) => step.server !== server) ? `${server}: ${short}` : short
+}
+
+/** Shortens JSON Web Tokens, hashes, ObjectIds and UUIDs. Their ends tell them apart. */
+function abbreviated(text: string): string {
+  const long = /\beyJ[\w.-]{30,}|\b[\da-f]{24,}\b|\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g
+  return text.replace(long, (word) => `${word.slice(0, 3)}…${word.slice(-6)}`)
 }
 
 /** Removes what libraries add to SQL, so that tables, values and conditions fit: quotes and prefixes of names, and long lists of result columns. */
@@ -165,7 +171,7 @@ function shortSql(sql: string): string {
 export function outcomeOf({ text, answer, reset }: RaceStep): string | undefined {
   if (reset === 'before') return 'the connection is reset before this arrives'
   if (reset === 'after') return 'executed, but the connection is reset before the answer'
-  return answer === '' || answer === text ? undefined : answer
+  return !answer || answer === text ? undefined : abbreviated(answer)
 }
 
 /** The code that has sent the decisive statement. */

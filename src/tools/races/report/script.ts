@@ -15,7 +15,14 @@ export function originsOf({ script: { setUp, requests, reads } }: RaceFinding): 
  */
 export function raceScript(finding: RaceFinding): string | undefined {
   const { summary, script, outcome, serial, breaks, death, isInterrupted } = finding
-  if (isInterrupted || [...script.setUp, ...script.requests].some(needsEffect)) return undefined
+  // A set-up request that needs such a token is left out. The race seldom depends on it.
+  const setUp: (LinkedRequest | null)[] = []
+  const canSend = (request: LinkedRequest): boolean =>
+    [...JSON.stringify(request).matchAll(LINK)].every(
+      ([, n, part]) => part !== 'effect' && setUp[Number(n)] !== null,
+    )
+  for (const request of script.setUp) setUp.push(canSend(request) ? request : null)
+  if (isInterrupted || !script.requests.every(canSend)) return undefined
   const statusesOf = ({ label, answers }: RaceOutcome): object => ({
     label,
     statuses: answers.map((answer) => answer?.status ?? 0),
@@ -23,8 +30,10 @@ export function raceScript(finding: RaceFinding): string | undefined {
   const race = {
     summary,
     origins: originsOf(finding),
-    ...script,
-    reads: script.reads.filter((request) => !needsEffect(request)),
+    setUp,
+    leftOut: script.setUp.filter((_, n) => setUp[n] === null).map(({ route }) => route),
+    requests: script.requests,
+    reads: script.reads.filter(canSend),
     outcome: statusesOf(outcome),
     serial: serial.map(statusesOf),
     breaks: breaks?.route ?? null,
@@ -35,9 +44,6 @@ export function raceScript(finding: RaceFinding): string | undefined {
   const data = JSON.stringify(race, null, 2).split('\n').map(visible).join('\n')
   return `${HEAD}\nconst race = ${data}\n\nconst LINK = ${String(LINK)}\nconst ORIGIN = ${String(ORIGIN)}\n${PROGRAM}`
 }
-
-const needsEffect = (request: LinkedRequest): boolean =>
-  [...JSON.stringify(request).matchAll(LINK)].some((link) => link[2] === 'effect')
 
 /** Returns sentences about the data that shows the race. */
 function differencesOf(finding: RaceFinding): string[] {
@@ -159,7 +165,7 @@ function filled(request, answers) {
 function introducedNames() {
   const isNew = new Map()
   const fields = /"(?:\w*(?:e-?mail|name)|login|title|slug)"\s*:\s*"([\w .@+-]{3,})"|(?:^|&)(?:\w*(?:e-?mail|name)|login)=([\w.%@-]{3,})/gi
-  for (const { route, body = '', isBinary } of [...race.setUp, ...race.requests])
+  for (const { route, body = '', isBinary } of [...race.setUp, ...race.requests].filter(Boolean))
     for (const [, json, form] of isBinary ? [] : body.matchAll(fields)) {
       const name = json ?? form.replace('%40', '@')
       if (!isNew.has(name)) isNew.set(name, !/log-?in|sign-?in|session|token|authenticat|auth\/?$/i.test(route))
@@ -186,7 +192,7 @@ function renamer(names) {
 async function attempt(offset, names) {
   const renamed = renamer(names)
   const earlier = []
-  for (const request of race.setUp) earlier.push(await send(filled(renamed(request), earlier)))
+  for (const request of race.setUp) earlier.push(request && await send(filled(renamed(request), earlier)))
   const [requests, reads] = [race.requests, race.reads].map((all) => all.map((request) => filled(renamed(request), earlier)))
   // Concurrent reads make the service open several connections to its database.
   const before = await Promise.all([...reads, ...reads].map(send))
@@ -222,6 +228,7 @@ const whereToLook = race.differences.length === 0 ? ['Compare the answers with t
 
 say(race.summary)
 say('This script writes data to ' + addresses.map(({ origin }) => origin).join(' and ') + '.')
+for (const route of race.leftOut) say('It leaves out ' + route + ', which needs a token from a mail or a row.')
 const closed = await unreachable()
 if (closed !== undefined) end(2, 'There is no connection to ' + closed + '. Start the service first.')
 say()
