@@ -122,7 +122,7 @@ export function shownSteps({ steps, outcome, serial }: RaceFinding, most: number
   )
   const own = found < 0 ? [] : wordsOf(centre).filter((word) => written.has(word))
   const tables = own.length > 0 ? new Set(own) : written
-  // What follows the decisive step matters less.
+  // Steps after the decisive one matter less.
   const distance = (i: number): number => (i < centre ? centre - i : 2 * (i - centre))
   const order = [...steps.keys()].sort((a, b) => distance(a) - distance(b))
   const earlier = [0, 1].flatMap((by) => {
