@@ -4,11 +4,11 @@ import type { HttpRequest } from './requests/source.js'
 /**
  * The kinds of findings, worst first.
  *
- * - `died`: a process ends.
+ * - `died`: a process ends, or a request is never answered.
  * - `data`: concurrent requests leave rows, mails, messages or calls that no serial order leaves.
  * - `partial`: after a lost connection and a retry, the request is neither done nor undone.
- * - `leftover`: the retry succeeds, but a part of the first attempt stays as well.
- * - `overwritten`: the data differs only in which of two given values is stored last, or in the order of a list.
+ * - `leftover`: rows of an interrupted request stay or lack, or new rows belong to a removed one, but no later request fails.
+ * - `overwritten`: the data differs only in which of two given values is stored last, or in a flag that both requests switch.
  * - `accepted`: the data is that of a serial order, but the statuses are not.
  * - `refused`: one request is refused without effect, although it succeeds in a serial order or gets another error.
  * - `answer`: only the body of an answer differs.

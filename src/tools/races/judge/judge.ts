@@ -2,7 +2,7 @@ import type { HttpRequest } from '../requests/source.js'
 import type { RaceKind } from '../result.js'
 import { keyOf, minus } from '../trials/changes.js'
 import { isSuccess, NEVER_ANSWERED } from '../trials/http.js'
-import { canonical, type Normal, type NormalRow } from './normalise.js'
+import { canonical, identifiersIn, type Normal, type NormalRow } from './normalise.js'
 
 /** An outcome that would have been correct. */
 export interface Reference extends Normal {
@@ -71,9 +71,8 @@ export function judgeRace(
   const kind = kindOfRace(trial, closest, alone, requests)
   if (kind === undefined) return undefined
   const difference = differenceOf(kind, trial, closest)
-  return kind === 'overwritten' && difference.breaks !== undefined
-    ? { ...difference, kind: 'data' }
-    : difference
+  const isHarmful = ['leftover', 'overwritten'].includes(kind) && difference.breaks !== undefined
+  return isHarmful ? { ...difference, kind: 'data' } : difference
 }
 
 function kindOfRace(
@@ -95,7 +94,29 @@ function kindOfRace(
     : trial.state === ''
   if (isAborted) return 'refused'
   if (sameState.length > 0) return successes.includes(false) ? 'refused' : 'accepted'
-  return isOverwritten(trial, serial, requests) ? 'overwritten' : 'data'
+  if (serial.some((one) => hasOnlyOrphans(trial, one))) return 'leftover'
+  return isOverwritten(trial, serial, requests) || isLostToggle(trial, serial[0]) ? 'overwritten' : 'data'
+}
+
+/** Returns whether a trial differs only by new rows that belong to a row which it has removed. */
+function hasOnlyOrphans(trial: Normal, serial: Normal): boolean {
+  const { extra, missing } = compared(trial, serial)
+  const removed = trial.rows
+    .filter(({ change }) => change === 'removed')
+    .flatMap(({ row }) => identifiersIn(keyOf(row)))
+  const isOrphan = ({ change, isSent, text }: NormalRow): boolean =>
+    change === 'added' && isSent !== true && removed.some((id) => text.includes(id))
+  return missing.length === 0 && extra.every(isOrphan)
+}
+
+/** Returns whether two requests have switched a flag once, instead of forth and back. */
+function isLostToggle(trial: Normal, serial: Normal): boolean {
+  const switches = ({ row, before }: NormalRow): boolean =>
+    before !== undefined &&
+    Object.entries(row).every(
+      ([field, value]) => typeof value === 'boolean' || canonical(value) === canonical(before[field]),
+    )
+  return serial.rows.length === 0 && trial.rows.every(switches)
 }
 
 /** Returns whether each row differs only in texts of the requests, and each of these is there after some serial order. */

@@ -105,7 +105,7 @@ class Normaliser {
         .map((item) => ({ item, text: JSON.stringify(item) }))
         .sort(byText)
         .map(({ item }) => item)
-    if (typeof value === 'object' && value !== null) return this.fieldsOf(value, path)
+    if (typeof value === 'object' && value !== null) return this.fieldsOf(value, path, true)
     const text = typeof value === 'string' || typeof value === 'number' ? String(value) : undefined
     const replaced = text && this.textOf(text, path)
     const leaf = replaced === text ? value : replaced
@@ -125,9 +125,9 @@ class Normaliser {
     return { ...change, row, ...(before && { before }), text }
   }
 
-  private fieldsOf(fields: object, path: string): DataRow {
-    // mongoose counts the changes of lists in `__v`.
-    const entries = Object.entries(fields).filter(([key]) => key !== '__v')
+  private fieldsOf(fields: object, path: string, isEmbedded = false): DataRow {
+    // mongoose counts the changes of lists in `__v`, and gives embedded documents ids of their own.
+    const entries = Object.entries(fields).filter(([key]) => key !== '__v' && !(isEmbedded && key === '_id'))
     return Object.fromEntries(
       entries.map(([key, value]) => {
         const name = this.textOf(key, path)

@@ -48,7 +48,7 @@ export class Owners {
     const cause = inherited?.owner.isOver === false ? inherited : this.ofEvent
     if (cause === undefined || !this.findsPlaces) return cause
     const place = linesOfService()
-    return place.length === 0 ? cause : { owner: cause.owner, place }
+    return place.length === 0 ? cause : { owner: cause.owner, place: withCallers(place, cause.place) }
   }
 
   /** Calls `act` for a request. */
@@ -70,6 +70,13 @@ export class Owners {
   release(): void {
     this.hook.disable()
   }
+}
+
+/** Adds the callers that a stack lacks, as in a hook that a library calls later. They are the earlier lines outside the file in which the stack ends. */
+function withCallers(lines: readonly string[], earlier: readonly string[]): string[] {
+  const fileOf = (line: string): string => line.replace(/:\d+$/, '')
+  const last = earlier.findLastIndex((line) => fileOf(line) === fileOf(lines.at(-1)!))
+  return [...lines, ...earlier.slice(last + 1)].slice(0, LINES)
 }
 
 /** Returns the frames of the stack that are neither in Node nor in a package. */

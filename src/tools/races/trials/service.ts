@@ -239,19 +239,21 @@ interface Stubbed {
   readonly requests: readonly StubRequest[]
 }
 
-const ONLY_READS = /^(GET|HEAD|OPTIONS)$/
+/** Returns whether a call may change something. A request for an access token does not. */
+const mayChange = (method: string, path: string): boolean =>
+  !/^(GET|HEAD|OPTIONS)$/.test(method) && !/\/(access_)?token(\?|$)/.test(path)
 
 /** Reads the calls to a stub. */
 const readCall: StatementReader = (bytes) => {
   const [, method, path] = /^([A-Z]+) (\S+) HTTP\/1/.exec(bytes) ?? []
   if (method === undefined) return { size: bytes.length }
-  const writes = ONLY_READS.test(method) ? [] : ['calls']
+  const writes = mayChange(method, path) ? ['calls'] : []
   return { size: bytes.length, statement: { text: `${method} ${path}`, reads: [], writes } }
 }
 
 function callsIn(exports: unknown): DataRow[] {
   return (exports as Stubbed).requests
-    .filter(({ method }) => !ONLY_READS.test(method))
+    .filter(({ method, path }) => mayChange(method, path))
     .map(({ method, path, query, headers, body }) => {
       const key = Object.keys(headers).find((name) => /idempoten|^paypal-request-id$/.test(name))
       return { method, path, query, body, ...(key !== undefined && { idempotencyKey: headers[key] }) }
