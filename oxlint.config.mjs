@@ -183,6 +183,7 @@ export default defineConfig({
       files: [
         'examples/**/*.{js,cjs}',
         'test/node/programs/**',
+        'test/races/programs/**',
         'servers/*/test/{programs,probes}/**',
         'bench/clients/*.cjs',
       ],

@@ -14,7 +14,7 @@ const bank = scenario({
   parameters: { flaws: '' },
   build: ({ flaws }) => ({
     servers: programs(
-      { api: './fixtures/bank.cjs', cache: redis(), provider: stub({ 'POST /charges': {} }) },
+      { api: './programs/bank.cjs', cache: redis(), provider: stub({ 'POST /charges': {} }) },
       { env: { FLAWS: flaws } },
     ),
     duration: 1000,

@@ -97,7 +97,11 @@ function closeness(a: Facts, b: Facts): number {
 }
 
 /** Returns successful requests that only read, and read these tables. Those that use the data of the group come first. */
-export function readersOf(visits: readonly Visit[], tables: readonly string[], { visit }: Group): Visit[] {
+export function readersOf(
+  visits: readonly Visit[],
+  tables: readonly string[],
+  { visit }: Group,
+): HttpRequest[] {
   const readers = visits.filter(
     ({ request, answer, outcome, statements }) =>
       request.method === 'GET' &&
@@ -109,5 +113,18 @@ export function readersOf(visits: readonly Visit[], tables: readonly string[], {
   const rank = ({ request, n }: Visit): number =>
     Number(request.route.includes('{')) + Number(n > visit.n) / 2
   const byRoute = new Map(readers.map((one) => [one.request.route, one]))
-  return [...byRoute.values()].sort((a, b) => rank(a) - rank(b)).slice(0, READS)
+  return [...byRoute.values()]
+    .sort((a, b) => rank(a) - rank(b))
+    .slice(0, READS)
+    .map(({ n, request }) => (n > visit.n ? withCredentialsOf(visit.request, request) : request))
+}
+
+/** The credentials of a later request may not exist yet. */
+function withCredentialsOf({ headers }: HttpRequest, request: HttpRequest): HttpRequest {
+  const isCredential = ([name]: readonly string[]): boolean => /auth|cookie|token|session/.test(name)
+  const others = Object.entries(request.headers).filter((header) => !isCredential(header))
+  return {
+    ...request,
+    headers: Object.fromEntries([...others, ...Object.entries(headers).filter(isCredential)]),
+  }
 }

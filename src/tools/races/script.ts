@@ -12,7 +12,7 @@ import type { Visit } from './walk.js'
  * @param isWhole - whether all earlier requests that have changed something are included, instead of those on which it seems to depend
  */
 export function scriptOf(
-  { group, readers }: Suspect,
+  { group, experiment }: Suspect,
   visits: readonly Visit[],
   isWhole: boolean,
 ): RaceFinding['script'] {
@@ -25,7 +25,7 @@ export function scriptOf(
     generated.add(n, request, { ...answer, effects: effectsOf(outcome) })
   }
   const requests = [visit.request, other].map((request) => generated.linked(request))
-  const reads = readers.map(({ request }) => generated.linked(request))
+  const reads = experiment.reads.map((request) => generated.linked(request))
   const needed = new Set([...requests, ...reads].flatMap(linksOf))
   const tables = [visit, partner].flatMap(tablesOf)
   for (const one of [...earlier].reverse()) {

@@ -16,8 +16,6 @@ export interface Suspect {
   readonly how: Disturbance
   readonly difference: Difference
   readonly experiment: Experiment
-  /** The visits that read its result. */
-  readonly readers: readonly Visit[]
 }
 
 interface Task {
@@ -245,7 +243,7 @@ export class Search {
     const found = new Map<boolean, Suspect>()
     const rankOf = ({ kind, breaks }: Difference): number =>
       KINDS.indexOf(kind) - (breaks === undefined ? 0 : 0.5)
-    let readers: Visit[] | undefined
+    let isLookedAt = false
     const trial = async (how: Disturbance): Promise<Course | undefined> => {
       const course = await experiment.disturb(how)
       this.counts['schedule' in how ? 'concurrent' : 'interrupted']++
@@ -255,11 +253,15 @@ export class Search {
     for (const how of this.disturbancesOf(task, group, experiment)) {
       let course = await trial(how)
       let difference = course && experiment.judge(how, course)
-      if (difference !== undefined && readers === undefined && this.needsCloserLook(difference)) {
-        readers = readersOf(this.visits, [...writesOf(group.visit), ...writesOf(group.partner)], group)
-        experiment.reads = readers.map(({ request }) => request)
+      if (difference !== undefined && !isLookedAt && this.needsCloserLook(difference)) {
+        isLookedAt = true
+        experiment.reads = readersOf(
+          this.visits,
+          [...writesOf(group.visit), ...writesOf(group.partner)],
+          group,
+        )
         await repeat(experiment)
-        if (readers.length > 0) course = await trial(how)
+        if (experiment.reads.length > 0) course = await trial(how)
         difference = course && experiment.judge(how, course)
       }
       if (difference === undefined) continue
@@ -269,7 +271,7 @@ export class Search {
       const isDeath = difference.kind === 'died'
       const worst = found.get(isDeath)?.difference
       if (worst === undefined || rankOf(difference) < rankOf(worst))
-        found.set(isDeath, { group, how, difference, experiment, readers: readers ?? [] })
+        found.set(isDeath, { group, how, difference, experiment })
       if (isDeath && 'schedule' in how) break
     }
     this.suspects.push(...found.values())
