@@ -105,7 +105,10 @@ describe('the search for requests', () => {
     const folder = folderWith({
       'node_modules/x/a.http': 'GET /installed',
       'a.json': document,
-      'docs/copy.http': 'POST http://localhost/api/a',
+      'docs/copy.json': {
+        info: { schema: 'https://schema.getpostman.com/' },
+        item: [{ request: { method: 'POST', url: 'localhost/api/a' } }],
+      },
       'docs/broken.yml': 'openapi: 3.0.0',
     })
     expect(await sourcesOf({}, siteOf(folder))).toMatchObject([
@@ -124,6 +127,16 @@ describe('the search for requests', () => {
       expect(await sourcesOf(options, site)).toMatchObject([
         { name: 'http://api:3000/v1/manual/swagger-ui-init.js', routes: ['POST /a'] },
       ])
+  })
+
+  it('adds the served document to a .http file', async () => {
+    const service = new FakeService({ 'GET /api/swagger-json': () => [200, document] })
+    const code = "import { SwaggerModule } from '@nestjs/swagger'\nconst path = 'swagger'"
+    const sources = await sourcesOf({}, siteOf(folderWith({ 'main.ts': code, 'a.http': 'POST /a' }), service))
+    expect(sources.map(({ name }) => name)).toEqual([
+      'http://api:3000/api/swagger-json',
+      expect.stringMatching(/a\.http$/),
+    ])
   })
 
   it('asks no host but the service', async () => {

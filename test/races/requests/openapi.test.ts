@@ -201,7 +201,7 @@ describe('a refused request', () => {
   })
 
   it('gets an id from a seeded row', async () => {
-    const tables = { 'db/public.shows': [{ id: 41 }] }
+    const tables = { 'db/public.cinema_shows': [{ id: 41 }] }
     const service = new FakeService(
       { 'POST /shows/*/bookings': (_, id) => [id === '41' ? 201 : 404] },
       { tables },

@@ -65,8 +65,9 @@ export class Addresses {
       origins.map((origin) => origin + prefix),
     )
     if (named.length > 0) return [bases[0]]
-    // A login refuses an empty request, but shows that it exists. A route with a parameter may answer 404 although it exists.
-    const rank = (one: Operation): number => (roleOf(one) === 'login' ? 0 : 1)
+    // A route with a parameter may answer 404 although it exists. Logins are often limited, and health checks often stand outside the prefix.
+    const rank = (one: Operation): number =>
+      /health|status|ping|metrics|docs/.test(one.path) ? 2 : roleOf(one) === 'login' ? 1 : 0
     const probes = group
       .filter((one) => !one.path.includes('{') && one.path !== '/' && /^(login|read)$/.test(roleOf(one)))
       .sort((a, b) => rank(a) - rank(b))

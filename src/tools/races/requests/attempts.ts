@@ -20,7 +20,9 @@ export function adjust(attempt: Attempt, built: Built, answer: HttpAnswer): bool
     attempt.pick = next
     return true
   }
-  if (status === 401 || status === 403) return /^(confirm|reset|refresh)$/.test(attempt.role) && pick()
+  // A sign-up may refuse the role of an administrator.
+  if (status === 401 || (status === 403 && attempt.role !== 'sign-up'))
+    return /^(confirm|reset|refresh)$/.test(attempt.role) && pick()
   const isTaken = status === 409 || /already|duplicate|taken|unique|in use/i.test(text.slice(0, 500))
   if (isTaken && !attempt.isFresh && built.data !== undefined) return (attempt.isFresh = true)
   if (status !== 404 && !isTaken && correct(attempt, built, answer)) return true

@@ -1,7 +1,7 @@
 import { fieldsOf, isRecord, isScalar, itemsOf, plain, type Schema, textIn } from './operation.js'
 import type { HttpAnswer } from './source.js'
 
-/** What a service dislikes about a field. */
+/** A validation error about one field. */
 export interface Complaint {
   /** The names from the body down to the field. */
   readonly path: readonly string[]

@@ -3,7 +3,7 @@ import { type Operation, type Scalar, textIn } from './operation.js'
 import { fieldNames, PASSWORD, type Role } from './roles.js'
 import { User } from './user.js'
 
-/** What getting users needs from the one who sends routes. */
+/** The routes and the operations that `enrol` uses. */
 export interface Desk<Route extends Attempt> {
   readonly routes: readonly Route[]
   /** The users so far. New ones are added. */
@@ -62,7 +62,7 @@ export async function enrol<Route extends Attempt>(desk: Desk<Route>): Promise<v
   if (tried.length > 0) {
     const seeded = await newUser(account === undefined ? 'example user' : 'given user')
     seeded.identify(account, { status: 0, headers: {}, text: '' })
-    // Where nobody can sign up, an administrator may create users.
+    // Without a public sign-up, an administrator may create users.
     if ((await as(seeded, tried, account === undefined)) && users.push(seeded) < 2) await join(seeded)
   }
   users.sort((a, b) => Number(b.isLoggedIn) - Number(a.isLoggedIn))

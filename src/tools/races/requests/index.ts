@@ -63,12 +63,20 @@ const isUrl = (text: string): boolean => /^https?:\/\//i.test(text) && URL.canPa
 async function searched(options: RequestOptions, site: Site): Promise<Source[]> {
   const reader = new Reader(options, site.folder, false)
   const files = filesIn(site.folder)
-  let sources = distinct(reader.files(documentsAmong(files)))
-  if (sources.length === 0) {
-    const paths = documentPaths(codeAmong(files))
-    const served = await site.visit((session) => fetchDocuments(session, { paths }, options))
-    sources = distinct(served.flatMap((one) => reader.tried(() => reader.source(documentIn(one)))))
-  }
+  const written = reader.files(documentsAmong(files))
+  const hasOpenApi = written.some((one) => reader.forms.get(one) === 'openapi')
+  const code = hasOpenApi ? [] : codeAmong(files)
+  // A document that is generated from the code has more routes than a collection.
+  const mayServe = written.length === 0 || code.some((text) => /swagger|openapi/i.test(text))
+  const paths = documentPaths(code)
+  const answers = mayServe ? await site.visit((session) => fetchDocuments(session, { paths }, options)) : []
+  const served = answers.flatMap((one) => reader.tried(() => reader.source(documentIn(one))))
+  // People write a `.http` file for the requests that matter, so it is never left out.
+  const isHttp = (one: Source): boolean => reader.forms.get(one) === 'http'
+  const sources = [
+    ...distinct([...served, ...written.filter((one) => !isHttp(one))]),
+    ...written.filter(isHttp),
+  ]
   // Visitors would hide that the document of the service is broken.
   if (sources.length === 0 && reader.errors.length > 0) throw reader.errors[0]
   const first = sources[0] ?? visitorsSource(site.inputs, options)
@@ -99,6 +107,7 @@ function distinct(sources: readonly Source[]): Source[] {
 class Reader {
   /** The errors of documents that were found, and not named. */
   readonly errors: InputError[] = []
+  readonly forms = new Map<Source, 'openapi' | 'http'>()
   private readonly environment = new Map<string, string>()
 
   constructor(
@@ -144,7 +153,9 @@ class Reader {
         ? `${scripts[0].name} and ${scripts.length - 1} more`
         : scripts.map((one) => one.name).join(', ')
     const [steps, notes] = [scripts.flatMap((one) => one.steps), scripts.flatMap((one) => one.notes)]
-    return [...sources, ...this.tried(() => scriptSource(name, steps, notes, this.options))]
+    const script = this.tried(() => scriptSource(name, steps, notes, this.options))
+    for (const one of script) this.forms.set(one, 'http')
+    return [...sources, ...script]
   }
 
   source(document: Document): Source {
@@ -156,7 +167,9 @@ class Reader {
         await player.locate()
         await player.play()
       }
-      return { name, routes: operations.map(({ route }) => route), notes, play }
+      const source = { name, routes: operations.map(({ route }) => route), notes, play }
+      this.forms.set(source, 'openapi')
+      return source
     }
     if (!isCollection(value))
       throw new InputError(

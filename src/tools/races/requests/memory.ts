@@ -5,7 +5,7 @@ import { isRecord, isScalar, plain, type Scalar, singular } from './operation.js
 const ORIGINS = ['table', 'read', 'written'] as const
 
 interface Fact {
-  /** What it belongs to, such as `order`. The best name comes first. */
+  /** The names of the thing that has this value, such as `order`. */
   readonly kinds: readonly string[]
   readonly key: string
   readonly value: Scalar
@@ -65,6 +65,7 @@ export function contextOf(path: string, name: string): string[] {
 /** Remembers the values of answers, and finds them by the names of fields and parameters. */
 export class Memory {
   private readonly facts = new Map<string, Fact[]>()
+  private readonly tables = new Set<string>()
   private count = 0
 
   /** Remembers the values in an answer that is about these kinds of things. */
@@ -99,8 +100,11 @@ export class Memory {
   }
 
   learnTables(tables: DataTables): void {
-    for (const [name, rows] of Object.entries(tables))
-      this.learn(rows, [singular(name.split(/[/.]/).at(-1)!)], 'table')
+    for (const [name, rows] of Object.entries(tables)) {
+      const kind = singular(name.split(/[/.]/).at(-1)!)
+      this.tables.add(kind)
+      this.learn(rows, [kind], 'table')
+    }
   }
 
   private add(fact: Fact): void {
@@ -137,7 +141,11 @@ export class Memory {
     )
     const own = tails.filter(Boolean)
     const keys = end === '' || /id$/.test(end) ? [...new Set([end || 'id', 'id', 'uuid'])] : [end]
+    // Names of tables often have a prefix, as in `shop_orders`.
+    const subject = own.at(-1) ?? context[1] ?? ''
+    const tables = subject.length < 3 ? [] : [...this.tables].filter((kind) => kind.endsWith(subject))
     const indexes = [
+      ...tables.flatMap((kind) => keys.map((one) => [`${kind} ${one}`, 72] as const)),
       ...own.flatMap((kind) => keys.map((one) => [`${kind} ${one}`, kind === own[0] ? 100 : 80] as const)),
       ...context.map((kind, i) => [`${kind} ${key}`, 95 - i * 8] as const),
       ...(own.length === 0 ? context.map((kind, i) => [kind + key, 85 - i * 8] as const) : []),

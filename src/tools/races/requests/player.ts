@@ -157,7 +157,7 @@ export class Player {
     return missing.length === 0 && (request.url !== last || (round === 0 && !isReading(operation)))
   }
 
-  /** Sends each writing route when the things that it refers to are known. What uses things up comes after what prepares them. */
+  /** Sends each writing route when the things that it refers to are known. Orders and payments come last. */
   private async write(): Promise<void> {
     const waiting = (...roles: Role[]): Progress[] => this.open(...roles).filter(({ tries }) => tries === 0)
     const destinations = new Set(

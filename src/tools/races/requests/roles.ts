@@ -1,7 +1,7 @@
 import { fieldsOf, isReading, type Operation, plain } from './operation.js'
 import { flattened } from './values.js'
 
-/** What a route does, as far as its name and its fields tell. It decides when the route is sent, and whether it is undone. */
+/** The purpose of a route, guessed from its path and its fields. It decides when the route is sent, and whether it is undone. */
 export type Role =
   | 'sign-up'
   | 'login'

@@ -81,6 +81,12 @@ export function documentPaths(code: readonly string[]): string[] {
     /['"`](\/(?:[\w-]+\/){0,3}[\w.-]{0,30}(?:docs?|documentation|swagger|openapi|explorer)(?:[/.-][\w./-]{0,30})?)['"`]/gi,
     related,
   )
+  named.push(
+    ...found(
+      /['"`]((?:api\/)?(?:v\d\/)?(?:api-?)?(?:docs?|documentation|swagger))['"`]/g,
+      related.filter((text) => /swagger/i.test(text)),
+    ),
+  )
   const ends = [
     ...(uses(/swagger-ui-express/) ? [SCRIPT] : []),
     ...(uses(/@nestjs\/swagger/) ? ['-json'] : []),
@@ -100,7 +106,7 @@ export function documentPaths(code: readonly string[]): string[] {
   const prefixed = ['/api', '/v1', '/api/v1'].flatMap((prefix) =>
     [...new Set(own)].slice(0, 7).map((path) => prefix + path),
   )
-  return [...new Set([...own.slice(0, 12), ...USUAL, ...prefixed])].slice(0, MOST_PATHS)
+  return [...new Set([...[...new Set(own)].slice(0, 12), ...USUAL, ...prefixed])].slice(0, MOST_PATHS)
 }
 
 /** The text of a document that the service has served. */

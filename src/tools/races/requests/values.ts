@@ -23,7 +23,7 @@ export interface Field {
   readonly isRequired: boolean
 }
 
-/** What decides values before the schema does. */
+/** The choices that take precedence over a schema. */
 export interface Choices {
   /** Returns the value of a field, null to omit it, or undefined to generate it. */
   known(field: Field): unknown
@@ -123,7 +123,10 @@ export class Values {
     if (schema.const !== undefined) return schema.const
     const allowed = itemsOf(schema.enum).filter((one) => one !== null)
     // An administrator reaches more routes.
-    const admin = /role/i.test(name) ? allowed.find((one) => /^admin/i.test(textIn(one))) : undefined
+    const admin =
+      /role/i.test(name) && !choices.isMinimal
+        ? allowed.find((one) => /^admin/i.test(textIn(one)))
+        : undefined
     const next = choices.isUpdate && !choices.isMinimal && /stat(e|us)$/i.test(name) ? allowed[1] : undefined
     if (allowed.length > 0) return admin ?? (allowed.includes(example) ? example : (next ?? allowed[0]))
     if (type === 'boolean')

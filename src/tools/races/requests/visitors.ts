@@ -41,7 +41,7 @@ export function visitorsSource(inputs: readonly unknown[], options: RequestOptio
     routes: [...routes.keys()],
     notes: [],
     async play(session) {
-      // All routes get the same id, so that one finds what another has created.
+      // All routes get the same id, so that later requests find the things that earlier ones have created.
       for (const [first, ...others] of groups) {
         const request = withId(first, 'c1-0')
         const variants = [withId(first, 'c2-0'), ...others.map((one) => withId(one, 'c2-0'))]
