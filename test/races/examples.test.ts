@@ -13,7 +13,7 @@ const examples = [
   ['wallet', 'data in db/accounts: POST /accounts/ann/withdrawals twice', 'examples/races/wallet.js:18'],
   ['signup', 'data in db/accounts: POST /accounts twice', 'examples/races/signup.js:12'],
   ['jobs', 'data in db/jobs: POST /workers/{id}/jobs twice', 'examples/races/jobs.js:11'],
-  ['outbox', 'data in relay/published: PUT /orders/{id} twice', 'examples/races/outbox.js:16'],
+  ['outbox', 'data in relay/published: PUT /orders/{id} twice', 'examples/races/outbox.js:15'],
 ]
 
 describe.skipIf(!hasServer)('examples/races without their checks', () => {
