@@ -11,14 +11,18 @@ const NUMBER = /(?<![a-z\d])(?:\d+|[\da-f]{12,})(?![a-z\d])/gi
 /** Returns whether a part of a key is a mail address, or looks like a random token. */
 const isVariable = (part: string): boolean =>
   part.includes('@') ||
-  (part.length >= 16 && /(?:[a-z\d][A-Z].*){4}|(?:\d[a-zA-Z].*){2}/.test(part.slice(0, 64)))
+  (part.length >= 16 &&
+    /(?:[a-z\d][A-Z].*){4}|(?:\d[a-zA-Z].*){2}|[A-Z].*\d[a-zA-Z]|\d[a-z]*[A-Z]/.test(part.slice(0, 64)))
+
+/** Returns the words before a random token, as in `album_` of `album_Y2ccOyzblAn_cqG0`. Short words may belong to the token. */
+const prefixOf = (part: string): string => (part.includes('@') ? '' : /^(?:[a-z]{4,}[_-])*/.exec(part)![0])
 
 /** Returns the name of a key without its variable parts: `cart:*` for `cart:17`. */
 export const tableOf = (key: string): string => {
   const pattern = asText(key)
     .replace(UUID, '*')
     .replace(NUMBER, '*')
-    .replace(/[^:/|{}]+/g, (part) => (isVariable(part) ? '*' : part))
+    .replace(/[^:/|{}]+/g, (part) => (isVariable(part) ? `${prefixOf(part)}*` : part))
   // A single `*` stands for every table.
   return pattern === '*' ? '(id)' : pattern
 }

@@ -15,6 +15,8 @@ it.each([
   ['sess:Zk3xQ-9aLmPw_R7tYbN2cVdE', 'sess:*'],
   ['otp:ann@example.com', 'otp:*'],
   ['bull:sendWelcomeMailQueue:stalled-check', 'bull:sendWelcomeMailQueue:stalled-check'],
+  ['album_like_count_album-Oizmai4iMULuMPWI', 'album_like_count_album-*'],
+  ['album_album-Y2ccOyzblAn_cqG0', 'album_album-*'],
   ['17', '(id)'],
 ])('counts the key %s to the table %s', (key, table) => {
   expect(tableOf(key)).toBe(table)

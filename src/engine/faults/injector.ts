@@ -14,6 +14,8 @@ import { isFree, restartIfFree, type Site, type Touch } from './kinds/site.js'
 export interface FaultCount {
   readonly injected: number
   readonly effective: number
+  /** The number of injections that could not reach their node, such as damage to the files of an installed server; absent if there were none. */
+  readonly notApplied?: number
 }
 
 /** Counts by the name of the fault; see `countedAs`. @public */
@@ -116,12 +118,13 @@ export class Injector {
 
   /** Returns how often each fault was injected, and how often it had an effect. */
   counts(): FaultCounts {
-    const counts: Record<string, { injected: number; effective: number }> = {}
+    const counts: Record<string, { injected: number; effective: number; notApplied?: number }> = {}
     for (const { fault, touch, isCaused } of this.begun) {
       if (isCaused) continue
       const count = (counts[countedAs(fault)] ??= { injected: 0, effective: 0 })
       count.injected++
       if (touch.touched > 0) count.effective++
+      if (touch.isNotApplied === true) count.notApplied = (count.notApplied ?? 0) + 1
     }
     return counts
   }

@@ -23,6 +23,15 @@ export interface ProgramStatus {
   readonly ended: string | null
 }
 
+/** A resource of a node's machine. */
+export interface Belonging {
+  release(): void
+  /** Whether it keeps data in real files, which faults of the simulated disk cannot damage. @internal */
+  readonly hasRealFiles?: boolean
+  /** Is called at the end of the run. Returns the reason if the seed alone has not decided the run, which is then undecided. @internal */
+  doubt?(): string | undefined
+}
+
 /** Callbacks for the host of a program. @public */
 export interface HostHooks {
   /** The time zone of the program, such as `Europe/Berlin`. Default: UTC. */
@@ -116,7 +125,7 @@ export interface HostEnv<M = any> extends Env<M> {
    * Returns the resources of the host that belong to a node's machine and outlive its processes, by name, such as the files of a real server. `release` is
    * called at the end of the run.
    */
-  belongingsOf(node: NodeId): Map<string, { release(): void }>
+  belongingsOf(node: NodeId): Map<string, Belonging>
   /** The version of its program that a deployment has installed on this machine; undefined before the first deployment. */
   readonly version: string | undefined
   /** Stops the program of another machine, as a deployment does: SIGTERM, and SIGKILL after `grace` ms. It stays down until `launch` is called. */

@@ -1,6 +1,6 @@
 import type { DiskDevice } from './disk.js'
 import type { NodeId } from './env.js'
-import type { HostHooks } from './host-env.js'
+import type { Belonging, HostHooks } from './host-env.js'
 import { type Micros, NodeClock } from './time.js'
 import { NONE } from './observer.js'
 import type { SettingsOfRun } from './settings.js'
@@ -127,7 +127,7 @@ export class SimNode {
   /** Its second instance, if a fault of the plan starts one. */
   twin: SimNode | null = null
   /** Resources of the host that this node's processes share. They are released at the end of the run. */
-  readonly belongings = new Map<string, { release(): void }>()
+  readonly belongings = new Map<string, Belonging>()
 
   constructor(
     readonly index: number,

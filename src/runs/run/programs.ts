@@ -47,3 +47,17 @@ export function factsOfPrograms(
     ...(loadedModules > 0 && { loadedModules }),
   }
 }
+
+/** Returns whether a run has used installed servers. If one has done what the seed has not decided, `doubted` replaces the findings, which would not replay. */
+export function realServersOf(nodes: readonly SimNode[]): {
+  readonly hasRealServers: boolean
+  readonly doubted?: Pick<RunResult, 'violations' | 'undecided'>
+} {
+  const all = nodes.flatMap(({ belongings }) => [...belongings.values()])
+  const [reason] = all.flatMap((one) => one.doubt?.() ?? [])
+  const hasRealServers = all.some(({ hasRealFiles }) => hasRealFiles)
+  return { hasRealServers, ...(reason !== undefined && { doubted: { violations: [], undecided: [reason] } }) }
+}
+
+/** A hosted program has no handlers that its author knows, so only the node is named. */
+export const whoThrows = ({ id, lastEnv }: SimNode): string => (lastEnv?.host ? id : `a handler of ${id}`)

@@ -179,6 +179,7 @@ export class Runner {
     const result = await this.planned(seed, lessons, {
       ...options,
       situations,
+      confirms: true,
       ...(teaches && { coverage: true }),
     })
     if (teaches) this.remember(result)

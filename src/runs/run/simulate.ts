@@ -75,6 +75,8 @@ export interface SimulateOptions {
   readonly guard?: boolean
   readonly quiet?: boolean
   readonly steering?: Steering
+  /** Whether a failure with real servers counts only if it occurs again. Other programs of the machine may disturb such servers. */
+  readonly confirms?: boolean
 }
 
 /**
@@ -98,7 +100,19 @@ export async function simulate(
     })
   const compares = checks.some((check) => check.baseline !== undefined)
   const all = compares ? { ...options, adapt: await withBaselines(checks, plan, baseline) } : options
-  const { software, added = [], ...outcome } = await runWithErrorLines(subject, plan, seed, all)
+  const first = await runWithErrorLines(subject, plan, seed, all)
+  const isDoubted =
+    options.confirms === true &&
+    first.hasRealServers === true &&
+    first.violations.some(({ check }) => check !== 'determinism')
+  const again =
+    isDoubted && (await runWithErrorLines(subjectOf(scenario, subject), plan, seed, { ...all, quiet: true }))
+  const {
+    software,
+    added = [],
+    hasRealServers: _,
+    ...outcome
+  } = again && again.digest !== first.digest ? unconfirmed(first) : first
   return {
     scenario: scenario.name,
     seed,
@@ -107,6 +121,11 @@ export async function simulate(
     ...outcome,
     plan: completed(plan, added, software),
   }
+}
+
+function unconfirmed(outcome: Outcome): Outcome {
+  const reason = `"${outcome.violations[0].check}" failed, but a second run of this seed differed: an installed server was disturbed from outside, or code keeps state between runs, which --verify shows`
+  return { ...outcome, verdict: 'undecided', violations: [], undecided: [reason] }
 }
 
 /** Returns a plan with everything that was decided during its run. */

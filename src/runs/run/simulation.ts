@@ -40,7 +40,7 @@ import { faultNames, planBounds } from '../scenario/node-ids.js'
 import { giveSetUpState } from '../scenario/set-up.js'
 import { validateDate } from '../scenario/validate-parts.js'
 import { operationsByClient, type Plan, validateDecisions } from './plan.js'
-import { factsOfPrograms, formatsOf, startDateOf } from './programs.js'
+import { factsOfPrograms, formatsOf, realServersOf, startDateOf, whoThrows } from './programs.js'
 import type { Beginning } from './set-up.js'
 import { Connections } from './smoke/connections.js'
 import { endsInErrors } from './smoke/requests.js'
@@ -74,6 +74,7 @@ export interface Outcome extends Omit<RunResult, 'scenario' | 'seed' | 'paramete
   readonly software?: Plan['software']
   /** The faults that were drawn during the run. */
   readonly added?: readonly Fault[]
+  readonly hasRealServers?: boolean
 }
 
 /** One run of a scenario: creates a world from a plan and a seed, runs it to its end, and judges it. */
@@ -191,8 +192,10 @@ export class Simulation implements WorldListener {
     await this.world.guard.attend(() => this.drive())
     const smoke = this.smokeTest?.judge(this.monitors, this.parts.duration)
     const traffic = this.traffic()
+    const { hasRealServers, doubted } = realServersOf(this.world.nodes)
     this.world.end()
-    const { violations, undecided, reached, unusable } = this.monitors
+    const { reached, unusable } = this.monitors
+    const { violations, undecided } = doubted ?? this.monitors
     const optionalStates = [...this.monitors.optionalStates, ...this.layout.optionalStates()]
     if (unusable !== undefined) throw unusable
     const { missing, used } = this.world.software
@@ -213,6 +216,7 @@ export class Simulation implements WorldListener {
       virtualMs: toMillis(this.world.now),
       faults: this.injector.counts(),
       added: this.live.added,
+      hasRealServers,
       ...(Object.keys(used).length > 0 && { software: used }),
       ...factsOfPrograms(this.world.nodes, startDateOf(this.parts, this.plan)),
       ...(traffic && { traffic }),
@@ -388,6 +392,3 @@ export class Simulation implements WorldListener {
     }
   }
 }
-
-/** A hosted program has no handlers that its author knows, so only the node is named. */
-const whoThrows = ({ id, lastEnv }: SimNode): string => (lastEnv?.host ? id : `a handler of ${id}`)

@@ -115,11 +115,12 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   for (const name of summary.reached) result.reached[name] = (result.reached[name] ?? 0) + 1
   for (const outcome of ['ok', 'fail', 'info', 'open'] as const)
     result.operations[outcome] += summary.operations[outcome]
-  const faults = result.faults as Record<string, { injected: number; effective: number }>
-  for (const [name, { injected, effective }] of Object.entries(summary.faults)) {
+  const faults = result.faults as Record<string, { injected: number; effective: number; notApplied?: number }>
+  for (const [name, { injected, effective, notApplied }] of Object.entries(summary.faults)) {
     const sum = (faults[name] ??= { injected: 0, effective: 0 })
     sum.injected += injected
     sum.effective += effective
+    if (notApplied !== undefined) sum.notApplied = (sum.notApplied ?? 0) + notApplied
   }
   result.thrown = addThrown(result.thrown, summary.thrown ?? [])
   for (const list of ['optionalStates', 'skippedRules'] as const)

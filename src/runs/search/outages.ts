@@ -73,6 +73,8 @@ export interface OutageResult {
   readonly outage: string
   readonly node: string
   readonly verdict: 'pass' | 'fail' | 'undecided'
+  /** Set if the outage has not affected the node, so that a pass says nothing. */
+  readonly isNotApplied?: true
   /** Its failure file, unless the run passed. */
   readonly failure?: Failure
 }
@@ -115,12 +117,19 @@ export async function runOutages(
       const faults = outage.faults(node, parts.duration / 4, others) as readonly Fault[]
       const plan = { faults: faults.filter((fault) => fault.at < parts.duration), operations }
       const kept = { seed: 0, parameters, plan, outsideModel: true, quiet: true, ...(mutant && { mutant }) }
-      const { verdict } = await run(scenario, kept)
+      const { verdict, faults: counts } = await run(scenario, kept)
+      const isNotApplied = Object.values(counts).every(({ effective }) => effective === 0)
       const failure =
         verdict === 'pass'
           ? undefined
           : failureOf(await run(scenario, { ...kept, trace: true }), scenario.name)
-      results.push({ outage: outage.name, node, verdict, ...(failure && { failure }) })
+      results.push({
+        outage: outage.name,
+        node,
+        verdict,
+        ...(isNotApplied && { isNotApplied }),
+        ...(failure && { failure }),
+      })
     }
   return results
 }

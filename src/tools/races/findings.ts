@@ -2,8 +2,8 @@ import type { MessageFormat } from '../../engine/trace/message-format.js'
 import type { DataRow } from '../../hosting/server/index.js'
 import { readHttp } from '../report/wire/http.js'
 import type { Disturbance } from './experiment.js'
-import { compared, type Difference } from './judge/judge.js'
-import { canonical, type Normal, type NormalRow } from './judge/normalise.js'
+import type { Difference } from './judge/judge.js'
+import { canonical, compared, type Normal, type NormalRow } from './judge/normalise.js'
 import { meet } from './judge/schedules.js'
 import type { HttpRequest } from './requests/source.js'
 import type { RaceFinding, RaceKind, RaceOutcome, RaceStep } from './result.js'
@@ -42,6 +42,7 @@ export function summaryOf(
     data: `no serial order leaves such data in ${tables}`,
     partial: `it is neither done nor undone in ${tables}`,
     leftover: `rows in ${tables} are left over or lack`,
+    logged: `only the log ${tables} differs`,
     overwritten: `one overwrites a value of the other in ${tables}`,
     accepted: statuses,
     refused: statuses,

@@ -7,7 +7,8 @@ import type { HttpRequest } from './requests/source.js'
  * - `died`: a process ends, or a request is never answered.
  * - `data`: concurrent requests leave rows, mails, messages or calls that no serial order leaves.
  * - `partial`: after a lost connection and a retry, the request is neither done nor undone.
- * - `leftover`: rows of an interrupted request stay or lack, or new rows belong to a removed one, but no later request fails.
+ * - `leftover`: rows of an interrupted request stay or lack, new rows belong to a removed one, or a spare token stays valid.
+ * - `logged`: only a table of events or another log differs.
  * - `overwritten`: the data differs only in which of two given values is stored last, or in a flag that both requests switch.
  * - `accepted`: the data is that of a serial order, but the statuses are not.
  * - `refused`: one request is refused without effect, although it succeeds in a serial order or gets another error.
@@ -20,7 +21,7 @@ import type { HttpRequest } from './requests/source.js'
 export type RaceKind = (typeof KINDS)[number]
 
 export const KINDS = [
-  ...(['died', 'data', 'partial', 'leftover', 'overwritten'] as const),
+  ...(['died', 'data', 'partial', 'leftover', 'logged', 'overwritten'] as const),
   ...(['accepted', 'refused', 'answer', 'repaired', 'repeated'] as const),
 ] as const
 

@@ -79,6 +79,9 @@ export class Search {
       if (!isFinished) return
     }
     this.isDone = true
+    const unsteady = [...this.noise].filter((name) => name in (walk.visits.at(-1)?.base.tables ?? {}))
+    if (unsteady.length > 0)
+      this.notes.add(`not compared, because they change in the background: ${unsteady.join(', ')}`)
   }
 
   /** Leaves out what was being tested when the run has ended, for this reason. Returns false if the search cannot go on. */
@@ -281,7 +284,7 @@ export class Search {
   private needsCloserLook({ kind }: Difference): boolean {
     return (
       kind !== 'died' &&
-      (this.options.all === true || ['data', 'partial', 'leftover', 'overwritten'].includes(kind))
+      (this.options.all === true || ['data', 'partial', 'leftover', 'logged', 'overwritten'].includes(kind))
     )
   }
 }

@@ -9,7 +9,7 @@ import {
   type FaultRecords,
   type OnNode,
 } from './kind.js'
-import { hasten, holdDown, restartIfFree, type Touch } from './site.js'
+import { hasten, holdDown, type Inject, restartIfFree, type Touch } from './site.js'
 
 export type DiskFault =
   | (OnNode & { readonly fault: 'torn-write' })
@@ -22,6 +22,15 @@ export type DiskFault =
   /** The node crashes, and restarts on a new machine with an empty disk. */
   | (OnNode & { readonly fault: 'new-disk' })
 
+/** Returns a fault that damages stored data. It is not applied to an installed server, whose files are not on the simulated disk. */
+const damaging =
+  (inject: Inject<OnNode>): Inject<OnNode> =>
+  (site, fault, touch) => {
+    const { belongings } = site.world.nodeNamed(fault.node)
+    touch.isNotApplied = [...belongings.values()].some(({ hasRealFiles }) => hasRealFiles === true)
+    return touch.isNotApplied ? undefined : inject(site, fault, touch)
+  }
+
 /** A fault whose damage shows only after a crash between a write and its flush. The crash is part of the drawn faults. */
 const damagedWrite = <K extends 'torn-write' | 'partial-write'>(
   kind: K,
@@ -33,7 +42,7 @@ const damagedWrite = <K extends 'torn-write' | 'partial-write'>(
     { ...span, fault: kind, node },
     { ...span, fault: 'crash', node, afterEffects: random.int(1, 12) },
   ],
-  inject: ({ disks }, { node }, touch) => impose(disks.get(node)!, { kind }, touch),
+  inject: damaging(({ disks }, { node }, touch) => impose(disks.get(node)!, { kind }, touch)),
 })
 
 export const diskFaults: FaultRecords<DiskFault> = {
@@ -46,9 +55,9 @@ export const diskFaults: FaultRecords<DiskFault> = {
     fields: onNode,
     describe: ({ node }) => `corrupt a record on the disk of ${node}`,
     draw: (_random, { span, node }) => [{ at: span.at, fault: 'corrupt-record', node }],
-    inject({ disks, lost }, { node }, touch) {
+    inject: damaging(({ disks, lost }, { node }, touch) => {
       if (disks.get(node)!.corrupt(() => touch.touched++)) lost.add(node)
-    },
+    }),
     stopsNode: 'for good',
     losesNode: true,
   },
@@ -56,11 +65,11 @@ export const diskFaults: FaultRecords<DiskFault> = {
     fields: onNode,
     describe: ({ node }) => `lose a record on the disk of ${node}`,
     draw: (_random, { span, node }) => [{ at: span.at, fault: 'lost-record', node }],
-    inject({ disks, lost }, { node }, touch) {
+    inject: damaging(({ disks, lost }, { node }, touch) => {
       if (!disks.get(node)!.lose()) return
       touch.touched++
       lost.add(node)
-    },
+    }),
     losesNode: true,
   },
   'disk-full': {
@@ -98,7 +107,9 @@ export const diskFaults: FaultRecords<DiskFault> = {
     fields: onNode,
     describe: ({ node }) => `let flushes of ${node} lie`,
     draw: (_random, { span, node }) => [{ ...span, fault: 'lying-flush', node }],
-    inject: ({ disks }, { node }, touch) => impose(disks.get(node)!, { kind: 'lying-flush' }, touch),
+    inject: damaging(({ disks }, { node }, touch) =>
+      impose(disks.get(node)!, { kind: 'lying-flush' }, touch),
+    ),
   },
   'new-disk': {
     fields: onNode,

@@ -20,6 +20,8 @@ export interface Site {
 /** Counts the effects of one fault. */
 export interface Touch {
   touched: number
+  /** Whether the fault cannot reach its node. */
+  isNotApplied?: boolean
 }
 
 /** Begins a fault. Returns a function that ends it, if the fault has an end. */

@@ -6,6 +6,7 @@ import path from 'node:path'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { receivedBy } from './server-channel.js'
 import { createFolder, restore, save, type User } from './files.js'
+import { troubles } from './give-up.js'
 import { holdsWithin } from './wait-until.js'
 
 /** Options of `InstalledServer`. @public */
@@ -51,6 +52,14 @@ const WATCHDOG = `read -r line
     done
   fi
   rm -rf "$1"`
+
+/** The servers of this thread that were started and not stopped, with their processes. */
+const running = new Map<InstalledServer, ChildProcess>()
+
+/** Adds the servers that have ended by themselves to `troubles`. They then count as stopped. */
+export function noticeLostServers(): void {
+  for (const [server, child] of running) if (hasEnded(child)) server.stop()
+}
 
 /**
  * The process of a real server, and a private temporary folder for its files. Both are removed when this thread ends, even if it is killed. All methods block until
@@ -149,10 +158,12 @@ export class InstalledServer {
       if (child.pid === undefined) throw this.#cannotRun(program)
       this.#process = child
       const isInTime = holdsWithin(START_MS, () => hasEnded(child) || isReady())
-      if (isInTime && !hasEnded(child)) return
+      if (isInTime && !hasEnded(child)) return void running.set(this, child)
       this.stop()
       const output = readFileSync(logFile, 'utf8').trim().split('\n').slice(-5).join('\n')
-      throw new Error(`${this.#options.name} did not start${isInTime ? '' : ' within a minute'}: ${output}`)
+      const message = `${this.#options.name} did not start${isInTime ? '' : ' within a minute'}: ${output}`
+      if (!isInTime) troubles.push(message)
+      throw new Error(message)
     })
   }
 
@@ -165,6 +176,7 @@ export class InstalledServer {
   stop(signal: NodeJS.Signals = this.#options.crashSignal ?? 'SIGKILL'): boolean {
     const child = this.#process
     if (child === undefined) return true
+    this.#expectEnd()
     const ends = (by: NodeJS.Signals): boolean => {
       // After Node has seen the exit, another process may have this id.
       if (child.exitCode === null && child.signalCode === null) this.signal(child.pid!, by)
@@ -184,6 +196,7 @@ export class InstalledServer {
   signal(pid: number, signal: NodeJS.Signals): void {
     // 0 and negative numbers would mean groups of processes.
     if (!(pid > 0)) throw new RangeError(`${pid} is not the id of a process`)
+    if (signal === 'SIGKILL') this.#expectEnd()
     try {
       outsideHandlers(() => process.kill(pid, signal))
     } catch (error) {
@@ -227,6 +240,16 @@ export class InstalledServer {
       rmSync(this.folder, { recursive: true, force: true })
       this.#watchdog.stdin?.destroy()
     })
+  }
+
+  /** From now on the server may end. If it has ended already, something outside the simulation has caused this. */
+  #expectEnd(): void {
+    const child = running.get(this)
+    running.delete(this)
+    if (child !== undefined && hasEnded(child))
+      troubles.push(
+        `the process of ${this.#options.name} has ended without a fault: another program may have killed it`,
+      )
   }
 
   get #pidFile(): string {

@@ -1,5 +1,7 @@
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import type { HostEnv, NodeId } from '../../../engine/kernel/index.js'
+import { troubles } from './give-up.js'
+import { noticeLostServers } from './installed-server.js'
 
 /** The real servers of this thread. A node keeps one for a whole run, so runs that overlap never share a server. Later runs use it again. @public */
 export class ServerPool<S> {
@@ -20,7 +22,11 @@ export class ServerPool<S> {
     const own = belongings.get(this.name) as { readonly server: S } | undefined
     if (own !== undefined) return own.server
     const server = this.free.shift() ?? outsideHandlers(this.create)
-    const taken = { server, release: () => void this.free.push(server) }
+    // A server that was lost between two runs is started again.
+    noticeLostServers()
+    const known = troubles.length
+    const doubt = (): string | undefined => (noticeLostServers(), troubles.at(known))
+    const taken = { server, hasRealFiles: true, doubt, release: () => void this.free.push(server) }
     belongings.set(this.name, taken)
     return server
   }

@@ -1,4 +1,5 @@
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
+import { troubles } from './give-up.js'
 
 const cell = new Int32Array(new SharedArrayBuffer(4))
 
@@ -11,7 +12,7 @@ const LONGEST_MS = 5
  *
  * @param what - the event that is expected, for the error: `the replica to replay its log`
  * @param limit - the longest real time, ms
- * @throws Error when the condition does not hold within the limit
+ * @throws Error when the condition does not hold within the limit. The run is then undecided
  *
  * @example
  * ```ts
@@ -23,8 +24,10 @@ const LONGEST_MS = 5
  * @public
  */
 export function waitUntil(what: string, holds: () => boolean, limit = 60_000): void {
-  if (!holdsWithin(limit, holds))
-    throw new Error(`waited ${limit / 1000} s of real time for ${what}, and gave up`)
+  if (holdsWithin(limit, holds)) return
+  const message = `waited ${limit / 1000} s of real time for ${what}, and gave up`
+  troubles.push(message)
+  throw new Error(message)
 }
 
 /** Returns whether a condition came to hold within a limit, ms. Only the sleeps count, so a suspended or starved process does not give up early. */

@@ -12,10 +12,17 @@ import { Exit } from '../exit-code.js'
 
 /** Returns a table of faults: how often each was injected, and how often it had an effect. */
 export function faultsTable(faults: FaultCounts): string {
-  const rows = Object.keys(faults)
-    .sort()
-    .map((name) => [name, faults[name].injected, faults[name].effective])
-  return rows.length === 0 ? '  no faults' : table(['fault', 'injected', 'effective'], rows)
+  const names = Object.keys(faults).sort()
+  if (names.length === 0) return '  no faults'
+  const columns = names.some((name) => faults[name].notApplied !== undefined) ? 4 : 3
+  const rows = names.map((name) => {
+    const { injected, effective, notApplied = 0 } = faults[name]
+    return [name, injected, effective, notApplied].slice(0, columns)
+  })
+  const text = table(['fault', 'injected', 'effective', 'not applied'].slice(0, columns), rows)
+  return columns === 3
+    ? text
+    : `${text}\n  Faults that damage data do not reach the files of an installed server.`
 }
 
 /** Returns a table of the errors that service methods threw and their callers received. */

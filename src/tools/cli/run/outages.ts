@@ -45,8 +45,10 @@ export function outageLines(results: readonly KeptOutage[]): string[] {
   const rows = [...new Set(results.map(({ outage }) => outage))].map((outage) => [
     outage,
     ...nodes.map((node) => {
-      const { verdict } = results.find((one) => one.outage === outage && one.node === node) ?? {}
+      const { verdict, isNotApplied } =
+        results.find((one) => one.outage === outage && one.node === node) ?? {}
       if (verdict === undefined) return ''
+      if (verdict === 'pass' && isNotApplied) return colour.dim('not applied')
       return verdict === 'pass' ? words.pass : colour.red(words[verdict])
     }),
   ])

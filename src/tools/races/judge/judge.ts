@@ -1,8 +1,8 @@
 import type { HttpRequest } from '../requests/source.js'
 import type { RaceKind } from '../result.js'
-import { keyOf, minus } from '../trials/changes.js'
 import { isSuccess, NEVER_ANSWERED } from '../trials/http.js'
-import { canonical, identifiersIn, type Normal, type NormalRow } from './normalise.js'
+import { harmlessKindOf } from './harmless.js'
+import { canonical, compared, type Normal, type NormalRow } from './normalise.js'
 
 /** An outcome that would have been correct. */
 export interface Reference extends Normal {
@@ -19,18 +19,6 @@ export interface Difference {
   readonly tables: readonly string[]
   /** The position of a later request that fails only after this trial. */
   readonly breaks: number | undefined
-}
-
-const textOf = ({ text }: NormalRow): string => text
-
-/** Returns the rows of two outcomes, and those among them that the other lacks. Links between new rows count only if nothing else differs. */
-export function compared(
-  a: Normal,
-  b: Normal,
-): Record<'a' | 'b' | 'extra' | 'missing', readonly NormalRow[]> {
-  const differ = a.state === b.state || a.rows.map(textOf).join() !== b.rows.map(textOf).join()
-  const [own, other] = differ ? [a.rows, b.rows] : [a.linked, b.linked]
-  return { a: own, b: other, extra: minus(own, other, textOf), missing: minus(other, own, textOf) }
 }
 
 function differing(a: Normal, b: Normal): NormalRow[] {
@@ -71,7 +59,7 @@ export function judgeRace(
   const kind = kindOfRace(trial, closest, alone, requests)
   if (kind === undefined) return undefined
   const difference = differenceOf(kind, trial, closest)
-  const isHarmful = ['leftover', 'overwritten'].includes(kind) && difference.breaks !== undefined
+  const isHarmful = ['leftover', 'logged', 'overwritten'].includes(kind) && difference.breaks !== undefined
   return isHarmful ? { ...difference, kind: 'data' } : difference
 }
 
@@ -94,51 +82,7 @@ function kindOfRace(
     : trial.state === ''
   if (isAborted) return 'refused'
   if (sameState.length > 0) return successes.includes(false) ? 'refused' : 'accepted'
-  if (serial.some((one) => hasOnlyOrphans(trial, one))) return 'leftover'
-  return isOverwritten(trial, serial, requests) || isLostToggle(trial, serial[0]) ? 'overwritten' : 'data'
-}
-
-/** Returns whether a trial differs only by new rows that belong to a row which it has removed. */
-function hasOnlyOrphans(trial: Normal, serial: Normal): boolean {
-  const { extra, missing } = compared(trial, serial)
-  const removed = trial.rows
-    .filter(({ change }) => change === 'removed')
-    .flatMap(({ row }) => identifiersIn(keyOf(row)))
-  const isOrphan = ({ change, isSent, text }: NormalRow): boolean =>
-    change === 'added' && isSent !== true && removed.some((id) => text.includes(id))
-  return missing.length === 0 && extra.every(isOrphan)
-}
-
-/** Returns whether two requests have switched a flag once, instead of forth and back. */
-function isLostToggle(trial: Normal, serial: Normal): boolean {
-  const switches = ({ row, before }: NormalRow): boolean =>
-    before !== undefined &&
-    Object.entries(row).every(
-      ([field, value]) => typeof value === 'boolean' || canonical(value) === canonical(before[field]),
-    )
-  return serial.rows.length === 0 && trial.rows.every(switches)
-}
-
-/** Returns whether each row differs only in texts of the requests, and each of these is there after some serial order. */
-function isOverwritten(trial: Normal, serial: readonly Normal[], requests: readonly HttpRequest[]): boolean {
-  const { extra, missing } = compared(trial, serial[0])
-  const given = requests.map(({ body }) => body).join()
-  const servers = new Set(trial.rows.map(({ table }) => table.split('/')[0]))
-  const versionsOf = ({ table, row }: NormalRow, rows: readonly NormalRow[]): NormalRow[] =>
-    rows.filter((other) => other.table === table && keyOf(other.row) === keyOf(row))
-  const isMixed = (one: NormalRow): boolean => {
-    const [closest] = versionsOf(one, missing)
-    const versions = serial.flatMap(({ rows }) => versionsOf(one, rows))
-    return Object.keys({ ...one.row, ...closest?.row }).every((field) => {
-      const value = one.row[field]
-      if (closest !== undefined && canonical(closest.row[field]) === canonical(value)) return true
-      return (
-        typeof value === 'string' && given.includes(value) && versions.some(({ row }) => row[field] === value)
-      )
-    })
-  }
-  const isUpdate = extra.length === missing.length && extra.every(({ change }) => change === 'changed')
-  return servers.size === 1 && isUpdate && extra.every(isMixed)
+  return harmlessKindOf(trial, serial, requests) ?? 'data'
 }
 
 /**

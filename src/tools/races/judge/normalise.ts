@@ -1,7 +1,7 @@
 import { hashString } from '../../../engine/kernel/hash.js'
 import type { DataRow } from '../../../hosting/server/index.js'
 import type { HttpRequest } from '../requests/source.js'
-import { type Change, keyOf } from '../trials/changes.js'
+import { type Change, keyOf, minus } from '../trials/changes.js'
 import type { Outcome } from '../trials/trial.js'
 
 const DAY = 86_400_000
@@ -59,11 +59,13 @@ export function normalise(outcome: Outcome, context: Context): Normal {
       ),
   )
   const nameOf = (id: string): string => `new ${homes.get(id) ?? 'id'}`
-  const plain = new Normaliser(context, nameOf)
+  const given = JSON.stringify(context.requests)
+  const keys = [...homes.keys()].filter((key) => /^[\w-]{12,}$/.test(key) && !given.includes(key))
+  const plain = new Normaliser(context, keys, nameOf)
   const rows = plain.rowsOf(changes)
   const places = (id: string): string => [...(plain.occurrences.get(id) ?? [])].sort().join()
   const linkOf = (id: string): string => (hashString(places(id)) >>> 0).toString(36).slice(0, 4)
-  const linked = new Normaliser(context, (id) => `${nameOf(id)} ${linkOf(id)}`).rowsOf(changes)
+  const linked = new Normaliser(context, keys, (id) => `${nameOf(id)} ${linkOf(id)}`).rowsOf(changes)
   const answers = outcome.answers.map(
     (answer, i) =>
       answer && plain.valueOf(answer.json ?? answer.text, `${context.requests[i].route} ${answer.status}`),
@@ -79,6 +81,18 @@ export function normalise(outcome: Outcome, context: Context): Normal {
   }
 }
 
+const textOf = ({ text }: NormalRow): string => text
+
+/** Returns the rows of two outcomes, and those among them that the other lacks. Links between new rows count only if nothing else differs. */
+export function compared(
+  a: Normal,
+  b: Normal,
+): Record<'a' | 'b' | 'extra' | 'missing', readonly NormalRow[]> {
+  const differ = a.state === b.state || a.rows.map(textOf).join() !== b.rows.map(textOf).join()
+  const [own, other] = differ ? [a.rows, b.rows] : [a.linked, b.linked]
+  return { a: own, b: other, extra: minus(own, other, textOf), missing: minus(other, own, textOf) }
+}
+
 const byText = (a: { readonly text: string }, b: { readonly text: string }): number =>
   a.text < b.text ? -1 : Number(a.text > b.text)
 
@@ -90,6 +104,8 @@ class Normaliser {
 
   constructor(
     private readonly context: Context,
+    /** The ids of new rows. They may have any form, such as that of nanoid. */
+    private readonly keys: readonly string[],
     private readonly nameOf: (id: string) => string,
   ) {}
 
@@ -116,7 +132,8 @@ class Normaliser {
   /** Returns undefined for a row in which only times or noise have changed. */
   private rowOf(change: Change): NormalRow | undefined {
     const { table } = change
-    const before = change.before && new Normaliser(this.context, this.nameOf).fieldsOf(change.before, table)
+    const before =
+      change.before && new Normaliser(this.context, this.keys, this.nameOf).fieldsOf(change.before, table)
     this.found = []
     const row = this.fieldsOf(change.row, table)
     if (before !== undefined && canonical(before) === canonical(row)) return undefined
@@ -139,13 +156,14 @@ class Normaliser {
   private textOf(text: string, path: string): string {
     if (text.length < 9) return text
     const { isKnown } = this.context
-    return text
+    const asNew = (id: string): string => {
+      this.found.push([id, path])
+      return `<${this.nameOf(id)}>`
+    }
+    return this.keys
+      .reduce((rest, key) => rest.replaceAll(key, asNew), text)
       .replace(TOKEN, (token) => (isKnown(token) ? `<token ${token.slice(-6)}>` : '<new token>'))
-      .replace(ID, (id) => {
-        if (isKnown(id)) return id
-        this.found.push([id, path])
-        return `<${this.nameOf(id)}>`
-      })
+      .replace(ID, (id) => (isKnown(id) ? id : asNew(id)))
       .replace(TIME, (time) => this.timeOf(time))
   }
 
@@ -186,7 +204,7 @@ export function learnNoise(a: Outcome, b: Outcome, context: Context, noise: Set<
   if (statusesOf(a) !== statusesOf(b)) return false
   const written = new Set([...a.steps, ...b.steps].flatMap(({ writes }) => writes))
   const countIn = ({ changes }: Outcome, name: string): string =>
-    ['added', 'removed']
+    ['added', 'removed', ...(written.has(name) ? [] : ['changed'])]
       .map((kind) => changes.filter(({ table, change }) => table === name && change === kind).length)
       .join()
   const uneven = [...a.changes, ...b.changes].filter(

@@ -22,6 +22,7 @@ export const TITLES: Readonly<Record<RaceKind, string>> = {
   data: 'wrong data',
   partial: 'partial write',
   leftover: 'leftover of a first attempt',
+  logged: 'other log',
   overwritten: 'other last write',
   accepted: 'other statuses',
   refused: 'needless refusal',

@@ -37,7 +37,9 @@ export function fieldNames({ body }: Operation): string[] {
 
 /** Whether a route fills or empties the whole database, or ends the program. */
 export const isMaintenance = ({ path, method }: Operation): boolean =>
-  /\/(seed|seeder|(reset|drop|flush|wipe|clear|seed)[-_]?(db|database|data)|shutdown)(\/|$)/i.test(path) &&
+  /\/(seed|seeder|(reset|drop|flush|wipe|clear|seed)[-_]?(db|database|data)|shutdown|maintenance[-_]mode|(admin|system)\/maintenance)(\/|$)/i.test(
+    path,
+  ) &&
   (method !== 'GET' || !/\/seed\/./.test(path))
 
 export function roleOf(operation: Operation): Role {

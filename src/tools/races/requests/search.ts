@@ -91,6 +91,7 @@ export function documentPaths(code: readonly string[]): string[] {
     ...(uses(/swagger-ui-express/) ? [SCRIPT] : []),
     ...(uses(/@nestjs\/swagger/) ? ['-json'] : []),
     ...(uses(/fastify.swagger|elysia/) ? ['/json'] : []),
+    ...(uses(/redoc/i) ? ['/swagger.json', '/openapi.json'] : []),
     ...(uses(/swagger|openapi/i) ? [''] : []),
   ]
   const own = [

@@ -128,8 +128,12 @@ export function faultsTable(faults: FaultCounts): string {
   if (names.length === 0) return '<p class="sub">no faults</p>'
   const most = Math.max(...names.map((name) => faults[name].injected))
   const rows = names.map((name) => {
-    const { injected, effective } = faults[name]
-    return row(name, [injected, effective], effective / most)
+    const { injected, effective, notApplied } = faults[name]
+    return row(
+      notApplied === undefined ? name : `${name} (${notApplied} not applied)`,
+      [injected, effective],
+      effective / most,
+    )
   })
   return table(['fault', 'injected', 'effective'], rows)
 }

@@ -1,0 +1,92 @@
+import type { HttpRequest } from '../requests/source.js'
+import type { RaceKind } from '../result.js'
+import { keyOf } from '../trials/changes.js'
+import { canonical, compared, type Normal, type NormalRow } from './normalise.js'
+
+/**
+ * Returns the minor kind of data that equals no serial order, if it has one of the forms that rarely do harm.
+ *
+ * @param serial - the closest first
+ */
+export function harmlessKindOf(
+  trial: Normal,
+  serial: readonly Normal[],
+  requests: readonly HttpRequest[],
+): RaceKind | undefined {
+  if (serial.some((one) => hasOnlyOrphans(trial, one) || hasOnlySpareTokens(trial, one))) return 'leftover'
+  if (serial.some((one) => differsOnlyInLogs(trial, one))) return 'logged'
+  return isOverwritten(trial, serial, requests) || isLostToggle(trial, serial[0]) ? 'overwritten' : undefined
+}
+
+/** Returns whether the requests end as in a serial order, and only the entries differ that record their writes to other tables. */
+function differsOnlyInLogs(trial: Normal, serial: Normal): boolean {
+  const { extra, missing } = compared(trial, serial)
+  const isLog = (table: string): boolean =>
+    /(^|[^a-z])(audit_?)?(events?|logs?|audits?|history|histories|activity|activities|revisions?)$/.test(
+      table.replace(/(?<=[a-z])[A-Z]/g, '_$&').toLowerCase(),
+    )
+  const isEntry = ({ table, change, isSent }: NormalRow): boolean =>
+    change === 'added' && isSent !== true && isLog(table)
+  const writesOthers = trial.outcome.steps.some(({ writes }) => writes.some((table) => !isLog(table)))
+  return (
+    trial.statuses.join() === serial.statuses.join() && writesOthers && [...extra, ...missing].every(isEntry)
+  )
+}
+
+/** Returns whether a trial differs only by new rows that belong to a row which it has removed. */
+function hasOnlyOrphans(trial: Normal, serial: Normal): boolean {
+  const { extra, missing } = compared(trial, serial)
+  const removed = trial.rows
+    .filter(({ change }) => change === 'removed')
+    .map(({ row }) => keyOf(row).replaceAll('"', ''))
+    .filter((id) => id.length >= 9)
+  const isOrphan = ({ change, isSent, text }: NormalRow): boolean =>
+    change === 'added' && isSent !== true && removed.some((id) => text.includes(id))
+  return missing.length === 0 && extra.every(isOrphan)
+}
+
+/** Returns whether the requests succeed as in a serial order, and only leave one more valid code or token for the user. */
+function hasOnlySpareTokens(trial: Normal, serial: Normal): boolean {
+  const { extra, missing } = compared(trial, serial)
+  const isToken = ({ table, change }: NormalRow): boolean =>
+    change === 'added' && /tokens?$|otps?$|verification_?codes?$/i.test(table)
+  const isMail = ({ table, isSent }: NormalRow): boolean => isSent === true && table.endsWith('/mails')
+  const all = [...extra, ...missing]
+  return (
+    trial.statuses.join() === serial.statuses.join() &&
+    all.some(isToken) &&
+    all.every((one) => isToken(one) || isMail(one))
+  )
+}
+
+/** Returns whether two requests have switched a flag once, instead of forth and back. */
+function isLostToggle(trial: Normal, serial: Normal): boolean {
+  const switches = ({ row, before }: NormalRow): boolean =>
+    before !== undefined &&
+    Object.entries(row).every(
+      ([field, value]) => typeof value === 'boolean' || canonical(value) === canonical(before[field]),
+    )
+  return serial.rows.length === 0 && trial.rows.every(switches)
+}
+
+/** Returns whether each row differs only in texts of the requests, and each of these is there after some serial order. */
+function isOverwritten(trial: Normal, serial: readonly Normal[], requests: readonly HttpRequest[]): boolean {
+  const { extra, missing } = compared(trial, serial[0])
+  const given = requests.map(({ body }) => body).join()
+  const servers = new Set(trial.rows.map(({ table }) => table.split('/')[0]))
+  const versionsOf = ({ table, row }: NormalRow, rows: readonly NormalRow[]): NormalRow[] =>
+    rows.filter((other) => other.table === table && keyOf(other.row) === keyOf(row))
+  const isMixed = (one: NormalRow): boolean => {
+    const [closest] = versionsOf(one, missing)
+    const versions = serial.flatMap(({ rows }) => versionsOf(one, rows))
+    return Object.keys({ ...one.row, ...closest?.row }).every((field) => {
+      const value = one.row[field]
+      if (closest !== undefined && canonical(closest.row[field]) === canonical(value)) return true
+      return (
+        typeof value === 'string' && given.includes(value) && versions.some(({ row }) => row[field] === value)
+      )
+    })
+  }
+  const isUpdate = extra.length === missing.length && extra.every(({ change }) => change === 'changed')
+  return servers.size === 1 && isUpdate && extra.every(isMixed)
+}
