@@ -39,6 +39,7 @@ import { OtherLayout, clientIds, serverIds, type ScenarioOptions } from '../scen
 import { faultNames, planBounds } from '../scenario/node-ids.js'
 import { giveSetUpState } from '../scenario/set-up.js'
 import { validateDate } from '../scenario/validate-parts.js'
+import { judgeReliance } from './violations.js'
 import { operationsByClient, type Plan, validateDecisions } from './plan.js'
 import { factsOfPrograms, formatsOf, realServersOf, startDateOf, whoThrows } from './programs.js'
 import type { Beginning } from './set-up.js'
@@ -248,7 +249,7 @@ export class Simulation implements WorldListener {
       const judge = (): void => this.monitors.end(this.end())
       if (this.world.silence === undefined) judge()
       else this.world.silence.during(judge)
-      if (this.smokeTest === undefined) this.judgeReliance()
+      if (this.smokeTest === undefined) judgeReliance(this.monitors, this.network.unsent)
     } catch (error) {
       await guard.rest()
       if (!(error instanceof LimitError)) throw error
@@ -370,17 +371,6 @@ export class Simulation implements WorldListener {
   private fairPhase(): FairPhaseRun {
     const { world, parts, plan, streams, network, injector, monitors, history, drivers } = this
     return new FairPhaseRun({ world, parts, plan, streams, network, injector, monitors, history, drivers })
-  }
-
-  /** Marks the run as undecided if a fault names messages that servers never send, because the fault has tested nothing. */
-  private judgeReliance(): void {
-    const { violations, undecided } = this.monitors
-    if (violations.length > 0) return
-    for (const type of this.network.unsent)
-      undecided.push(
-        `faults of this scenario strike messages of type "${type}", and none was sent in the whole run: ` +
-          'servers of your own must give their messages the types that `seedbed list` shows under "relies on"',
-      )
   }
 
   private end(): RunEnd {

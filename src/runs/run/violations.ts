@@ -119,3 +119,16 @@ function assertWatches<M>(monitor: M): M {
   if (found.length === 0 || hooks.some((hook) => hook in monitor)) return monitor
   throw unknownWord('monitor', found[0], hooks, 'a function of a monitor')
 }
+
+/** Marks a run as undecided if a fault names messages that servers never send, because the fault has tested nothing. */
+export function judgeReliance(
+  { violations, undecided }: { readonly violations: readonly Violation[]; readonly undecided: string[] },
+  unsent: Iterable<string>,
+): void {
+  if (violations.length > 0) return
+  for (const type of unsent)
+    undecided.push(
+      `faults of this scenario strike messages of type "${type}", and none was sent in the whole run: ` +
+        'servers of your own must give their messages the types that `seedbed list` shows under "relies on"',
+    )
+}
