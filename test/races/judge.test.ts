@@ -3,6 +3,7 @@ import { judgeRace } from '../../src/tools/races/judge/judge.js'
 import { normalise } from '../../src/tools/races/judge/normalise.js'
 import { interruptionsOf, schedulesOf } from '../../src/tools/races/judge/schedules.js'
 import { filled, Generated } from '../../src/tools/races/links.js'
+import { Memory } from '../../src/tools/races/requests/memory.js'
 import { type Change, changesBetween } from '../../src/tools/races/trials/changes.js'
 
 const request = {
@@ -149,4 +150,10 @@ it('links generated values to answers, so that a request fits another run', () =
   const linked = generated.linked(later(1))
   expect(linked.body).toContain('ann123@example.com')
   expect(filled(linked, [answer(2)])).toEqual(later(2))
+})
+
+it('does not take the id of an item for that of its order', () => {
+  const memory = new Memory()
+  memory.learn({ id: 1, items: [{ id: 2 }] }, ['order'], 'written')
+  expect([memory.find('orderId', []), memory.find('itemId', [])]).toEqual([[1], [2]])
 })

@@ -77,6 +77,7 @@ export function decisiveOf({ trial, tables, kind }: Difference): Step | undefine
     steps.find(({ reset }) => reset !== undefined) ??
     (kind === 'died' ? steps.at(-1) : undefined) ??
     writes.find((step) => meet(step.writes, tables)) ??
+    steps.findLast((step) => meet(step.writes, tables)) ??
     writes[0] ??
     resumed ??
     steps.findLast((step) => step.writes.length > 0)
@@ -89,8 +90,8 @@ export function causeOf(difference: Difference, how: Disturbance): string {
   const { death } = trial.outcome
   if (death !== undefined) return `${'schedule' in how} ${death.node} ${withoutValues(death.reason)}`
   const step = decisiveOf(difference)
-  if (step !== undefined && step.cause.place.length > 0)
-    return `${kind} ${step.cause.place.slice(0, 2).join()}`
+  if (step !== undefined && step.cause.place.length > 0 && meet(step.writes, tables))
+    return `${kind} ${step.writes.join()} ${step.cause.place.slice(0, 2).join()}`
   return `${kind} ${tables.join()} ${withoutValues(step?.text ?? '')}`
 }
 

@@ -14,6 +14,12 @@ interface Fact {
   readonly order: number
 }
 
+/** The object that contains a value. */
+interface Parent {
+  readonly hasId?: boolean
+  readonly onlyWraps?: boolean
+}
+
 /** Keys that hold the actual answer. */
 const WRAPPER =
   /^(data|result|item|doc|row|record|payload|content|response|value|list|edge|node|body|entity|attribute|)$/
@@ -70,21 +76,29 @@ export class Memory {
 
   /** Remembers the values in an answer that is about these kinds of things. */
   learn(value: unknown, kinds: readonly string[], origin: (typeof ORIGINS)[number], user?: string): void {
-    const walk = (one: unknown, own: readonly string[], key: string, depth: number, isSole = false): void => {
+    const walk = (
+      one: unknown,
+      own: readonly string[],
+      key: string,
+      depth: number,
+      parent: Parent = {},
+    ): void => {
       if (isScalar(one)) {
         const weight = ORIGINS.indexOf(origin) * 12 - depth * 2
         if (one !== '' && String(one).length < 4000)
           this.add({ kinds: own, key: key || 'id', value: one, weight, user, order: ++this.count })
       } else if (Array.isArray(one)) {
         // The latest fact wins, and the first item should.
-        for (const item of one.slice(0, 3).reverse()) walk(item, own, key, depth, isSole)
+        for (const item of one.slice(0, 3).reverse()) walk(item, own, key, depth, parent)
       } else if (isRecord(one) && depth < 4) {
         const kind = singular(key.replace(/^(created|new|updated|saved)/, ''))
-        const inner =
-          WRAPPER.test(kind) || own.includes(kind)
-            ? own
-            : [kind, ...(/author|owner/.test(kind) ? ['user'] : []), ...(isSole ? own : [])]
-        const below = WRAPPER.test(kind) || own.includes(kind) ? depth + 0.25 : depth + 1
+        const hasId = 'id' in one || '_id' in one
+        // The `items` of an order are things of their own.
+        const isSame = (WRAPPER.test(kind) && !(hasId && parent.hasId === true)) || own.includes(kind)
+        const inner = isSame
+          ? own
+          : [kind, ...(/author|owner/.test(kind) ? ['user'] : []), ...(parent.onlyWraps ? own : [])]
+        const below = isSame ? depth + 0.25 : depth + 1
         const entries = Object.entries(one).slice(0, 100)
         // An object without an id, and with one object in it, only wraps that.
         const parts = entries.filter(
@@ -93,7 +107,7 @@ export class Memory {
             (typeof field === 'object' && field !== null && !/meta|pagin|error|link/i.test(name)),
         )
         for (const [name, field] of entries)
-          walk(field, inner, plain(name), below, depth < 1 && parts.length === 1)
+          walk(field, inner, plain(name), below, { hasId, onlyWraps: depth < 1 && parts.length === 1 })
       }
     }
     walk(value, kinds, '', 0)
