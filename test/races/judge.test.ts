@@ -83,6 +83,8 @@ describe('judging a race', () => {
     expect(kindOf(outcome([paid, entry, entry]), outcome([paid, entry]))).toBe('logged')
     expect(kindOf(outcome([paid, entry, entry]), outcome([paid, entry], [200, 409]))).toBe('data')
     expect(kindOf(outcome([entry, entry]), outcome([entry]))).toBe('data')
+    const count = (n: number) => changed('stat_updates', { n: 0 }, { n })
+    expect(kindOf(outcome([paid, count(2)]), outcome([paid, count(1)]))).toBe('logged')
     const blog = added('blogs', {})
     expect(kindOf(outcome([paid, blog, blog]), outcome([paid, blog]))).toBe('data')
   })

@@ -14,23 +14,32 @@ export function harmlessKindOf(
   requests: readonly HttpRequest[],
 ): RaceKind | undefined {
   if (serial.some((one) => hasOnlyOrphans(trial, one) || hasOnlySpareTokens(trial, one))) return 'leftover'
-  if (serial.some((one) => differsOnlyInLogs(trial, one))) return 'logged'
+  if (serial.some((one) => differsOnlyInLogs(trial, one, requests))) return 'logged'
   return isOverwritten(trial, serial, requests) || isLostToggle(trial, serial[0]) ? 'overwritten' : undefined
 }
 
-/** Returns whether the requests end as in a serial order, and only the entries differ that record their writes to other tables. */
-function differsOnlyInLogs(trial: Normal, serial: Normal): boolean {
+/** Returns the words in the name of a table, as in `_audit_log` for `db/AuditLog`. */
+const wordsOf = (table: string): string =>
+  table.replace(/^[^/]*\/|(?<=[a-z])(?=[A-Z])|\W/g, '_').toLowerCase()
+
+const isStatistic = (table: string): boolean =>
+  /^_(stats?|statistics|metrics)_|_(stats|statistics|metrics)$/.test(wordsOf(table))
+const isLog = (table: string): boolean =>
+  isStatistic(table) ||
+  /_(events?|logs?|audits?|history|histories|activity|activities|revisions?)$/.test(wordsOf(table))
+
+/** Returns whether a row only records what has happened in other tables. */
+export const isRecord = ({ table, change, isSent }: NormalRow): boolean =>
+  isSent !== true && (isStatistic(table) || (change === 'added' && isLog(table)))
+
+/** Returns whether only logs and statistics differ, and no request succeeds that should be refused. A second deletion does no harm. */
+function differsOnlyInLogs(trial: Normal, serial: Normal, requests: readonly HttpRequest[]): boolean {
   const { extra, missing } = compared(trial, serial)
-  const isLog = (table: string): boolean =>
-    /(^|[^a-z])(audit_?)?(events?|logs?|audits?|history|histories|activity|activities|revisions?)$/.test(
-      table.replace(/(?<=[a-z])[A-Z]/g, '_$&').toLowerCase(),
-    )
-  const isEntry = ({ table, change, isSent }: NormalRow): boolean =>
-    change === 'added' && isSent !== true && isLog(table)
   const writesOthers = trial.outcome.steps.some(({ writes }) => writes.some((table) => !isLog(table)))
-  return (
-    trial.statuses.join() === serial.statuses.join() && writesOthers && [...extra, ...missing].every(isEntry)
+  const isAllowed = trial.statuses.every(
+    (status, by) => status === serial.statuses[by] || requests[by].method === 'DELETE',
   )
+  return isAllowed && writesOthers && [...extra, ...missing].every(isRecord)
 }
 
 /** Returns whether a trial differs only by new rows that belong to a row which it has removed. */

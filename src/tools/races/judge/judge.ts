@@ -1,7 +1,7 @@
 import type { HttpRequest } from '../requests/source.js'
 import type { RaceKind } from '../result.js'
 import { isSuccess, NEVER_ANSWERED } from '../trials/http.js'
-import { harmlessKindOf } from './harmless.js'
+import { harmlessKindOf, isRecord } from './harmless.js'
 import { canonical, compared, type Normal, type NormalRow } from './normalise.js'
 
 /** An outcome that would have been correct. */
@@ -118,5 +118,5 @@ function isMiscounted(last: Normal, once: Normal): boolean {
     Object.entries(row).some(
       ([field, value]) => /^"?-?\d{1,8}(\.\d+)?"?$/.test(canonical(value)) && value !== before[field],
     )
-  return [...extra, ...missing].some(changesNumber)
+  return [...extra, ...missing].some((row) => !isRecord(row) && changesNumber(row))
 }

@@ -5,6 +5,8 @@ import { type Change, keyOf, minus } from '../trials/changes.js'
 import type { Outcome } from '../trials/trial.js'
 
 const DAY = 86_400_000
+/** Marks the path of a field that programs change in the background. Whether it is null does not count either. */
+const SOMETIMES = '?'
 const DATE = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?`
 const TIME = new RegExp(String.raw`${DATE}|(?<![\da-f])[12]\d{9}(?:\d{3})?(?:\.\d+)?(?![\da-f])`, 'g')
 /** Matches UUIDs, ObjectIds, and integers from `FIRST_ID` on. */
@@ -114,7 +116,8 @@ class Normaliser {
   }
 
   valueOf(value: unknown, path: string): unknown {
-    if (this.context.noise.has(path) && value !== null) return '<varies>'
+    const { noise } = this.context
+    if ((noise.has(path) && value !== null) || noise.has(path + SOMETIMES)) return '<varies>'
     if (Array.isArray(value))
       return value
         .map((item) => this.valueOf(item, path))
@@ -194,6 +197,11 @@ export const canonical = (value: unknown): string =>
       : item,
   )
 
+const changedFields = ({ table, row, before }: Change): string[] =>
+  Object.keys(before === undefined ? {} : row)
+    .filter((field) => canonical(row[field]) !== canonical(before![field]))
+    .map((field) => `${table}.${field}`)
+
 /**
  * Compares two outcomes of the same trial, and adds what differs to `noise`. Returns false if the statuses differ, or the number of rows in a table that the
  * requests write: the service then has state that was not restored.
@@ -204,7 +212,7 @@ export function learnNoise(a: Outcome, b: Outcome, context: Context, noise: Set<
   if (statusesOf(a) !== statusesOf(b)) return false
   const written = new Set([...a.steps, ...b.steps].flatMap(({ writes }) => writes))
   const countIn = ({ changes }: Outcome, name: string): string =>
-    ['added', 'removed', ...(written.has(name) ? [] : ['changed'])]
+    ['added', 'removed']
       .map((kind) => changes.filter(({ table, change }) => table === name && change === kind).length)
       .join()
   const uneven = [...a.changes, ...b.changes].filter(
@@ -212,6 +220,10 @@ export function learnNoise(a: Outcome, b: Outcome, context: Context, noise: Set<
   )
   if (uneven.some(({ table, isSent }) => isSent === true || written.has(table))) return false
   for (const { table } of uneven) noise.add(table)
+  const [own, other] = [a, b].map(({ changes }) =>
+    changes.filter(({ table }) => !written.has(table)).flatMap(changedFields),
+  )
+  for (const path of [...minus(own, other, String), ...minus(other, own, String)]) noise.add(path + SOMETIMES)
   const [first, second] = [a, b].map((outcome) => normalise(outcome, context).leaves)
   const valuesOf = (values: readonly string[] = []): string => [...values].sort().join()
   for (const path of new Set([...first.keys(), ...second.keys()]))
