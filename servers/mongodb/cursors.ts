@@ -1,19 +1,39 @@
 import { Long } from 'bson'
-import { ServerError } from './errors.js'
-import type { ChangeStream } from './change-stream.js'
-import { type Document, sizeOf } from './values.js'
+import { fail } from './errors.js'
+import { type Document, LARGEST, sizeOf } from './values.js'
 
-/** The result of a query that the client reads in several steps. */
+/** A result that the client reads in several batches. */
+export interface Source {
+  /** Returns the documents after those that were taken from earlier calls. */
+  rest(): Iterator<Document, void>
+  /** Whether it knows that it has no more documents. Most results show this only when it looks for another one. */
+  isOver(): boolean
+  /** Whether it stays open at its end, and whether `getMore` then waits for new documents. */
+  readonly tail?: 'polls' | 'waits' | undefined
+  /** Returns further fields of each answer. */
+  more?(): Document
+}
+
 interface Cursor {
   readonly ns: string
-  readonly rest: readonly Document[]
-  readonly stream?: ChangeStream
+  readonly source: Source
+  /** The document that did not fit into the last batch. */
+  left?: Document | undefined
 }
 
 /** The number of documents in a first batch without `batchSize`. */
 const FIRST_BATCH = 101
-/** The largest batch, bytes. */
-const BATCH_BYTES = 16 * 2 ** 20
+
+/** Returns a result that later writes do not change. */
+export function listed(documents: readonly Document[]): Source {
+  let taken = 0
+  return {
+    *rest() {
+      while (taken < documents.length) yield documents[taken++]
+    },
+    isOver: () => false,
+  }
+}
 
 /** The open cursors of a server. */
 export class Cursors {
@@ -21,57 +41,54 @@ export class Cursors {
   private last = 0
 
   /** Answers with the first documents of a result. */
-  first(ns: string, documents: readonly Document[], batchSize = FIRST_BATCH, isSingle = false): Document {
-    const [batch, rest] = cut(documents, batchSize)
-    const id = rest.length === 0 || isSingle ? 0 : ++this.last
-    if (id !== 0) this.open.set(id, { ns, rest })
-    return answer(id, ns, { firstBatch: batch })
-  }
-
-  /** Opens a change stream. It has no first documents. */
-  stream(ns: string, stream: ChangeStream): Document {
-    this.open.set(++this.last, { ns, rest: [], stream })
-    return answer(this.last, ns, { firstBatch: [], postBatchResumeToken: stream.token })
+  first(ns: string, source: Source, batchSize: unknown = FIRST_BATCH, isSingle = false): Document {
+    const cursor: Cursor = { ns, source }
+    const [batch, isOver] = read(cursor, Number(batchSize))
+    const id = isOver || isSingle ? 0 : ++this.last
+    if (id !== 0) this.open.set(id, cursor)
+    return answer(id, cursor, { firstBatch: batch })
   }
 
   /** @throws ServerError when the cursor does not exist */
   get(id: number): Cursor {
-    const found = this.open.get(id)
-    if (found === undefined) throw new ServerError(43, 'CursorNotFound', `cursor id ${id} not found`)
-    return found
+    return this.open.get(id) ?? fail(43, `cursor id ${id} not found`)
   }
 
-  next(id: number, batchSize = Infinity): Document {
-    const { ns, rest } = this.get(id)
-    const [batch, left] = cut(rest, batchSize)
-    if (left.length === 0) this.open.delete(id)
-    else this.open.set(id, { ns, rest: left })
-    return answer(left.length === 0 ? 0 : id, ns, { nextBatch: batch })
+  /** Answers with the next documents. Returns undefined instead of an empty batch of an open cursor, if `mayWait` is set. */
+  next(id: number, batchSize: number, mayWait: boolean): Document | undefined {
+    const cursor = this.get(id)
+    // An error ends the cursor.
+    this.open.delete(id)
+    const [batch, isOver] = read(cursor, batchSize)
+    if (!isOver) this.open.set(id, cursor)
+    return mayWait && !isOver && batch.length === 0
+      ? undefined
+      : answer(isOver ? 0 : id, cursor, { nextBatch: batch })
   }
 
   close(id: number): boolean {
     return this.open.delete(id)
   }
-
-  has(id: number): boolean {
-    return this.open.has(id)
-  }
 }
 
-export const answer = (id: number, ns: string, batch: Document): Document => ({
-  cursor: { id: Long.fromNumber(id), ns, ...batch },
+const answer = (id: number, { ns, source }: Cursor, batch: Document): Document => ({
+  cursor: { id: Long.fromNumber(id), ns, ...batch, ...source.more?.() },
   ok: 1,
 })
 
-/** Splits documents after a batch. */
-function cut(
-  documents: readonly Document[],
-  size: number,
-): readonly [readonly Document[], readonly Document[]] {
-  let count = 0
-  for (let bytes = 0; count < documents.length && count < size; count++) {
-    bytes += sizeOf(documents[count])
-    if (bytes > BATCH_BYTES && count > 0) break
+function read(cursor: Cursor, size: number): readonly [batch: Document[], isOver: boolean] {
+  const { source } = cursor
+  const batch: Document[] = []
+  const rest = source.rest()
+  for (let bytes = 0; batch.length < size;) {
+    const document = cursor.left ?? rest.next().value
+    if (document === undefined) return [batch, source.tail === undefined || source.isOver()]
+    bytes += sizeOf(document)
+    if (bytes > LARGEST && batch.length === 0)
+      fail(10_334, `BSONObj size: ${bytes} is invalid. Size must be between 0 and 16MB`)
+    cursor.left = bytes > LARGEST ? document : undefined
+    if (cursor.left !== undefined) return [batch, false]
+    batch.push(document)
   }
-  return [documents.slice(0, count), documents.slice(count)]
+  return [batch, source.isOver()]
 }

@@ -1,11 +1,12 @@
 import { Binary, ObjectId } from 'bson'
 import { InputError } from 'seedbed'
 import type { DataRow, DataTables, ServerData } from 'seedbed/server'
+import type { Index } from './indexes.js'
 import type { Instance } from './instance.js'
 import type { MongodbNode } from './mongodb-node.js'
 import { readStatement } from './statements.js'
-import type { Change, Index, Store } from './store.js'
-import { type Document, isDocument, keyOf } from './values.js'
+import type { Change, Store } from './store.js'
+import { asDriverReads, type Document, isDocument, keyOf } from './values.js'
 
 /** A collection at one moment. */
 interface Content {
@@ -22,7 +23,7 @@ type Saved = ReadonlyMap<string, Content>
 const BATCH = 50
 
 /** Returns a value of a document as JSON. */
-function plain(value: unknown): unknown {
+export function plain(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(plain)
   if (isDocument(value))
     return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, plain(one)]))
@@ -63,7 +64,7 @@ class Collections {
       store === this.store ? [] : [...this.saved.keys(), ...store.collections.keys()],
     )
     for (let at = this.position + 1; store === this.store && at <= oplog.length; at++)
-      for (const { ns } of oplog.at(at).changes) changed.add(ns)
+      for (const { ns, to = ns } of oplog.at(at).changes) changed.add(ns).add(to)
     this.store = store
     this.position = oplog.length
     if (changed.size === 0) return this.saved
@@ -99,12 +100,12 @@ class Collections {
     server.member.flush()
     // The oplog has decoded the documents anew.
     for (const ns of differing)
-      [...server.store.documents(ns)].forEach((one, i) => this.rows.set(one, wanted.get(ns)!.rows[i]))
+      [...server.store.stored(ns)].forEach((one, i) => this.rows.set(one, wanted.get(ns)!.rows[i]))
     this.save(wanted)
   }
 
   private rowOf(document: Document): DataRow {
-    if (!this.rows.has(document)) this.rows.set(document, plain(document) as DataRow)
+    if (!this.rows.has(document)) this.rows.set(document, plain(asDriverReads(document)) as DataRow)
     return this.rows.get(document)!
   }
 

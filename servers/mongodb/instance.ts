@@ -1,13 +1,21 @@
+import { createHash } from 'node:crypto'
+import { Timestamp } from 'bson'
 import { InputError } from 'seedbed'
 import { shown } from 'seedbed/server'
-import { notPrimary } from './errors.js'
+import { notPrimary, steppedDown } from './errors.js'
+import { contains, type Index } from './indexes.js'
 import { type Machine, Member, type ReplicaSetSettings } from './member.js'
 import { Oplog, type Retry } from './oplog.js'
-import type { Surroundings } from './pipelines.js'
-import type { Wait } from './steps.js'
-import type { Change, Index, Store, View } from './store.js'
-import { type Transaction, Transactions } from './transactions.js'
-import { type Document, valueAt } from './values.js'
+import type { Surroundings } from './scope.js'
+import { Sessions } from './sessions.js'
+import { keysAt } from './sort.js'
+import type { Steps, Wait } from './steps.js'
+import type { Change, Store, View } from './store.js'
+import { Locked, type Transaction, Transactions } from './transactions.js'
+import type { Document } from './values.js'
+
+/** The longest time for which a write lets other operations go first, ms. */
+const PAUSE = 10
 
 /** `ttlMonitorSleepSecs`, ms. */
 const TTL_PERIOD = 60_000
@@ -33,19 +41,26 @@ export interface Writer {
 export class Instance implements Surroundings {
   readonly now = (): number => this.machine.now()
   readonly random = (): number => this.machine.random()
+  readonly timestamp = (): Timestamp => new Timestamp({ t: Math.floor(this.now() / 1000), i: ++this.stamps })
+  readonly lot = (text: string): number =>
+    createHash('sha1').update(`${this.salt} ${text}`).digest().readUInt32BE() / 2 ** 32
   readonly oplog: Oplog
   readonly member: Member
   readonly transactions: Transactions
+  readonly sessions = new Sessions()
   /** Identifies this incarnation: the time of its start, as an ObjectId. */
   readonly life: string
   /** Whether the journal will be flushed. */
   private isFlushing = false
   private expiry: { close(): unknown } | undefined
   private ids = 0
+  private stamps = 0
 
   constructor(
     private readonly machine: Machine,
     readonly settings: MongodbSettings,
+    /** Determines the orders that MongoDB does not promise. */
+    private readonly salt: number,
   ) {
     this.oplog = new Oplog(machine.disk, (before) => this.transactions.replaced(before))
     this.member = new Member(machine, settings.members, this.oplog, settings)
@@ -68,7 +83,36 @@ export class Instance implements Surroundings {
   start(): void {
     this.oplog.recover()
     this.member.start()
+    this.watchRole()
+  }
+
+  /** A new primary has received its TTL indexes as a secondary. */
+  private watchRole(): void {
     this.expireDocuments()
+    this.member.changed.wait(() => this.watchRole())
+  }
+
+  /** Waits as the primary. @throws ServerError if the member has lost that role meanwhile */
+  private *asPrimary(wait: Wait): Steps<void> {
+    const { term } = this.member
+    yield wait
+    if (this.member.role !== 'primary' || this.member.term !== term) throw steppedDown()
+  }
+
+  /** Lets other operations go first, as a thread of MongoDB may. The seed and the name of the place decide for how long. */
+  *pause(place: string): Steps<void> {
+    yield* this.asPrimary(this.until(this.now() + 1 + Math.floor(this.lot(`pause ${place}`) * PAUSE)))
+  }
+
+  /** Runs a step of a write. If it meets an open transaction, it runs again when that has ended. */
+  *unlocked<T>(step: () => T): Steps<T> {
+    for (;;)
+      try {
+        return step()
+      } catch (error) {
+        if (!(error instanceof Locked)) throw error
+        yield* this.asPrimary(error.by.over.wait)
+      }
   }
 
   /** Waits until a time of the wall clock. */
@@ -110,6 +154,7 @@ export class Instance implements Surroundings {
   }
 
   commit(changes: readonly Change[], retry?: Retry): void {
+    for (const { ns } of changes) this.store.checkName(ns)
     this.member.write(changes, retry)
     if (this.isFlushing) return
     this.isFlushing = true
@@ -126,24 +171,26 @@ export class Instance implements Surroundings {
 
   /** Deletes documents whose time in a TTL index is over. MongoDB does this once a minute. */
   expireDocuments(): void {
-    const indexes = [...this.store.collections].flatMap(([ns, { indexes }]) =>
-      indexes.map((index) => ({ ns, index })),
-    )
-    const expiring = indexes.filter(({ index }) => index.expireAfterSeconds !== undefined)
-    if (expiring.length === 0 || this.expiry !== undefined) return
+    if (this.expiry !== undefined || this.expiring().length === 0) return
     this.expiry = this.machine.after(TTL_PERIOD, () => {
       this.expiry = undefined
-      if (this.member.role === 'primary') for (const { ns, index } of expiring) this.expire(ns, index)
+      if (this.member.role === 'primary') for (const { ns, index } of this.expiring()) this.expire(ns, index)
       this.expireDocuments()
     })
   }
 
-  private expire(ns: string, { key, expireAfterSeconds }: Index): void {
-    const [path] = Object.keys(key)
+  private expiring(): { readonly ns: string; readonly index: Index }[] {
+    return [...this.store.collections].flatMap(([ns, { indexes }]) =>
+      indexes.filter((index) => index.expireAfterSeconds !== undefined).map((index) => ({ ns, index })),
+    )
+  }
+
+  private expire(ns: string, index: Index): void {
+    const [path] = Object.keys(index.key)
     const isOver = (value: unknown): boolean =>
-      value instanceof Date && value.getTime() + expireAfterSeconds! * 1000 <= this.now()
-    const changes = [...this.store.documents(ns)]
-      .filter((document) => isOver(valueAt(document, path)))
+      value instanceof Date && value.getTime() + index.expireAfterSeconds! * 1000 <= this.now()
+    const changes = [...this.store.stored(ns)]
+      .filter((document) => keysAt(document, path).some(isOver) && contains(index, document))
       .map(({ _id }): Change => ({ op: 'delete', ns, id: _id }))
       .filter((change) => !this.transactions.isLocked(change))
     if (changes.length > 0) this.commit(changes)

@@ -1,5 +1,6 @@
-import { ServerError } from './errors.js'
-import { type Document, isDocument, keyOf, same, typeOf } from './values.js'
+import { fail, refuse } from './errors.js'
+import { regExpOf } from './patterns.js'
+import { type Document, isDocument, keyOf, same, typeNamed, typeOf } from './values.js'
 
 /** Returns whether a value meets one keyword of a schema. Most keywords accept all values of other types than their own. */
 type Keyword = (value: unknown, given: any, schema: Document) => boolean
@@ -7,7 +8,7 @@ type Keyword = (value: unknown, given: any, schema: Document) => boolean
 const forNumbers =
   (test: (value: number, given: number, schema: Document) => boolean): Keyword =>
   (value, given: number, schema) =>
-    !NUMBERS.has(typeOf(value)) || test(Number(value), given, schema)
+    !NUMBERS.has(typeOf(value)) || test(Number(value), Number(given), schema)
 const forTexts =
   (test: (value: string, given: any) => boolean): Keyword =>
   (value, given) =>
@@ -21,13 +22,12 @@ const forDocuments =
   (value, given, schema) =>
     !isDocument(value) || test(value, given, schema)
 
-const NUMBERS: ReadonlySet<string> = new Set(['number', 'int', 'long', 'double', 'decimal'])
+const NUMBERS: ReadonlySet<string> = new Set(['int', 'long', 'double', 'decimal'])
 
-/** The server reads numbers as JavaScript numbers, so a whole number has all numeric types. */
 const hasType: Keyword = (value, names: string | readonly string[]) =>
   [names].flat().some((name) => {
     const type = typeOf(value)
-    if (type === 'int' || name === 'number') return NUMBERS.has(name) && NUMBERS.has(type)
+    if (name === 'number') return NUMBERS.has(type)
     return type === (name === 'boolean' ? 'bool' : name)
   })
 
@@ -43,14 +43,19 @@ const KEYWORDS: Readonly<Record<string, Keyword>> = {
   not: (value, schema: Document) => !meets(schema, value),
   minimum: forNumbers((value, least) => value >= least),
   maximum: forNumbers((value, most) => value <= most),
-  exclusiveMinimum: forNumbers((value, isOn, { minimum }) => !isOn || value !== minimum),
-  exclusiveMaximum: forNumbers((value, isOn, { maximum }) => !isOn || value !== maximum),
+  exclusiveMinimum: forNumbers((value, isOn, { minimum }) => !isOn || value !== Number(minimum)),
+  exclusiveMaximum: forNumbers((value, isOn, { maximum }) => !isOn || value !== Number(maximum)),
+  multipleOf: forNumbers((value, factor) => value % factor === 0),
+  minProperties: forDocuments((document, least) => Object.keys(document).length >= least),
+  maxProperties: forDocuments((document, most) => Object.keys(document).length <= most),
   minLength: forTexts((text, least) => Array.from(text).length >= least),
   maxLength: forTexts((text, most) => Array.from(text).length <= most),
-  pattern: forTexts((text, pattern: string) => new RegExp(pattern).test(text)),
+  pattern: forTexts((text, pattern: string) => regExpOf(pattern).test(text)),
   minItems: forArrays(({ length }, least) => length >= least),
   maxItems: forArrays(({ length }, most) => length <= most),
-  uniqueItems: forArrays((items, isOn) => !isOn || new Set(items.map(keyOf)).size === items.length),
+  uniqueItems: forArrays(
+    (items, isOn) => !isOn || new Set(items.map((item) => keyOf(item))).size === items.length,
+  ),
   items: forArrays((items, given: Document | Document[]) =>
     items.every((item, i) => meets(Array.isArray(given) ? (given[i] ?? {}) : given, item)),
   ),
@@ -70,19 +75,29 @@ const KEYWORDS: Readonly<Record<string, Keyword>> = {
   ),
 }
 
-/**
- * Returns whether a value meets the schema of `$jsonSchema`.
- *
- * @throws ServerError for a keyword that is not supported
- */
+/** @throws ServerError if the schema of `$jsonSchema` is invalid, or has a keyword that is not simulated */
+export function checkSchema(schema: unknown): void {
+  if (!isDocument(schema)) fail(14, '$jsonSchema must be an object')
+  for (const [keyword, given] of Object.entries(schema)) {
+    if (/^(patternProperties|dependencies|additionalItems|encrypt.*)$/.test(keyword))
+      refuse(`the keyword ${keyword} of $jsonSchema`)
+    if (!Object.hasOwn(KEYWORDS, keyword)) fail(9, `Unknown $jsonSchema keyword: ${keyword}`)
+    if (keyword === 'type' || keyword === 'bsonType')
+      for (const name of [given].flat()) {
+        if (name === 'integer') fail(9, "$jsonSchema type 'integer' is not currently supported.")
+        const isKnown =
+          keyword === 'type' ? /^(object|array|boolean|string|null)$/.test(String(name)) : typeNamed(name)
+        if (!isKnown && name !== 'number') fail(2, `Unknown type name alias: ${String(name)}`)
+      }
+    if (keyword === 'required' && (!Array.isArray(given) || given.length === 0))
+      fail(Array.isArray(given) ? 9 : 14, "$jsonSchema keyword 'required' must be an array that is not empty")
+    if (keyword === 'properties') Object.values(given as Document).forEach(checkSchema)
+    if (/^(allOf|anyOf|oneOf|not|items|additionalProperties)$/.test(keyword) && typeof given !== 'boolean')
+      [given].flat().forEach(checkSchema)
+  }
+}
+
+/** Returns whether a value meets a schema that `checkSchema` has accepted. */
 export function meets(schema: Document, value: unknown): boolean {
-  return Object.entries(schema).every(([keyword, given]) => {
-    if (!Object.hasOwn(KEYWORDS, keyword))
-      throw new ServerError(
-        9,
-        'FailedToParse',
-        `the simulated server does not support the keyword ${keyword} of $jsonSchema`,
-      )
-    return KEYWORDS[keyword](value, given, schema)
-  })
+  return Object.entries(schema).every(([keyword, given]) => KEYWORDS[keyword](value, given, schema))
 }

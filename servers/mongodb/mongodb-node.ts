@@ -30,6 +30,7 @@ export class MongodbNode extends ServerProcess {
         committed: (changes) => this.#note(changes),
       },
       settings,
+      env.random('mongodb/order').next(),
     )
   }
 
@@ -66,15 +67,16 @@ export class MongodbNode extends ServerProcess {
   #accept({ write }: Peer): PeerHandler {
     const messages = new Messages()
     const waiting: Request[] = []
+    let isOpen = true
     let stop: (() => void) | undefined
     const proceed = (): void => {
       const request = waiting[0]
       if (request === undefined) return
       stop = this.#scheduler.start(answerTo(this.#server, this.#cursors, request.command), (reply) => {
-        const answer = request.answer(reply)
+        const answer = isOpen ? request.answer(reply) : undefined
         if (answer !== undefined) write(answer)
-        // The list is empty if the connection has closed.
-        if (waiting.shift() !== undefined && request.next !== undefined) waiting.unshift(request.next(reply))
+        waiting.shift()
+        if (isOpen && request.next !== undefined) waiting.unshift(request.next(reply))
         proceed()
       })
     }
@@ -86,8 +88,10 @@ export class MongodbNode extends ServerProcess {
         }
       },
       closed: () => {
-        waiting.length = 0
-        stop?.()
+        isOpen = false
+        // MongoDB completes a write whose client has gone. It only ends commands that wait for news.
+        const [name = ''] = Object.keys(waiting[0]?.command ?? {})
+        if (/^(hello|ismaster|getmore)$/i.test(name)) stop?.()
       },
     }
   }

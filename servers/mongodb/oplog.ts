@@ -1,6 +1,7 @@
+import { Timestamp } from 'bson'
 import type { Disk } from 'seedbed'
 import { type Before, type Change, Store, View } from './store.js'
-import { decode, type Document, encode } from './values.js'
+import { decodeExactly, type Document, encode } from './values.js'
 
 /** The result of a write. If the driver repeats the write, it gets this result again. */
 export interface Retry {
@@ -35,6 +36,8 @@ export interface StoredEntry {
 interface Applied extends Entry, StoredEntry {
   /** The earlier versions of the documents that each change replaced. */
   readonly before: readonly (readonly Before[])[]
+  /** The second of its timestamp. It never goes back, even if a clock does. */
+  readonly second: number
 }
 
 const FILE = 'oplog'
@@ -68,6 +71,11 @@ export class Oplog {
 
   at(position: number): Applied {
     return this.entries[position - 1]
+  }
+
+  /** Returns the time of the cluster at a position. Its increment is the position. */
+  timeAt(position: number): Timestamp {
+    return new Timestamp({ t: this.entries[position - 1]?.second ?? 1, i: position })
   }
 
   /** Reads the disk. */
@@ -125,6 +133,11 @@ export class Oplog {
     return view
   }
 
+  /** Returns the number of the last write or transaction of a session that is in the log. */
+  lastNumberOf(session: string): number {
+    return this.results.get(session)?.number ?? -1
+  }
+
   /** Returns the results of a write that the driver repeats, by statement; undefined if it is new. */
   resultsOf(session: string, number: number): ReadonlyMap<Retry['statement'], Document> | undefined {
     const found = this.results.get(session)
@@ -133,9 +146,10 @@ export class Oplog {
 
   private apply(stored: StoredEntry): void {
     // All members read the stored form, so that all have the same values.
-    const entry = decode(stored.bson) as unknown as Entry
+    const entry = decodeExactly(stored.bson) as unknown as Entry
     const before = entry.changes.map((change) => this.store.apply(change))
-    this.entries.push({ ...entry, ...stored, before })
+    const second = Math.max(Math.floor(entry.at / 1000), this.entries.at(-1)?.second ?? 0)
+    this.entries.push({ ...entry, ...stored, before, second })
     for (const one of before.flat()) this.replaced(one)
     const { retry } = entry
     if (retry === undefined) return

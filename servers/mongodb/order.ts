@@ -1,92 +1,66 @@
-import { Binary, Decimal128, Double, Int32, Long, ObjectId, Timestamp } from 'bson'
-import { type Document, isDocument, valueAt } from './values.js'
+import type { Binary, ObjectId, Timestamp } from 'bson'
+import type { Collation } from './collation.js'
+import { compareNumbers, type Numeric } from './numbers.js'
+import { type Document, keyOf, typeOf } from './values.js'
 
-/** Compares texts by the strength of a collation: 1 and 2 ignore case. */
-export const ignoresCase = (collation: Document | undefined): boolean => Number(collation?.strength ?? 3) < 3
+/** MongoDB's order of types. */
+const RANKS: Readonly<Record<string, number>> = Object.fromEntries(
+  'minKey missing null int,long,double,decimal string,symbol object array binData objectId bool date timestamp regex javascript maxKey'
+    .split(' ')
+    .flatMap((types, rank) => types.split(',').map((type) => [type, rank])),
+)
 
-const isNumber = (value: unknown): boolean =>
-  typeof value === 'number' ||
-  value instanceof Long ||
-  value instanceof Decimal128 ||
-  value instanceof Double ||
-  value instanceof Int32
+export const rankOf = (value: unknown): number => RANKS[typeOf(value)]
 
-/** MongoDB's order of types. An empty array is before all of them. */
-function rankOf(value: unknown): number {
-  if (Array.isArray(value)) return value.length === 0 ? 0 : 5
-  if (value === undefined || value === null) return 1
-  if (isNumber(value)) return 2
-  if (typeof value === 'string') return 3
-  if (isDocument(value)) return 4
-  if (value instanceof Binary) return 6
-  if (value instanceof ObjectId) return 7
-  if (typeof value === 'boolean') return 8
-  if (value instanceof Date) return 9
-  return value instanceof Timestamp ? 10 : 11
+/** Compares as the bytes of UTF-8 do, in which surrogate pairs come last. */
+function compareTexts(a: string, b: string): number {
+  if (a === b) return 0
+  let at = 0
+  while (a.charCodeAt(at) === b.charCodeAt(at)) at++
+  return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1)
 }
-
-const compareTexts = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
 /** Compares two values in MongoDB's order. */
-export function compare(a: unknown, b: unknown): number {
+export function compare(a: unknown, b: unknown, collation?: Collation): number {
+  if (typeof a === 'string' && typeof b === 'string') return (collation?.compare ?? compareTexts)(a, b)
   const rank = rankOf(a)
   if (rank !== rankOf(b)) return rank - rankOf(b)
-  if (rank <= 1) return 0
-  if (isDocument(a) && isDocument(b)) return compareLists(Object.entries(a), Object.entries(b))
-  if (Array.isArray(a) && Array.isArray(b)) return compareLists(a, b)
-  if (isNumber(a) || typeof a === 'boolean' || a instanceof Date) return Number(a) - Number(b)
-  return compareTexts(String(a), String(b))
+  switch (rank) {
+    case RANKS.int:
+      return compareNumbers(a as Numeric, b as Numeric)
+    case RANKS.bool:
+    case RANKS.date:
+      return Number(a) - Number(b)
+    case RANKS.array:
+      return compareLists(a as unknown[], b as unknown[], (x, y) => compare(x, y, collation))
+    case RANKS.object:
+      return compareLists(
+        Object.entries(a as Document),
+        Object.entries(b as Document),
+        ([name, x], [other, y]) =>
+          rankOf(x) - rankOf(y) || compareTexts(name, other) || compare(x, y, collation),
+      )
+    case RANKS.objectId:
+      return Buffer.compare((a as ObjectId).id, (b as ObjectId).id)
+    case RANKS.timestamp:
+      return (a as Timestamp).compare(b as Timestamp)
+    case RANKS.binData: {
+      const [x, y] = [a, b] as Binary[]
+      return x.length() - y.length() || x.sub_type - y.sub_type || Buffer.compare(x.value(), y.value())
+    }
+    default:
+      return compareTexts(keyOf(a), keyOf(b))
+  }
 }
 
-function compareLists(a: readonly unknown[], b: readonly unknown[]): number {
-  for (const [i, item] of a.entries()) {
-    if (i >= b.length) return 1
-    const difference = compare(item, b[i])
+export function compareLists<T>(
+  a: readonly T[],
+  b: readonly T[],
+  compareItems: (a: T, b: T, index: number) => number,
+): number {
+  for (let index = 0; index < a.length && index < b.length; index++) {
+    const difference = compareItems(a[index], b[index], index)
     if (difference !== 0) return difference
   }
   return a.length - b.length
-}
-
-/** Returns the value by which a field sorts: for an array, its smallest or its largest element. */
-function sortKey(
-  document: Document,
-  path: string,
-  direction: number,
-  collation: Document | undefined,
-): unknown {
-  const value = valueAt(document, path)
-  const found = !Array.isArray(value)
-    ? value
-    : value.length === 0
-      ? path.includes('.')
-        ? undefined
-        : value
-      : (value as unknown[]).reduce((best, item) => (compare(item, best) * direction < 0 ? item : best))
-  // Languages sort by the letters before they look at the case.
-  return typeof found === 'string' && (collation?.locale ?? 'simple') !== 'simple'
-    ? found.toLowerCase()
-    : found
-}
-
-/** Sorts documents. */
-export function sorted(
-  documents: readonly Document[],
-  order: Document | undefined,
-  collation?: Document,
-): readonly Document[] {
-  if (order?.$natural === -1) return [...documents].reverse()
-  const fields = Object.entries(order ?? {}).map(([path, direction]) => [path, Number(direction)] as const)
-  if (fields.length === 0 || documents.length < 2) return documents
-  const keyed = documents.map((document) => ({
-    document,
-    keys: fields.map(([path, direction]) => sortKey(document, path, direction, collation)),
-  }))
-  keyed.sort((a, b) => {
-    for (const [i, [, direction]] of fields.entries()) {
-      const difference = compare(a.keys[i], b.keys[i])
-      if (difference !== 0) return difference * direction
-    }
-    return 0
-  })
-  return keyed.map(({ document }) => document)
 }

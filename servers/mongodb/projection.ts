@@ -1,109 +1,146 @@
-import * as mingo from 'mingo'
-import { elementQuery, positionIn } from './arrays.js'
-import { ServerError } from './errors.js'
-import { attempt } from './queries.js'
-import { type Document, isDocument } from './values.js'
+import { fail } from './errors.js'
+import { expression } from './expressions/expression.js'
+import { isNumber } from './numbers.js'
+import { elementQuery, positionIn } from './queries.js'
+import type { Expression, Scope } from './scope.js'
+import { namesOf } from './sort.js'
+import { type Document, fieldOf, isDocument, isTrue, valueAt, withField } from './values.js'
 
-/** A field of a projection that selects some elements of an array. */
-interface Selection {
-  readonly path: string
-  /** Whether it leaves out the other fields, like a field with the value 1. `$slice` does not. */
-  readonly isInclusion: boolean
-  /** Returns the selected elements; undefined removes the field. */
-  readonly select: (array: readonly unknown[], document: Document) => readonly unknown[] | undefined
-}
+/** What a projection does with a field: keeps or removes it, shortens its array, computes it, or goes on with its own fields. */
+type Rule = boolean | { readonly shorten: (array: unknown[], root: Document) => unknown } | Expression | Tree
+type Tree = Map<string, Rule>
 
-/**
- * Returns documents with the selected fields.
- *
- * @param filter - the filter that has found them, for a field such as `items.$`
- */
-export function projected(
-  documents: readonly Document[],
-  fields: Document = {},
-  filter: Document = {},
-): readonly Document[] {
-  const selections: Selection[] = []
-  const plain: Record<string, unknown> = {}
-  for (const [name, value] of Object.entries(fields)) {
-    const selection = selectionOf(name, value, filter)
-    if (selection === undefined) plain[name] = value
-    else selections.push(selection)
-  }
-  if (excludes(plain)) {
-    if (plain._id) delete plain._id
-  } else if (Object.values(plain).some(Boolean) || selections.some(({ isInclusion }) => isInclusion))
-    for (const { path } of selections) plain[path] = 1
-  const shortened = documents.map((document) =>
-    selections.reduce(
-      (all, { path, select }) =>
-        changedAt(all, path.split('.'), (array) => select(array, document)) as Document,
-      document,
-    ),
+export type Projection = (document: Document) => Document
+
+/** Returns the paths of a projection with their values. `{ a: { b: 1 } }` means `{ 'a.b': 1 }`. */
+const flattened = (fields: Document, prefix = ''): [string, unknown][] =>
+  Object.entries(fields).flatMap(([name, value]): [string, unknown][] =>
+    isDocument(value) && Object.keys(value)[0]?.startsWith('$') === false
+      ? flattened(value, `${prefix}${name}.`)
+      : [[prefix + name, value]],
   )
-  if (Object.keys(plain).length === 0) return shortened
-  return attempt(() => mingo.find<Document>(shortened, {}, plain).all()).map(withIdFirst)
-}
 
-/** mingo puts `_id` last. */
-export const withIdFirst = (document: Document): Document =>
-  '_id' in document ? { _id: document._id, ...document } : document
-
-/**
- * Returns whether a projection names the fields to leave out.
- *
- * @throws ServerError if it also names fields to keep
- */
-function excludes({ _id, ...others }: Document): boolean {
-  const [first, ...kinds] = new Set(
-    Object.values(others)
-      .filter((value) => typeof value !== 'object')
-      .map(Boolean),
-  )
-  if (kinds.length > 0)
-    throw new ServerError(
-      first ? 31_254 : 31_253,
-      first ? 'Location31254' : 'Location31253',
-      `Cannot do ${first ? 'exclusion' : 'inclusion'} on field in ${first ? 'inclusion' : 'exclusion'} projection`,
-    )
-  return first === false
-}
-
-function selectionOf(name: string, value: unknown, filter: Document): Selection | undefined {
-  if (name.endsWith('.$')) {
-    const path = name.slice(0, -2)
-    return {
-      path,
-      isInclusion: true,
-      select: (array, document) => [array[positionIn(document, path, filter)]],
+/** @param codes - those of the errors for a path that comes after, or before, a longer one */
+function treeOf(rules: readonly (readonly [string, Rule])[], codes = [31_250, 31_249]): Tree {
+  const root: Tree = new Map()
+  for (const [path, rule] of rules) {
+    const names = namesOf(path)
+    let tree = root
+    for (const name of names.slice(0, -1)) {
+      const next = tree.get(name) ?? new Map<string, Rule>()
+      if (!(next instanceof Map)) fail(codes[1], `Path collision at ${path}`)
+      tree.set(name, next)
+      tree = next
     }
+    if (tree.has(names.at(-1)!)) fail(codes[0], `Path collision at ${path}`)
+    tree.set(names.at(-1)!, rule)
   }
+  return root
+}
+
+/** Keeps and removes fields, in the order of the document. */
+function selected(value: unknown, tree: Tree, keepsOthers: boolean, root: Document): unknown {
+  if (Array.isArray(value))
+    return value.map((item) => selected(item, tree, keepsOthers, root)).filter((item) => item !== undefined)
+  if (!isDocument(value)) return keepsOthers ? value : undefined
+  const kept = Object.entries(value).map(([name, item]): [string, unknown] => {
+    const rule = tree.get(name) ?? keepsOthers
+    if (rule instanceof Map) return [name, selected(item, rule, keepsOthers, root)]
+    if (typeof rule === 'object') return [name, Array.isArray(item) ? rule.shorten(item, root) : item]
+    return [name, rule === true ? item : undefined]
+  })
+  return Object.fromEntries(kept.filter(([, item]) => item !== undefined))
+}
+
+const computes = (rule: Rule): boolean =>
+  typeof rule === 'function' || (rule instanceof Map && [...rule.values()].some(computes))
+
+/** Adds the computed fields, in the order of the projection. */
+function computed(value: unknown, tree: Tree, root: Document): unknown {
+  if (Array.isArray(value)) return value.map((item) => computed(item, tree, root))
+  let document = isDocument(value) ? value : {}
+  for (const [name, rule] of tree)
+    if (typeof rule === 'function') document = withField(document, name, rule(root))
+    else if (rule instanceof Map && computes(rule))
+      document = withField(document, name, computed(fieldOf(document, name), rule, root))
+  return document
+}
+
+/** Returns a document with a value at a path. Other values on the way are replaced by documents. */
+export function withNested(document: unknown, [name, ...rest]: readonly string[], value: unknown): Document {
+  const outer = isDocument(document) ? document : {}
+  return withField(outer, name, rest.length === 0 ? value : withNested(fieldOf(outer, name), rest, value))
+}
+
+/** Returns the stage `$addFields`. */
+export function addition(fields: Document, scope: Scope): Projection {
+  const tree = treeOf(
+    flattened(fields).map(([path, value]) => [path, expression(value, scope)]),
+    [40_176, 40_176],
+  )
+  return (document) => computed(document, tree, document) as Document
+}
+
+/**
+ * Returns the projection of `find` or of the stage `$project`.
+ *
+ * @param filter - the filter of `find`, which has further operators such as `items.$`; undefined for the stage
+ */
+export function projection(fields: Document, scope: Scope, filter?: Document): Projection {
+  let includes: boolean | undefined
+  const rules = flattened(fields).map(([given, value]): [string, Rule] => {
+    const path = filter === undefined ? given : given.replace(/\.\$$/, '')
+    const rule = (filter && arrayRule(given, value, filter, scope)) ?? plainRule(path, value, scope)
+    // Only `$slice` and `_id` go with both kinds of projections.
+    if ((path === '_id' && typeof rule === 'boolean') || (typeof rule === 'object' && path === given))
+      return [path, rule]
+    if (includes === true && rule === false)
+      fail(31_254, `Cannot do exclusion on field ${path} in inclusion projection`)
+    if (includes === false && rule !== false)
+      fail(
+        rule === true ? 31_253 : isDocument(value) ? 31_252 : 31_310,
+        `Cannot do inclusion on field ${path} in exclusion projection`,
+      )
+    includes = rule !== false
+    return [path, rule]
+  })
+  const tree = treeOf(rules)
+  if (tree.size === 0) return (document) => document
+  const keepsOthers = !(includes ?? tree.get('_id') === true)
+  if (!tree.has('_id')) tree.set('_id', true)
+  return (document) => computed(selected(document, tree, keepsOthers, document), tree, document) as Document
+}
+
+function plainRule(path: string, value: unknown, scope: Scope): Rule {
+  if (isDocument(value) && Object.keys(value).length === 0)
+    fail(51_270, `An empty sub-projection is not a valid value. Found empty object at path ${path}`)
+  return typeof value === 'boolean' || isNumber(value) ? isTrue(value) : expression(value, scope)
+}
+
+/** Returns the rule for an operator of `find` that selects elements of an array. */
+function arrayRule(path: string, value: unknown, filter: Document, scope: Scope): Rule | undefined {
+  if (path.endsWith('.$'))
+    return {
+      shorten(array, root) {
+        const index = positionIn(root, filter, scope)
+        return index in array
+          ? [array[index]]
+          : fail(51_246, "positional operator '.$' couldn't find a matching element in the array")
+      },
+    }
   if (!isDocument(value)) return undefined
   if ('$elemMatch' in value) {
-    const test = elementQuery(value.$elemMatch)
-    return {
-      path: name,
-      isInclusion: true,
-      select: (array) => (array.some(test) ? [array.find(test)] : undefined),
+    if (path.includes('.')) fail(31_275, 'Cannot use $elemMatch projection on a nested field.')
+    const test = elementQuery(value.$elemMatch, scope)
+    return (document) => {
+      const array = valueAt(document, path)
+      return Array.isArray(array) && array.some(test) ? [array.find(test)] : undefined
     }
   }
   const limits = [value.$slice].flat()
-  if (!limits.every((limit) => typeof limit === 'number')) return undefined
-  const [skip, count] = limits.length === 2 ? limits : [Math.min(limits[0], 0), Math.abs(limits[0])]
-  return { path: name, isInclusion: false, select: (array) => array.slice(skip).slice(0, count) }
-}
-
-/** Returns a value in which the arrays at a path are replaced. */
-function changedAt(
-  value: unknown,
-  names: readonly string[],
-  change: (array: readonly unknown[]) => unknown,
-): unknown {
-  if (Array.isArray(value))
-    return names.length === 0 ? change(value) : value.map((item) => changedAt(item, names, change))
-  const [name, ...rest] = names
-  if (name === undefined || !isDocument(value) || !(name in value)) return value
-  const { [name]: before, ...others } = value
-  const after = changedAt(before, rest, change)
-  return after === undefined ? others : { ...value, [name]: after }
+  if (!limits.every(isNumber)) return undefined
+  const [first, second] = limits.map(Number)
+  if (second <= 0) fail(28_724, 'The limit of $slice must be positive')
+  const [skip, count] = second === undefined ? [Math.min(first, 0), Math.abs(first)] : [first, second]
+  return { shorten: (array) => array.slice(skip).slice(0, count) }
 }

@@ -1,18 +1,6 @@
-import { ServerError } from './errors.js'
-import { ignoresCase } from './order.js'
-import { query } from './queries.js'
-import { type Document, keyOf, shown, valueAt } from './values.js'
-
-export interface Index {
-  readonly v: number
-  readonly key: Readonly<Record<string, unknown>>
-  readonly name: string
-  readonly unique?: boolean
-  readonly sparse?: boolean
-  readonly partialFilterExpression?: Document
-  readonly expireAfterSeconds?: number
-  readonly collation?: Document
-}
+import { fail } from './errors.js'
+import { entriesOf, type Index } from './indexes.js'
+import { asDriverReads, type Document, keyOf } from './values.js'
 
 /** One change of the data. Changes are stored in the oplog, and members replicate them. */
 export interface Change {
@@ -24,6 +12,8 @@ export interface Change {
     | 'create'
     | 'configure'
     | 'drop'
+    | 'drop database'
+    | 'rename'
     | 'create index'
     | 'drop index'
   /** The database and the collection: `shop.orders`. */
@@ -31,6 +21,10 @@ export interface Change {
   readonly id?: unknown
   /** The new document. */
   readonly doc?: Document
+  /** The fields that an update has changed. */
+  readonly paths?: readonly string[] | undefined
+  /** The new name of a collection. */
+  readonly to?: string
   readonly index?: Index
   readonly options?: Document
 }
@@ -60,7 +54,12 @@ export class View {
   }
 }
 
-const ID_INDEX: Index = { v: 2, key: { _id: 1 }, name: '_id_' }
+export const ID_INDEX: Index = { v: 2, key: { _id: 1 }, name: '_id_' }
+
+const records = new WeakMap<Document, number>()
+
+/** Returns the place of a stored document in the order of insertion. All its versions have the same one. */
+export const recordOf = (document: Document): number => records.get(document)!
 
 export class Collection {
   readonly documents = new Map<string, Document>()
@@ -71,50 +70,45 @@ export class Collection {
   constructor(public options: Document) {}
 }
 
-/** Returns the entries of a document in an index. */
-export function entriesOf(
-  { key, sparse, partialFilterExpression, collation }: Index,
-  document: Document,
-): readonly string[] {
-  if (partialFilterExpression !== undefined && !query(partialFilterExpression)(document)) return []
-  const values = Object.keys(key).map((path) => {
-    const value = valueAt(document, path)
-    return typeof value === 'string' && ignoresCase(collation) ? value.toLowerCase() : value
-  })
-  if (sparse === true && values.every((value) => value === undefined)) return []
-  return values
-    .map((value) =>
-      Array.isArray(value) && value.length > 0 ? [...new Set(value.map(keyOf))] : [keyOf(value)],
-    )
-    .reduce((all, parts) => all.flatMap((one) => parts.map((part) => `${one}\0${part}`)), [''])
-}
-
-export function duplicateKey(ns: string, index: Index, document: Document): ServerError {
-  const { key: keyPattern, name } = index
-  const keyValue = Object.fromEntries(
-    Object.keys(keyPattern).map((path) => [path, valueAt(document, path) ?? null]),
-  )
-  const message = `E11000 duplicate key error collection: ${ns} index: ${name} dup key: ${shown(keyValue)}`
-  return new ServerError(11_000, 'DuplicateKey', message, { keyPattern, keyValue })
-}
-
 /** The collections of a member. */
 export class Store {
   readonly collections = new Map<string, Collection>()
 
-  collection(ns: string): Collection {
+  private lastRecord = 0
+
+  private collection(ns: string): Collection {
     let found = this.collections.get(ns)
     if (found === undefined) this.collections.set(ns, (found = new Collection({})))
     return found
   }
 
-  /** Returns all documents of a collection, as a view shows them. */
-  *documents(ns: string, view?: View): Iterable<Document> {
+  /** Returns the documents of a collection as the driver reads them, for checks. */
+  documents(ns: string): readonly Document[] {
+    return Array.from(this.stored(ns), asDriverReads)
+  }
+
+  /** Returns the documents of a collection in the order of their insertion, as a view shows them. */
+  stored(ns: string, view?: View): Iterable<Document> {
     const documents = this.collections.get(ns)?.documents ?? new Map<string, Document>()
     const others = view?.of(ns)
-    if (others === undefined || others.size === 0) return yield* documents.values()
-    for (const [key, document] of documents) if (!others.has(key)) yield document
-    for (const document of others.values()) if (document !== undefined) yield document
+    if (others === undefined || others.size === 0) return documents.values()
+    return [...new Map([...documents, ...others]).values()]
+      .filter((document) => document !== undefined)
+      .sort((a, b) => recordOf(a) - recordOf(b))
+  }
+
+  /** @throws ServerError if a new collection would create a database whose name differs from another one only in case */
+  checkName(ns: string): void {
+    if (this.collections.has(ns)) return
+    const db = ns.slice(0, ns.indexOf('.') + 1)
+    for (const other of this.collections.keys())
+      if (!other.startsWith(db) && other.toLowerCase().startsWith(db.toLowerCase()))
+        fail(13_297, `db already exists with different case: ${other} and ${ns}`)
+  }
+
+  /** Gives a new version of a document its place. */
+  place(document: Document, before: Document | undefined): void {
+    records.set(document, before === undefined ? ++this.lastRecord : recordOf(before))
   }
 
   document(ns: string, key: string, view?: View): Document | undefined {
@@ -123,7 +117,13 @@ export class Store {
   }
 
   /** Carries out a change. Returns the changed documents as they were before. */
-  apply({ op, ns, id, doc, index, options }: Change): readonly Before[] {
+  apply({ op, ns, id, doc, to, index, options }: Change): readonly Before[] {
+    if (op === 'drop database') return []
+    if (op === 'rename') {
+      this.collections.set(to!, this.collection(ns))
+      this.collections.delete(ns)
+      return []
+    }
     if (op === 'drop') {
       const { documents } = this.collection(ns)
       this.collections.delete(ns)
@@ -144,7 +144,9 @@ export class Store {
         entries.set(
           index!.name,
           new Map(
-            [...documents].flatMap(([key, one]) => entriesOf(index!, one).map((entry) => [entry, key])),
+            [...documents].flatMap(([key, one]) =>
+              [...entriesOf(index!, one).keys()].map((entry) => [entry, key] as const),
+            ),
           ),
         )
       return []
@@ -163,12 +165,15 @@ export class Store {
       const present = entries.get(one.name)
       if (present === undefined) continue
       // An earlier change of the same entry of the oplog may have given the value to another document.
-      for (const entry of before === undefined ? [] : entriesOf(one, before))
+      for (const entry of before === undefined ? [] : entriesOf(one, before).keys())
         if (present.get(entry) === key) present.delete(entry)
-      if (doc !== undefined) for (const entry of entriesOf(one, doc)) present.set(entry, key)
+      if (doc !== undefined) for (const entry of entriesOf(one, doc).keys()) present.set(entry, key)
     }
     if (doc === undefined) documents.delete(key)
-    else documents.set(key, doc)
+    else {
+      this.place(doc, before)
+      documents.set(key, doc)
+    }
     return [{ ns, key, doc: before }]
   }
 }

@@ -1,7 +1,8 @@
-import { noSuchTransaction, writeConflict } from './errors.js'
-import { type Steps, Signal } from './steps.js'
-import { type Before, type Change, duplicateKey, entriesOf, type Store, View } from './store.js'
-import { keyOf } from './values.js'
+import { fail, writeConflict } from './errors.js'
+import { checkArrays, duplicateKey, entriesOf } from './indexes.js'
+import { Signal } from './steps.js'
+import { type Before, type Change, ID_INDEX, type Store, View } from './store.js'
+import { type Document, keyOf } from './values.js'
 
 /** `transactionLifetimeLimitSeconds`, ms. */
 const LIFETIME = 60_000
@@ -11,6 +12,10 @@ export class Transaction {
   readonly view = new View()
   /** Its last change of each document. */
   readonly changes = new Map<string, Change>()
+  /** All its changes, in their order. */
+  readonly log: Change[] = []
+  /** The collections that it has used. Nobody can change their indexes or drop them until it ends. */
+  readonly collections = new Set<string>()
   readonly over = new Signal()
   /** Ends the timer that aborts it. */
   timer: { close(): unknown } | undefined
@@ -22,7 +27,7 @@ export class Transaction {
 }
 
 /** A write outside of a transaction has met a document that an open transaction has changed. It waits for the end of that transaction. */
-class Locked extends Error {
+export class Locked extends Error {
   constructor(readonly by: Transaction) {
     super('an open transaction has changed the document')
   }
@@ -41,9 +46,13 @@ export class Transactions {
     private readonly after: (ms: number, act: () => void) => { close(): unknown },
   ) {}
 
+  /** Aborts the transaction of a session, if it has one. */
+  abort(session: string): void {
+    const found = this.open.get(session)
+    if (found !== undefined) this.end(found)
+  }
+
   begin(session: string, number: number): void {
-    const before = this.open.get(session)
-    if (before !== undefined) this.end(before)
     const transaction = new Transaction(session, number)
     transaction.timer = this.after(LIFETIME, () => this.end(transaction))
     this.open.set(session, transaction)
@@ -52,13 +61,15 @@ export class Transactions {
   /** @throws ServerError when the session has no such transaction */
   get(session: string, number: number): Transaction {
     const found = this.open.get(session)
-    if (found?.number !== number) throw noSuchTransaction(number)
+    if (found?.number !== number)
+      fail(251, `Given transaction number ${number} does not match any in-progress transactions.`)
     return found
   }
 
   end(transaction: Transaction): void {
     transaction.timer?.close()
-    if (this.open.get(transaction.session) === transaction) this.open.delete(transaction.session)
+    if (this.open.get(transaction.session) !== transaction) return
+    this.open.delete(transaction.session)
     for (const place of transaction.changes.keys()) this.locks.delete(place)
     transaction.over.fire()
   }
@@ -72,15 +83,10 @@ export class Transactions {
     for (const { view } of this.open.values()) view.keep(before)
   }
 
-  /** Runs a statement outside of a transaction. It waits for transactions that have changed the same documents. */
-  *unlocked<T>(statement: () => T): Steps<T> {
-    for (;;)
-      try {
-        return statement()
-      } catch (error) {
-        if (!(error instanceof Locked)) throw error
-        yield error.by.over.wait
-      }
+  /** @throws Locked if an open transaction has used the collection */
+  mustBeUnused(ns: string): void {
+    for (const transaction of this.open.values())
+      if (transaction.collections.has(ns)) throw new Locked(transaction)
   }
 
   /** Adds changes to a transaction. */
@@ -88,6 +94,9 @@ export class Transactions {
     for (const change of changes) {
       const key = keyOf(change.id)
       const place = placeOf(change.ns, key)
+      const store = this.store()
+      if (change.doc !== undefined) store.place(change.doc, store.document(change.ns, key, transaction.view))
+      transaction.log.push(change)
       transaction.view.of(change.ns).set(key, change.doc)
       transaction.changes.set(place, change)
       this.locks.set(place, transaction)
@@ -103,29 +112,29 @@ export class Transactions {
   check({ ns, op, id, doc }: Change, own: Transaction | undefined): void {
     const key = keyOf(id)
     const store = this.store()
+    if (op === 'insert' && store.document(ns, key, own?.view) !== undefined)
+      throw duplicateKey(ns, ID_INDEX, [id])
     const holder = this.locks.get(placeOf(ns, key))
     if (holder !== undefined && holder !== own) throw this.conflict(holder, own)
     // Somebody has changed the document since the transaction began.
     if (own !== undefined && holder !== own && own.view.of(ns).has(key)) throw writeConflict()
-    const { indexes, entries } = store.collection(ns)
-    if (op === 'insert' && store.document(ns, key, own?.view) !== undefined)
-      throw duplicateKey(ns, indexes[0], doc!)
-    if (doc === undefined) return
-    for (const index of indexes) {
+    const collection = store.collections.get(ns)
+    if (doc === undefined || collection === undefined) return
+    for (const index of collection.indexes) {
+      checkArrays(index, doc)
       if (index.unique !== true) continue
-      for (const entry of entriesOf(index, doc)) {
-        const other = entries.get(index.name)!.get(entry)
-        if (other !== undefined && other !== key && !(own?.changes.has(placeOf(ns, other)) ?? false))
-          throw own?.view.of(ns).has(other) === true ? writeConflict() : duplicateKey(ns, index, doc)
+      for (const [entry, values] of entriesOf(index, doc)) {
+        const has = (other: Document | undefined): boolean =>
+          other !== undefined && keyOf(other._id) !== key && entriesOf(index, other).has(entry)
+        // A value that the writer sees is a duplicate. One that it does not see yet is a conflict.
+        const seen = own?.view.of(ns) ?? new Map<string, Document>()
+        const other = collection.entries.get(index.name)!.get(entry) ?? key
+        if ((other !== key && !seen.has(other)) || [...seen.values()].some(has))
+          throw duplicateKey(ns, index, values)
+        if (other !== key && own?.changes.has(placeOf(ns, other)) !== true) throw writeConflict()
         for (const transaction of this.open.values())
-          for (const change of transaction.changes.values())
-            if (
-              change.ns === ns &&
-              change.doc !== undefined &&
-              keyOf(change.id) !== key &&
-              entriesOf(index, change.doc).includes(entry)
-            )
-              throw transaction === own ? duplicateKey(ns, index, doc) : this.conflict(transaction, own)
+          for (const change of transaction === own ? [] : transaction.changes.values())
+            if (change.ns === ns && has(change.doc)) throw this.conflict(transaction, own)
       }
     }
   }

@@ -1,4 +1,4 @@
-import { decode, type Document, encode } from './values.js'
+import { decode, decodeExactly, type Document, encode } from './values.js'
 
 const [OP_REPLY, OP_QUERY, OP_MSG] = [1, 2004, 2013]
 
@@ -44,7 +44,7 @@ function read(message: Buffer): Request {
   }
   if (operation !== OP_MSG)
     throw new Error(`the operation ${operation} of MongoDB's protocol is not supported`)
-  const [flags, command] = [message.readUInt32LE(16), sectionsOf(message)]
+  const [flags, command] = [message.readUInt32LE(16), sectionsOf(message, decodeExactly)]
   const isHello = /^(hello|ismaster)$/i.test(Object.keys(command)[0])
   if (isHello && flags & EXHAUST_ALLOWED && Number(command.maxAwaitTimeMS) > 0)
     return streamedHello(id, command)
@@ -74,7 +74,7 @@ export function commandIn(message: Buffer): Document | undefined {
 }
 
 /** Reads the sections of an OP_MSG: the command, and lists of documents. */
-export function sectionsOf(message: Buffer): Document {
+export function sectionsOf(message: Buffer, read = decode): Document {
   const command: Record<string, unknown> = {}
   const end = message.length - (message.readUInt32LE(16) & HAS_CHECKSUM ? 4 : 0)
   for (let offset = 20; offset < end;) {
@@ -82,13 +82,13 @@ export function sectionsOf(message: Buffer): Document {
     const section = documentAt(message, offset + 1)
     offset += 1 + section.length
     if (!isList) {
-      Object.assign(command, decode(section))
+      Object.assign(command, read(section))
       continue
     }
     const nameEnd = section.indexOf(0, 4)
     const list: Document[] = []
     for (let at = nameEnd + 1; at < section.length; at += section.readInt32LE(at))
-      list.push(decode(documentAt(section, at)))
+      list.push(read(documentAt(section, at)))
     command[section.toString('utf8', 4, nameEnd)] = list
   }
   return command

@@ -117,7 +117,7 @@ describe('the packed library in an empty project', () => {
 
   it('has exact versions of the libraries that decide what happens in a run', () => {
     const { dependencies } = JSON.parse(text('package.json')) as { dependencies: Record<string, string> }
-    for (const name of ['bson', 'luaparse', 'mingo', 'rfc6902', 'seedrandom', 'undici'])
+    for (const name of ['bson', 'luaparse', 'rfc6902', 'seedrandom', 'undici'])
       expect(dependencies[name], name).toMatch(/^\d+\.\d+\.\d+$/)
   })
 

@@ -1,5 +1,10 @@
+import { collationOf } from '../collation.js'
 import type { Cursors } from '../cursors.js'
-import type { Instance, Writer } from '../instance.js'
+import { binding } from '../expressions/expression.js'
+import type { Instance } from '../instance.js'
+import { Scan } from '../scan.js'
+import type { Scope } from '../scope.js'
+import { orderOf } from '../sort.js'
 import type { Steps } from '../steps.js'
 import type { View } from '../store.js'
 import type { Transaction } from '../transactions.js'
@@ -14,26 +19,29 @@ export interface Call {
   /** The database and the collection: `shop.orders`. */
   readonly ns: string
   readonly transaction: Transaction | undefined
-  /** The data that a read sees; undefined for the newest ones. */
-  readonly view: View | undefined
+  /** Returns the data that a read sees now; undefined for the newest ones. */
+  readonly view: () => View | undefined
+  /** Fields that the answer to a read with the read concern `snapshot` has. */
+  readonly snapshot: Document | undefined
   /** Identifies a write that the driver may repeat. */
   readonly retry: { readonly session: string; readonly number: number } | undefined
 }
 
 export type Command = (call: Call) => Document | Steps<Document>
 
-/** Runs a statement once: a repeated one gets its earlier result. */
-export function* once<T extends Document>(
-  { server, transaction, retry }: Call,
-  statement: number,
-  act: (writer: Writer) => T,
-): Steps<T> {
-  const earlier = retry && server.oplog.resultsOf(retry.session, retry.number)?.get(statement)
-  if (earlier !== undefined) return earlier as T
-  const run = (): T =>
-    act({
-      transaction,
-      retry: transaction === undefined && retry !== undefined ? { ...retry, statement } : undefined,
-    })
-  return transaction === undefined ? yield* server.transactions.unlocked(run) : run()
+/** Returns the variables of a command, and the collation of a statement or else of its collection. */
+export function scopeOf({ server, ns, command }: Call, { collation }: Document = command): Scope {
+  const given = collation ?? server.store.collections.get(ns)?.options.collation
+  const [scope, bind] = binding((command.let ?? {}) as Document, { server, collation: collationOf(given) })
+  bind({})
+  return scope
 }
+
+/** Starts to read the documents that a filter selects. */
+export const scanOf = (
+  { server, ns, view }: Call,
+  filter: unknown,
+  { sort, hint }: Document,
+  scope: Scope,
+): Scan =>
+  new Scan({ server, ns, view, filter: (filter ?? {}) as Document, order: orderOf(sort), hint, scope })

@@ -1,24 +1,27 @@
-import { type Binary, Timestamp } from 'bson'
+import type { Binary } from 'bson'
 import type { Cursors } from '../cursors.js'
-import { notPrimaryNoSecondaryOk, ServerError } from '../errors.js'
+import { fail, failure, notPrimaryNoSecondaryOk, refusal, refuse, ServerError } from '../errors.js'
 import type { Instance } from '../instance.js'
 import { first, type Steps } from '../steps.js'
-import type { View } from '../store.js'
 import type { Transaction } from '../transactions.js'
-import type { Document } from '../values.js'
+import { type Document, fieldOf } from '../values.js'
+import { bulkWrite } from './bulk-write.js'
 import { collections } from './collections.js'
 import type { Call, Command } from './command.js'
+import { confirmed, type ReadConcern, readable, type WriteConcern } from './concerns.js'
+import { checkedCommand } from './fields.js'
 import { members } from './members.js'
 import { reads } from './reads.js'
 import { writes } from './writes.js'
 
 /** Ends a transaction. A repeated commit has the same result. */
-const transactionCommands: Readonly<Record<string, Command>> = {
+const endings: Readonly<Record<string, Command>> = {
   committransaction({ server, transaction, retry }) {
     if (transaction === undefined) return { ok: 1 }
     server.transactions.end(transaction)
-    const changes = [...transaction.changes.values()]
-    if (changes.length > 0) server.commit(changes, { ...retry!, statement: 'commit', result: {} })
+    if (transaction.log.length > 0)
+      server.commit(transaction.log, { ...retry!, statement: 'commit', result: {} })
+    else server.sessions.committedReadOnly(retry!.session)
     return { ok: 1 }
   },
   aborttransaction({ server, transaction }) {
@@ -28,18 +31,17 @@ const transactionCommands: Readonly<Record<string, Command>> = {
 }
 
 /** Reads that secondaries answer as well. The other ones of `reads` continue them. */
-const SECONDARY_READS = new Set([
-  'find',
-  'aggregate',
-  'count',
-  'distinct',
-  'listcollections',
-  'listindexes',
-  'listdatabases',
-])
-const CONTINUED = new Set(['getmore', 'killcursors'])
+const SECONDARY_READS = /^(find|aggregate|count|distinct|listcollections|listindexes|listdatabases)$/
+const CONTINUED = /^(getmore|killcursors)$/
+const IN_TRANSACTIONS =
+  /^(find|aggregate|distinct|getmore|killcursors|insert|update|delete|findandmodify|bulkwrite|create|createindexes|hello|ismaster|buildinfo|(commit|abort)transaction)$/
 
-const changing: Readonly<Record<string, Command>> = { ...writes, ...collections, ...transactionCommands }
+const changing: Readonly<Record<string, Command>> = {
+  ...writes,
+  bulkwrite: bulkWrite,
+  ...collections,
+  ...endings,
+}
 const commands: Readonly<Record<string, Command>> = { ...reads, ...changing, ...members }
 
 /** The fields that drivers add to all commands. */
@@ -47,67 +49,120 @@ interface Common extends Document {
   readonly $db: string
   readonly $readPreference?: { readonly mode?: string }
   readonly lsid?: { readonly id: Binary }
-  readonly txnNumber?: number
+  readonly txnNumber?: unknown
   readonly autocommit?: boolean
   readonly startTransaction?: boolean
-  readonly readConcern?: { readonly level?: string; readonly afterClusterTime?: Timestamp }
+  readonly readConcern?: ReadConcern
   readonly writeConcern?: WriteConcern
-}
-
-interface WriteConcern {
-  readonly w?: number | string
-  readonly j?: boolean
-  readonly wtimeout?: number
-  readonly wtimeoutMS?: number
 }
 
 /** Runs a command and returns the answer. */
 export function* answerTo(server: Instance, cursors: Cursors, given: Document): Steps<Document> {
-  const command = given as Common
-  const [name] = Object.keys(command)
-  let transaction: Transaction | undefined
+  const name = Object.keys(given)[0].toLowerCase()
   try {
-    const lower = name.toLowerCase()
-    const run = Object.hasOwn(commands, lower) ? commands[lower] : undefined
-    if (run === undefined) throw new ServerError(59, 'CommandNotFound', `no such command: '${name}'`)
-    const isMember = Object.hasOwn(members, lower)
-    const isRead = SECONDARY_READS.has(lower)
-    if (!isMember && !CONTINUED.has(lower)) mustHaveRole(server, command, isRead)
-
-    const retry = retryOf(server, command)
-    transaction = transactionOf(server, command, lower, retry)
-    const view = transaction?.view ?? (isRead ? yield* viewFor(server, command) : undefined)
-    const { $db: db } = command
-    const call: Call = {
-      server,
-      cursors,
-      command,
-      db,
-      ns: `${db}.${String(command[name])}`,
-      transaction,
-      view,
-      retry,
-    }
-    const result = run(call)
-    const reply = Symbol.iterator in result ? yield* result : result
-    const writesNow =
-      Object.hasOwn(changing, lower) &&
-      !isRead &&
-      (transaction === undefined || lower === 'committransaction')
-    const failure = writesNow ? yield* confirmed(server, command.writeConcern ?? {}) : undefined
-    return {
-      ...reply,
-      ...(failure && { writeConcernError: failure }),
-      ...(server.settings.replSetName !== undefined && !isMember && { operationTime: timeOf(server) }),
-    }
-  } catch (error) {
+    if (!Object.hasOwn(commands, name))
+      refuse(`no such command: '${Object.keys(given)[0]}' does not exist or`, 59)
+    const command = checkedCommand(given) as Common
+    // For `getMore`, `maxTimeMS` is the time to wait for new documents.
+    const limit = name === 'getmore' ? 0 : Number(command.maxTimeMS ?? 0)
+    const steps = executed(server, cursors, command, name)
+    return yield* limit > 0 ? limited(server, steps, server.now() + limit) : steps
+  } catch (thrown) {
+    // A value of an unexpected type or size must not stop the server.
+    const isUnexpected = thrown instanceof TypeError || thrown instanceof RangeError
+    const error = isUnexpected ? refusal(`this form of ${name} (${thrown.message})`) : thrown
     if (!(error instanceof ServerError)) throw error
-    if (transaction !== undefined) server.transactions.end(transaction)
-    return error.reply
+    // Programs often hide the errors of their database.
+    if (error.isRefusal) server.log(error.message)
+    const label = labelOf(error, given as Common, name)
+    return { ...error.reply, ...(label && { errorLabels: [label] }) }
   }
 }
 
-const timeOf = (server: Instance): Timestamp => new Timestamp({ t: 1, i: server.oplog.length })
+/** Returns the label that tells the driver what it may repeat: the command, or its whole transaction. */
+function labelOf(
+  { code, isAboutRole }: ServerError,
+  { autocommit, txnNumber }: Common,
+  name: string,
+): string | undefined {
+  const isStatement = autocommit === false && !Object.hasOwn(endings, name)
+  if (code === 112 || code === 251 || (isAboutRole && isStatement)) return 'TransientTransactionError'
+  return isAboutRole && txnNumber !== undefined ? 'RetryableWriteError' : undefined
+}
+
+/** Interrupts work that still waits at a time of the wall clock. */
+function* limited(server: Instance, steps: Steps<Document>, end: number): Steps<Document> {
+  for (let next = steps.next(); ;) {
+    if (next.done === true) return next.value
+    yield first(next.value, server.until(end))
+    next = server.now() < end ? steps.next() : steps.throw(failure(50, 'operation exceeded time limit'))
+  }
+}
+
+function* executed(server: Instance, cursors: Cursors, command: Common, name: string): Steps<Document> {
+  const { $db: db, readConcern = {}, writeConcern = {}, autocommit } = command
+  const [isMember, isRead] = [Object.hasOwn(members, name), SECONDARY_READS.test(name)]
+  const checkRole = (): void => {
+    if (autocommit === false || (!isMember && !CONTINUED.test(name)))
+      mustHaveRole(server, command, isRead && autocommit !== false)
+  }
+  checkRole()
+  if (autocommit === false) checkStatement(command, name)
+  const [retry, target] = [retryOf(server, command), Object.values(command)[0]]
+  if (typeof target === 'string' && !isMember && /^$|^\.|[$\0]/.test(target))
+    fail(73, `Invalid namespace specified '${db}.${target}'`)
+  if (
+    typeof target === 'string' &&
+    /^(local\.oplog\.rs|config\.transactions|[^.]+\.system\..*)$/.test(`${db}.${target}`)
+  )
+    refuse(`the collection ${db}.${target}`)
+  const ns = `${db}.${String(target)}`
+
+  function* run(transaction: Transaction | undefined): Steps<Document> {
+    try {
+      const data = transaction
+        ? { view: () => transaction.view, snapshot: undefined }
+        : yield* readable(server, isRead ? readConcern : {})
+      transaction?.collections.add(ns)
+      const result = fieldOf(commands, name)!({
+        server,
+        cursors,
+        command,
+        db,
+        ns,
+        transaction,
+        retry,
+        ...data,
+      })
+      return Symbol.iterator in result ? yield* result : result
+    } catch (error) {
+      if (transaction !== undefined) server.transactions.end(transaction)
+      throw error
+    }
+  }
+
+  const reply = yield* retry === undefined
+    ? run(undefined)
+    : server.sessions.inTurn(
+        retry.session,
+        retry.number,
+        () => server.oplog.lastNumberOf(retry.session),
+        (isNew) => {
+          checkRole()
+          if (isNew) server.transactions.abort(retry.session)
+          return run(autocommit === false ? transactionOf(server, command, name, retry, isNew) : undefined)
+        },
+      )
+  const writesNow =
+    Object.hasOwn(changing, name) && !isRead && (autocommit !== false || name === 'committransaction')
+  const writeConcernError = writesNow ? yield* confirmed(server, writeConcern) : undefined
+  return {
+    ...reply,
+    ...(writeConcernError && { writeConcernError }),
+    ...(server.settings.replSetName !== undefined &&
+      !isMember && { operationTime: server.oplog.timeAt(server.oplog.length) }),
+  }
+}
 
 function mustHaveRole(server: Instance, { $readPreference }: Common, isRead: boolean): void {
   if (server.member.role === 'primary') return
@@ -115,77 +170,46 @@ function mustHaveRole(server: Instance, { $readPreference }: Common, isRead: boo
   if (($readPreference?.mode ?? 'primary') === 'primary') throw notPrimaryNoSecondaryOk()
 }
 
+/** @throws ServerError if a command cannot be part of a transaction */
+function checkStatement({ readConcern: { level = 'local' } = {}, writeConcern }: Common, name: string): void {
+  if (!IN_TRANSACTIONS.test(name)) fail(263, `Cannot run '${name}' in a multi-document transaction.`)
+  if (!/^(local|majority|snapshot)$/.test(level))
+    fail(
+      72,
+      "The readConcern level must be either 'local' (default), 'majority' or 'snapshot' in order to run in a transaction",
+    )
+  if (writeConcern !== undefined && !Object.hasOwn(endings, name))
+    fail(72, 'writeConcern is not allowed within a multi-statement transaction')
+}
+
 function retryOf({ settings }: Instance, { lsid, txnNumber }: Common): Call['retry'] {
   if (lsid === undefined || txnNumber === undefined) return undefined
   if (settings.replSetName === undefined)
-    throw new ServerError(
-      20,
-      'IllegalOperation',
-      'Transaction numbers are only allowed on a replica set member or mongos',
-    )
+    fail(20, 'Transaction numbers are only allowed on a replica set member or mongos')
   return { session: lsid.id.toString('hex'), number: Number(txnNumber) }
 }
 
-/** Returns the transaction of a command; undefined if it has none, or repeats the commit of one. */
+/** Returns the transaction of a command; undefined if the command repeats its commit. */
 function transactionOf(
   server: Instance,
-  { autocommit, startTransaction }: Common,
+  { startTransaction }: Common,
   name: string,
-  retry: Call['retry'],
+  { session, number }: NonNullable<Call['retry']>,
+  isNew: boolean,
 ): Transaction | undefined {
-  if (autocommit !== false || retry === undefined) return undefined
-  const { session, number } = retry
-  if (startTransaction === true) server.transactions.begin(session, number)
-  if (name === 'committransaction' && server.oplog.resultsOf(session, number)?.has('commit') === true)
-    return undefined
-  return server.transactions.get(session, number)
-}
-
-/** Returns the data that a read with this read concern sees. */
-function* viewFor(server: Instance, { readConcern = {} }: Common): Steps<View | undefined> {
-  const { level = 'local', afterClusterTime } = readConcern
-  if (afterClusterTime !== undefined)
-    while (server.oplog.length < afterClusterTime.i)
-      yield first(server.member.advanced.wait, server.member.changed.wait)
-  if (level === 'linearizable') {
-    server.commit([])
-    yield* server.member.replicated(server.oplog.length, 'majority', undefined, () => false)
+  if (startTransaction === true) {
+    if (!isNew)
+      fail(
+        117,
+        'Only servers in a sharded cluster can start a new transaction at the active transaction number',
+      )
+    server.transactions.begin(session, number)
   }
-  return level === 'majority' || level === 'snapshot' ? server.committed() : undefined
-}
-
-/** Waits as the write concern demands it. Returns an error if that takes too long. */
-function* confirmed(server: Instance, concern: WriteConcern): Steps<Document | undefined> {
-  const { oplog, member, settings } = server
-  // Without a replica set, MongoDB answers before the write is on disk.
-  const {
-    w = settings.replSetName === undefined ? 1 : 'majority',
-    j = false,
-    wtimeout = concern.wtimeoutMS ?? 0,
-  } = concern
-  const count = w === 'majority' ? w : Number(w)
-  if (count !== 'majority' && Number.isNaN(count))
-    return {
-      code: 79,
-      codeName: 'UnknownReplWriteConcern',
-      errmsg: `No write concern mode named '${w}' found in replica set configuration`,
-    }
-  if (count !== 'majority' && count > settings.members.length)
-    return { code: 100, codeName: 'UnsatisfiableWriteConcern', errmsg: 'Not enough data-bearing nodes' }
-  if (j) member.flush()
-  if (count !== 'majority' && count <= 1) return undefined
-  const end = wtimeout > 0 ? server.now() + wtimeout : Infinity
-  const isDone = yield* member.replicated(
-    oplog.length,
-    count,
-    wtimeout > 0 ? server.until(end) : undefined,
-    () => server.now() >= end,
-  )
-  if (isDone) return undefined
-  return {
-    code: 64,
-    codeName: 'WriteConcernFailed',
-    errmsg: 'waiting for replication timed out',
-    errInfo: { wtimeout: true, writeConcern: { w, wtimeout } },
-  }
+  const isCommitted =
+    server.oplog.resultsOf(session, number)?.has('commit') === true ||
+    server.sessions.hasCommittedReadOnly(session)
+  if (!isCommitted) return server.transactions.get(session, number)
+  return name === 'committransaction'
+    ? undefined
+    : fail(256, `Transaction with { txnNumber: ${number} } has been committed.`)
 }

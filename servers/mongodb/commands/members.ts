@@ -1,7 +1,8 @@
-import { Long, ObjectId } from 'bson'
+import { type Binary, Long, ObjectId } from 'bson'
+import { refuse } from '../errors.js'
 import { first, type Steps } from '../steps.js'
 import type { Instance } from '../instance.js'
-import type { Document } from '../values.js'
+import { type Document, fieldOf } from '../values.js'
 import type { Call, Command } from './command.js'
 import { login } from './login.js'
 
@@ -52,7 +53,7 @@ function* hello({ server, command }: Call): Steps<Document> {
   }
   const { member, life } = server
   if (maxAwaitTimeMS !== undefined && topologyVersion?.processId.toHexString() === life) {
-    const end = server.now() + maxAwaitTimeMS
+    const end = server.now() + Number(maxAwaitTimeMS)
     while (member.changes === Number(topologyVersion.counter) && server.now() < end)
       yield first(member.changed.wait, server.until(end))
   }
@@ -61,6 +62,33 @@ function* hello({ server, command }: Call): Steps<Document> {
 
 const done: Command = () => ({ ok: 1 })
 
+function abortSessions({ server, command }: Call): Document {
+  const sessions = Object.values(command)[0] as readonly { readonly id: Binary }[]
+  if (sessions.length === 0 && 'killSessions' in command) server.transactions.endAll()
+  for (const { id } of sessions) server.transactions.abort(id.toString('hex'))
+  return { ok: 1 }
+}
+
+const PARAMETERS: Document = {
+  featureCompatibilityVersion: { version: '8.0' },
+  transactionLifetimeLimitSeconds: 60,
+  ttlMonitorEnabled: true,
+  ttlMonitorSleepSecs: 60,
+}
+
+function getParameter({ command }: Call): Document {
+  const names = Object.keys(command).filter(
+    (name) => !/^(getParameter|lsid|comment|maxTimeMS|api[A-Z].*|\$.*)$/.test(name),
+  )
+  if (names.length === 0) refuse('the list of all parameters')
+  return {
+    ...Object.fromEntries(
+      names.map((name) => [name, fieldOf(PARAMETERS, name) ?? refuse(`the parameter ${name}`)]),
+    ),
+    ok: 1,
+  }
+}
+
 /** Commands that primaries and secondaries answer. */
 export const members: Readonly<Record<string, Command>> = {
   hello,
@@ -68,7 +96,7 @@ export const members: Readonly<Record<string, Command>> = {
   ...login,
   ping: done,
   endsessions: done,
-  killsessions: done,
+  killsessions: abortSessions,
   refreshsessions: done,
   buildinfo: () => ({
     version: VERSION,
@@ -84,7 +112,7 @@ export const members: Readonly<Record<string, Command>> = {
     storageEngine: { name: 'wiredTiger' },
     ok: 1,
   }),
-  getparameter: done,
+  getparameter: getParameter,
   replsetgetstatus({ server: { settings, member, name } }) {
     const stateOf = (node: string): string => {
       if (node === member.primary) return 'PRIMARY'

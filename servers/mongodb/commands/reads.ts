@@ -1,135 +1,147 @@
-import { answer } from '../cursors.js'
 import { ChangeStream } from '../change-stream.js'
-import { ServerError } from '../errors.js'
+import { listed, type Source } from '../cursors.js'
+import { allowOnly, fail } from '../errors.js'
+import { typed } from '../expressions/operator.js'
 import { compare } from '../order.js'
-import { aggregate } from '../pipelines.js'
-import { projected } from '../projection.js'
-import type { QueryOptions } from '../queries.js'
+import { limitIn, pipeline } from '../pipelines.js'
+import { type Projection, projection } from '../projection.js'
+import type { Scan } from '../scan.js'
+import { distinct } from '../scope.js'
 import { first, type Steps } from '../steps.js'
-import { type Document, keyOf, valueAt } from '../values.js'
-import type { Call, Command } from './command.js'
-import { matching } from './writes.js'
+import { type Document, reached } from '../values.js'
+import { type Call, type Command, scanOf, scopeOf } from './command.js'
 
-interface FindCommand extends QueryOptions {
-  readonly filter?: Document
-  readonly projection?: Document
-  readonly sort?: Document
-  readonly skip?: number
-  readonly limit?: number
-  readonly batchSize?: number
-  readonly singleBatch?: boolean
-}
-
-/** The time for which a change stream waits for a change, ms, without `maxTimeMS`. */
+/** The time for which `getMore` waits for a new document, ms, without `maxTimeMS`. */
 const AWAIT = 1000
 
-function find(call: Call): Document {
-  const {
-    filter,
-    projection,
-    skip = 0,
-    limit = 0,
-    batchSize,
-    singleBatch,
-    ...options
-  } = call.command as FindCommand
-  const documents = matching(call, filter, options).slice(
-    skip,
-    limit === 0 ? undefined : skip + Math.abs(limit),
-  )
-  return call.cursors.first(
-    call.ns,
-    projected(documents, projection, filter),
-    batchSize,
-    singleBatch === true || limit < 0,
-  )
+/** Returns the documents of a scan from `skip` up to `end`. A sort in memory reads all at once; otherwise each batch sees the current data. */
+function sourceOf(
+  { server, transaction }: Call,
+  scan: Scan,
+  skip: number,
+  end: number,
+  project: Projection,
+): Source {
+  if (!scan.isSorted) return listed(scan.first(end).slice(skip).map(project))
+  let [taken, version, rest]: [number, string, Iterator<Document, undefined>] = [0, '', scan.rest()]
+  return {
+    *rest() {
+      const current = `${server.oplog.length} ${server.member.committed} ${transaction?.log.length}`
+      if (current !== version) [version, rest] = [current, scan.rest()]
+      while (taken < end) {
+        const { value } = rest.next()
+        if (value === undefined) return
+        if (++taken > skip) yield project(value)
+      }
+    },
+    isOver: () => taken >= end,
+  }
 }
 
-function aggregated(call: Call): Document {
-  const { server, ns, db, command, view, cursors } = call
-  const {
-    aggregate: name,
-    pipeline,
-    cursor = {},
-    ...options
-  } = command as Document &
-    QueryOptions & {
-      readonly aggregate: string | number
-      readonly pipeline: readonly Document[]
-      readonly cursor?: { readonly batchSize?: number }
-    }
-  const [start = {}, ...rest] = pipeline
-  if ('$changeStream' in start) {
-    const stream = start.$changeStream as Document
-    const includes = (changed: string): boolean =>
-      stream.allChangesForCluster === true || (name === 1 ? changed.startsWith(`${db}.`) : changed === ns)
-    return cursors.stream(ns, new ChangeStream(server, includes, stream, rest))
-  }
-  const written = pipeline
-    .flatMap((stage) => Object.keys(stage))
-    .find((stage) => stage === '$out' || stage === '$merge')
-  if (written !== undefined)
-    throw new ServerError(
-      40_324,
-      'Location40324',
-      `the simulated server does not support the pipeline stage ${written}`,
+function find(call: Call): Document {
+  const { server, ns, command, cursors, snapshot } = call
+  const { filter = {}, skip = 0, limit = 0, batchSize, singleBatch, tailable, awaitData } = command
+  const scope = scopeOf(call)
+  const scan = scanOf(call, filter, command, scope)
+  const project = projection((command.projection ?? {}) as Document, scope, filter as Document)
+  const source = sourceOf(call, scan, Number(skip), Number(skip) + (Number(limit) || Infinity), project)
+  const collection = server.store.collections.get(ns)
+  if (tailable === true && collection !== undefined && collection.options.capped !== true)
+    fail(2, 'error processing query: tailable cursor requested on non capped collection')
+  // A tailable cursor of an empty collection ends at once.
+  const tail =
+    tailable !== true || !collection?.documents.size ? undefined : awaitData === true ? 'waits' : 'polls'
+  return cursors.first(ns, { ...source, tail, more: () => snapshot ?? {} }, batchSize, singleBatch === true)
+}
+
+function aggregate(call: Call): Document {
+  const { server, ns, db, command, cursors, snapshot, transaction } = call
+  const stages = [...(command.pipeline as readonly Document[])]
+  const cursor = (command.cursor ??
+    fail(9, "The 'cursor' option is required, except for aggregate with the explain argument")) as Document
+  allowOnly(cursor, ['batchSize'], 'cursor')
+  const scope = scopeOf(call)
+  const hasCollection = typeof command.aggregate === 'string'
+  if (stages[0]?.$changeStream !== undefined) {
+    if (transaction !== undefined)
+      fail(263, 'Stage not supported inside of a multi-document transaction: $changeStream')
+    const options = typed(stages[0].$changeStream, 'object', 50_808, '$changeStream')
+    const watched = options.allChangesForCluster === true ? '' : hasCollection ? ns : `${db}.`
+    return cursors.first(
+      ns,
+      new ChangeStream(server, watched, options, stages.slice(1), scope),
+      cursor.batchSize,
     )
-  const isFiltered = '$match' in start
-  const documents = name === 1 ? [] : matching(call, isFiltered ? (start.$match as Document) : {}, options)
-  const found = aggregate(documents, isFiltered ? rest : pipeline, server, {
-    ...options,
-    collection: (other) => [...server.store.documents(`${db}.${other}`, view)],
-  })
-  return cursors.first(ns, found, cursor.batchSize)
+  }
+  const collection = (name: string, filter: Document): readonly Document[] => {
+    transaction?.collections.add(`${db}.${name}`)
+    return scanOf({ ...call, ns: `${db}.${name}` }, filter, {}, scope).first()
+  }
+  const whole = pipeline(stages, { ...scope, collection })
+  if (hasCollection === (stages[0]?.$documents !== undefined))
+    fail(73, '{aggregate: 1} is required for $documents, and not valid without it')
+  if (!hasCollection) return cursors.first(ns, listed(whole([])), cursor.batchSize)
+
+  // MongoDB runs the first stages like a `find`, and moves a `$match` in front of a `$sort`.
+  const count = [...stages, {}].findIndex((stage) => !('$match' in stage || '$sort' in stage))
+  const start = stages.splice(0, count)
+  const filters = start.flatMap(({ $match }) => $match ?? [])
+  const sort = start.findLast((stage) => '$sort' in stage)?.$sort
+  const scan = scanOf(
+    call,
+    filters.length > 1 ? { $and: filters } : filters[0],
+    { sort, hint: command.hint },
+    scope,
+  )
+  const source =
+    stages.length === 0
+      ? sourceOf(call, scan, 0, Infinity, (document) => document)
+      : listed(pipeline(stages, { ...scope, collection })(scan.first(limitIn(stages))))
+  return cursors.first(ns, { ...source, more: () => snapshot ?? {} }, cursor.batchSize)
 }
 
 function* getMore({ server, cursors, command }: Call): Steps<Document> {
-  const {
-    getMore: given,
-    batchSize,
-    maxTimeMS = AWAIT,
-  } = command as { readonly getMore: unknown; readonly batchSize?: number; readonly maxTimeMS?: number }
-  const id = Number(given)
-  const { ns, stream } = cursors.get(id)
-  if (stream === undefined) return cursors.next(id, batchSize)
-  const end = server.now() + maxTimeMS
-  let events = stream.next()
-  while (events.length === 0 && server.now() < end && cursors.has(id)) {
+  const { batchSize = 0, maxTimeMS = AWAIT } = command
+  const id = Number(command.getMore)
+  const end = cursors.get(id).source.tail === 'waits' ? server.now() + Number(maxTimeMS) : -Infinity
+  for (;;) {
+    const reply = cursors.next(id, Number(batchSize) || Infinity, server.now() < end)
+    if (reply !== undefined) return reply
     yield first(server.member.advanced.wait, server.until(end))
-    events = stream.next()
   }
-  return answer(id, ns, { nextBatch: events, postBatchResumeToken: stream.token })
-}
-
-interface CountCommand extends QueryOptions {
-  readonly query?: Document
-  readonly skip?: number
-  readonly limit?: number
 }
 
 export const reads: Readonly<Record<string, Command>> = {
   find,
-  aggregate: aggregated,
+  aggregate,
   getmore: getMore,
   count(call) {
-    const { query, skip = 0, limit = 0, ...options } = call.command as CountCommand
-    const { length } = matching(call, query, options).slice(skip, limit === 0 ? undefined : skip + limit)
-    return { n: length, ok: 1 }
+    const { query, skip = 0, limit = 0 } = call.command
+    const { length } = scanOf(call, query, call.command, scopeOf(call)).first()
+    return { n: Math.max(0, Math.min(length - Number(skip), Math.abs(Number(limit)) || Infinity)), ok: 1 }
   },
   distinct(call) {
-    const { key, query, ...options } = call.command as Document &
-      QueryOptions & {
-        readonly key: string
-        readonly query?: Document
-      }
-    const values = matching(call, query, options)
-      .flatMap((document) => valueAt(document, key))
+    const { key, query } = call.command
+    const [scope, names] = [scopeOf(call), typed(key, 'string', 14, 'distinct').split('.')]
+    const values = scanOf(call, query, call.command, scope)
+      .first()
+      .flatMap((document) => reached(document, names).flat())
       .filter((value) => value !== undefined)
-    const distinct = new Map(values.map((value) => [keyOf(value), value]))
-    return { values: [...distinct.values()].sort(compare), ok: 1 }
+    return {
+      values: distinct(values, scope).sort((a, b) => compare(a, b, scope.collation)),
+      ...call.snapshot,
+      ok: 1,
+    }
   },
   killcursors({ cursors, command }) {
     const ids = command.cursors as readonly unknown[]
-    return { cursorsKilled: ids.filter((id) => cursors.close(Number(id))), cursorsNotFound: [], ok: 1 }
+    const cursorsKilled = ids.filter((id) => cursors.close(Number(id)))
+    return {
+      cursorsKilled,
+      cursorsNotFound: ids.filter((id) => !cursorsKilled.includes(id)),
+      cursorsAlive: [],
+      cursorsUnknown: [],
+      ok: 1,
+    }
   },
 }

@@ -10,9 +10,6 @@ const recorded = JSON.parse(readFileSync(new URL('answers.json', import.meta.url
   unknown
 >
 
-/** mingo does not compare these numbers with others. ../README.md names this limit. */
-const limits = ['find {a:{$gt:{$numberDecimal:2}}}', 'find {a:{$gt:4}}']
-
 it('answers the driver like MongoDB', async () => {
   const of = scenario({
     name: 'cases',
@@ -31,11 +28,6 @@ it('answers the driver like MongoDB', async () => {
   })
   const { history } = await run(of, { seed: 1 })
   const answers = JSON.parse(String(history[0].output)) as Record<string, unknown>
-  for (const title of limits) {
-    expect(answers[title]).not.toEqual(recorded[title])
-    delete answers[title]
-  }
-  expect(answers).toEqual(
-    Object.fromEntries(Object.entries(recorded).filter(([title]) => !limits.includes(title))),
-  )
+  // The server announces version 8.0, which still reports this error.
+  expect(answers).toEqual({ ...recorded, 'drop a missing index': 'error 27' })
 })

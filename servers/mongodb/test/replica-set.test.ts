@@ -5,8 +5,10 @@ import type { FaultSource } from 'seedbed/faults'
 import { confirmedDocuments, documentsOf, mongodb } from 'seedbed/mongodb'
 import { programs, visitors } from 'seedbed/node'
 import accounts from '../../../examples/mongodb/accounts.scenario.js'
+import articles from '../../../examples/mongodb/articles.scenario.js'
 import coupons from '../../../examples/mongodb/coupons.scenario.js'
 import orders from '../../../examples/mongodb/orders.scenario.js'
+import visits from '../../../examples/mongodb/visits.scenario.js'
 
 const members = ['db-1', 'db-2', 'db-3']
 
@@ -76,6 +78,8 @@ describe('a replica set', () => {
 describe('the examples of MongoDB', () => {
   it.each([
     ['accounts', accounts, 3, /^the sum of balance in accounts is \d+, and not 200$/],
+    ['articles', articles, 0, /^article \d is on page \d and on page \d$/],
+    ['visits', visits, 3, /^counters has several documents with second=\d+$/],
     ['coupons', coupons, 4, /have redeemed coupon SPRING$/],
     ['orders', orders, 17, /^orders has no document with _id=c2-5, although the client got a confirmation$/],
   ])('%s fails with a kept seed, and passes with the fix', async (_, scenario, seed, message) => {

@@ -42,13 +42,62 @@ async function events(stream, count, ms = 2500) {
   return seen
 }
 
+/** The options with which the driver keeps the types of numbers. */
+const EXACT = { promoteValues: false }
+
+/** Returns a short text that shows the types of numbers: `1` is an int, `1L` a long, `1.5d` a double, `1.5m` a decimal. */
+function exact(value) {
+  if (Array.isArray(value)) return `[${value.map(exact).join(', ')}]`
+  if (value instanceof Date) return value.toISOString()
+  if (value instanceof RegExp || typeof value !== 'object' || value === null)
+    return typeof value === 'string' ? `'${value}'` : String(value)
+  if (value._bsontype)
+    return value.toString() + ({ Long: 'L', Double: 'd', Decimal128: 'm' }[value._bsontype] ?? '')
+  return `{${Object.entries(value)
+    .map(([name, item]) => `${name}: ${exact(item)}`)
+    .join(', ')}}`
+}
+
+/** Returns probes that are named after their inputs. */
+const table = (title, inputs, run) =>
+  Object.fromEntries(
+    inputs.map((input) => [
+      `${title} ${exact(input)}`.replaceAll('\n', '\\n'),
+      (context) => run(input, context),
+    ]),
+  )
+
+const fixtures = new Map()
+
+/** Returns a collection with these documents, which probes share and only read. */
+async function shared(name, documents) {
+  const c = client.db(process.env.PROBES_TOPIC).collection(name)
+  if (!fixtures.has(name)) fixtures.set(name, await c.insertMany(documents))
+  return c
+}
+
 const mongoProbes = (cases) =>
   probes(cases, {
     before: (unique) => ({ db: client.db(unique), c: client.db(unique).collection('c') }),
     async after() {
       for (const session of sessions.splice(0)) await Promise.race([session.endSession(), sleep(2000)])
     },
-    show: (error) => `${error.code ?? error.name} ${error.codeName ?? ''}`.trim(),
+    show: (error) => error.code ?? error.name,
   })
 
-module.exports = { all, client, err, events, ids, mongoProbes, n, sleep, txn, watch }
+module.exports = {
+  all,
+  client,
+  err,
+  events,
+  EXACT,
+  exact,
+  ids,
+  mongoProbes,
+  n,
+  shared,
+  sleep,
+  table,
+  txn,
+  watch,
+}

@@ -46,23 +46,30 @@ mongoProbes({
     await c.insertMany([{ _id: 3 }, { _id: 1 }, { _id: 2 }])
     return ids(c, { _id: { $in: [3, 1, 2] } })
   },
-  'paging with ties in the sort key: distinct of 40': async ({ c }) => {
-    await c.insertMany(n(40, (i) => ({ _id: i, t: 1 })))
-    const s = new Set()
-    for (let p = 0; p < 8; p++)
-      for (const d of await c
-        .find()
-        .sort({ t: 1 })
-        .skip(p * 5)
-        .limit(5)
-        .toArray())
-        s.add(d._id)
-    return s.size
+  'paging with ties in the sort key: distinct of 40': {
+    sometimes: true,
+    allowed: (count) => count >= 5 && count <= 40,
+    run: async ({ c }) => {
+      await c.insertMany(n(40, (i) => ({ _id: i, t: 1 })))
+      const s = new Set()
+      for (let p = 0; p < 8; p++)
+        for (const d of await c
+          .find()
+          .sort({ t: 1 })
+          .skip(p * 5)
+          .limit(5)
+          .toArray())
+          s.add(d._id)
+      return s.size
+    },
   },
-  'order of $group is insertion order': async ({ c }) => {
-    await c.insertMany(n(12, (i) => ({ _id: i, g: 'g' + i })))
-    const r = await c.aggregate([{ $group: { _id: '$g' } }]).toArray()
-    return r.every((d, i) => d._id === 'g' + i)
+  'order of $group is insertion order': {
+    sometimes: true,
+    run: async ({ c }) => {
+      await c.insertMany(n(12, (i) => ({ _id: i, g: 'g' + i })))
+      const r = await c.aggregate([{ $group: { _id: '$g' } }]).toArray()
+      return r.every((d, i) => d._id === 'g' + i)
+    },
   },
   'cursor after drop': async ({ c }) => {
     await c.insertMany(n(6))

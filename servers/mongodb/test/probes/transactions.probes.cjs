@@ -108,6 +108,10 @@ mongoProbes({
     return ids(c, {}, t)
   },
   'txn: Promise.all as first operations': {
+    allowed: ([results, commit, documents]) =>
+      results.toSorted().join() === '117,117,ok' &&
+      commit === 'ok' &&
+      documents.every(({ n }, index) => n === Number(results[index] === 'ok')),
     seconds: 40,
     run: async ({ c }) => {
       await c.insertMany(n(3, (i) => ({ _id: i, n: 0 })))

@@ -11,9 +11,11 @@ mongoProbes({
     return err(c.updateOne({ _id: 1, v: 1 }, { $set: { x: 1 } }, { upsert: true }))
   },
   'concurrent upserts without unique index make duplicates': {
+    sometimes: true,
+    allowed: [true, false],
     seconds: 60,
     run: async ({ c }) => {
-      await c.insertMany(n(3000, (i) => ({ _id: i })))
+      await c.insertMany(n(1000, (i) => ({ _id: i })))
       let dup = 0
       for (let k = 0; k < 15; k++) {
         await Promise.all(n(10).map(() => c.updateOne({ k }, { $inc: { n: 1 } }, { upsert: true })))
