@@ -279,3 +279,11 @@ it('makes requests from an OpenAPI description', () => {
     routesIn({ servers: [{ url: 'https://example.com/v1' }], paths, components: { user: schema } }),
   ).toEqual([{ path: '/v1/users/1' }, { path: '/v1/users', body: { email: '{id}@example.com', age: 7 } }])
 })
+
+it('makes the address in the example of a whole body unique', () => {
+  const example = { email: 'ann@example.com', password: 'secret1', tags: ['a'] }
+  const paths = {
+    '/users': { post: { requestBody: { content: { 'application/json': { schema: { example } } } } } },
+  }
+  expect(routesIn({ paths })).toEqual([{ path: '/users', body: { ...example, email: '{id}@example.com' } }])
+})

@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { fieldsOf, matchesIn, settingsIn, stringsIn } from './files.js'
+import { fieldsOf, isRecord, matchesIn, settingsIn, stringsIn } from './files.js'
 import type { Hints } from './project.js'
 
 /** A request that may succeed. */
@@ -147,6 +147,11 @@ export function routesIn(description: Fields): Route[] {
     if (schema.format === 'email') return textFor('email')
     if (/^(e-?mail|user_?name|login|slug)$/i.test(name)) return textFor(name)
     const stated = schema.example ?? schema.default ?? [schema.enum].flat()[0]
+    // The example of a whole body also needs its own address in each request.
+    if (isRecord(stated) && depth <= 4)
+      return Object.fromEntries(
+        Object.entries(stated).map(([key, one]) => [key, example({ example: one }, key, depth + 1)]),
+      )
     if (stated !== undefined || depth > 4) return stated
     if (Array.isArray(schema.allOf)) return example(schema.allOf[0], name, depth + 1)
     if (schema.type === 'array') return [example(schema.items, name, depth + 1)]

@@ -21,7 +21,7 @@ export const TITLES: Readonly<Record<RaceKind, string>> = {
   died: 'a process dies',
   data: 'wrong data',
   partial: 'partial write',
-  leftover: 'leftover of a first attempt',
+  leftover: 'rows left over',
   logged: 'other log',
   overwritten: 'other last write',
   accepted: 'other statuses',
