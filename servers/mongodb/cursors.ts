@@ -19,6 +19,7 @@ interface Cursor {
   readonly source: Source
   /** The document that did not fit into the last batch. */
   left?: Document | undefined
+  session?: string | undefined
 }
 
 /** The number of documents in a first batch without `batchSize`. */
@@ -64,6 +65,16 @@ export class Cursors {
     return mayWait && !isOver && batch.length === 0
       ? undefined
       : answer(isOver ? 0 : id, cursor, { nextBatch: batch })
+  }
+
+  /** Notes the session of the cursor in an answer. */
+  belongsTo({ cursor }: Document, session: string | undefined): void {
+    const found = this.open.get(Number((cursor as Document | undefined)?.id))
+    if (found !== undefined) found.session = session
+  }
+
+  closeAllOf(session: string): void {
+    for (const [id, cursor] of this.open) if (cursor.session === session) this.open.delete(id)
   }
 
   close(id: number): boolean {

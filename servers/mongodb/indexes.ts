@@ -1,5 +1,6 @@
 import { collationOf } from './collation.js'
 import { allowOnly, fail, failure, type ServerError } from './errors.js'
+import { checkValues } from './index-rules.js'
 import { isNumber } from './numbers.js'
 import { isPattern } from './patterns.js'
 import { isConditions, query } from './queries.js'
@@ -16,6 +17,7 @@ export interface Index {
   readonly partialFilterExpression?: Document
   readonly expireAfterSeconds?: number
   readonly collation?: Document
+  readonly language_override?: string
 }
 
 /** Whether it keeps its keys in order, unlike a text, geo, hashed or wildcard index. */
@@ -42,9 +44,11 @@ function arrayOn(document: Document, path: string): string | undefined {
   return index < 0 || /^\d+$/.test(names[index + 1] ?? '') ? undefined : names.slice(0, index + 1).join('.')
 }
 
-/** @throws ServerError if the index would need all combinations of two arrays */
-export function checkArrays(index: Index, document: Document): void {
+/** @throws ServerError if the index cannot hold the values of a document, such as all combinations of two arrays */
+export function checkIndexable(index: Index, document: Document): void {
   const paths = Object.keys(index.key)
+  if (!isOrdered(index) && contains(index, document))
+    checkValues(index.key, index.language_override, document)
   if (paths.length < 2 || !isOrdered(index)) return
   const [first, second] = new Set(paths.flatMap((path) => arrayOn(document, path) ?? []))
   if (second !== undefined && contains(index, document))

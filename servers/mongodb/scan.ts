@@ -10,7 +10,7 @@ import { conditionOf, conjuncts, demanded, isConditions, query } from './queries
 import { type Scope, shuffled } from './scope.js'
 import { compareKeys, foremost, keysAt, type Order, sorted } from './sort.js'
 import { recordOf, type View } from './store.js'
-import { type Document, isDocument, keyOf, same } from './values.js'
+import { type Document, fieldOf, isDocument, keyOf, same } from './values.js'
 
 export interface Search {
   readonly server: Instance
@@ -32,8 +32,25 @@ interface Plan {
   readonly isSorted: boolean
 }
 
+/** Returns the conditions of a filter for which an index on a field can be used. */
 const conditionsOn = (path: string, filter: Document): unknown[] =>
-  conjuncts(filter).flatMap(([name, condition]) => (name === path ? [condition] : []))
+  conjuncts(filter).flatMap(([name, condition]): unknown[] => {
+    if (name === path) return [condition]
+    if (name === '$expr' && isDocument(condition)) {
+      const [[operator, operands] = []] = Object.entries(condition)
+      const [field, bound] = Array.isArray(operands) ? (operands as unknown[]) : []
+      const isConstant =
+        !isDocument(bound) && !Array.isArray(bound) && !(typeof bound === 'string' && bound.startsWith('$'))
+      return /^\$(eq|gte?|lte?)$/.test(operator ?? '') && field === `$${path}` && isConstant
+        ? [{ [operator!]: bound }]
+        : []
+    }
+    if (name !== '$or') return []
+    const $in = (condition as Document[]).map((branch) =>
+      Object.keys(branch).length === 1 ? demanded(fieldOf(branch, path)) : undefined,
+    )
+    return $in.includes(undefined) ? [] : [{ $in }]
+  })
 
 /** Whether the filter limits a field to a list of values. */
 const isFixed = (path: string, filter: Document): boolean =>
@@ -153,6 +170,8 @@ export class Scan {
     const { index, fields, direction } = this.plan
     if (server.store.collections.get(ns) !== this.collection)
       fail(175, `collection dropped or renamed: ${ns}`)
+    if (index !== undefined && !this.collection!.indexes.includes(index))
+      fail(175, `index '${index.name}' dropped`)
     const order: Order = [...fields, ['$natural', direction]]
     const isAhead = (position: readonly unknown[]): boolean =>
       this.last === undefined || compareKeys(position, this.last, order, scope) > 0
@@ -179,7 +198,7 @@ export class Scan {
         const keys = keysAt(document, path)
         // Of the elements of an array, the scan meets only those within its bounds. A sort looks at all.
         const isBound = keys.length > 1 && !this.search.order.some(([name]) => name === path)
-        const within = isBound ? keys.filter((key) => bounds[at].every((test) => test([key]))) : []
+        const within = isBound ? keys.filter((key) => bounds[at].every((test) => test([[key]]))) : []
         return foremost(within.length > 0 ? within : keys, sign, scope)
       }),
       recordOf(document),

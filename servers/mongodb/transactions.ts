@@ -1,5 +1,5 @@
 import { fail, writeConflict } from './errors.js'
-import { checkArrays, duplicateKey, entriesOf } from './indexes.js'
+import { checkIndexable, duplicateKey, entriesOf } from './indexes.js'
 import { Signal } from './steps.js'
 import { type Before, type Change, ID_INDEX, type Store, View } from './store.js'
 import { type Document, keyOf } from './values.js'
@@ -16,6 +16,10 @@ export class Transaction {
   readonly log: Change[] = []
   /** The collections that it has used. Nobody can change their indexes or drop them until it ends. */
   readonly collections = new Set<string>()
+  /** Those of them for which such a change waits. */
+  readonly awaited = new Set<string>()
+  /** The collections that its commit creates. */
+  readonly created = new Set<string>()
   readonly over = new Signal()
   /** Ends the timer that aborts it. */
   timer: { close(): unknown } | undefined
@@ -86,7 +90,18 @@ export class Transactions {
   /** @throws Locked if an open transaction has used the collection */
   mustBeUnused(ns: string): void {
     for (const transaction of this.open.values())
-      if (transaction.collections.has(ns)) throw new Locked(transaction)
+      if (transaction.collections.has(ns)) {
+        transaction.awaited.add(ns)
+        throw new Locked(transaction)
+      }
+  }
+
+  /** @throws ServerError if the transaction would have to wait behind a change of the collection or its indexes */
+  use(transaction: Transaction | undefined, ns: string): void {
+    if (transaction === undefined || transaction.collections.has(ns)) return
+    if ([...this.open.values()].some(({ awaited }) => awaited.has(ns)))
+      fail(24, `Unable to acquire IX lock on '${ns}' within 5ms.`)
+    transaction.collections.add(ns)
   }
 
   /** Adds changes to a transaction. */
@@ -96,6 +111,7 @@ export class Transactions {
       const place = placeOf(change.ns, key)
       const store = this.store()
       if (change.doc !== undefined) store.place(change.doc, store.document(change.ns, key, transaction.view))
+      if (!store.collections.has(change.ns)) transaction.created.add(change.ns)
       transaction.log.push(change)
       transaction.view.of(change.ns).set(key, change.doc)
       transaction.changes.set(place, change)
@@ -121,7 +137,7 @@ export class Transactions {
     const collection = store.collections.get(ns)
     if (doc === undefined || collection === undefined) return
     for (const index of collection.indexes) {
-      checkArrays(index, doc)
+      checkIndexable(index, doc)
       if (index.unique !== true) continue
       for (const [entry, values] of entriesOf(index, doc)) {
         const has = (other: Document | undefined): boolean =>

@@ -10,14 +10,14 @@ const FIELDS =
 
 /** Runs the writes of `client.bulkWrite`, which may be for several collections. */
 export function* bulkWrite(call: Call): Steps<Document> {
-  const { command, cursors, transaction } = call
+  const { server, command, cursors, transaction } = call
   const [operations, namespaces] = [command.ops, command.nsInfo] as Document[][]
   const outcomes = yield* outcomesOf(call, operations, (_, operation, writer) => {
     allowOnly(operation, FIELDS, 'an operation of bulkWrite')
     const { insert, update, delete: remove, document, filter: q, updateMods: u, multi } = operation
     const ns = (namespaces[Number(insert ?? update ?? remove)]?.ns ??
       fail(2, 'BulkWrite ops entry has an invalid nsInfo index.')) as string
-    transaction?.collections.add(ns)
+    server.transactions.use(transaction, ns)
     if (insert !== undefined) return inserted({ ...call, ns }, document as Document, writer)
     return (update === undefined ? deleted : updated)(
       { ...call, ns },

@@ -1,7 +1,7 @@
 import { collationOf } from '../collation.js'
 import { listed } from '../cursors.js'
 import { allowOnly, fail, refuse } from '../errors.js'
-import { checkArrays, duplicateKey, entriesOf, type Index, indexOf, isAmong } from '../indexes.js'
+import { checkIndexable, duplicateKey, entriesOf, type Index, indexOf, isAmong } from '../indexes.js'
 import { query } from '../queries.js'
 import { shuffled } from '../scope.js'
 import { type Change, type Collection, ID_INDEX } from '../store.js'
@@ -24,7 +24,7 @@ function alter({ server, transaction }: Call, changes: readonly Change[]): void 
 function checkDocuments({ server, ns }: Call, index: Index): void {
   const entries = new Set<string>()
   for (const document of server.store.stored(ns)) {
-    checkArrays(index, document)
+    checkIndexable(index, document)
     for (const [entry, values] of index.unique === true ? entriesOf(index, document) : []) {
       if (entries.has(entry)) throw duplicateKey(ns, index, values)
       entries.add(entry)

@@ -1,6 +1,14 @@
 import type { Binary } from 'bson'
 import type { Cursors } from '../cursors.js'
-import { fail, failure, notPrimaryNoSecondaryOk, refusal, refuse, ServerError } from '../errors.js'
+import {
+  fail,
+  failure,
+  notPrimaryNoSecondaryOk,
+  refusal,
+  refuse,
+  ServerError,
+  writeConflict,
+} from '../errors.js'
 import type { Instance } from '../instance.js'
 import { first, type Steps } from '../steps.js'
 import type { Transaction } from '../transactions.js'
@@ -19,6 +27,7 @@ const endings: Readonly<Record<string, Command>> = {
   committransaction({ server, transaction, retry }) {
     if (transaction === undefined) return { ok: 1 }
     server.transactions.end(transaction)
+    if ([...transaction.created].some((ns) => server.store.collections.has(ns))) throw writeConflict()
     if (transaction.log.length > 0)
       server.commit(transaction.log, { ...retry!, statement: 'commit', result: {} })
     else server.sessions.committedReadOnly(retry!.session)
@@ -86,7 +95,7 @@ function labelOf(
   name: string,
 ): string | undefined {
   const isStatement = autocommit === false && !Object.hasOwn(endings, name)
-  if (code === 112 || code === 251 || (isAboutRole && isStatement)) return 'TransientTransactionError'
+  if ([24, 112, 251].includes(code) || (isAboutRole && isStatement)) return 'TransientTransactionError'
   return isAboutRole && txnNumber !== undefined ? 'RetryableWriteError' : undefined
 }
 
@@ -123,7 +132,7 @@ function* executed(server: Instance, cursors: Cursors, command: Common, name: st
       const data = transaction
         ? { view: () => transaction.view, snapshot: undefined }
         : yield* readable(server, isRead ? readConcern : {})
-      transaction?.collections.add(ns)
+      if (typeof target === 'string') server.transactions.use(transaction, ns)
       const result = fieldOf(commands, name)!({
         server,
         cursors,
@@ -153,6 +162,7 @@ function* executed(server: Instance, cursors: Cursors, command: Common, name: st
           return run(autocommit === false ? transactionOf(server, command, name, retry, isNew) : undefined)
         },
       )
+  cursors.belongsTo(reply, command.lsid?.id.toString('hex'))
   const writesNow =
     Object.hasOwn(changing, name) && !isRead && (autocommit !== false || name === 'committransaction')
   const writeConcernError = writesNow ? yield* confirmed(server, writeConcern) : undefined

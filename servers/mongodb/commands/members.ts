@@ -62,10 +62,13 @@ function* hello({ server, command }: Call): Steps<Document> {
 
 const done: Command = () => ({ ok: 1 })
 
-function abortSessions({ server, command }: Call): Document {
-  const sessions = Object.values(command)[0] as readonly { readonly id: Binary }[]
-  if (sessions.length === 0 && 'killSessions' in command) server.transactions.endAll()
-  for (const { id } of sessions) server.transactions.abort(id.toString('hex'))
+function killSessions({ server, cursors, command }: Call): Document {
+  const sessions = command.killSessions as readonly { readonly id: Binary }[]
+  if (sessions.length === 0) server.transactions.endAll()
+  for (const { id } of sessions) {
+    server.transactions.abort(id.toString('hex'))
+    cursors.closeAllOf(id.toString('hex'))
+  }
   return { ok: 1 }
 }
 
@@ -96,7 +99,7 @@ export const members: Readonly<Record<string, Command>> = {
   ...login,
   ping: done,
   endsessions: done,
-  killsessions: abortSessions,
+  killsessions: killSessions,
   refreshsessions: done,
   buildinfo: () => ({
     version: VERSION,

@@ -2,6 +2,7 @@ import { ChangeStream } from '../change-stream.js'
 import { listed, type Source } from '../cursors.js'
 import { allowOnly, fail } from '../errors.js'
 import { typed } from '../expressions/operator.js'
+import { isOrdered } from '../indexes.js'
 import { compare } from '../order.js'
 import { limitIn, pipeline } from '../pipelines.js'
 import { type Projection, projection } from '../projection.js'
@@ -74,7 +75,7 @@ function aggregate(call: Call): Document {
     )
   }
   const collection = (name: string, filter: Document): readonly Document[] => {
-    transaction?.collections.add(`${db}.${name}`)
+    server.transactions.use(transaction, `${db}.${name}`)
     return scanOf({ ...call, ns: `${db}.${name}` }, filter, {}, scope).first()
   }
   const whole = pipeline(stages, { ...scope, collection })
@@ -94,8 +95,8 @@ function aggregate(call: Call): Document {
     scope,
   )
   const source =
-    stages.length === 0
-      ? sourceOf(call, scan, 0, Infinity, (document) => document)
+    stages.length === 0 || (stages.length === 1 && '$project' in stages[0])
+      ? sourceOf(call, scan, 0, Infinity, projection((stages[0]?.$project ?? {}) as Document, scope))
       : listed(pipeline(stages, { ...scope, collection })(scan.first(limitIn(stages))))
   return cursors.first(ns, { ...source, more: () => snapshot ?? {} }, cursor.batchSize)
 }
@@ -121,12 +122,25 @@ export const reads: Readonly<Record<string, Command>> = {
     return { n: Math.max(0, Math.min(length - Number(skip), Math.abs(Number(limit)) || Infinity)), ok: 1 }
   },
   distinct(call) {
-    const { key, query } = call.command
+    const { key, query = {} } = call.command
     const [scope, names] = [scopeOf(call), typed(key, 'string', 14, 'distinct').split('.')]
+    const paths = [key as string, ...Object.keys(query as Document)]
+    // If an index has all that MongoDB needs, it reads only that. There, a missing value is null.
+    const readsIndex = call.server.store.collections
+      .get(call.ns)
+      ?.indexes.some(
+        (index) =>
+          isOrdered(index) &&
+          !index.sparse &&
+          !index.partialFilterExpression &&
+          !index.hidden &&
+          paths.includes(Object.keys(index.key)[0]) &&
+          paths.every((path) => path in index.key),
+      )
     const values = scanOf(call, query, call.command, scope)
       .first()
       .flatMap((document) => reached(document, names).flat())
-      .filter((value) => value !== undefined)
+      .flatMap((value) => (value !== undefined ? [value] : readsIndex ? [null] : []))
     return {
       values: distinct(values, scope).sort((a, b) => compare(a, b, scope.collation)),
       ...call.snapshot,

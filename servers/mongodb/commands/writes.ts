@@ -265,9 +265,9 @@ export function* outcomesOf(call: Call, statements: readonly Document[], run: St
   return outcomes
 }
 
-/** Whether an error concerns more than its statement. The codes are those of a time limit, a write conflict, and what a transaction must not do. */
+/** Whether an error concerns more than its statement. The codes are those of time limits, a write conflict, and what a transaction must not do. */
 const endsCommand = ({ isAboutRole, isRefusal, code }: ServerError): boolean =>
-  isAboutRole || isRefusal || [50, 112, 263].includes(code)
+  isAboutRole || isRefusal || [24, 50, 112, 263].includes(code)
 
 const batch = (field: string, run: Statement): Command =>
   function* (call) {
