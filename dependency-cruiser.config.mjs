@@ -93,8 +93,9 @@ const project = '^(src|servers|protocols|scenarios|studio|test|bench|scripts)/'
 const tests = '^(servers|protocols|scenarios)/[^/]+/test/'
 /** Code that is written like the code of a user. The group is the folder that it may import by paths. */
 const likeUsers = '^((?:servers|protocols)/[^/]+|scenarios)/'
-/** Parts of scenarios that several families use, and the lists of all families. */
+/** Parts that several servers or several families of scenarios use, and the lists of all families. */
 const shared = [
+  '^servers/common/',
   '^protocols/common/',
   '^protocols/family\\.ts$',
   '^protocols/[^/]+/(family|scenarios)\\.ts$',

@@ -4,6 +4,7 @@
  */
 export const entriesByWord: Readonly<Record<string, string>> = {
   postgres: 'seedbed/postgres',
+  mysql: 'seedbed/mysql',
   redis: 'seedbed/redis',
   mongodb: 'seedbed/mongodb',
   rabbitmq: 'seedbed/amqp',

@@ -1,5 +1,4 @@
-/** A row of a query's result: the values as text, by column. @public */
-export type SqlRow = Readonly<Record<string, string | null>>
+import type { SqlRow } from '../common/sql-check.js'
 
 /** A query of `DirectAccess` would have to wait for a lock of a client. */
 export class LockedError extends Error {}

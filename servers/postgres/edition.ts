@@ -1,6 +1,6 @@
 import type { ServerHost } from 'seedbed/server'
 import type { Database } from './database.js'
-import type { Statements } from './script.js'
+import type { Statements } from '../common/migrations.js'
 
 /** Options that all editions of PostgreSQL support. */
 export interface DatabaseOptions {

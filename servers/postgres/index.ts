@@ -1,4 +1,4 @@
 export { postgres, type PostgresOptions } from './postgres.js'
-export { rowsOf, sqlCheck, type SqlCheckOptions } from './sql-check.js'
-export type { SqlRow } from './database.js'
-export { confirmedRows, type ConfirmedRowsOptions, constantSum, neverNegative, uniqueRows } from './rules.js'
+export { confirmedRows, constantSum, neverNegative, rowsOf, sqlCheck, uniqueRows } from './checks.js'
+export type { ConfirmedRowsOptions } from '../common/rules.js'
+export type { SqlCheckOptions, SqlRow } from '../common/sql-check.js'

@@ -8,13 +8,12 @@ import {
   serverProgram,
   shown,
 } from 'seedbed/server'
+import { scriptsOf, sqlOption, type Statements } from '../common/migrations.js'
 import { postgresData } from './data.js'
 import type { Database } from './database.js'
 import { postgresMessages } from './describe.js'
 import type { DatabaseOptions } from './edition.js'
 import { editions } from './editions.js'
-import { scriptsOf } from './migrations.js'
-import type { Statements } from './script.js'
 
 /** Options of `postgres`. @public */
 export interface PostgresOptions {
@@ -40,12 +39,6 @@ export interface PostgresOptions {
 
 /** Matches `node` and `node:port`. */
 const PRIMARY = /^([^:]+)(?::(\d+))?$/
-
-const sqlOption = option.other<PostgresOptions['schema']>(
-  undefined,
-  'SQL or the path of a file with it',
-  (given) => [given].flat().every((sql) => typeof sql === 'string' || sql instanceof URL),
-)
 
 /**
  * Returns a node that runs PostgreSQL itself. Programs connect with their usual driver. An installed server shows races between transactions: lock waits, deadlocks,

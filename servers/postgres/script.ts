@@ -1,11 +1,6 @@
 import { InputError } from 'seedbed'
+import type { Statements } from '../common/migrations.js'
 import type { PostgresError } from './protocol.js'
-
-/** SQL that runs in a new database, and the option that contains it. */
-export interface Statements {
-  readonly field: string
-  readonly sql: string
-}
 
 /** A statement of a script. A `COPY … FROM stdin` also has rows. */
 export interface Statement {

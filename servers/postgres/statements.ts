@@ -1,6 +1,6 @@
 import type { StatementReader } from 'seedbed/server'
 import { HEAD, type Message, messagesIn, parametersIn, textIn } from './protocol.js'
-import { accessOf, together, withValues } from './sql-statement.js'
+import { accessOf, together, withValues } from '../common/sql-statement.js'
 import { firstIn } from './startup.js'
 
 /** Types of the messages that end a request: the client then waits, sends the rows of a `COPY`, or leaves. */

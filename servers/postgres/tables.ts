@@ -1,5 +1,5 @@
 import type { DataRow } from 'seedbed/server'
-import type { SqlRow } from './database.js'
+import type { SqlRow } from '../common/sql-check.js'
 import { literal } from './protocol.js'
 
 /** Runs SQL in one database, as a superuser. */

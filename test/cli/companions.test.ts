@@ -10,7 +10,7 @@ const companions = (...texts: string[]) => companionsIn(texts, (file) => `../${b
 
 it('lists each folder of servers/ under the word of its definition', async () => {
   const folders = readdirSync(join(root, 'servers'), { withFileTypes: true }).filter((one) =>
-    one.isDirectory(),
+    one.isDirectory() && one.name !== 'common',
   )
   expect(Object.values(entriesByWord).sort()).toEqual(folders.map(({ name }) => `seedbed/${name}`).sort())
   for (const [word, entry] of Object.entries(entriesByWord)) {
@@ -51,7 +51,7 @@ it('writes servers into the scenario as they are given', async () => {
 })
 
 it.each([
-  ['mysql', 'found "mysql"; expected postgres, redis, mongodb'],
+  ['oracle', 'found "oracle"; expected postgres, mysql, redis'],
   ['postgre', 'did you mean "postgres"?'],
   ['constructor', 'found "constructor"; expected postgres'],
   ['', 'found ""; expected postgres'],

@@ -1,4 +1,5 @@
-import { LockedError, type SqlRow } from '../database.js'
+import type { SqlRow } from '../../common/sql-check.js'
+import { LockedError } from '../database.js'
 import type { Cluster } from './cluster.js'
 import type { Connection } from './connection.js'
 import { connected, DATABASE } from './template.js'

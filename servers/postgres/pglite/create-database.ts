@@ -5,7 +5,8 @@ import { DataFiles, packed, type TemplateFile, unpacked } from './data-files.js'
 import { Engine } from './engine.js'
 import { mounted, pglite } from './package.js'
 import { answerIn, query } from '../protocol.js'
-import { problemIn, type Statements } from '../script.js'
+import type { Statements } from '../../common/migrations.js'
+import { problemIn } from '../script.js'
 
 /**
  * Creates a database file in a separate process, because it needs much memory. The clock stands still and random bytes come from a fixed generator, so the

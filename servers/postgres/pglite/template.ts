@@ -6,7 +6,8 @@ import { InputError } from 'seedbed'
 import { cachedTemplate } from 'seedbed/server'
 import { type TemplateFile, unpacked } from './data-files.js'
 import { pgliteVersion } from './package.js'
-import { type Statements, statementsIn } from '../script.js'
+import type { Statements } from '../../common/migrations.js'
+import { statementsIn } from '../script.js'
 
 /** The version of the files of a new database. Cached databases of other versions are not used. */
 const FORMAT = 2

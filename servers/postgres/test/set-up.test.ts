@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { type ProgramFile, programs } from 'seedbed/node'
 import { postgres } from 'seedbed/postgres'
 import { watching } from '../../../test/node/set-up.lab.js'
-import { scriptsOf } from '../migrations.js'
+import { scriptsOf } from '../../common/migrations.js'
 import { installation } from './installation.js'
 
 const file = '../../../test/node/programs/set-up/sql.cjs'

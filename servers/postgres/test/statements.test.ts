@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { message, query, tagged } from '../protocol.js'
-import { accessOf, withValues } from '../sql-statement.js'
+import { accessOf, withValues } from '../../common/sql-statement.js'
 import { statementReader } from '../statements.js'
 
 it.each([

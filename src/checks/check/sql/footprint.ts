@@ -8,14 +8,14 @@ export interface Access {
   readonly isRelative?: boolean
 }
 
-const NAME = '(?:only\\s+)?((?:"[^"]+"|[\\w$]+)(?:\\s*\\.\\s*(?:"[^"]+"|[\\w$]+))?)'
+const NAME = '(?:only\\s+)?((?:"[^"]+"|`[^`]+`|[\\w$]+)(?:\\s*\\.\\s*(?:"[^"]+"|`[^`]+`|[\\w$]+))?)'
 const READS = new RegExp(`\\b(?:from|join)\\s+${NAME}`, 'gi')
-const WRITES = new RegExp(`\\b(update|insert\\s+into|delete\\s+from)\\s+${NAME}`, 'gi')
-/** Parts that look like an access: row locks, and `ON CONFLICT … DO UPDATE SET`. */
-const OTHERS = /\bfor\s+(?:no\s+key\s+)?update\b|\bdo\s+update\s+set\b/gi
+const WRITES = new RegExp(`\\b(update|insert\\s+(?:ignore\\s+)?into|delete\\s+from)\\s+${NAME}`, 'gi')
+/** Parts that look like an access: row locks, `ON CONFLICT … DO UPDATE SET` and `ON DUPLICATE KEY UPDATE`. */
+const OTHERS = /\bfor\s+(?:no\s+key\s+)?update\b|\bdo\s+update\s+set\b|\bkey\s+update\b/gi
 const CONSTANTS = /'((?:[^']|'')*)'|\b\d+(?:\.\d+)?\b/g
 
-const plainName = (name: string): string => name.replace(/^.*\./, '').replaceAll('"', '').trim().toLowerCase()
+const plainName = (name: string): string => name.replace(/^.*\./, '').replace(/["`]/g, '').trim().toLowerCase()
 
 /** A statement that a database has answered, as it notes it. */
 export interface NotedStatement {
@@ -30,6 +30,8 @@ export interface NotedStatement {
   readonly rows?: readonly Readonly<Record<string, string | null>>[]
   readonly done?: string
   readonly error?: string
+  /** The other connections of the deadlock that has ended it, if the database knows them. */
+  readonly cycle?: readonly number[]
 }
 
 /** Returns the SQL of a statement on one line, with the values of its parameters. */
@@ -52,7 +54,7 @@ export function footprintOf(sql: string): readonly Access[] {
     table: plainName(name),
     kind: verb.slice(0, 6).toLowerCase() as Access['kind'],
     constants,
-    isRelative: /\bset\s[^]*?\b(\w+)\s*=\s*\1\b/i.test(text),
+    isRelative: /\bset\s[^]*?\b(\w+)`?\s*=\s*`?\1\b/i.test(text),
   }))
   const reads = Array.from(
     text.replace(/\bdelete\s+from\b/gi, 'delete').matchAll(READS),

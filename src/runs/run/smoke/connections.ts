@@ -26,19 +26,22 @@ export interface Link {
   askedAt?: number
   /** Whether the server has sent data other than an HTTP error from 500 on. */
   isAnswered: boolean
-  /** The last error that PostgreSQL, Redis or RabbitMQ has answered. */
+  /** The last error that PostgreSQL, MySQL, Redis or RabbitMQ has answered. */
   error?: string
   /** Whether RabbitMQ has closed a channel with an error, and has accepted no command since then. */
   isRejected?: boolean
-  /** The number of statements that PostgreSQL has rejected as invalid, and the time of the last one, ms. */
+  /** The number of statements that an SQL server has rejected as invalid, and the time of the last one, ms. */
   invalid?: { readonly times: number; readonly at: number }
 }
 
 const AMQP = 5672
+const MYSQL = 3306
 
 /** Finds requests among the handshakes and heartbeats that clients send to these ports. At other ports, all data is a request. */
 const REQUESTS: Readonly<Record<number, RegExp>> = {
   5432: /[QP]\0\0/,
+  // oxlint-disable-next-line no-control-regex -- the first packet of a query, or of a prepared statement
+  [MYSQL]: /\0\0[\x03\x16][\s(/*]*[a-z]{2}/i,
   6379: /\*\d+\r\n\$\d+\r\n(?!(info|client|hello|ping|auth|select|quit)\r)[\w.]+\r/i,
   // oxlint-disable-next-line no-control-regex -- a method frame on a channel other than 0
   [AMQP]: /\xCE\x01\0[^\0]/,
@@ -47,6 +50,8 @@ const REQUESTS: Readonly<Record<number, RegExp>> = {
 
 const ERRORS: Readonly<Record<number, RegExp>> = {
   5432: /S(?:ERROR|FATAL)\0(?:[^M\0][^\0]*\0)*M([^\0]+)\0/,
+  // oxlint-disable-next-line no-control-regex -- an error as the first packet of an answer
+  [MYSQL]: /^..\0[\x01\x02]\xFF..#\w{5}(.+)/s,
   6379: /^-((?!NOSCRIPT)[A-Z]+ (?!.*setinfo)[^\r]+)\r\n/i,
   // oxlint-disable-next-line no-control-regex -- the method channel.close or connection.close, with its code and its text
   [AMQP]: /\0(?:\x14\0\x28|\n\0\x32)[\x01\x02]..([A-Z_]+ - [ -~]+)/s,
@@ -56,8 +61,8 @@ const ERRORS: Readonly<Record<number, RegExp>> = {
 // oxlint-disable-next-line no-control-regex -- the bytes of a frame
 const ACCEPTED = /(?:^|\xCE)\x01..\0\0..\0[\x28\x32\x3C]\0/s
 
-/** Finds the codes of PostgreSQL for errors of syntax, missing tables, columns and databases, and missing rights. */
-const INVALID = /\0C(42|3D|3F|28)\w{3}\0M/
+/** Finds the codes of PostgreSQL and MySQL for errors of syntax, missing tables, columns and databases, and missing rights. */
+const INVALID = /\0C(42|3D|3F|28)\w{3}\0M|\xFF..#(42|3D|28)\w{3}/s
 
 /** Returns the record of the program that a node hosts; undefined for other nodes. */
 export const recordOf = (node: SimNode): ProgramRecord | undefined =>

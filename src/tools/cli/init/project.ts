@@ -17,7 +17,7 @@ import {
 } from './env-files.js'
 import { isFile, matchesIn, nameOf, packageIn, type Sources, sourcesIn, textOf } from './files.js'
 import { packagesIn, type Start, Starts } from './programs.js'
-import { type Found, hostName, nodeFor, serversFor, type User } from './servers.js'
+import { databaseOf, type Found, isSql, hostName, nodeFor, serversFor, type User } from './servers.js'
 import { firstSqlOf, preparationOf } from './set-up.js'
 import { Addresses, MONGODB_PASSWORD, urlsRead, variablesRead } from './variables.js'
 
@@ -260,9 +260,11 @@ function companionOf(
   const buckets = given.flatMap(([key, value]) =>
     /BUCKET(_NAME)?$/.test(key) && /^[a-z\d][a-z\d.-]{2,62}$/.test(value) ? [value] : [],
   )
+  const database = databaseOf(server, given)
   const optionsFor = (path: (file: string) => string): object => ({
     ...(port !== kind.port && { port }),
-    ...(kind.word === 'postgres' &&
+    ...(kind.word === 'mysql' && database !== undefined && database !== 'app' && { database }),
+    ...(isSql(kind) &&
       schema.length > 0 && { schema: schema.length === 1 ? path(schema[0]) : schema.map(path) }),
     ...(kind.word === 'mongodb' &&
       given.some(([, value]) => value === MONGODB_PASSWORD) && { password: MONGODB_PASSWORD }),

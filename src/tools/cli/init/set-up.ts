@@ -2,12 +2,12 @@ import { basename, dirname, join } from 'node:path'
 import { type Call, callsOf, type Shell } from './commands.js'
 import { installedAt } from './entry.js'
 import { filesBelow, isFile, isFolder, type Package, type Sources } from './files.js'
-import type { Found } from './servers.js'
+import { type Found, isSql } from './servers.js'
 
 /** How the database of a program gets its tables and its first rows. */
 export interface Preparation {
   readonly steps: readonly Call[]
-  /** Files and folders with SQL, for PostgreSQL. */
+  /** Files and folders with SQL, for PostgreSQL or MySQL. */
   readonly sql: readonly string[]
   readonly notes: readonly string[]
 }
@@ -18,7 +18,7 @@ const SEEDS = /seed(?!bed)/i
 const OTHER_WORK =
   /(^|[^a-z])(generate|gen|create|make|new|add|revert|rollback|undo|down|reset|refresh|fresh|redo|drop|status|show|list|check|test|e2e|studio|unlock|clean|clear|destroy|delete)($|[^a-z])/i
 /** Tools that start native programs. Their migrations are plain SQL. */
-const OF_SQL = /^(prisma|drizzle-kit|dbmate|flyway|goose|psql|migrate -|supabase)/
+const OF_SQL = /^(prisma|drizzle-kit|dbmate|flyway|goose|psql|mysql |mariadb |migrate -|supabase)/
 /** Commands for projects that have a tool and its configuration, but no script. */
 const USUAL = [
   { tool: 'knex', sign: /[\\/]knexfile\.\w+$/, command: 'knex migrate:latest' },
@@ -57,12 +57,13 @@ export function preparationOf(
   servers: readonly Found[],
 ): Preparation {
   const has = (word: string): boolean => servers.some(({ kind }) => kind.word === word)
+  const sqlWord = servers.find(({ kind }) => isSql(kind))?.kind.word
   const hasDatabase =
-    has('postgres') || has('mongodb') || own.dependencies.some((name) => name.includes('sqlite'))
+    sqlWord !== undefined || has('mongodb') || own.dependencies.some((name) => name.includes('sqlite'))
   if (!hasDatabase) return { steps: before.filter(isStep).filter(isRunnable), sql: [], notes: [] }
   const scripted = (pattern: RegExp): Call[] => {
     const isForOther = (name: string): boolean =>
-      has('mongodb') ? !has('postgres') && /relational|sql|postgres/.test(name) : /document|mongo/.test(name)
+      has('mongodb') ? sqlWord === undefined && /relational|sql|postgres/.test(name) : /document|mongo/.test(name)
     const names = [...own.scripts.keys()]
       .filter(
         (name) =>
@@ -97,14 +98,14 @@ export function preparationOf(
   )
   const steps = calls.filter(isRunnable).map(withDirection)
   const isMigrated = migrations.some(isRunnable) || migratesItself(sources)
-  const sql = has('postgres') && !isMigrated ? sqlIn(sources) : []
+  const sql = sqlWord !== undefined && !isMigrated ? sqlIn(sources) : []
   const missed = calls.filter(
     (call) => !isRunnable(call) && !(OF_SQL.test(call.text) && (isMigrated || sql.length > 0)),
   )
   const notes = missed.map(({ text }) =>
     OF_SQL.test(text)
-      ? `"${text}" starts a native program, and no SQL migrations were found: give postgres() a \`schema\``
-      : `"${text}" is not an installed Node program: install it and add it to \`setUp\`, or give postgres() a \`schema\``,
+      ? `"${text}" starts a native program, and no SQL migrations were found: give ${sqlWord ?? 'postgres'}() a \`schema\``
+      : `"${text}" is not an installed Node program: install it and add it to \`setUp\`, or give ${sqlWord ?? 'postgres'}() a \`schema\``,
   )
   if (
     sources.prisma !== '' &&
@@ -141,7 +142,7 @@ function sqlIn({ files }: Sources): string[] {
   return schema === undefined ? [] : [schema, ...seeds.slice(0, 1)]
 }
 
-/** Returns the SQL files that the container of PostgreSQL runs at its first start. */
+/** Returns the SQL files that the container of PostgreSQL or MySQL runs at its first start. */
 export function firstSqlOf({ service }: Found): string[] {
   return (service?.volumes ?? [])
     .filter(({ target }) => target.startsWith('/docker-entrypoint-initdb.d'))

@@ -1,7 +1,7 @@
 import type { Service } from './compose.js'
 import { PLACEHOLDER, SECRET, type Variables } from './env-files.js'
 import { matchesIn, type Sources } from './files.js'
-import { type Found, kindOfScheme } from './servers.js'
+import { DIALECT_NAME, type Found, isSql, kindOfDialect, kindOfScheme } from './servers.js'
 
 /** Another program of the scenario. */
 export interface Neighbour {
@@ -48,12 +48,12 @@ export function variablesRead(sources: Sources): ReadonlyMap<string, boolean> {
   return read
 }
 
-/** Returns the variables that the code gives to a client as its URL, whatever their names, with the word of the server. */
+/** Returns the variables that the code gives to a client as its URL, whatever their names, with the word of the server, or `sql`. */
 export function urlsRead(sources: Sources): ReadonlyMap<string, string> {
   const pattern =
-    /(mongoose\s*\.(?:connect|createConnection)\(|MongoClient(?:\.connect)?\(|connectionString:|new Sequelize\(|amqp\w*\.connect\()\s*(?:`\$\{)?process\.env\.(\w+)(?:\}`)?!?\s*(?:[,)}|?]|as\b)(?!\s*process\.env)/g
+    /(mongoose\s*\.(?:connect|createConnection)\(|MongoClient(?:\.connect)?\(|connectionString:|new Sequelize\(|amqp\w*\.connect\(|mysql\w*\.create(?:Pool|Connection)\()\s*(?:`\$\{)?process\.env\.(\w+)(?:\}`)?!?\s*(?:[,)}|?]|as\b)(?!\s*process\.env)/g
   const wordOf = (call: string): string =>
-    /mongo/i.test(call) ? 'mongodb' : call.startsWith('amqp') ? 'rabbitmq' : 'postgres'
+    /mongo/i.test(call) ? 'mongodb' : call.startsWith('amqp') ? 'rabbitmq' : 'sql'
   return new Map(matchesIn(sources, pattern).map(([, call, name]) => [name, wordOf(call)]))
 }
 
@@ -79,7 +79,7 @@ export class Addresses {
       if (value !== undefined) all.set(name, value)
     }
     for (const [name, word] of urls) {
-      const server = this.servers.find(({ kind }) => kind.word === word)
+      const server = this.servers.find(({ kind }) => (word === 'sql' ? isSql(kind) : kind.word === word))
       if (server !== undefined && !all.get(name)?.includes('://')) all.set(name, urlOf(server, ''))
     }
     return all
@@ -93,6 +93,7 @@ export class Addresses {
       const server = ofKind.find((one) => isAt(one, ...addressIn(value))) ?? ofKind[0]
       return server && urlOf(server, value)
     }
+    if (DIALECT_NAME.test(name) && (kindOfDialect(value) !== undefined || (value === '' && !hasDefault))) return this.dialectFor(name, value)
     const server = this.serverOf(name, value)
     if (/^https?:\/\//.test(value) && server?.kind.word !== 's3') return this.toNeighbour(value)
     const isUnknown =
@@ -112,7 +113,8 @@ export class Addresses {
       if (!isUnknown || hasDefault) return undefined
       if (kind.word === 'postgres' && /(USER(NAME)?|PASS(WORD)?|NAME|DB|DATABASE)$/.test(name))
         return 'postgres'
-      if (kind.word === 'mongodb' && /(_NAME|_DB|DATABASE)$/.test(name)) return 'app'
+      if (kind.word === 'mysql' && /(USER(NAME)?|PASS(WORD)?)$/.test(name)) return 'root'
+      if (/mongodb|mysql/.test(kind.word) && /(_NAME|_DB|DATABASE)$/.test(name)) return 'app'
       if (kind.word !== 's3') return undefined
     }
     const neighbour = this.neighbours.find(
@@ -124,8 +126,16 @@ export class Addresses {
     if (/^((APP|HTTP|SERVER|API)_)?PORT$/.test(name)) return '3000'
     const usual = USUAL.find(([pattern]) => pattern.test(name))?.[1]
     if (usual !== undefined) return value === PLACEHOLDER ? undefined : usual
-    const isNeeded = this.given.has(name) || /SECRET|JWT|SESSION|COOKIE/.test(name)
+    const isNeeded = this.given.has(name) || /SECRET|JWT|SESSION|COOKIE|TOKEN_KEY$/.test(name)
     return isNeeded && SECRET.test(name) ? PLACEHOLDER : undefined
+  }
+
+  /** Returns the dialect of the scenario's SQL server, if the given one is that of a server which it lacks. */
+  private dialectFor(name: string, value: string): string | undefined {
+    const kinds = this.servers.map(({ kind }) => kind).filter(isSql)
+    if (kinds.length === 0 || kinds.includes(kindOfDialect(value)!)) return undefined
+    // knex calls it a client, and names the driver.
+    return name.endsWith('CLIENT') && kinds[0].word === 'mysql' ? 'mysql2' : kinds[0].word
   }
 
   /** Returns the server that a variable describes: by the host among its related variables, by its name, or by its port. */
@@ -135,7 +145,7 @@ export class Addresses {
     const [host, ownPort] = addressIn(name.endsWith('PORT') ? related('HOST') : value)
     const port = ownPort ?? (/(HOST(NAME)?|PORT)$/.test(name) ? Number(related('PORT')) : undefined)
     const named = servers.filter(({ kind }) => kind.variable.test(name))
-    const databases = servers.filter(({ kind }) => /postgres|mongodb/.test(kind.word))
+    const databases = servers.filter(({ kind }) => isSql(kind) || kind.word === 'mongodb')
     const isOther = /MYSQL|MARIA|SQLITE|MSSQL|ELASTIC|DYNAMO|INFLUX/.test(name)
     const likely =
       named.length > 0 || isOther || !DATABASE_NAME.test(name) || /MONGO|REDIS|POSTGRES/.test(name)
@@ -186,6 +196,7 @@ function urlOf({ kind, name, port }: Found, old: string): string {
     const scheme = old.startsWith('postgres:') ? 'postgres' : 'postgresql'
     return `${scheme}://postgres:postgres@${name}:${port}/${path ?? 'postgres'}${schema === undefined ? '' : `?${schema}`}`
   }
+  if (kind.word === 'mysql') return `${old.startsWith('mariadb:') ? 'mariadb' : 'mysql'}://root:root@${name}:${port}/${path ?? 'app'}`
   const database =
     kind.word === 'mongodb'
       ? (path ?? (old === '' ? 'app' : undefined))

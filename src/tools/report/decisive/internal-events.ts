@@ -4,11 +4,11 @@ import { isOfConnection } from '../messages.js'
 const noteIn = ({ kind, payload }: TraceEvent): string =>
   kind === 'note' ? (payload as { readonly kind: string }).kind : ''
 
-const isStatement = (event: TraceEvent): boolean => /^postgres\/(statement|waits)$/.test(noteIn(event))
+const isStatement = (event: TraceEvent): boolean => /^(postgres|mysql)\/(statement|waits)$/.test(noteIn(event))
 
 /**
  * Returns a function that recognizes internal events of databases and brokers: their records, their first state, and the statements and timers
- * of PostgreSQL. Messages show the same. The timers of a client's `fetch` are internal too.
+ * of SQL servers. Messages show the same. The timers of a client's `fetch` are internal too.
  */
 export function internalEvents(trace: Trace, clients: ReadonlySet<string>): (event: TraceEvent) => boolean {
   const databases = new Set<string | undefined>()

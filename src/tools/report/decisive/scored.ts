@@ -187,7 +187,7 @@ const hasBegun = ({ kind, payload }: TraceEvent): boolean =>
 /** Returns whether an event changes the stored data of a node. */
 const isChange = ({ kind, payload }: TraceEvent): boolean =>
   kind === 'write' ||
-  (kind === 'note' && /^(postgres|mongodb)\/committed$/.test((payload as { kind: string }).kind))
+  (kind === 'note' && /^(postgres|mysql|mongodb)\/committed$/.test((payload as { kind: string }).kind))
 
 function counted(texts: readonly string[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>()

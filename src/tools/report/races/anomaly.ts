@@ -1,5 +1,5 @@
 import type { Access } from '../../../checks/check/sql/footprint.js'
-import type { Statement, Unit } from './units.js'
+import { NO_ROW, type Statement, type Unit } from './units.js'
 
 /** Two requests that disturbed each other. */
 export interface Race {
@@ -111,8 +111,31 @@ const writesAfter = (step: Step, change: Step): boolean =>
 const overwrites = (later: readonly Step[], change: Step): readonly Step[] =>
   later.filter((step) => step.table === change.table && writesAfter(step, change))
 
-/** Returns what happened if the victim used outdated data because of the other request. */
+/** Describes the deadlock with the other request that has ended a statement of the victim, if there is one. */
+function deadlockOf(victim: Unit, other: Unit, [a, b]: readonly string[]): string | undefined {
+  for (const failed of victim.statements) {
+    const inCycle = other.statements.filter(({ session }) => failed.cycle.includes(session))
+    const waiting = inCycle.find(({ n }) => n > failed.n)
+    if (waiting === undefined) continue
+    const lockedGap = ({ statements }: Unit, insert: Statement): boolean =>
+      /^insert\b/i.test(insert.sql) &&
+      statements.some(
+        ({ n, sql, result }) => n < insert.n && result === NO_ROW && /^(update|delete)\b|\bfor (update|share)\b|\bshare mode\b/i.test(sql),
+      )
+    const cause =
+      lockedGap(victim, failed) && lockedGap(other, waiting)
+        ? 'each locked the gap of a row that did not exist, and then waited for the other to insert there'
+        : `waited for each other's locks${failed.cycle.length > 1 ? ', through further requests' : ''}`
+    return `deadlock: ${a} and ${b} ${cause}; ${a} was rolled back`
+  }
+  return undefined
+}
+
+/** Returns what happened if the victim was rolled back or used outdated data because of the other request. */
 function raceBetween(victim: Unit, other: Unit): string | undefined {
+  const names = victim.client === other.client ? [victim.title, other.title] : [victim.client, other.client]
+  const deadlock = deadlockOf(victim, other, names)
+  if (deadlock !== undefined) return deadlock
   const [own, others] = [stepsOf(victim), stepsOf(other)]
   const missed = own.flatMap((read): Missed[] => {
     if (read.kind !== 'read') return []
@@ -123,7 +146,6 @@ function raceBetween(victim: Unit, other: Unit): string | undefined {
   })
   for (const { name, happened, describe: told } of anomalies) {
     const found = missed.find(happened)
-    const names = victim.client === other.client ? [victim.title, other.title] : [victim.client, other.client]
     if (found !== undefined) return `${name}: ${told(names[0], names[1], found)}`
   }
   return undefined
@@ -139,7 +161,7 @@ const MOST = 300
  */
 export function raceIn(units: readonly Unit[], isNamed: (text: string) => boolean): Race | undefined {
   const last = units.slice(-MOST)
-  const writers = last.filter((unit) => stepsOf(unit).some(isWrite))
+  const writers = last.filter((unit) => stepsOf(unit).some(isWrite) || unit.statements.some(({ waited }) => waited !== undefined))
   let best: (Race & { readonly score: number }) | undefined
   for (const victim of last)
     for (const other of writers) {

@@ -13,6 +13,10 @@ export interface Statement {
   readonly accesses: readonly Access[]
   /** For how long it waited for a lock, ms. */
   readonly waited?: number
+  /** Its database and connection. */
+  readonly session: string
+  /** The other sessions of the deadlock that has ended it. */
+  readonly cycle: readonly string[]
   /** The position of the statement after which others see its changes. Infinity if it was rolled back. */
   visible: number
 }
@@ -28,6 +32,8 @@ export interface Unit {
 const LONGEST_TITLE = 60
 /** The beginning of the result of a statement that failed. */
 export const ERROR = 'error: '
+/** The result of a statement that found no row. */
+export const NO_ROW = 'no row'
 
 /** Groups the statements of a database by the client request that caused them. */
 export class Units {
@@ -49,8 +55,8 @@ export class Units {
     for (const event of trace) {
       if (event.kind !== 'note') continue
       const { kind, data } = event.payload as { readonly kind: string; readonly data: unknown }
-      if (kind === 'postgres/waits') all.waits.set(sessionOf(event, data as NotedStatement), event)
-      else if (kind === 'postgres/statement') all.add(event, data as NotedStatement)
+      if (/^(postgres|mysql)\/waits$/.test(kind)) all.waits.set(sessionOf(event, data as NotedStatement), event)
+      else if (/^(postgres|mysql)\/statement$/.test(kind)) all.add(event, data as NotedStatement)
     }
     return [...all.units.values()]
   }
@@ -68,6 +74,8 @@ export class Units {
       result: resultOf(noted),
       accesses: error === undefined ? footprintOf(sql) : [],
       ...(wait && { waited: event.at - wait.at }),
+      session,
+      cycle: (noted.cycle ?? []).map((connection) => sessionOf(event, { ...noted, connection })),
       visible: Infinity,
     }
     const transaction = [...(this.open.get(session) ?? []), statement]
@@ -128,5 +136,5 @@ function resultOf({ rows = [], done = '', error }: NotedStatement): string {
       )
       .join(', ')
   if (counts.length === 0) return ''
-  return /^(SELECT|UPDATE|DELETE|INSERT)$/.test(verb) && counts.at(-1) === '0' ? 'no row' : ''
+  return /^(SELECT|UPDATE|DELETE|INSERT)$/.test(verb) && counts.at(-1) === '0' ? NO_ROW : ''
 }

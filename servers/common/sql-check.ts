@@ -1,7 +1,27 @@
 import { InputError, type Operation } from 'seedbed'
-import { type Check, type CheckResult, type NodeView, PASS, type RunView } from 'seedbed/check'
+import { type Check, type CheckResult, PASS, type RunView } from 'seedbed/check'
 import { canJudge, tablesUsedBy } from 'seedbed/server'
-import { Database, type SqlRow } from './database.js'
+
+/** A row of a query's result: the values as text, by column. @public */
+export type SqlRow = Readonly<Record<string, string | null>>
+
+/** A running database, as checks see it. */
+export interface Queried {
+  /** Whether it replicates another database. */
+  readonly isReplica?: boolean
+  /** @param isEnd - whether the run has ended, so that open transactions can be rolled back */
+  rows(sql: string, isEnd: boolean): readonly SqlRow[]
+}
+
+/** A kind of SQL server. */
+export interface Dialect {
+  /** Its notes have the kinds `word/statement` and `word/committed`. */
+  readonly word: string
+  /** The character around names. */
+  readonly quote: string
+  /** Returns the database of a node's process; undefined if it is down, or of another kind. */
+  databaseIn(process: unknown): Queried | undefined
+}
 
 /** Options of `sqlCheck`. @public */
 export interface SqlCheckOptions {
@@ -11,10 +31,7 @@ export interface SqlCheckOptions {
   readonly database?: string
 }
 
-/** The kind of the note about each statement of a program. */
-export const STATEMENT = 'postgres/statement'
-
-/** The fields of that note which checks read. */
+/** The fields that checks read in the note about each statement of a program. */
 export interface NotedStatement {
   readonly sql: string
   readonly values: readonly (string | null)[]
@@ -25,56 +42,40 @@ export interface NotedStatement {
 export const RECOVERY = 5000
 
 /** Returns whether no database is up. */
-export const isDown = (run: RunView, database?: string): boolean =>
-  !run.nodes.some((node) => (database ?? node.id) === node.id && databaseOf(node) !== undefined)
+export const isDown = (dialect: Dialect, run: RunView, database?: string): boolean =>
+  !run.nodes.some((node) => (database ?? node.id) === node.id && dialect.databaseIn(node.process) !== undefined)
 
-/**
- * Returns a check that fails if a query returns a row. Write a query that finds violations of a rule.
- *
- * @param name - in kebab case
- * @param query - a SELECT
- * @param message - returns the error text for the first row
- *
- * @example
- * ```ts
- * import { sqlCheck } from 'seedbed/postgres'
- * const placedOnce = sqlCheck(
- *   'placed-once',
- *   'SELECT reference, count(*) FROM orders GROUP BY reference HAVING count(*) > 1',
- *   ({ reference, count }) => `order ${reference} has been placed ${count} times`,
- * )
- * placedOnce.name // => 'placed-once'
- * ```
- * @public
- */
+/** Returns a check that fails if a query returns a row. Write a query that finds violations of a rule. */
 export function sqlCheck(
+  dialect: Dialect,
   name: string,
   query: string,
   message: (row: SqlRow) => string,
   { after = 'end', database }: SqlCheckOptions = {},
 ): Check {
+  const statement = `${dialect.word}/statement`
   return {
     name,
     fairPhase: RECOVERY,
     reaches: [
       canJudge(name, 'a statement', () => ({
-        kinds: [STATEMENT],
+        kinds: [statement],
         noted: ({ id }) => (database ?? id) === id,
       })),
     ],
     monitor(run) {
       const statements: NotedStatement[] = []
       return {
-        kinds: [STATEMENT, ...(after === 'commit' ? ['postgres/committed'] : [])],
+        kinds: [statement, ...(after === 'commit' ? [`${dialect.word}/committed`] : [])],
         noted(node, kind, data) {
           if (database !== undefined && node.id !== database) return undefined
-          if (kind === STATEMENT) return void statements.push(data as NotedStatement)
-          const [row] = databaseOf(node)?.rows(query, false) ?? []
+          if (kind === statement) return void statements.push(data as NotedStatement)
+          const [row] = dialect.databaseIn(node.process)?.rows(query, false) ?? []
           return row && message(row)
         },
-        waits: () => isDown(run, database),
+        waits: () => isDown(dialect, run, database),
         end({ history }): CheckResult {
-          const rows = rowsOf(run, query, database)
+          const rows = rowsOf(dialect, run, query, database)
           if (rows === undefined) return { verdict: 'undecided', reason: 'the database is down' }
           if (rows.length === 0) return PASS
           const operations = writersOf(rows[0], query, statements, history)
@@ -85,28 +86,15 @@ export function sqlCheck(
   }
 }
 
-/**
- * Runs a query in a database of the run and returns the rows, for your own checks at the end of a run. An open transaction is rolled back first.
- *
- * @param database - the node that runs the database. Default: the only database
- * @returns undefined while the database is down
- * @throws InputError when there are several databases and `database` is missing
- * @throws Error when PostgreSQL rejects the query
- * @public
- */
-export function rowsOf(run: RunView, query: string, database?: string): readonly SqlRow[] | undefined {
+/** Runs a query in a database of the run and returns the rows, for your own checks at the end of a run. An open transaction is rolled back first. */
+export function rowsOf(dialect: Dialect, run: RunView, query: string, database?: string): readonly SqlRow[] | undefined {
   const named = run.nodes.filter(({ id }) => database === undefined || id === database)
-  const found = named.filter((node) => databaseOf(node) !== undefined)
-  const primaries = found.filter((node) => !databaseOf(node)!.isReplica)
+  const found = named.filter((node) => dialect.databaseIn(node.process) !== undefined)
+  const primaries = found.filter((node) => !dialect.databaseIn(node.process)!.isReplica)
   const databases = primaries.length > 0 ? primaries : found
   if (databases.length > 1)
     throw new InputError('database', `say which one: ${databases.map(({ id }) => id).join(' or ')}`)
-  return databases.length === 0 ? undefined : databaseOf(databases[0])!.rows(query, true)
-}
-
-function databaseOf(node: NodeView): Database | undefined {
-  const { exports } = (node.process ?? {}) as { readonly exports?: unknown }
-  return exports instanceof Database ? exports : undefined
+  return databases.length === 0 ? undefined : dialect.databaseIn(databases[0].process)!.rows(query, true)
 }
 
 /**

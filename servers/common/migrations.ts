@@ -1,7 +1,22 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { InputError } from 'seedbed'
-import type { Statements } from './script.js'
+import { option, type ServerOption } from 'seedbed/server'
+
+/** SQL that runs in a new database, and the option that contains it. */
+export interface Statements {
+  readonly field: string
+  readonly sql: string
+}
+
+type Scripts = string | URL | readonly (string | URL)[]
+
+/** The options `schema` and `seedData`. */
+export const sqlOption: ServerOption<Scripts | undefined> = option.other(
+  undefined,
+  'SQL or the path of a file with it',
+  (given) => [given].flat().every((sql) => typeof sql === 'string' || sql instanceof URL),
+)
 
 /** Matches the path of a file with SQL, or of a folder. */
 const PATH = /^\S+\.sql$|^(\.{1,2}\/|\/(?!\*)|[a-z]:\\)[^\n;]*$/i
@@ -18,7 +33,7 @@ const DOWN = /^--\s*(migrate:down|\+(goose|migrate) down|down migration)\b[^]*/i
  */
 export function scriptsOf(
   field: string,
-  given: string | URL | readonly (string | URL)[],
+  given: Scripts,
   locate: (file: string | URL) => string,
 ): Statements[] {
   return [given].flat().flatMap((one): Statements[] => {

@@ -39,6 +39,13 @@ const HARMLESS_FAMILY =
 const ORDERED = /^(pg_(try_)?advisory_|pg_notify$|nextval$|setval$)/
 const CATALOG = /^(pg_|information_schema\.)/
 
+/** Further functions of another dialect than that of PostgreSQL, which use no table. */
+export interface Functions {
+  readonly harmless: RegExp
+  /** Those whose order among connections matters. */
+  readonly ordered: RegExp
+}
+
 /** Returns SQL on one line, with values instead of `$1`, `$2` and so on. */
 export function withValues(sql: string, values: readonly (string | null)[]): string {
   const filled = sql.replace(TOKEN, (token) => {
@@ -54,13 +61,13 @@ export function withValues(sql: string, values: readonly (string | null)[]): str
  * Returns the tables that SQL reads and writes, or `*` if it cannot tell. It knows no schema, so it does not see through views and triggers. Returns undefined
  * for SQL that concerns only the connection or the catalog.
  */
-export function accessOf(sql: string): SqlAccess | undefined {
+export function accessOf(sql: string, functions?: Functions): SqlAccess | undefined {
   const statements: string[][] = [[]]
   for (const token of sql.match(TOKEN) ?? [])
     if (token === ';') statements.push([])
     else if (!/^(--|\/\*)/.test(token))
       statements.at(-1)!.push(/^["`]/.test(token) ? token : token.toLowerCase())
-  return together(statements.map(accessOfOne))
+  return together(statements.map((tokens) => accessOfOne(tokens, functions)))
 }
 
 /** Returns what several statements do together. */
@@ -75,12 +82,12 @@ export function together(parts: readonly (SqlAccess | undefined)[]): SqlAccess |
   return { reads: tables('reads'), writes: tables('writes'), ...(commits && { commits }) }
 }
 
-function accessOfOne(tokens: readonly string[]): SqlAccess | undefined {
+function accessOfOne(tokens: readonly string[], functions: Functions | undefined): SqlAccess | undefined {
   const [first] = tokens
   if (first === undefined || OF_SESSION.has(first)) return undefined
   if (first === 'commit' || first === 'end') return { reads: [], writes: [], commits: true }
   if (WITHOUT_TABLES.has(first)) return { reads: [], writes: [] }
-  return QUERIES.has(first) ? new Query(tokens).access() : { reads: [ALL], writes: [ALL] }
+  return QUERIES.has(first) ? new Query(tokens, functions).access() : { reads: [ALL], writes: [ALL] }
 }
 
 /** The part of a query within one pair of parentheses. */
@@ -112,17 +119,18 @@ class Query {
   private expected: Use | undefined
   private at = 0
 
-  constructor(private readonly tokens: readonly string[]) {}
+  constructor(private readonly tokens: readonly string[], private readonly functions: Functions | undefined) {}
 
   access(): SqlAccess | undefined {
     for (; this.at < this.tokens.length; this.at++) this.take(this.tokens[this.at])
     const [reads, writes] = [this.reads, this.writes].map((all) =>
       [...all].filter((one) => !CATALOG.test(one)),
     )
-    const isOrdered = this.calls.some((name) => ORDERED.test(name))
+    const ordered = this.functions?.ordered ?? ORDERED
+    const isOrdered = this.calls.some((name) => ordered.test(name))
     const hasTables = reads.length + writes.length > 0
     if (!hasTables && !isOrdered && this.reads.size > 0) return undefined
-    if (this.calls.some((name) => !ORDERED.test(name))) return { reads: [ALL], writes: [ALL] }
+    if (this.calls.some((name) => !ordered.test(name))) return { reads: [ALL], writes: [ALL] }
     return hasTables || isOrdered ? { reads, writes } : undefined
   }
 
@@ -197,7 +205,8 @@ class Query {
       const own = name.replace(/^pg_catalog\./, '')
       // A type with its size, or an alias with its columns.
       const isOther = before === 'as' || before === ':' || before === ')'
-      if (!isOther && !HARMLESS.has(own) && !HARMLESS_FAMILY.test(own)) this.calls.push(own)
+      const isHarmless = HARMLESS.has(own) || HARMLESS_FAMILY.test(own) || this.functions?.harmless.test(own)
+      if (!isOther && !isHarmless) this.calls.push(own)
     } else if (expected === 'read') {
       if (parts.length > 1 || !this.defined.has(name)) this.reads.add(name)
     } else if (expected !== undefined) {

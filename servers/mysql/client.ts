@@ -1,0 +1,86 @@
+import type { Answer } from './answer.js'
+import type { Connection } from './connection.js'
+import { OWN } from './functions.js'
+import type { RealServer } from './real-server.js'
+import { LIMITS } from './settings.js'
+import type { Statement } from './statement.js'
+import { COMMAND, IN_TRANSACTION, query } from './wire.js'
+
+/** Statements that ask about the previous one. A statement of the gate in between would change their answers. */
+const LOOKS_BACK = /\b(row_count ?\(|(warning|error)_count\b)|^show (count\(\*\) )?(warnings|errors)|^get (\w+ )?diagnostics/
+
+/** The real connection of one client. It gets the virtual time, and its time limits stay in the gate. */
+export class Client {
+  /** The id that programs see. */
+  id = 0
+  status: number
+  /** Whether it may have locks that outlast a transaction. */
+  locksTables = false
+  private limits: Partial<Record<(typeof LIMITS)[number], string | null>> = {}
+  private time: number | undefined
+  /** The answer to the last statement that has set the time. */
+  private timeSet: Answer | undefined
+
+  constructor(
+    private readonly server: RealServer,
+    readonly connection: Connection,
+  ) {
+    this.status = connection.welcome.status ?? 0
+  }
+
+  get isInTransaction(): boolean {
+    return (this.status & IN_TRANSACTION) !== 0
+  }
+
+  /** Sets up a new connection, or one that was reset. */
+  begin(id: number, random: () => number): void {
+    const { connection } = this
+    this.id = id
+    const seed = (): number => Math.floor(random() * 2 ** 30)
+    this.time = undefined
+    this.takeLimits()
+    connection.rows(`SET pseudo_thread_id = ${id}, rand_seed1 = ${seed()}, rand_seed2 = ${seed()}`)
+    this.server.control.rows(`REPLACE INTO ${OWN}.connections VALUES (${connection.id}, ${id})`)
+  }
+
+  /** Returns a time limit, ms. */
+  limitOf(name: (typeof LIMITS)[number]): number {
+    return Number(this.limits[name] ?? 0) * (name === 'max_execution_time' ? 1 : 1000)
+  }
+
+  /** Sends a request without waiting. Returns its answer, which `connection.poll` fills. */
+  send(requests: readonly Buffer[], { usesLimits, sleeps, code }: Statement, time: number): Answer {
+    const settings = usesLimits ? Object.entries(this.limits).map(([name, value]) => `${name} = ${value}`) : []
+    if (sleeps) settings.push('@seedbed_slept = 0')
+    if (time !== this.time && !(this.time !== undefined && LOOKS_BACK.test(code)))
+      settings.push(`timestamp = ${((this.time = time) / 1000).toFixed(6)}`)
+    // The client may set the time itself.
+    if (/^set .*\btimestamp\b/.test(code)) this.time = undefined
+    const own = settings.length === 0 ? [] : [query(`SET ${settings.join()}`)]
+    const answers = this.connection.send(...own, ...requests)
+    this.timeSet = own.length === 0 ? undefined : answers[0]
+    return answers.at(-1)!
+  }
+
+  /** Called when a statement has ended. Returns why the server has not accepted the virtual time, if so. */
+  ended({ usesLimits, code }: Statement, answer: Answer): string | undefined {
+    // An error has no status, although it may have ended the transaction.
+    this.status = answer.status ?? this.connection.ask(Buffer.of(COMMAND.ping)).status ?? 0
+    this.locksTables ||= /\b(lock tables?|flush|handler|call|backup)\b/.test(code)
+    if (usesLimits) this.takeLimits()
+    return this.timeSet?.error?.message
+  }
+
+  /** Returns the value of one of the gate's variables in this connection, which is in seconds, as ms. */
+  durationIn(variable: string): number {
+    return 1000 * Number(this.connection.rows(`SELECT ${variable} AS seconds LIMIT 1`)[0].seconds)
+  }
+
+  private takeLimits(): void {
+    const other = this.server.edition.isMariaDb ? 'max_execution_time' : 'max_statement_time'
+    const columns = LIMITS.filter((name) => name !== other).map((name) => `@@session.${name} AS ${name}`)
+    const [answer] = this.connection.send(query(`SELECT ${columns.join()} LIMIT 1`), query(this.server.withoutLimits))
+    this.connection.finish()
+    this.limits = answer.rows()[0]
+  }
+}

@@ -1,0 +1,305 @@
+import { waitUntil } from 'seedbed/server'
+import { Answer } from './answer.js'
+import type { Client } from './client.js'
+import { STATEMENT_MS } from './connection.js'
+import type { RealServer } from './real-server.js'
+import type { Statement } from './statement.js'
+import { ofPrograms } from './template.js'
+import { type Wait, Waits } from './waits.js'
+import { COMMAND, failure, query } from './wire.js'
+
+/** A request of a client, from its arrival until its answer. */
+export interface Job {
+  readonly client: Client
+  readonly statement: Statement
+  /** The request, after the parameters that were sent ahead of it. */
+  readonly requests: readonly Buffer[]
+  /** The time of its arrival, ms since 1970. */
+  readonly time: number
+  /** Called when it begins to wait for a lock. */
+  waits(kind: Wait['kind']): void
+  /** @param cycle - the other clients of the deadlock that has ended it */
+  done(answer: Answer, cycle?: readonly Client[]): void
+}
+
+/** The simulation, as far as the gate needs it. */
+export interface Surroundings {
+  after(ms: number, act: () => void): { close(): unknown }
+  /** Makes the run undecided. */
+  doubt(reason: string): void
+}
+
+/** A job with its state in the gate. */
+interface Entry extends Job {
+  answer?: Answer
+  /** The lock for which it waits, or has waited before it was withdrawn. */
+  wait?: Wait
+  timer?: { close(): unknown }
+  /** The time limit of its `GET_LOCK`, ms. */
+  nameLimit?: number
+  /** Whether it continues together with others, in a way in which their order does not matter. */
+  isInGroup?: boolean
+}
+
+const DEADLOCK = failure(1213, '40001', 'Deadlock found when trying to get lock; try restarting transaction')
+const TIMEOUT = failure(1205, 'HY000', 'Lock wait timeout exceeded; try restarting transaction')
+export const INTERRUPTED = failure(1317, '70100', 'Query execution was interrupted')
+
+const ONE_ROW = /^insert (ignore )?into [^()]+(\([^()]*\) ?)?values? ?\(([^()]|\([^()]*\))*\)$/
+
+/** Returns whether a statement must stay in the server while it waits. */
+const stays = ({ statement, isInGroup }: Entry): boolean => !statement.isAtomic || isInGroup === true
+
+/**
+ * Lets one statement work at a time. Statements wait for locks in the queues of the server, but they are not woken there, because their threads would run side by
+ * side. Before a lock is released, the gate withdraws them with `KILL QUERY`, youngest first. Afterwards it sends them again, oldest first. For the same reason the
+ * gate resolves the deadlocks of InnoDB itself.
+ */
+export class Gate {
+  /** The statements in the server, oldest first. */
+  private inside: Entry[] = []
+  /** The statements to send. */
+  private readonly pending: Entry[] = []
+  private readonly deliveries: (() => void)[] = []
+  private readonly waits: Waits
+  readonly clients = new Set<Client>()
+
+  constructor(
+    private readonly server: RealServer,
+    private readonly surroundings: Surroundings,
+  ) {
+    this.waits = new Waits(server)
+  }
+
+  /** Whether no statement waits and no transaction is open. */
+  get isIdle(): boolean {
+    return this.inside.length === 0 && ![...this.clients].some(({ isInTransaction }) => isInTransaction)
+  }
+
+  /** Runs the request of an idle client. */
+  submit(job: Job): void {
+    const { client, statement } = job
+    const holds = client.isInTransaction || client.locksTables
+    const metadata = this.inside.find(({ wait }) => wait!.kind === 'metadata')
+    if (statement.releases || statement.releasesNames) {
+      this.beforeRelease(client, statement)
+      this.pending.unshift(job)
+    } else if (holds && metadata !== undefined && this.inside.length > 1) {
+      // The server resolves deadlocks of metadata locks itself. It must find only one statement to wake then.
+      this.withdraw(0)
+      const first = this.pending.includes(metadata) ? this.pending.splice(this.pending.indexOf(metadata), 1) : []
+      this.pending.unshift(...first, job)
+    } else this.pending.push(job)
+    this.proceed()
+  }
+
+  /** Rolls back the transaction of an idle client, and releases all its locks. */
+  reset(client: Client): void {
+    this.beforeRelease(client, { code: 'rollback', releases: true, releasesNames: true })
+    client.status = client.connection.ask(Buffer.of(COMMAND.reset)).status ?? 0
+    client.locksTables = false
+    this.settle()
+    this.resolveDeadlocks()
+    this.proceed()
+  }
+
+  /** Ends the statement of a client with an error, if it waits. */
+  interrupt(client: Client, error: Buffer): void {
+    const entry = this.inside.find((one) => one.client === client)
+    if (entry !== undefined && this.takeOut(entry)) this.end(entry, Answer.of(error))
+    this.proceed()
+  }
+
+  /** Cancels all statements, and rolls back all transactions. Connections stay. */
+  rollBack(): void {
+    this.withdraw(0)
+    for (let last; (last = this.inside.at(-1));) {
+      this.cancel(last)
+      this.pending.unshift(last)
+      this.settle()
+    }
+    for (const entry of this.pending.splice(0)) this.end(entry, Answer.of(INTERRUPTED))
+    for (const client of this.clients) {
+      if (client.isInTransaction) client.status = client.connection.ask(query('ROLLBACK')).status ?? 0
+      if (client.locksTables) client.connection.rows('UNLOCK TABLES')
+    }
+    this.proceed()
+  }
+
+  /** Ends all connections without answers. The server keeps what was committed. */
+  crash(): void {
+    for (let last; (last = this.inside.at(-1));) {
+      this.cancel(last)
+      if (this.inside.some(stays)) this.settle(true)
+    }
+    for (const { connection } of this.clients) {
+      connection.ask(Buffer.of(COMMAND.reset))
+      this.server.disconnect(connection)
+    }
+    this.clients.clear()
+    this.deliveries.length = 0
+  }
+
+  private proceed(): void {
+    for (let entry; (entry = this.pending.shift());) {
+      entry.answer = entry.client.send(entry.requests, entry.statement, entry.time)
+      this.inside.push(entry)
+      this.settle(false, entry)
+      if (entry.wait?.kind === 'name' && entry.nameLimit === undefined) this.readNameLimit(entry)
+      this.resolveDeadlocks()
+    }
+    for (let deliver; (deliver = this.deliveries.shift());) deliver()
+  }
+
+  /** Withdraws the statements that a release of this client could wake, and all younger ones. */
+  private beforeRelease(client: Client, what: Pick<Statement, 'code' | 'releases' | 'releasesNames'>): void {
+    const { id } = client.connection
+    const holds = what.releases && (client.isInTransaction || client.locksTables)
+    const first = this.inside.findIndex(({ wait }) =>
+      wait!.kind === 'name' ? what.releasesNames : holds && (wait!.mayHaveOthers || wait!.blockers.includes(id)),
+    )
+    if (first < 0) return
+    // Inserts of the same key all get their shared lock at once. Then all fail, or they are in a deadlock. One after the other, they would never be.
+    const inserts = this.inside.filter(({ statement, wait }) => {
+      const { mode, index } = wait!.transaction?.wanted ?? {}
+      const isSafe = what.code === 'rollback' || (what.code === 'commit' && /^`?PRIMARY`?$/.test(index ?? ''))
+      return mode === 'S' && isSafe && wait!.blockers.includes(id) && ONE_ROW.test(statement.code)
+    })
+    const group = inserts.filter(({ wait }) => wait!.key === inserts[0].wait!.key)
+    if (group.length > 1) for (const entry of group) entry.isInGroup = true
+    this.withdraw(group.length > 1 ? 0 : first)
+  }
+
+  /** Withdraws the statements from a position on, except those that must stay. */
+  private withdraw(from: number): void {
+    for (const entry of this.inside.slice(from).reverse()) {
+      if (stays(entry) || !this.inside.includes(entry)) continue
+      this.cancel(entry)
+      this.pending.unshift(entry)
+      if (this.inside.some(stays)) this.settle()
+    }
+  }
+
+  private cancel(entry: Entry): void {
+    const { connection } = entry.client
+    this.server.control.rows(`KILL QUERY ${connection.id}`)
+    connection.finish()
+    this.inside = this.inside.filter((one) => one !== entry)
+  }
+
+  /** Cancels a statement for good. Returns false if it has ended meanwhile. */
+  private takeOut(entry: Entry, from = this.inside.indexOf(entry)): boolean {
+    this.withdraw(stays(entry) ? 0 : from)
+    if (this.pending.includes(entry)) return this.pending.splice(this.pending.indexOf(entry), 1).length > 0
+    if (!this.inside.includes(entry)) return false
+    if (!entry.statement.isAtomic && this.hasHandlers())
+      this.surroundings.doubt('a stored program got a deadlock or reached a time limit, and its handlers cannot see these errors')
+    this.cancel(entry)
+    this.settle()
+    return true
+  }
+
+  private hasHandlers(): boolean {
+    const sql = `SELECT 1 FROM information_schema.routines WHERE ${ofPrograms('routine_schema')} AND routine_definition LIKE '%HANDLER%'`
+    return this.server.control.rows(sql).length > 0
+  }
+
+  /**
+   * Returns when each statement in the server has ended or waits.
+   *
+   * @param sent - the statement that was just sent
+   */
+  private settle(isCrash = false, sent?: Entry): void {
+    const all = this.inside
+    const works = ({ client }: Entry): boolean => !client.connection.poll()
+    // A statement that succeeds has not woken one that waits for a row: that one would have been withdrawn.
+    const isSimple = all.every((one) => one === sent || (one.wait!.kind === 'row' && !stays(one)))
+    let open: Entry[] = []
+    let waits: Wait[] | undefined
+    let tries = 0
+    const rests = (): boolean => {
+      open = []
+      if (sent !== undefined && works(sent) && (this.clients.size === 1 || ++tries < 3)) return false
+      if (isSimple && sent?.answer!.isComplete && sent.answer.error === undefined) return true
+      open = all.filter(works)
+      waits = open.length === 0 ? [] : this.waits.of(open.map(({ client }) => client.connection))
+      return waits !== undefined
+    }
+    waitUntil('a statement of MySQL to end or to wait for a lock', rests, STATEMENT_MS)
+    const ended = all.filter(({ answer }) => answer!.isComplete)
+    const moved = open.filter(({ wait }, i) => wait?.key !== waits![i].key)
+    const woken = [...ended, ...moved].filter((one) => one !== sent && !one.isInGroup)
+    const hasGroup = all.some(({ isInGroup }) => isInGroup)
+    if (woken.length > (hasGroup || sent?.statement.isAtomic === false ? 0 : 1))
+      this.surroundings.doubt(
+        `several statements continued at the same time, in an order that the seed does not decide. One is ${woken[0].statement.code.slice(0, 80)}`,
+      )
+    this.inside = all.filter((one) => !ended.includes(one))
+    for (const [i, entry] of open.entries()) entry.wait = waits![i]
+    if (isCrash) return
+    for (const entry of ended) this.end(entry, entry.answer!)
+    for (const entry of moved) this.beginWait(entry)
+  }
+
+  private beginWait(entry: Entry): void {
+    const { client, statement } = entry
+    const { kind } = entry.wait!
+    if (entry.timer === undefined) entry.waits(kind)
+    entry.timer?.close()
+    const limit = statement.lockLimit ?? client.limitOf(kind === 'row' ? 'innodb_lock_wait_timeout' : 'lock_wait_timeout')
+    entry.timer = this.surroundings.after(kind === 'name' ? (entry.nameLimit ?? limit) : limit, () => {
+      if (kind !== 'name') return this.interrupt(client, TIMEOUT)
+      if (this.takeOut(entry)) {
+        client.connection.rows('SET @seedbed_expired = 1')
+        this.pending.unshift(entry)
+      }
+      this.proceed()
+    })
+  }
+
+  /** The replacement of `GET_LOCK` has stored its time limit in a variable, which only an idle connection can read. */
+  private readNameLimit(entry: Entry): void {
+    if (!this.inside.includes(entry)) return
+    if (stays(entry)) return this.surroundings.doubt('GET_LOCK() had to wait in a stored procedure or among other statements, where its time limit is unknown')
+    this.withdraw(this.inside.indexOf(entry))
+    entry.nameLimit = entry.client.durationIn('@seedbed_limit')
+    this.beginWait(entry)
+  }
+
+  private resolveDeadlocks(): void {
+    for (let cycle; (cycle = cycleIn(this.inside));) {
+      // Among equally light transactions, InnoDB chooses the one that has closed the cycle.
+      const weightOf = ({ wait }: Entry): number => wait!.transaction!.weight
+      const victim = this.inside.filter((one) => cycle!.includes(one)).reduce((a, b) => (weightOf(b) <= weightOf(a) ? b : a))
+      const others = cycle.filter((one) => one !== victim).map(({ client }) => client)
+      if (!this.takeOut(victim, 0)) continue
+      victim.client.connection.rows('ROLLBACK')
+      this.end(victim, Answer.of(DEADLOCK), others)
+      this.settle()
+    }
+    for (const entry of this.inside) entry.isInGroup = false
+  }
+
+  private end(entry: Entry, answer: Answer, cycle?: readonly Client[]): void {
+    const { client, statement } = entry
+    entry.timer?.close()
+    const problem = client.ended(statement, answer)
+    if (problem !== undefined) this.surroundings.doubt(`the server does not accept the date of the run: ${problem}`)
+    if (entry.nameLimit !== undefined) client.connection.rows('SET @seedbed_expired = 0')
+    this.deliveries.push(() => entry.done(answer, cycle))
+  }
+}
+
+/** Returns statements that wait for each other in a cycle. It prefers a short one with the youngest statement. */
+function cycleIn(entries: readonly Entry[]): Entry[] | undefined {
+  for (const start of [...entries].reverse()) {
+    const paths = new Map([[start, [start]]])
+    // The loop also visits the paths that it adds.
+    for (const [{ wait }, path] of paths)
+      for (const next of entries.filter(({ client }) => wait!.blockers.includes(client.connection.id))) {
+        if (next === start) return path
+        if (!paths.has(next)) paths.set(next, [...path, next])
+      }
+  }
+  return undefined
+}

@@ -1,0 +1,91 @@
+import { translated } from './functions.js'
+import { isReserved, LIMITS } from './settings.js'
+import { codeOf, replacedInCode } from './sql.js'
+
+/** What the gate must know about the SQL of a request. */
+export interface Statement {
+  /** The SQL for the server. */
+  readonly sql: string
+  /** The result of `codeOf`. */
+  readonly code: string
+  /** The feature for which it is refused. */
+  readonly refused: string | undefined
+  /** Whether it may release locks that its connection had before: those of its transaction, or those of `GET_LOCK`. */
+  readonly releases: boolean
+  readonly releasesNames: boolean
+  /** Whether it has no effect if it is cancelled, so that it can be sent again. */
+  readonly isAtomic: boolean
+  /** Whether it reads or sets a time limit of its connection. */
+  readonly usesLimits: boolean
+  readonly sleeps: boolean
+  /** Its own time limits for a lock and for itself, ms. */
+  readonly lockLimit?: number
+  readonly limit?: number
+}
+
+const KEEPS_LOCKS = /^[( ]*(select|insert|update|delete|replace|with|show|do|savepoint|use|explain|describe)\b/
+/** Statements that consist of others. */
+const COMPOUND = /^(call|execute|begin not atomic|if|case|loop|while|repeat|for)\b|;/
+const LIMIT = new RegExp(`\\b(${LIMITS.join('|')})\\b`)
+const WAIT = /(?<=\b(?:update|mode|share|write|read)\s+)wait\s+\d+(?:\.\d+)?/
+const HINT = /(?<=\/\*\+[^*]*)\bmax_execution_time\s*\(\s*(\d+)\s*\)/i
+
+/** Matches the beginning of a statement, also within a stored program. */
+const begins = (words: string): RegExp => new RegExp(`(?:^|; ?|\\bbegin )(${words})\\b`)
+
+/** Features that depend on the real machine or its clock. The first group is the name for the error. */
+const REFUSED: readonly RegExp[] = [
+  begins('load (?:data|xml)|xa|shutdown|restart|clone|binlog|(?:un)?install (?:plugin|soname|component)'),
+  begins('change (?:master|replication)|start (?:slave|replica|all slaves|group_replication)|create server'),
+  begins('show (?:(?:full )?processlist|(?:global |session )?status|engine|profiles?|open tables|explain)'),
+  begins('explain analyze|analyze (?:format|select|update|delete)|set persist(?:_only)?|kill'),
+  /^(?:create|alter) (?:or replace )?(?:definer ?= ?\S+ )?(event)\b/,
+  /\b(into (?:out|dump)file|(?:data|index) directory(?= ?=? ?'')|insert delayed)\b/,
+  /\b(load_file|sys_guid|uuid_v[47]|encrypt|(?:master|source)_(?:pos|gtid)_wait|wait_for_executed_gtid_set) ?\(/,
+  /\b(performance_schema|information_schema ?\. ?(?:processlist|innodb_(?:trx|lock|metrics|buffer)\w*|\w+_status))\b/,
+  /\b(?:from|join) (sys ?\. ?\w+)/,
+  /\b(idle_\w*transaction_timeout)\b/,
+]
+
+/** @param given - one character per byte */
+export function statementOf(given: string): Statement {
+  const code = codeOf(given)
+  const isCompound = COMPOUND.test(code)
+  const { sql: withFunctions, used, refused } = translated(given)
+  let sql = withFunctions
+  const seconds = Number(WAIT.exec(code)?.[0].slice('wait '.length) ?? 0)
+  if (seconds > 0) sql = replacedInCode(sql, WAIT, () => '')
+  const hint = sql.includes('/*+') ? HINT.exec(sql) : null
+  if (hint !== null) sql = sql.replace(HINT, 'MAX_EXECUTION_TIME(0)')
+  const sleeps = used.includes('sleep')
+  const usesLimits = LIMIT.test(code) || /^show (\w+ )?variables\b/.test(code)
+  return {
+    sql,
+    code,
+    refused: refused ?? refusedIn(given, code, sleeps),
+    releases: isCompound || !KEEPS_LOCKS.test(code),
+    releasesNames: isCompound || /\brelease_(all_)?lock/.test(code),
+    isAtomic: !isCompound && !code.includes(':=') && used.filter((name) => name === 'get_lock').length < 2,
+    usesLimits,
+    sleeps,
+    ...(seconds > 0 && { lockLimit: seconds * 1000 }),
+    ...(hint !== null && { limit: Number(hint[1]) }),
+  }
+}
+
+function refusedIn(sql: string, code: string, sleeps: boolean): string | undefined {
+  for (const pattern of REFUSED) {
+    const found = pattern.exec(code)?.[1]
+    if (found !== undefined) return found.toUpperCase()
+  }
+  if (sleeps && !/^[( ]*(select|do)\b[^;]*$/.test(code)) return 'SLEEP() outside of a single SELECT or DO'
+  const limit = LIMIT.exec(code)?.[1] ?? /\bset_var\s*\(\s*(\w*_timeout|max_execution_time)/i.exec(sql)?.[1]
+  const isAlone = (part: string): boolean => /^ ?(set(?! statement)|show|select(?!.* from ))\b/.test(part)
+  if (limit !== undefined && !(LIMIT.test(code) && code.split(';').every(isAlone)))
+    return `${limit} outside of a SET, SELECT or SHOW of its own`
+  if (/\b(prepare \w+ from|execute immediate)\b/.test(code) && /\b(uuid\w*|sleep|random_bytes|get_lock)\s*\(/i.test(sql))
+    return 'UUID(), SLEEP(), RANDOM_BYTES() or GET_LOCK() in the text of PREPARE or EXECUTE IMMEDIATE'
+  const globals = code.matchAll(/(?:(?:\bset|,) ?global |@@global\.)(\w+) ?:?=/g)
+  const reserved = Array.from(globals, ([, name]) => name).find(isReserved)
+  return /(^|; ?)set /.test(code) && reserved !== undefined ? `SET GLOBAL ${reserved}` : undefined
+}
