@@ -19,13 +19,13 @@ export const functionsFor = (isMariaDb: boolean): string[] => [
   ...[
     `uuid() RETURNS varchar(36) CHARSET ascii NO SQL BEGIN
       DECLARE t char(15) CHARSET ascii;
-      SET @seedbed_uuid = GREATEST(IFNULL(@seedbed_uuid, 0) + 1, CAST(UNIX_TIMESTAMP(NOW(6)) * 10000000 AS UNSIGNED) + ${GREGORIAN});
-      SET t = LPAD(HEX(@seedbed_uuid), 15, '0');
+      SET @seedbed_uuid = GREATEST(IFNULL(CAST(@seedbed_uuid AS UNSIGNED), 0) + 1, CAST(UNIX_TIMESTAMP(NOW(6)) * 10000000 AS UNSIGNED) + ${GREGORIAN});
+      SET t = LPAD(HEX(CAST(@seedbed_uuid AS UNSIGNED)), 15, '0');
       RETURN LOWER(CONCAT(RIGHT(t, 8), '-', MID(t, 4, 4), '-1', LEFT(t, 3), '-8000-', LPAD(HEX(CONNECTION_ID()), 12, '0')));
     END`,
     `uuid_short() RETURNS bigint unsigned NO SQL BEGIN
-      SET @seedbed_short = GREATEST(IFNULL(@seedbed_short, 0) + 1024, (1 << 56) + (CAST(UNIX_TIMESTAMP(NOW(6)) * 16384 AS UNSIGNED) << 10));
-      RETURN @seedbed_short + CONNECTION_ID() % 1024;
+      SET @seedbed_short = GREATEST(IFNULL(CAST(@seedbed_short AS UNSIGNED), 0) + 1024, (1 << 56) + (CAST(UNIX_TIMESTAMP(NOW(6)) * 16384 AS UNSIGNED) << 10));
+      RETURN CAST(@seedbed_short AS UNSIGNED) + CONNECTION_ID() % 1024;
     END`,
     `random_bytes(size int) RETURNS varbinary(1024) NO SQL BEGIN
       DECLARE bytes varbinary(1100) DEFAULT '';

@@ -52,6 +52,10 @@ const tests: Readonly<
       'neverNegative',
     ],
   ],
+  mysql: [
+    ['mysql/test/mysql', 'reports a committed change', 'sqlCheck', 'uniqueRows', 'constantSum', 'neverNegative'],
+    ['mysql/test/mysql', 'reports a confirmed row that is missing', 'confirmedRows'],
+  ],
   mongodb: [
     [
       'mongodb/test/rules',

@@ -156,6 +156,27 @@ describe('set-up', () => {
   })
 })
 
+describe('the SQL server', () => {
+  const withEnv = (env: string, ...dependencies: string[]): Promise<string> =>
+    written({ ...shop({ start: 'node server.js' }, ...dependencies), '.env.example': env, 'schema.sql': '' })
+
+  it('is MySQL with its driver, and gets the name of the database', async () => {
+    const text = await withEnv('DB_HOST=localhost\nDB_USER=\nDB_NAME=shop\nDB_DIALECT=mysql', 'mysql2', 'pg')
+    expect(text).toContain("DB_HOST: 'mysql', DB_USER: 'root', DB_NAME: 'shop', DB_DIALECT: 'mysql'")
+    expect(text).toContain("mysql: mysql({ database: 'shop', schema: 'schema.sql' })")
+    expect(text).not.toContain('postgres')
+  })
+
+  it('decides the dialect', async () => {
+    expect(await withEnv('DEV_DB_DIALECT=mysql', 'pg')).toContain("DEV_DB_DIALECT: 'postgres'")
+  })
+
+  it('follows a URL if the driver is no direct dependency', async () => {
+    const text = await withEnv('DATABASE_URL=mysql://a:b@localhost:3306/shop')
+    expect(text).toContain("DATABASE_URL: 'mysql://root:root@mysql:3306/shop'")
+  })
+})
+
 const ENV = 'DB_HOST=localhost\nDB_PORT=5433\nGREETING=a b\nCACHE=redis://:pw@localhost:6379/1\n'
 const COMPOSE = `services:
   api:

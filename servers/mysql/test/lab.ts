@@ -15,26 +15,26 @@ export async function simulated<T>(
   script: () => Promise<T>,
   { checks = [], faults = [], ...options }: MysqlOptions & { checks?: Check[]; faults?: ScenarioOptions['faults'] } = {},
 ): Promise<{ value: T; result: RunResult }> {
-  let outcome: Promise<T> | undefined
-  let hasEnded = false
+  let outcome: { value?: T; error?: unknown } | undefined
   const runs = client(
-    async () => {
-      await (outcome = script()).catch(() => {})
-      hasEnded = true
+    async (isProbe: boolean) => {
+      if (isProbe) return
+      outcome = await script().then((value) => ({ value }), (error: unknown) => ({ error }))
     },
     { timeout: 3_000_000 },
   )
   const of = scenario({
     name: 'lab',
     servers: programs({ db: mysql(options) }),
-    clients: { count: 1, process: runs, workload: { draw: () => [{ at: 10, input: null }], probe: () => null } },
+    clients: { count: 1, process: runs, workload: { draw: () => [{ at: 10, input: false }], probe: () => true } },
     faults,
     duration: 3_000_000,
     checks,
   })
   const result = await run(of, { seed: 1, strategy: 'random' })
-  if (!hasEnded && checks.length === 0) throw new Error(`the script did not end: ${result.violations[0]?.message}`)
-  return { value: hasEnded ? await outcome! : undefined!, result }
+  if (outcome === undefined && checks.length === 0) throw new Error(`the script did not end: ${result.violations[0]?.message}`)
+  if (outcome?.error !== undefined) throw outcome.error
+  return { value: outcome?.value as T, result }
 }
 
 /** Returns the rows of an answer as `1,10 2,20`, the number of changed rows, or the number of an error. */

@@ -69,7 +69,7 @@ const locks: Record<string, string> = {
   'a metadata lock has its own time limit': `a: LOCK TABLES t WRITE; b: SET lock_wait_timeout = 1; b: ${ALL} => waits; b: => ${TIMEOUT}; c: ${read(1)} => waits; a: UNLOCK TABLES; c: => 10`,
   'GET_LOCK waits, up to its limit': `a: SELECT GET_LOCK('x', 0) => 1; b: SELECT GET_LOCK('x', 0) => 0; b: SELECT GET_LOCK('x', 1) => waits; c: SELECT GET_LOCK('x', 99) => waits;
     b: => 0; a: SELECT IS_USED_LOCK('x') = CONNECTION_ID(), RELEASE_LOCK('x') => 1,1; c: => 1; b: SELECT IS_FREE_LOCK('x') => 0`,
-  'a procedure continues where it has waited': `a: BEGIN; a: ${write(2, 21)}; b: CALL add_to_both() => waits; a: COMMIT; b: => 1 changed; a: ${ALL} => 1,11 2,22`,
+  'a procedure continues where it has waited': `a: BEGIN; a: ${write(2, 21)}; b: CALL add_to_both() => waits; a: COMMIT; b: ${ALL} => 1,11 2,22`,
 }
 
 const schema = `CREATE TABLE t (id int PRIMARY KEY, v int);

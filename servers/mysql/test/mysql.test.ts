@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 import type { Connection } from 'mysql2/promise'
 import { describe, expect, it } from 'vitest'
 import { at, run } from 'seedbed'
-import { constantSum, mysql, neverNegative, sqlCheck, uniqueRows } from 'seedbed/mysql'
+import { confirmedRows, constantSum, mysql, neverNegative, sqlCheck, uniqueRows } from 'seedbed/mysql'
 import { programs } from 'seedbed/node'
 import { raceLines } from 'seedbed/report'
 import carts from '../../../examples/mysql/carts.scenario.js'
@@ -106,6 +106,7 @@ describe.skipIf(installation === undefined)('mysql', () => {
 
   it.each([
     ['uniqueRows', uniqueRows('t', 'v'), 'UPDATE t SET v = 15', 't has 2 rows with v=15'],
+    ['sqlCheck', sqlCheck('small', 'SELECT v FROM t WHERE v > 20', ({ v }) => `found ${v}`), 'UPDATE t SET v = 21', 'found 21'],
     ['neverNegative', neverNegative('t', 'v'), 'UPDATE t SET v = v - 11', 't has a negative v: id=1 v=-1'],
     ['constantSum', constantSum('t', 'v', 30), 'DELETE FROM t WHERE id = 1', 'the sum of v in t is 20, and not 30'],
   ])('%s reports a committed change, and not one that is rolled back', async (_, check, sql, message) => {
@@ -114,6 +115,11 @@ describe.skipIf(installation === undefined)('mysql', () => {
     expect(result.violations[0].message).toContain(message)
     const harmless = await simulated(() => play(lines.slice(0, -1), connect, 400), { schema, checks: [check] })
     expect(harmless.result.verdict).toBe('pass')
+  })
+
+  it('confirmedRows reports a confirmed row that is missing', async () => {
+    const { result } = await simulated(() => sleep(1), { schema, checks: [confirmedRows('t', { column: 'v', of: () => 30 })] })
+    expect(result.violations[0].message).toContain('t has no row with v=30')
   })
 
   it('names the line of a rejected statement, and a setting that the server does not know', () => {

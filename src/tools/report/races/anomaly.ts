@@ -158,8 +158,9 @@ const MOST = 300
  * Returns the race that explains a violation. If there are several, the last one is the most likely.
  *
  * @param isNamed - returns whether the violation names a request or something in a statement
+ * @param message - the text of the violation
  */
-export function raceIn(units: readonly Unit[], isNamed: (text: string) => boolean): Race | undefined {
+export function raceIn(units: readonly Unit[], isNamed: (text: string) => boolean, message: string): Race | undefined {
   const last = units.slice(-MOST)
   const writers = last.filter((unit) => stepsOf(unit).some(isWrite) || unit.statements.some(({ waited }) => waited !== undefined))
   let best: (Race & { readonly score: number }) | undefined
@@ -171,7 +172,8 @@ export function raceIn(units: readonly Unit[], isNamed: (text: string) => boolea
       const texts = [victim, other].map(({ title, statements }) =>
         [title, ...statements.map(({ sql }) => sql)].join(' '),
       )
-      const score = texts.filter(isNamed).length
+      const isMeant = text.startsWith('deadlock') && /deadlock/i.test(message)
+      const score = texts.filter(isNamed).length + (isMeant ? texts.length + 1 : 0)
       if (best === undefined || score >= best.score) best = { text, units: [victim, other], score }
     }
   return best

@@ -16,7 +16,7 @@ export function raceOf({ trace, history, violations }: RunResult): Race | undefi
   const units = Units.in(trace, () => new Requests(trace, new Wire(trace)))
   if (units.length < 2 || isOtherError(violation, units)) return undefined
   const subjects = subjectsAbout(trace, history, violation).filter(({ isField }) => !isField)
-  return raceIn(units, (text) => subjects.some(({ pattern }) => pattern.test(text)))
+  return raceIn(units, (text) => subjects.some(({ pattern }) => pattern.test(text)), violation.message)
 }
 
 /** Returns whether a violation is an error that did not come from a statement, such as a lost connection. Races do not explain it. */
