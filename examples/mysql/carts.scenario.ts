@@ -24,13 +24,18 @@ export default scenario({
     servers: programs(
       {
         shop: './carts.js',
-        db: mysql({ schema: 'CREATE TABLE carts (customer varchar(40) PRIMARY KEY, items integer NOT NULL)' }),
+        db: mysql({
+          schema: 'CREATE TABLE carts (customer varchar(40) PRIMARY KEY, items integer NOT NULL)',
+        }),
       },
       { env: { DATABASE_URL: 'mysql://root@db/app', SAFE: safe ? '1' : '' } },
     ),
     // Each request is for another customer.
     clients: visitors([{ url: 'http://shop:3000/carts/{id}/items', method: 'POST' }], { requests: 2 }),
     duration: 200,
-    checks: [addsEveryItem, confirmedRows('carts', { column: 'customer', of: ({ input }) => input.url.split('/')[4] })],
+    checks: [
+      addsEveryItem,
+      confirmedRows('carts', { column: 'customer', of: ({ input }) => input.url.split('/')[4] }),
+    ],
   }),
 })

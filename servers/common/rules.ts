@@ -30,7 +30,8 @@ export function uniqueRows(dialect: Dialect, table: string, columns: readonly st
   const names = columns.map((column) => quoted(dialect, column))
   const list = names.join(', ')
   const given = names.map((name) => `${name} IS NOT NULL`).join(' AND ')
-  const check = sqlCheck(dialect, 
+  const check = sqlCheck(
+    dialect,
     checkName('unique', table, ...columns),
     `SELECT ${list}, count(*) AS ${quoted(dialect, 'rows')} FROM ${quoted(dialect, table)} WHERE ${given} GROUP BY ${list} HAVING count(*) > 1`,
     ({ rows, ...row }) => `${table} has ${rows} rows with ${valuesOf(row)}`,
@@ -40,7 +41,8 @@ export function uniqueRows(dialect: Dialect, table: string, columns: readonly st
 
 /** Returns a check that a column, such as a stock or a balance, is never negative. */
 export function neverNegative(dialect: Dialect, table: string, column: string): Check {
-  const check = sqlCheck(dialect, 
+  const check = sqlCheck(
+    dialect,
     checkName('never-negative', table, column),
     `SELECT * FROM ${quoted(dialect, table)} WHERE ${quoted(dialect, column)} < 0`,
     (row) => `${table} has a negative ${column}: ${valuesOf(row)}`,
@@ -52,7 +54,8 @@ export function neverNegative(dialect: Dialect, table: string, column: string): 
 /** Returns a check that the sum of a column stays the same, such as the money in all accounts. */
 export function constantSum(dialect: Dialect, table: string, column: string, sum: number): Check {
   const found = `sum(${quoted(dialect, column)})`
-  return sqlCheck(dialect, 
+  return sqlCheck(
+    dialect,
     checkName('constant-sum', table, column),
     `SELECT ${found} AS sum FROM ${quoted(dialect, table)} HAVING ${found} IS NULL OR ${found} <> ${sum}`,
     (row) => `the sum of ${column} in ${table} is ${row.sum}, and not ${sum}`,
@@ -69,11 +72,19 @@ export interface ConfirmedRowsOptions<I = any> {
 }
 
 /** Returns a check that a table contains the row of each operation that its client saw succeed. An HTTP answer with a status from 400 on is no success. */
-export function confirmedRows<I = any>(dialect: Dialect, table: string, { column, of }: ConfirmedRowsOptions<I>): Check {
+export function confirmedRows<I = any>(
+  dialect: Dialect,
+  table: string,
+  { column, of }: ConfirmedRowsOptions<I>,
+): Check {
   return keepsConfirmed(checkName('confirmed-rows', table), {
     confirmed: of,
     stored: (run) =>
-      rowsOf(dialect, run, `SELECT ${quoted(dialect, column)} AS ${quoted(dialect, 'key')} FROM ${quoted(dialect, table)}`)?.map(({ key }) => key),
+      rowsOf(
+        dialect,
+        run,
+        `SELECT ${quoted(dialect, column)} AS ${quoted(dialect, 'key')} FROM ${quoted(dialect, table)}`,
+      )?.map(({ key }) => key),
     within: RECOVERY,
     waits: (run) => isDown(dialect, run),
     describe: (key) => `${table} has no row with ${column}=${key}, although the client got a confirmation`,

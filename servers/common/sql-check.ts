@@ -43,7 +43,9 @@ export const RECOVERY = 5000
 
 /** Returns whether no database is up. */
 export const isDown = (dialect: Dialect, run: RunView, database?: string): boolean =>
-  !run.nodes.some((node) => (database ?? node.id) === node.id && dialect.databaseIn(node.process) !== undefined)
+  !run.nodes.some(
+    (node) => (database ?? node.id) === node.id && dialect.databaseIn(node.process) !== undefined,
+  )
 
 /** Returns a check that fails if a query returns a row. Write a query that finds violations of a rule. */
 export function sqlCheck(
@@ -87,7 +89,12 @@ export function sqlCheck(
 }
 
 /** Runs a query in a database of the run and returns the rows, for your own checks at the end of a run. An open transaction is rolled back first. */
-export function rowsOf(dialect: Dialect, run: RunView, query: string, database?: string): readonly SqlRow[] | undefined {
+export function rowsOf(
+  dialect: Dialect,
+  run: RunView,
+  query: string,
+  database?: string,
+): readonly SqlRow[] | undefined {
   const named = run.nodes.filter(({ id }) => database === undefined || id === database)
   const found = named.filter((node) => dialect.databaseIn(node.process) !== undefined)
   const primaries = found.filter((node) => !dialect.databaseIn(node.process)!.isReplica)

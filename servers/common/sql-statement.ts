@@ -119,7 +119,10 @@ class Query {
   private expected: Use | undefined
   private at = 0
 
-  constructor(private readonly tokens: readonly string[], private readonly functions: Functions | undefined) {}
+  constructor(
+    private readonly tokens: readonly string[],
+    private readonly functions: Functions | undefined,
+  ) {}
 
   access(): SqlAccess | undefined {
     for (; this.at < this.tokens.length; this.at++) this.take(this.tokens[this.at])

@@ -11,7 +11,8 @@ const FUNCTIONS: Functions = {
 }
 
 /** Matches changes of several tables, and an INSERT without INTO. */
-const UNCLEAR = /^update (?:(?! set ).)*(,| join )|^delete (?!from )|^delete from \S+( ?,| using )|^insert (?!(ignore )?into )/
+const UNCLEAR =
+  /^update (?:(?! set ).)*(,| join )|^delete (?!from )|^delete from \S+( ?,| using )|^insert (?!(ignore )?into )/
 
 /** Returns the tables that SQL reads and writes, in lower case and without their database. */
 export function tablesOf(sql: string): SqlAccess | undefined {
@@ -34,6 +35,9 @@ export function statementReader(): StatementReader {
     if (next === undefined) return undefined
     const { text = '' } = requests.read(next.payload)
     const access = tablesOf(text)
-    return { size: next.end, ...(access && { statement: { text: standard(text).replace(/\s+/g, ' '), ...access } }) }
+    return {
+      size: next.end,
+      ...(access && { statement: { text: standard(text).replace(/\s+/g, ' '), ...access } }),
+    }
   }
 }

@@ -58,7 +58,10 @@ export class Answer {
       this.isBinary ? textOfCell(cell, type, isUnsigned) : new Fields(cell).sized().toString()
     return (result?.rows.slice(0, most) ?? []).map((row) =>
       Object.fromEntries(
-        cellsOf(row, columns, this.isBinary).map((cell, i) => [columns[i].name, cell && textOf(cell, columns[i])]),
+        cellsOf(row, columns, this.isBinary).map((cell, i) => [
+          columns[i].name,
+          cell && textOf(cell, columns[i]),
+        ]),
       ),
     )
   }
@@ -155,6 +158,7 @@ function cellsOf(row: Buffer, columns: readonly Column[], isBinary: boolean): (B
 function rowOf(cells: readonly (Buffer | null)[], isBinary: boolean): Buffer {
   if (!isBinary) return bytesOf(...cells.map((cell) => cell ?? [NULL]))
   const head = Buffer.alloc(headOf(cells.length))
-  for (const [i, cell] of cells.entries()) if (cell === null) head[(FIRST_BIT + i) >> 3] |= 1 << ((FIRST_BIT + i) % 8)
+  for (const [i, cell] of cells.entries())
+    if (cell === null) head[(FIRST_BIT + i) >> 3] |= 1 << ((FIRST_BIT + i) % 8)
   return bytesOf(head, ...cells.map((cell) => cell ?? []))
 }

@@ -30,7 +30,12 @@ const dialect: Dialect = {
  * ```
  * @public
  */
-export function sqlCheck(name: string, query: string, message: (row: SqlRow) => string, options?: SqlCheckOptions): Check {
+export function sqlCheck(
+  name: string,
+  query: string,
+  message: (row: SqlRow) => string,
+  options?: SqlCheckOptions,
+): Check {
   return sql.sqlCheck(dialect, name, query, message, options)
 }
 

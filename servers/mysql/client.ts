@@ -7,7 +7,8 @@ import type { Statement } from './statement.js'
 import { COMMAND, IN_TRANSACTION, query } from './wire.js'
 
 /** Statements that ask about the previous one. A statement of the gate in between would change their answers. */
-const LOOKS_BACK = /\b(row_count ?\(|(warning|error)_count\b)|^show (count\(\*\) )?(warnings|errors)|^get (\w+ )?diagnostics/
+const LOOKS_BACK =
+  /\b(row_count ?\(|(warning|error)_count\b)|^show (count\(\*\) )?(warnings|errors)|^get (\w+ )?diagnostics/
 
 /** The real connection of one client. It gets the virtual time, and its time limits stay in the gate. */
 export class Client {
@@ -50,7 +51,9 @@ export class Client {
 
   /** Sends a request without waiting. Returns its answer, which `connection.poll` fills. */
   send(requests: readonly Buffer[], { usesLimits, sleeps, code }: Statement, time: number): Answer {
-    const settings = usesLimits ? Object.entries(this.limits).map(([name, value]) => `${name} = ${value}`) : []
+    const settings = usesLimits
+      ? Object.entries(this.limits).map(([name, value]) => `${name} = ${value}`)
+      : []
     if (sleeps) settings.push('@seedbed_slept = 0')
     if (time !== this.time && !(this.time !== undefined && LOOKS_BACK.test(code)))
       settings.push(`timestamp = ${((this.time = time) / 1000).toFixed(6)}`)
@@ -79,7 +82,10 @@ export class Client {
   private takeLimits(): void {
     const other = this.server.edition.isMariaDb ? 'max_execution_time' : 'max_statement_time'
     const columns = LIMITS.filter((name) => name !== other).map((name) => `@@session.${name} AS ${name}`)
-    const [answer] = this.connection.send(query(`SELECT ${columns.join()} LIMIT 1`), query(this.server.withoutLimits))
+    const [answer] = this.connection.send(
+      query(`SELECT ${columns.join()} LIMIT 1`),
+      query(this.server.withoutLimits),
+    )
     this.connection.finish()
     this.limits = answer.rows()[0]
   }

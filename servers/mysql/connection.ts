@@ -2,7 +2,17 @@ import { ServerChannel, waitUntil } from 'seedbed/server'
 import type { SqlRow } from '../common/sql-check.js'
 import { Answer } from './answer.js'
 import type { Login } from './requests.js'
-import { bytesOf, CAPABILITIES, COMMAND, Fields, framed, payloadAt, query, uint32, WITH_DATABASE } from './wire.js'
+import {
+  bytesOf,
+  CAPABILITIES,
+  COMMAND,
+  Fields,
+  framed,
+  payloadAt,
+  query,
+  uint32,
+  WITH_DATABASE,
+} from './wire.js'
 
 /** The longest real time for a statement, ms. */
 export const STATEMENT_MS = 300_000
@@ -42,14 +52,18 @@ export class Connection {
     let first: ReturnType<typeof payloadAt>
     while ((first = payloadAt(this.unread)) === undefined) this.append(channel.read())
     this.unread = this.unread.subarray(first.end)
-    if (first.payload[0] === 255) throw new Error(`MySQL accepts no connection: ${Answer.of(first.payload).error!.message}`)
+    if (first.payload[0] === 255)
+      throw new Error(`MySQL accepts no connection: ${Answer.of(first.payload).error!.message}`)
     const greeting = new Fields(first.payload, 1)
     this.version = greeting.text()
     this.id = greeting.integer(4)
     const plugin = /mariadb/i.test(this.version) ? 'mysql_native_password' : 'caching_sha2_password'
-    const own = (flags & CAPABILITIES & ~WITH_DATABASE) | REQUIRED | (database === undefined ? 0 : WITH_DATABASE)
+    const own =
+      (flags & CAPABILITIES & ~WITH_DATABASE) | REQUIRED | (database === undefined ? 0 : WITH_DATABASE)
     const names = `root\0\0${database === undefined ? '' : `${database}\0`}${plugin}\0`
-    channel.write(framed([bytesOf(uint32(own), uint32(1 << 30), [charset], Buffer.alloc(23), Buffer.from(names))], 1))
+    channel.write(
+      framed([bytesOf(uint32(own), uint32(1 << 30), [charset], Buffer.alloc(23), Buffer.from(names))], 1),
+    )
     this.expected.push((this.welcome = new Answer(COMMAND.query)))
     this.finish()
   }

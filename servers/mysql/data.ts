@@ -73,7 +73,9 @@ class Tables {
   prepare(firstId: number): void {
     this.save()
     this.database.gate!.rollBack()
-    const counting = this.tables.filter(({ columns }) => columns.some(({ counts, type }) => counts && /^(big)?int$/.test(type)))
+    const counting = this.tables.filter(({ columns }) =>
+      columns.some(({ counts, type }) => counts && /^(big)?int$/.test(type)),
+    )
     this.database.unlocked((connection) => {
       for (const [i, table] of counting.entries())
         connection.rows(`ALTER TABLE ${table.quoted} AUTO_INCREMENT = ${firstId + i * RANGE}`)
@@ -89,7 +91,10 @@ class Tables {
     const saved = this.save()
     const isFirst = (table: Table): boolean => this.tables.find(({ name }) => name === table.name) === table
     return (this.rows ??= Object.fromEntries(
-      this.tables.map((table) => [isFirst(table) ? table.name : `${table.database}.${table.name}`, saved.get(table.quoted)!.rows]),
+      this.tables.map((table) => [
+        isFirst(table) ? table.name : `${table.database}.${table.name}`,
+        saved.get(table.quoted)!.rows,
+      ]),
     ))
   }
 
@@ -106,7 +111,11 @@ class Tables {
   }
 
   private take(saved: Saved): void {
-    if (saved.size === this.saved.size && [...saved].every(([name, content]) => this.saved.get(name) === content)) return
+    if (
+      saved.size === this.saved.size &&
+      [...saved].every(([name, content]) => this.saved.get(name) === content)
+    )
+      return
     this.saved = saved
     this.rows = undefined
   }
@@ -116,14 +125,18 @@ class Tables {
     const names = new Set(this.written)
     // The loop also visits the names that it adds.
     for (const name of names)
-      for (const { child, parent } of this.cascades) if (parent!.toLowerCase() === name) names.add(child!.toLowerCase())
+      for (const { child, parent } of this.cascades)
+        if (parent!.toLowerCase() === name) names.add(child!.toLowerCase())
     // A view or a trigger may change any table.
     const isPlain = (name: string): boolean =>
-      this.tables.some((table) => table.name === name) && !this.triggers.some(({ tab }) => tab!.toLowerCase() === name)
+      this.tables.some((table) => table.name === name) &&
+      !this.triggers.some(({ tab }) => tab!.toLowerCase() === name)
     const isAll = ![...names].every(isPlain)
     const contentOf = (table: Table): Content => {
       const known = this.saved.get(table.quoted)
-      return known === undefined || isAll || names.has(table.name) ? read(connection, table, known ?? EMPTY) : known
+      return known === undefined || isAll || names.has(table.name)
+        ? read(connection, table, known ?? EMPTY)
+        : known
     }
     this.take(new Map(this.tables.map((table) => [table.quoted, contentOf(table)])))
     // What is still open may be committed later.
@@ -134,10 +147,12 @@ class Tables {
 
   private readCatalog(connection: Connection): void {
     const order = this.database.names
-    const found = connection.rows(TABLES).map((row): [string, Table] => [
-      quotedIn(row),
-      { database: row.db!, name: row.tab!.toLowerCase(), quoted: quotedIn(row), columns: [] },
-    ])
+    const found = connection
+      .rows(TABLES)
+      .map((row): [string, Table] => [
+        quotedIn(row),
+        { database: row.db!, name: row.tab!.toLowerCase(), quoted: quotedIn(row), columns: [] },
+      ])
     const tables = new Map(found)
     for (const row of connection.rows(COLUMNS))
       tables.get(quotedIn(row))?.columns.push({
@@ -156,12 +171,23 @@ class Tables {
   /** Fills a table anew. Deleted rows would stay in its indexes, and change which gaps later statements lock. */
   private write(connection: Connection, table: Table, { texts }: Content): void {
     const { database, quoted: name, columns } = table
-    const triggers = this.triggers.filter((row) => quotedIn(row) === name).map((row) => `${quoted(database)}.${quoted(row.name!)}`)
+    const triggers = this.triggers
+      .filter((row) => quotedIn(row) === name)
+      .map((row) => `${quoted(database)}.${quoted(row.name!)}`)
     // Triggers cannot be switched off.
     const definitions = triggers.map((trigger) => connection.rows(`SHOW CREATE TRIGGER ${trigger}`)[0])
-    const next = /^\).* AUTO_INCREMENT=(\d+)/m.exec(connection.rows(`SHOW CREATE TABLE ${name}`)[0]['Create Table']!)?.[1]
-    const list = columns.filter(({ isGenerated }) => !isGenerated).map((column) => quoted(column.name)).join()
-    const statements = [`USE ${quoted(database)}`, `SET foreign_key_checks = 0, sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'`, `TRUNCATE ${name}`]
+    const next = /^\).* AUTO_INCREMENT=(\d+)/m.exec(
+      connection.rows(`SHOW CREATE TABLE ${name}`)[0]['Create Table']!,
+    )?.[1]
+    const list = columns
+      .filter(({ isGenerated }) => !isGenerated)
+      .map((column) => quoted(column.name))
+      .join()
+    const statements = [
+      `USE ${quoted(database)}`,
+      `SET foreign_key_checks = 0, sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'`,
+      `TRUNCATE ${name}`,
+    ]
     if (next !== undefined) statements.push(`ALTER TABLE ${name} AUTO_INCREMENT = ${next}`)
     connection.rows([...statements, ...triggers.map((trigger) => `DROP TRIGGER ${trigger}`)].join(';'))
     for (let i = 0; i < texts.length; i += BATCH)
@@ -177,11 +203,17 @@ class Tables {
 /** Reads a table. It keeps the objects of the rows that are known. */
 function read(connection: Connection, { quoted: table, columns }: Table, known: Content): Content {
   // The text of a FLOAT has only six digits.
-  const selected = columns.map(({ name, type }, i) => `${BINARY.test(type) ? `HEX(CONCAT(${quoted(name)}))` : type === 'float' ? `${quoted(name)} + 0e0` : quoted(name)} AS c${i}`)
+  const selected = columns.map(
+    ({ name, type }, i) =>
+      `${BINARY.test(type) ? `HEX(CONCAT(${quoted(name)}))` : type === 'float' ? `${quoted(name)} + 0e0` : quoted(name)} AS c${i}`,
+  )
   const found = connection.rows(`SELECT ${selected.join()} FROM ${table}`).map((row) => Object.values(row))
   const textOf = (value: string | null, { type }: Column): string =>
     value === null ? 'NULL' : BINARY.test(type) ? `x'${value}'` : NUMBER.test(type) ? value : literal(value)
-  const texts = found.map((values) => `(${columns.flatMap((column, i) => (column.isGenerated ? [] : textOf(values[i], column))).join()})`)
+  const texts = found.map(
+    (values) =>
+      `(${columns.flatMap((column, i) => (column.isGenerated ? [] : textOf(values[i], column))).join()})`,
+  )
   if (texts.length === known.texts.length && texts.every((text, i) => text === known.texts[i])) return known
   const old = new Map(known.texts.map((text, i) => [text, known.rows[i]]))
   const rowOf = (values: readonly (string | null)[]): DataRow =>

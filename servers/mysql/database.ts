@@ -35,7 +35,11 @@ export class Database implements Queried {
     server.restore(template)
     server.startWith(contents.settings)
     // An old snapshot keeps InnoDB from removing deleted rows in the background, which would change the gaps between rows.
-    server.connect().rows('SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ; START TRANSACTION WITH CONSISTENT SNAPSHOT')
+    server
+      .connect()
+      .rows(
+        'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ; START TRANSACTION WITH CONSISTENT SNAPSHOT',
+      )
     this.reader = server.connect()
     const shortest = server.edition.isMariaDb ? 0 : 1
     this.reader.rows(`SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED;
@@ -52,7 +56,9 @@ export class Database implements Queried {
   /** The databases of programs. The first one is that of the checks: the first that a client has selected, or else one that is not the default. */
   get names(): string[] {
     const all = this.reader
-      .rows(`SELECT schema_name AS name FROM information_schema.schemata WHERE ${ofPrograms('schema_name')} ORDER BY 1`)
+      .rows(
+        `SELECT schema_name AS name FROM information_schema.schemata WHERE ${ofPrograms('schema_name')} ORDER BY 1`,
+      )
       .map(({ name }) => name!)
     const others = all.filter((name) => name !== this.contents.database)
     return [...new Set([...this.used, ...others, ...all])].filter((name) => all.includes(name))
@@ -66,7 +72,11 @@ export class Database implements Queried {
     if (connection.welcome.error?.code === UNKNOWN_DATABASE) {
       server.disconnect(connection)
       try {
-        createDatabase(server, login.database!, this.contents.scripts.filter(({ sql }) => !/^\s*USE\s/im.test(sql)))
+        createDatabase(
+          server,
+          login.database!,
+          this.contents.scripts.filter(({ sql }) => !/^\s*USE\s/im.test(sql)),
+        )
       } catch (error) {
         // The name is invalid.
         if (error instanceof SqlError) return connection.welcome

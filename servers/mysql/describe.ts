@@ -24,14 +24,20 @@ function* payloadsIn(text: string): Generator<{ payload: Buffer; number: number;
 function requestsIn(bytes: string): { request: Request; from: number; to: number }[] {
   // The report of a long run may lack the login. Only its packet has the number 1.
   const requests = new Requests(bytes[3] !== '\x01')
-  return Array.from(payloadsIn(bytes), ({ payload, from, to }) => ({ request: requests.read(payload), from, to }))
+  return Array.from(payloadsIn(bytes), ({ payload, from, to }) => ({
+    request: requests.read(payload),
+    from,
+    to,
+  }))
 }
 
 const textOf = ({ command, text }: Request): string =>
   command === COMMAND.quit ? 'ends the session' : (text ?? '').replace(/\s+/g, ' ').trim()
 
 function answersIn(bytes: string, sent: readonly { request: Request }[]): DecodedMessage[] {
-  const requests = sent.map(({ request }) => request).filter(({ command }) => !WITHOUT_ANSWER.includes(command))
+  const requests = sent
+    .map(({ request }) => request)
+    .filter(({ command }) => !WITHOUT_ANSWER.includes(command))
   const messages: DecodedMessage[] = []
   let current: { answer: Answer; request: Request; from: number } | undefined
   let next = 0
@@ -58,7 +64,13 @@ function resultOf(answer: Answer, { text }: Request): string {
   if (text === undefined) return ''
   const { affected, rows } = results.at(-1)!
   const counted = (n: number): string => `${n} row${n === 1 ? '' : 's'}`
-  if (affected !== undefined) return /^\s*(insert|update|delete|replace)/i.test(text) ? `OK, ${counted(affected)}` : 'OK'
-  const shown = answer.rows(ROWS_SHOWN).map((row) => `{${Object.entries(row).map(([name, value]) => `${name}: ${value}`).join(', ')}}`)
+  if (affected !== undefined)
+    return /^\s*(insert|update|delete|replace)/i.test(text) ? `OK, ${counted(affected)}` : 'OK'
+  const shown = answer.rows(ROWS_SHOWN).map(
+    (row) =>
+      `{${Object.entries(row)
+        .map(([name, value]) => `${name}: ${value}`)
+        .join(', ')}}`,
+  )
   return [counted(rows.length), ...shown].join(' ')
 }

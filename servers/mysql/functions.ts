@@ -84,7 +84,11 @@ const OF_MACHINE = /^((create|update|check)_time|created|last_altered|modified|d
  *
  * @param folder - the folder of the server. Its name is random
  */
-export function withoutMachine(answer: Answer, { sql, code }: { sql: string; code: string }, folder: string): void {
+export function withoutMachine(
+  answer: Answer,
+  { sql, code }: { sql: string; code: string },
+  folder: string,
+): void {
   const isOfCatalog = /\binformation_schema\b|^show\b/.test(code)
   if (isOfCatalog || sql.includes(`${OWN}.`))
     answer.edit(untranslated, ({ name, original }) => isOfCatalog && OF_MACHINE.test(original || name))

@@ -87,7 +87,9 @@ export class Gate {
     } else if (holds && metadata !== undefined && this.inside.length > 1) {
       // The server resolves deadlocks of metadata locks itself. It must find only one statement to wake then.
       this.withdraw(0)
-      const first = this.pending.includes(metadata) ? this.pending.splice(this.pending.indexOf(metadata), 1) : []
+      const first = this.pending.includes(metadata)
+        ? this.pending.splice(this.pending.indexOf(metadata), 1)
+        : []
       this.pending.unshift(...first, job)
     } else this.pending.push(job)
     this.proceed()
@@ -156,7 +158,9 @@ export class Gate {
     const { id } = client.connection
     const holds = what.releases && (client.isInTransaction || client.locksTables)
     const first = this.inside.findIndex(({ wait }) =>
-      wait!.kind === 'name' ? what.releasesNames : holds && (wait!.mayHaveOthers || wait!.blockers.includes(id)),
+      wait!.kind === 'name'
+        ? what.releasesNames
+        : holds && (wait!.mayHaveOthers || wait!.blockers.includes(id)),
     )
     if (first < 0) return
     // Inserts of the same key all get their shared lock at once. Then all fail, or they are in a deadlock. One after the other, they would never be.
@@ -193,7 +197,9 @@ export class Gate {
     if (this.pending.includes(entry)) return this.pending.splice(this.pending.indexOf(entry), 1).length > 0
     if (!this.inside.includes(entry)) return false
     if (!entry.statement.isAtomic && this.hasHandlers())
-      this.surroundings.doubt('a stored program got a deadlock or reached a time limit, and its handlers cannot see these errors')
+      this.surroundings.doubt(
+        'a stored program got a deadlock or reached a time limit, and its handlers cannot see these errors',
+      )
     this.cancel(entry)
     this.settle()
     return true
@@ -246,7 +252,8 @@ export class Gate {
     const { kind } = entry.wait!
     if (entry.timer === undefined) entry.waits(kind)
     entry.timer?.close()
-    const limit = statement.lockLimit ?? client.limitOf(kind === 'row' ? 'innodb_lock_wait_timeout' : 'lock_wait_timeout')
+    const limit =
+      statement.lockLimit ?? client.limitOf(kind === 'row' ? 'innodb_lock_wait_timeout' : 'lock_wait_timeout')
     entry.timer = this.surroundings.after(kind === 'name' ? (entry.nameLimit ?? limit) : limit, () => {
       if (kind !== 'name') return this.interrupt(client, TIMEOUT)
       if (this.takeOut(entry)) {
@@ -260,7 +267,10 @@ export class Gate {
   /** The replacement of `GET_LOCK` has stored its time limit in a variable, which only an idle connection can read. */
   private readNameLimit(entry: Entry): void {
     if (!this.inside.includes(entry)) return
-    if (stays(entry)) return this.surroundings.doubt('GET_LOCK() had to wait in a stored procedure or among other statements, where its time limit is unknown')
+    if (stays(entry))
+      return this.surroundings.doubt(
+        'GET_LOCK() had to wait in a stored procedure or among other statements, where its time limit is unknown',
+      )
     this.withdraw(this.inside.indexOf(entry))
     entry.nameLimit = entry.client.durationIn('@seedbed_limit')
     this.beginWait(entry)
@@ -270,7 +280,9 @@ export class Gate {
     for (let cycle; (cycle = cycleIn(this.inside));) {
       // Among equally light transactions, InnoDB chooses the one that has closed the cycle.
       const weightOf = ({ wait }: Entry): number => wait!.transaction!.weight
-      const victim = this.inside.filter((one) => cycle!.includes(one)).reduce((a, b) => (weightOf(b) <= weightOf(a) ? b : a))
+      const victim = this.inside
+        .filter((one) => cycle!.includes(one))
+        .reduce((a, b) => (weightOf(b) <= weightOf(a) ? b : a))
       const others = cycle.filter((one) => one !== victim).map(({ client }) => client)
       if (!this.takeOut(victim, 0)) continue
       victim.client.connection.rows('ROLLBACK')
@@ -284,7 +296,8 @@ export class Gate {
     const { client, statement } = entry
     entry.timer?.close()
     const problem = client.ended(statement, answer)
-    if (problem !== undefined) this.surroundings.doubt(`the server does not accept the date of the run: ${problem}`)
+    if (problem !== undefined)
+      this.surroundings.doubt(`the server does not accept the date of the run: ${problem}`)
     if (entry.nameLimit !== undefined) client.connection.rows('SET @seedbed_expired = 0')
     this.deliveries.push(() => entry.done(answer, cycle))
   }

@@ -48,7 +48,10 @@ export function transactionsIn(status: string): Transaction[] {
     .flatMap((text) => {
       const connection = /^\w+ thread id (\d+)/m.exec(text)?.[1]
       if (connection === undefined) return []
-      const locks = text.split(/^(?=RECORD LOCKS space id |TABLE LOCK table )/m).slice(1).map(lockIn)
+      const locks = text
+        .split(/^(?=RECORD LOCKS space id |TABLE LOCK table )/m)
+        .slice(1)
+        .map(lockIn)
       const count = (pattern: RegExp): number => Number(pattern.exec(text)?.[1] ?? 0)
       const structs = count(/(\d+) lock struct\(s\)/)
       const changes = count(/, undo log entries (\d+)/)
@@ -69,7 +72,13 @@ function lockIn(text: string): Lock {
   const line = text.slice(0, text.indexOf('\n'))
   const table = /table (.*) trx id/.exec(line)?.[1] ?? ''
   const [, mode = '', rest = ''] = / trx id \S+ lock[ _]mode (\S+)(.*)/.exec(line) ?? []
-  const covers = rest.includes('insert intention') ? 'insert' : rest.includes('but not gap') ? 'record' : rest.includes('gap') ? 'gap' : 'both'
+  const covers = rest.includes('insert intention')
+    ? 'insert'
+    : rest.includes('but not gap')
+      ? 'record'
+      : rest.includes('gap')
+        ? 'gap'
+        : 'both'
   return {
     place: /space id \d+ page no \d+/.exec(line)?.[0] ?? table,
     table,
@@ -94,7 +103,8 @@ export const DATA_LOCKS = `SELECT engine_transaction_id AS trx, engine_lock_id A
  */
 export function transactionsWith(rows: readonly SqlRow[], listed: readonly Transaction[]): Transaction[] {
   const byTransaction = new Map<string | null, SqlRow[]>()
-  for (const row of rows) (byTransaction.get(row.trx) ?? byTransaction.set(row.trx, []).get(row.trx)!).push(row)
+  for (const row of rows)
+    (byTransaction.get(row.trx) ?? byTransaction.set(row.trx, []).get(row.trx)!).push(row)
   return Array.from(byTransaction.values(), (own) => {
     // The lock on a new row is recorded by the thread that meets it. Each transaction locks its tables itself.
     const connection = Number(own.find(({ idx }) => idx === null)?.connection)
@@ -107,7 +117,13 @@ export function transactionsWith(rows: readonly SqlRow[], listed: readonly Trans
         table,
         index: idx ?? undefined,
         mode: mode!.split(',')[0].replace('_', '-'),
-        covers: /INSERT/.test(mode!) ? 'insert' : /NOT_GAP/.test(mode!) ? 'record' : /GAP/.test(mode!) ? 'gap' : 'both',
+        covers: /INSERT/.test(mode!)
+          ? 'insert'
+          : /NOT_GAP/.test(mode!)
+            ? 'record'
+            : /GAP/.test(mode!)
+              ? 'gap'
+              : 'both',
         isWaiting: status === 'WAITING',
         records: [record],
         key: data ?? '',
@@ -115,7 +131,14 @@ export function transactionsWith(rows: readonly SqlRow[], listed: readonly Trans
     })
     const changes = listed.find((one) => one.connection === connection)?.changes ?? 0
     const weight = changes + new Set(own.map(({ id }) => id!.split(':').at(-1))).size
-    return { connection, changes, weight, wanted: locks.find(({ isWaiting }) => isWaiting), locks, isComplete: true }
+    return {
+      connection,
+      changes,
+      weight,
+      wanted: locks.find(({ isWaiting }) => isWaiting),
+      locks,
+      isComplete: true,
+    }
   })
 }
 
@@ -134,10 +157,18 @@ function conflicts(wanted: Lock, other: Lock): boolean {
  *
  * @param earlier - the connections that began to wait before it
  */
-export function blockersOf(waiter: Transaction, all: readonly Transaction[], earlier: readonly number[]): number[] {
+export function blockersOf(
+  waiter: Transaction,
+  all: readonly Transaction[],
+  earlier: readonly number[],
+): number[] {
   const having = (isWaiting: boolean): number[] =>
     all
-      .filter((one) => one !== waiter && one.locks.some((lock) => lock.isWaiting === isWaiting && conflicts(waiter.wanted!, lock)))
+      .filter(
+        (one) =>
+          one !== waiter &&
+          one.locks.some((lock) => lock.isWaiting === isWaiting && conflicts(waiter.wanted!, lock)),
+      )
       .map(({ connection }) => connection)
   const holders = having(false)
   return holders.length > 0 ? holders : having(true).filter((connection) => earlier.includes(connection))

@@ -51,7 +51,9 @@ export const mysql: Server<MysqlOptions> = defineServer({
     database: option.other(
       'app',
       'a name of up to 64 letters, digits, "_" and "-", other than those of the server\'s own databases',
-      (name) => typeof name === 'string' && /^(?!(mysql|sys|seedbed|(information|performance)_schema)$)[\w-]{1,64}$/i.test(name),
+      (name) =>
+        typeof name === 'string' &&
+        /^(?!(mysql|sys|seedbed|(information|performance)_schema)$)[\w-]{1,64}$/i.test(name),
     ),
     port: option.port(3306),
     settings: option.other<NonNullable<MysqlOptions['settings']>>(

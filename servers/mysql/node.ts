@@ -1,4 +1,13 @@
-import { cachedTemplate, type HostEnv, markUndecided, outsideHandlers, Pauses, ServerPool, ServerProcess, setUpOf } from 'seedbed/server'
+import {
+  cachedTemplate,
+  giveUp,
+  type HostEnv,
+  outsideHandlers,
+  Pauses,
+  ServerPool,
+  ServerProcess,
+  setUpOf,
+} from 'seedbed/server'
 import { Database } from './database.js'
 import type { Edition } from './installation.js'
 import { MOST_CONNECTIONS, RealServer } from './real-server.js'
@@ -43,7 +52,8 @@ export class MysqlNode extends ServerProcess {
     const { editions, port, settings } = this.#settings
     const chosen = env.choose(editions.map(({ name }) => name))
     const edition = editions.find(({ name }) => name === chosen)!
-    if (!pools.has(edition.program)) pools.set(edition.program, new ServerPool(FILE, () => new RealServer(edition)))
+    if (!pools.has(edition.program))
+      pools.set(edition.program, new ServerPool(FILE, () => new RealServer(edition)))
     const server = pools.get(edition.program)!.serverOf(env)
     const isNew = this.disk.recover(FILE).length === 0
     this.#template = outsideHandlers(() => this.#settings.templateFor(edition))
@@ -55,7 +65,8 @@ export class MysqlNode extends ServerProcess {
     }
     const database = (this.#database = databases.get(server)!)
     const after: Host['after'] = (ms, act) => this.after(ms, act)
-    const doubt = (reason: string): void => this.effects.attempt(() => markUndecided(env, reason), undefined)
+    const doubt = (reason: string): void =>
+      this.effects.attempt(() => giveUp(env, `${env.id}: ${reason}`), undefined)
     const now = (): number => this.now()
     const host: Host = {
       ...{ database, after, doubt, now },
@@ -67,7 +78,8 @@ export class MysqlNode extends ServerProcess {
     }
     const listen = (): unknown =>
       this.listen(port, (peer) => {
-        if (host.sessions.size < Number(settings.max_connections ?? MOST_CONNECTIONS)) return new Session(host, peer, ++database.connections)
+        if (host.sessions.size < Number(settings.max_connections ?? MOST_CONNECTIONS))
+          return new Session(host, peer, ++database.connections)
         peer.write(framed([failure(1040, '08004', 'Too many connections')], 0).toString('latin1'))
         this.after(0, peer.close)
         return { received() {}, closed() {} }

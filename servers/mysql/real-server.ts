@@ -12,15 +12,28 @@ export const MOST_CONNECTIONS = 151
 const OWN_CONNECTIONS = 10
 
 /** Settings that users may change. */
-const DEFAULTS = ['--character-set-server=utf8mb4', '--innodb-buffer-pool-size=32M', '--default-time-zone=+00:00']
+const DEFAULTS = [
+  '--character-set-server=utf8mb4',
+  '--innodb-buffer-pool-size=32M',
+  '--default-time-zone=+00:00',
+]
 
 /** Switches off the network, work in the background, and flushes. The gate finds deadlocks itself, in the list of all locks. */
-const FIXED = `--skip-networking --skip-log-bin --sysdate-is-now --event-scheduler=OFF --local-infile=0 --thread-cache-size=0
+const FIXED =
+  `--skip-networking --skip-log-bin --sysdate-is-now --event-scheduler=OFF --local-infile=0 --thread-cache-size=0
   --innodb-deadlock-detect=0 --innodb-stats-auto-recalc=0 --innodb-stats-persistent-sample-pages=1000000
   --innodb-buffer-pool-load-at-startup=0 --innodb-buffer-pool-dump-at-shutdown=0 --loose-innodb-change-buffering=none --innodb-purge-threads=1
-  --innodb-flush-log-at-trx-commit=0 --innodb-doublewrite=0 --innodb-use-native-aio=0 --innodb-flush-method=nosync --innodb-fast-shutdown=0`.split(/\s+/)
-const OF_MARIADB = '--innodb-status-output-locks=1 --innodb-log-file-size=4M --debug-no-sync --key-buffer-size=64K --aria-pagecache-buffer-size=2M'.split(' ')
-const OF_MYSQL = '--innodb-redo-log-capacity=8M --mysqlx=0 --performance-schema-instrument=%=OFF --performance-schema-digests-size=0 --performance-schema-error-size=0 --tls-version= --auto-generate-certs=0 --information-schema-stats-expiry=0'.split(' ')
+  --innodb-flush-log-at-trx-commit=0 --innodb-doublewrite=0 --innodb-use-native-aio=0 --innodb-flush-method=nosync --innodb-fast-shutdown=0`.split(
+    /\s+/,
+  )
+const OF_MARIADB =
+  '--innodb-status-output-locks=1 --innodb-log-file-size=4M --debug-no-sync --key-buffer-size=64K --aria-pagecache-buffer-size=2M'.split(
+    ' ',
+  )
+const OF_MYSQL =
+  '--innodb-redo-log-capacity=8M --mysqlx=0 --performance-schema-instrument=%=OFF --performance-schema-digests-size=0 --performance-schema-error-size=0 --tls-version= --auto-generate-certs=0 --information-schema-stats-expiry=0'.split(
+    ' ',
+  )
 
 export const ARGUMENTS = [DEFAULTS, FIXED, OF_MARIADB, OF_MYSQL]
 
@@ -38,9 +51,15 @@ export class RealServer extends InstalledServer {
   create(settings: Settings): void {
     const { isMariaDb, folder, program, name } = this.edition
     if (!isMariaDb) return this.run(program, [...this.argumentsFor(settings), '--initialize-insecure'])
-    const tool = ['.', '../bin', '../scripts'].map((one) => path.join(folder, one, 'mariadb-install-db')).find(existsSync)
+    const tool = ['.', '../bin', '../scripts']
+      .map((one) => path.join(folder, one, 'mariadb-install-db'))
+      .find(existsSync)
     if (tool === undefined) throw new Error(`${name} in ${folder} lacks the program mariadb-install-db`)
-    this.run(tool, [...this.argumentsFor(settings), '--auth-root-authentication-method=normal', '--skip-test-db'])
+    this.run(tool, [
+      ...this.argumentsFor(settings),
+      '--auth-root-authentication-method=normal',
+      '--skip-test-db',
+    ])
   }
 
   startWith(settings: Settings): void {

@@ -35,7 +35,12 @@ export function statementsIn(script: string): { readonly sql: string; readonly l
     // Dumps of MariaDB begin with a command for its client, in a comment.
     else if (script.startsWith('/*M!999999', at)) token = /.*/.exec(script.slice(at, at + 200))![0]
     else if (!/^(\s|#|--|\/\*)/.test(token)) begin ??= at
-    if (delimiter === ';' && /^(begin|case)$/i.test(token) && PROGRAM.test(codeOf(script.slice(begin, begin! + 300)))) depth++
+    if (
+      delimiter === ';' &&
+      /^(begin|case)$/i.test(token) &&
+      PROGRAM.test(codeOf(script.slice(begin, begin! + 300)))
+    )
+      depth++
     else if (depth > 0 && /^end(\s+case)?$/i.test(token)) depth--
     at += token.length
   }

@@ -7,7 +7,18 @@ import { type Gate, INTERRUPTED, type Surroundings } from './gate.js'
 import { type Login, type Request, Requests } from './requests.js'
 import { standard } from './sql.js'
 import { type Statement, statementOf } from './statement.js'
-import { bytesOf, CAPABILITIES, COMMAND, failure, framed, packetsFor, payloadAt, refusal, success, uint32 } from './wire.js'
+import {
+  bytesOf,
+  CAPABILITIES,
+  COMMAND,
+  failure,
+  framed,
+  packetsFor,
+  payloadAt,
+  refusal,
+  success,
+  uint32,
+} from './wire.js'
 
 /** The node, as far as its sessions need it. */
 export interface Host extends Surroundings {
@@ -40,7 +51,10 @@ export class Session implements PeerHandler {
   private input: Buffer = Buffer.alloc(0)
   private readonly requests = new Requests()
   /** The prepared statements by the number that the client knows: their real number, and the parameters that were sent ahead. */
-  private readonly prepared = new Map<number, { readonly id: number; readonly statement: Statement; readonly long: Buffer[] }>()
+  private readonly prepared = new Map<
+    number,
+    { readonly id: number; readonly statement: Statement; readonly long: Buffer[] }
+  >()
   /** The number of the first packet of the next answer. */
   private sequence = 0
   private isBusy = false
@@ -64,7 +78,18 @@ export class Session implements PeerHandler {
     const { version } = host.database.server.control
     // The protocol, two parts of a salt, the character set utf8mb4, and the status "autocommit".
     this.write([
-      bytesOf([10], `${version}\0`, uint32(id), 'seedbed!\0', flags.subarray(0, 2), [45, 2, 0], flags.subarray(2), [21], Buffer.alloc(10), 'seedbed-salt\0mysql_native_password\0'),
+      bytesOf(
+        [10],
+        `${version}\0`,
+        uint32(id),
+        'seedbed!\0',
+        flags.subarray(0, 2),
+        [45, 2, 0],
+        flags.subarray(2),
+        [21],
+        Buffer.alloc(10),
+        'seedbed-salt\0mysql_native_password\0',
+      ),
     ])
   }
 
@@ -104,7 +129,8 @@ export class Session implements PeerHandler {
   }
 
   private write(payloads: readonly Buffer[]): void {
-    if (!this.hasLeft && payloads.length > 0) this.peer.write(framed(payloads, this.sequence).toString('latin1'))
+    if (!this.hasLeft && payloads.length > 0)
+      this.peer.write(framed(payloads, this.sequence).toString('latin1'))
   }
 
   /** Ends the current request. */
@@ -178,7 +204,8 @@ export class Session implements PeerHandler {
 
   private prepare(statement: Statement, request: Buffer, number: number): void {
     // The gate carries out a KILL itself.
-    if (statement.refused !== undefined && statement.refused !== 'KILL') return this.answer(refusal(statement.refused))
+    if (statement.refused !== undefined && statement.refused !== 'KILL')
+      return this.answer(refusal(statement.refused))
     this.submit(LIKE[COMMAND.prepare], [request], (answer) => {
       const [first] = answer.payloads
       if (answer.error === undefined) {
@@ -195,7 +222,9 @@ export class Session implements PeerHandler {
     const prepared = this.prepared.get(number)
     const hasAnswer = command !== COMMAND.close && command !== COMMAND.longData
     if (prepared === undefined)
-      return this.answer(hasAnswer ? [failure(1243, 'HY000', `Unknown prepared statement handler (${number})`)] : [])
+      return this.answer(
+        hasAnswer ? [failure(1243, 'HY000', `Unknown prepared statement handler (${number})`)] : [],
+      )
     payload.writeUInt32LE(prepared.id, 1)
     if (command === COMMAND.longData) {
       prepared.long.push(payload)
@@ -203,7 +232,9 @@ export class Session implements PeerHandler {
     }
     const requests = [...prepared.long.splice(0), payload]
     if (command === COMMAND.execute)
-      return payload[5] === 0 ? this.execute(prepared.statement, requests, text!) : this.answer(refusal('a cursor of the protocol'))
+      return payload[5] === 0
+        ? this.execute(prepared.statement, requests, text!)
+        : this.answer(refusal('a cursor of the protocol'))
     if (hasAnswer) return this.answer(success(this.client!.status))
     this.client!.connection.send(payload)
     this.prepared.delete(number)
@@ -220,11 +251,15 @@ export class Session implements PeerHandler {
       if (statement.usesLimits) this.watchIdleness(this.client!.limitOf('wait_timeout'))
       this.answer(answer.payloads)
     }
-    const kill = refused === 'KILL' ? /^kill (?:(query) |connection )?'?(\d+)'?;?$/i.exec(standard(text)) : null
+    const kill =
+      refused === 'KILL' ? /^kill (?:(query) |connection )?'?(\d+)'?;?$/i.exec(standard(text)) : null
     if (kill !== null) return finish(Answer.of(this.kill(Number(kill[2]), kill[1] !== undefined)))
-    if (refused !== undefined) return finish(Answer.of(refusal(refused === 'KILL' ? 'this form of KILL' : refused)))
+    if (refused !== undefined)
+      return finish(Answer.of(refusal(refused === 'KILL' ? 'this form of KILL' : refused)))
     // A COMMIT has the same text in all transactions.
-    const pause = SETUP.test(code) ? 0 : host.pauses.before(code === 'commit' ? `${this.previous} ${text}` : text, READ.test(code) ? 0.25 : 1)
+    const pause = SETUP.test(code)
+      ? 0
+      : host.pauses.before(code === 'commit' ? `${this.previous} ${text}` : text, READ.test(code) ? 0.25 : 1)
     this.previous = text
     this.delay(pause, finish, () => {
       const timer = this.limit(statement)
@@ -234,7 +269,8 @@ export class Session implements PeerHandler {
       }
       host.database.observe?.(text)
       this.submit(statement, requests, (answer, cycle) => {
-        const sleep = statement.sleeps && answer.error === undefined ? this.client!.durationIn('@seedbed_slept') : 0
+        const sleep =
+          statement.sleeps && answer.error === undefined ? this.client!.durationIn('@seedbed_slept') : 0
         this.delay(sleep, end, () => end(answer, cycle))
       })
     })
@@ -258,7 +294,11 @@ export class Session implements PeerHandler {
   private limit({ limit, code }: Statement): { close(): unknown } | undefined {
     const { isMariaDb } = this.host.database.server.edition
     const client = this.client!
-    const ms = isMariaDb ? client.limitOf('max_statement_time') : READ.test(code) ? limit || client.limitOf('max_execution_time') : 0
+    const ms = isMariaDb
+      ? client.limitOf('max_statement_time')
+      : READ.test(code)
+        ? limit || client.limitOf('max_execution_time')
+        : 0
     if (ms === 0) return undefined
     const error = isMariaDb
       ? failure(1969, '70100', 'Query execution was interrupted (max_statement_time exceeded)')
@@ -266,7 +306,11 @@ export class Session implements PeerHandler {
     return this.host.after(ms, () => this.interrupt(error))
   }
 
-  private submit(statement: Statement, requests: readonly Buffer[], done: (answer: Answer, cycle?: readonly Client[]) => void): void {
+  private submit(
+    statement: Statement,
+    requests: readonly Buffer[],
+    done: (answer: Answer, cycle?: readonly Client[]) => void,
+  ): void {
     const { host } = this
     const waits = (kind: string): void => host.note('mysql/waits', { connection: this.id, kind })
     host.gate.submit({ client: this.client!, statement, requests, time: host.now(), waits, done })
@@ -281,17 +325,33 @@ export class Session implements PeerHandler {
   }
 
   /** Tells the checks and the report about an answered statement. */
-  private record({ code }: Statement, text: string, answer: Answer, cycle: readonly Client[] | undefined): void {
+  private record(
+    { code }: Statement,
+    text: string,
+    answer: Answer,
+    cycle: readonly Client[] | undefined,
+  ): void {
     const { host } = this
     const { error } = answer
     const verb = /\w*/.exec(code)![0].toUpperCase()
     const last = answer.results.at(-1)
-    const done = /^(SELECT|INSERT|UPDATE|DELETE)$/.test(verb) ? `${verb} ${last?.affected ?? last?.rows.length}` : verb
+    const done = /^(SELECT|INSERT|UPDATE|DELETE)$/.test(verb)
+      ? `${verb} ${last?.affected ?? last?.rows.length}`
+      : verb
     const isOpen = this.client!.isInTransaction
     const result = error === undefined ? { done, rows: answer.rows(ROWS_SHOWN) } : { error: error.message }
     const by = this.peer.node
-    host.note('mysql/statement', { by, connection: this.id, sql: standard(text), values: [], isOpen, ...result, ...(cycle && { cycle: cycle.map(({ id }) => id) }) })
-    if (verb === 'USE' && error === undefined) host.database.select(standard(text).replace(/^use\s*|[`;]/gi, ''))
+    host.note('mysql/statement', {
+      by,
+      connection: this.id,
+      sql: standard(text),
+      values: [],
+      isOpen,
+      ...result,
+      ...(cycle && { cycle: cycle.map(({ id }) => id) }),
+    })
+    if (verb === 'USE' && error === undefined)
+      host.database.select(standard(text).replace(/^use\s*|[`;]/gi, ''))
     this.hasWritten ||= error === undefined && !READ.test(code) && !SETUP.test(code) && verb !== 'COMMIT'
     // A BEGIN also commits.
     if (isOpen && !/^(begin|start transaction)\b/.test(code)) return

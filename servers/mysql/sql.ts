@@ -7,7 +7,9 @@ const patterns = new Map<string, RegExp>()
 /** Replaces a pattern outside of strings, quoted names and comments. Case is ignored. */
 export function replacedInCode(sql: string, { source }: RegExp, replace: (found: string) => string): string {
   if (!patterns.has(source)) patterns.set(source, new RegExp(`(${source})|${NO_CODE.source}`, 'gi'))
-  return sql.replace(patterns.get(source)!, (all, found?: string) => (found === undefined ? all : replace(found)))
+  return sql.replace(patterns.get(source)!, (all, found?: string) =>
+    found === undefined ? all : replace(found),
+  )
 }
 
 const ALL_NO_CODE = new RegExp(`${NO_CODE.source}|/\\*M?!\\d*|\\*/`, 'g')

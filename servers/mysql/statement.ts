@@ -23,7 +23,8 @@ export interface Statement {
   readonly limit?: number
 }
 
-const KEEPS_LOCKS = /^[( ]*(select|insert|update|delete|replace|with|show|do|savepoint|use|explain|describe)\b/
+const KEEPS_LOCKS =
+  /^[( ]*(select|insert|update|delete|replace|with|show|do|savepoint|use|explain|describe)\b/
 /** Statements that consist of others. */
 const COMPOUND = /^(call|execute|begin not atomic|if|case|loop|while|repeat|for)\b|;/
 const LIMIT = new RegExp(`\\b(${LIMITS.join('|')})\\b`)
@@ -83,7 +84,10 @@ function refusedIn(sql: string, code: string, sleeps: boolean): string | undefin
   const isAlone = (part: string): boolean => /^ ?(set(?! statement)|show|select(?!.* from ))\b/.test(part)
   if (limit !== undefined && !(LIMIT.test(code) && code.split(';').every(isAlone)))
     return `${limit} outside of a SET, SELECT or SHOW of its own`
-  if (/\b(prepare \w+ from|execute immediate)\b/.test(code) && /\b(uuid\w*|sleep|random_bytes|get_lock)\s*\(/i.test(sql))
+  if (
+    /\b(prepare \w+ from|execute immediate)\b/.test(code) &&
+    /\b(uuid\w*|sleep|random_bytes|get_lock)\s*\(/i.test(sql)
+  )
     return 'UUID(), SLEEP(), RANDOM_BYTES() or GET_LOCK() in the text of PREPARE or EXECUTE IMMEDIATE'
   const globals = code.matchAll(/(?:(?:\bset|,) ?global |@@global\.)(\w+) ?:?=/g)
   const reserved = Array.from(globals, ([, name]) => name).find(isReserved)

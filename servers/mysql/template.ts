@@ -67,7 +67,9 @@ export function createDatabase(server: RealServer, name: string, scripts: readon
   server.control.rows(`CREATE DATABASE IF NOT EXISTS ${quoted(name)}`)
   for (const [i, script] of scripts.entries()) {
     const connection = server.connect()
-    connection.rows(`USE ${quoted(name)}; SET timestamp = ${NOON + i}, pseudo_thread_id = 0, rand_seed1 = ${7_654_321 * (i + 1)}, rand_seed2 = 123456789`)
+    connection.rows(
+      `USE ${quoted(name)}; SET timestamp = ${NOON + i}, pseudo_thread_id = 0, rand_seed1 = ${7_654_321 * (i + 1)}, rand_seed2 = 123456789`,
+    )
     runScript(connection, script)
     connection.rows('COMMIT; UNLOCK TABLES')
     server.disconnect(connection)

@@ -38,12 +38,18 @@ export class Waits {
     if (before === undefined || connections.some((one) => one.poll())) return undefined
     const all = this.transactions()
     const ids = connections.map(({ id }) => id)
-    const own = ids.map((id) => all.find(({ connection, wanted }) => connection === id && wanted !== undefined))
+    const own = ids.map((id) =>
+      all.find(({ connection, wanted }) => connection === id && wanted !== undefined),
+    )
     const states = own.includes(undefined) ? this.server.control.rows('SHOW PROCESSLIST') : []
     const kinds = ids.map((id, i): Wait['kind'] | undefined => {
       if (own[i] !== undefined) return 'row'
       const state = states.find(({ Id }) => Number(Id) === id)?.State ?? ''
-      return state === 'User lock' ? 'name' : /^Waiting for .*(lock|flush)$/.test(state) ? 'metadata' : undefined
+      return state === 'User lock'
+        ? 'name'
+        : /^Waiting for .*(lock|flush)$/.test(state)
+          ? 'metadata'
+          : undefined
     })
     if (kinds.includes(undefined) || this.sleepOf(connections) !== before) return undefined
     // Only transactions that wait can be part of a deadlock.
@@ -85,7 +91,8 @@ export class Waits {
     const { control } = this.server
     const now = (): number => outsideHandlers(() => performance.now())
     waitUntil('the tables of locks', () => now() > this.readAt + CACHED_MS)
-    const rows = control.rows(`SELECT CONCAT(a.trx_mysql_thread_id, ' ', b.trx_mysql_thread_id) AS edge FROM information_schema.innodb_lock_waits
+    const rows =
+      control.rows(`SELECT CONCAT(a.trx_mysql_thread_id, ' ', b.trx_mysql_thread_id) AS edge FROM information_schema.innodb_lock_waits
       JOIN information_schema.innodb_trx a ON a.trx_id = requesting_trx_id AND a.trx_requested_lock_id = requested_lock_id
       JOIN information_schema.innodb_trx b ON b.trx_id = blocking_trx_id`)
     this.readAt = now()

@@ -46,7 +46,9 @@ export function framed(payloads: readonly Buffer[], first: number): Buffer {
 
 /** Joins bytes. Strings have one character per byte. */
 export const bytesOf = (...parts: readonly (string | readonly number[] | Buffer)[]): Buffer =>
-  Buffer.concat(parts.map((part) => (typeof part === 'string' ? Buffer.from(part, 'latin1') : Buffer.from(part))))
+  Buffer.concat(
+    parts.map((part) => (typeof part === 'string' ? Buffer.from(part, 'latin1') : Buffer.from(part))),
+  )
 
 export function uint32(value: number): Buffer {
   const bytes = Buffer.allocUnsafe(4)
@@ -68,8 +70,7 @@ export const failure = (code: number, state: string, message: string): Buffer =>
 export const notSimulated = (feature: string): string => `${feature} is not simulated by seedbed`
 
 /** Returns the error for a feature that a simulation does not have. */
-export const refusal = (feature: string): Buffer =>
-  failure(1235, '42000', notSimulated(feature))
+export const refusal = (feature: string): Buffer => failure(1235, '42000', notSimulated(feature))
 
 export const success = (status: number): Buffer => bytesOf([0, 0, 0, status & 255, status >> 8, 0, 0])
 
@@ -105,7 +106,9 @@ export class Fields {
   /** Reads text up to a zero byte. */
   text(): string {
     const end = this.bytes.indexOf(0, this.at)
-    return this.take((end < 0 ? Infinity : end + 1) - this.at).subarray(0, -1).toString()
+    return this.take((end < 0 ? Infinity : end + 1) - this.at)
+      .subarray(0, -1)
+      .toString()
   }
 
   /** Reads a value of the binary protocol, with its length if it has one. */

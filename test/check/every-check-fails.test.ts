@@ -53,7 +53,14 @@ const tests: Readonly<
     ],
   ],
   mysql: [
-    ['mysql/test/mysql', 'reports a committed change', 'sqlCheck', 'uniqueRows', 'constantSum', 'neverNegative'],
+    [
+      'mysql/test/mysql',
+      'reports a committed change',
+      'sqlCheck',
+      'uniqueRows',
+      'constantSum',
+      'neverNegative',
+    ],
     ['mysql/test/mysql', 'reports a confirmed row that is missing', 'confirmedRows'],
   ],
   mongodb: [

@@ -9,8 +9,8 @@ import { companionsIn, forwardTo } from '../../src/tools/cli/node/companions.js'
 const companions = (...texts: string[]) => companionsIn(texts, (file) => `../${basename(file)}`)
 
 it('lists each folder of servers/ under the word of its definition', async () => {
-  const folders = readdirSync(join(root, 'servers'), { withFileTypes: true }).filter((one) =>
-    one.isDirectory() && one.name !== 'common',
+  const folders = readdirSync(join(root, 'servers'), { withFileTypes: true }).filter(
+    (one) => one.isDirectory() && one.name !== 'common',
   )
   expect(Object.values(entriesByWord).sort()).toEqual(folders.map(({ name }) => `seedbed/${name}`).sort())
   for (const [word, entry] of Object.entries(entriesByWord)) {

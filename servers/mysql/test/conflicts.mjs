@@ -29,5 +29,7 @@ for (let i = 0; i <= Math.abs(last - first); i++) {
   const faults = seed % 5 === 0 ? [at(150).crash('db').lasting(100)] : []
   const of = scenario({ name: 'conflicts', servers, faults, duration: 8000, checks: [counting] })
   const { digest, verdict, violations, undecided } = await run(of, { seed, strategy: 'swarm' })
-  console.log(JSON.stringify({ seed, digest, verdict, ...counts, problem: violations[0]?.message ?? undecided[0] }))
+  console.log(
+    JSON.stringify({ seed, digest, verdict, ...counts, problem: violations[0]?.message ?? undecided[0] }),
+  )
 }

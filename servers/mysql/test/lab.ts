@@ -6,33 +6,51 @@ import { client, programs } from 'seedbed/node'
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
 export async function connect(options: ConnectionOptions = {}): Promise<Connection> {
-  const connection = await createConnection({ host: 'db', user: 'shop', password: 'any', database: 'app', ...options })
+  const connection = await createConnection({
+    host: 'db',
+    user: 'shop',
+    password: 'any',
+    database: 'app',
+    ...options,
+  })
   return connection.on('error', () => {})
 }
 
 /** Runs a script as the only client of a simulation with the server `db`. Returns what the script returns, and throws its error. */
 export async function simulated<T>(
   script: () => Promise<T>,
-  { checks = [], faults = [], ...options }: MysqlOptions & { checks?: Check[]; faults?: ScenarioOptions['faults'] } = {},
+  {
+    checks = [],
+    faults = [],
+    ...options
+  }: MysqlOptions & { checks?: Check[]; faults?: ScenarioOptions['faults'] } = {},
 ): Promise<{ value: T; result: RunResult }> {
   let outcome: { value?: T; error?: unknown } | undefined
   const runs = client(
     async (isProbe: boolean) => {
       if (isProbe) return
-      outcome = await script().then((value) => ({ value }), (error: unknown) => ({ error }))
+      outcome = await script().then(
+        (value) => ({ value }),
+        (error: unknown) => ({ error }),
+      )
     },
     { timeout: 3_000_000 },
   )
   const of = scenario({
     name: 'lab',
     servers: programs({ db: mysql(options) }),
-    clients: { count: 1, process: runs, workload: { draw: () => [{ at: 10, input: false }], probe: () => true } },
+    clients: {
+      count: 1,
+      process: runs,
+      workload: { draw: () => [{ at: 10, input: false }], probe: () => true },
+    },
     faults,
     duration: 3_000_000,
     checks,
   })
   const result = await run(of, { seed: 1, strategy: 'random' })
-  if (outcome === undefined && checks.length === 0) throw new Error(`the script did not end: ${result.violations[0]?.message}`)
+  if (outcome === undefined && checks.length === 0)
+    throw new Error(`the script did not end: ${result.violations[0]?.message}`)
   if (outcome?.error !== undefined) throw outcome.error
   return { value: outcome?.value as T, result }
 }
@@ -41,7 +59,9 @@ export async function simulated<T>(
 export function outcomeOf(connection: Connection, sql: string): Promise<string> {
   return connection.query({ sql, rowsAsArray: true }).then(
     ([rows]) =>
-      Array.isArray(rows) ? rows.map((row) => (row as unknown[]).map(String).join()).join(' ') || 'no row' : `${rows.affectedRows} changed`,
+      Array.isArray(rows)
+        ? rows.map((row) => (row as unknown[]).map(String).join()).join(' ') || 'no row'
+        : `${rows.affectedRows} changed`,
     (error: { errno?: number; code: string }) => `error ${error.errno ?? error.code}`,
   )
 }
@@ -52,7 +72,11 @@ export function outcomeOf(connection: Connection, sql: string): Promise<string> 
  *
  * @param patience - the time after which a statement counts as waiting, ms
  */
-export async function play(lines: readonly string[], open: () => Promise<Connection>, patience: number): Promise<string[]> {
+export async function play(
+  lines: readonly string[],
+  open: () => Promise<Connection>,
+  patience: number,
+): Promise<string[]> {
   const connections = new Map<string, Connection>()
   const answers = new Map<string, Promise<string>>()
   const played: string[] = []
@@ -61,7 +85,10 @@ export async function play(lines: readonly string[], open: () => Promise<Connect
     if (!connections.has(name)) connections.set(name, await open())
     if (sql !== '') answers.set(name, outcomeOf(connections.get(name)!, sql))
     const isAwaited = sql === '' && expected !== 'waits'
-    const outcome = await Promise.race([answers.get(name)!, sleep(isAwaited ? 20 * patience : patience).then(() => 'waits')])
+    const outcome = await Promise.race([
+      answers.get(name)!,
+      sleep(isAwaited ? 20 * patience : patience).then(() => 'waits'),
+    ])
     const isShown = expected !== undefined || /^(error|waits)/.test(outcome)
     played.push([`${name}:`, sql, isShown && `=> ${outcome}`].filter(Boolean).join(' '))
   }

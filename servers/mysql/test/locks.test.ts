@@ -40,9 +40,12 @@ const anomalies: Record<string, (level: number) => string> = {
 }
 
 const begin = (level: string): string =>
-  ['a', 'b', 'c'].map((name) => `${name}: SET TRANSACTION ISOLATION LEVEL ${level}; ${name}: BEGIN`).join('; ')
+  ['a', 'b', 'c']
+    .map((name) => `${name}: SET TRANSACTION ISOLATION LEVEL ${level}; ${name}: BEGIN`)
+    .join('; ')
 const BEGIN = begin('REPEATABLE READ')
-const many = (name: string): string => Array.from({ length: 6 }, (_, i) => `${name}: SELECT * FROM u${i} FOR UPDATE`).join('; ')
+const many = (name: string): string =>
+  Array.from({ length: 6 }, (_, i) => `${name}: SELECT * FROM u${i} FOR UPDATE`).join('; ')
 
 const locks: Record<string, string> = {
   'waiters get a row in the order of their arrival': `${BEGIN}; a: ${write(1, 1)}; b: UPDATE t SET v = v * 10 + 2 WHERE id = 1 => waits;
@@ -76,10 +79,16 @@ const schema = `CREATE TABLE t (id int PRIMARY KEY, v int);
   ${Array.from({ length: 6 }, (_, i) => `CREATE TABLE u${i} (id int PRIMARY KEY);`).join('')}
   CREATE PROCEDURE add_to_both() BEGIN UPDATE t SET v = v + 1 WHERE id = 1; UPDATE t SET v = v + 1 WHERE id = 2; END`
 
-const hermitage = Object.entries(anomalies).flatMap(([name, of]) => LEVELS.map((level, i) => [`${name} at ${level}`, `${begin(level)}; ${of(i)}`]))
-const linesOf = (text: string): string[] => `z: TRUNCATE t; z: INSERT INTO t VALUES (1, 10), (2, 20); ${text}`.split(/;\s+/)
+const hermitage = Object.entries(anomalies).flatMap(([name, of]) =>
+  LEVELS.map((level, i) => [`${name} at ${level}`, `${begin(level)}; ${of(i)}`]),
+)
+const linesOf = (text: string): string[] =>
+  `z: TRUNCATE t; z: INSERT INTO t VALUES (1, 10), (2, 20); ${text}`.split(/;\s+/)
 /** From 11.6 on, MariaDB rejects writes to rows that have changed since the snapshot. */
-const settings = Number.parseInt(installation?.version ?? '') > 10 && installation.isMariaDb ? { innodb_snapshot_isolation: false } : undefined
+const settings =
+  Number.parseInt(installation?.version ?? '') > 10 && installation.isMariaDb
+    ? { innodb_snapshot_isolation: false }
+    : undefined
 
 async function playAll(cases: readonly string[][]): Promise<string[][]> {
   const all = async (open: typeof connect, patience: number): Promise<string[][]> => {
@@ -88,13 +97,22 @@ async function playAll(cases: readonly string[][]): Promise<string[][]> {
     return played
   }
   if (process.env.PLAIN_MYSQL === undefined) {
-    const { value, result } = await simulated(() => all(connect, 400), { schema, ...(settings && { settings }) })
+    const { value, result } = await simulated(() => all(connect, 400), {
+      schema,
+      ...(settings && { settings }),
+    })
     expect(result.undecided).toEqual([])
     return value
   }
   const server = new RealServer(installation)
   try {
-    server.restore(templateOf(installation, { database: 'app', scripts: [{ field: 'schema', sql: schema }], settings: {} }))
+    server.restore(
+      templateOf(installation, {
+        database: 'app',
+        scripts: [{ field: 'schema', sql: schema }],
+        settings: {},
+      }),
+    )
     server.startWith(settings ?? {})
     server.control.rows('SET GLOBAL innodb_deadlock_detect = 1')
     return await all(() => connect({ socketPath: server.socket, user: 'root', password: '' }), 200)
@@ -109,7 +127,9 @@ describe.skipIf(installation === undefined).each([
 ])('%s', (_, cases) => {
   let played: string[][]
   beforeAll(async () => void (played = await playAll(cases)), 120_000)
-  it.each(cases.map(([name, text], i) => [name, text, i] as const))('%s', { tags: 'long' }, (_name, text, i) =>
-    expect(played[i]).toEqual(linesOf(text)),
+  it.each(cases.map(([name, text], i) => [name, text, i] as const))(
+    '%s',
+    { tags: 'long' },
+    (_name, text, i) => expect(played[i]).toEqual(linesOf(text)),
   )
 })

@@ -31,18 +31,36 @@ describe.skipIf(installation === undefined)('mysql', () => {
       return [
         await firstRow(db, 'SELECT SLEEP(?) FROM t', ['30']),
         { slept: Math.floor((Date.now() - begun) / 1000) },
-        await firstRow(db, 'SELECT UNIX_TIMESTAMP() AS now, SYSDATE() = NOW() AS same, UUID(), uuid() AS b, UUID_SHORT(), HEX(RANDOM_BYTES(40)) AS bytes, RAND()'),
-        await firstRow(db, 'SELECT create_time AS at, table_name AS name FROM information_schema.tables WHERE table_name = ?', ['t']),
+        await firstRow(
+          db,
+          'SELECT UNIX_TIMESTAMP() AS now, SYSDATE() = NOW() AS same, UUID(), uuid() AS b, UUID_SHORT(), HEX(RANDOM_BYTES(40)) AS bytes, RAND()',
+        ),
+        await firstRow(
+          db,
+          'SELECT create_time AS at, table_name AS name FROM information_schema.tables WHERE table_name = ?',
+          ['t'],
+        ),
         await firstRow(db, 'SELECT @@datadir, CONNECTION_ID() AS id, u FROM t'),
       ]
     }
-    const [{ value, result }, again] = [await simulated(script, { schema }), await simulated(script, { schema })]
+    const [{ value, result }, again] = [
+      await simulated(script, { schema }),
+      await simulated(script, { schema }),
+    ]
     expect(value.slice(0, 2)).toEqual([{ 'SLEEP(?)': 0 }, { slept: 60 }])
     const uuid = expect.stringMatching(/^[\da-f]{8}-[\da-f]{4}-1[\da-f]{3}-8[\da-f]{3}-[\da-f]{12}$/)
-    expect(value[2]).toMatchObject({ now: Date.UTC(2030, 0, 1, 0, 1) / 1000, same: 1, 'UUID()': uuid, b: uuid })
+    expect(value[2]).toMatchObject({
+      now: Date.UTC(2030, 0, 1, 0, 1) / 1000,
+      same: 1,
+      'UUID()': uuid,
+      b: uuid,
+    })
     expect(value[2].b).not.toBe(value[2]['UUID()'])
     expect(value[2].bytes).toHaveLength(80)
-    expect(value.slice(3)).toMatchObject([{ at: null, name: 't' }, { id: 1, u: uuid }])
+    expect(value.slice(3)).toMatchObject([
+      { at: null, name: 't' },
+      { id: 1, u: uuid },
+    ])
     expect([again.value, again.result.digest]).toEqual([value, result.digest])
   })
 
@@ -57,7 +75,9 @@ describe.skipIf(installation === undefined)('mysql', () => {
           await a.query('KILL QUERY ?', [b.threadId])
           expect(await waiting).toBe('error 1317')
         }
-        await b.query(`SET ${installation.isMariaDb ? 'max_statement_time = 2' : 'max_execution_time = 2000'}`)
+        await b.query(
+          `SET ${installation.isMariaDb ? 'max_statement_time = 2' : 'max_execution_time = 2000'}`,
+        )
         expect(await outcomeOf(b, 'SELECT v FROM t FOR UPDATE')).toMatch(/^error (1969|3024)$/)
         await b.execute('KILL ?', [String(a.threadId)])
         expect(await outcomeOf(b, 'SELECT v FROM t FOR UPDATE')).toBe('10 20')
@@ -67,7 +87,9 @@ describe.skipIf(installation === undefined)('mysql', () => {
         await b.ping()
         await b.query('UPDATE t SET v = v + 1')
         expect(await outcomeOf(b, 'SELECT ROW_COUNT(), @x, DATABASE()')).toBe('2,null,app')
-        await expect(b.query("LOAD DATA LOCAL INFILE 'a' INTO TABLE t")).rejects.toThrow('LOAD DATA is not simulated by seedbed')
+        await expect(b.query("LOAD DATA LOCAL INFILE 'a' INTO TABLE t")).rejects.toThrow(
+          'LOAD DATA is not simulated by seedbed',
+        )
         await b.query('SET wait_timeout = 5')
         await sleep(6000)
         expect(await outcomeOf(b, 'SELECT 1')).toMatch(/^error/)
@@ -82,13 +104,22 @@ describe.skipIf(installation === undefined)('mysql', () => {
 
   it('lets inserts of one key deadlock after the rollback of the first', async () => {
     const insert = 'INSERT INTO t (id) VALUES (3)'
-    const lines = `a: BEGIN; a: ${insert}; b: ${insert} => waits; c: ${insert} => waits; d: ${insert} => waits; a: ROLLBACK; b: => 1 changed; c: => error 1213; d: => error 1213`.split('; ')
+    const lines =
+      `a: BEGIN; a: ${insert}; b: ${insert} => waits; c: ${insert} => waits; d: ${insert} => waits; a: ROLLBACK; b: => 1 changed; c: => error 1213; d: => error 1213`.split(
+        '; ',
+      )
     const { value, result } = await simulated(() => play(lines, connect, 400), { schema })
     expect([value, result.verdict]).toEqual([lines, 'pass'])
   })
 
   it('makes a run undecided in which two procedures continue at once, and drops its violation', async () => {
-    const lines = ['a: BEGIN', 'a: CALL add_one()', 'b: CALL read_first()', 'c: CALL read_first()', 'a: COMMIT']
+    const lines = [
+      'a: BEGIN',
+      'a: CALL add_one()',
+      'b: CALL read_first()',
+      'c: CALL read_first()',
+      'a: COMMIT',
+    ]
     const checks = [sqlCheck('no-rows', 'SELECT 1 FROM t', () => 'there is a row')]
     const { result } = await simulated(() => play(lines, connect, 400), { schema, checks })
     expect(result).toMatchObject({ verdict: 'undecided', violations: [] })
@@ -96,41 +127,81 @@ describe.skipIf(installation === undefined)('mysql', () => {
   })
 
   it('keeps only what was committed in a crash', async () => {
-    const lines = ['a: UPDATE t SET v = 1 WHERE id = 1', 'a: BEGIN', 'a: UPDATE t SET v = 2 WHERE id = 2', 'b: UPDATE t SET v = 3', 'b: => 2 changed']
+    const lines = [
+      'a: UPDATE t SET v = 1 WHERE id = 1',
+      'a: BEGIN',
+      'a: UPDATE t SET v = 2 WHERE id = 2',
+      'b: UPDATE t SET v = 3',
+      'b: => 2 changed',
+    ]
     const script = async (): Promise<string> => {
       await play(lines, connect, 400)
       return outcomeOf(await connect(), 'SELECT v FROM t')
     }
-    expect((await simulated(script, { schema, faults: [at(2000).crash('db').lasting(100)] })).value).toBe('1 20')
+    expect((await simulated(script, { schema, faults: [at(2000).crash('db').lasting(100)] })).value).toBe(
+      '1 20',
+    )
   })
 
   it.each([
     ['uniqueRows', uniqueRows('t', 'v'), 'UPDATE t SET v = 15', 't has 2 rows with v=15'],
-    ['sqlCheck', sqlCheck('small', 'SELECT v FROM t WHERE v > 20', ({ v }) => `found ${v}`), 'UPDATE t SET v = 21', 'found 21'],
+    [
+      'sqlCheck',
+      sqlCheck('small', 'SELECT v FROM t WHERE v > 20', ({ v }) => `found ${v}`),
+      'UPDATE t SET v = 21',
+      'found 21',
+    ],
     ['neverNegative', neverNegative('t', 'v'), 'UPDATE t SET v = v - 11', 't has a negative v: id=1 v=-1'],
-    ['constantSum', constantSum('t', 'v', 30), 'DELETE FROM t WHERE id = 1', 'the sum of v in t is 20, and not 30'],
+    [
+      'constantSum',
+      constantSum('t', 'v', 30),
+      'DELETE FROM t WHERE id = 1',
+      'the sum of v in t is 20, and not 30',
+    ],
   ])('%s reports a committed change, and not one that is rolled back', async (_, check, sql, message) => {
     const lines = ['a: BEGIN', `a: ${sql}`, 'b: DO 1', 'a: ROLLBACK', `a: ${sql}`]
-    const { result } = await simulated(() => play(lines, connect, 400).then(() => sleep(1000)), { schema, checks: [check] })
+    const { result } = await simulated(() => play(lines, connect, 400).then(() => sleep(1000)), {
+      schema,
+      checks: [check],
+    })
     expect(result.violations[0].message).toContain(message)
-    const harmless = await simulated(() => play(lines.slice(0, -1), connect, 400), { schema, checks: [check] })
+    const harmless = await simulated(() => play(lines.slice(0, -1), connect, 400), {
+      schema,
+      checks: [check],
+    })
     expect(harmless.result.verdict).toBe('pass')
   })
 
   it('confirmedRows reports a confirmed row that is missing', async () => {
-    const { result } = await simulated(() => sleep(1), { schema, checks: [confirmedRows('t', { column: 'v', of: () => 30 })] })
+    const { result } = await simulated(() => sleep(1), {
+      schema,
+      checks: [confirmedRows('t', { column: 'v', of: () => 30 })],
+    })
     expect(result.violations[0].message).toContain('t has no row with v=30')
   })
 
   it('names the line of a rejected statement, and a setting that the server does not know', () => {
-    expect(() => mysql({ schema: 'CREATE TABLE a (n int);\n\nINSERT INTO b VALUES (1)' })).toThrow(/mysql.schema: line 3: Table 'app.b' doesn't exist/)
+    expect(() => mysql({ schema: 'CREATE TABLE a (n int);\n\nINSERT INTO b VALUES (1)' })).toThrow(
+      /mysql.schema: line 3: Table 'app.b' doesn't exist/,
+    )
     expect(() => mysql({ settings: { no_such_setting: 1 } })).toThrow(/mysql.settings: [^]*no_such_setting/)
   })
 
   it('begins each seed with the rows of the set-up steps', async () => {
     const file = './programs/sql.cjs'
-    const setUp = [{ file, args: ["CREATE TABLE items (name text); INSERT INTO items VALUES ('book')"], env: { STAYS: undefined } }]
-    const app = { file, args: ["INSERT INTO items VALUES ('pen')", 'SELECT name FROM items'], env: { STAYS: '1' }, setUp }
+    const setUp = [
+      {
+        file,
+        args: ["CREATE TABLE items (name text); INSERT INTO items VALUES ('book')"],
+        env: { STAYS: undefined },
+      },
+    ]
+    const app = {
+      file,
+      args: ["INSERT INTO items VALUES ('pen')", 'SELECT name FROM items'],
+      env: { STAYS: '1' },
+      setUp,
+    }
     const { seen } = watching(programs({ app, db: mysql() }))
     for (const seed of [0, 1]) expect((await seen(seed)).seen).toEqual([{ name: 'book' }, { name: 'pen' }])
   })
@@ -145,9 +216,12 @@ describe.skipIf(installation === undefined)('mysql', () => {
     await withData(mysql, { options: { schema: tables } }, async (lab) => {
       await lab.prepare(700_000_000)
       const db = await connect()
-      const all = 'SELECT f + 0e0, b + 0, HEX(bin), CONCAT(j), CONCAT(at), CONCAT(big), twice, author, n FROM Users, posts, log'
+      const all =
+        'SELECT f + 0e0, b + 0, HEX(bin), CONCAT(j), CONCAT(at), CONCAT(big), twice, author, n FROM Users, posts, log'
       const [before, first, saved] = [await outcomeOf(db, all), await lab.tables(), await lab.save()]
-      expect(first.users).toMatchObject([{ id: 1, j: { a: 'é' }, at: '2030-01-02T03:04:05.678Z', big: '9007199254740993' }])
+      expect(first.users).toMatchObject([
+        { id: 1, j: { a: 'é' }, at: '2030-01-02T03:04:05.678Z', big: '9007199254740993' },
+      ])
       await db.query('DELETE FROM Users')
       await db.query('INSERT INTO Users () VALUES ()')
       expect(await lab.tables()).toMatchObject({ users: [{ id: 700_000_000 }], posts: [] })
@@ -173,7 +247,10 @@ describe.skipIf(installation === undefined)('mysql', () => {
     const script = fileURLToPath(new URL('conflicts.mjs', import.meta.url))
     const runsOf = async (...seeds: string[]): Promise<{ verdict: string; deadlocks: number }[]> => {
       const { stdout } = await promisify(execFile)(process.execPath, [script, ...seeds], { timeout: 120_000 })
-      return stdout.trim().split('\n').map((line) => JSON.parse(line))
+      return stdout
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line))
     }
     const [forwards, backwards] = await Promise.all([runsOf('1', '6'), runsOf('6', '1')])
     expect(backwards.reverse()).toEqual(forwards)

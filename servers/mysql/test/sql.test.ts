@@ -14,7 +14,10 @@ describe('a statement', () => {
     ['SELECT * FROM `information_schema`.`INNODB_TRX`', 'INFORMATION_SCHEMA.INNODB_TRX'],
     ["SELECT 1; XA START 'a'", 'XA'],
     ['UPDATE t SET v = SLEEP(1)', 'SLEEP() outside of a single SELECT or DO'],
-    ['SET STATEMENT max_statement_time = 1 FOR SELECT 1', 'max_statement_time outside of a SET, SELECT or SHOW of its own'],
+    [
+      'SET STATEMENT max_statement_time = 1 FOR SELECT 1',
+      'max_statement_time outside of a SET, SELECT or SHOW of its own',
+    ],
     ['SET GLOBAL innodb_deadlock_detect = 1', 'SET GLOBAL innodb_deadlock_detect'],
     ['CREATE TABLE t (id bigint DEFAULT UUID_SHORT())', 'UUID_SHORT() in the definition of a table'],
     ["INSERT INTO sleep (a) VALUES ('LOAD DATA; it\\'s sleep(1)') -- kill", undefined],
@@ -23,13 +26,24 @@ describe('a statement', () => {
   ])('%s is refused for: %s', (sql, feature) => expect(statementOf(sql).refused).toBe(feature))
 
   it('calls replacements, except in strings and names', () => {
-    expect(statementOf("SELECT uuid( ), 'uuid()', t.uuid, my_uuid()").sql).toBe("SELECT seedbed.uuid( ), 'uuid()', t.uuid, my_uuid()")
-    expect(statementOf('SELECT 1 FROM t FOR UPDATE WAIT 3')).toMatchObject({ sql: 'SELECT 1 FROM t FOR UPDATE ', lockLimit: 3000 })
+    expect(statementOf("SELECT uuid( ), 'uuid()', t.uuid, my_uuid()").sql).toBe(
+      "SELECT seedbed.uuid( ), 'uuid()', t.uuid, my_uuid()",
+    )
+    expect(statementOf('SELECT 1 FROM t FOR UPDATE WAIT 3')).toMatchObject({
+      sql: 'SELECT 1 FROM t FOR UPDATE ',
+      lockLimit: 3000,
+    })
   })
 
   it.each([
-    ['SELECT IFNULL(a, 0) FROM `Shop`.`Users` u JOIN b ON 1 LOCK IN SHARE MODE', { reads: ['users', 'b'], writes: [] }],
-    ["INSERT INTO a VALUES ('\\' from b') ON DUPLICATE KEY UPDATE n = VALUES(n)", { reads: ['a'], writes: ['a'] }],
+    [
+      'SELECT IFNULL(a, 0) FROM `Shop`.`Users` u JOIN b ON 1 LOCK IN SHARE MODE',
+      { reads: ['users', 'b'], writes: [] },
+    ],
+    [
+      "INSERT INTO a VALUES ('\\' from b') ON DUPLICATE KEY UPDATE n = VALUES(n)",
+      { reads: ['a'], writes: ['a'] },
+    ],
     ['REPLACE INTO a VALUES (1)', { reads: ['a'], writes: ['a'] }],
     ['UPDATE a JOIN b USING (id) SET b.n = 1', { reads: ['*'], writes: ['*'] }],
     ['CALL p()', { reads: ['*'], writes: ['*'] }],
@@ -63,22 +77,41 @@ it('describes prepared statements with their values, and their answers', () => {
   const execute = bytesOf([0x17], uint32(1), [0], uint32(1), [2, 1, 253, 0, 6, 0], "\x04it's")
   const requests = [
     text(bytesOf(uint32(0), Buffer.alloc(28), 'ann\0\0'), 1),
-    ...[bytesOf([0x16], "UPDATE t SET a = ?, b = '?', c = ?"), execute, query('COMMIT')].map((one) => text(one, 0)),
+    ...[bytesOf([0x16], "UPDATE t SET a = ?, b = '?', c = ?"), execute, query('COMMIT')].map((one) =>
+      text(one, 0),
+    ),
   ]
   const ok = bytesOf([0, 1, 0, 2, 0, 0, 0])
-  const answers = [text(bytesOf([10]), 0), text(ok, 2), text(bytesOf([0], uint32(1), Buffer.alloc(7)), 1), text(ok, 1), text(failure(1213, '40001', 'Deadlock'), 1)]
+  const answers = [
+    text(bytesOf([10]), 0),
+    text(ok, 2),
+    text(bytesOf([0], uint32(1), Buffer.alloc(7)), 1),
+    text(ok, 1),
+    text(failure(1213, '40001', 'Deadlock'), 1),
+  ]
   const read = (bytes: string[], fromClient: boolean): string[] =>
     mysqlMessages.read(bytes.join(''), fromClient, () => requests.join('')).flatMap((one) => one.text || [])
   const update = "UPDATE t SET a = 'it''s', b = '?', c = NULL"
   expect(read(requests, true)).toEqual([update, 'COMMIT'])
   expect(read(answers, false)).toEqual(['OK, 1 row', 'error 1213: Deadlock'])
   const reader = statementReader()
-  expect(requests.map((one) => reader(one)!.statement?.text)).toEqual([undefined, undefined, update, 'COMMIT'])
+  expect(requests.map((one) => reader(one)!.statement?.text)).toEqual([
+    undefined,
+    undefined,
+    update,
+    'COMMIT',
+  ])
 })
 
 it.each([
-  [{ settings: { 'skip-networking': 0 } }, 'mysql.settings.skip-networking: a simulation cannot change this setting'],
+  [
+    { settings: { 'skip-networking': 0 } },
+    'mysql.settings.skip-networking: a simulation cannot change this setting',
+  ],
   [{ settings: { sql_mode: null as never } }, 'mysql.settings.sql_mode: found null'],
   [{ database: 'mysql' }, 'mysql.database: "mysql" is not a name'],
-  [{ server: 3 }, process.platform === 'linux' ? 'mysql.server: no MariaDB or MySQL 3 was found' : 'expected Linux'],
+  [
+    { server: 3 },
+    process.platform === 'linux' ? 'mysql.server: no MariaDB or MySQL 3 was found' : 'expected Linux',
+  ],
 ])('refuses the options %j', (options, message) => expect(() => mysql(options)).toThrow(message))

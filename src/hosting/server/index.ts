@@ -10,7 +10,6 @@ export {
   type UplinkHandler,
 } from './server-process.js'
 export { type ServerHost, type ServerProgram, serverProgram, setUpOf } from './server-program.js'
-export { markUndecided } from '../../runs/scenario/doubts.js'
 export type { SetUpState } from '../../runs/scenario/set-up.js'
 export type { HostEnv } from '../../engine/kernel/index.js'
 export type { Effects } from '../node/effects.js'

@@ -2,7 +2,13 @@
 const { createPool } = require('mysql2/promise')
 
 const WORKERS = 12
-const pool = createPool({ host: 'db', user: 'shop', password: 'any', database: 'app', connectionLimit: WORKERS })
+const pool = createPool({
+  host: 'db',
+  user: 'shop',
+  password: 'any',
+  database: 'app',
+  connectionLimit: WORKERS,
+})
 const pick = (n) => 1 + Math.floor(Math.random() * n)
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 const transaction = (act) => async (db) => {
@@ -14,7 +20,8 @@ const transaction = (act) => async (db) => {
 
 const kinds = [
   transaction(async (db) => {
-    for (const by of [-1, 1]) await db.execute('UPDATE accounts SET balance = balance + ? WHERE id = ?', [by, pick(3)])
+    for (const by of [-1, 1])
+      await db.execute('UPDATE accounts SET balance = balance + ? WHERE id = ?', [by, pick(3)])
   }),
   transaction(async (db) => {
     const k = pick(30)
@@ -44,7 +51,9 @@ const kinds = [
   async (db) => {
     const [[{ got }]] = await db.execute('SELECT GET_LOCK(?, ?) AS got', ['a', 0.1])
     if (!got) return
-    await db.query("SELECT NOW(6), SYSDATE(6), RAND(), UUID(), UUID_SHORT(), RANDOM_BYTES(4), IS_USED_LOCK('a'), LAST_INSERT_ID()")
+    await db.query(
+      "SELECT NOW(6), SYSDATE(6), RAND(), UUID(), UUID_SHORT(), RANDOM_BYTES(4), IS_USED_LOCK('a'), LAST_INSERT_ID()",
+    )
     await db.query("SELECT RELEASE_LOCK('a')")
   },
 ]
@@ -65,7 +74,8 @@ async function work() {
 
 Promise.all(Array.from({ length: WORKERS }, work))
   .then(async () => {
-    for (const table of ['accounts', 'tags', 'log']) console.log(JSON.stringify((await pool.query(`SELECT * FROM ${table}`))[0]))
+    for (const table of ['accounts', 'tags', 'log'])
+      console.log(JSON.stringify((await pool.query(`SELECT * FROM ${table}`))[0]))
   })
   .catch((error) => console.log(error.code))
 setInterval(() => {}, 60_000)

@@ -15,7 +15,8 @@ const WRITES = new RegExp(`\\b(update|insert\\s+(?:ignore\\s+)?into|delete\\s+fr
 const OTHERS = /\bfor\s+(?:no\s+key\s+)?update\b|\bdo\s+update\s+set\b|\bkey\s+update\b/gi
 const CONSTANTS = /'((?:[^']|'')*)'|\b\d+(?:\.\d+)?\b/g
 
-const plainName = (name: string): string => name.replace(/^.*\./, '').replace(/["`]/g, '').trim().toLowerCase()
+const plainName = (name: string): string =>
+  name.replace(/^.*\./, '').replace(/["`]/g, '').trim().toLowerCase()
 
 /** A statement that a database has answered, as it notes it. */
 export interface NotedStatement {

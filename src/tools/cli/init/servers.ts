@@ -34,7 +34,8 @@ export const KINDS: readonly Kind[] = [
     word: 'mysql',
     port: 3306,
     image: /^(mysql(-server)?|mariadb|percona(-server)?)$/,
-    client: /^(mysql2?|mariadb|loopback-connector-mysql|@(prisma\/adapter-mariadb|fastify\/mysql|mikro-orm\/(mysql|mariadb)))$/,
+    client:
+      /^(mysql2?|mariadb|loopback-connector-mysql|@(prisma\/adapter-mariadb|fastify\/mysql|mikro-orm\/(mysql|mariadb)))$/,
     scheme: 'mysql',
     schemes: /^(mysql|mariadb)$/,
     variable: /MYSQL|MARIA/,
@@ -43,7 +44,8 @@ export const KINDS: readonly Kind[] = [
     word: 'mongodb',
     port: 27_017,
     image: /^mongo(db(-community-server)?)?$/,
-    client: /^(mongodb|mongoose|monk|agenda|loopback-connector-mongodb|@(fastify|mikro-orm)\/mongodb|@(nestjs\/mongoose|typegoose\/typegoose))$/,
+    client:
+      /^(mongodb|mongoose|monk|agenda|loopback-connector-mongodb|@(fastify|mikro-orm)\/mongodb|@(nestjs\/mongoose|typegoose\/typegoose))$/,
     scheme: 'mongodb',
     schemes: /^mongodb(\+srv)?$/,
     variable: /MONGO/,
@@ -145,7 +147,8 @@ export const kindOfScheme = (url: string): Kind | undefined =>
 export const isSql = ({ word }: Kind): boolean => word === 'postgres' || word === 'mysql'
 
 /** Matches the names of variables that select the kind of SQL server, such as `DB_DIALECT`. */
-export const DIALECT_NAME = /(^|_)(DB|DATABASE|TYPEORM|SQL)_(DIALECT|TYPE|CLIENT|DRIVER|ENGINE|CONNECTION)$|^DIALECT$/
+export const DIALECT_NAME =
+  /(^|_)(DB|DATABASE|TYPEORM|SQL)_(DIALECT|TYPE|CLIENT|DRIVER|ENGINE|CONNECTION)$|^DIALECT$/
 
 /** Returns the server that the value of such a variable means. */
 export const kindOfDialect = (value: string): Kind | undefined =>
@@ -183,11 +186,15 @@ export function serversFor(services: readonly Service[], users: readonly User[])
         if (dependencies.includes('@prisma/client') && (hasUrl || usesPrismaWith(kind, sources))) return true
         const hasClient = ({ client }: Kind): boolean => dependencies.some((name) => client.test(name))
         // A package may bring the client along. But example files often list the URLs of databases that a project could use instead.
-        if (!hasClient(kind)) return hasUrl && isSql(kind) && declared.length === 0 && !KINDS.filter(isSql).some(hasClient)
+        if (!hasClient(kind))
+          return hasUrl && isSql(kind) && declared.length === 0 && !KINDS.filter(isSql).some(hasClient)
         // A project with drivers for both SQL servers uses one of them: the one that it names, or else PostgreSQL.
         const rival = KINDS.find((one) => one !== kind && isSql(kind) && isSql(one) && hasClient(one))
         const isChosen = (one: Kind): boolean =>
-          given.some(([name, value]) => kindOfScheme(value) === one || (DIALECT_NAME.test(name) && kindOfDialect(value) === one))
+          given.some(
+            ([name, value]) =>
+              kindOfScheme(value) === one || (DIALECT_NAME.test(name) && kindOfDialect(value) === one),
+          )
         if (rival !== undefined && !isChosen(kind) && (kind.word === 'mysql' || isChosen(rival))) return false
         const isNamed = hasUrl || urls.length > 0 || given.some(([name]) => kind.variable.test(name))
         // A compose file with servers usually has all that are needed.
@@ -204,9 +211,14 @@ export function serversFor(services: readonly Service[], users: readonly User[])
 const usesPrismaWith = ({ word }: Kind, { prisma }: Sources): boolean => prisma.includes(`"${word}`)
 
 /** Returns the name of the database that programs use in a MySQL server: by their variables, or by those of its container. */
-export function databaseOf({ service }: Found, given: readonly (readonly [string, string])[]): string | undefined {
+export function databaseOf(
+  { service }: Found,
+  given: readonly (readonly [string, string])[],
+): string | undefined {
   const names = [...given, ...(service?.environment ?? [])].map(([name, value]) =>
-    /^(MYSQL|MARIADB|DB|DATABASE|TYPEORM)_(DATABASE|DB|NAME)$/.test(name) ? value : /^(?:mysql|mariadb):\/\/.*\/(.*)/.exec(value)?.[1],
+    /^(MYSQL|MARIADB|DB|DATABASE|TYPEORM)_(DATABASE|DB|NAME)$/.test(name)
+      ? value
+      : /^(?:mysql|mariadb):\/\/.*\/(.*)/.exec(value)?.[1],
   )
   return names.find((name) => name !== undefined && /^(?!(mysql|sys)$)[\w-]{1,64}$/.test(name))
 }

@@ -63,7 +63,9 @@ export function preparationOf(
   if (!hasDatabase) return { steps: before.filter(isStep).filter(isRunnable), sql: [], notes: [] }
   const scripted = (pattern: RegExp): Call[] => {
     const isForOther = (name: string): boolean =>
-      has('mongodb') ? sqlWord === undefined && /relational|sql|postgres/.test(name) : /document|mongo/.test(name)
+      has('mongodb')
+        ? sqlWord === undefined && /relational|sql|postgres/.test(name)
+        : /document|mongo/.test(name)
     const names = [...own.scripts.keys()]
       .filter(
         (name) =>

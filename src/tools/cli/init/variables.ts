@@ -93,7 +93,8 @@ export class Addresses {
       const server = ofKind.find((one) => isAt(one, ...addressIn(value))) ?? ofKind[0]
       return server && urlOf(server, value)
     }
-    if (DIALECT_NAME.test(name) && (kindOfDialect(value) !== undefined || (value === '' && !hasDefault))) return this.dialectFor(name, value)
+    if (DIALECT_NAME.test(name) && (kindOfDialect(value) !== undefined || (value === '' && !hasDefault)))
+      return this.dialectFor(name, value)
     const server = this.serverOf(name, value)
     if (/^https?:\/\//.test(value) && server?.kind.word !== 's3') return this.toNeighbour(value)
     const isUnknown =
@@ -196,7 +197,8 @@ function urlOf({ kind, name, port }: Found, old: string): string {
     const scheme = old.startsWith('postgres:') ? 'postgres' : 'postgresql'
     return `${scheme}://postgres:postgres@${name}:${port}/${path ?? 'postgres'}${schema === undefined ? '' : `?${schema}`}`
   }
-  if (kind.word === 'mysql') return `${old.startsWith('mariadb:') ? 'mariadb' : 'mysql'}://root:root@${name}:${port}/${path ?? 'app'}`
+  if (kind.word === 'mysql')
+    return `${old.startsWith('mariadb:') ? 'mariadb' : 'mysql'}://root:root@${name}:${port}/${path ?? 'app'}`
   const database =
     kind.word === 'mongodb'
       ? (path ?? (old === '' ? 'app' : undefined))

@@ -4,7 +4,8 @@ import { isOfConnection } from '../messages.js'
 const noteIn = ({ kind, payload }: TraceEvent): string =>
   kind === 'note' ? (payload as { readonly kind: string }).kind : ''
 
-const isStatement = (event: TraceEvent): boolean => /^(postgres|mysql)\/(statement|waits)$/.test(noteIn(event))
+const isStatement = (event: TraceEvent): boolean =>
+  /^(postgres|mysql)\/(statement|waits)$/.test(noteIn(event))
 
 /**
  * Returns a function that recognizes internal events of databases and brokers: their records, their first state, and the statements and timers

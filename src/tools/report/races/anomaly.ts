@@ -120,7 +120,10 @@ function deadlockOf(victim: Unit, other: Unit, [a, b]: readonly string[]): strin
     const lockedGap = ({ statements }: Unit, insert: Statement): boolean =>
       /^insert\b/i.test(insert.sql) &&
       statements.some(
-        ({ n, sql, result }) => n < insert.n && result === NO_ROW && /^(update|delete)\b|\bfor (update|share)\b|\bshare mode\b/i.test(sql),
+        ({ n, sql, result }) =>
+          n < insert.n &&
+          result === NO_ROW &&
+          /^(update|delete)\b|\bfor (update|share)\b|\bshare mode\b/i.test(sql),
       )
     const cause =
       lockedGap(victim, failed) && lockedGap(other, waiting)
@@ -160,9 +163,15 @@ const MOST = 300
  * @param isNamed - returns whether the violation names a request or something in a statement
  * @param message - the text of the violation
  */
-export function raceIn(units: readonly Unit[], isNamed: (text: string) => boolean, message: string): Race | undefined {
+export function raceIn(
+  units: readonly Unit[],
+  isNamed: (text: string) => boolean,
+  message: string,
+): Race | undefined {
   const last = units.slice(-MOST)
-  const writers = last.filter((unit) => stepsOf(unit).some(isWrite) || unit.statements.some(({ waited }) => waited !== undefined))
+  const writers = last.filter(
+    (unit) => stepsOf(unit).some(isWrite) || unit.statements.some(({ waited }) => waited !== undefined),
+  )
   let best: (Race & { readonly score: number }) | undefined
   for (const victim of last)
     for (const other of writers) {

@@ -55,7 +55,8 @@ export class Units {
     for (const event of trace) {
       if (event.kind !== 'note') continue
       const { kind, data } = event.payload as { readonly kind: string; readonly data: unknown }
-      if (/^(postgres|mysql)\/waits$/.test(kind)) all.waits.set(sessionOf(event, data as NotedStatement), event)
+      if (/^(postgres|mysql)\/waits$/.test(kind))
+        all.waits.set(sessionOf(event, data as NotedStatement), event)
       else if (/^(postgres|mysql)\/statement$/.test(kind)) all.add(event, data as NotedStatement)
     }
     return [...all.units.values()]

@@ -74,7 +74,8 @@ export function eventText(
       const { kind: name, data } = payload as { kind: string; data?: unknown }
       // The data of the connection already describes these events.
       if (name.startsWith('seedbed/rabbitmq-')) return undefined
-      if (name === 'postgres/committed' || name === 'mysql/committed') return `committed a transaction of ${(data as { by: string }).by}`
+      if (name === 'postgres/committed' || name === 'mysql/committed')
+        return `committed a transaction of ${(data as { by: string }).by}`
       if (name === 'mongodb/committed') return (data as { changes: readonly string[] }).changes.join(', ')
       return milestoneText(event) ?? `note ${name}${data === undefined ? '' : ` ${show(data, 120)}`}`
     }
