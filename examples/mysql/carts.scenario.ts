@@ -35,7 +35,10 @@ export default scenario({
     duration: 200,
     checks: [
       addsEveryItem,
-      confirmedRows('carts', { column: 'customer', of: ({ input }) => input.url.split('/')[4] }),
+      confirmedRows<{ url: string }>('carts', {
+        column: 'customer',
+        of: ({ input }) => input.url.split('/')[4],
+      }),
     ],
   }),
 })

@@ -54,7 +54,7 @@ export class Client {
     const settings = usesLimits
       ? Object.entries(this.limits).map(([name, value]) => `${name} = ${value}`)
       : []
-    if (sleeps) settings.push('@seedbed_slept = 0')
+    if (sleeps) settings.push('@seedbed_slept = 0e0')
     if (time !== this.time && !(this.time !== undefined && LOOKS_BACK.test(code)))
       settings.push(`timestamp = ${((this.time = time) / 1000).toFixed(6)}`)
     // The client may set the time itself.

@@ -281,7 +281,7 @@ export class Gate {
       // Among equally light transactions, InnoDB chooses the one that has closed the cycle.
       const weightOf = ({ wait }: Entry): number => wait!.transaction!.weight
       const victim = this.inside
-        .filter((one) => cycle!.includes(one))
+        .filter((one) => cycle.includes(one))
         .reduce((a, b) => (weightOf(b) <= weightOf(a) ? b : a))
       const others = cycle.filter((one) => one !== victim).map(({ client }) => client)
       if (!this.takeOut(victim, 0)) continue

@@ -9,6 +9,7 @@ import {
   setUpOf,
 } from 'seedbed/server'
 import { Database } from './database.js'
+import { NEVER } from './functions.js'
 import type { Edition } from './installation.js'
 import { MOST_CONNECTIONS, RealServer } from './real-server.js'
 import { type Host, Session } from './session.js'
@@ -64,7 +65,8 @@ export class MysqlNode extends ServerProcess {
       this.disk.flush()
     }
     const database = (this.#database = databases.get(server)!)
-    const after: Host['after'] = (ms, act) => this.after(ms, act)
+    // Some limits are a year by default, which is too long for a timer.
+    const after: Host['after'] = (ms, act) => this.after(Math.min(ms, NEVER * 1000), act)
     const doubt = (reason: string): void =>
       this.effects.attempt(() => giveUp(env, `${env.id}: ${reason}`), undefined)
     const now = (): number => this.now()

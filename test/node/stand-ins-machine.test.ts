@@ -139,7 +139,7 @@ describe('measurements', () => {
         clock: performance.now() - from,
         origin: performance.timeOrigin + performance.now() - Date.now() < 1,
         names: performance.getEntries().map(({ name }) => name),
-        lag: delay.max,
+        lag: delay.max + delay.mean,
         busy: performance.eventLoopUtilization().utilization,
         event: new Event('any').timeStamp === performance.now(),
       }

@@ -51,7 +51,7 @@ export async function simulated<T>(
   const result = await run(of, { seed: 1, strategy: 'random' })
   if (outcome === undefined && checks.length === 0)
     throw new Error(`the script did not end: ${result.violations[0]?.message}`)
-  if (outcome?.error !== undefined) throw outcome.error
+  if (outcome?.error !== undefined) throw outcome.error as Error
   return { value: outcome?.value as T, result }
 }
 

@@ -54,7 +54,9 @@ export function routeMeasurements(): void {
         isEnabled = next
         return changes
       }
-      return Object.assign(perfHooks.createHistogram(), {
+      // The mean of an empty histogram is NaN, which @fastify/under-pressure takes for a blocked event loop.
+      const histogram = Object.defineProperty(perfHooks.createHistogram(), 'mean', { value: 0 })
+      return Object.assign(histogram, {
         enable: () => turn(true),
         disable: () => turn(false),
       })
