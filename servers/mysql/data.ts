@@ -139,7 +139,7 @@ class Tables {
         : known
     }
     this.take(new Map(this.tables.map((table) => [table.quoted, contentOf(table)])))
-    // What is still open may be committed later.
+    // Open transactions may commit their changes later.
     if (!this.database.gate!.isIdle) return
     this.written.clear()
     this.hasNewCatalog = false

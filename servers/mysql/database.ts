@@ -19,7 +19,7 @@ export class Database implements Queried {
   gate: Gate | undefined
   /** The number of connections of clients so far. */
   connections = 0
-  /** Is told each statement of a client. */
+  /** Called with each statement of a client. */
   observe: ((text: string) => void) | undefined
   /** The connection for checks and for `seedbed races`. */
   private readonly reader: Connection

@@ -218,7 +218,7 @@ export class Gate {
   private settle(isCrash = false, sent?: Entry): void {
     const all = this.inside
     const works = ({ client }: Entry): boolean => !client.connection.poll()
-    // A statement that succeeds has not woken one that waits for a row: that one would have been withdrawn.
+    // Statements that wait for a row are withdrawn before a release, so a statement that succeeds cannot have woken them.
     const isSimple = all.every((one) => one === sent || (one.wait!.kind === 'row' && !stays(one)))
     let open: Entry[] = []
     let waits: Wait[] | undefined

@@ -2,7 +2,7 @@ import { translated } from './functions.js'
 import { isReserved, LIMITS } from './settings.js'
 import { codeOf, replacedInCode } from './sql.js'
 
-/** What the gate must know about the SQL of a request. */
+/** The SQL of a request, with the properties that the gate needs. */
 export interface Statement {
   /** The SQL for the server. */
   readonly sql: string

@@ -17,7 +17,7 @@ export interface Wait {
   readonly transaction?: Transaction
 }
 
-/** MariaDB updates its tables of locks only if nobody has read them for 100 ms of real time. */
+/** MariaDB updates its tables of locks only after 100 ms of real time without a query. */
 const CACHED_MS = 110
 
 /** Finds out which statements wait for a lock. */

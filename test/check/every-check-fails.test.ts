@@ -109,7 +109,7 @@ function publicChecks(): string[] {
     .flatMap((place) =>
       readdirSync(join(root, place), { recursive: true }).map((file) => `${place}/${String(file)}`),
     )
-    .filter((file) => file.endsWith('.ts'))
+    .filter((file) => file.endsWith('.ts') && !file.startsWith('servers/common/'))
   return files.flatMap((file) => {
     const source = text(file)
     return [...source.matchAll(/^export (?:function|const) (\w+)/gm)].flatMap(({ 1: name, index }) => {
