@@ -1,16 +1,16 @@
 import { InputError } from 'seedbed'
 import type { NodeView, RunView } from 'seedbed/check'
 import { shown } from 'seedbed/server'
-import type { Instance } from './instance.js'
+import { InstalledNode, type Readable } from './installed/node.js'
 import { MongodbNode } from './mongodb-node.js'
 import { query } from './queries.js'
 import type { Document } from './values.js'
 
-const databaseOf = ({ process }: Pick<NodeView, 'process'>): Instance | undefined =>
-  process instanceof MongodbNode ? process.database : undefined
+const databaseOf = ({ process }: Pick<NodeView, 'process'>): Readable | undefined =>
+  process instanceof MongodbNode || process instanceof InstalledNode ? process.database : undefined
 
 /** Returns the server whose data count: the newest primary. */
-export function primaryIn(run: RunView): Instance | undefined {
+export function primaryIn(run: RunView): Readable | undefined {
   const found = run.nodes.map(databaseOf).filter((one) => one !== undefined)
   const sets = new Set(found.map(({ settings: { members } }) => members.join()))
   if (sets.size > 1)

@@ -7,7 +7,7 @@ it('uses the time of the node for $$NOW in a filter', async () => {
   let found: unknown
   const of = scenario({
     name: 'clock',
-    servers: programs({ app: './programs/expired.cjs', db: mongodb() }),
+    servers: programs({ app: './programs/expired.cjs', db: mongodb({ server: false }) }),
     duration: seconds(2),
     checks: [
       {

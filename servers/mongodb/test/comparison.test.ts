@@ -4,7 +4,7 @@ import { comparisonSuite } from '../../../test/comparison/suite.js'
 
 comparisonSuite('MongoDB', {
   probes: new URL('probes/', import.meta.url),
-  servers: () => ({ db: mongodb() }),
+  servers: () => ({ db: mongodb({ server: false }) }),
   env: { URL: 'mongodb://db' },
   refused: [
     '$text',

@@ -63,7 +63,7 @@ it('restores documents in their order, with their indexes, unseen by change stre
 })
 
 it('reads the commands of the driver', () =>
-  withData(mongodb, { port: 27_017 }, async (lab) => {
+  withData(mongodb, { port: 27_017, options: { server: false } }, async (lab) => {
     const client = await connect()
     const users = client.db().collection<User>('users')
     await users.createIndex({ name: 1 })

@@ -14,7 +14,7 @@ it('answers the driver like MongoDB', async () => {
   const of = scenario({
     name: 'cases',
     servers: programs(
-      { server: './programs/cases-server.cjs', db: mongodb() },
+      { server: './programs/cases-server.cjs', db: mongodb({ server: false }) },
       { env: { MONGODB: 'mongodb://db' } },
     ),
     clients: {

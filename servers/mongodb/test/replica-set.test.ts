@@ -9,6 +9,10 @@ import articles from '../../../examples/mongodb/articles.scenario.js'
 import coupons from '../../../examples/mongodb/coupons.scenario.js'
 import orders from '../../../examples/mongodb/orders.scenario.js'
 import visits from '../../../examples/mongodb/visits.scenario.js'
+import { installations } from '../installed/installation.js'
+
+/** Examples with one server use an installed one, whose failing seeds may be others. */
+const [installation] = installations.all()
 
 const members = ['db-1', 'db-2', 'db-3']
 
@@ -79,8 +83,8 @@ describe('the examples of MongoDB', () => {
   it.each([
     ['accounts', accounts, 3, /^the sum of balance in accounts is \d+, and not 200$/],
     ['articles', articles, 0, /^article \d is on page \d and on page \d$/],
-    ['visits', visits, 3, /^counters has several documents with second=\d+$/],
-    ['coupons', coupons, 4, /have redeemed coupon SPRING$/],
+    ['visits', visits, installation ? 8 : 3, /^counters has several documents with second=\d+$/],
+    ['coupons', coupons, installation ? 19 : 4, /have redeemed coupon SPRING$/],
     ['orders', orders, 17, /^orders has no document with _id=c2-5, although the client got a confirmation$/],
   ])('%s fails with a kept seed, and passes with the fix', async (_, scenario, seed, message) => {
     const { violations } = await run(scenario, { seed })

@@ -21,7 +21,7 @@ const judged = (checks: Check[]) =>
       name: 'items',
       servers: programs({
         app: { file: './programs/inserts.cjs', args: [JSON.stringify(documents)] },
-        db: mongodb(),
+        db: mongodb({ server: false }),
       }),
       clients: visitors(['http://app/'], { count: 1, requests: 1 }),
       duration: 1000,
