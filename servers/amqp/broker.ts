@@ -1,7 +1,7 @@
 import type { Peer, PeerHandler } from 'seedbed/server'
 import { Connection, type ConnectionHost } from './connection.js'
 import type { Message } from './message.js'
-import type { Storage, StoredEntry } from './storage.js'
+import type { Progress, Storage, StoredEntry } from './storage.js'
 import { VirtualHost, type Host } from './virtual-host.js'
 
 /** The functions of the node that a broker uses. */
@@ -91,6 +91,10 @@ export class Broker implements ConnectionHost, Host {
     return this.machine.now()
   }
 
+  random(): number {
+    return this.machine.random()
+  }
+
   after(ms: number, act: () => void): { close(): unknown } {
     return this.machine.after(ms, act)
   }
@@ -121,6 +125,10 @@ export class Broker implements ConnectionHost, Host {
 
   store(entry: StoredEntry, isQuorum: boolean): void {
     this.storage.add(entry, isQuorum)
+  }
+
+  change(queue: string, position: number, progress: Progress): void {
+    this.storage.change({ queue, position, ...progress })
   }
 
   remove(queue: string, position: number, isQuorum: boolean): void {

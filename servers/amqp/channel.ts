@@ -1,4 +1,4 @@
-import { exchangeMethods, queueMethods, REPLY_TO } from './declarations.js'
+import { exchangeMethods, queueMethods, REPLY_TO, withCleanNames } from './declarations.js'
 import { Deliveries, type DeliveryHost, type Settlement } from './deliveries.js'
 import { AmqpError } from './errors.js'
 import type { Message } from './message.js'
@@ -33,19 +33,13 @@ export class Channel {
   private content: Content | undefined
   /** The routing key of replies to this channel, and the tag of their consumer. */
   private reply: { readonly key: string; readonly tag: string } | undefined
-  private lastReply = 0
 
   constructor(
     private readonly session: Session,
     private readonly host: ChannelHost,
   ) {
     this.deliveries = new Deliveries(session, host)
-    this.publishing = new Publishing(
-      session,
-      host,
-      (settlement) => this.deliveries.settle(settlement),
-      () => this.reply?.key,
-    )
+    this.publishing = new Publishing(session, host, this.deliveries, () => this.reply?.key)
     const { 'basic.consume': consume, 'basic.cancel': cancel } = this.deliveries.methods
     this.methods = {
       ...exchangeMethods(session),
@@ -65,7 +59,10 @@ export class Channel {
         if (given.consumerTag === this.reply?.tag) this.endReplies()
         cancel!(given)
       },
-      'basic.publish': (given) => (this.content = { given, size: undefined, properties: '', body: '' }),
+      'basic.publish': (given) => {
+        if (given.immediate) throw new AmqpError('NOT_IMPLEMENTED', 'immediate=true')
+        this.content = { given, size: undefined, properties: '', body: '' }
+      },
       'basic.ack': ({ deliveryTag, multiple }) => this.settle({ deliveryTag, multiple, outcome: 'ack' }),
       'basic.nack': ({ deliveryTag, multiple, requeue }) =>
         this.settle({ deliveryTag, multiple, outcome: requeue ? 'requeue' : 'reject' }),
@@ -83,7 +80,8 @@ export class Channel {
       )
     const handle = this.methods[name]
     if (handle === undefined) throw new AmqpError('COMMAND_INVALID', `unexpected method ${name}`)
-    handle(given)
+    if (name !== 'basic.publish') this.publishing.release()
+    handle(withCleanNames(name, given))
   }
 
   /** Handles a frame with the properties or a part of the body of a message. */
@@ -107,6 +105,7 @@ export class Channel {
   }
 
   close(): void {
+    this.publishing.release()
     this.publishing.confirm()
     this.endReplies()
     this.deliveries.close()
@@ -125,7 +124,7 @@ export class Channel {
     this.host.replies.set(key, (message) =>
       this.session.sendContent(
         'basic.deliver',
-        { consumerTag: tag, deliveryTag: ++this.lastReply, exchange: '', routingKey: key },
+        { consumerTag: tag, deliveryTag: this.deliveries.nextTag(), exchange: '', routingKey: key },
         message,
       ),
     )

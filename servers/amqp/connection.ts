@@ -21,7 +21,7 @@ import {
   type MethodName,
   numbersOf,
 } from './protocol/methods.js'
-import { type Field, type Table, tableField, textField, valueOf } from './protocol/table.js'
+import { type Field, type Table, tableField, textField, textIn, valueOf } from './protocol/table.js'
 import type { Queue } from './queue.js'
 import type { Session } from './session.js'
 import type { VirtualHost } from './virtual-host.js'
@@ -40,9 +40,16 @@ const GREETING = 'AMQP\0\0\x09\x01'
 /** The defaults of `channel_max` and `frame_max`. */
 const CHANNEL_MAX = 2047
 const FRAME_MAX = 131_072
+/** The smallest `frame_max` of a client: since RabbitMQ 4.1, and before. */
+const FRAME_MIN = 8192
+const OLD_FRAME_MIN = 4096
+/** The versions of clients whose default is the old minimum. Their users must run an older RabbitMQ, so they may connect. */
+const OLD_CLIENTS = /^(amqplib 0\.(\d\.|10\.[0-6]$)|amqp-client\.js ([12]\.|3\.[01]\.))/
+/** The time for which the server waits until a client closes the socket of a closed connection, ms. */
+const LINGER = 30_000
 
 /** The version of RabbitMQ that this server simulates. */
-const VERSION = '4.2.4'
+const VERSION = '4.2.5'
 
 const CAPABILITIES = [
   'publisher_confirms',
@@ -72,6 +79,7 @@ export class Connection implements PeerHandler {
   private rest = ''
   private state: 'greeting' | 'opening' | 'open' | 'closing' | 'closed' = 'greeting'
   private limits = { channelMax: CHANNEL_MAX, frameMax: FRAME_MAX }
+  private frameMin = FRAME_MIN
   private user = 'guest'
   private supportsCancelNotify = false
   private vhost: VirtualHost | undefined
@@ -174,7 +182,7 @@ export class Connection implements PeerHandler {
     }
     if (method?.name === 'channel.open') {
       if (channel !== undefined) throw new AmqpError('CHANNEL_ERROR', "second 'channel.open' seen")
-      if (number > this.limits.channelMax && this.limits.channelMax > 0)
+      if (number > this.limits.channelMax)
         throw new AmqpError(
           'NOT_ALLOWED',
           `number of channels opened (${this.channels.size}) has reached the negotiated channel_max (${this.limits.channelMax})`,
@@ -197,12 +205,18 @@ export class Connection implements PeerHandler {
     const known = capabilities && (valueOf(capabilities) as Table)
     const cancels = known?.get('consumer_cancel_notify')
     this.supportsCancelNotify = cancels !== undefined && valueOf(cancels) === true
+    const client = `${textIn(clientProperties, 'product')} ${textIn(clientProperties, 'version')}`
+    if (OLD_CLIENTS.test(client)) this.frameMin = OLD_FRAME_MIN
     if (mechanism === 'PLAIN') this.user = response.split('\0')[1] ?? this.user
     const { heartbeat } = this.host
     this.send(0, 'connection.tune', { channelMax: CHANNEL_MAX, frameMax: FRAME_MAX, heartbeat })
   }
 
   private tune({ channelMax, frameMax, heartbeat }: Arguments<'connection.tune-ok'>): void {
+    checkNegotiated('frame_max', frameMax, this.frameMin, FRAME_MAX)
+    checkNegotiated('channel_max', channelMax, 1, CHANNEL_MAX)
+    if (frameMax < FRAME_MIN)
+      this.host.log(`accepted frame_max = ${frameMax} of an old client. RabbitMQ refuses it since 4.1`)
     this.limits = { channelMax, frameMax }
     if (heartbeat === 0) return
     const ms = heartbeat * 1000
@@ -245,7 +259,9 @@ export class Connection implements PeerHandler {
   private answerClose(): void {
     this.endChannels()
     this.send(0, 'connection.close-ok')
-    this.peer.close()
+    this.closed()
+    // The client may still be sending messages. A closed socket would answer them with a reset.
+    this.beats.push(this.host.after(LINGER, () => this.peer.close()))
   }
 
   private sessionOf(number: number): Session {
@@ -313,4 +329,14 @@ export class Connection implements PeerHandler {
     this.traffic.sent = true
     this.peer.write(bytes)
   }
+}
+
+/** @throws AmqpError when a limit of a client is out of range. 0 means no limit */
+function checkNegotiated(name: string, value: number, least: number, most: number): void {
+  if (value >= least && value <= most) return
+  const limit =
+    value > 0 && value < least
+      ? `lower than the minimum allowed value (${least})`
+      : `higher than the maximum allowed value (${most})`
+  throw new AmqpError('NOT_ALLOWED', `negotiated ${name} = ${value} is ${limit}`)
 }

@@ -12,6 +12,7 @@ import {
   valueOf,
 } from './protocol/table.js'
 import type { Death } from './queue.js'
+import type { Entry as Queued } from './ready.js'
 
 /** One element of the header `x-death`. */
 interface Entry {
@@ -35,7 +36,7 @@ function deathsOf({ parsed, stored }: Message): readonly Entry[] {
  * @param now - ms since 1970
  */
 export function deadLetter(
-  message: Message,
+  { message, failures }: Queued,
   queue: string,
   reason: Death,
   to: { readonly exchange: string; readonly routingKey: string | undefined },
@@ -66,7 +67,11 @@ export function deadLetter(
   for (const name of ['exchange', 'queue', 'reason'] as const)
     headers.set(`x-last-death-${name}`, textField(about[name]))
   const { exchange, routingKey = stored.routingKey } = to
-  return new Message({ ...stored, exchange, routingKey, isDeadLetter: true }, parsed).with({
+  const hiddenKeys = to.routingKey === undefined ? (stored.hiddenKeys ?? []) : []
+  return new Message(
+    { ...stored, exchange, routingKey, isDeadLetter: true, hiddenKeys, failures },
+    parsed,
+  ).with({
     ...rest,
     headers,
   })

@@ -1,22 +1,10 @@
-import { AmqpError } from './errors.js'
+import { AmqpError, notSimulated } from './errors.js'
 import { type Exchange, type ExchangeOptions, isExchangeType } from './exchange.js'
 import { textIn } from './protocol/table.js'
 import type { Queue } from './queue.js'
-import { checkSame, checkSameArguments, type QueueOptions, settingsOf } from './queue-options.js'
+import { argumentsOf, checkedType } from './queue-arguments.js'
+import { checkSame, checkSameArguments, type QueueOptions } from './queue-options.js'
 import type { Handlers, Session } from './session.js'
-
-/** The arguments that must be the same in each declaration of a queue. */
-const QUEUE_ARGUMENTS = [
-  'x-expires',
-  'x-message-ttl',
-  'x-dead-letter-exchange',
-  'x-dead-letter-routing-key',
-  'x-max-length',
-  'x-max-length-bytes',
-  'x-max-priority',
-  'x-overflow',
-  'x-single-active-consumer',
-]
 
 /** The pseudo-queue on which a client receives replies to its requests. */
 export const REPLY_TO = 'amq.rabbitmq.reply-to'
@@ -30,6 +18,15 @@ export function queueNamed(session: Session, given: string): Queue {
   if (queue === undefined) throw new AmqpError('NOT_FOUND', `no ${vhost.describe('queue', name)}`)
   if (queue.owner !== undefined && queue.owner !== owner) throw locked(vhost.describe('queue', name))
   return queue
+}
+
+/** Returns the arguments of a method without line breaks in names. RabbitMQ removes them when it declares, binds and deletes. */
+export function withCleanNames<Given extends object>(method: string, given: Given): Given {
+  if (!/^(exchange|queue)\.(declare|delete|bind|unbind)$/.test(method)) return given
+  const names = ['queue', 'exchange', 'source', 'destination']
+  const clean = ([field, value]: [string, unknown]) =>
+    [field, names.includes(field) ? (value as string).replace(/[\r\n]/g, '') : value] as const
+  return Object.fromEntries(Object.entries(given).map(clean)) as Given
 }
 
 function checkName(kind: 'queue' | 'exchange', name: string): void {
@@ -47,13 +44,12 @@ function exchangeNamed({ vhost }: Session, name: string): Exchange {
 function checkRedeclared(session: Session, queue: Queue, given: QueueOptions): void {
   const what = session.vhost.describe('queue', queue.name)
   const { options: current, settings } = queue
-  const typeOf = (isQuorum: boolean): string => (isQuorum ? 'quorum' : 'classic')
-  checkSame(what, { durable: current.durable }, { durable: given.durable })
   if (current.exclusive !== given.exclusive) throw locked(what)
+  // An exclusive queue is never durable.
+  if (!given.exclusive) checkSame(what, { durable: current.durable }, { durable: given.durable })
   checkSame(what, { auto_delete: current.autoDelete }, { auto_delete: given.autoDelete })
-  const type = typeOf(settingsOf(what, given).isQuorum)
-  checkSame(what, { 'x-queue-type': typeOf(settings.isQuorum) }, { 'x-queue-type': type })
-  checkSameArguments(what, QUEUE_ARGUMENTS, current.arguments, given.arguments)
+  checkSame(what, { 'x-queue-type': settings.type }, { 'x-queue-type': checkedType(what, given.arguments) })
+  checkSameArguments(what, argumentsOf(settings.type), current.arguments, given.arguments)
 }
 
 const locked = (what: string): AmqpError =>
@@ -79,10 +75,16 @@ export function exchangeMethods(session: Session): Handlers {
       const existing = vhost.exchanges.get(name)
       if (passive) exchangeNamed(session, name)
       else if (name === '') exchangeNamed(session, name)
+      else if (type === 'x-local-random') throw notSimulated(`the exchange type ${type}`)
       else if (!isExchangeType(type))
-        throw new AmqpError('PRECONDITION_FAILED', `invalid exchange type '${type}'`)
+        throw new AmqpError('PRECONDITION_FAILED', `unknown exchange type '${type}'`)
       else if (existing === undefined) {
         checkName('exchange', name)
+        if (given.has('alternate-exchange') && textIn(given, 'alternate-exchange') === undefined)
+          throw new AmqpError(
+            'PRECONDITION_FAILED',
+            `invalid type for arg 'alternate-exchange' in ${vhost.describe('exchange', name)}`,
+          )
         vhost.addExchange(name, { type, durable, autoDelete, internal, arguments: given })
       } else {
         const { options } = existing
@@ -124,6 +126,7 @@ export function exchangeMethods(session: Session): Handlers {
       if (!nowait) session.send('exchange.bind-ok')
     },
     'exchange.unbind': ({ source, destination, routingKey, arguments: given, nowait }) => {
+      if (source === '' || destination === '') exchangeNamed(session, '')
       const exchange = vhost.exchanges.get(source)
       if (exchange !== undefined)
         vhost.unbind(exchange, { to: 'exchange', destination, routingKey, arguments: given })
@@ -157,11 +160,11 @@ export function queueMethods(
       if (given === REPLY_TO || awaitsReply(given))
         return session.send('queue.declare-ok', { queue: given, consumerCount: 1 })
       const name = given === '' && !passive ? `amq.gen-${unique()}` : given
+      if (!passive) checkName('queue', given)
       let queue = vhost.queues.get(name)
       if (passive || queue !== undefined) queue = queueNamed(session, name)
       if (queue === undefined) {
-        if (given !== '') checkName('queue', given)
-        else if (textIn(options, 'x-queue-type') === 'quorum')
+        if (given === '' && textIn(options, 'x-queue-type') === 'quorum')
           throw new AmqpError(
             'PRECONDITION_FAILED',
             'Cannot declare a server-named queue for type rabbit_quorum_queue',
@@ -171,7 +174,7 @@ export function queueMethods(
       } else if (!passive) {
         checkRedeclared(session, queue, { durable, exclusive, autoDelete, arguments: options })
       }
-      queue.used()
+      if (queue.settings.type === 'classic') queue.used()
       session.lastQueue = name
       const { messageCount, consumerCount } = queue
       if (!nowait) session.send('queue.declare-ok', { queue: name, messageCount, consumerCount })
@@ -186,6 +189,8 @@ export function queueMethods(
     'queue.unbind': ({ queue: given, exchange, routingKey: key, arguments: options }) => {
       const name = given === '' ? session.lastQueue : given
       const routingKey = given === '' && key === '' ? name : key
+      if (exchange === '') exchangeNamed(session, exchange)
+      if (vhost.queues.has(name)) queueNamed(session, name)
       const from = vhost.exchanges.get(exchange)
       if (from !== undefined)
         vhost.unbind(from, { to: 'queue', destination: name, routingKey, arguments: options })
@@ -200,6 +205,11 @@ export function queueMethods(
       const queue = vhost.queues.has(name) ? queueNamed(session, name) : undefined
       if (queue !== undefined) {
         const what = vhost.describe('queue', name)
+        if (queue.settings.type === 'quorum' && (ifUnused || ifEmpty))
+          throw new AmqpError(
+            'NOT_IMPLEMENTED',
+            `cannot delete ${what}. queue.delete operations with ${ifUnused ? 'if-unused' : 'if-empty'} flag set are not supported by quorum queues`,
+          )
         if (ifUnused && queue.consumerCount > 0) throw new AmqpError('PRECONDITION_FAILED', `${what} in use`)
         if (ifEmpty && queue.messageCount > 0) throw new AmqpError('PRECONDITION_FAILED', `${what} not empty`)
       }

@@ -1,8 +1,8 @@
 import { AmqpError } from './errors.js'
 import { type Arguments } from './protocol/methods.js'
-import { valueOf } from './protocol/table.js'
 import { queueNamed } from './declarations.js'
 import type { Consumer, Queue } from './queue.js'
+import { checkedPriority } from './queue-arguments.js'
 import type { Entry } from './ready.js'
 import type { Handlers, Session } from './session.js'
 
@@ -20,7 +20,8 @@ interface Delivery {
 export interface Settlement {
   readonly deliveryTag: number
   readonly multiple: boolean
-  readonly outcome: 'ack' | 'reject' | 'requeue'
+  /** `abandon` returns the messages of a channel that has ended. */
+  readonly outcome: 'ack' | 'reject' | 'requeue' | 'abandon'
 }
 
 /** The functions of the broker that deliveries use. */
@@ -32,6 +33,11 @@ export interface DeliveryHost {
   readonly consumerTimeout: number
 }
 
+/** A consumer of a quorum queue has at most this number of unacknowledged messages if it sets no limit. */
+const QUORUM_PREFETCH = 2000
+/** The interval at which a channel checks the argument `x-consumer-timeout` of queues, ms: `channel_tick_interval`. */
+const TICK = 60_000
+
 /** The consumers of a channel, and the messages that it has not acknowledged. */
 export class Deliveries {
   private readonly unacked = new Map<number, Delivery>()
@@ -40,15 +46,20 @@ export class Deliveries {
   /** The prefetch limits for each later consumer, and for the channel. 0 means no limit. */
   private prefetch = 0
   private channelPrefetch = 0
-  private timeout: { close(): unknown } | undefined
+  /** The number of unacknowledged messages of consumers. Those of `basic.get` do not count for a prefetch limit. */
+  private pushed = 0
+  private timeout: { readonly at: number; readonly timer: { close(): unknown } } | undefined
+  private readonly opened: number
 
   constructor(
     private readonly session: Session,
     private readonly host: DeliveryHost,
-  ) {}
+  ) {
+    this.opened = host.now()
+  }
 
   get isFull(): boolean {
-    return this.channelPrefetch > 0 && this.unacked.size >= this.channelPrefetch
+    return this.channelPrefetch > 0 && this.pushed >= this.channelPrefetch
   }
 
   readonly methods: Handlers = {
@@ -68,7 +79,12 @@ export class Deliveries {
     },
     'basic.get': ({ queue: name, noAck }) => {
       const queue = queueNamed(this.session, name)
-      const entry = queue.get()
+      if (queue.settings.type === 'quorum' && queue.settings.singleActiveConsumer)
+        throw new AmqpError(
+          'RESOURCE_LOCKED',
+          `cannot obtain access to locked ${this.session.vhost.describe('queue', queue.name)}. basic.get operations are not supported by quorum queues with single active consumer`,
+        )
+      const entry = queue.get(this)
       if (entry === undefined) return this.session.send('basic.get-empty')
       const { exchange, routingKey } = entry.message.stored
       const { redelivered } = entry
@@ -93,23 +109,40 @@ export class Deliveries {
     for (const tag of tags) {
       const { queue, entry, consumer } = this.unacked.get(tag)!
       this.unacked.delete(tag)
-      if (consumer !== undefined) consumer.unacked--
+      if (consumer !== undefined) this.count(consumer, -1)
       queues.add(queue)
-      if (outcome === 'requeue') returned.set(queue, [...(returned.get(queue) ?? []), entry])
+      if (outcome === 'requeue' || outcome === 'abandon')
+        returned.set(queue, [...(returned.get(queue) ?? []), entry])
       else {
         this.note(outcome === 'ack' ? 'acknowledged' : 'rejected', queue, entry)
         if (outcome === 'ack') queue.acknowledge(entry)
         else queue.reject(entry)
       }
     }
-    for (const [queue, entries] of returned) queue.putBack(entries)
+    for (const [queue, entries] of returned) queue.putBack(entries, outcome === 'requeue')
     if (this.channelPrefetch > 0) this.resume()
     for (const queue of queues) queue.deliver()
+    this.watch()
   }
 
-  /** @throws AmqpError for an unknown delivery tag */
-  checkTag(deliveryTag: number, multiple: boolean): void {
+  /**
+   * Checks an answer that a transaction keeps.
+   *
+   * @param earlier - the answers before it in this transaction
+   * @throws AmqpError for an unknown delivery tag
+   */
+  check({ deliveryTag, multiple }: Settlement, earlier: readonly Settlement[]): void {
     this.tagsOf(deliveryTag, multiple)
+    if (deliveryTag === 0) return
+    if (
+      earlier.some((one) => (one.multiple ? one.deliveryTag >= deliveryTag : one.deliveryTag === deliveryTag))
+    )
+      throw unknownTag(deliveryTag)
+  }
+
+  /** Returns the tag for the next delivery of this channel. */
+  nextTag(): number {
+    return ++this.lastTag
   }
 
   deliver(consumer: ChannelConsumer, queue: Queue, entry: Entry): void {
@@ -130,11 +163,11 @@ export class Deliveries {
 
   /** Ends the consumers, and returns all messages to their queues. */
   close(): void {
-    this.timeout?.close()
+    this.timeout?.timer.close()
     const consumers = [...this.consumers.values()]
     this.consumers.clear()
     for (const consumer of consumers) consumer.queue.removeConsumer(consumer)
-    this.recover(true)
+    this.settle({ deliveryTag: 0, multiple: true, outcome: 'abandon' })
   }
 
   private consume({
@@ -149,34 +182,45 @@ export class Deliveries {
     const queue = queueNamed(session, name)
     const tag = consumerTag === '' ? `amq.ctag-${host.unique()}` : consumerTag
     if (consumers.has(tag)) throw new AmqpError('NOT_ALLOWED', `attempt to reuse consumer tag '${tag}'`)
-    if (queue.hasExclusiveConsumer || (exclusive && queue.consumerCount > 0))
-      throw new AmqpError('ACCESS_REFUSED', `${session.vhost.describe('queue', queue.name)} in exclusive use`)
-    if (queue.settings.isQuorum && this.channelPrefetch > 0)
-      throw new AmqpError(
-        'NOT_IMPLEMENTED',
-        `${session.vhost.describe('queue', queue.name)} does not support global qos`,
-      )
-    const priority = options.get('x-priority')
-    const consumer = new ChannelConsumer(this, queue, {
-      tag,
-      noAck,
-      isExclusive: exclusive,
-      prefetch: this.prefetch,
-      priority: priority === undefined ? 0 : Number(valueOf(priority)),
-    })
+    const what = session.vhost.describe('queue', queue.name)
+    const { type, singleActiveConsumer } = queue.settings
+    const priority = checkedPriority(what, type, options)
+    // Quorum queues ignore this flag.
+    const isExclusive = exclusive && type === 'classic'
+    if (queue.hasExclusiveConsumer || (isExclusive && (queue.consumerCount > 0 || singleActiveConsumer)))
+      throw new AmqpError('ACCESS_REFUSED', `${what} in exclusive use`)
+    if (type === 'quorum' && this.channelPrefetch > 0)
+      throw new AmqpError('NOT_IMPLEMENTED', `${what} does not support global qos`)
+    const prefetch = this.prefetch || (type === 'quorum' ? QUORUM_PREFETCH : 0)
+    const consumer = new ChannelConsumer(this, queue, { tag, noAck, isExclusive, prefetch, priority })
     consumers.set(tag, consumer)
+    if (type === 'quorum') this.inherit(consumer)
     if (!nowait) session.send('basic.consume-ok', { consumerTag: tag })
     queue.addConsumer(consumer)
   }
 
+  /** A quorum queue counts the messages of a cancelled consumer for a new one with the same tag. */
+  private inherit(consumer: ChannelConsumer): void {
+    for (const [tag, delivery] of this.unacked) {
+      if (delivery.queue !== consumer.queue || delivery.consumer?.tag !== consumer.tag) continue
+      this.unacked.set(tag, { ...delivery, consumer })
+      consumer.unacked++
+    }
+  }
+
   private track(queue: Queue, entry: Entry, noAck: boolean, consumer?: ChannelConsumer): number {
-    const tag = ++this.lastTag
+    const tag = this.nextTag()
     this.note('delivered', queue, entry, noAck && { noAck })
     if (noAck) return tag
-    if (consumer !== undefined) consumer.unacked++
+    if (consumer !== undefined) this.count(consumer, 1)
     this.unacked.set(tag, { queue, entry, consumer, at: this.host.now() })
-    this.timeout ??= this.host.after(this.host.consumerTimeout, () => this.checkTimeout())
+    this.watch()
     return tag
+  }
+
+  private count(consumer: ChannelConsumer, change: number): void {
+    consumer.unacked += change
+    this.pushed += change
   }
 
   private note(kind: string, queue: Queue, { message }: Entry, more: object | false = false): void {
@@ -186,10 +230,7 @@ export class Deliveries {
   private tagsOf(deliveryTag: number, multiple: boolean): readonly number[] {
     const { unacked } = this
     if (multiple && deliveryTag === 0) return [...unacked.keys()]
-    const isKnown = multiple
-      ? deliveryTag <= this.lastTag && deliveryTag >= ([...unacked.keys()][0] ?? Infinity)
-      : unacked.has(deliveryTag)
-    if (!isKnown) throw new AmqpError('PRECONDITION_FAILED', `unknown delivery tag ${deliveryTag}`)
+    if (!unacked.has(deliveryTag)) throw unknownTag(deliveryTag)
     return multiple ? [...unacked.keys()].filter((tag) => tag <= deliveryTag) : [deliveryTag]
   }
 
@@ -203,24 +244,37 @@ export class Deliveries {
     for (const { queue } of this.consumers.values()) queue.deliver()
   }
 
-  private checkTimeout(): void {
-    const { consumerTimeout } = this.host
-    this.timeout = undefined
+  /** Sets a timer for the deadline of the oldest delivery. Like RabbitMQ, it looks at no other. */
+  private watch(): void {
+    const { host } = this
     const [oldest] = this.unacked.values()
     if (oldest === undefined) return
-    const left = oldest.at + consumerTimeout - this.host.now()
-    if (left > 0) {
-      this.timeout = this.host.after(left, () => this.checkTimeout())
-      return
-    }
-    this.session.fail(
-      new AmqpError(
-        'PRECONDITION_FAILED',
-        `delivery acknowledgement on channel ${this.session.number} timed out. Timeout value used: ${consumerTimeout} ms. This timeout value can be configured, see consumers doc guide to learn more`,
-      ),
-    )
+    const at = this.deadlineOf(oldest)
+    if (this.timeout !== undefined && this.timeout.at <= at) return
+    this.timeout?.timer.close()
+    const timer = host.after(Math.max(0, at - host.now()), () => {
+      this.timeout = undefined
+      const [first] = this.unacked.values()
+      if (first === undefined || this.deadlineOf(first) > at) return this.watch()
+      this.session.fail(
+        new AmqpError(
+          'PRECONDITION_FAILED',
+          `delivery acknowledgement on channel ${this.session.number} timed out. Timeout value used: ${first.queue.settings.consumerTimeout ?? host.consumerTimeout} ms. This timeout value can be configured, see consumers doc guide to learn more`,
+        ),
+      )
+    })
+    this.timeout = { at, timer }
+  }
+
+  private deadlineOf({ queue, at }: Delivery): number {
+    const own = queue.settings.consumerTimeout
+    if (own === undefined) return at + this.host.consumerTimeout
+    return this.opened + (Math.floor((at + own - this.opened) / TICK) + 1) * TICK
   }
 }
+
+const unknownTag = (tag: number): AmqpError =>
+  new AmqpError('PRECONDITION_FAILED', `unknown delivery tag ${tag}`)
 
 interface ConsumerOptions {
   readonly tag: string

@@ -31,3 +31,7 @@ export class AmqpError extends Error {
     return this.code >= 403 && this.code <= 406
   }
 }
+
+/** Returns the error for a feature of RabbitMQ that this server lacks. It ends only the channel, so that clients show its text. */
+export const notSimulated = (feature: string): AmqpError =>
+  new AmqpError('PRECONDITION_FAILED', `${feature} is not simulated by seedbed`)

@@ -1,3 +1,4 @@
+import { AmqpError } from './errors.js'
 import type { Message } from './message.js'
 import { encodeTable, type Table, textIn, valueOf } from './protocol/table.js'
 
@@ -40,7 +41,15 @@ export class Exchange {
     return textIn(this.options.arguments, 'alternate-exchange')
   }
 
+  /** @throws AmqpError for invalid arguments */
   bind(binding: Binding): void {
+    const { arguments: given } = binding
+    const kind = textIn(given, 'x-match')
+    if (this.options.type === 'headers' && given.has('x-match') && !/^(all|any)(-with-x)?$/.test(kind ?? ''))
+      throw new AmqpError(
+        'PRECONDITION_FAILED',
+        `Invalid x-match field value <<"${kind ?? ''}">>; expected all, any, all-with-x, or any-with-x`,
+      )
     this.byId.set(idOf(binding), binding)
   }
 
@@ -61,9 +70,9 @@ export class Exchange {
       case 'direct':
         return ({ routingKey }) => keys.includes(routingKey)
       case 'topic': {
-        const split = keys.map((key) => key.split('.'))
+        const split = keys.map(wordsOf)
         return ({ routingKey }) => {
-          const pattern = routingKey.split('.')
+          const pattern = wordsOf(routingKey)
           return split.some((words) => matchesTopic(pattern, words))
         }
       }
@@ -74,7 +83,14 @@ export class Exchange {
 }
 
 const idOf = ({ to, destination, routingKey, arguments: given }: Binding): string =>
-  JSON.stringify([to, destination, routingKey, encodeTable(given)])
+  JSON.stringify([
+    to,
+    destination,
+    routingKey,
+    encodeTable(new Map([...given].sort(([a], [b]) => (a < b ? -1 : 1)))),
+  ])
+
+const wordsOf = (key: string): readonly string[] => (key === '' ? [] : key.split('.'))
 
 /** Returns whether words match a pattern in which `*` is one word and `#` any number of words. */
 function matchesTopic(pattern: readonly string[], words: readonly string[], i = 0, j = 0): boolean {
@@ -99,7 +115,11 @@ function matchesHeaders(wanted: Table, headers: Table): boolean {
     const found = headers.get(name)
     if (found === undefined) return false
     // A binding without a value matches any value.
-    return field.type === 'V' || (valueOf(found) === valueOf(field) && typeof valueOf(field) !== 'object')
+    return (
+      field.type === 'V' ||
+      valueOf(found) === valueOf(field) ||
+      (found.type === field.type && found.bytes === field.bytes)
+    )
   }
   return kind.startsWith('any') ? compared.some(isEqual) : compared.every(isEqual)
 }

@@ -12,6 +12,10 @@ export interface StoredMessage {
   readonly body: string
   /** Whether the broker has written its headers about dead letters. It ignores those that a client has sent. */
   readonly isDeadLetter?: boolean
+  /** The keys of the header `BCC`, by which it is routed again as a dead letter. */
+  readonly hiddenKeys?: readonly string[]
+  /** How often consumers of quorum queues have rejected or lost it before it became a dead letter. */
+  readonly failures?: number
 }
 
 export class Message {
@@ -43,7 +47,8 @@ export class Message {
   withoutHiddenKeys(): Message {
     const { headers } = this.parsed
     if (headers?.has('BCC') !== true) return this
-    return this.with({ ...this.parsed, headers: new Map([...headers].filter(([name]) => name !== 'BCC')) })
+    const kept = new Message({ ...this.stored, hiddenKeys: this.keysIn('BCC') }, this.parsed)
+    return kept.with({ ...this.parsed, headers: new Map([...headers].filter(([name]) => name !== 'BCC')) })
   }
 
   /** Returns its routing keys that consumers can see. */

@@ -1,10 +1,10 @@
 import type { Message } from './message.js'
-import { longField } from './protocol/table.js'
-import { settingsOf, type QueueOptions, type QueueSettings } from './queue-options.js'
-import { ClassicReady, type Entry, QuorumReady, type Ready } from './ready.js'
+import type { QueueOptions, QueueSettings } from './queue-options.js'
+import { ClassicReady, type Entry, type Ready } from './ready.js'
+import type { Progress, StoredEntry } from './storage.js'
 
 /** Why a message left its queue without being processed. */
-export type Death = 'rejected' | 'expired' | 'maxlen' | 'delivery_limit'
+export type Death = NonNullable<Progress['death']>
 
 /** A consumer of a queue. */
 export interface Consumer {
@@ -13,6 +13,8 @@ export interface Consumer {
   readonly isExclusive: boolean
   /** Whether its prefetch limit allows another message. */
   readonly canTake: boolean
+  /** The number of its messages that it has not settled. */
+  readonly unacked: number
   take(queue: Queue, entry: Entry): void
   /** The queue was deleted. */
   cancelled(): void
@@ -24,22 +26,28 @@ export interface QueueHost {
   after(ms: number, act: () => void): { close(): unknown }
   /** Stores a message on the disk. */
   stored(queue: Queue, entry: Entry): void
+  /** Stores what has happened to a message of a quorum queue. */
+  changed(queue: Queue, entry: Entry, progress: Progress): void
   /** Removes a message from the disk. */
   removed(queue: Queue, entry: Entry): void
-  /** Publishes a message again if its queue has a dead letter exchange. */
-  died(queue: Queue, entry: Entry, reason: Death): void
+  /**
+   * Publishes a message again if its queue has a dead letter exchange. Returns whether it has target queues, and all have accepted it.
+   *
+   * @param accepted - the IDs of the queues that have it already, if its queue keeps it until all do
+   */
+  died(queue: Queue, entry: Entry, reason: Death, accepted?: Set<string>): boolean
   /** Deletes the queue, because it is unused. */
   unused(queue: Queue): void
 }
 
+/** A classic queue. */
 export class Queue {
-  readonly settings: QueueSettings
-  private readonly ready: Ready
+  protected readonly ready: Ready = new ClassicReady()
   /** Messages that were delivered, but not acknowledged. */
-  private readonly unacked = new Set<Entry>()
+  protected readonly unacked = new Set<Entry>()
   /** In the order of their turns. */
-  private consumers: Consumer[] = []
-  private lastPosition = 0
+  protected consumers: Consumer[] = []
+  protected lastPosition = 0
   /** The timer for the expiry of the first message, and its time. */
   private expiry: { readonly at: number; readonly timer: { close(): unknown } } | undefined
   private idle: { close(): unknown } | undefined
@@ -52,11 +60,9 @@ export class Queue {
     readonly options: QueueOptions,
     /** The connection that declared an exclusive queue. */
     readonly owner: object | undefined,
-    private readonly host: QueueHost,
-    what: string,
+    protected readonly host: QueueHost,
+    readonly settings: QueueSettings,
   ) {
-    this.settings = settingsOf(what, options)
-    this.ready = this.settings.isQuorum ? new QuorumReady() : new ClassicReady()
     this.used()
   }
 
@@ -78,62 +84,65 @@ export class Queue {
     return [...this.unacked, ...this.ready.all()]
   }
 
-  /** Adds a message. Returns false if the queue rejects it. */
-  publish(message: Message): boolean {
-    const { overflow } = this.settings
-    const entry = this.entryOf(message, ++this.lastPosition, this.expiryOf(message))
-    if (overflow !== 'drop-head' && this.isFull(entry)) {
-      if (overflow === 'reject-publish-dlx') this.host.died(this, entry, 'maxlen')
+  /** Adds a message of a channel or of another queue. Returns false if the queue rejects it. */
+  publish(message: Message, publisher: object): boolean {
+    const entry = this.entryOf(message, this.lastPosition + 1, this.expiryOf(message))
+    if (!this.accepts(entry, publisher)) {
+      if (this.settings.overflow === 'reject-publish-dlx') this.host.died(this, entry, 'maxlen')
       return false
     }
     this.host.stored(this, entry)
     // Even a message with a time to live of 0 reaches a consumer that is ready.
     const consumer = this.messageCount === 0 ? this.nextConsumer() : undefined
     if (consumer !== undefined) {
-      this.unacked.add(entry)
+      this.handOver(entry, consumer)
       consumer.take(this, entry)
       return true
     }
     this.ready.add(entry)
     this.deliver()
-    while (this.isTooLong) this.discard(this.ready.take()!, 'maxlen')
     return true
   }
 
   /** Adds a message that was found on the disk. */
-  restore(message: Message, position: number, expires: number | undefined): void {
-    this.lastPosition = Math.max(this.lastPosition, position)
-    // The broker does not store whether it has delivered a message.
+  restore(message: Message, { position, expires }: StoredEntry): void {
+    // A classic queue does not store whether it has delivered a message.
     this.ready.add({ ...this.entryOf(message, position, expires), redelivered: true })
   }
 
-  /** Delivers messages as long as a consumer can take one. Consumers of the same priority take turns. */
+  /** Continues after a restart, when all queues and bindings exist again. */
+  restored(): void {
+    this.deliver()
+  }
+
+  /** Delivers messages as long as a consumer can take one, and then applies the length limit. Consumers of the same priority take turns. */
   deliver(): void {
     for (;;) {
       this.dropExpired()
       if (this.ready.length === 0) return
       const consumer = this.nextConsumer()
-      if (consumer === undefined) return this.scheduleExpiry()
+      if (consumer === undefined) break
       const entry = this.ready.take()!
-      this.unacked.add(entry)
+      this.handOver(entry, consumer)
       consumer.take(this, entry)
     }
+    this.limitLength()
+    this.scheduleExpiry()
   }
 
   /** Removes the next message for `basic.get`. */
-  get(): Entry | undefined {
+  get(channel: object): Entry | undefined {
     this.dropExpired()
     this.used()
     const entry = this.ready.take()
-    if (entry !== undefined) this.unacked.add(entry)
+    if (entry !== undefined) this.handOver(entry, channel)
+    this.scheduleExpiry()
     return entry
   }
 
-  /** Returns a message as a consumer receives it. Quorum queues add a header with the number of earlier deliveries. */
-  asDelivered({ message, returns }: Entry): Message {
-    if (!this.settings.isQuorum || returns === 0) return message
-    const headers = new Map(message.parsed.headers).set('x-delivery-count', longField(returns))
-    return message.with({ ...message.parsed, headers })
+  /** Returns a message as a consumer receives it. */
+  asDelivered({ message }: Entry): Message {
+    return message
   }
 
   /** Removes an acknowledged message. */
@@ -145,18 +154,17 @@ export class Queue {
     if (this.unacked.has(entry)) this.discard(entry, 'rejected')
   }
 
-  /** Takes back messages in the order of their delivery. Call `deliver` afterwards. */
-  putBack(entries: readonly Entry[]): void {
+  /**
+   * Takes back messages in the order of their delivery. Call `deliver` afterwards.
+   *
+   * @param isAsked - whether the consumer has asked for it. Otherwise its channel has ended
+   */
+  putBack(entries: readonly Entry[], isAsked: boolean): void {
     for (const entry of entries) {
-      if (!this.unacked.has(entry)) continue
+      if (!this.unacked.delete(entry)) continue
       entry.redelivered = true
       entry.returns++
-      if (entry.returns > this.settings.deliveryLimit) {
-        this.discard(entry, 'delivery_limit')
-        continue
-      }
-      this.unacked.delete(entry)
-      this.ready.putBack(entry)
+      this.takeBack(entry, isAsked)
     }
   }
 
@@ -206,39 +214,63 @@ export class Queue {
     this.idle = this.consumers.length > 0 ? undefined : this.host.after(expires, () => this.host.unused(this))
   }
 
-  private entryOf(message: Message, position: number, expires: number | undefined): Entry {
-    const { isQuorum, maxPriority } = this.settings
-    const { priority = isQuorum ? 4 : 0 } = message.parsed
+  protected entryOf(message: Message, position: number, expires: number | undefined): Entry {
+    this.lastPosition = Math.max(this.lastPosition, position)
+    const { failures = 0 } = message.stored
     return {
       message,
       position,
-      priority: isQuorum ? priority : Math.min(priority, maxPriority),
+      priority: this.priorityOf(message),
       expires,
       redelivered: false,
       returns: 0,
+      failures,
     }
   }
 
+  protected priorityOf({ parsed }: Message): number {
+    return Math.min(parsed.priority ?? 0, this.settings.maxPriority)
+  }
+
+  protected accepts(entry: Entry, _publisher: object): boolean {
+    const { overflow, maxLength, maxLengthBytes } = this.settings
+    const { length, bytes } = this.ready
+    const fits = length < maxLength && bytes + entry.message.stored.body.length <= maxLengthBytes
+    return fits || overflow === 'drop-head'
+  }
+
+  protected limitLength(): void {
+    const { ready } = this
+    const { overflow, maxLength, maxLengthBytes } = this.settings
+    if (overflow !== 'drop-head') return
+    while (ready.length > maxLength || ready.bytes > maxLengthBytes) this.discard(ready.take()!, 'maxlen')
+  }
+
+  /** Keeps a message until the client that receives it has settled it. */
+  protected handOver(entry: Entry, _receiver: object): void {
+    this.unacked.add(entry)
+  }
+
+  protected takeBack(entry: Entry, _isAsked: boolean): void {
+    this.ready.putBack(entry)
+  }
+
+  /** Returns the only consumer that may receive messages, with `x-single-active-consumer`. */
+  protected activeConsumer(): Consumer | undefined {
+    return this.consumers[0]
+  }
+
   private nextConsumer(): Consumer | undefined {
-    const { consumers, settings } = this
-    if (settings.singleActiveConsumer) return consumers[0]?.canTake ? consumers[0] : undefined
+    if (this.settings.singleActiveConsumer) {
+      const active = this.activeConsumer()
+      return active?.canTake ? active : undefined
+    }
+    const { consumers } = this
     let next: Consumer | undefined
     for (const one of consumers)
       if (one.canTake && (next === undefined || one.priority > next.priority)) next = one
     if (next !== undefined) this.consumers = [...consumers.filter((one) => one !== next), next]
     return next
-  }
-
-  private isFull(entry: Entry): boolean {
-    const { maxLength, maxLengthBytes } = this.settings
-    const { length, bytes } = this.ready
-    return length + 1 > maxLength || bytes + entry.message.stored.body.length > maxLengthBytes
-  }
-
-  private get isTooLong(): boolean {
-    const { maxLength, maxLengthBytes } = this.settings
-    const { length, bytes } = this.ready
-    return length > 0 && (length > maxLength || bytes > maxLengthBytes)
   }
 
   private expiryOf({ parsed }: Message): number | undefined {
@@ -267,7 +299,7 @@ export class Queue {
     this.expiry = { at, timer }
   }
 
-  private discard(entry: Entry, reason: Death): void {
+  protected discard(entry: Entry, reason: Death): void {
     this.unacked.delete(entry)
     this.host.removed(this, entry)
     this.host.died(this, entry, reason)

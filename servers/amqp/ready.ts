@@ -12,6 +12,8 @@ export interface Entry {
   redelivered: boolean
   /** How often a consumer has returned it. */
   returns: number
+  /** How often consumers of quorum queues have rejected or lost it, also in earlier queues. */
+  failures: number
 }
 
 /** The messages of a queue that wait for a consumer. */

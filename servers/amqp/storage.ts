@@ -34,8 +34,15 @@ export interface Definitions {
   readonly bindings: readonly StoredBinding[]
 }
 
+/** What has happened to a message of a quorum queue. */
+export interface Progress {
+  readonly deliveries?: number
+  /** Why it is a dead letter, which its queue keeps. */
+  readonly death?: 'rejected' | 'expired' | 'maxlen' | 'delivery_limit'
+}
+
 /** A message in a queue on the disk. */
-export interface StoredEntry {
+export interface StoredEntry extends Progress {
   readonly queue: string
   readonly position: number
   readonly message: StoredMessage
@@ -47,6 +54,14 @@ interface Removal {
   readonly queue: string
   readonly removed: number
 }
+
+/** The progress of the message at this position. */
+interface Change extends Progress {
+  readonly queue: string
+  readonly position: number
+}
+
+type StoredRecord = StoredEntry | Change | Removal
 
 const DEFINITIONS = 'definitions'
 /** The messages of classic queues. RabbitMQ does not flush them, also before it confirms them. */
@@ -76,11 +91,12 @@ export class Storage {
   read(): { readonly definitions: readonly Definitions[]; readonly entries: readonly StoredEntry[] } {
     const definitions = this.effects.attempt(() => this.disk.recover<Definitions>(DEFINITIONS), [])
     for (const file of [CLASSIC, QUORUM]) {
-      const records = this.effects.attempt(() => this.disk.recover<StoredEntry | Removal>(file), [])
+      const records = this.effects.attempt(() => this.disk.recover<StoredRecord>(file), [])
       this.lengths[file] = records.length
       for (const record of records)
         if ('removed' in record) this.live[file].delete(`${record.queue} ${record.removed}`)
-        else this.live[file].set(`${record.queue} ${record.position}`, record)
+        else if ('message' in record) this.live[file].set(`${record.queue} ${record.position}`, record)
+        else this.apply(record)
     }
     const entries = [...this.live[CLASSIC].values(), ...this.live[QUORUM].values()]
     return { definitions, entries }
@@ -95,6 +111,10 @@ export class Storage {
     const file = isQuorum ? QUORUM : CLASSIC
     this.live[file].set(`${entry.queue} ${entry.position}`, entry)
     this.append(file, entry)
+  }
+
+  change(change: Change): void {
+    if (this.apply(change)) this.append(QUORUM, change)
   }
 
   remove(queue: string, position: number, isQuorum: boolean): void {
@@ -114,7 +134,15 @@ export class Storage {
     return this.effects.env.disk
   }
 
-  private append(file: string, record: StoredEntry | Removal): void {
+  /** Returns false if the message has left its queue. */
+  private apply(change: Change): boolean {
+    const key = `${change.queue} ${change.position}`
+    const entry = this.live[QUORUM].get(key)
+    if (entry !== undefined) this.live[QUORUM].set(key, { ...entry, ...change })
+    return entry !== undefined
+  }
+
+  private append(file: string, record: StoredRecord): void {
     const live = this.live[file]
     this.lengths[file]++
     if (this.lengths[file] >= REWRITTEN && this.lengths[file] > 2 * live.size) {

@@ -4,9 +4,10 @@ import { type Binding, Exchange, type ExchangeOptions, isExchangeType } from './
 import { Message } from './message.js'
 import { decodeTable, encodeTable } from './protocol/table.js'
 import { type Death, Queue, type QueueHost } from './queue.js'
-import type { QueueOptions } from './queue-options.js'
+import { type QueueOptions, settingsOf } from './queue-options.js'
+import { QuorumQueue } from './quorum-queue.js'
 import type { Entry } from './ready.js'
-import type { Definitions, StoredEntry } from './storage.js'
+import type { Definitions, Progress, StoredEntry } from './storage.js'
 
 /** The functions of the broker that a virtual host uses. */
 export interface Host {
@@ -19,6 +20,7 @@ export interface Host {
   /** Writes the durable exchanges, queues and bindings. */
   define(): void
   store(entry: StoredEntry, isQuorum: boolean): void
+  change(queue: string, position: number, progress: Progress): void
   remove(queue: string, position: number, isQuorum: boolean): void
   /** Records what became of a message, for checks. */
   note(kind: string, data: Readonly<Record<string, unknown>>): void
@@ -31,6 +33,7 @@ const PREDECLARED: readonly (readonly [string, ExchangeOptions['type']])[] = [
   ['amq.topic', 'topic'],
   ['amq.headers', 'headers'],
   ['amq.match', 'headers'],
+  ['amq.rabbitmq.trace', 'topic'],
 ]
 
 /** The exchanges, queues and bindings of a virtual host. */
@@ -49,7 +52,7 @@ export class VirtualHost implements QueueHost {
           type,
           durable: true,
           autoDelete: false,
-          internal: false,
+          internal: exchange === 'amq.rabbitmq.trace',
           arguments: new Map(),
         }),
       )
@@ -79,8 +82,7 @@ export class VirtualHost implements QueueHost {
   }
 
   addQueue(name: string, options: QueueOptions, owner?: object): Queue {
-    const queue = new Queue(name, this.host.unique(), options, owner, this, this.describe('queue', name))
-    this.queues.set(name, queue)
+    const queue = this.create(name, this.host.unique(), options, owner)
     if (options.durable && !options.exclusive) this.host.define()
     return queue
   }
@@ -115,7 +117,7 @@ export class VirtualHost implements QueueHost {
 
   /** Returns the queues that receive a message. */
   route(message: Message, from: Exchange): readonly Queue[] {
-    const keys = [...message.visibleKeys, ...message.keysIn('BCC')]
+    const keys = [...message.visibleKeys, ...(message.stored.hiddenKeys ?? [])]
     const found = new Set<Queue>()
     const visited = new Set<Exchange>()
     const visit = (exchange: Exchange): void => {
@@ -149,7 +151,7 @@ export class VirtualHost implements QueueHost {
   }
 
   stored(queue: Queue, { message, position, expires }: Entry): void {
-    const { isQuorum } = queue.settings
+    const isQuorum = queue instanceof QuorumQueue
     if (!isDurable(queue) || !(isQuorum || message.isPersistent)) return
     this.host.store(
       { queue: queue.id, position, message: message.stored, ...(expires !== undefined && { expires }) },
@@ -157,24 +159,36 @@ export class VirtualHost implements QueueHost {
     )
   }
 
+  changed(queue: Queue, { position }: Entry, progress: Progress): void {
+    this.host.change(queue.id, position, progress)
+  }
+
   removed(queue: Queue, { position }: Entry): void {
-    this.host.remove(queue.id, position, queue.settings.isQuorum)
+    this.host.remove(queue.id, position, queue instanceof QuorumQueue)
   }
 
   unused(queue: Queue): void {
     this.deleteQueue(queue)
   }
 
-  died(queue: Queue, { message }: Entry, reason: Death): void {
+  died(queue: Queue, entry: Entry, reason: Death, accepted?: Set<string>): boolean {
+    const { message } = entry
     const { deadLetterExchange: name, deadLetterRoutingKey: routingKey } = queue.settings
     const exchange = name === undefined ? undefined : this.exchanges.get(name)
     const letter =
-      exchange && deadLetter(message, queue.name, reason, { exchange: exchange.name, routingKey }, this.now())
+      exchange && deadLetter(entry, queue.name, reason, { exchange: exchange.name, routingKey }, this.now())
     const routed = exchange === undefined ? [] : this.route(letter!, exchange)
     const targets = routed.filter((target) => reason === 'rejected' || !isInCycle(letter!, target.name))
     const to = targets.map((target) => target.name)
-    this.host.note('died', { message: message.stored.id, queue: queue.name, reason, to })
-    for (const target of targets) target.publish(letter!)
+    const note = (): void =>
+      this.host.note('died', { message: message.stored.id, queue: queue.name, reason, to })
+    if (accepted === undefined) note()
+    const taken = accepted ?? new Set()
+    for (const target of targets)
+      if (!taken.has(target.id) && target.publish(letter!, queue)) taken.add(target.id)
+    const isDone = targets.length > 0 && targets.every(({ id }) => taken.has(id))
+    if (accepted !== undefined && isDone) note()
+    return isDone
   }
 
   /** Returns the IDs of all messages in its queues, also of those that were delivered but not acknowledged. */
@@ -231,13 +245,20 @@ export class VirtualHost implements QueueHost {
         )
     for (const { name, id, autoDelete, arguments: given } of queues) {
       const options = { durable: true, exclusive: false, autoDelete, arguments: decodeTable(given) }
-      const queue = new Queue(name, id, options, undefined, this, this.describe('queue', name))
-      this.queues.set(name, queue)
-      for (const { position, message, expires } of entries.get(id) ?? [])
-        queue.restore(new Message(message), position, expires)
+      const queue = this.create(name, id, options)
+      for (const entry of entries.get(id) ?? []) queue.restore(new Message(entry.message), entry)
     }
     for (const { source, arguments: given, ...binding } of bindings)
       this.exchanges.get(source)?.bind({ ...binding, arguments: decodeTable(given) })
+    for (const queue of this.queues.values()) queue.restored()
+  }
+
+  private create(name: string, id: string, options: QueueOptions, owner?: object): Queue {
+    const settings = settingsOf(this.describe('queue', name), options)
+    const Kind = settings.type === 'quorum' ? QuorumQueue : Queue
+    const queue = new Kind(name, id, options, owner, this, settings)
+    this.queues.set(name, queue)
+    return queue
   }
 
   private addTo(found: Set<Queue>, name: string): void {

@@ -112,3 +112,22 @@ export function fieldsIn(field: Field | undefined): Field[] {
   while (!items.isAtEnd) fields.push(fieldAt(items))
   return fields
 }
+
+/** RabbitMQ's names of the types in its error messages. */
+const TYPE_NAMES: Readonly<Record<string, string>> = {
+  b: 'byte',
+  B: 'unsignedbyte',
+  s: 'short',
+  u: 'unsignedshort',
+  I: 'signedint',
+  i: 'unsignedint',
+  l: 'long',
+  S: 'longstr',
+  t: 'bool',
+  F: 'table',
+  A: 'array',
+  d: 'double',
+  V: 'void',
+}
+
+export const typeName = ({ type }: Field): string => TYPE_NAMES[type] ?? 'binary'

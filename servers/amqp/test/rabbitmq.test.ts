@@ -67,6 +67,46 @@ describe('rabbitmq', () => {
     expect((message as { readonly content?: string }).content).toBe(left)
   })
 
+  it('marks only delivered messages of a quorum queue as redelivered after a crash, and keeps their count', async () => {
+    const calls: Call[] = [
+      [100, 'assertQueue', 'q', quorum],
+      [200, 'send', 'q', 'a'],
+      [300, 'send', 'q', 'b'],
+      [400, 'putBack', 'q'],
+      [500, 'get', 'q'],
+      [8000, 'take', 'q'],
+      [9000, 'take', 'q'],
+    ]
+    expect((await results(calls, [crash])).slice(-2)).toMatchObject([
+      { content: 'a', redelivered: true, headers: { 'x-delivery-count': 2 } },
+      { content: 'b', redelivered: false },
+    ])
+  })
+
+  it.each([
+    ['a message that expires after it', { 'x-message-ttl': 5000 }, 'get'],
+    [
+      'a dead letter that waits for its queue',
+      { 'x-dead-letter-strategy': 'at-least-once', 'x-overflow': 'reject-publish' },
+      'refuse',
+    ],
+  ])('passes on %s, despite a crash', async (_name, given, action) => {
+    const dead = { 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'failed' }
+    const calls: Call[] = [
+      [100, 'assertQueue', 'q', { arguments: { ...quorum.arguments, ...dead, ...given } }],
+      [200, 'send', 'q', 'm'],
+      [300, action, 'q'],
+      [400, 'assertQueue', 'failed'],
+      [8000, 'take', 'failed'],
+    ]
+    expect((await results(calls, [crash])).at(-1)).toMatchObject({ content: 'm' })
+  })
+
+  it('accepts small frames only from versions of amqplib whose default they are', async () => {
+    const calls = ['0.10.6', '0.10.7'].map((version, i): Call => [100 + 100 * i, 'smallFrames', version])
+    expect(await results(calls)).toEqual(['connected', { error: expect.any(String) as unknown }])
+  })
+
   it('answers errors with the codes and texts of RabbitMQ, and closes only the channel', async () => {
     const [missing, , changed, reserved, again] = await results([
       [100, 'checkQueue', 'q'],

@@ -25,6 +25,11 @@ const methods = {
     await once(connection.stream, 'readable')
     return Date.now() - opened
   },
+  /** Connects with frames of 4096 bytes, as this version of amqplib. */
+  async smallFrames(version) {
+    await amqp.connect('amqp://rabbitmq?frameMax=4096', { clientProperties: { version } })
+    return 'connected'
+  },
   /** Sends a message, and waits until it is confirmed. */
   async send(queue, text, options) {
     channel.sendToQueue(queue, Buffer.from(text), options)
