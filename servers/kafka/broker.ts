@@ -24,6 +24,10 @@ export interface Machine {
   log(text: string): void
 }
 
+/** The time until a broker first looks for expired messages, and the later interval, ms: `log.retention.check.interval.ms`. */
+const FIRST_RETENTION_CHECK = 30_000
+const RETENTION_CHECK = 300_000
+
 /** Waits until the view shows a change of a topic. */
 interface Waiting {
   readonly change: ChangeTopic
@@ -42,6 +46,7 @@ export class KafkaBroker extends Broker {
   /** Called when the first view has arrived. Only then the broker accepts connections. */
   whenReady: () => void = () => {}
   private waiting: Waiting[] = []
+  private retainsUntil = FIRST_RETENTION_CHECK
   private asked = 0
   private producers = 0
 
@@ -88,6 +93,24 @@ export class KafkaBroker extends Broker {
     await super.receive(message, from)
   }
 
+  /** Returns whether the controller has announced a partition. */
+  hasPartition(topic: string, index: number): boolean {
+    const { topics } = this.cluster
+    return Object.hasOwn(topics, topic) && index >= 0 && index < topics[topic].partitions
+  }
+
+  /** Returns a text that no other call on any broker has returned. */
+  unique(): string {
+    return `${this.env.id} ${this.started} ${++this.asked}`
+  }
+
+  /** Logs that a feature is missing, and returns this message. Many clients show only the code of an error. */
+  refuse(feature: string): string {
+    const message = `${feature} is not simulated by seedbed`
+    this.machine.log(message)
+    return message
+  }
+
   /** Returns a number that no other producer has. Each start of a broker has a range of its own. */
   newProducerId(): number {
     const { brokerNodes } = this.settings
@@ -98,7 +121,7 @@ export class KafkaBroker extends Broker {
 
   /** Creates a topic. Resolves to false if another client has created it, or the controller does not answer in time. */
   async createTopic(name: string, topic: Omit<Topic, 'createdBy'>, timeout: number): Promise<boolean> {
-    const createdBy = `${this.env.id} ${this.started} ${++this.asked}`
+    const createdBy = this.unique()
     await this.change({ type: 'createTopic', name, topic: { ...topic, createdBy } }, timeout)
     const created = this.cluster.topics[name] as Topic | undefined
     return created?.createdBy === createdBy
@@ -118,6 +141,19 @@ export class KafkaBroker extends Broker {
     return isDone(this.cluster, change)
   }
 
+  /** Deletes the messages of a partition before an offset. Resolves to false if the controller does not answer in time. */
+  async trimTopic(name: string, index: number, start: number, timeout: number): Promise<boolean> {
+    const change = {
+      type: 'trimTopic',
+      name,
+      createdBy: this.cluster.topics[name].createdBy,
+      index,
+      start,
+    } as const
+    await this.change(change, timeout)
+    return isDone(this.cluster, change)
+  }
+
   /** Deletes a topic. Resolves to false if the controller does not answer in time. */
   async deleteTopic(name: string, timeout: number): Promise<boolean> {
     await this.change({ type: 'deleteTopic', name }, timeout)
@@ -128,6 +164,17 @@ export class KafkaBroker extends Broker {
     super.ping()
     for (const { change } of this.waiting) this.env.send(this.controller, change)
     for (const act of this.pulses) act()
+    if (this.machine.uptime() >= this.retainsUntil) this.deleteExpired()
+  }
+
+  private deleteExpired(): void {
+    this.retainsUntil = this.machine.uptime() + RETENTION_CHECK
+    for (const [name, { partitions }] of Object.entries(this.cluster.topics))
+      for (let i = 0; i < partitions; i++) {
+        const replica = this.replicaOf(name, i)
+        if (replica?.leads && replica.hasExpired(this.machine.now()))
+          void this.trimTopic(name, i, replica.end, RETENTION_CHECK)
+      }
   }
 
   protected override applyView(view: ClusterView): void {
@@ -140,9 +187,13 @@ export class KafkaBroker extends Broker {
         log.truncate(0)
         this.partitions.delete(name)
       }
-    for (const [topic, { partitions, configs }] of Object.entries(this.cluster.topics))
-      for (let i = 0; configs !== undefined && i < partitions; i++)
-        this.replicaOf(topic, i)?.configure(configs)
+    for (const [topic, { partitions, configs = {}, starts }] of Object.entries(this.cluster.topics))
+      for (let i = 0; i < partitions; i++) {
+        const replica = this.replicaOf(topic, i)
+        if (replica === undefined) continue
+        replica.configure(configs)
+        replica.start = starts?.[i] ?? 0
+      }
     super.applyView(view)
     if (isFirst) this.whenReady()
     this.waiting = this.waiting.filter((one) => {

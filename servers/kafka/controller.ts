@@ -16,6 +16,8 @@ export interface Topic {
   readonly partitions: number
   readonly replicas: number
   readonly configs?: Configs
+  /** The first offset of each partition from which messages were deleted. */
+  readonly starts?: Readonly<Record<number, number>>
   /** The request that has created it, so that each broker knows whether its own request was the first. */
   readonly createdBy: string
 }
@@ -25,20 +27,29 @@ export interface KafkaView extends ClusterView {
   readonly topics: Readonly<Record<string, Topic>>
 }
 
-/** Asks the controller to create, enlarge, configure or delete a topic. It is repeated until the view shows the result. */
+/** Asks the controller to create, enlarge, configure, trim or delete a topic. It is repeated until the view shows the result. */
 export type ChangeTopic =
   | { readonly type: 'createTopic'; readonly name: string; readonly topic: Topic }
   | { readonly type: 'growTopic'; readonly name: string; readonly partitions: number }
   | { readonly type: 'configureTopic'; readonly name: string; readonly configs: Configs }
+  | {
+      readonly type: 'trimTopic'
+      readonly name: string
+      readonly createdBy: string
+      readonly index: number
+      readonly start: number
+    }
   | { readonly type: 'deleteTopic'; readonly name: string }
 
 export const changesTopic = (message: { readonly type: string }): message is ChangeTopic =>
-  ['createTopic', 'growTopic', 'configureTopic', 'deleteTopic'].includes(message.type)
+  ['createTopic', 'growTopic', 'configureTopic', 'trimTopic', 'deleteTopic'].includes(message.type)
 
 /** Returns whether the decisions of the controller contain a change. */
 export function isDone({ topics }: KafkaView, change: ChangeTopic): boolean {
   const topic = Object.hasOwn(topics, change.name) ? topics[change.name] : undefined
   if (change.type === 'growTopic') return topic === undefined || topic.partitions >= change.partitions
+  if (change.type === 'trimTopic')
+    return topic?.createdBy !== change.createdBy || (topic.starts?.[change.index] ?? 0) >= change.start
   if (change.type === 'configureTopic')
     return topic === undefined || JSON.stringify(topic.configs ?? {}) === JSON.stringify(change.configs)
   return (topic !== undefined) === (change.type === 'createTopic')
@@ -52,8 +63,13 @@ export interface ControllerSettings extends BrokerSettings {
   readonly topics: Readonly<Record<string, Omit<Topic, 'createdBy'>>>
 }
 
+/** The interval at which the first replica of each partition becomes its leader again, ms: `leader.imbalance.check.interval.seconds`. */
+const BALANCE = 300_000
+
 /** Decides which broker leads each partition, and which topics there are. */
 export class KafkaController extends EligibleLeaders {
+  private balancesAt = BALANCE
+
   constructor(
     protected override readonly env: HostEnv,
     protected override readonly settings: ControllerSettings,
@@ -83,6 +99,17 @@ export class KafkaController extends EligibleLeaders {
   override receive(message: PartitionedLogMessage | ChangeTopic, from: NodeId): void {
     if (changesTopic(message)) this.changeTopic(message)
     else super.receive(message, from)
+  }
+
+  protected override look(): void {
+    super.look()
+    if (this.env.uptime() < this.balancesAt) return
+    this.balancesAt += BALANCE
+    this.change((state) => {
+      const [preferred] = state.replicas!
+      if (state.leader === preferred || !this.alive(state.inSync).includes(preferred)) return state
+      return { ...this.nextEpoch(state, state.inSync), leader: preferred }
+    })
   }
 
   protected override persist(record: Parameters<EligibleLeaders['persist']>[0]): void {
@@ -131,8 +158,11 @@ export class KafkaController extends EligibleLeaders {
 
 function topicAfter(change: Exclude<ChangeTopic, { type: 'deleteTopic' }>, { topics }: KafkaView): Topic {
   if (change.type === 'createTopic') return change.topic
+  const topic = topics[change.name]
+  if (change.type === 'trimTopic')
+    return { ...topic, starts: { ...topic.starts, [change.index]: change.start } }
   const part = change.type === 'growTopic' ? { partitions: change.partitions } : { configs: change.configs }
-  return { ...topics[change.name], ...part }
+  return { ...topic, ...part }
 }
 
 function without(view: KafkaView, name: string): KafkaView {

@@ -9,6 +9,8 @@ export interface Asker {
   readonly clientId: string
   /** The address and port, such as `10.0.0.3:40001`. */
   readonly address: string
+  /** Closes its connection. */
+  readonly close: () => void
 }
 
 /** Handles each request. The result undefined means that the client expects no response. */
@@ -38,7 +40,7 @@ export class Conversation {
   constructor(
     private readonly handlers: Handlers,
     private readonly line: Line,
-    private readonly log: (text: string) => void,
+    private readonly refuse: (feature: string) => void,
   ) {}
 
   received(data: string): void {
@@ -72,9 +74,7 @@ export class Conversation {
       // The response lists the supported versions in the oldest format, which all clients can read.
       if (name === 'ApiVersions')
         return responseOf(name, 0, correlation, { ...versions, error: errors.UNSUPPORTED_VERSION })
-      this.log(
-        `kafka() does not support request ${name ?? key} in version ${version}: it closes the connection`,
-      )
+      this.refuse(`version ${version} of the request ${name ?? `with the key ${key}`}`)
       return this.line.close() as undefined
     }
     const header = new Reader(bytes, 8)
@@ -84,7 +84,8 @@ export class Conversation {
     body.skipTags()
     const handler = this.handlers[name] as (...given: readonly unknown[]) => unknown
     const request = readAll(message.request, body, version)
-    const response = await handler(request, { clientId, address: this.line.address }, version)
+    const { address, close } = this.line
+    const response = await handler(request, { clientId, address, close }, version)
     return response === undefined ? undefined : responseOf(name, version, correlation, response as object)
   }
 }

@@ -12,7 +12,10 @@ import { groupHandlers } from './requests/groups.js'
 import { messageHandlers } from './requests/messages.js'
 import { transactionHandlers } from './requests/transactions.js'
 import { type MarkerWritten, TransactionCoordinator, type WriteMarker } from './transactions/coordinator.js'
+import { TransactionVerifier, type Verified, type Verify } from './transactions/verifier.js'
 
+/** The time after which a broker closes a connection without traffic, ms: `connections.max.idle.ms`. */
+const IDLE = 600_000
 /** The time after which the operating system writes unflushed data, ms: `vm.dirty_expire_centisecs` of Linux. */
 const UNFLUSHED = 30_000
 
@@ -21,6 +24,7 @@ export class KafkaNode extends ServerProcess {
   readonly #controller: KafkaController | undefined
   readonly #broker: KafkaBroker | undefined
   #transactions: TransactionCoordinator | undefined
+  #verifier: TransactionVerifier | undefined
   readonly #received: ReceivedMessages | undefined
   readonly #env: HostEnv
   readonly #port: number
@@ -53,19 +57,28 @@ export class KafkaNode extends ServerProcess {
     if (broker === undefined) return
     const coordinator = new GroupCoordinator(broker)
     const transactions = (this.#transactions = new TransactionCoordinator(broker, coordinator))
+    const verifier = (this.#verifier = new TransactionVerifier(broker, transactions))
     const handlers: Handlers = {
       ...clusterHandlers(broker),
       ...configHandlers(broker),
-      ...messageHandlers(broker),
-      ...groupHandlers(coordinator, transactions, broker.settings),
+      ...messageHandlers(broker, verifier),
+      ...groupHandlers(broker, coordinator, transactions),
       ...transactionHandlers(broker, coordinator, transactions),
     }
-    broker.whenReady = () => this.listen(this.#port, (peer) => this.#accept(peer, handlers))
+    broker.whenReady = () => this.listen(this.#port, (peer) => this.#accept(peer, broker, handlers))
     broker.start()
   }
 
   protected override receiveFromNode(message: unknown, from: NodeId): void | Promise<void> {
-    const { type } = message as PartitionedLogMessage | ChangeTopic | WriteMarker | MarkerWritten
+    const { type } = message as
+      | PartitionedLogMessage
+      | ChangeTopic
+      | WriteMarker
+      | MarkerWritten
+      | Verify
+      | Verified
+    if (type === 'verify' || type === 'verified')
+      return this.#verifier?.receive(message as Verify | Verified, from)
     if (type === 'writeMarker') return this.#transactions?.write(message as WriteMarker, from)
     if (type === 'markerWritten') return this.#transactions?.written(message as MarkerWritten)
     if (type === 'ping' || type === 'changeInSync' || changesTopic({ type }))
@@ -79,8 +92,28 @@ export class KafkaNode extends ServerProcess {
     return super.timeout(name)
   }
 
-  #accept({ address, write, close }: Peer, handlers: Handlers): PeerHandler {
-    const conversation = new Conversation(handlers, { address, write, close }, (text) => this.log(text))
-    return { received: (data) => conversation.received(data), closed: () => conversation.closed() }
+  #accept({ address, write, close }: Peer, broker: KafkaBroker, handlers: Handlers): PeerHandler {
+    let usedAt = this.effects.uptime()
+    const send = (data: string): void => {
+      usedAt = this.effects.uptime()
+      write(data)
+    }
+    const closeIfIdle = (): void => {
+      if (this.effects.uptime() - usedAt >= IDLE) close()
+    }
+    broker.pulses.add(closeIfIdle)
+    const conversation = new Conversation(handlers, { address, write: send, close }, (feature) =>
+      broker.refuse(feature),
+    )
+    return {
+      received: (data) => {
+        usedAt = this.effects.uptime()
+        conversation.received(data)
+      },
+      closed() {
+        broker.pulses.delete(closeIfIdle)
+        conversation.closed()
+      },
+    }
   }
 }

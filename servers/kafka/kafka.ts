@@ -101,6 +101,7 @@ function settingsOf(given: Filled, brokerNodes: readonly NodeId[], controller: N
     port: given.port,
     flushMessages: given['log.flush.interval.messages'],
     autoCreate: given['auto.create.topics.enable'],
+    kraft: given.kraft,
     numPartitions: given['num.partitions'],
     replicationFactor: replicas,
     rebalanceDelay: given['group.initial.rebalance.delay.ms'],

@@ -1,8 +1,10 @@
 import type { LogEntry } from 'seedbed/protocols/partitioned-log'
 import { ProducerStates } from './producer-states.js'
 import { KafkaReplica } from './replica.js'
-import { batchesIn, headerOf, isSound, marker, placed } from './wire/batches.js'
+import { isCompacted, settingOf } from './topic-configs.js'
+import { batchesIn, type BatchHeader, headerOf, isSound, marker, placed, stamped } from './wire/batches.js'
 import { errors } from './wire/errors.js'
+import { readableIn } from './wire/records.js'
 
 /** A record batch, which is one entry of the replicated log. Kafka counts records, so an offset differs from the position of its entry. */
 export interface Batch {
@@ -18,6 +20,23 @@ export const batchOf = ({ value }: LogEntry): Batch => value as unknown as Batch
 interface Appended {
   readonly error: number
   readonly baseOffset: number
+  /** The time that the broker gave the messages, with `LogAppendTime`. */
+  readonly appendTime?: number
+}
+
+/** What a partition must know about a request to produce. */
+interface Producing {
+  readonly acks: number
+  /** The wall clock, ms since 1970. */
+  readonly now: number
+  /** Resolves to the coordinator's error for the first batch of a transaction. */
+  readonly verify: (header: BatchHeader) => Promise<number>
+}
+
+/** An offset, with the time of its message. */
+interface Timed {
+  readonly offset: number
+  readonly timestamp: number
 }
 
 const rejected = (error: number): Appended => ({ error, baseOffset: -1 })
@@ -25,6 +44,8 @@ const rejected = (error: number): Appended => ({ error, baseOffset: -1 })
 /** A broker's copy of a partition with the messages of producers. */
 export class MessagesReplica extends KafkaReplica {
   private readonly states = new ProducerStates()
+  /** The first offset that consumers can read. The log keeps earlier messages for checks. */
+  start = 0
 
   /** The offset up to which consumers can read. */
   get end(): number {
@@ -36,28 +57,51 @@ export class MessagesReplica extends KafkaReplica {
     return this.offsetAt(this.stablePlace)
   }
 
-  get start(): number {
-    return 0
+  /** The offset after the last message, which may not be committed yet. */
+  get logEnd(): number {
+    return this.offsetAt(this.log.end)
+  }
+
+  /** Whether its topic allows deleting messages. */
+  get deletes(): boolean {
+    return settingOf(this.configs, 'cleanup.policy').includes('delete')
+  }
+
+  /** Returns whether all messages are older than `retention.ms`. Kafka deletes whole segments, and here a partition has only one. */
+  hasExpired(now: number): boolean {
+    const retention = Number(settingOf(this.configs, 'retention.ms'))
+    if (!this.deletes || retention < 0 || this.end < this.logEnd) return false
+    return now - (this.newest?.timestamp ?? now) > retention
   }
 
   /** Appends the batch of a producer. With `acks` -1, it waits until all replicas in sync have it. */
-  async produce(records: string, acks: number): Promise<Appended> {
+  async produce(records: string, { acks, now, verify }: Producing): Promise<Appended> {
     const [batch, ...more] = batchesIn(records)
-    if (batch === undefined || more.length > 0 || !isSound(batch)) return rejected(errors.CORRUPT_MESSAGE)
-    if (batch.length > this.maxBytes) return rejected(errors.MESSAGE_TOO_LARGE)
+    if (batch === undefined || !isSound(batch)) return rejected(errors.CORRUPT_MESSAGE)
+    const header = headerOf(batch)
+    if (more.length > 0 || header.isControl) return rejected(errors.INVALID_RECORD)
+    const isFirst = header.isTransactional && !this.producers.isOpen(header.producerId)
+    const error = isFirst ? await this.verified(header, verify) : errors.NONE
+    if (error !== errors.NONE) return rejected(error)
     if (acks === -1 && !this.isSafe) return rejected(errors.NOT_ENOUGH_REPLICAS)
-    const known = this.producers.check(headerOf(batch))
+    if (batch.length > this.maxBytes) return rejected(errors.MESSAGE_TOO_LARGE)
+    const isStamped = this.configs['message.timestamp.type'] === 'LogAppendTime'
+    if (isCompacted(this.configs) && readableIn(batch)?.some(({ key }) => key === null))
+      return rejected(errors.INVALID_RECORD)
+    if (!isStamped && !this.isTimely(batch, now)) return rejected(errors.INVALID_TIMESTAMP)
+    const known = this.producers.check(header)
     if (known !== undefined && 'error' in known) return rejected(known.error)
-    const place = known?.place ?? this.add(batch)
+    const place = known?.place ?? this.add(isStamped ? stamped(batch, now) : batch)
+    const appendTime = isStamped ? headerOf(batchOf(this.log.entries[place]).bytes).timestamp : -1
     if (acks === -1 && !(await this.isCommitted(place))) return rejected(errors.NOT_LEADER_OR_FOLLOWER)
-    return { error: errors.NONE, baseOffset: this.offsetAt(place) }
+    return { error: errors.NONE, baseOffset: this.offsetAt(place), appendTime }
   }
 
   /** Ends the transaction of a producer in this partition. Resolves to false if this broker is replaced as leader before. */
   async endTransaction(producerId: number, epoch: number, commits: boolean, time: number): Promise<boolean> {
     if (!this.leads) return false
-    const isOpen = this.producers.isOpen(producerId)
-    return this.isCommitted(isOpen ? this.add(marker(producerId, epoch, commits, time)) : this.log.end - 1)
+    const isNew = this.producers.needsMarker(producerId, epoch)
+    return this.isCommitted(isNew ? this.add(marker(producerId, epoch, commits, time)) : this.log.end - 1)
   }
 
   /** Returns the aborted transactions that a reader from this offset on must skip. */
@@ -89,11 +133,45 @@ export class MessagesReplica extends KafkaReplica {
     return { batches: all.filter((bytes, i) => this.producers.isVisible(headerOf(bytes), from + i)), end }
   }
 
-  /** Returns the first offset whose message is not older than a time, with the time of its batch. */
-  since(time: number): { readonly offset: number; readonly timestamp: number } | undefined {
-    const committed = this.log.entries.slice(0, this.highWatermark)
-    const found = committed.find((entry) => headerOf(batchOf(entry).bytes).timestamp >= time)
-    return found && { offset: batchOf(found).base, timestamp: headerOf(batchOf(found).bytes).timestamp }
+  /** Returns the first offset whose message is not older than a time. */
+  since(time: number): Timed | undefined {
+    const found = this.readable.find(({ bytes }) => headerOf(bytes).timestamp >= time)
+    if (found === undefined) return undefined
+    const whole = { offset: Math.max(found.base, this.start), timestamp: headerOf(found.bytes).timestamp }
+    const { offset, timestamp } =
+      readableIn(found.bytes)?.find((one) => one.timestamp >= time && one.offset >= this.start) ?? whole
+    return { offset, timestamp }
+  }
+
+  /** Returns the first offset whose message has the newest time. */
+  get newest(): Timed | undefined {
+    return this.since(this.readable.reduce((time, { bytes }) => Math.max(time, headerOf(bytes).timestamp), 0))
+  }
+
+  private get readable(): readonly Batch[] {
+    return this.log.entries.slice(this.placeOf(this.start), this.highWatermark).map(batchOf)
+  }
+
+  private async verified(header: BatchHeader, verify: Producing['verify']): Promise<number> {
+    const before = this.producers.markerOf(header.producerId)
+    const error = await verify(header)
+    if (!this.leads) return errors.NOT_LEADER_OR_FOLLOWER
+    // The transaction may have ended while the answer was on its way.
+    const after = this.producers.markerOf(header.producerId)
+    return error || (after === undefined || after === before ? errors.NONE : errors.INVALID_TXN_STATE)
+  }
+
+  /** Returns whether the times of all records are as close to the broker's clock as the topic demands. */
+  private isTimely(batch: string, now: number): boolean {
+    const limit = (name: string): string | undefined => this.configs[`message.timestamp.${name}.max.ms`]
+    const [before, after] = ['before', 'after'].map((name) =>
+      Number(limit(name) ?? limit('difference') ?? Infinity),
+    )
+    if (before === Infinity && after === Infinity) return true
+    const records = readableIn(batch) ?? [headerOf(batch)]
+    return records.every(
+      ({ timestamp }) => timestamp === -1 || (timestamp >= now - before && timestamp <= now + after),
+    )
   }
 
   private get producers(): ProducerStates {
@@ -125,7 +203,8 @@ export class MessagesReplica extends KafkaReplica {
   protected offsetAt(place: number): number {
     const { entries } = this.log
     if (place < entries.length) return batchOf(entries[place]).base
-    return entries.length === 0 ? 0 : batchOf(entries.at(-1)!).next
+    // A crash may have lost messages that were deleted. Their offsets are not used again.
+    return Math.max(this.start, entries.length === 0 ? 0 : batchOf(entries.at(-1)!).next)
   }
 
   /** Returns the position of the entry that contains an offset. */

@@ -46,6 +46,11 @@ export interface KafkaOptions extends KafkaSettings {
   readonly topics?: Readonly<Record<string, number>>
   /** The port on which brokers listen. Default: 9092. */
   readonly port?: number
+  /**
+   * Whether brokers answer `UNKNOWN_TOPIC_OR_PARTITION` while they create a topic automatically, as Kafka without ZooKeeper does. `subscribe` of kafkajs then
+   * fails. Default: false, they answer `LEADER_NOT_AVAILABLE`.
+   */
+  readonly kraft?: boolean
 }
 
 /** Options of `kafkaCluster`. @public */
@@ -69,6 +74,7 @@ export const brokerOptions = {
     'an object such as { orders: 3 }',
     (topics) => typeof topics === 'object' && topics !== null && !Array.isArray(topics),
   ),
+  kraft: option.flag(false),
   'auto.create.topics.enable': option.flag(true),
   'num.partitions': limit(1, 1),
   'log.flush.interval.messages': limit(Infinity, 1),

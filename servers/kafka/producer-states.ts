@@ -9,6 +9,8 @@ const LAST_SEQUENCE = 2 ** 31
 
 interface Producer {
   readonly epoch: number
+  /** The position of its newest entry, if that has ended a transaction. */
+  readonly marker?: number
   readonly recent: readonly { readonly first: number; readonly last: number; readonly place: number }[]
 }
 
@@ -66,6 +68,18 @@ export class ProducerStates {
     return this.open.has(producerId)
   }
 
+  /** Returns the position of the producer's newest entry, if that has ended a transaction. */
+  markerOf(producerId: number): number | undefined {
+    return this.producers.get(producerId)?.marker
+  }
+
+  /** Returns whether the end of a transaction is new. Coordinators repeat it until they get an answer. */
+  needsMarker(producerId: number, epoch: number): boolean {
+    const known = this.producers.get(producerId)
+    if (known === undefined || epoch > known.epoch) return true
+    return epoch === known.epoch && known.marker === undefined
+  }
+
   /** Returns the position before which all transactions have ended. */
   stable(end: number): number {
     return Math.min(end, ...[...this.open.values()].map(({ place }) => place))
@@ -93,7 +107,11 @@ export class ProducerStates {
       if (begun !== undefined && !commits)
         this.aborted.push({ producerId, firstOffset: begun.offset, from: begun.place, place })
       this.open.delete(producerId)
-      this.producers.set(producerId, { epoch, recent: known?.epoch === epoch ? known.recent : [] })
+      this.producers.set(producerId, {
+        epoch,
+        marker: place,
+        recent: known?.epoch === epoch ? known.recent : [],
+      })
       return
     }
     if (header.isTransactional && !this.open.has(producerId))

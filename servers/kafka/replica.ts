@@ -20,6 +20,8 @@ export interface BrokerSettings extends PartitionedLogSettings {
   readonly flushMessages: number
   /** `auto.create.topics.enable`. */
   readonly autoCreate: boolean
+  /** Whether it answers like a broker without ZooKeeper while it creates a topic. */
+  readonly kraft: boolean
   /** `num.partitions`. */
   readonly numPartitions: number
   /** `default.replication.factor`. */
@@ -40,6 +42,8 @@ export class KafkaReplica extends PartitionReplica {
   changed: () => void = () => {}
   /** The largest batch, bytes. */
   protected maxBytes: number
+  /** The configuration of its topic. */
+  protected configs: Configs = {}
   private flushMessages: number
   private unflushed = 0
 
@@ -55,6 +59,7 @@ export class KafkaReplica extends PartitionReplica {
 
   /** Applies the configuration of its topic. */
   configure(configs: Configs): void {
+    this.configs = configs
     this.maxBytes = Number(configs['max.message.bytes'] ?? this.settings.maxBytes)
     this.flushMessages = Number(configs['flush.messages'] ?? this.settings.flushMessages)
   }
@@ -62,6 +67,11 @@ export class KafkaReplica extends PartitionReplica {
   /** Whether `acks=all` is possible: `min.insync.replicas` are in sync. */
   get isSafe(): boolean {
     return this.hasEnough
+  }
+
+  /** Whether this broker leads and has committed everything that earlier leaders may have committed. */
+  get isLoaded(): boolean {
+    return this.leads && this.highWatermark >= this.epochStart
   }
 
   protected override get controller(): NodeId {

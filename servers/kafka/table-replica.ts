@@ -15,11 +15,6 @@ export class TableReplica extends KafkaReplica {
   /** The number of entries that are in `rows`. */
   private applied = 0
 
-  /** Whether this broker leads and knows all rows that earlier leaders have committed. */
-  get isLoaded(): boolean {
-    return this.leads && this.highWatermark >= this.epochStart
-  }
-
   /** Returns the newest committed value of a key. */
   get<T>(key: string): T | undefined {
     return this.all.get(key) as T | undefined

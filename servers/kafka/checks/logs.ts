@@ -3,7 +3,7 @@ import { InputError } from 'seedbed'
 import type { NodeView, RunView } from 'seedbed/check'
 import { shown, unknownWord } from 'seedbed/server'
 import { COORDINATOR, partitionName, type KafkaView } from '../controller.js'
-import type { CommittedOffset } from '../groups/coordinator.js'
+import { type CommittedOffset, offsetKey } from '../groups/coordinator.js'
 import { batchOf } from '../messages-replica.js'
 import { ProducerStates } from '../producer-states.js'
 import { headerOf } from '../wire/batches.js'
@@ -46,7 +46,10 @@ export function committedOffsets(run: RunView, group: string, topic: string): Re
   const offsets = new Map<number, number>()
   for (const view of viewsOf(run))
     for (const { value } of entriesOf(run, view, COORDINATOR)) {
-      const row = (value as { readonly value: CommittedOffset | null }).value
+      const { key, value: row } = value as { readonly key: string; readonly value: CommittedOffset | null }
+      if (row === null)
+        for (const partition of offsets.keys())
+          if (key === offsetKey({ group, topic, partition })) offsets.delete(partition)
       if (row?.group === group && row.topic === topic) offsets.set(row.partition, row.offset)
     }
   return offsets

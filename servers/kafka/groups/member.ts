@@ -3,6 +3,8 @@ import type { Response } from '../wire/messages.js'
 /** A member of a consumer group, as it is stored. */
 export interface MemberRecord {
   readonly id: string
+  /** The name of a static member, which keeps its partitions when it restarts: `group.instance.id`. */
+  readonly instance?: string
   readonly clientId: string
   readonly address: string
   /** The time without a heartbeat after which it loses its partitions, ms. */
@@ -22,6 +24,8 @@ export class Member {
   syncing: ((response: Response<'SyncGroup'>) => void) | undefined
   /** The time at which its session ends without a heartbeat, ms. */
   deadline = Infinity
+  /** The time until which it must ask for its partitions in a new generation, ms. */
+  syncsUntil = Infinity
 
   constructor(public record: Omit<MemberRecord, 'assignment'>) {}
 

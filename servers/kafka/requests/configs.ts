@@ -1,7 +1,7 @@
 import type { KafkaBroker } from '../broker.js'
 import type { Handlers } from '../conversation.js'
 import type { Configs } from '../replica.js'
-import { configsOf, defaultConfigs, problemOf } from '../topic-configs.js'
+import { configsOf, defaultConfigs, missingFor, problemOf } from '../topic-configs.js'
 import { errors } from '../wire/errors.js'
 import type { Request } from '../wire/messages.js'
 
@@ -30,7 +30,12 @@ export function configHandlers(
   /** Returns the error for a resource that is not an existing topic. */
   const refusal = ({ type, name }: Resource) => {
     if (type !== TOPIC)
-      return { type, name, error: errors.INVALID_REQUEST, message: 'kafka() configures only topics' }
+      return {
+        type,
+        name,
+        error: errors.INVALID_REQUEST,
+        message: broker.refuse('the configuration of resources other than topics'),
+      }
     if (Object.hasOwn(broker.cluster.topics, name)) return undefined
     return { type, name, error: errors.UNKNOWN_TOPIC_OR_PARTITION }
   }
@@ -40,7 +45,7 @@ export function configHandlers(
     const refused = refusal(resource)
     if (refused !== undefined) return refused
     const configs = next(broker.cluster.topics[name].configs ?? {})
-    const message = problemOf(configs)
+    const message = rejectionOf(broker, configs)
     if (message !== undefined) return { type, name, error: errors.INVALID_CONFIG, message }
     const isDone = validateOnly || (await broker.configureTopic(name, configs, TIMEOUT))
     return { type, name, error: isDone ? errors.NONE : errors.REQUEST_TIMED_OUT }
@@ -70,6 +75,12 @@ export function configHandlers(
   }
 }
 
+/** Returns the message for a configuration that is invalid or not simulated. */
+export function rejectionOf(broker: KafkaBroker, configs: Configs): string | undefined {
+  const missing = missingFor(configs)
+  return problemOf(configs) ?? (missing && broker.refuse(missing))
+}
+
 /** Returns the entries with these names, or all if there is no name. */
 const described = (defaults: Configs, own: Configs, names: readonly string[]) =>
   Object.entries({ ...defaults, ...own })
@@ -93,8 +104,12 @@ function changed(before: Configs, changes: readonly Change[], defaults: Configs)
 const brokerConfigs = ({ settings }: KafkaBroker): Configs => ({
   'auto.create.topics.enable': String(settings.autoCreate),
   'default.replication.factor': String(settings.replicationFactor),
+  'group.initial.rebalance.delay.ms': String(settings.rebalanceDelay),
+  'group.max.session.timeout.ms': String(settings.maxSession),
+  'group.min.session.timeout.ms': String(settings.minSession),
   'message.max.bytes': String(settings.maxBytes),
   'min.insync.replicas': String(settings.minInSync),
   'num.partitions': String(settings.numPartitions),
+  'transaction.max.timeout.ms': String(settings.maxTransaction),
   'unclean.leader.election.enable': String(settings.uncleanElection),
 })

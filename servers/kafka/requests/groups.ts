@@ -1,6 +1,7 @@
+import type { KafkaBroker } from '../broker.js'
 import type { Handlers } from '../conversation.js'
 import type { GroupCoordinator } from '../groups/coordinator.js'
-import type { BrokerSettings } from '../replica.js'
+import type { Group } from '../groups/group.js'
 import type { TransactionCoordinator } from '../transactions/coordinator.js'
 import { errors } from '../wire/errors.js'
 import type { Request, Response } from '../wire/messages.js'
@@ -19,9 +20,9 @@ type GroupRequests =
 
 /** Handles the requests of consumer groups. */
 export function groupHandlers(
+  { settings: { minSession, maxSession } }: KafkaBroker,
   coordinator: GroupCoordinator,
   transactions: TransactionCoordinator,
-  { minSession, maxSession }: BrokerSettings,
 ): Pick<Handlers, GroupRequests> {
   /** Returns the error of a broker that is not the coordinator, or does not know all groups yet. */
   const refusal = (): number => {
@@ -52,6 +53,8 @@ export function groupHandlers(
       if (group === '') return { error: errors.INVALID_GROUP_ID, member }
       if (sessionTimeout < minSession || sessionTimeout > maxSession)
         return { error: errors.INVALID_SESSION_TIMEOUT, member }
+      if (member !== '' && coordinator.find(group) === undefined)
+        return { error: errors.UNKNOWN_MEMBER_ID, member }
       return coordinator.group(group).join(request, asker, version)
     },
     SyncGroup(request) {
@@ -68,16 +71,20 @@ export function groupHandlers(
       const error = refusal()
       if (error !== errors.NONE) return { error }
       const group = coordinator.find(id)
-      const leave = (one: string): number => group?.leave(one) ?? errors.UNKNOWN_MEMBER_ID
-      if (version < 3) return { error: leave(member) }
-      return { members: members.map((one) => ({ ...one, error: leave(one.member) })) }
+      const leave = (one: Parameters<Group['leave']>[0]): number =>
+        group?.leave(one) ?? errors.UNKNOWN_MEMBER_ID
+      if (version < 3) return { error: leave({ member, instance: null }) }
+      return { members: members.map((one) => ({ ...one, error: leave(one) })) }
     },
-    async OffsetCommit({ group: id, member, generation, topics }): Promise<Response<'OffsetCommit'>> {
-      const error = refusal() || coordinator.group(id).errorOfCommit(member, generation)
+    async OffsetCommit({ group: id, topics, ...named }): Promise<Response<'OffsetCommit'>> {
+      const isUnknown = named.generation >= 0 && coordinator.find(id) === undefined
+      const ofGroup =
+        refusal() || (isUnknown ? errors.ILLEGAL_GENERATION : coordinator.group(id).errorOfCommit(named))
       return {
         topics: await eachPartitionLater(
           topics,
           async (topic, partition, { offset, leaderEpoch, metadata }) => {
+            const error = ofGroup || coordinator.errorOfOffset(topic, partition, metadata)
             if (error !== errors.NONE) return { error }
             const isSaved = await coordinator.commit({
               group: id,
@@ -98,11 +105,15 @@ export function groupHandlers(
         groups: groups.map((one) => ({ group: one.group, ...offsets(one.group, one.topics, requireStable) })),
       }
     },
-    ListGroups() {
+    ListGroups({ states }) {
       const error = refusal()
       // Clients ask all brokers. Those that coordinate no group return an empty list.
       if (error !== errors.NONE) return { groups: [] }
-      return { groups: coordinator.all.map(({ id, type, state }) => ({ group: id, type, state })) }
+      const wanted = states.map((state) => state.toLowerCase())
+      const found = coordinator.all.filter(
+        ({ state }) => wanted.length === 0 || wanted.includes(state.toLowerCase()),
+      )
+      return { groups: found.map(({ id, type, state }) => ({ group: id, type, state })) }
     },
     DescribeGroups({ groups }) {
       const error = refusal()
@@ -110,16 +121,18 @@ export function groupHandlers(
         groups: groups.map((id) => {
           const group = coordinator.find(id)
           if (error !== errors.NONE || group === undefined) return { error, group: id, state: 'Dead' }
-          const { state, type, protocol } = group
+          const { state, type } = group
+          const protocol = state === 'Stable' ? group.protocol : ''
           const members = [...group.members.values()].map(({ record, assignment }) => ({
             member: record.id,
+            instance: record.instance ?? null,
             clientId: record.clientId,
             host: `/${record.address.replace(/:\d+$/, '')}`,
             metadata:
               group.state === 'Stable'
                 ? record.protocols.find(({ name }) => name === protocol)?.metadata
                 : '',
-            assignment,
+            assignment: state === 'Stable' ? assignment : '',
           }))
           return { group: id, state, type, protocol, members }
         }),

@@ -29,13 +29,15 @@ export function transactionHandlers(
     error === errors.PRODUCER_FENCED && version < 2 ? errors.INVALID_PRODUCER_EPOCH : error
 
   return {
-    InitProducerId({ transactionalId, timeout }) {
+    async InitProducerId({ transactionalId, timeout, ...own }, _asker, version) {
       if (transactionalId === null) return { producerId: broker.newProducerId(), producerEpoch: 0 }
-      const error = refusal()
+      const error = transactionalId === '' ? errors.INVALID_REQUEST : refusal()
       if (error !== errors.NONE) return { error, producerId: -1, producerEpoch: -1 }
       if (timeout <= 0 || timeout > broker.settings.maxTransaction)
         return { error: errors.INVALID_TRANSACTION_TIMEOUT, producerId: -1, producerEpoch: -1 }
-      return transactions.begin(transactionalId, timeout)
+      const begun = await transactions.begin({ transactionalId, ...own }, timeout)
+      const isOld = begun.error === errors.PRODUCER_FENCED && version < 4
+      return isOld ? { ...begun, error: errors.INVALID_PRODUCER_EPOCH } : begun
     },
     async AddPartitionsToTxn({ topics, ...owner }, _asker, version) {
       const partitions = topics.flatMap(({ name, partitions: all }) => all.map((i) => partitionName(name, i)))
@@ -50,16 +52,24 @@ export function transactionHandlers(
     EndTxn: async ({ commits, ...owner }, _asker, version) => ({
       error: known(refusal() || (await transactions.end(owner, commits)), version),
     }),
-    async TxnOffsetCommit({ topics, group, member, generation, ...owner }, _asker, version) {
-      const isMember = generation >= 0 || member !== ''
-      const error = refusal() || (isMember ? groups.group(group).errorOfCommit(member, generation) : 0)
+    async TxnOffsetCommit({ topics, group, member, instance, generation, ...owner }, _asker, version) {
+      const isMember = generation >= 0 || member !== '' || instance !== null
+      const error =
+        refusal() || (isMember ? groups.group(group).errorOfCommit({ member, instance, generation }) : 0)
       const offsets = topics.flatMap(({ name: topic, partitions }) =>
         partitions.map(({ index: partition, offset, leaderEpoch, metadata }) => ({
           ...{ group, topic, partition, offset, leaderEpoch, metadata },
         })),
       )
-      const result = error || (await transactions.add(owner, { offsets }))
-      return { topics: eachPartition(topics, () => ({ error: known(result, version) })) }
+      const valid = offsets.filter(
+        (one) => groups.errorOfOffset(one.topic, one.partition, one.metadata) === errors.NONE,
+      )
+      const result = known(error || (await transactions.add(owner, { offsets: valid })), version)
+      return {
+        topics: eachPartition(topics, (topic, index, { metadata }) => ({
+          error: groups.errorOfOffset(topic, index, metadata) || result,
+        })),
+      }
     },
   }
 }

@@ -15,6 +15,7 @@ async function answers(
   servers: Readonly<Record<string, ProcessFactory>>,
   asked: readonly Asked[],
   faults: readonly FaultSource[] = [],
+  duration = seconds(60),
 ): Promise<unknown[]> {
   const KAFKA = Object.keys(servers)
     .filter((name) => !name.endsWith('controller'))
@@ -44,7 +45,7 @@ async function answers(
       },
     },
     faults,
-    duration: seconds(60),
+    duration,
     defaultChecks: false,
     checks: [],
   })
@@ -185,6 +186,46 @@ describe('a cluster', () => {
     const servers = kafkaCluster({ brokers: 2, 'broker.session.timeout.ms': 1000 })
     const crash = at(1000).crash('kafka-1').until(50_000)
     expect((await answers(servers, asked, [crash]))[1]).toEqual(expected)
+  })
+
+  it('lets a leader ask another broker whether a transaction is open', async () => {
+    const asked: Asked[] = [
+      [100, 'transact', { id: 't', commits: true, messages: message('a', '1') }],
+      [2000, ...receive(1)],
+    ]
+    expect(await answers(kafkaCluster({ topics: { orders: 1 } }), asked)).toEqual([true, ['0 0 a=1']])
+  })
+
+  it('lets a consumer wait that is ahead of a new leader', async () => {
+    const asked: Asked[] = [
+      [100, 'send', message('a', '1')],
+      [200, 'send', message('b', '2')],
+      [300, ...receive(2)],
+      [55_000, ...receive(1)],
+      [70_000, 'send', message('c', '3')],
+    ]
+    const servers = kafkaCluster({
+      brokers: 5,
+      topics: { other: 2, orders: 1 },
+      'default.replication.factor': 2,
+      'min.insync.replicas': 2,
+      'log.flush.interval.messages': 1,
+    })
+    // Both replicas restart and cannot reach each other, so the leader does not know which messages are committed.
+    const faults = [
+      at(10_000).crash('kafka-5').until(11_000),
+      at(10_000).partition(['kafka-4'], ['kafka-5']).until(60_000),
+      at(15_000).crash('kafka-4').until(16_000),
+    ]
+    expect((await answers(servers, asked, faults, seconds(80)))[3]).toEqual(['0 2 c=3'])
+  })
+
+  it('gives a partition back to its first replica after five minutes', { tags: 'long' }, async () => {
+    const asked = [290_000, 310_000].map((time): Asked => [time, 'admin', 'fetchTopicMetadata'])
+    const servers = kafkaCluster({ brokers: 2, topics: { orders: 1 } })
+    const led = (leader: number) => ({ topics: [{ partitions: [{ leader, replicas: [1, 0] }] }] })
+    const crash = at(1000).crash('kafka-2').until(2000)
+    expect(await answers(servers, asked, [crash], seconds(320))).toMatchObject([led(0), led(1)])
   })
 
   it('keeps confirmed messages when their leader crashes for ever', async () => {

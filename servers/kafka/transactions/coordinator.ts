@@ -19,6 +19,8 @@ export type MarkerWritten = Omit<WriteMarker, 'type'> & { readonly type: 'marker
 interface Transaction {
   readonly producerId: number
   readonly epoch: number
+  /** The earlier epoch with which the same producer may ask for a new one (KIP-360). */
+  readonly lastEpoch?: number
   /** The time after which the coordinator aborts the transaction, ms. */
   readonly timeout: number
   readonly state: 'empty' | 'ongoing' | 'commits' | 'aborts'
@@ -37,6 +39,9 @@ export interface Owner {
   readonly producerEpoch: number
 }
 
+/** The interval at which the coordinator looks for transactions that take too long, ms: `transaction.abort.timed.out.transaction.cleanup.interval.ms`. */
+const CLEANUP = 10_000
+
 const keyOf = (id: string): string => `transaction ${id}`
 
 /** The transactions of all producers. The coordinator of the groups coordinates them too. */
@@ -51,22 +56,33 @@ export class TransactionCoordinator {
     broker.pulses.add(() => void this.review())
   }
 
-  /** Returns a producer ID. An open transaction of an earlier producer with the same transactional ID is aborted. */
+  /** Returns a producer ID. An open transaction of an earlier producer with the same transactional ID is aborted. A producer that names its ID only gets a new epoch. */
   async begin(
-    id: string,
+    { transactionalId: id, producerId: ownId, producerEpoch: ownEpoch }: Owner,
     timeout: number,
   ): Promise<{ error: number; producerId: number; producerEpoch: number }> {
     const known = this.find(id)
     const refused = (error: number) => ({ error, producerId: -1, producerEpoch: -1 })
+    const lastEpoch = ownId < 0 ? undefined : ownEpoch
+    const isCurrent = known?.producerId === ownId && [known.epoch, known.lastEpoch].includes(ownEpoch)
+    if (known !== undefined && ownId >= 0 && !isCurrent) return refused(errors.PRODUCER_FENCED)
     if (known !== undefined && known.state !== 'empty') {
       // The client asks again until the old transaction has ended.
-      if (known.state === 'ongoing') await this.abort(id, known)
+      if (known.state === 'ongoing') await this.abort(id, known, lastEpoch)
       return refused(errors.CONCURRENT_TRANSACTIONS)
     }
     const isNew = known === undefined || known.epoch >= 32_766
     const producerId = isNew ? this.broker.newProducerId() : known.producerId
     const epoch = isNew ? 0 : known.epoch + 1
-    const next: Transaction = { producerId, epoch, timeout, state: 'empty', partitions: [], offsets: [] }
+    const next: Transaction = {
+      producerId,
+      epoch,
+      timeout,
+      state: 'empty',
+      partitions: [],
+      offsets: [],
+      ...(lastEpoch !== undefined && { lastEpoch }),
+    }
     if (!(await this.save(id, next))) return refused(errors.NOT_COORDINATOR)
     return { error: errors.NONE, producerId, producerEpoch: epoch }
   }
@@ -95,11 +111,22 @@ export class TransactionCoordinator {
     if (typeof found === 'number') return found
     const state = commits ? 'commits' : 'aborts'
     // The client may repeat its request because the answer was lost.
-    if (found.state === state || (found.state === 'empty' && found.ended === state)) return errors.NONE
+    if (found.state === 'empty' && found.ended === state) return errors.NONE
+    if (found.state === state) return errors.CONCURRENT_TRANSACTIONS
     if (found.state !== 'ongoing') return errors.INVALID_TXN_STATE
     return (await this.finish(owner.transactionalId, { ...found, state }))
       ? errors.NONE
       : errors.NOT_COORDINATOR
+  }
+
+  /** Returns the error for a batch that would open the transaction of a producer in a partition. */
+  errorOfBatch(owner: Owner, partition: string): number {
+    if (!this.broker.table.isLoaded) return errors.NOT_ENOUGH_REPLICAS
+    const found = this.ownedBy(owner)
+    if (typeof found === 'number')
+      return found === errors.PRODUCER_FENCED ? errors.INVALID_PRODUCER_EPOCH : found
+    if (found.state === 'commits' || found.state === 'aborts') return errors.NOT_ENOUGH_REPLICAS
+    return found.partitions.includes(partition) ? errors.NONE : errors.INVALID_TXN_STATE
   }
 
   /** Whether the committed offset of a partition may still change, because it is part of a transaction that has not ended. */
@@ -146,12 +173,22 @@ export class TransactionCoordinator {
   }
 
   private setDeadline(id: string, { timeout }: Transaction): void {
-    this.deadlines.set(id, this.broker.machine.uptime() + timeout)
+    this.deadlines.set(id, Math.ceil((this.broker.machine.uptime() + timeout) / CLEANUP) * CLEANUP)
   }
 
   /** Aborts a transaction for its producer, whose later requests are rejected. */
-  private abort(id: string, transaction: Transaction): Promise<boolean> {
-    return this.finish(id, { ...transaction, epoch: transaction.epoch + 1, state: 'aborts' })
+  private abort(
+    id: string,
+    { lastEpoch: _, ...transaction }: Transaction,
+    lastEpoch: number | undefined,
+  ): Promise<boolean> {
+    const epoch = transaction.epoch + 1
+    return this.finish(id, {
+      ...transaction,
+      epoch,
+      state: 'aborts',
+      ...(lastEpoch !== undefined && { lastEpoch }),
+    })
   }
 
   private async finish(id: string, transaction: Transaction): Promise<boolean> {
@@ -200,7 +237,7 @@ export class TransactionCoordinator {
         const deadline = this.deadlines.get(id)
         // A new coordinator does not know how long the transaction has taken.
         if (deadline === undefined) this.setDeadline(id, transaction)
-        else if (deadline <= now) await this.abort(id, transaction)
+        else if (deadline <= now) await this.abort(id, transaction, transaction.epoch)
       }
     }
   }

@@ -14,6 +14,8 @@ export interface BatchHeader {
   readonly producerId: number
   readonly producerEpoch: number
   readonly sequence: number
+  /** Whether the broker has replaced the times of its records with `timestamp`. */
+  readonly hasAppendTime: boolean
   /** Whether it belongs to a transaction. */
   readonly isTransactional: boolean
   /** Whether it marks the end of a transaction. */
@@ -33,6 +35,7 @@ export function headerOf(bytes: string, at = 0): BatchHeader {
     producerId: int64(bytes, at + 43),
     producerEpoch: int16(bytes, at + 51),
     sequence: int32(bytes, at + 53),
+    hasAppendTime: (attributes & 8) !== 0,
     isTransactional: (attributes & 16) !== 0,
     isControl: (attributes & 32) !== 0,
   }
@@ -57,6 +60,13 @@ export const isSound = (batch: string): boolean =>
 /** Returns the batch with its offset and the epoch of the leader that writes it. */
 export const placed = (batch: string, base: number, epoch: number): string =>
   encodeInt64(base) + batch.slice(8, 12) + encodeInt32(epoch) + batch.slice(16)
+
+/** Returns the batch with the time of the broker for all its records. */
+export function stamped(batch: string, time: number): string {
+  const checked =
+    encodeInt16(int16(batch, 21) | 8) + batch.slice(23, 35) + encodeInt64(time) + batch.slice(43)
+  return batch.slice(0, 17) + encodeInt32(crc32c(checked)) + checked
+}
 
 /** Returns the batch that ends a transaction in a partition. */
 export function marker(producerId: number, epoch: number, commits: boolean, time: number): string {

@@ -106,6 +106,12 @@ export const dataMessages = {
       }),
     },
   ),
+  DeleteRecords: message(
+    21,
+    [0, 2, 2],
+    { topics: list({ name: text, partitions: list({ index: i32, offset: i64 }) }), timeout: i32 },
+    { throttle, topics: list({ name: text, partitions: list({ index: i32, start: i64, error: i16 }) }) },
+  ),
   InitProducerId: message(
     22,
     [0, 4, 2],

@@ -21,7 +21,7 @@ export function recordsIn(
   batch: string,
   inflate: (bytes: string, compression: number) => string,
 ): readonly KafkaRecord[] {
-  const { base, next, compression } = headerOf(batch)
+  const { base, next, compression, hasAppendTime, timestamp: appended } = headerOf(batch)
   const content = batch.slice(HEADER)
   const bytes = compression === 0 ? content : inflate(content, compression)
   const first = int64(batch, 27)
@@ -44,7 +44,8 @@ export function recordsIn(
   return Array.from({ length: next - base }, () => {
     const end = varint() + at
     at++ // attributes, which are not used
-    const timestamp = first + varint()
+    const created = first + varint()
+    const timestamp = hasAppendTime ? appended : created
     const offset = base + varint()
     const [key, value] = [field(), field()]
     const headers: Record<string, string> = {}
@@ -53,6 +54,10 @@ export function recordsIn(
     return { offset, timestamp, key, value, headers }
   })
 }
+
+/** Returns the records of a batch; undefined for a compression other than gzip. */
+export const readableIn = (batch: string): readonly KafkaRecord[] | undefined =>
+  headerOf(batch).compression > 1 ? undefined : recordsIn(batch, inflate)
 
 /** Unpacks the records of a batch. */
 export function inflate(bytes: string, compression: number): string {
