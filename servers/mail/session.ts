@@ -1,5 +1,5 @@
 import type { Peer, PeerHandler } from 'seedbed/server'
-import { utf8 } from './content.js'
+import { recipientIn, senderIn } from './envelope.js'
 
 /** The functions of a mailbox that a session uses. */
 export interface Postmaster {
@@ -10,6 +10,8 @@ export interface Postmaster {
   /** Stores a mail. Returns false if the disk is full. */
   deliver(from: string, to: readonly string[], source: string): boolean
   after(ms: number, act: () => void): { close(): unknown }
+  /** The wall clock, ms. */
+  now(): number
   /** Returns a number from 0 up to 1, determined by the seed. */
   random(): number
 }
@@ -19,6 +21,10 @@ const LONGEST = 500
 
 /** `message_size_limit` of Postfix, bytes. */
 const SIZE = 10_240_000
+/** The recipients of a mail, the errors of a session, and the time without data in ms: `smtpd_recipient_limit`, `smtpd_hard_error_limit` and `smtpd_timeout`. */
+const RECIPIENTS = 1000
+const ERRORS = 20
+const IDLE = 300_000
 const END = '\r\n.\r\n'
 
 /** The prompts for a user name and a password of `AUTH LOGIN`. */
@@ -27,7 +33,11 @@ const PROMPTS = ['334 VXNlcm5hbWU6', '334 UGFzc3dvcmQ6']
 /** The SMTP session of one connection. Its answers are those of Postfix. */
 export class Session implements PeerHandler {
   private unread = ''
-  private hasGreeted = false
+  private errors = 0
+  private isOver = false
+  /** The time at which the client has last sent data, ms. */
+  private heardAt: number
+  private idle: { close(): unknown }
   private from: string | undefined
   private to: string[] = []
   /** Whether the client is sending a mail. `unread` then begins with a line break, so that its end is found in an empty mail too. */
@@ -42,31 +52,49 @@ export class Session implements PeerHandler {
     private readonly peer: Peer,
   ) {
     this.answer(`220 ${mailbox.hostname} ESMTP`)
+    this.heardAt = mailbox.now()
+    this.idle = mailbox.after(IDLE, () => this.endIfIdle())
   }
 
   received(data: string): void {
+    this.heardAt = this.mailbox.now()
     this.unread += data
     this.proceed()
   }
 
   closed(): void {
+    this.isOver = true
     this.confirmation?.close()
+    this.idle.close()
+  }
+
+  private endIfIdle(): void {
+    const left = Math.ceil(this.heardAt + IDLE - this.mailbox.now())
+    if (left > 0) this.idle = this.mailbox.after(left, () => this.endIfIdle())
+    else this.end(`421 4.4.2 ${this.mailbox.hostname} Error: timeout exceeded`)
+  }
+
+  private end(line: string): void {
+    this.answer(line)
+    this.peer.close()
   }
 
   private proceed(): void {
-    while (this.confirmation === undefined) {
-      const end = this.isReceiving ? END : '\r\n'
+    while (this.confirmation === undefined && !this.isOver) {
+      if (this.errors >= ERRORS) return this.end(`421 4.7.0 ${this.mailbox.hostname} Error: too many errors`)
+      const end = this.isReceiving ? END : '\n'
       const at = this.unread.indexOf(end)
       if (at === -1) return
       const text = this.unread.slice(0, at)
       this.unread = this.unread.slice(at + end.length)
       if (this.isReceiving) this.finish(`${text}\r\n`.slice(2).replaceAll('\r\n.', '\r\n'))
-      else if (this.prompts === undefined) this.command(text)
+      else if (this.prompts === undefined) this.command(text.trim())
       else this.authenticate()
     }
   }
 
   private answer(...lines: readonly string[]): void {
+    if (/^[45]/.test(lines[0])) this.errors++
     this.peer.write(lines.map((line) => `${line}\r\n`).join(''))
   }
 
@@ -74,13 +102,15 @@ export class Session implements PeerHandler {
     const [name] = line.split(' ', 1)
     const given = line.slice(name.length + 1)
     const act = this.commands[name.toUpperCase()]
-    if (act === undefined) this.answer('502 5.5.2 Error: command not recognized')
+    if (act === undefined)
+      this.answer(`500 5.5.2 Error: ${line === '' ? 'bad syntax' : 'command not recognized'}`)
     else act(given)
   }
 
   private readonly commands: Readonly<Record<string, ((given: string) => void) | undefined>> = {
-    EHLO: () => {
-      this.greet()
+    EHLO: (given) => {
+      if (given === '') return this.answer('501 Syntax: EHLO hostname')
+      this.forget()
       this.answer(
         `250-${this.mailbox.hostname}`,
         '250-PIPELINING',
@@ -91,31 +121,35 @@ export class Session implements PeerHandler {
         '250 SMTPUTF8',
       )
     },
-    HELO: () => {
-      this.greet()
+    HELO: (given) => {
+      if (given === '') return this.answer('501 Syntax: HELO hostname')
+      this.forget()
       this.answer(`250 ${this.mailbox.hostname}`)
     },
     AUTH: (given) => {
       const [method, first] = given.split(' ')
+      if (!this.mailbox.offersLogin) return this.answer('503 5.5.1 Error: authentication not enabled')
+      if (!/^(plain|login|xoauth2)$/i.test(method))
+        return this.answer(`504 5.5.4 The login with ${method} is not simulated by seedbed`)
       const prompts = /^login$/i.test(method) ? [...PROMPTS] : ['334 ']
       this.prompts = first === undefined ? prompts : prompts.slice(1)
       this.authenticate()
     },
     MAIL: (given) => {
-      const from = addressIn(given, 'FROM')
-      if (!this.hasGreeted) this.answer('503 5.5.1 Error: send HELO/EHLO first')
-      else if (this.from !== undefined) this.answer('503 5.5.1 Error: nested MAIL command')
-      else if (from === undefined) this.answer('501 5.5.4 Syntax: MAIL FROM:<address>')
+      const { address: from, error } = senderIn(given, SIZE)
+      if (this.from !== undefined) this.answer('503 5.5.1 Error: nested MAIL command')
+      else if (error !== undefined) this.answer(error)
       else {
         this.from = from
         this.answer('250 2.1.0 Ok')
       }
     },
     RCPT: (given) => {
-      const to = addressIn(given, 'TO')
+      const { address: to, error } = recipientIn(given)
       const client = this.peer.address.replace(/:\d+$/, '')
       if (this.from === undefined) this.answer('503 5.5.1 Error: need MAIL command')
-      else if (to === undefined || to === '') this.answer('501 5.5.4 Syntax: RCPT TO:<address>')
+      else if (error !== undefined) this.answer(error)
+      else if (this.to.length >= RECIPIENTS) this.answer('452 4.5.3 Error: too many recipients')
       else if (!this.mailbox.accepts(client, this.from, to))
         this.answer(`451 4.7.1 <${to}>: Recipient address rejected: Greylisted`)
       else {
@@ -123,28 +157,24 @@ export class Session implements PeerHandler {
         this.answer('250 2.1.5 Ok')
       }
     },
-    DATA: () => {
+    DATA: (given) => {
       if (this.from === undefined) return this.answer('503 5.5.1 Error: need RCPT command')
       if (this.to.length === 0) return this.answer('554 5.5.1 Error: no valid recipients')
+      if (given !== '') return this.answer('501 5.5.4 Syntax: DATA')
       this.isReceiving = true
       this.unread = `\r\n${this.unread}`
       this.answer('354 End data with <CR><LF>.<CR><LF>')
     },
-    RSET: () => {
+    RSET: (given) => {
+      if (given !== '') return this.answer('501 5.5.4 Syntax: RSET')
       this.forget()
       this.answer('250 2.0.0 Ok')
     },
     NOOP: () => this.answer('250 2.0.0 Ok'),
-    VRFY: () => this.answer('252 2.0.0 Ok'),
-    QUIT: () => {
-      this.answer('221 2.0.0 Bye')
-      this.peer.close()
-    },
-  }
-
-  private greet(): void {
-    this.hasGreeted = true
-    this.forget()
+    VRFY: (given) => this.answer(given === '' ? '501 5.5.4 Syntax: VRFY address' : '252 2.0.0 Ok'),
+    STARTTLS: () => this.answer('502 5.5.1 Error: TLS is not simulated by seedbed'),
+    BDAT: () => this.end('521 5.5.1 Error: BDAT is not simulated by seedbed'),
+    QUIT: () => this.end('221 2.0.0 Bye'),
   }
 
   private forget(): void {
@@ -164,18 +194,13 @@ export class Session implements PeerHandler {
     this.isReceiving = false
     this.forget()
     if (source.length > SIZE) this.answer('552 5.3.4 Error: message file too big')
-    else if (this.mailbox.deliver(from!, to, source))
+    else if (this.mailbox.deliver(from!, [...new Set(to)], source))
       this.confirmation = this.mailbox.after(LONGEST * this.mailbox.random(), () => {
         this.confirmation = undefined
+        this.errors = 0
         this.answer('250 2.0.0 Ok: queued')
         this.proceed()
       })
     else this.answer('452 4.3.1 Insufficient system storage')
   }
-}
-
-/** Returns the address in `FROM:<address>`, which is empty for notifications of mail servers. */
-function addressIn(given: string, word: 'FROM' | 'TO'): string | undefined {
-  const address = new RegExp(`^${word}: *<([^>]*)>`, 'i').exec(given)?.[1]
-  return address === undefined ? undefined : utf8(address)
 }
