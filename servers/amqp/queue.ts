@@ -26,7 +26,7 @@ export interface QueueHost {
   after(ms: number, act: () => void): { close(): unknown }
   /** Stores a message on the disk. */
   stored(queue: Queue, entry: Entry): void
-  /** Stores what has happened to a message of a quorum queue. */
+  /** Stores the state of a message in a quorum queue. */
   changed(queue: Queue, entry: Entry, progress: Progress): void
   /** Removes a message from the disk. */
   removed(queue: Queue, entry: Entry): void

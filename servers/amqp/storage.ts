@@ -34,7 +34,7 @@ export interface Definitions {
   readonly bindings: readonly StoredBinding[]
 }
 
-/** What has happened to a message of a quorum queue. */
+/** The state of a message in a quorum queue. */
 export interface Progress {
   readonly deliveries?: number
   /** Why it is a dead letter, which its queue keeps. */

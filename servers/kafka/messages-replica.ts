@@ -24,7 +24,7 @@ interface Appended {
   readonly appendTime?: number
 }
 
-/** What a partition must know about a request to produce. */
+/** The parts of a request to produce that a partition uses. */
 interface Producing {
   readonly acks: number
   /** The wall clock, ms since 1970. */
