@@ -1,7 +1,12 @@
+import { createRequire } from 'node:module'
 import { type Connection, type ConnectionOptions, createConnection } from 'mysql2/promise'
 import { type Check, run, type RunResult, scenario, type ScenarioOptions } from 'seedbed'
 import { mysql, type MysqlOptions } from 'seedbed/mysql'
 import { client, programs } from 'seedbed/node'
+
+// mysql2 loads its encodings at their first use, and a client of a simulation cannot read real files.
+const ofDriver = createRequire(createRequire(import.meta.url).resolve('mysql2'))
+;(ofDriver('iconv-lite') as { encodingExists(name: string): boolean }).encodingExists('cesu8')
 
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
@@ -84,7 +89,7 @@ export async function play(
     const [, name, sql, expected] = /^(\w): ?(.*?)(?: ?=> (.*))?$/.exec(line)!
     if (!connections.has(name)) connections.set(name, await open())
     if (sql !== '') answers.set(name, outcomeOf(connections.get(name)!, sql))
-    const isAwaited = sql === '' && expected !== 'waits'
+    const isAwaited = expected !== 'waits'
     const outcome = await Promise.race([
       answers.get(name)!,
       sleep(isAwaited ? 20 * patience : patience).then(() => 'waits'),
