@@ -31,6 +31,9 @@ export abstract class Database {
     return false
   }
 
+  /** Tells all clients that the server ends. */
+  abstract shutDown(): void
+
   /** Makes a replica a primary. */
   promote(): void {}
 

@@ -125,6 +125,8 @@ function programFor(
       return start(host, { port, settings, ...(primary && { primary }) })
     },
     afterSetUp: (database, digest) => database.saveTemplate(digest),
+    // The image of PostgreSQL for containers asks for a fast shutdown.
+    stop: (database) => database.shutDown(),
     operate(database, command) {
       if (command !== 'promote')
         throw new InputError('faults', `${shown(command)} is not a command for postgres: use "promote"`)

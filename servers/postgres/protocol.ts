@@ -45,6 +45,9 @@ export const joined = (messages: readonly Message[]): Buffer =>
 export const failure = (severity: 'ERROR' | 'FATAL', code: string, text: string): Buffer =>
   tagged('E', `S${severity}\0V${severity}\0C${code}\0M${text}\0\0`).bytes
 
+/** The last message of each session when the server shuts down. */
+export const SHUTDOWN = failure('FATAL', '57P01', 'terminating connection due to administrator command')
+
 /** Returns the name of the prepared statement that a message creates or uses, and its SQL. `Q` has no name. */
 export function textIn(type: string, bytes: Buffer): { readonly name?: string; readonly sql?: string } {
   const words = (): string[] => bytes.toString('utf8', HEAD).split('\0')

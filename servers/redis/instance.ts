@@ -1,4 +1,5 @@
 import { InputError } from 'seedbed'
+import { remarkOn } from './missing.js'
 import { asData, asText, ReceivedLog, type Uplink, type UplinkHandler, shown } from 'seedbed/server'
 import type { AppendOnlyFile, Appendfsync } from './append-only-file.js'
 import { Channels, type Client, keyIn } from './client.js'
@@ -254,7 +255,7 @@ export class Instance implements StoreHost {
     this.unknown.add(name)
     const shownWords = given.map((word) => `'${word.split('\0')[0].slice(0, 128)}' `).join('')
     throw new RedisError(
-      `ERR unknown command '${name.slice(0, 128)}', with args beginning with: ${shownWords}`,
+      `ERR unknown command '${name.slice(0, 128)}', with args beginning with: ${shownWords}${remarkOn(name)}`,
     )
   }
 

@@ -43,6 +43,8 @@ const ANSWER_MS = 330_000
 export interface Wait {
   readonly mode: string
   readonly on: string
+  /** The functions in which it waits, the innermost first. */
+  readonly functions: readonly string[]
 }
 
 /** One connection, with the backend that serves it. */
@@ -64,6 +66,9 @@ export class Connection {
   readonly signals: { readonly isFatal: boolean; readonly to: number }[] = []
   /** Replaces the fields of the next error, by letter. It says why the gate has interrupted the statement. */
   interruption: Readonly<Record<string, string>> | undefined
+  /** Whether PostgreSQL has ended the last statement because of a deadlock, and the fields that replace those of such an error. */
+  hasDeadlocked = false
+  insteadOfDeadlock: Readonly<Record<string, string>> | undefined
 
   /** The lowest severity of the notices that the client wants: the setting `client_min_messages`. */
   level: string | undefined
@@ -198,7 +203,7 @@ export class Connection {
     if (severity !== 'LOG') return HIDDEN[this.level?.toLowerCase() ?? '']?.includes(severity) ?? false
     const text = fields.get('M') ?? ''
     const waits = WAITS.exec(text)
-    if (waits !== null) this.wait = { mode: waits[1], on: waits[2] }
+    if (waits !== null) this.wait = { mode: waits[1], on: waits[2], functions: functionsIn(fields.get('W')) }
     else if (ACQUIRED.test(text)) this.wait = undefined
     else if (text.startsWith(SLEEPS)) this.sleep = Number(text.slice(SLEEPS.length)) * 1000
     else if (text.startsWith(SIGNALS)) {
@@ -215,6 +220,11 @@ export class Connection {
     this.interruption = undefined
     if (interruption !== undefined && /^57(014|P01)$/.test(fields.get('C') ?? ''))
       for (const [letter, text] of Object.entries(interruption)) fields.set(letter, text)
+    this.hasDeadlocked = fields.get('C') === '40P01'
+    if (this.hasDeadlocked && this.insteadOfDeadlock !== undefined) {
+      for (const letter of 'DH') fields.delete(letter)
+      for (const [letter, text] of Object.entries(this.insteadOfDeadlock)) fields.set(letter, text)
+    }
     for (const letter of ['M', 'D']) {
       const text = fields.get(letter)
       if (text === undefined) continue
@@ -302,6 +312,9 @@ export class Connection {
     this.channel?.close()
   }
 }
+
+const functionsIn = (context = ''): string[] =>
+  Array.from(context.matchAll(/^(?:PL\/pgSQL|SQL) function "?(?:\w+\.)?(\w+)/gm), ([, name]) => name)
 
 /** Returns the fields of an error or a notice, by letter. */
 function fieldsIn(bytes: Buffer): Map<string, string> {

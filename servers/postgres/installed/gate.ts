@@ -1,11 +1,13 @@
 import { waitUntil } from 'seedbed/server'
 import { type Answer, type Message, textIn } from '../protocol.js'
 import type { Startup } from '../startup.js'
+import { type Blocked, Client } from './client.js'
 import type { Cluster } from './cluster.js'
-import { Connection, type Wait } from './connection.js'
+import { Connection } from './connection.js'
 import { Control } from './control.js'
-import { Limits } from './limits.js'
+import { Limits, lockLimitIn } from './limits.js'
 import type { Machine } from './machine.js'
+import type { Calendar } from './moments.js'
 import { OwnConnections } from './own-connections.js'
 import { Sleepers } from './sleepers.js'
 import { settingOf } from './translate.js'
@@ -18,11 +20,6 @@ export interface Delivery {
   readonly isClosed: boolean
 }
 
-/** A client that waits for a lock, and the clients that hold it. */
-export interface Blocked extends Wait {
-  readonly by: readonly number[]
-}
-
 /** The default of `wal_writer_delay`, ms. */
 const LOG_WRITER = 200
 
@@ -33,27 +30,6 @@ const FOR_ALL = /\b(create|alter|drop)\s+(database|tablespace)\b/i
 interface Due {
   readonly at: number
   readonly act: () => void
-}
-
-/** The state of one client's connection. */
-class Client {
-  /** When its running statement arrived. */
-  askedAt = 0
-  /** When its backend began to wait, and since when its transaction has been idle. */
-  restsSince = 0
-  /** The order in which backends began to wait. */
-  order = 0
-  sleepsUntil: number | undefined
-  /** Whether a signal will end the wait of its backend. */
-  isWoken = false
-  hasLeft = false
-  blocked: Blocked | undefined
-
-  constructor(
-    readonly connection: Connection,
-    readonly limits: Limits,
-    readonly database: string,
-  ) {}
 }
 
 /**
@@ -144,9 +120,11 @@ export class Gate {
     const { connection, limits } = client
     this.writeClock()
     if (connection.status === 'I') this.cluster.write(String(id), this.times)
+    if (connection.status === 'I') client.began = this.machine.now()
     client.askedAt = this.machine.uptime()
     const texts = messages.map(({ type, bytes }) => textIn(type, bytes).sql ?? '')
     for (const sql of texts) limits.expect(sql)
+    connection.insteadOfDeadlock = limits.deadlock.error
     if (texts.some((sql) => /synchronous_commit/i.test(sql))) this.isAsynchronous = true
     if (texts.some((sql) => FOR_ALL.test(sql))) this.withAllRunning(() => connection.ask(messages))
     else connection.ask(messages)
@@ -188,8 +166,36 @@ export class Gate {
 
   /** Returns whether a client can be asked now. */
   isFree(id: number): boolean {
-    const { connection } = this.clients.get(id) ?? {}
-    return connection !== undefined && (connection.isIdle || connection.isCopying)
+    const { connection, reportsAt } = this.clients.get(id) ?? {}
+    return connection !== undefined && reportsAt === undefined && (connection.isIdle || connection.isCopying)
+  }
+
+  /** Returns what the words for times in the statements of a client depend on. */
+  calendarOf(id: number): Calendar {
+    const began = (): number => {
+      const client = this.clients.get(id)
+      return client === undefined || client.connection.status === 'I' ? this.machine.now() : client.began
+    }
+    return { began, typesIn: (sql) => this.typesIn(sql) }
+  }
+
+  private typesIn(sql: string): string[] {
+    const statement = sql.trim().replace(/;$/, '')
+    if (!/^(select|insert|update|delete|with|values)\b[^;]*$/i.test(statement)) return []
+    const types = `SELECT unnest(parameter_types)::text AS type FROM pg_catalog.pg_prepared_statements WHERE name = 'seedbed_types'`
+    try {
+      const rows = this.rows(`PREPARE seedbed_types AS ${statement}\n; ${types}`, false)
+      if (rows.length > 0) this.control.rows('DEALLOCATE seedbed_types')
+      return rows.map(({ type }) => type!)
+    } catch {
+      // The client gets this error from its own statement.
+      return []
+    }
+  }
+
+  /** Writes the commits that are not flushed yet, as a clean shutdown does. */
+  shutDown(): void {
+    if (this.unflushedSince !== undefined) this.flush()
   }
 
   /** Returns the lock for which a client waits, if it does. */
@@ -208,6 +214,8 @@ export class Gate {
 
   /** Rolls back the transactions of idle clients, and those that begin or continue as a result. With `cancels`, statements that wait are cancelled first. */
   rollBack(cancels: boolean, deliver: (deliveries: readonly Delivery[]) => void): void {
+    for (const client of this.clients.values()) client.reportsAt = undefined
+    deliver(this.settled())
     if (cancels) for (const id of this.clients.keys()) deliver(this.cancel(id))
     const isOpen = ({ connection: one }: Client): boolean =>
       one.isIdle && one.status !== 'I' && !one.isCopying
@@ -269,37 +277,13 @@ export class Gate {
     if (this.unflushedSince !== undefined)
       yield { at: this.unflushedSince + LOG_WRITER, act: () => this.flush() }
     for (const client of this.clients.values()) {
-      const { connection, limits, askedAt, restsSince, sleepsUntil } = client
-      if (connection.isClosed || client.isWoken) continue
-      if (connection.wait !== undefined) {
-        const [statement, lock] = [limits.of('statement_timeout'), limits.of('lock_timeout')]
-        if (sleepsUntil !== undefined) yield { at: sleepsUntil, act: () => this.interrupt(client, 'SIGINT') }
-        else if (lock !== undefined)
-          yield {
-            at: restsSince + lock,
-            act: () =>
-              this.interrupt(client, 'SIGINT', { C: '55P03', M: 'canceling statement due to lock timeout' }),
-          }
-        if (statement !== undefined)
-          yield {
-            at: askedAt + statement,
-            act: () =>
-              this.interrupt(client, 'SIGINT', { M: 'canceling statement due to statement timeout' }),
-          }
-      } else if (connection.isIdle) {
-        const isOpen = connection.status !== 'I'
-        const limit = limits.of(isOpen ? 'idle_in_transaction_session_timeout' : 'idle_session_timeout')
-        const state = isOpen ? 'idle-in-transaction' : 'idle-session'
-        if (limit !== undefined)
-          yield {
-            at: restsSince + limit,
-            act: () =>
-              this.terminate(client, {
-                C: isOpen ? '25P03' : '57P05',
-                M: `terminating connection due to ${state} timeout`,
-              }),
-          }
-      }
+      const { reportsAt } = client
+      if (reportsAt !== undefined) yield { at: reportsAt, act: () => (client.reportsAt = undefined) }
+      for (const { at, ends, error } of client.deadlines())
+        yield {
+          at,
+          act: () => (ends ? this.terminate(client, error) : this.interrupt(client, 'SIGINT', error)),
+        }
     }
   }
 
@@ -341,9 +325,9 @@ export class Gate {
     }
     for (const { connection } of this.clients.values())
       if (connection.listens && connection.isIdle && connection.status === 'I') connection.collect()
-    const deliveries = Array.from(this.clients.values(), ({ connection }) => ({
+    const deliveries = Array.from(this.clients.values(), ({ connection, reportsAt }) => ({
       to: connection.id,
-      messages: connection.take(),
+      messages: reportsAt === undefined || connection.isClosed ? connection.take() : [],
       isClosed: connection.isClosed,
     }))
     for (const { to, isClosed } of deliveries) if (isClosed) this.clients.delete(to)
@@ -361,6 +345,8 @@ export class Gate {
 
   /** Lets waiting backends continue that have got their lock or a signal. */
   private wake(): void {
+    // The victim of a deadlock seems to keep its locks until it gets its error.
+    const isVictim = (id: number): boolean => this.clients.get(id)?.reportsAt !== undefined
     for (;;) {
       const waiting = [...this.clients.values()].filter(({ connection }) => connection.wait !== undefined)
       if (waiting.length === 0) return
@@ -370,7 +356,10 @@ export class Gate {
           .map(({ pid }) => Number(pid)),
       )
       const free = waiting
-        .filter(({ isWoken, connection }) => isWoken || !stuck.has(connection.pid))
+        .filter(
+          ({ isWoken, connection, blocked }) =>
+            isWoken || !(stuck.has(connection.pid) || blocked?.by.some(isVictim)),
+        )
         .sort((a, b) => a.order - b.order)
       if (free.length === 0) return
       const next = free.length === 1 ? free[0] : free[Math.floor(this.machine.random() * free.length)]
@@ -388,7 +377,10 @@ export class Gate {
     this.activity++
     client.restsSince = this.machine.uptime()
     this.hold(connection)
+    if (connection.hasDeadlocked) client.reportsAt = client.restsSince + client.limits.deadlock.ms
+    connection.hasDeadlocked = false
     if (connection.wait === undefined) return client.limits.update(connection)
+    client.lockLimit = lockLimitIn(connection.wait, (sql) => this.rows(sql, false))
     client.order = ++this.waits
     if (connection.sleep !== undefined) client.sleepsUntil = client.restsSince + connection.sleep
     else client.blocked = { ...connection.wait, by: this.holdersOf(connection) }

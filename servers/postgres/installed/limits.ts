@@ -1,4 +1,5 @@
-import type { Connection } from './connection.js'
+import { type Answer, literal } from '../protocol.js'
+import type { Connection, Wait } from './connection.js'
 import { ownSettings, settingOf } from './translate.js'
 
 type Name = Extract<keyof typeof ownSettings, `${string}_timeout`>
@@ -23,6 +24,25 @@ function millis(text: string): number {
   return Number(number) * (UNITS[unit.toLowerCase()] ?? 1)
 }
 
+/** The fields of the errors with which limits end a statement. */
+export const LOCK_TIMEOUT = { C: '55P03', M: 'canceling statement due to lock timeout' }
+export const STATEMENT_TIMEOUT = { C: '57014', M: 'canceling statement due to statement timeout' }
+
+/** Matches the limit for locks in the settings or the body of a function. */
+const IN_FUNCTION = /lock_timeout['"]?\s*(?:=|\bto\b|,)\s*('[^']*'|[\w.]+)/gi
+
+/** Returns the limit that the functions in which a backend waits have set, ms. A waiting backend cannot be asked for its settings. */
+export function lockLimitIn({ functions }: Wait, rows: (sql: string) => Answer['rows']): number | undefined {
+  for (const name of functions) {
+    const found = rows(
+      `SELECT concat(proconfig, ' ', prosrc) AS text FROM pg_catalog.pg_proc WHERE proname = ${literal(name)}`,
+    )
+    const last = [...(found[0]?.text ?? '').matchAll(IN_FUNCTION)].at(-1)
+    if (last !== undefined) return millis(last[1]) || Infinity
+  }
+  return undefined
+}
+
 /** The time limits of a connection. PostgreSQL would apply them by the real clock, so the gate does it by virtual time. */
 export class Limits {
   private values: ReadonlyMap<string, string> = new Map()
@@ -32,6 +52,16 @@ export class Limits {
   /** Returns a limit in ms. Returns undefined if there is none. */
   of(name: Name): number | undefined {
     return millis(this.values.get(name) ?? '') || undefined
+  }
+
+  /** The time until a statement in a deadlock ends, ms, and the error that it gets if another limit comes first. */
+  get deadlock(): { readonly ms: number; readonly error?: Readonly<Record<string, string>> } {
+    const all = [
+      { ms: this.of('deadlock_timeout') ?? 1000 },
+      { ms: this.of('lock_timeout') ?? Infinity, error: LOCK_TIMEOUT },
+      { ms: this.of('statement_timeout') ?? Infinity, error: STATEMENT_TIMEOUT },
+    ]
+    return all.sort((a, b) => a.ms - b.ms)[0]
   }
 
   /** Called before a request runs, because its first statements may set limits for the next ones. */

@@ -81,6 +81,10 @@ class InstalledDatabase extends Database {
     return this.gate.control.isReplica
   }
 
+  shutDown(): void {
+    this.server.shutDown()
+  }
+
   override promote(): void {
     this.receiver?.promote()
   }

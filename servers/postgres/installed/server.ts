@@ -9,6 +9,7 @@ import {
   type Message,
   messagesIn,
   parametersIn,
+  SHUTDOWN,
   tagged,
   textIn,
 } from '../protocol.js'
@@ -16,6 +17,7 @@ import { firstIn, startupIn } from '../startup.js'
 import type { Admission } from '../admission.js'
 import { FILE } from './cluster.js'
 import type { Delivery, Gate } from './gate.js'
+import { Moments } from './moments.js'
 import { pauseBefore, type Statement } from './pauses.js'
 import { LogSender } from './replication.js'
 import { translatedMessage } from './translate.js'
@@ -49,6 +51,7 @@ class Session {
     readonly socket: Socket,
     /** The node that has connected. */
     readonly by: string,
+    readonly moments: Moments,
   ) {}
 }
 
@@ -78,9 +81,16 @@ export class Server {
     this.admission.startsFor(recovery)
   }
 
+  shutDown(): void {
+    this.gate.shutDown()
+    for (const { socket } of this.sessions.values()) socket.write(SHUTDOWN)
+  }
+
   private accept(socket: Socket): void {
     const address = (socket.remoteAddress ?? '').replace(/^::ffff:/, '')
-    const session = new Session(++this.count, socket, this.host.addresses.nodeAt(address) ?? 'a client')
+    const id = ++this.count
+    const moments = new Moments(this.gate.calendarOf(id))
+    const session = new Session(id, socket, this.host.addresses.nodeAt(address) ?? 'a client', moments)
     const leave = (): void => {
       if (this.sessions.delete(session.id)) this.deliver(this.gate.close(session.id))
     }
@@ -156,7 +166,10 @@ export class Server {
 
   private ask(session: Session, request: readonly Message[], statement: Statement | undefined): void {
     if (statement !== undefined) session.running = session.previous = statement
-    const deliveries = this.gate.ask(session.id, request.map(translatedMessage))
+    const deliveries = this.gate.ask(
+      session.id,
+      request.map((one) => session.moments.translated(translatedMessage(one))),
+    )
     const blocked = this.gate.blockedOf(session.id)
     if (blocked !== undefined) this.note('waits', { connection: session.id, by: blocked.by })
     this.deliver(deliveries)

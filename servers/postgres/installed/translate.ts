@@ -28,8 +28,13 @@ const CLOCKS = new Set(['current_timestamp', 'localtimestamp', 'current_date', '
 const MOMENTS: Readonly<Record<string, string>> = {
   "'now'": 'pg_catalog.now()',
   "'today'": 'pg_catalog."current_date"()',
+  "'tomorrow'": '(pg_catalog."current_date"() + 1)',
+  "'yesterday'": '(pg_catalog."current_date"() - 1)',
 }
 const IS_TIME = /^\s*(::\s*text\s*\)?\s*)?::\s*(date|time)/i
+/** Matches a constant such as `timestamp 'now'`. */
+const TYPED =
+  /(?<![\w"'.])(date|time(?:stamp)?(?:tz| with(?:out)? time zone)?)\s+('(?:now|today|tomorrow|yesterday)')/gi
 const RELEVANT = new RegExp(
   [...OWN_SETTINGS, ...CLOCKS, ...Object.keys(MOMENTS), 'deferrable'].join('|'),
   'i',
@@ -39,8 +44,9 @@ const RELEVANT = new RegExp(
  * Replaces the parts of SQL that would depend on the real clock. Keywords such as `CURRENT_TIMESTAMP` become calls of the functions that `machine.ts` creates.
  * Strings, quoted names and comments stay as they are, except the bodies of functions and the names of settings.
  */
-export function translated(sql: string): string {
-  if (!RELEVANT.test(sql)) return sql
+export function translated(given: string): string {
+  if (!RELEVANT.test(given)) return given
+  const sql = given.replace(TYPED, '$2::$1')
   const shown = SHOW.exec(sql)?.[1].toLowerCase()
   if (shown !== undefined) return `SELECT pg_catalog.current_setting('${shown}') AS ${shown}`
   let result = ''

@@ -43,7 +43,11 @@ export class PgliteDatabase extends Database {
   recovery = 0
 
   /** The server that passes it the requests of clients. */
-  clients!: { readonly activity: number; rollBack(): void }
+  clients!: { readonly activity: number; rollBack(): void; shutDown(): void }
+
+  shutDown(): void {
+    this.clients.shutDown()
+  }
 
   private start(template: readonly TemplateFile[], settings: readonly string[]): void {
     const { effects } = this.host

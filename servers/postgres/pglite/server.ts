@@ -13,6 +13,7 @@ import {
   tagged,
   textIn,
   type Message,
+  SHUTDOWN,
 } from '../protocol.js'
 import { Session } from './session.js'
 
@@ -62,6 +63,10 @@ export class Server {
   listen(port: number, recovery: number): void {
     net.createServer((socket) => this.accept(socket)).listen(port)
     this.admission.startsFor(recovery)
+  }
+
+  shutDown(): void {
+    for (const { socket } of this.sessions) socket.write(SHUTDOWN)
   }
 
   /** Rolls back the open transaction, and those that waiting connections then begin. The connections stay. */

@@ -23,12 +23,12 @@ describe.skipIf(installation === undefined)('an installed PostgreSQL server as a
         ['a', take('b', 1)],
         ['b', take('a', 2)],
         ['a', 'COMMIT'],
-        ['c', all],
+        ['a', all],
       ]),
       { seedData },
     )
     expect(answerTo(result, take('a', 2)).rows).toBe('deadlock detected')
-    expect(answerTo(result, take('b', 1)).at).toBeGreaterThan(600)
+    expect(answerTo(result, take('b', 1)).at).toBeGreaterThan(1600)
     expect(answerTo(result, all).rows).toEqual([
       { item: 'a', pieces: 1 },
       { item: 'b', pieces: 1 },

@@ -2,12 +2,20 @@ import type { Keyspace } from '../keyspace.js'
 import { OK, Pairs, RedisError, Tuples, type Reply } from '../resp/reply.js'
 import { bigInteger, decimalSum, float, integer, sum } from '../values/numbers.js'
 import { type Commands, picked, read, syntaxError, write } from './command.js'
-import { isShort, scan, scannedIn } from './scan.js'
+import { inTableOrder, isShort, scan, scannedIn } from './scan.js'
 
 type Hash = ReadonlyMap<string, string>
 
 const NONE: Hash = new Map()
 const get = (db: Keyspace, key: string): Hash => db.get(key, 'hash') ?? NONE
+
+/** Returns whether Redis stores a hash as a list, which keeps the order of insertion. */
+const isCompact = (hash: Hash): boolean => hash.size <= 512 && isShort([...hash].flat())
+
+function entriesOf(db: Keyspace, key: string): [field: string, value: string][] {
+  const hash = get(db, key)
+  return isCompact(hash) ? [...hash] : inTableOrder(db, hash.keys()).map((field) => [field, hash.get(field)!])
+}
 
 /** Sets fields. Returns how many are new. */
 function set(db: Keyspace, key: string, pairs: readonly string[], command: string): number {
@@ -33,9 +41,9 @@ export const hashes: Commands = {
     const hash = get(db, key)
     return fields.map((field) => hash.get(field) ?? null)
   }),
-  hgetall: read(2, (db, key) => new Pairs([...get(db, key)])),
-  hkeys: read(2, (db, key) => [...get(db, key).keys()]),
-  hvals: read(2, (db, key) => [...get(db, key).values()]),
+  hgetall: read(2, (db, key) => new Pairs(entriesOf(db, key))),
+  hkeys: read(2, (db, key) => entriesOf(db, key).map(([field]) => field)),
+  hvals: read(2, (db, key) => entriesOf(db, key).map(([, value]) => value)),
   hlen: read(2, (db, key) => get(db, key).size),
   hexists: read(3, (db, key, field) => (get(db, key).has(field) ? 1 : 0)),
   hstrlen: read(3, (db, key, field) => get(db, key).get(field)?.length ?? 0),
@@ -68,8 +76,7 @@ export const hashes: Commands = {
   }),
   hscan: read(-3, (db, key, cursor, ...rest) => {
     const hash = get(db, key)
-    const isPlain = hash.size <= 512 && isShort([...hash].flat())
-    const { next, found } = scan(cursor, rest, scannedIn(db, hash, [...hash.keys()], isPlain))
+    const { next, found } = scan(cursor, rest, scannedIn(db, hash, [...hash.keys()], isCompact(hash)))
     return [next, found.flatMap((field) => [field, hash.get(field)!])]
   }),
 }

@@ -3,7 +3,7 @@ import { OK, RedisError, type Reply, Status } from '../resp/reply.js'
 import { glob } from '../values/glob.js'
 import { integer } from '../values/numbers.js'
 import { type Command, type Commands, countOf, optionsOf, read, write } from './command.js'
-import { scan, scannedIn } from './scan.js'
+import { inTableOrder, scan, scannedIn } from './scan.js'
 
 const remove = write(-2, (db, ...keys) => keys.filter((key) => db.delete(key)).length)
 const count = read(-2, (db, ...keys) => keys.filter((key) => db.has(key)).length)
@@ -31,7 +31,12 @@ export const keys: Commands = {
   exists: count,
   touch: count,
   type: read(2, (db, key) => new Status(db.type(key))),
-  keys: read(2, (db, pattern) => db.keys.filter((key) => glob(pattern).test(key))),
+  keys: read(2, (db, pattern) =>
+    inTableOrder(
+      db,
+      db.keys.filter((key) => glob(pattern).test(key)),
+    ),
+  ),
   dbsize: read(1, (db) => db.keys.length),
   randomkey: read(1, ({ keys: all, server }) => all[Math.floor(server.random() * all.length)] ?? null),
   rename: write(3, (db, from, to) => {

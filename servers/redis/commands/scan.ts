@@ -30,6 +30,12 @@ export const scannedIn = (
   isPlain = false,
 ): Scanned => ({ owner, names, isPlain, seed: server.hashSeed })
 
+/** Returns names in the order of a hash table, which differs with each start of a server. */
+export const inTableOrder = ({ server }: Keyspace, names: Iterable<string>): string[] =>
+  Array.from(names, (name) => ({ name, hash: mixed(hashString(name) ^ server.hashSeed) }))
+    .sort((a, b) => a.hash - b.hash)
+    .map(({ name }) => name)
+
 /** Returns whether all texts are short enough for a compact list. */
 export const isShort = (texts: readonly string[]): boolean => texts.every(({ length }) => length <= 64)
 

@@ -2,7 +2,7 @@ import type { Keyspace } from '../keyspace.js'
 import { Members, RedisError, type Reply } from '../resp/reply.js'
 import { integer } from '../values/numbers.js'
 import { type Commands, optionsOf, picked, read, syntaxError, write } from './command.js'
-import { scan, scannedIn } from './scan.js'
+import { inTableOrder, scan, scannedIn } from './scan.js'
 
 type Strings = ReadonlySet<string>
 type Combine = (first: Strings, others: readonly Strings[]) => Iterable<string>
@@ -16,12 +16,20 @@ const intersection: Combine = (first, others) =>
   [...first].filter((one) => others.every((set) => set.has(one)))
 const difference: Combine = (first, others) => [...first].filter((one) => !others.some((set) => set.has(one)))
 
+/** Returns whether Redis stores these members as a sorted list of integers. */
+const isIntegers = (members: readonly string[]): boolean =>
+  members.length <= 512 && members.every((member) => /^(0|-?[1-9]\d{0,17})$/.test(member))
+
+const ordered = (db: Keyspace, members: readonly string[]): string[] =>
+  isIntegers(members) ? [...members].sort((a, b) => Number(BigInt(a) - BigInt(b))) : inTableOrder(db, members)
+
 function combined(db: Keyspace, combine: Combine, keys: readonly string[]): readonly string[] {
   const [first, ...others] = keys.map((key) => get(db, key))
   return [...new Set(combine(first, others))]
 }
 
-const reading = (combine: Combine) => read(-2, (db, ...keys) => new Members(combined(db, combine, keys)))
+const reading = (combine: Combine) =>
+  read(-2, (db, ...keys) => new Members(ordered(db, combined(db, combine, keys))))
 
 const storing = (combine: Combine) =>
   write(-3, (db, to, ...keys) => {
@@ -52,7 +60,7 @@ function add(db: Keyspace, key: string, members: readonly string[]): number {
 export const sets: Commands = {
   sadd: write(-3, (db, key, ...members) => add(db, key, members)),
   srem: write(-3, (db, key, ...members) => remove(db, key, members)),
-  smembers: read(2, (db, key) => new Members([...get(db, key)])),
+  smembers: read(2, (db, key) => new Members(ordered(db, [...get(db, key)]))),
   sismember: read(3, (db, key, member) => flag(get(db, key).has(member))),
   smismember: read(-3, (db, key, ...members) => {
     const set = get(db, key)
@@ -105,8 +113,12 @@ export const sets: Commands = {
   }),
   sscan: read(-3, (db, key, cursor, ...rest) => {
     const set = get(db, key)
-    const isPlain = set.size <= 512 && [...set].every((member) => /^(0|-?[1-9]\d{0,17})$/.test(member))
-    const { next, found } = scan(cursor, rest, scannedIn(db, set, [...set], isPlain))
+    const all = [...set]
+    const { next, found } = scan(
+      cursor,
+      rest,
+      scannedIn(db, set, isIntegers(all) ? ordered(db, all) : all, isIntegers(all)),
+    )
     return [next, found]
   }),
 }

@@ -68,6 +68,8 @@ function concat(given: Arguments): string {
 function unpack(given: Arguments): readonly Value[] {
   const table = given.table(0)
   const [from, to] = [given.integer(1, 1), given.integer(2, table.length)]
+  // The stack of a function in C has 8,000 places, also for its arguments.
+  if (to - from + 1 + given.all.length > 8000) throw new LibraryError('too many results to unpack')
   return Array.from({ length: Math.max(0, to - from + 1) }, (_, i) => table.get(from + i))
 }
 

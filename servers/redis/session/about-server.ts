@@ -22,7 +22,8 @@ const oneOf = (all: readonly string[]): string =>
 /** Returns a setting that the simulation does not support. It accepts only its present value. */
 const fixed = (value: string): Setting => ({
   get: () => value,
-  set: (_server, given) => (given === value ? undefined : `redis() simulates only '${value}'`),
+  set: (_server, given) =>
+    given === value ? undefined : `another value than '${value}' is not simulated by seedbed`,
 })
 
 const yesOrNo = (server: Instance, value: string, set: (on: boolean) => void): string | undefined => {
@@ -67,15 +68,22 @@ const settings: Readonly<Record<string, Setting>> = {
   timeout: fixed('0'),
 }
 
+function refuseUnknown(name: string, beginning: string): void {
+  if (!Object.hasOwn(settings, name.toLowerCase()))
+    throw new RedisError(`${beginning} - '${name}' (this setting is not simulated by seedbed)`)
+}
+
 const config = subcommands('config', {
   get: [
     3,
-    (server, _client, ...patterns) =>
-      new Pairs(
+    (server, _client, ...patterns) => {
+      for (const name of patterns) if (!/[*?[]/.test(name)) refuseUnknown(name, 'ERR CONFIG GET')
+      return new Pairs(
         Object.entries(settings)
           .filter(([name]) => patterns.some((pattern) => glob(pattern.toLowerCase()).test(name)))
           .map(([name, { get }]) => [name, get(server)]),
-      ),
+      )
+    },
   ],
   set: [
     4,
@@ -84,8 +92,7 @@ const config = subcommands('config', {
         throw new RedisError("ERR wrong number of arguments for 'config|set' command")
       for (let i = 0; i < words.length; i += 2) {
         const [name, value] = [words[i].toLowerCase(), words[i + 1]]
-        if (!Object.hasOwn(settings, name))
-          throw new RedisError(`ERR Unknown option or number of arguments for CONFIG SET - '${words[i]}'`)
+        refuseUnknown(name, 'ERR Unknown option or number of arguments for CONFIG SET')
         const { set } = settings[name]
         const problem = set === undefined ? "can't set immutable config" : set(server, value)
         if (problem !== undefined)
@@ -162,7 +169,10 @@ function information({
             `master_repl_offset:${replicas.offset}`,
           ],
     cluster: [`cluster_enabled:${cluster === undefined ? 0 : 1}`],
-    keyspace: used.map(({ index, keys }) => `db${index}:keys=${keys.length},expires=0,avg_ttl=0`),
+    keyspace: used.map((db) => {
+      const expiring = db.keys.filter((key) => typeof db.until(key) === 'number')
+      return `db${db.index}:keys=${db.keys.length},expires=${expiring.length},avg_ttl=0`
+    }),
   }
 }
 

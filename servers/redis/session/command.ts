@@ -1,4 +1,5 @@
 import type { Client } from '../client.js'
+import { remarkOn } from '../missing.js'
 import type { Instance } from '../instance.js'
 import { RedisError, type Reply } from '../resp/reply.js'
 
@@ -35,7 +36,9 @@ export function subcommands(
     act(server, client, word, ...rest) {
       const key = word.toLowerCase()
       if (!Object.hasOwn(all, key))
-        throw new RedisError(`ERR unknown subcommand '${word}'. Try ${name.toUpperCase()} HELP.`)
+        throw new RedisError(
+          `ERR unknown subcommand '${word}'. Try ${name.toUpperCase()} HELP.${remarkOn(`${name} ${key}`)}`,
+        )
       const [least, act, most = Infinity] = all[key]
       if (rest.length + 2 < least || rest.length + 2 > most)
         throw new RedisError(`ERR wrong number of arguments for '${name}|${key}' command`)

@@ -75,10 +75,11 @@ describe('redis', () => {
     expect(await answers({ redis: {} }, asked)).toEqual(['OK', null, 'OK'])
   })
 
-  it('answers an unknown command like Redis', async () => {
+  it('says which commands it lacks', async () => {
     const [answer] = await answers({ redis: {} }, [[100, 'redis', 'geoadd', 'k', '1', '2', 'm']])
     expect(answer).toEqual({
-      error: "ERR unknown command 'geoadd', with args beginning with: 'k' '1' '2' 'm' ",
+      error:
+        "ERR unknown command 'geoadd', with args beginning with: 'k' '1' '2' 'm' (GEOADD is not simulated by seedbed)",
     })
   })
 

@@ -30,6 +30,8 @@ export interface ServerProgram<T> {
    * @throws InputError for an unknown command
    */
   operate?(server: T | undefined, command: string, given: unknown): unknown
+  /** Is called when the server gets SIGTERM, for its last messages. It ends afterwards. */
+  stop?(server: T): void
   /**
    * Saves the state after the set-up steps, if it is not on the simulated disk. Runs then begin with an empty disk, and get the result from `setUpOf`.
    *
@@ -59,6 +61,12 @@ class Served<T> extends Program {
   constructor(env: HostEnv, main: () => unknown, code: ServerProgram<T>) {
     super(env, { main })
     this.#code = code
+  }
+
+  override sigterm(): Promise<void> {
+    const { exports } = this
+    if (exports !== undefined) void this.act(() => this.#code.stop?.(exports as T))
+    return super.sigterm()
   }
 
   afterSetUp(digest: string): unknown {

@@ -1,0 +1,14 @@
+/** Matches the commands of Redis 7.0 that are not simulated, and the subcommands of those that are. */
+const MISSING = new RegExp(
+  `^(${[
+    'acl|debug|failover|latency|lolwut|memory|module|monitor|object|reset|slowlog|swapdb|sync|lcs|sort(_ro)?',
+    'bit(count|field|field_ro|op|pos)|[gs]etbit|geo[a-z_]+|pf[a-z]+|fcall(_ro)?|function|s(publish|subscribe|unsubscribe)',
+    'client (caching|pause|reply|tracking|trackinginfo|unpause)|command getkeys(andflags)?|pubsub shard[a-z]+|script (debug|kill)',
+    'cluster ((add|del)slots(range)?|bumpepoch|flushslots|forget|links|meet|reset|set-config-epoch)',
+  ].join('|')})$`,
+  'i',
+)
+
+/** Returns the words that an error about an unknown command gets if Redis has this command. Clients recognise the error by its beginning. */
+export const remarkOn = (command: string): string =>
+  MISSING.test(command) ? `(${command.toUpperCase()} is not simulated by seedbed)` : ''

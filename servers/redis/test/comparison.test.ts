@@ -1,0 +1,13 @@
+// @module-tag long
+import { redis } from 'seedbed/redis'
+import { comparisonSuite } from '../../../test/comparison/suite.js'
+
+comparisonSuite('Redis', {
+  probes: new URL('probes/', import.meta.url),
+  servers: () => ({ cache: redis() }),
+  env: { URL: 'redis://cache' },
+  refused: [
+    ...['CONFIG GET hz', 'CONFIG SET notify-keyspace-events Ex', 'MEMORY USAGE none', 'OBJECT ENCODING none'],
+    ...['CLIENT PAUSE 1', 'CLIENT TRACKING off', 'SETBIT b 7 1', 'PFADD p a', 'SORT none'],
+  ],
+})
