@@ -43,7 +43,7 @@ export class Upsert {
 
   /** @param isBlind - whether it ignores documents that have appeared since the look */
   insert(id: unknown, isBlind: boolean): Fields {
-    const { filter, change } = this
+    const [filter, change] = withFixedOrder(this.filter, this.change)
     return this.commandWith(isBlind ? { ...filter, ...NEVER } : filter, withId(filter, change, id), true)
   }
 
@@ -98,6 +98,44 @@ function withId(filter: Fields, change: unknown, _id: unknown): unknown {
   return { ...change, $setOnInsert: { ...(change.$setOnInsert as Fields | undefined), _id } }
 }
 
+/** Returns the fields that an inserted document gets from a filter, without `_id`. */
+const equalitiesOf = (filter: Fields): [path: string, value: unknown][] =>
+  conditionsOf(filter)
+    .filter(([path, value]) => path !== '_id' && !path.startsWith('$') && isEquality(value))
+    .map(([path, value]) => {
+      if (!isFields(value) || !commandName(value).startsWith('$')) return [path, value]
+      return [path, '$eq' in value ? value.$eq : ((value.$in ?? value.$all) as unknown[])[0]]
+    })
+
+const overlap = (a: string, b: string): boolean => `${a}.`.startsWith(`${b}.`) || `${b}.`.startsWith(`${a}.`)
+
+/**
+ * Returns the filter and the change for an insert. The server copies the fields of a filter in the order of a hash table, so several of them move into the change.
+ *
+ * @throws ServerError when several must stay, because the change computes with them
+ */
+function withFixedOrder(filter: Fields, change: unknown): [filter: Fields, change: unknown] {
+  const all = equalitiesOf(filter)
+  // The server rejects these filters.
+  const isInvalid = '$expr' in filter || all.some(([a], i) => all.slice(0, i).some(([b]) => overlap(a, b)))
+  if (all.length < 2 || isInvalid || isReplacement(change)) return [filter, change]
+  const rest = { ...Object.fromEntries(conditionsOf(filter).filter(([path]) => path === '_id')), ...NEVER }
+  if (Array.isArray(change)) {
+    const $set = Object.fromEntries(all.map(([path, $literal]) => [path, { $literal }]))
+    return [rest, [{ $set }, ...(change as unknown[])]]
+  }
+  const { $set, $setOnInsert } = change as Record<string, Fields | undefined>
+  const changed = listOf(Object.values(change as Fields)).flatMap((fields) => Object.keys(fields))
+  const needed = all.filter(([path]) => !Object.hasOwn({ ...$set, ...$setOnInsert }, path))
+  const staying = needed.filter(([path]) => changed.some((one) => overlap(one, path)))
+  if (staying.length > 1) throw refusal('an upsert that computes with several fields of its filter')
+  const moved = Object.fromEntries(needed.filter((one) => !staying.includes(one)))
+  return [
+    { ...rest, ...Object.fromEntries(staying.map(([path, $eq]) => [path, { $eq }])) },
+    { ...(change as Fields), $setOnInsert: { ...$setOnInsert, ...moved } },
+  ]
+}
+
 /** Returns the command `bulkWrite` with ids for its upserts. */
 export function withIds(command: Fields, newId: () => unknown): Fields {
   const ops = listOf(command.ops).map((op) => {
@@ -105,6 +143,8 @@ export function withIds(command: Fields, newId: () => unknown): Fields {
     if (!isSet(upsert) || !isFields(filter)) return op
     if (isReplacement(updateMods) && !namesId(filter) && !('_id' in updateMods))
       throw refusal('in client.bulkWrite, replaceOne with upsert and without _id')
+    if (!isReplacement(updateMods) && equalitiesOf(filter).length > 1)
+      throw refusal('in client.bulkWrite, an upsert with several fields in its filter')
     return { ...op, updateMods: withId(filter, updateMods, newId()) }
   })
   return { ...command, ops }

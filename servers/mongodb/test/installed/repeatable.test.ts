@@ -56,6 +56,10 @@ describe.skipIf(installation === undefined)('two processes of an installed Mongo
       ...Object.values(one.merge[0]),
       { _id: expect.any(String) as string, g: 'g2' },
     ])
+    expect(one.writes.slice(0, 2)).toMatchObject([
+      { a: 2, b: 5, h: 1 },
+      { a: 1, h: 1, z: 1 },
+    ])
     expect(one.times[0].now).toMatch(/^2030-01-01T00:00:0/)
   })
 })

@@ -74,6 +74,9 @@ const cases = {
     c.createIndex({ parent: 1 }, { unique: true }).catch(({ errorResponse }) => errorResponse),
   async writes() {
     const w = db.collection('w')
+    const wide = Object.fromEntries(names.map((name) => [name, 1]))
+    await w.updateOne(wide, { $inc: { a: 1 }, $set: { b: 5 } }, { upsert: true })
+    await w.updateOne(wide, [{ $set: { z: '$a' } }], { upsert: true })
     await w.updateOne({ k: 1 }, { $currentDate: { t: { $type: 'timestamp' } } }, { upsert: true })
     await w.updateOne({ k: 2 }, [{ $set: { at: '$$NOW' } }], { upsert: true })
     await w.findOneAndReplace({ k: 3 }, { t: new Timestamp(0n) }, { upsert: true })
