@@ -140,9 +140,13 @@ function idsFor({ name, parent, schema, example }: Field, place: string, situati
   const isPerson = PERSON.test(about) || situation.role === 'confirm' || situation.role === 'reset'
   const people = isPerson ? peopleFor(name, situation).map((one) => one.fields.get('id')) : []
   const isFile = /photo|image|avatar|picture|attachment|cover|media|document/.test(about)
-  const known = [name, ...(isFile ? ['fileId', 'uploadId'] : [])].flatMap((one) =>
-    memory.find(one, context, user.label),
-  )
+  // `methodId` in `delivery` may be the id of a delivery method.
+  const longer = place === 'body' && parent !== '' && !isNested ? [`${singular(parent)}_${name}`] : []
+  const known = [
+    ...longer.filter((one) => memory.knowsKindOf(one)),
+    name,
+    ...(isFile ? ['fileId', 'uploadId'] : []),
+  ].flatMap((one) => memory.find(one, context, user.label))
   // A customer or an author is a user only if the service has no such things of their own.
   const isUser = /user$/.test(about) || known.length === 0
   const found = isUser ? defined(...people.slice(0, 2), ...known) : defined(...known.slice(0, 2), ...people)

@@ -121,6 +121,11 @@ export class Memory {
     }
   }
 
+  /** Returns whether there are things of exactly the kind that the name of an id has, such as `delivery_methodId`. */
+  knowsKindOf(name: string): boolean {
+    return this.facts.has(`${plain(name).replace(/ids?$/, '')} id`)
+  }
+
   private add(fact: Fact): void {
     for (const index of [fact.key, ...fact.kinds.map((kind) => `${kind} ${fact.key}`)]) {
       const before = this.facts.get(index) ?? []
