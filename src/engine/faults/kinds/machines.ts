@@ -1,7 +1,7 @@
 import * as v from 'valibot'
 import { toMicros, type SimNode } from '../../kernel/index.js'
 import { inMs, logUniform, onNode, time, type FaultRecord, type FaultRecords, type OnNode } from './kind.js'
-import { holdDown, type Site } from './site.js'
+import { holdDown, restartIfFree, type Site } from './site.js'
 
 /** The reasons for which clients reject a certificate. */
 const PROBLEMS = ['expired', 'wrong-host', 'self-signed'] as const
@@ -78,7 +78,12 @@ export const machineFaults: FaultRecords<MachineFault> = {
       if (!node.up) return holdDown(site, node)
       touch.touched++
       const release = holdDown(site, node)
+      const { incarnation } = node
       world.stopWithin(node, toMicros(grace))
+      // The fault may end before the grace period does.
+      world.schedule(world.now + toMicros(grace), () => {
+        if (node.incarnation === incarnation) restartIfFree(site, node)
+      })
       // The supervisor restarts the process when it has ended.
       if (ms !== undefined) world.schedule(world.now + toMicros(grace + ms), release)
       return release
