@@ -25,7 +25,7 @@ async function add(photo) {
       return
     } catch (error) {
       // Somebody else has changed the list: read it again.
-      if (error.name !== 'PreconditionFailed') throw error
+      if (!['PreconditionFailed', 'ConditionalRequestConflict'].includes(error.name)) throw error
     }
   }
 }

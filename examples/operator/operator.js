@@ -32,7 +32,8 @@ async function provide({ metadata }) {
   else if (MISTAKE === 'half-done') return
   // If the database is already gone, the cluster deletes the volume again.
   const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Database', name, uid }]
-  const body = { metadata: { name: `${name}-data`, ownerReferences }, spec: {} }
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } }
+  const body = { metadata: { name: `${name}-data`, ownerReferences }, spec }
   await core.createNamespacedPersistentVolumeClaim({ namespace, body }).catch(unless(409))
   const volume = await core.readNamespacedPersistentVolumeClaim({ name: body.metadata.name, namespace })
   if (ownerOf(volume) !== uid) throw new Error('the volume of an earlier database still exists')

@@ -1,5 +1,5 @@
 import type { OwnerReference, Resource, Seen } from './resource.js'
-import { FOREGROUND, type Objects, ORPHAN } from './objects.js'
+import { CLEANUP, FOREGROUND, type Objects, ORPHAN } from './objects.js'
 
 /** An object with the name of its kind. */
 type Found = readonly [resource: string, object: Resource]
@@ -17,6 +17,7 @@ export class Collector {
     if (type === 'DELETED') {
       for (const [resource, dependent] of this.dependentsOf(uid))
         if (!this.hasOwner(dependent)) this.remove(resource, dependent)
+      this.cleanUp(resource)
       return this.releaseOwnersOf(object)
     }
     // An object may be created after its owner is gone.
@@ -24,6 +25,7 @@ export class Collector {
       this.remove(resource, object)
     if (deletionTimestamp === undefined) return
     if (object.kind === 'Namespace') return this.empty(object)
+    if (finalizers.includes(CLEANUP)) this.cleanUp(object.metadata.name)
     if (finalizers.includes(ORPHAN)) {
       for (const found of this.dependentsOf(uid)) this.forget(found, uid)
       this.release(object, ORPHAN)
@@ -39,7 +41,17 @@ export class Collector {
       if (object.metadata.namespace === name) this.remove(resource, object)
     const isEmpty = !this.all().some(([, { metadata }]) => metadata.namespace === name)
     const current = this.objects.store.get('namespaces', undefined, name)
-    if (isEmpty && current !== undefined) this.release(current, 'kubernetes')
+    if (isEmpty && current?.metadata.deletionTimestamp !== undefined)
+      this.objects.write('namespaces', current, { ...current, spec: {} })
+  }
+
+  /** Deletes the custom resources of a definition that is being deleted, and then the definition. */
+  private cleanUp(resource: string): void {
+    const { store } = this.objects
+    const definition = store.get('customresourcedefinitions', undefined, resource)
+    if (definition?.metadata.deletionTimestamp === undefined) return
+    for (const object of store.list(resource)) this.remove(resource, object)
+    if (store.list(resource).length === 0) this.release(definition, CLEANUP)
   }
 
   /** An owner that is deleted in the foreground ends after its last dependent. */

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { Declarations, type EventLoss, withFields } from 'seedbed/protocols/orchestrator'
 import { InputError } from 'seedbed'
 import { type Effects, shown } from 'seedbed/server'
@@ -67,7 +68,15 @@ export class Commands {
       const entries = withFields(metadata[map] ?? {}, earlier?.metadata[map], manifest.metadata[map])
       metadata[map] = Object.keys(entries).length > 0 ? entries : undefined
     }
-    this.objects.update(target, { ...withFields(present, earlier, manifest), metadata })
+    // The server has added to the spec of these kinds, and forbids changes of it.
+    const isKept =
+      /^(jobs|pods|persistentvolumeclaims)$/.test(target.resource) &&
+      isDeepStrictEqual(earlier?.spec, manifest.spec)
+    this.objects.update(target, {
+      ...withFields(present, earlier, manifest),
+      ...(isKept && { spec: present.spec }),
+      metadata,
+    })
     return true
   }
 

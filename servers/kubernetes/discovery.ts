@@ -1,6 +1,6 @@
-import { hasGeneration, type Kind, KINDS } from './kinds.js'
+import { type Kind, kindOf, KINDS } from './kinds.js'
 import type { Store } from './store.js'
-import type { Definition } from './target.js'
+import { type Definition, hasStatus, scalePaths } from './target.js'
 
 const VERBS = ['create', 'delete', 'deletecollection', 'get', 'list', 'patch', 'update', 'watch']
 
@@ -9,9 +9,11 @@ export function discovery(store: Store, path: string): object | undefined {
   const custom = store.list('customresourcedefinitions').flatMap(({ spec }) => {
     const { group, scope, names, versions } = spec as unknown as Definition
     const namespaced = scope === 'Namespaced'
-    return versions.map(({ name }): Kind => ({
-      ...{ resource: names.plural, kind: names.kind, apiVersion: `${group}/${name}`, namespaced },
-    }))
+    return versions
+      .filter(({ served }) => served)
+      .map(({ name }): Kind => ({
+        ...{ resource: names.plural, kind: names.kind, apiVersion: `${group}/${name}`, namespaced },
+      }))
   })
   const kinds = [...KINDS, ...custom]
   const [, root, ...rest] = path.split('/').filter((part, i) => i === 0 || part !== '')
@@ -19,6 +21,10 @@ export function discovery(store: Store, path: string): object | undefined {
   if (root === 'api' && rest.length === 0) return { kind: 'APIVersions', versions: ['v1'] }
   if (root === 'apis' && rest.length === 0)
     return { kind: 'APIGroupList', apiVersion: 'v1', groups: groupsOf(kinds) }
+  if (root === 'apis' && rest.length === 1) {
+    const group = groupsOf(kinds).find(({ name }) => name === rest[0])
+    return group && { kind: 'APIGroup', apiVersion: 'v1', ...group }
+  }
   if (rest.length !== (root === 'api' ? 1 : 2)) return undefined
   const groupVersion = rest.join('/')
   const found = kinds.filter(({ apiVersion }) => apiVersion === groupVersion)
@@ -26,16 +32,27 @@ export function discovery(store: Store, path: string): object | undefined {
   const resources = found.flatMap(({ resource, kind, namespaced }) => {
     const fields = { singularName: kind.toLowerCase(), namespaced, kind }
     const own = { name: resource, ...fields, verbs: VERBS }
-    if (!hasGeneration(groupVersion, kind)) return [own]
+    const known = kindOf(groupVersion, resource)
+    const target = {
+      apiVersion: groupVersion,
+      resource: known ? resource : `${resource}.${rest[0]}`,
+      known,
+      namespace: undefined,
+      name: undefined,
+      sub: undefined,
+    }
+    const part = { ...fields, singularName: '', verbs: ['get', 'patch', 'update'] }
+    const scale = { name: `${resource}/scale`, ...part, group: 'autoscaling', version: 'v1', kind: 'Scale' }
     return [
       own,
-      { name: `${resource}/status`, ...fields, singularName: '', verbs: ['get', 'patch', 'update'] },
+      ...(scalePaths(store, target) ? [scale] : []),
+      ...(hasStatus(store, target) ? [{ name: `${resource}/status`, ...part }] : []),
     ]
   })
   return { kind: 'APIResourceList', apiVersion: 'v1', groupVersion, resources }
 }
 
-function groupsOf(kinds: readonly Kind[]): readonly object[] {
+function groupsOf(kinds: readonly Kind[]): readonly { readonly name: string }[] {
   const names = new Set(
     kinds.flatMap(({ apiVersion }) => (apiVersion.includes('/') ? [apiVersion.split('/')[0]] : [])),
   )

@@ -10,7 +10,7 @@ export interface Kind {
 /** The kinds by group and version. The names in the second list are not in a namespace. */
 const NAMES: Readonly<Record<string, readonly [namespaced: string, others: string]>> = {
   v1: [
-    'pods Pod, services Service, endpoints Endpoints, configmaps ConfigMap, secrets Secret, events Event, serviceaccounts ServiceAccount, persistentvolumeclaims PersistentVolumeClaim, replicationcontrollers ReplicationController, resourcequotas ResourceQuota, limitranges LimitRange',
+    'pods Pod, services Service, endpoints Endpoints, configmaps ConfigMap, secrets Secret, events Event, serviceaccounts ServiceAccount, persistentvolumeclaims PersistentVolumeClaim, replicationcontrollers ReplicationController, resourcequotas ResourceQuota, limitranges LimitRange, podtemplates PodTemplate',
     'namespaces Namespace, nodes Node, persistentvolumes PersistentVolume',
   ],
   'apps/v1': [
@@ -50,9 +50,37 @@ const NUMBERED = /^(apps|batch|policy|networking\.k8s\.io|apiextensions\.k8s\.io
 
 /** Returns whether an object has a `generation`. */
 export const hasGeneration = (apiVersion: string, kind: string): boolean =>
-  kind === 'Pod' ||
+  /^(Pod|PodTemplate|ReplicationController)$/.test(kind) ||
   NUMBERED.test(apiVersion) ||
-  !KINDS.some((known) => known.kind === kind && known.apiVersion === apiVersion)
+  !isBuiltIn(apiVersion, kind)
+
+export const isBuiltIn = (apiVersion: string, kind: string): boolean =>
+  KINDS.some((known) => known.kind === kind && known.apiVersion === apiVersion)
+
+/** Returns the group in a text such as `apps/v1`; empty for `v1`. */
+export const groupOf = (apiVersion: string): string =>
+  apiVersion.slice(0, Math.max(0, apiVersion.indexOf('/')))
+
+const words = (text: string): ReadonlySet<string> => new Set(text.split(' '))
+
+/** Kinds with the subresource `status`. */
+export const WITH_STATUS = words(
+  'pods services persistentvolumeclaims replicationcontrollers resourcequotas namespaces nodes persistentvolumes deployments replicasets statefulsets daemonsets jobs cronjobs horizontalpodautoscalers poddisruptionbudgets ingresses volumeattachments customresourcedefinitions',
+)
+/** Kinds with the subresource `scale`. */
+export const WITH_SCALE = words('deployments replicasets statefulsets replicationcontrollers')
+/** Kinds whose updates must state a `resourceVersion`, like those of custom resources. */
+export const NEEDS_VERSION = words('leases poddisruptionbudgets customresourcedefinitions volumeattachments')
+/** Kinds whose objects `PUT` creates if they are missing. */
+export const CREATED_BY_PUT = words(
+  'leases services endpoints events limitranges roles rolebindings clusterroles clusterrolebindings',
+)
+/** Kinds whose deletion answers with the object, instead of a `Status`. */
+export const RETURNS_DELETED = words(
+  'pods podtemplates services serviceaccounts resourcequotas persistentvolumes persistentvolumeclaims storageclasses volumeattachments',
+)
+/** Kinds whose dependents stay, unless the deletion has a `propagationPolicy`. */
+export const ORPHANS = words('jobs replicationcontrollers')
 
 /** Returns the kind of a path such as `apps/v1` and `deployments`; undefined for custom resources. */
 export const kindOf = (apiVersion: string, resource: string): Kind | undefined =>

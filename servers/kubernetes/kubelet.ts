@@ -18,7 +18,7 @@ export class Kubelet {
     if (resource === 'pods') this.reactToPod(type, object)
     if (resource !== 'persistentvolumeclaims' || type === 'DELETED') return
     if (object.metadata.deletionTimestamp !== undefined) return this.releaseVolume(object)
-    if (object.status?.phase === undefined)
+    if (object.status?.phase === 'Pending')
       this.later(100, resource, object, (claim) => this.setStatus(resource, claim, { phase: 'Bound' }))
   }
 
@@ -32,8 +32,9 @@ export class Kubelet {
     } else if (deletionTimestamp !== undefined) {
       const time = Math.min(END, deletionGracePeriodSeconds * 1000)
       if (time > 0) this.later(time, 'pods', pod, (ending) => this.end(ending))
-    } else if (pod.spec?.nodeName === undefined) this.later(0, 'pods', pod, (next) => this.schedule(next))
-    else if (pod.status?.phase === undefined)
+    } else if (pod.spec?.schedulingGates !== undefined) return
+    else if (pod.spec?.nodeName === undefined) this.later(0, 'pods', pod, (next) => this.schedule(next))
+    else if (pod.status?.phase === 'Pending')
       this.later(START * (0.5 + this.objects.store.random()), 'pods', pod, (next) => this.run(next))
   }
 
@@ -52,6 +53,7 @@ export class Kubelet {
   }
 
   private run(pod: Resource): void {
+    if (pod.status?.phase !== 'Pending') return
     const since = timestamp(this.objects.store.now())
     const conditions = ['PodScheduled', 'Initialized', 'ContainersReady', 'Ready'].map((type) => ({
       ...{ type, status: 'True', lastTransitionTime: since },
@@ -69,9 +71,7 @@ export class Kubelet {
       containerStatuses,
     })
     if (pod.metadata.ownerReferences?.some(({ kind }) => kind === 'Job'))
-      this.later(WORK, 'pods', pod, (running) =>
-        this.setStatus('pods', running, { ...running.status, phase: 'Succeeded' }),
-      )
+      this.later(WORK, 'pods', pod, (running) => this.setStatus('pods', running, { phase: 'Succeeded' }))
   }
 
   private end(pod: Resource): void {
@@ -85,7 +85,7 @@ export class Kubelet {
   }
 
   private setStatus(resource: string, object: Resource, status: Status): void {
-    this.objects.write(resource, object, { ...object, status })
+    this.objects.write(resource, object, { ...object, status: { ...object.status, ...status } })
   }
 
   /** Calls `act` with the current state of an object, if it still exists. */

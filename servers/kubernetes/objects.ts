@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
-import { hasGeneration } from './kinds.js'
-import { ApiError, badRequest, conflict, invalid, notFound } from './errors.js'
+import { admitted, normalized, parsed, served } from './admission.js'
+import { alreadyExists, ApiError, badRequest, conflict, forbidden, notAllowed, notFound } from './errors.js'
+import { Field } from './field.js'
+import { hasGeneration, isBuiltIn, NEEDS_VERSION } from './kinds.js'
 import { type Resource, type ResourceMetadata, type Spec, type Status, timestamp } from './resource.js'
 import type { Draft, Store } from './store.js'
 import { hasStatus, type Target } from './target.js'
@@ -28,6 +30,9 @@ export const ORPHAN = 'orphan'
 /** Keeps a volume as long as a pod uses it. */
 export const PROTECTION = 'kubernetes.io/pvc-protection'
 
+/** Keeps a definition until its custom resources are gone. */
+export const CLEANUP = 'customresourcecleanup.apiextensions.k8s.io'
+
 /** A pod has this time to end, s. */
 const GRACE = 30
 
@@ -36,65 +41,76 @@ const LETTERS = 'bcdfghjklmnpqrstvwxz2456789'
 
 /** Creates, changes and deletes objects by the rules of Kubernetes. */
 export class Objects {
-  /** @param by - the node that asks for the changes; undefined for the control plane */
+  /**
+   * @param by - the node that asks for the changes; undefined for the control plane
+   * @param isDry - whether changes are only checked and answered
+   */
   constructor(
     readonly store: Store,
     private readonly by?: string,
+    private readonly isDry = false,
   ) {}
+
+  /** Returns the same objects for a dry run. */
+  dry(): Objects {
+    return new Objects(this.store, this.by, true)
+  }
 
   /** Writes an object, or deletes it. */
   private commit(type: 'ADDED' | 'MODIFIED' | 'DELETED', resource: string, object: Draft): Resource {
+    if (this.isDry) return object as Resource
     return this.store.write(type, resource, object, this.by)
   }
 
-  create(target: Target, body: Given): Resource {
-    const { resource, namespace, known } = target
-    const { metadata = {}, status: _status, ...fields } = body
-    if (known === undefined && body.kind === undefined) throw badRequest("Object 'Kind' is missing")
-    if (metadata.namespace !== undefined && metadata.namespace !== namespace)
-      throw badRequest(
-        'the namespace of the provided object does not match the namespace sent on the request',
-      )
-    if (metadata.resourceVersion !== undefined && metadata.resourceVersion !== '')
-      throw new ApiError(500, '', 'resourceVersion should not be set on objects to be created')
-    const name =
-      metadata.name ?? (metadata.generateName ? `${metadata.generateName}${this.letters(5)}` : undefined)
-    const kind = body.kind ?? known!.kind
-    if (name === undefined)
-      throw invalid(kind, '', 'metadata.name: Required value: name or generateName is required')
-    if (!/^[a-z0-9]([a-z0-9.:-]*[a-z0-9])?$/.test(name) || name.length > 253)
-      throw invalid(
-        kind,
-        name,
-        `metadata.name: Invalid value: "${name}": a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.'`,
-      )
+  create(target: Target, given: Given): Resource {
+    const { store } = this
+    const { resource, namespace } = target
+    const { metadata, status, ...fields } = parsed(store, target, given)
+    const {
+      generateName,
+      resourceVersion,
+      deletionTimestamp: _time,
+      deletionGracePeriodSeconds: _grace,
+      ...kept
+    } = metadata
+    const name = metadata.name ?? (generateName ? `${generateName.slice(0, 58)}${this.letters(5)}` : '')
     if (namespace !== undefined) this.mustBeOpen(namespace, resource, name)
-    if (this.store.get(resource, namespace, name) !== undefined)
-      throw new ApiError(409, 'AlreadyExists', `${resource} "${name}" already exists`)
-    return this.commit('ADDED', resource, {
-      ...(fields as Draft),
-      apiVersion: body.apiVersion ?? target.apiVersion,
-      kind,
+    if (store.get('customresourcedefinitions', undefined, resource)?.metadata.deletionTimestamp !== undefined)
+      throw notAllowed()
+    const { kind, apiVersion } = fields
+    const draft: Draft = {
+      ...fields,
       metadata: {
-        ...metadata,
-        name,
-        ...(namespace !== undefined && { namespace }),
-        uid: this.newUid(),
-        creationTimestamp: timestamp(this.store.now()),
-        ...(hasGeneration(body.apiVersion ?? target.apiVersion, kind) && { generation: 1 }),
+        ...{ ...kept, name, generateName, namespace },
+        // A request that is refused as a duplicate draws no random numbers.
+        uid: store.get(resource, namespace, name)?.metadata.uid ?? this.newUid(),
+        creationTimestamp: timestamp(store.now()),
+        ...(hasGeneration(apiVersion, kind) && { generation: 1 }),
         ...(resource === 'persistentvolumeclaims' && {
-          finalizers: [...(metadata.finalizers ?? []), PROTECTION],
+          finalizers: [...new Set([...(metadata.finalizers ?? []), PROTECTION])],
         }),
       },
-      ...(hasStatus(this.store, target) || body.status === undefined ? {} : { status: body.status }),
-    })
+      // A node registers itself with its status.
+      status: hasStatus(store, target) && resource !== 'nodes' ? undefined : status,
+    }
+    const object = admitted(store, target, draft, undefined)
+    if (resourceVersion !== undefined)
+      throw new ApiError(500, '', 'resourceVersion should not be set on objects to be created')
+    if (store.get(resource, namespace, name) !== undefined) throw alreadyExists(resource, name)
+    return this.commit('ADDED', resource, object)
   }
 
   /** Replaces an object, or only its status. */
-  update(target: Target, body: Given): Resource {
+  update(target: Target, given: Given): Resource {
+    const { store } = this
     const { resource, namespace, name = '', sub, known } = target
-    const old = this.get(resource, namespace, name)
-    const { metadata = {} } = body
+    const body = parsed(store, target, given)
+    const { metadata } = body
+    if (metadata.name !== name)
+      throw badRequest(
+        `the name of the object (${metadata.name ?? ''}) does not match the name on the URL (${name})`,
+      )
+    const old = served(store, target, this.get(resource, namespace, name))
     const version = metadata.resourceVersion ?? ''
     if (metadata.uid !== undefined && metadata.uid !== old.metadata.uid)
       throw conflict(
@@ -102,11 +118,9 @@ export class Objects {
         name,
         `Precondition failed: UID in precondition: ${metadata.uid}, UID in object meta: ${old.metadata.uid}`,
       )
-    if (version === '' && known === undefined)
-      throw invalid(
-        old.kind,
-        name,
-        'metadata.resourceVersion: Invalid value: 0x0: must be specified for an update',
+    if (version === '' && (known === undefined || NEEDS_VERSION.has(resource)))
+      Field.check(body, (object) =>
+        object.at('metadata.resourceVersion').invalid('must be specified for an update'),
       )
     if (version !== '' && version !== old.metadata.resourceVersion)
       throw conflict(
@@ -114,24 +128,15 @@ export class Objects {
         name,
         'the object has been modified; please apply your changes to the latest version and try again',
       )
-    const added = metadata.finalizers?.find((one) => old.metadata.finalizers?.includes(one) !== true)
-    if (old.metadata.deletionTimestamp !== undefined && added !== undefined && sub === undefined)
-      throw invalid(
-        old.kind,
-        name,
-        `metadata.finalizers: Forbidden: no new finalizers can be added if the object is being deleted, found new finalizers "${added}"`,
-      )
-    const changed: Given =
+    const isSeparate = hasStatus(store, target)
+    const next = { ...body, metadata: this.metadataOf(old, metadata) }
+    // A change of the status of a built-in object can also change its annotations.
+    const annotations = (known === undefined ? old : next).metadata.annotations
+    const changed: Draft =
       sub === 'status'
-        ? { ...old, status: body.status }
-        : {
-            ...body,
-            // Objects from a list lack these fields.
-            ...{ apiVersion: body.apiVersion ?? old.apiVersion, kind: old.kind },
-            ...(hasStatus(this.store, target) && { status: old.status }),
-            metadata: this.metadataOf(old, metadata),
-          }
-    return this.write(resource, old, changed as Draft)
+        ? { ...old, metadata: { ...old.metadata, annotations }, status: body.status }
+        : { ...next, ...(isSeparate && { status: old.status }) }
+    return this.write(resource, old, admitted(store, target, changed, old), !isSeparate)
   }
 
   /** Deletes an object, or marks it as being deleted if it has finalizers or time to end. */
@@ -151,46 +156,58 @@ export class Objects {
         name,
         `Precondition failed: ResourceVersion in precondition: ${preconditions.resourceVersion}, ResourceVersion in object meta: ${resourceVersion}`,
       )
-    const extra = { Foreground: FOREGROUND, Orphan: ORPHAN }[options.propagationPolicy ?? '']
-    const finalizers = [
-      ...new Set([...(object.metadata.finalizers ?? []), ...(extra === undefined ? [] : [extra])]),
-    ]
-    // A pod ends on its node first. Without a node, or without time, it is gone at once.
-    const ends = resource === 'pods' && object.spec?.nodeName !== undefined && gracePeriodSeconds > 0
+    if (resource === 'namespaces' && /^(default|kube-system|kube-public)$/.test(name))
+      throw forbidden(resource, name, 'this namespace may not be deleted')
     const current = this.get(resource, namespace, name)
-    if (finalizers.length === 0 && !ends) return this.commit('DELETED', resource, current)
+    const { propagationPolicy: policy } = options
+    const extra = [
+      { Foreground: FOREGROUND, Orphan: ORPHAN }[policy ?? ''] ?? [],
+      resource === 'customresourcedefinitions' ? CLEANUP : [],
+    ].flat()
+    const own = (object.metadata.finalizers ?? []).filter(
+      (one) => policy === undefined || extra.includes(one) || (one !== FOREGROUND && one !== ORPHAN),
+    )
+    const finalizers = [...new Set([...own, ...extra])]
+    // A pod ends on its node first. Without a node, without time or after its end, it is gone at once.
+    const isRunning =
+      object.spec?.nodeName !== undefined && !/Succeeded|Failed/.test(object.status?.phase ?? '')
+    const ends = resource === 'pods' && isRunning && gracePeriodSeconds > 0
+    const isHeld = finalizersOf({ ...current, metadata: { ...current.metadata, finalizers } }).length > 0
+    if (!isHeld && !ends) return this.commit('DELETED', resource, current)
     if (object.metadata.deletionTimestamp !== undefined) return object
     const deletionTimestamp = timestamp(this.store.now() + (ends ? gracePeriodSeconds * 1000 : 0))
-    const marks = { deletionTimestamp, deletionGracePeriodSeconds: ends ? gracePeriodSeconds : 0 }
-    return this.commit('MODIFIED', resource, {
-      ...current,
-      metadata: {
-        ...current.metadata,
-        ...(finalizers.length > 0 && { finalizers }),
-        ...(current.metadata.generation !== undefined && { generation: current.metadata.generation + 1 }),
-        ...marks,
-      },
-    })
+    const { generation } = current.metadata
+    const metadata = {
+      ...{ ...current.metadata, finalizers, deletionTimestamp, generation: generation && generation + 1 },
+      ...(resource !== 'namespaces' && { deletionGracePeriodSeconds: ends ? gracePeriodSeconds : 0 }),
+    }
+    const status = resource === 'namespaces' ? { ...current.status, phase: 'Terminating' } : current.status
+    return this.commit('MODIFIED', resource, normalized({ ...current, metadata, status }))
   }
 
-  /** Writes a changed object, unless nothing has changed. Deletes it if it was only waiting for its last finalizer. */
-  write(resource: string, old: Resource, next: Draft): Resource {
-    const { resourceVersion: _version, generation, ...metadata } = { resourceVersion: '', ...next.metadata }
-    const { spec, ...others } = next
-    const isSame = isDeepStrictEqual(plain(next), plain(old))
-    if (isSame) return old
-    const counted =
-      generation === undefined ? undefined : generation + Number(!isDeepStrictEqual(spec, old.spec))
-    const written: Draft = {
-      ...others,
-      ...(spec !== undefined && { spec }),
-      metadata: { ...metadata, ...(counted !== undefined && { generation: counted }) },
-    }
-    const wasWaiting =
-      old.metadata.deletionTimestamp !== undefined && (old.metadata.finalizers ?? []).length > 0
-    if (wasWaiting && (metadata.finalizers ?? []).length === 0 && !this.stillRuns(old))
-      return this.commit('DELETED', resource, written)
-    return this.commit('MODIFIED', resource, written)
+  /**
+   * Writes a changed object, unless nothing has changed. Deletes it if it was only waiting for its last finalizer.
+   *
+   * @param countsStatus - whether a new status of a custom resource increases its generation
+   */
+  write(resource: string, old: Resource, draft: Draft, countsStatus = false): Resource {
+    const { resourceVersion, generation } = old.metadata
+    const next = normalized({
+      ...draft,
+      metadata: { ...draft.metadata, resourceVersion } as ResourceMetadata,
+    })
+    if (isDeepStrictEqual(next, old)) return old
+    const isNew = !isDeepStrictEqual(counted(next, countsStatus), counted(old, countsStatus))
+    const written =
+      generation !== undefined && isNew
+        ? { ...next, metadata: { ...next.metadata, generation: generation + 1 } }
+        : next
+    const wasWaiting = old.metadata.deletionTimestamp !== undefined && finalizersOf(old).length > 0
+    if (!wasWaiting || finalizersOf(next).length > 0 || this.stillRuns(old))
+      return this.commit('MODIFIED', resource, written)
+    // The last change is never stored, so watches see the object with its finalizer.
+    this.commit('DELETED', resource, old)
+    return written as Resource
   }
 
   /** @throws ApiError when the object does not exist */
@@ -214,19 +231,10 @@ export class Objects {
 
   /** Clients cannot change the fields that the server sets. */
   private metadataOf(old: Resource, given: Partial<ResourceMetadata>): ResourceMetadata {
-    const {
-      name,
-      namespace,
-      uid,
-      creationTimestamp,
-      generation,
-      deletionTimestamp,
-      deletionGracePeriodSeconds,
-    } = old.metadata
+    const { name, namespace, uid, resourceVersion, creationTimestamp, generation } = old.metadata
+    const { deletionTimestamp, deletionGracePeriodSeconds } = old.metadata
     return {
-      ...given,
-      ...{ name, uid, creationTimestamp, generation, resourceVersion: old.metadata.resourceVersion },
-      ...(namespace !== undefined && { namespace }),
+      ...{ ...given, name, namespace, uid, creationTimestamp, generation, resourceVersion },
       ...(deletionTimestamp !== undefined && { deletionTimestamp, deletionGracePeriodSeconds }),
     }
   }
@@ -235,10 +243,10 @@ export class Objects {
     const found = this.store.get('namespaces', undefined, namespace)
     if (found === undefined) throw notFound('namespaces', namespace)
     if (found.metadata.deletionTimestamp !== undefined)
-      throw new ApiError(
-        403,
-        'Forbidden',
-        `${resource} "${name}" is forbidden: unable to create new content in namespace ${namespace} because it is being terminated`,
+      throw forbidden(
+        resource,
+        name,
+        `unable to create new content in namespace ${namespace} because it is being terminated`,
       )
   }
 
@@ -249,9 +257,14 @@ export class Objects {
   }
 }
 
-/** Returns an object without the fields that differ in each revision, in the form that JSON gives it. */
-const plain = ({
-  metadata: { resourceVersion: _, ...metadata },
-  ...fields
-}: Draft & { metadata: { resourceVersion?: string } }): unknown =>
-  JSON.parse(JSON.stringify({ ...fields, metadata }))
+/** Returns all finalizers. A namespace has its own in `spec`. */
+const finalizersOf = ({ kind, metadata, spec }: Draft): readonly string[] => [
+  ...(metadata.finalizers ?? []),
+  ...((kind === 'Namespace' ? (spec?.finalizers as readonly string[] | undefined) : undefined) ?? []),
+]
+
+/** Returns the fields whose changes increase the generation. */
+function counted({ metadata, status, apiVersion, ...fields }: Draft, countsStatus: boolean): unknown {
+  if (!isBuiltIn(apiVersion, fields.kind)) return [fields, countsStatus && status]
+  return [fields, fields.kind === 'Deployment' && metadata.annotations]
+}

@@ -1,12 +1,18 @@
+import { parsed, served } from './admission.js'
 import type { ApiServer } from './api-server.js'
+import { decoded, typeOf } from './decode.js'
 import { discovery } from './discovery.js'
-import { ApiError, badRequest, expired, NoSuchPage, notFound } from './errors.js'
-import type { Deletion, Given, Objects } from './objects.js'
+import { ApiError, badRequest, detailsOf, NoSuchPage, notAllowed, NotSimulated } from './errors.js'
+import { Field, withValue } from './field.js'
+import { CREATED_BY_PUT, ORPHANS, RETURNS_DELETED } from './kinds.js'
+import type { Given, Objects } from './objects.js'
+import { deletionOf } from './parameters.js'
 import { patched } from './patches.js'
+import { list, listOf, read } from './reads.js'
 import type { Resource } from './resource.js'
-import { selector } from './selectors.js'
-import { listed, type Store } from './store.js'
-import { definitionOf, type Target, targetOf } from './target.js'
+import { labelSelector, selector, selectorText } from './selectors.js'
+import type { Store } from './store.js'
+import { definitionOf, scalePaths, type Target, targetOf } from './target.js'
 
 export interface ApiRequest {
   readonly method: string
@@ -19,161 +25,127 @@ export interface ApiRequest {
 /** The status code and the body of an answer. */
 type Answer = readonly [code: number, body: object]
 
+const SUCCESS = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success' }
+const SCALE = 'autoscaling.Scale'
+
 /** Carries out a request. @throws ApiError when it is refused */
-export async function answerTo(objects: Objects, server: ApiServer, request: ApiRequest): Promise<Answer> {
+export async function answerTo(real: Objects, server: ApiServer, request: ApiRequest): Promise<Answer> {
+  const { store } = real
   const { method, url, body, type } = request
   const { searchParams: query, pathname } = url
-  const found = method === 'GET' ? discovery(objects.store, pathname) : undefined
+  const found = method === 'GET' ? discovery(store, pathname) : undefined
   if (found !== undefined) return [200, found]
-  const target = targetOf(pathname)
-  if (target === undefined) throw new NoSuchPage()
-  if (query.has('dryRun')) throw badRequest('the simulated server does not support dryRun')
-  const { resource, namespace, name, sub } = target
-  if (method === 'GET')
-    return [
-      200,
-      name === undefined
-        ? await list(objects, server, target, query)
-        : await read(objects, server, target, query),
-    ]
-  if (method === 'POST') return post(objects, target, body as Given)
-  const options = { ...fieldsOf(query), ...(body as Deletion | undefined) }
-  if (method === 'DELETE' && name === undefined) {
-    const chosen = objects.store.list(resource, namespace).filter(selector(query))
+  const target = targetOf(store, pathname)
+  const { resource, namespace, name, sub, known } = target
+  const objects = query.get('dryRun') ? real.dry() : real
+  if (sub === 'eviction' && method === 'POST') return [201, evict(objects, target, body)]
+  if (sub === 'eviction') throw notAllowed()
+  if (method === 'GET') {
+    if (name === undefined) return [200, await list(store, server, target, query)]
+    const object = await read(store, server, target, query)
+    return [200, sub === 'scale' ? scaleOf(store, target, object) : object]
+  }
+  const isNamespaced = known?.namespaced ?? definitionOf(store, resource)?.scope === 'Namespaced'
+  if (isNamespaced && namespace === undefined) throw known === undefined ? new NoSuchPage() : notAllowed()
+  if (method === 'DELETE' && sub === undefined) return [200, remove(real, target, request)]
+  if (method === 'POST' && name === undefined)
+    return [201, objects.create(target, checked(store, target, query, body))]
+  if (name === undefined || (method !== 'PUT' && method !== 'PATCH')) throw notAllowed()
+  if (method === 'PUT' && sub !== 'scale') {
+    const given = checked(store, target, query, body)
+    const isNew =
+      CREATED_BY_PUT.has(resource) &&
+      sub === undefined &&
+      given.metadata?.name === name &&
+      given.metadata.uid === undefined &&
+      store.get(resource, namespace, name) === undefined
+    return isNew
+      ? [201, objects.create(target, withValue(given, 'metadata.resourceVersion', undefined))]
+      : [200, objects.update(target, given)]
+  }
+  const old = served(store, target, objects.get(resource, namespace, name))
+  if (sub !== 'scale') return [200, patch(objects, target, old, request)]
+  const scale = method === 'PUT' ? body : patched(scaleOf(store, target, old), body, type, known && SCALE)
+  const { spec, metadata } = decoded(SCALE, scale) as Given
+  const next = withValue(old, scalePaths(store, target)!.specReplicasPath, spec?.replicas ?? 0)
+  const versioned = withValue(
+    next,
+    'metadata.resourceVersion',
+    metadata?.resourceVersion ?? old.metadata.resourceVersion,
+  )
+  return [200, scaleOf(store, target, objects.update({ ...target, sub: undefined }, versioned))]
+}
+
+/** Reads an object. @throws ApiError when it has a wrong type, or unknown fields with `fieldValidation=Strict` */
+function checked(store: Store, target: Target, query: URLSearchParams, body: unknown): Given {
+  const unknown: string[] = []
+  const object = parsed(store, target, body, unknown)
+  if (unknown.length > 0 && query.get('fieldValidation') === 'Strict')
+    throw badRequest(`strict decoding error: ${unknown.map((path) => `unknown field "${path}"`).join(', ')}`)
+  return object
+}
+
+function patch(objects: Objects, target: Target, old: Resource, { url, body, type }: ApiRequest): Resource {
+  const result = patched(old, body, type, target.known && (typeOf(old.apiVersion, old.kind) ?? 'any'))
+  let next: Given
+  try {
+    next = checked(objects.store, target, url.searchParams, result)
+  } catch (error) {
+    if (!(error instanceof ApiError) || !/^(cannot unmarshal|strict)/.test(error.message)) throw error
+    throw new ApiError(422, 'Invalid', `patch: Invalid value: ${error.message}`)
+  }
+  const { uid = old.metadata.uid, resourceVersion = old.metadata.resourceVersion } = next.metadata ?? {}
+  Field.check(old, (object) => object.at('metadata.uid').with(uid).stays(object.at('metadata.uid')))
+  return objects.update(target, withValue(next, 'metadata.resourceVersion', resourceVersion))
+}
+
+function remove(real: Objects, target: Target, { url: { searchParams: query }, body }: ApiRequest): object {
+  const { store } = real
+  const { resource, namespace, name } = target
+  const {
+    isDry,
+    propagationPolicy = ORPHANS.has(resource) ? 'Orphan' : undefined,
+    ...given
+  } = deletionOf(query, body)
+  const options = { ...given, propagationPolicy }
+  const objects = isDry ? real.dry() : real
+  if (name === undefined) {
+    if (resource === 'namespaces') throw notAllowed()
+    const chosen = store.list(resource, namespace).filter(selector(store, target, query))
     for (const object of chosen) objects.remove(resource, object, options)
-    return [200, listOf(objects, target, chosen, objects.store.revision)]
+    return listOf(store, target, chosen, store.revision)
   }
-  const old = objects.get(resource, namespace, name!)
-  if (method === 'PUT' && sub === 'scale') return [200, scaled(objects, target, old, body as Given)]
-  if (method === 'PUT') return [200, objects.update(target, body as Given)]
-  if (method === 'PATCH') {
-    if (sub === 'scale')
-      return [200, scaled(objects, target, old, patched(scaleOf(old), body, type) as Given)]
-    if (target.known === undefined && type.includes('strategic'))
-      throw new ApiError(415, 'UnsupportedMediaType', 'the body of the request was in an unknown format')
-    return [200, objects.update(target, patched(old, body, type))]
-  }
-  if (method !== 'DELETE') throw new ApiError(405, 'MethodNotAllowed', `the server does not allow ${method}`)
-  const result = objects.remove(resource, old, options)
-  const remains = objects.store.get(resource, namespace, name!)?.metadata.uid === old.metadata.uid
-  if (remains || resource === 'pods') return [200, result]
-  const details = { name, kind: resource, uid: old.metadata.uid }
-  return [200, { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', details }]
+  const result = objects.remove(resource, objects.get(resource, namespace, name), options)
+  if (result.metadata.deletionTimestamp !== undefined || RETURNS_DELETED.has(resource))
+    return served(store, target, result)
+  return { ...SUCCESS, details: { ...detailsOf(resource, name), uid: result.metadata.uid } }
 }
 
-function post(objects: Objects, target: Target, body: Given): Answer {
-  const { resource, namespace, name, sub } = target
-  if (name === undefined) return [201, objects.create(target, body)]
+function evict(objects: Objects, { resource, namespace, name = '' }: Target, body: unknown): object {
   const pod = objects.get(resource, namespace, name)
-  if (sub !== 'eviction')
-    throw new ApiError(405, 'MethodNotAllowed', `the simulated server does not support ${sub}`)
-  objects.remove(resource, pod, (body as { readonly deleteOptions?: Deletion }).deleteOptions)
-  return [201, { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success' }]
+  const budgets = objects.store
+    .list('poddisruptionbudgets', namespace)
+    .map((budget) => new Field(budget).at('spec.selector'))
+  if (budgets.some((given) => given.isSet && labelSelector(selectorText(given))(pod.metadata.labels)))
+    throw new NotSimulated('the eviction of a pod with a disruption budget')
+  const { isDry, ...options } = deletionOf(new URLSearchParams(), new Field(body).at('deleteOptions').value)
+  const deleter = isDry ? objects.dry() : objects
+  deleter.remove(resource, pod, options)
+  return { ...SUCCESS, code: 201 }
 }
 
-/** Returns the options of a deletion that stand in its address. */
-const fieldsOf = (query: URLSearchParams): Deletion => ({
-  ...(query.has('propagationPolicy') && { propagationPolicy: query.get('propagationPolicy')! }),
-  ...(query.has('gracePeriodSeconds') && { gracePeriodSeconds: Number(query.get('gracePeriodSeconds')) }),
-})
-
-/**
- * Returns the objects that a read may see: those of the cache if it accepts old data, otherwise the current ones.
- *
- * @throws ApiError when the cache does not reach the revision in time
- */
-async function visible(
-  { store }: Objects,
-  server: ApiServer,
-  query: URLSearchParams,
-): Promise<ApiServer | Objects['store']> {
-  const version = query.get('resourceVersion') ?? ''
-  if (version === '') return store
-  const revision = Number(version)
-  if (!Number.isInteger(revision) || revision < 0)
-    throw badRequest(`resourceVersion: Invalid value: "${version}": must be a non-negative integer`)
-  if (query.get('resourceVersionMatch') === 'Exact' && revision !== store.revision)
-    throw expired(revision, store.revision)
-  await server.reach(revision)
-  return server
-}
-
-async function read(
-  objects: Objects,
-  server: ApiServer,
-  target: Target,
-  query: URLSearchParams,
-): Promise<object> {
-  const { resource, namespace, name = '', sub } = target
-  const source = await visible(objects, server, query)
-  const object = source.objects.get(`${resource}/${namespace ?? ''}/${name}`)
-  if (object === undefined) throw notFound(resource, name)
-  return sub === 'scale' ? scaleOf(object) : object
-}
-
-/** The rest of lists that clients read in parts, by the token that asks for it. */
-const rests = new WeakMap<Store, Map<string, readonly Resource[]>>()
-
-async function list(
-  objects: Objects,
-  server: ApiServer,
-  target: Target,
-  query: URLSearchParams,
-): Promise<object> {
-  const { resource, namespace } = target
-  const token = query.get('continue') ?? ''
-  const parts = rests.get(objects.store) ?? new Map<string, readonly Resource[]>()
-  rests.set(objects.store, parts)
-  const source = await visible(objects, server, query)
-  const all =
-    token === '' ? listed(source.objects, resource, namespace).filter(selector(query)) : parts.get(token)
-  if (all === undefined)
-    throw new ApiError(
-      410,
-      'Expired',
-      'The provided continue parameter is too old to display a consistent list result.',
-    )
-  const limit = Number(query.get('limit')) || Infinity
-  const rest = all.slice(limit)
-  const next = rest.length === 0 ? undefined : `${source.revision}-${parts.size}`
-  if (next !== undefined) parts.set(next, rest)
-  return listOf(objects, target, all.slice(0, limit), source.revision, {
-    ...(next !== undefined && { continue: next, remainingItemCount: rest.length }),
-  })
-}
-
-function listOf(
-  { store }: Objects,
-  { known, apiVersion, resource }: Target,
-  items: readonly Resource[],
-  revision: number,
-  metadata = {},
-): object {
-  return {
-    kind: `${known?.kind ?? definitionOf(store, resource)?.names.kind ?? items[0]?.kind ?? ''}List`,
-    apiVersion,
-    metadata: { resourceVersion: String(revision), ...metadata },
-    // As in Kubernetes, objects in lists of its own kinds do not repeat the kind.
-    items: known === undefined ? items : items.map(({ kind: _kind, apiVersion: _version, ...item }) => item),
-  }
-}
-
-const scaleOf = ({ metadata, spec, status }: Resource): object => {
-  const { name, namespace, uid, resourceVersion, creationTimestamp } = metadata
-  return {
+function scaleOf(store: Store, target: Target, object: Resource): object {
+  const { name, namespace, uid, resourceVersion, creationTimestamp } = object.metadata
+  const { specReplicasPath, statusReplicasPath, labelSelectorPath } = scalePaths(store, target)!
+  const root = new Field(object)
+  const labels =
+    target.known === undefined
+      ? labelSelectorPath && root.at(labelSelectorPath).text
+      : selectorText(root.at('spec.selector'))
+  return decoded(SCALE, {
     ...{ kind: 'Scale', apiVersion: 'autoscaling/v1' },
     metadata: { name, namespace, uid, resourceVersion, creationTimestamp },
-    spec: { replicas: spec?.replicas ?? 0 },
-    status: { replicas: status?.replicas ?? 0 },
-  }
-}
-
-function scaled(objects: Objects, target: Target, old: Resource, { spec, metadata }: Given): object {
-  const resourceVersion = metadata?.resourceVersion ?? old.metadata.resourceVersion
-  const next = {
-    ...old,
-    metadata: { ...old.metadata, resourceVersion },
-    spec: { ...old.spec, replicas: spec?.replicas },
-  }
-  return scaleOf(objects.update({ ...target, sub: undefined }, next))
+    spec: { replicas: root.at(specReplicasPath).number },
+    status: { replicas: root.at(statusReplicasPath).number, selector: labels },
+  }) as object
 }

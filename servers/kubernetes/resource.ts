@@ -48,14 +48,20 @@ export interface KubernetesManifest {
 /** The fields of `spec` that the control plane reads. */
 export interface Spec {
   readonly replicas?: number
+  readonly parallelism?: number
+  readonly completions?: number
+  readonly ttlSecondsAfterFinished?: number
   readonly selector?: object
   readonly template?: Template
   readonly nodeName?: string
   readonly terminationGracePeriodSeconds?: number
   readonly containers?: readonly { readonly name: string; readonly image?: string }[]
-  readonly volumes?: readonly { readonly persistentVolumeClaim?: { readonly claimName: string } }[]
+  readonly volumes?: readonly {
+    readonly name?: string
+    readonly persistentVolumeClaim?: { readonly claimName: string }
+  }[]
   readonly volumeClaimTemplates?: readonly {
-    readonly metadata: { readonly name: string }
+    readonly metadata: Pick<ResourceMetadata, 'name' | 'labels'>
     readonly spec?: Spec
   }[]
   readonly [field: string]: unknown

@@ -1,12 +1,74 @@
 import { badRequest } from './errors.js'
+import { Field, KEY, LABEL_VALUE } from './field.js'
 import type { Resource } from './resource.js'
+import type { Store } from './store.js'
+import { type Target, versionOf } from './target.js'
+
+/** The fields that selectors can name, besides the name and the namespace. */
+const SELECTABLE: Readonly<Record<string, string | undefined>> = {
+  pods: 'spec.nodeName spec.restartPolicy spec.schedulerName spec.serviceAccountName spec.hostNetwork status.phase status.podIP status.nominatedNodeName',
+  events: `reason type reportingComponent reportingController source ${['involvedObject', 'regarding'].flatMap((object) => ['kind', 'namespace', 'name', 'uid', 'apiVersion', 'resourceVersion', 'fieldPath'].map((field) => `${object}.${field}`)).join(' ')}`,
+  secrets: 'type',
+  services: 'spec.clusterIP spec.type',
+  namespaces: 'status.phase',
+  nodes: 'spec.unschedulable',
+  jobs: 'status.successful',
+  replicasets: 'status.replicas',
+  replicationcontrollers: 'status.replicas',
+}
+
+/** Selectable fields that have another path, or another value than the empty text when they are absent. */
+const SPECIAL: Readonly<Record<string, readonly [path: string, absent: string] | undefined>> = {
+  source: ['source.component', ''],
+  'status.successful': ['status.succeeded', '0'],
+  'spec.hostNetwork': ['spec.hostNetwork', 'false'],
+  'spec.unschedulable': ['spec.unschedulable', 'false'],
+}
 
 /** Returns whether an object fits a label selector and a field selector, as in `app=web,tier!=test` and `metadata.name=web`. */
-export function selector(query: URLSearchParams): (object: Resource) => boolean {
-  const labels = termsOf(query.get('labelSelector')).map(labelTerm)
-  const fields = termsOf(query.get('fieldSelector')).map(fieldTerm)
-  return (object) =>
-    labels.every((fits) => fits(object.metadata.labels ?? {})) && fields.every((fits) => fits(object))
+export function selector(
+  store: Store,
+  target: Target,
+  query: URLSearchParams,
+): (object: Resource) => boolean {
+  const labels = labelSelector(query.get('labelSelector'))
+  const own =
+    SELECTABLE[target.resource]?.split(' ') ??
+    versionOf(store, target)?.selectableFields?.map(({ jsonPath }) => jsonPath.slice(1))
+  const allowed = ['metadata.name', 'metadata.namespace', ...(own ?? [])]
+  const fields = termsOf(query.get('fieldSelector')).map((term) =>
+    fieldTerm(term, allowed, target.known !== undefined),
+  )
+  return (object) => labels(object.metadata.labels) && fields.every((fits) => fits(object))
+}
+
+type Labels = Readonly<Record<string, string | undefined>>
+
+/** Returns whether labels fit a selector. */
+export function labelSelector(text: string | null): (labels: Labels | undefined) => boolean {
+  const terms = termsOf(text).map(labelTerm)
+  return (labels = {}) => terms.every((fits) => fits(labels))
+}
+
+/** Returns the text of a selector that is given as `matchLabels` and `matchExpressions`. */
+export function selectorText(given: Field): string {
+  const labels = given
+    .at('matchLabels')
+    .entries()
+    .map(([key, value]) => `${key}=${value.text}`)
+  const expressions = given
+    .at('matchExpressions')
+    .items()
+    .map((one) => {
+      const [key, operator] = [one.at('key').text, one.at('operator').text]
+      if (operator.endsWith('Exist') || operator === 'Exists') return operator === 'Exists' ? key : `!${key}`
+      return `${key} ${operator.toLowerCase()} (${one
+        .at('values')
+        .items()
+        .map(({ text }) => text)
+        .join(',')})`
+    })
+  return [...labels, ...expressions].join(',')
 }
 
 /** Splits a selector at its commas, except those in parentheses. */
@@ -16,28 +78,42 @@ const termsOf = (text: string | null): readonly string[] =>
     .map((term) => term.trim())
     .filter(Boolean)
 
-function labelTerm(term: string): (labels: Readonly<Record<string, string | undefined>>) => boolean {
-  const [, set, not, values] = /^(\S+)\s+(not)?in\s*\(([^)]*)\)$/.exec(term) ?? []
-  if (set !== undefined) {
-    const listed = values.split(',').map((value) => value.trim())
-    return ({ [set]: value }) =>
-      value === undefined ? not !== undefined : listed.includes(value) === (not === undefined)
+function labelTerm(term: string): (labels: Labels) => boolean {
+  const [, absent, key = '', sign, rest = ''] =
+    /^(!?)\s*([^\s!=<>(]+)\s*(?:(==?|!=|[<>]|(?:not)?in(?=\s*\(.*\)$))\s*(.*))?$/.exec(term) ?? []
+  const values = sign?.endsWith('in')
+    ? rest
+        .slice(1, -1)
+        .split(',')
+        .map((value) => value.trim())
+    : [rest]
+  const isOrder = sign === '<' || sign === '>'
+  if (
+    !KEY.fits(key) ||
+    !values.every(LABEL_VALUE.fits) ||
+    (absent && sign) ||
+    (isOrder && !/^\d+$/.test(rest))
+  )
+    throw badRequest(`unable to parse requirement: ${term}`)
+  return (labels) => {
+    const value = Object.hasOwn(labels, key) ? labels[key] : undefined
+    if (sign === undefined) return (value === undefined) === (absent === '!')
+    if (isOrder)
+      return /^\d+$/.test(value ?? '') && Math.sign(Number(value) - Number(rest)) === (sign === '<' ? -1 : 1)
+    return (value !== undefined && values.includes(value)) === (sign !== '!=' && sign !== 'notin')
   }
-  const [, key, sign, wanted] = /^([^\s!=]+)\s*(==?|!=)\s*(\S*)$/.exec(term) ?? []
-  if (key !== undefined) return ({ [key]: value }) => (value === wanted) === (sign !== '!=')
-  const [, absent, name] = /^(!?)\s*([\w./-]+)$/.exec(term) ?? []
-  if (name === undefined) throw badRequest(`unable to parse requirement: ${term}`)
-  return ({ [name]: value }) => (value === undefined) === (absent === '!')
 }
 
-function fieldTerm(term: string): (object: Resource) => boolean {
-  const [, path, sign, wanted] = /^([^!=]+)(==?|!=)(.*)$/.exec(term) ?? []
-  if (path === undefined) throw badRequest(`invalid field selector: ${term}`)
-  return (object) => {
-    let value: unknown = object
-    for (const key of path.split('.')) value = (value as Record<string, unknown> | undefined)?.[key]
-    return (
-      ((typeof value === 'string' ? value : (JSON.stringify(value) ?? '')) === wanted) === (sign !== '!=')
-    )
-  }
+function fieldTerm(
+  term: string,
+  allowed: readonly string[],
+  isBuiltIn: boolean,
+): (object: Resource) => boolean {
+  const [, name, sign, wanted] = /^([^!=]+)(==?|!=)(.*)$/.exec(term) ?? []
+  if (name === undefined) throw badRequest(`invalid field selector: ${term}`)
+  if (!allowed.includes(name)) throw badRequest(`field label not supported: ${name}`)
+  const [path, absent] = (isBuiltIn ? SPECIAL[name] : undefined) ?? [name, '']
+  return (object) =>
+    (String((new Field(object).at(path).value as string | undefined) ?? absent) === wanted) ===
+    (sign !== '!=')
 }

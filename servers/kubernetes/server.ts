@@ -5,12 +5,15 @@ import { ApiServer } from './api-server.js'
 import { Collector } from './collector.js'
 import { Commands } from './commands.js'
 import { Controllers } from './controllers.js'
-import { ApiError, NoSuchPage } from './errors.js'
+import { Definitions } from './definitions.js'
+import { ApiError, badRequest, NoSuchPage, NotSimulated } from './errors.js'
 import { Kubelet } from './kubelet.js'
 import { Objects } from './objects.js'
+import { checkRequest, isOn } from './parameters.js'
 import type { Seen } from './resource.js'
 import { answerTo } from './requests.js'
 import { Store } from './store.js'
+import { collectionOf } from './target.js'
 import { type Loses, watch } from './watch.js'
 
 export interface KubernetesSettings {
@@ -18,6 +21,9 @@ export interface KubernetesSettings {
   readonly servers: number
   readonly staleFor: number
 }
+
+/** The largest body of a request, bytes. */
+const LARGEST = 3 * 1024 * 1024
 
 /** The namespaces of a new cluster. */
 const NAMESPACES = ['default', 'kube-system', 'kube-public', 'kube-node-lease']
@@ -32,24 +38,19 @@ export function serve(
   // The first server is always up to date, so that a cluster never stands still as a whole.
   const apiServers = Array.from({ length: servers }, (_, i) => new ApiServer(store, i === 0 ? 0 : staleFor))
   const commands = new Commands(effects, store, apiServers)
-  const parts = [new Collector(objects), new Kubelet(objects), new Controllers(objects)]
+  const parts = [
+    new Collector(objects),
+    new Kubelet(objects),
+    new Controllers(objects),
+    new Definitions(objects),
+  ]
   const react = (change: Seen): void => {
     for (const part of parts) part.react(change)
   }
   store.followers.push((change) => void setTimeout(react, 10, change))
   if (store.revision === 0)
     for (const name of NAMESPACES)
-      objects.create(
-        {
-          apiVersion: 'v1',
-          resource: 'namespaces',
-          known: undefined,
-          namespace: undefined,
-          name,
-          sub: undefined,
-        },
-        { apiVersion: 'v1', kind: 'Namespace', metadata: { name, finalizers: ['kubernetes'] } },
-      )
+      objects.create(collectionOf('namespaces', undefined), { metadata: { name } })
   // A control plane that starts again looks at all objects.
   for (const [key, object] of [...store.objects])
     react({ type: 'MODIFIED', resource: key.split('/')[0], object })
@@ -65,7 +66,12 @@ export function serve(
       request.setEncoding('utf8').on('data', (part: string) => (text += part))
       const node = addresses.nodeAt((socket.remoteAddress ?? '').replace('::ffff:', ''))
       const loses = (revision: number): number | undefined => commands.loses(node, revision)
-      request.on('end', () => void answer(new Objects(store, node), server, loses, request, response, text))
+      request.on('end', () => {
+        answer(new Objects(store, node), server, loses, request, response, text).catch((error: unknown) => {
+          if (error instanceof NotSimulated) effects.attempt(() => effects.env.log(error.message), undefined)
+          fail(response, error)
+        })
+      })
     })
     .listen(port)
   return commands
@@ -80,18 +86,29 @@ async function answer(
   text: string,
 ): Promise<void> {
   const url = new URL(`http://kubernetes${request.url}`)
+  const { method = 'GET', headers } = request
+  if (/^\/(healthz|livez|readyz)$/.test(url.pathname)) return void response.end('ok')
+  checkRequest(method, url.searchParams, headers)
+  if (method === 'GET' && isOn(url.searchParams, 'watch'))
+    return watch(server, objects.store, url, response, loses)
+  const type = headers['content-type'] ?? 'application/json'
+  const [code, reply] = await answerTo(objects, server, { method, url, body: bodyOf(text), type })
+  response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(reply))
+}
+
+function bodyOf(text: string): unknown {
+  if (text.length > LARGEST)
+    throw new ApiError(413, 'RequestEntityTooLarge', `Request entity too large: limit is ${LARGEST}`)
   try {
-    if (url.searchParams.get('watch') === 'true')
-      return await watch(server, objects.store, url, response, loses)
-    const { method = 'GET', headers } = request
-    const body = text === '' ? undefined : (JSON.parse(text) as unknown)
-    const type = headers['content-type'] ?? 'application/json'
-    const [code, reply] = await answerTo(objects, server, { method, url, body, type })
-    response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(reply))
+    return text === '' ? undefined : (JSON.parse(text) as unknown)
   } catch (error) {
-    if (error instanceof NoSuchPage) return void response.writeHead(404).end(error.message)
-    const known =
-      error instanceof ApiError ? error : new ApiError(500, 'InternalError', (error as Error).message)
-    response.writeHead(known.code, { 'content-type': 'application/json' }).end(JSON.stringify(known.status))
+    throw badRequest(`the body is not JSON: ${(error as Error).message}`)
   }
+}
+
+function fail(response: ServerResponse, error: unknown): void {
+  if (error instanceof NoSuchPage) return void response.writeHead(404).end(error.message)
+  const known =
+    error instanceof ApiError ? error : new ApiError(500, 'InternalError', (error as Error).message)
+  response.writeHead(known.code, { 'content-type': 'application/json' }).end(JSON.stringify(known.status))
 }

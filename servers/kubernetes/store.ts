@@ -33,6 +33,8 @@ export class Store {
   revision = 0
   /** The number of the last change that has been forgotten. */
   forgotten = 0
+  /** The groups of all definitions of custom resources, also of deleted ones. */
+  readonly definedGroups = new Set<string>()
   /** Called after each change. */
   readonly followers: ((event: Event) => void)[] = []
 
@@ -65,6 +67,7 @@ export class Store {
     const { resource, object, revision } = change
     const event = { ...change, before: this.get(resource, object.metadata.namespace, object.metadata.name) }
     applied([change], this.objects)
+    if (resource === 'customresourcedefinitions') this.definedGroups.add(object.spec?.group as string)
     this.revision = revision
     this.changes.push(event)
     while (this.changes[0].at < change.at - MEMORY) this.forgotten = this.changes.shift()!.revision
@@ -78,6 +81,19 @@ export class Store {
   /** Returns the objects of a kind, in all namespaces or in one. */
   list(resource: string, namespace?: string): readonly Resource[] {
     return listed(this.objects, resource, namespace)
+  }
+
+  /** Returns the objects as they were at a revision that the store has not forgotten. */
+  at(revision: number): ReadonlyMap<string, Resource> {
+    const objects = new Map(this.objects)
+    for (const { resource, object, before } of this.changes
+      .filter((change) => change.revision > revision)
+      .reverse()) {
+      const key = keyOf(resource, object.metadata.namespace, object.metadata.name)
+      if (before === undefined) objects.delete(key)
+      else objects.set(key, before)
+    }
+    return objects
   }
 
   now(): number {

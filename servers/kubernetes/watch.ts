@@ -1,10 +1,12 @@
 import type { ServerResponse } from 'node:http'
 import type { ApiServer } from './api-server.js'
-import { expired, NoSuchPage } from './errors.js'
+import { served } from './admission.js'
+import { expired } from './errors.js'
+import { isOn, revisionIn } from './parameters.js'
 import type { Event, Resource } from './resource.js'
 import { selector } from './selectors.js'
 import { listed, type Store } from './store.js'
-import { targetOf } from './target.js'
+import { kindNameOf, targetOf } from './target.js'
 
 /** The time between two bookmarks, which tell a client the last revision, ms. */
 const BOOKMARKS = 60_000
@@ -23,11 +25,15 @@ export async function watch(
   loses: Loses,
 ): Promise<void> {
   const { searchParams: query, pathname } = url
-  const target = targetOf(pathname)
-  if (target === undefined) throw new NoSuchPage()
+  const target = targetOf(store, pathname)
   const { resource, namespace, name } = target
-  const from = Number(query.get('resourceVersion') ?? 0)
-  const fits = selector(query)
+  const asked = revisionIn(query)
+  const marksStart = isOn(query, 'sendInitialEvents')
+  const listsFirst = query.has('sendInitialEvents') ? marksStart : !asked
+  // Only version 0 accepts the objects of an outdated cache.
+  const source = asked === 0 ? server : store
+  const from = asked && !listsFirst ? asked : source.revision
+  const fits = selector(store, target, query)
   const isWanted = ({ metadata }: Resource): boolean =>
     (namespace === undefined || metadata.namespace === namespace) &&
     (name === undefined || metadata.name === name)
@@ -46,7 +52,7 @@ export async function watch(
 
   response.writeHead(200, { 'content-type': 'application/json' })
   response.flushHeaders()
-  if (from > 0 && from < store.forgotten) {
+  if (from === asked && from < store.forgotten) {
     send('ERROR', expired(from, store.forgotten).status)
     return void response.end()
   }
@@ -55,15 +61,27 @@ export async function watch(
     if (changed !== resource || !isWanted(object)) return
     const had = before !== undefined && fits(before)
     const has = type !== 'DELETED' && fits(object)
-    if ((has || had) && !isLost(revision)) send(has ? (had ? 'MODIFIED' : 'ADDED') : 'DELETED', object)
+    if (!(has || had) || isLost(revision)) return
+    const shown = has
+      ? object
+      : { ...before!, metadata: { ...before!.metadata, resourceVersion: String(revision) } }
+    send(has ? (had ? 'MODIFIED' : 'ADDED') : 'DELETED', served(store, target, shown))
   }
-  if (from === 0)
-    for (const object of listed(server.objects, resource, namespace))
-      if (isWanted(object) && fits(object)) send('ADDED', object)
-  const stop = server.watch(from === 0 ? server.revision : from, sendEvent)
-  const bookmark = (): void =>
-    send('BOOKMARK', bookmarkOf(target.known?.kind ?? '', target.apiVersion, server.revision))
-  const bookmarks = query.get('allowWatchBookmarks') === 'true' ? setInterval(bookmark, BOOKMARKS) : undefined
+  if (listsFirst)
+    for (const object of listed(source.objects, resource, namespace))
+      if (isWanted(object) && fits(object)) send('ADDED', served(store, target, object))
+  const bookmark = (revision: number, annotations?: object): void =>
+    send('BOOKMARK', {
+      kind: kindNameOf(store, target) ?? '',
+      apiVersion: target.apiVersion,
+      metadata: { resourceVersion: String(revision), annotations },
+    })
+  const wantsBookmarks = isOn(query, 'allowWatchBookmarks')
+  if (marksStart && wantsBookmarks) bookmark(from, { 'k8s.io/initial-events-end': 'true' })
+  const stop = server.watch(from, sendEvent)
+  const bookmarks = wantsBookmarks
+    ? setInterval(() => bookmark(Math.max(from, server.revision)), BOOKMARKS)
+    : undefined
   const seconds = Number(query.get('timeoutSeconds')) || LONGEST * (1 + store.random())
   const end = setTimeout(() => response.end(), seconds * 1000)
   response.on('close', () => {
@@ -73,8 +91,3 @@ export async function watch(
     clearTimeout(gap)
   })
 }
-
-const bookmarkOf = (kind: string, apiVersion: string, revision: number): object => ({
-  ...{ kind, apiVersion },
-  metadata: { resourceVersion: String(revision), creationTimestamp: null },
-})

@@ -1,10 +1,11 @@
 import type { StoredObject } from './contents.js'
 import { noSuchKey, preconditionFailed, S3Error } from './errors.js'
 import type { S3Request } from './request.js'
+import type { Store } from './store.js'
 
 type Headers = S3Request['headers']
 
-const matches = (header: string, { etag }: StoredObject): boolean =>
+export const matches = (header: string, { etag }: StoredObject): boolean =>
   header === '*' || header.split(',').some((one) => one.trim().replaceAll('"', '') === etag.slice(1, -1))
 
 /**
@@ -27,6 +28,27 @@ export function checkWrite(headers: Headers, present: StoredObject | undefined):
       'A header you provided implies functionality that is not implemented',
     )
   if (present !== undefined) throw preconditionFailed()
+}
+
+/**
+ * Lets a conditional write fail if its object was changed while its body arrived. S3 may also just check the condition, so the seed decides.
+ *
+ * @param atStart - the object when the request began
+ * @throws S3Error in half of these cases
+ */
+export function checkOverlap(
+  store: Store,
+  { method, bucket, key, headers }: S3Request,
+  atStart: StoredObject | undefined,
+): void {
+  const isConditional =
+    (method === 'PUT' || method === 'POST') && (headers['if-match'] ?? headers['if-none-match']) !== undefined
+  if (isConditional && store.buckets.get(bucket)?.get(key) !== atStart && store.random() < 0.5)
+    throw new S3Error(
+      409,
+      'ConditionalRequestConflict',
+      'The conditional request cannot succeed due to a conflicting operation against this resource.',
+    )
 }
 
 /**

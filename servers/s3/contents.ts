@@ -10,6 +10,8 @@ export interface StoredObject {
   readonly headers: Readonly<Record<string, string>>
   /** The sizes of its parts, bytes. Absent if it was uploaded at once. */
   readonly parts?: readonly number[]
+  /** The ID of the multipart upload that created it. */
+  readonly upload?: string
 }
 
 /** The object that a multipart upload will create. */
@@ -17,12 +19,20 @@ export interface Target {
   readonly bucket: string
   readonly key: string
   readonly headers: Readonly<Record<string, string>>
+  /** The start of the upload, ms since 1970. */
+  readonly initiated: number
+  /** The algorithm of its checksum in lower case, and whether that covers the bytes instead of the checksums of the parts. */
+  readonly checksum?: { readonly algorithm: string; readonly isFull: boolean }
 }
 
 /** A part of a multipart upload. */
 export interface Part {
   readonly data: string
   readonly etag: string
+  /** ms since 1970. */
+  readonly modified: number
+  /** The headers with its checksums. */
+  readonly checksums: Readonly<Record<string, string>>
 }
 
 /** A multipart upload that has not been completed. */

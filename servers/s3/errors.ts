@@ -23,3 +23,15 @@ export const noSuchUpload = (): S3Error =>
 
 export const preconditionFailed = (): S3Error =>
   new S3Error(412, 'PreconditionFailed', 'At least one of the pre-conditions you specified did not hold')
+
+export const notSimulated = (feature: string): S3Error =>
+  new S3Error(501, 'NotImplemented', `${feature} is not simulated by seedbed`)
+
+export const invalidArgument = (message: string): S3Error => new S3Error(400, 'InvalidArgument', message)
+
+export const malformedXml = (): S3Error =>
+  new S3Error(
+    400,
+    'MalformedXML',
+    'The XML you provided was not well-formed or did not validate against our published schema',
+  )

@@ -1,8 +1,8 @@
 import { S3Error } from './errors.js'
 
-/** The parameters of the signature itself. */
+/** The parameters of the signature itself, and checksums: S3 ignores those in a URL. */
 const SIGNATURE =
-  /^x-amz-(algorithm|credential|date|expires|signedheaders|signature|security-token|content-sha256)$/
+  /^x-amz-(algorithm|credential|date|expires|signedheaders|signature|security-token|content-sha256|checksum-(crc|sha).*)$/
 
 /** Returns the headers that a presigned URL contains as parameters, such as `x-amz-meta-by`. */
 export function presignedHeaders(query: URLSearchParams): Record<string, string> {

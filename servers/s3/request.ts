@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http'
+import { unescape } from 'node:querystring'
 import { presignedHeaders } from './presigned.js'
 
 /** A request to the server. */
@@ -27,11 +28,13 @@ export interface S3Answer {
  * @param hostname - the host name of the server
  */
 export function requestOf(
-  { method = 'GET', url, headers: given }: IncomingMessage,
+  { method = 'GET', url = '/', headers: given }: IncomingMessage,
   bytes: string,
   hostname: string,
 ): S3Request {
-  const { pathname, searchParams: query } = new URL(`http://s3${url}`)
+  // `URL` would resolve `..`, which is an ordinary part of a key.
+  const [pathname, ...search] = url.split('?')
+  const query = new URLSearchParams(search.join('?'))
   const headers = given as Readonly<Record<string, string | undefined>>
   const host = (headers.host ?? '').replace(/:\d+$/, '')
   const path = pathname.slice(1)
@@ -45,7 +48,7 @@ export function requestOf(
   return {
     method,
     bucket,
-    key: decodeURIComponent(key),
+    key: unescape(key),
     query,
     headers: { ...presignedHeaders(query), ...headers, ...trailers },
     body,

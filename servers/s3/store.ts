@@ -62,6 +62,10 @@ export class Store {
     return md5(`${this.effects.random()} ${++this.count}`)
   }
 
+  random(): number {
+    return this.effects.random()
+  }
+
   now(): number {
     return this.effects.now()
   }

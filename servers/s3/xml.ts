@@ -39,3 +39,6 @@ export function textIn(xml: string, name: string): string {
     return Object.keys(ENTITIES).find((sign) => ENTITIES[sign] === `&${entity};`) ?? whole
   })
 }
+
+/** Returns a time as lists contain it. S3 keeps whole seconds. */
+export const timeOf = (ms: number): string => new Date(ms - (ms % 1000)).toISOString()

@@ -89,10 +89,17 @@ async function contentsAfter(asked: readonly Asked[]): Promise<readonly string[]
 }
 
 describe('controllers', () => {
-  const web = { metadata: { name: 'web' }, spec: { replicas: 2, template } }
+  const selector = { matchLabels: template.metadata.labels }
+  const web = { metadata: { name: 'web' }, spec: { replicas: 2, selector, template } }
   const volume = { metadata: { name: 'data' }, spec: {} }
-  const db = { metadata: { name: 'db' }, spec: { replicas: 2, template, volumeClaimTemplates: [volume] } }
-  const job = { metadata: { name: 'report' }, spec: { template } }
+  const db = {
+    metadata: { name: 'db' },
+    spec: { replicas: 2, selector, template, volumeClaimTemplates: [volume] },
+  }
+  const job = {
+    metadata: { name: 'report' },
+    spec: { template: { spec: { ...template.spec, restartPolicy: 'Never' } } },
+  }
 
   it('keep the pods that objects demand', async () => {
     const contents = await contentsAfter([
@@ -108,6 +115,42 @@ describe('controllers', () => {
       ...['pods web-…-… Running', 'pods web-…-… Running'],
       ...['persistentvolumeclaims data-db-0 Bound', 'persistentvolumeclaims data-db-1 Bound'],
     ])
+  })
+
+  it('follow the settings of jobs and deployments', async () => {
+    const jobs = '/apis/batch/v1/namespaces/default/jobs'
+    const jobWith = (name: string, more: object) => ({ metadata: { name }, spec: { ...job.spec, ...more } })
+    const changed = { ...template, spec: { containers: [{ name: 'web', image: 'web:2' }] } }
+    const contents = await contentsAfter([
+      [100, `POST ${jobs}`, jobWith('many', { completions: 3, parallelism: 2 })],
+      [100, `POST ${jobs}`, jobWith('wait', { suspend: true })],
+      [100, `POST ${jobs}`, jobWith('ttl', { ttlSecondsAfterFinished: 5 })],
+      [100, `POST ${jobs}`, jobWith('left', {})],
+      [100, `POST ${apps}/deployments`, { metadata: { name: 'idle' }, spec: { ...web.spec, paused: true } }],
+      [100, `POST ${apps}/deployments`, web],
+      [9000, `DELETE ${jobs}/left`],
+      [
+        9000,
+        `PUT ${apps}/deployments/web`,
+        { ...web, spec: { ...web.spec, template: changed, strategy: { type: 'Recreate' } } },
+      ],
+    ])
+    expect(contents).toEqual([
+      ...['deployments idle', 'deployments web 2', 'jobs many 3', 'jobs wait', 'pods left-… Succeeded'],
+      ...Array<string>(3).fill('pods many-… Succeeded'),
+      ...Array<string>(2).fill('pods web-…-… Running'),
+    ])
+  })
+
+  it('empty a deleted namespace', async () => {
+    const contents = await contentsAfter([
+      [100, 'POST /api/v1/namespaces', { metadata: { name: 'shop' } }],
+      [1000, 'POST /apis/apps/v1/namespaces/shop/statefulsets', db],
+      [9000, 'DELETE /api/v1/namespaces/shop'],
+      [15_000, 'POST /api/v1/namespaces', { metadata: { name: 'shop' } }],
+      [16_000, 'POST /apis/batch/v1/namespaces/shop/jobs', job],
+    ])
+    expect(contents).toEqual(['jobs report 1', 'pods report-… Succeeded'])
   })
 
   it('delete what belongs to deleted objects, but not the volumes of a stateful set', async () => {

@@ -1,14 +1,29 @@
-import { S3Error } from '../errors.js'
+import { matches } from '../conditions.js'
+import { malformedXml, noSuchKey, notSimulated, preconditionFailed, S3Error } from '../errors.js'
 import type { S3Answer, S3Request } from '../request.js'
 import type { Store } from '../store.js'
 import { documentOf, elementsIn, textIn } from '../xml.js'
+import { checkVersion } from './supported.js'
 
-const NAME = /^(?!\d+(\.\d+){3}$)[a-z\d][a-z\d.-]{1,61}[a-z\d]$/
+/** The largest number of keys in one deletion. */
+const MOST = 1000
 
-export function listBuckets(store: Store): S3Answer {
-  const names = [...store.buckets.keys()].sort()
+const NAME = /^(?!.*\.\.)(?!\d+(\.\d+){3}$)[a-z\d][a-z\d.-]{1,61}[a-z\d]$/
+
+export function listBuckets(store: Store, { query }: S3Request): S3Answer {
+  const [Prefix, after] = [query.get('prefix') ?? undefined, query.get('continuation-token') ?? '']
+  const all = [...store.buckets.keys()].filter((name) => name.startsWith(Prefix ?? '') && name > after).sort()
+  const names = all.slice(0, Number(query.get('max-buckets') ?? Infinity))
+  const ContinuationToken = names.length < all.length ? names.at(-1) : undefined
   const Buckets = { Bucket: names.map((Name) => ({ Name, CreationDate: new Date(0).toISOString() })) }
-  return { body: documentOf('ListAllMyBucketsResult', { Buckets, Owner: { ID: 'seedbed' } }) }
+  return {
+    body: documentOf('ListAllMyBucketsResult', {
+      Buckets,
+      Prefix,
+      ContinuationToken,
+      Owner: { ID: 'seedbed' },
+    }),
+  }
 }
 
 export function createBucket(store: Store, { bucket }: S3Request): S3Answer {
@@ -38,8 +53,25 @@ export function deleteBucket(store: Store, { bucket }: S3Request): S3Answer {
 /** Deletes many objects. Objects that do not exist count as deleted. */
 export function deleteObjects(store: Store, { bucket, body }: S3Request): S3Answer {
   const objects = store.bucket(bucket)
-  const keys = elementsIn(body, 'Object').map((object) => textIn(object, 'Key'))
-  store.change(...keys.filter((key) => objects.has(key)).map((key) => ({ bucket, key, object: null })))
-  const Deleted = textIn(body, 'Quiet') === 'true' ? undefined : keys.map((Key) => ({ Key }))
-  return { body: documentOf('DeleteResult', { Deleted }) }
+  const listed = elementsIn(body, 'Object')
+  if (listed.length === 0 || listed.length > MOST || listed.some((one) => textIn(one, 'Key') === ''))
+    throw malformedXml()
+  const results = listed.map((one) => {
+    const [Key, etag] = [textIn(one, 'Key'), textIn(one, 'ETag')]
+    checkVersion(textIn(one, 'VersionId') || null)
+    if (/<(Size|LastModifiedTime)>/.test(one))
+      throw notSimulated('a deletion on the condition of a size or time')
+    const present = objects.get(Key)
+    if (etag === '' || (present !== undefined && matches(etag, present))) return { Key }
+    const { code, message } = present === undefined ? noSuchKey() : preconditionFailed()
+    return { Key, Code: code, Message: message }
+  })
+  const deleted = results.filter(({ Code }) => Code === undefined)
+  store.change(
+    ...deleted.filter(({ Key }) => objects.has(Key)).map(({ Key }) => ({ bucket, key: Key, object: null })),
+  )
+  const Deleted = textIn(body, 'Quiet') === 'true' ? undefined : deleted
+  return {
+    body: documentOf('DeleteResult', { Deleted, Error: results.filter(({ Code }) => Code !== undefined) }),
+  }
 }

@@ -1,10 +1,12 @@
-import { S3Error } from '../errors.js'
+import { checkDigests } from '../checksums.js'
+import { notSimulated } from '../errors.js'
 import { checkExpiry } from '../presigned.js'
 import type { S3Answer, S3Request } from '../request.js'
 import type { Store } from '../store.js'
 import { createBucket, deleteBucket, deleteObjects, headBucket, listBuckets } from './buckets.js'
 import { listObjects } from './listing.js'
 import { copyObject, deleteObject, getObject, putObject } from './objects.js'
+import { checkSupported, PARAMETERS } from './supported.js'
 import { abortUpload, completeUpload, createUpload, listParts, listUploads, uploadPart } from './uploads.js'
 
 type Operation = (store: Store, request: S3Request) => S3Answer
@@ -30,15 +32,10 @@ const operations: Readonly<Record<string, Operation | undefined>> = {
   'DELETE object uploadId': abortUpload,
 }
 
-/** Parameters of requests that may be empty. All others without a value name a part of the bucket or object, such as `?acl`. */
-const PARAMETERS = new Set(['prefix', 'delimiter', 'start-after', 'continuation-token', 'marker'])
-
-/** Returns the name of an operation, such as `PUT object`. */
-export function operationOf({ method, bucket, key, query, headers }: S3Request): string {
+/** Returns the name of an operation, such as `PUT object`. An unknown parameter without a value names a part, such as `?acl`. */
+function operationOf({ method, bucket, key, query, headers }: S3Request): string {
   const about = bucket === '' ? 'buckets' : key === '' ? 'bucket' : 'object'
-  const part = [...query].find(
-    ([name, value]) => value === '' && !PARAMETERS.has(name) && !/^x-amz-/i.test(name),
-  )?.[0]
+  const part = [...query].find(([name, value]) => value === '' && !PARAMETERS.test(name))?.[0]
   const isCopy = method === 'PUT' && headers['x-amz-copy-source'] !== undefined
   const detail = query.has('uploadId') ? 'uploadId' : (part ?? (isCopy ? 'copy' : undefined))
   return [method, about, ...(detail === undefined ? [] : [detail])].join(' ')
@@ -47,12 +44,12 @@ export function operationOf({ method, bucket, key, query, headers }: S3Request):
 /** @throws S3Error when the operation fails or does not exist */
 export function answerTo(store: Store, request: S3Request): S3Answer {
   checkExpiry(request.query, store.now())
-  const operation = operations[operationOf(request)]
-  if (operation === undefined)
-    throw new S3Error(
-      501,
-      'NotImplemented',
-      'A header you provided implies functionality that is not implemented',
-    )
+  const name = operationOf(request)
+  const operation = operations[name]
+  if (operation === undefined) throw notSimulated(name)
+  checkSupported(request)
+  // The checksums of a completion are those of the object.
+  if (operation !== completeUpload && request.method.startsWith('P'))
+    checkDigests(request.headers, request.body)
   return operation(store, request)
 }

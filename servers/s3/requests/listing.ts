@@ -1,12 +1,13 @@
+import { invalidArgument } from '../errors.js'
 import type { S3Answer, S3Request } from '../request.js'
 import type { Store } from '../store.js'
-import { documentOf } from '../xml.js'
+import { documentOf, timeOf } from '../xml.js'
 
 /** The largest number of entries in one answer. */
 const MOST = 1000
 
 /** S3 sorts keys by their bytes in UTF-8. */
-const inOrder = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b))
+export const inOrder = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b))
 
 /** Lists the objects of a bucket with `ListObjectsV2` or `ListObjects`, one page at a time. */
 export function listObjects(store: Store, { bucket, query }: S3Request): S3Answer {
@@ -18,6 +19,8 @@ export function listObjects(store: Store, { bucket, query }: S3Request): S3Answe
   const token = isV2 ? query.get('continuation-token') : null
   /** The last entry of the page before this one. */
   const last = isV2 ? Buffer.from(token ?? '', 'base64url').toString() : (query.get('marker') ?? '')
+  if (token !== null && (token === '' || Buffer.from(last).toString('base64url') !== token))
+    throw invalidArgument('The continuation token provided is incorrect')
   const after = last === '' && isV2 ? (query.get('start-after') ?? '') : last
   /** Returns the common prefix that represents this key; undefined if the key is listed itself. */
   const groupOf = (key: string): string | undefined => {
@@ -56,13 +59,14 @@ export function listObjects(store: Store, { bucket, query }: S3Request): S3Answe
     Contents: page
       .filter(([, isGroup]) => !isGroup)
       .map(([Key]) => {
-        const { etag, data, modified } = objects.get(Key)!
+        const { etag, data, modified, headers } = objects.get(Key)!
         return {
           Key: encoded(Key),
-          LastModified: new Date(modified).toISOString(),
+          LastModified: timeOf(modified),
           ETag: etag,
           Size: data.length,
-          StorageClass: 'STANDARD',
+          StorageClass: headers['x-amz-storage-class'] ?? 'STANDARD',
+          Owner: isV2 && query.get('fetch-owner') !== 'true' ? undefined : { ID: 'seedbed' },
         }
       }),
     CommonPrefixes: page.filter(([, isGroup]) => isGroup).map(([entry]) => ({ Prefix: encoded(entry) })),

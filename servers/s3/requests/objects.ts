@@ -1,43 +1,59 @@
+import { unescape } from 'node:querystring'
+import { CHECKSUM, checksumElements, checksumOf, checksumsOf } from '../checksums.js'
 import { checkRead, checkWrite } from '../conditions.js'
 import type { StoredObject } from '../contents.js'
-import { preconditionFailed, S3Error } from '../errors.js'
+import { invalidArgument, preconditionFailed, S3Error } from '../errors.js'
 import type { S3Answer, S3Request } from '../request.js'
 import { md5, type Store } from '../store.js'
-import { documentOf } from '../xml.js'
+import { documentOf, timeOf } from '../xml.js'
+import { checkVersion } from './supported.js'
 
-const CHECKSUM = /^x-amz-checksum-(crc32|crc32c|crc64nvme|sha1|sha256)$/
+/** Headers of an object that a copy takes from its request, never from its source. */
+const SETTINGS =
+  /^x-amz-(storage-class|website-redirect-location|server-side-encryption(-aws-kms-key-id|-bucket-key-enabled)?)$/
 const KEPT = /^(content-(type|disposition|encoding|language)|cache-control|expires|x-amz-meta-.*)$/
+const TAGS = 'x-amz-tagging-count'
+
+type Headers = Readonly<Record<string, string>>
+
+const only = (headers: Headers, fits: (name: string) => boolean): Headers =>
+  Object.fromEntries(Object.entries(headers).filter(([name]) => fits(name)))
 
 /** Returns the headers of a request that are stored with the object. */
 export function ownHeaders(headers: S3Request['headers']): Record<string, string> {
-  const own = Object.entries(headers).filter(([name]) => KEPT.test(name) || CHECKSUM.test(name))
+  const own = Object.entries(headers).filter(
+    ([name, value]) =>
+      KEPT.test(name) || CHECKSUM.test(name) || (SETTINGS.test(name) && value !== 'STANDARD'),
+  )
+  const tags = new URLSearchParams(headers['x-amz-tagging']).size
   const { 'content-encoding': encoding = '', ...rest } = Object.fromEntries(own) as Record<string, string>
   const left = encoding.split(/, */).filter((one) => one !== '' && one !== 'aws-chunked')
   return {
     'content-type': 'binary/octet-stream',
     ...rest,
+    ...(tags > 0 && { [TAGS]: String(tags) }),
     ...(left.length > 0 && { 'content-encoding': left.join(',') }),
   }
 }
 
-const checksumsOf = (headers: Readonly<Record<string, string>>): Record<string, string> =>
-  Object.fromEntries(Object.entries(headers).filter(([name]) => CHECKSUM.test(name)))
-
-const withoutChecksums = (headers: Readonly<Record<string, string>>): Record<string, string> =>
-  Object.fromEntries(Object.entries(headers).filter(([name]) => !CHECKSUM.test(name)))
+const withoutChecksums = (headers: Headers): Headers =>
+  only(headers, (name) => !name.startsWith('x-amz-checksum-'))
 
 export function putObject(store: Store, { bucket, key, headers, body }: S3Request): S3Answer {
   checkWrite(headers, store.bucket(bucket).get(key))
   const own = ownHeaders(headers)
   const etag = `"${md5(body)}"`
   store.change({ bucket, key, object: { data: body, etag, modified: store.now(), headers: own } })
-  return { headers: { etag, ...checksumsOf(own) } }
+  return { headers: { etag, ...only(own, (name) => /^x-amz-(checksum|server-side)/.test(name)) } }
 }
 
 /** Returns the source of a copy. */
 export function sourceOf(store: Store, { headers }: S3Request): StoredObject {
-  const path = decodeURIComponent(headers['x-amz-copy-source']!.split('?')[0]).replace(/^\//, '')
+  const [given, query] = headers['x-amz-copy-source']!.split('?')
+  checkVersion(new URLSearchParams(query).get('versionId'))
+  const path = unescape(given).replace(/^\//, '')
   const slash = path.indexOf('/')
+  if (slash < 1) throw invalidArgument('Invalid copy source object key')
   const source = store.object(path.slice(0, slash), path.slice(slash + 1))
   if (!checkRead(headers, source, 'x-amz-copy-source-')) throw preconditionFailed()
   return source
@@ -48,7 +64,11 @@ export function copyObject(store: Store, request: S3Request): S3Answer {
   checkWrite(headers, store.bucket(bucket).get(key))
   const source = sourceOf(store, request)
   const isReplaced = headers['x-amz-metadata-directive']?.toUpperCase() === 'REPLACE'
-  if (!isReplaced && store.bucket(bucket).get(key) === source)
+  if (
+    !isReplaced &&
+    !Object.keys(headers).some((name) => SETTINGS.test(name)) &&
+    store.bucket(bucket).get(key) === source
+  )
     throw new S3Error(
       400,
       'InvalidRequest',
@@ -56,10 +76,22 @@ export function copyObject(store: Store, request: S3Request): S3Answer {
     )
   const etag = `"${md5(source.data)}"`
   const modified = store.now()
-  const own = isReplaced ? { ...ownHeaders(headers), ...checksumsOf(source.headers) } : source.headers
+  const given = ownHeaders(headers)
+  const algorithm =
+    headers['x-amz-checksum-algorithm']?.toLowerCase() ??
+    CHECKSUM.exec(Object.keys(checksumsOf(source.headers))[0] ?? '')?.[1]
+  const own = {
+    ...only(isReplaced ? given : source.headers, (name) => KEPT.test(name)),
+    ...only(
+      headers['x-amz-tagging-directive']?.toUpperCase() === 'REPLACE' ? given : source.headers,
+      (name) => name === TAGS,
+    ),
+    ...only(given, (name) => SETTINGS.test(name)),
+    ...(algorithm !== undefined && { [`x-amz-checksum-${algorithm}`]: checksumOf(algorithm, source.data) }),
+  }
   store.change({ bucket, key, object: { data: source.data, etag, modified, headers: own } })
-  const LastModified = new Date(modified).toISOString()
-  return { body: documentOf('CopyObjectResult', { ETag: etag, LastModified }) }
+  const LastModified = timeOf(modified)
+  return { body: documentOf('CopyObjectResult', { ETag: etag, LastModified, ...checksumElements(own) }) }
 }
 
 /** Returns the headers that the request sets for its answer, such as `response-content-disposition`. */
@@ -93,6 +125,12 @@ export function getObject(store: Store, { bucket, key, headers, query }: S3Reque
   const { data, etag, modified } = object
   const common = { etag, 'last-modified': new Date(modified).toUTCString(), 'accept-ranges': 'bytes' }
   if (!checkRead(headers, object)) return { status: 304, headers: common }
+  if (headers.range !== undefined && query.has('partNumber'))
+    throw new S3Error(
+      400,
+      'InvalidRequest',
+      'Cannot specify both Range header and partNumber query parameter',
+    )
   const chosen = chosenHeaders(query)
   const { range, ...count } = partOf(object, query) ?? { range: rangeOf(headers.range, data.length) }
   if (range !== undefined) {
@@ -101,8 +139,11 @@ export function getObject(store: Store, { bucket, key, headers, query }: S3Reque
     const all = { ...withoutChecksums(object.headers), ...common, ...part, ...count, ...chosen }
     return { status: 206, headers: all, body: data.slice(from, to) }
   }
+  const [sum] = Object.values(checksumsOf(object.headers))
   const shown =
-    headers['x-amz-checksum-mode'] === 'ENABLED' ? object.headers : withoutChecksums(object.headers)
+    headers['x-amz-checksum-mode'] === 'ENABLED' && sum !== undefined
+      ? { ...object.headers, 'x-amz-checksum-type': sum.includes('-') ? 'COMPOSITE' : 'FULL_OBJECT' }
+      : withoutChecksums(object.headers)
   return { headers: { ...shown, ...common, ...chosen }, body: data }
 }
 

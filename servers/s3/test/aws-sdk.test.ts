@@ -113,7 +113,7 @@ describe('@aws-sdk/client-s3', () => {
       { ETag: expect.stringMatching(/^"[0-9a-f]{32}-2"$/) as unknown, Location: 'http://photos.s3/large' },
       { Body: 'aend', ContentType: 'text/plain' },
       { Body: 'end', PartsCount: 2 },
-      { error: 'NoSuchUpload' },
+      { status: 200, Key: 'large' },
       { status: 200 },
       { status: 204 },
     ])

@@ -90,6 +90,36 @@ describe('s3', () => {
   })
 })
 
+it('lets the seed decide how a conditional write fails that overlaps with another', async () => {
+  const overlapping = scenario({
+    name: 'overlapping',
+    servers: programs({ s3: s3({ buckets: ['photos'] }) }),
+    clients: {
+      count: 1,
+      process: client(async () => {
+        const url = 'http://s3/photos/a'
+        const body = new ReadableStream({
+          async start(stream) {
+            stream.enqueue(Buffer.from('slow'))
+            await new Promise((resolve) => setTimeout(resolve, 300))
+            await fetch(url, { method: 'PUT', body: 'fast' })
+            stream.close()
+          },
+        })
+        const slow = { method: 'PUT', body, duplex: 'half', headers: { 'if-none-match': '*' } }
+        return (await fetch(url, slow as RequestInit)).status
+      }),
+      workload: { draw: () => [{ at: 100, input: null }], probe: () => null },
+    },
+    duration: seconds(5),
+    defaultChecks: false,
+    checks: [],
+  })
+  const codes = new Set<unknown>()
+  for (let seed = 1; seed <= 6; seed++) codes.add((await run(overlapping, { seed })).history[0].output)
+  expect(codes).toEqual(new Set([409, 412]))
+})
+
 it('finds a service that overwrites the change of another one, and passes with If-Match', async () => {
   const { violations } = await run(albums, { seed: 0 })
   expect(violations.map(({ check }) => check)).toEqual(['keeps-every-photo'])

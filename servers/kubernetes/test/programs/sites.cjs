@@ -24,14 +24,18 @@ async function secretOf({ name, uid }, ownerReferences) {
   if (items.length > 0 && isKept) return items[0]
   for (const { metadata } of items) await ask(`${SECRETS}/${metadata.name}`, 'DELETE')
   const metadata = { generateName: `${name}-`, labels: { site: uid }, ownerReferences }
-  return ask(SECRETS, 'POST', { metadata, data: { token: String(Math.random()) } })
+  return ask(SECRETS, 'POST', { metadata, stringData: { token: String(Math.random()) } })
 }
 
 async function provide({ apiVersion, kind, metadata: { name, uid }, spec: { replicas } }) {
   const ownerReferences = [{ apiVersion, kind, name, uid }]
   const secret = await secretOf({ name, uid }, ownerReferences)
   const containers = [{ name, image: 'web', envFrom: [{ secretRef: { name: secret.metadata.name } }] }]
-  const spec = { replicas, template: { metadata: { labels: { app: name } }, spec: { containers } } }
+  const spec = {
+    replicas,
+    selector: { matchLabels: { app: name } },
+    template: { metadata: { labels: { app: name } }, spec: { containers } },
+  }
   // An item of a list has no kind, and the update must not remove it from the object.
   const [old] = (await ask(`${DEPLOYMENTS}?fieldSelector=metadata.name=${name}`)).items
   if (old === undefined) await ask(DEPLOYMENTS, 'POST', { metadata: { name, ownerReferences }, spec })

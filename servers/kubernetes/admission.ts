@@ -1,0 +1,212 @@
+import { decoded, typeOf } from './decode.js'
+import { checkDefinition, completedDefinition } from './definitions.js'
+import { ApiError, badRequest, forbidden, NotSimulated } from './errors.js'
+import { Field, type Fields, isFields, withValue } from './field.js'
+import { checkKind, checkMetadata } from './validation.js'
+import type { Resource } from './resource.js'
+import { checkValue, pruned, sortedKeys } from './schema.js'
+import { withAddresses } from './services.js'
+import type { Draft, Store } from './store.js'
+import { kindNameOf, type Target, versionOf } from './target.js'
+
+/** The largest object that etcd accepts, bytes. */
+const LARGEST = 1.5 * 1024 * 1024
+
+/** Returns an object in the form in which it is stored. @param unknown - receives the paths of unknown fields */
+export function normalized(object: Draft, unknown: string[] = []): Draft {
+  const type = typeOf(object.apiVersion, object.kind)
+  if (type !== undefined) return decoded(type, object, '', unknown) as Draft
+  return sortedKeys({
+    ...object,
+    metadata: decoded('meta.ObjectMeta', object.metadata, 'metadata', unknown),
+  }) as Draft
+}
+
+/** Returns a stored object in the version of a request, with the defaults that its definition has now. */
+export function served<T extends Draft>(store: Store, target: Target, object: T, unknown: string[] = []): T {
+  const schema = versionOf(store, target)?.schema?.openAPIV3Schema
+  if (schema === undefined) return object
+  const root = { ...schema, 'x-kubernetes-embedded-resource': true }
+  return sortedKeys(pruned(root, new Field({ ...object, apiVersion: target.apiVersion }), unknown)) as T
+}
+
+/**
+ * Reads the body of a request. The result may lack any field of its metadata.
+ *
+ * @param unknown - receives the paths of unknown fields
+ * @throws ApiError when it is no object of the right kind, or a field has the wrong type
+ */
+export function parsed(store: Store, target: Target, body: unknown, unknown: string[] = []): Resource {
+  const { known, namespace } = target
+  if (!isFields(body)) throw badRequest('the body must be an object')
+  const given = new Field(body)
+  const kind = given.at('kind').text || known?.kind
+  const apiVersion = given.at('apiVersion').text || target.apiVersion
+  if (kind === undefined) throw badRequest("Object 'Kind' is missing")
+  if (apiVersion !== target.apiVersion || (known !== undefined && kind !== known.kind))
+    throw badRequest(
+      `${kind} in version "${apiVersion}" cannot be handled as a ${kindNameOf(store, target) ?? kind} in version "${target.apiVersion}"`,
+    )
+  const object = served(store, target, normalized({ ...(body as Draft), kind, apiVersion }, unknown), unknown)
+  if (namespace !== undefined && (object.metadata.namespace ?? namespace) !== namespace)
+    throw badRequest('the namespace of the provided object does not match the namespace sent on the request')
+  return object as Resource
+}
+
+/**
+ * Returns a new or changed object with the fields that the server adds.
+ *
+ * @throws ApiError when it is invalid, or the change is not allowed
+ */
+export function admitted(store: Store, target: Target, draft: Draft, old: Resource | undefined): Draft {
+  const { known, resource, sub } = target
+  const complete = known === undefined || sub !== undefined ? undefined : COMPLETIONS[known.kind]
+  const object = served(store, target, normalized(complete?.(draft, old, store) ?? draft))
+  const before = new Field(old)
+  Field.check(object, (root) => {
+    checkMetadata(root, before, known?.kind)
+    root.at('kind').oneOf(kindNameOf(store, target) ?? old?.kind ?? object.kind)
+    const schema = versionOf(store, target)?.schema?.openAPIV3Schema
+    if (schema !== undefined) checkValue(schema, root, before)
+    if (resource === 'customresourcedefinitions') checkDefinition(root, before)
+    else if (known !== undefined && sub === undefined) checkKind(known.kind, root, before)
+  })
+  if (known !== undefined) refuseMissing(new Field(object))
+  if (resource === 'persistentvolumeclaims' && old !== undefined) checkGrowth(store, object, old)
+  if (JSON.stringify(object).length > LARGEST) throw new ApiError(500, '', 'etcdserver: request is too large')
+  return object
+}
+
+/** Refuses settings that the simulated controllers would ignore. */
+function refuseMissing(object: Field): void {
+  const settings: Fields = {
+    'spec.completionMode': 'NonIndexed',
+    'spec.ordinals.start': 0,
+    'spec.persistentVolumeClaimRetentionPolicy.whenDeleted': 'Retain',
+    'spec.persistentVolumeClaimRetentionPolicy.whenScaled': 'Retain',
+    'spec.managedBy': 'kubernetes.io/job-controller',
+    'spec.conversion.strategy': 'None',
+  }
+  for (const [path, simulated] of Object.entries(settings)) {
+    const { value = simulated } = object.at(path)
+    if (value !== simulated) throw new NotSimulated(`${path} ${JSON.stringify(value)}`)
+  }
+}
+
+/** A volume grows only if its storage class allows it. Classes that nobody has created do. */
+function checkGrowth(store: Store, claim: Draft, old: Resource): void {
+  const [spec, before] = [new Field(claim.spec), new Field(old.spec)]
+  const found = store.get('storageclasses', undefined, spec.at('storageClassName').text)
+  if (
+    found !== undefined &&
+    found.allowVolumeExpansion !== true &&
+    !spec.at('resources').equals(before.at('resources'))
+  )
+    throw forbidden(
+      'persistentvolumeclaims',
+      old.metadata.name,
+      'the storageclass that provisions the pvc must support resize',
+    )
+}
+
+const withEntries = <T>(object: T, path: string, labels: object): T =>
+  withValue(object, path, { ...(new Field(object).at(path).value as object), ...labels })
+
+function completedPod(pod: Draft, old: Resource | undefined): Draft {
+  const spec = new Field(pod.spec)
+  const [containers, initContainers] = ['containers', 'initContainers'].map((list) =>
+    spec
+      .at(list)
+      .items()
+      .map((one) =>
+        withValue(one.value, 'resources.requests', {
+          ...(one.at('resources.limits').value as object),
+          ...(one.at('resources.requests').value as object),
+        }),
+      ),
+  )
+  const own = spec.at('tolerations').items()
+  const added = ['not-ready', 'unreachable']
+    .map((state) => `node.kubernetes.io/${state}`)
+    .filter(
+      (key) =>
+        !own.some(
+          (one) =>
+            [key, ''].includes(one.at('key').text) && ['NoExecute', ''].includes(one.at('effect').text),
+        ),
+    )
+    .map((key) => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 300 }))
+  const amounts = [...containers, ...initContainers].flatMap((one) =>
+    ['cpu', 'memory'].map((name) =>
+      ['requests', 'limits'].map((side) => new Field(one).at(`resources.${side}.${name}`).text),
+    ),
+  )
+  const qosClass = amounts.every(([request]) => request === '')
+    ? 'BestEffort'
+    : amounts.every(([request, limit]) => limit !== '' && request === limit)
+      ? 'Guaranteed'
+      : 'Burstable'
+  const defaults = { enableServiceLinks: true, priority: 0, preemptionPolicy: 'PreemptLowerPriority' }
+  const tolerations = [...own.map(({ value }) => value), ...added]
+  return {
+    ...withValue(pod, 'spec', { ...defaults, ...pod.spec, containers, initContainers, tolerations }),
+    status: old?.status ?? { phase: 'Pending', qosClass },
+  }
+}
+
+function completedJob(given: Draft, old: Resource | undefined): Draft {
+  const { name, uid } = given.metadata
+  const defaults = {
+    ...{
+      parallelism: 1,
+      backoffLimit: 6,
+      completionMode: 'NonIndexed',
+      suspend: false,
+      manualSelector: false,
+    },
+    completions: given.spec?.parallelism === undefined ? 1 : undefined,
+    podReplacementPolicy: given.spec?.podFailurePolicy === undefined ? 'TerminatingOrFailed' : 'Failed',
+  }
+  let job: Draft = { ...given, spec: { ...defaults, ...given.spec } }
+  if (old === undefined && job.spec?.manualSelector !== true) {
+    const selected = { 'batch.kubernetes.io/controller-uid': uid }
+    const labels = {
+      ...selected,
+      'batch.kubernetes.io/job-name': name,
+      'controller-uid': uid,
+      'job-name': name,
+    }
+    job = withEntries(
+      withEntries(job, 'spec.template.metadata.labels', labels),
+      'spec.selector.matchLabels',
+      selected,
+    )
+  }
+  return withValue(job, 'metadata.labels', job.metadata.labels ?? job.spec?.template?.metadata?.labels)
+}
+
+/** The changes that the server makes to whole objects, by kind. */
+const COMPLETIONS: Readonly<
+  Record<string, ((object: Draft, old: Resource | undefined, store: Store) => Draft) | undefined>
+> = {
+  Pod: completedPod,
+  Job: completedJob,
+  Service: withAddresses,
+  CustomResourceDefinition: completedDefinition,
+  Secret({ stringData, ...secret }) {
+    const added = new Field(stringData)
+      .entries()
+      .map(([key, { text }]) => [key, Buffer.from(text).toString('base64')] as const)
+    return { ...secret, data: { ...(secret.data as object), ...Object.fromEntries(added) } }
+  },
+  Namespace: (namespace, old) => ({
+    ...withEntries(namespace, 'metadata.labels', { 'kubernetes.io/metadata.name': namespace.metadata.name }),
+    spec: old?.spec ?? { finalizers: ['kubernetes'] },
+  }),
+  DaemonSet(set, old) {
+    const key = 'deprecated.daemonset.template.generation'
+    const isSame = new Field(set.spec?.template).equals(new Field(old?.spec?.template))
+    const count = Number(old?.metadata.annotations?.[key] ?? 0) + Number(!isSame)
+    return withEntries(set, 'metadata.annotations', { [key]: String(count) })
+  },
+}
