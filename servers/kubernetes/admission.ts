@@ -2,7 +2,7 @@ import { decoded, typeOf } from './decode.js'
 import { checkDefinition, completedDefinition } from './definitions.js'
 import { ApiError, badRequest, forbidden, NotSimulated } from './errors.js'
 import { Field, type Fields, isFields, withValue } from './field.js'
-import { checkKind, checkMetadata } from './validation.js'
+import { checkKind, checkMetadata, checkStatus } from './validation.js'
 import type { Resource } from './resource.js'
 import { checkValue, pruned, sortedKeys } from './schema.js'
 import { withAddresses } from './services.js'
@@ -43,6 +43,8 @@ export function parsed(store: Store, target: Target, body: unknown, unknown: str
   const kind = given.at('kind').text || known?.kind
   const apiVersion = given.at('apiVersion').text || target.apiVersion
   if (kind === undefined) throw badRequest("Object 'Kind' is missing")
+  if (versionOf(store, target) !== undefined && !given.at('apiVersion').isSet)
+    throw badRequest("Object 'apiVersion' is missing")
   if (apiVersion !== target.apiVersion || (known !== undefined && kind !== known.kind))
     throw badRequest(
       `${kind} in version "${apiVersion}" cannot be handled as a ${kindNameOf(store, target) ?? kind} in version "${target.apiVersion}"`,
@@ -70,6 +72,7 @@ export function admitted(store: Store, target: Target, draft: Draft, old: Resour
     if (schema !== undefined) checkValue(schema, root, before)
     if (resource === 'customresourcedefinitions') checkDefinition(root, before)
     else if (known !== undefined && sub === undefined) checkKind(known.kind, root, before)
+    else if (known !== undefined) checkStatus(root.at('status'))
   })
   if (known !== undefined) refuseMissing(new Field(object))
   if (resource === 'persistentvolumeclaims' && old !== undefined) checkGrowth(store, object, old)
@@ -114,16 +117,24 @@ const withEntries = <T>(object: T, path: string, labels: object): T =>
 
 function completedPod(pod: Draft, old: Resource | undefined): Draft {
   const spec = new Field(pod.spec)
-  const [containers, initContainers] = ['containers', 'initContainers'].map((list) =>
-    spec
-      .at(list)
+  const completed = (container: Field): unknown => {
+    const [limits, requests] = ['limits', 'requests'].map(
+      (side) => container.at('resources').at(side).value as object,
+    )
+    const ports = container
+      .at('ports')
       .items()
-      .map((one) =>
-        withValue(one.value, 'resources.requests', {
-          ...(one.at('resources.limits').value as object),
-          ...(one.at('resources.requests').value as object),
-        }),
-      ),
+      .map((port) => ({
+        hostPort: spec.at('hostNetwork').isSet ? port.at('containerPort').value : undefined,
+        ...(port.value as object),
+      }))
+    return withValue({ ...(container.value as object), ports }, 'resources.requests', {
+      ...limits,
+      ...requests,
+    })
+  }
+  const [containers, initContainers] = ['containers', 'initContainers'].map((list) =>
+    spec.at(list).items().map(completed),
   )
   const own = spec.at('tolerations').items()
   const added = ['not-ready', 'unreachable']

@@ -160,6 +160,8 @@ export function decoded(type: string, given: unknown, path = '', unknown: string
     }),
   )
   const all = { ...defaultsOf(type, present), ...present }
+  // The documentation of a scale gives it a default that the server leaves out.
+  if (type === 'autoscaling.ScaleSpec' && all.replicas === undefined) return {}
   const result: Record<string, unknown> = {}
   for (const [key, member] of members)
     if (all[key] !== undefined || member.always)

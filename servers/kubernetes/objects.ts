@@ -94,7 +94,7 @@ export class Objects {
       status: hasStatus(store, target) && resource !== 'nodes' ? undefined : status,
     }
     const object = admitted(store, target, draft, undefined)
-    if (resourceVersion !== undefined)
+    if (Number(resourceVersion) > 0)
       throw new ApiError(500, '', 'resourceVersion should not be set on objects to be created')
     if (store.get(resource, namespace, name) !== undefined) throw alreadyExists(resource, name)
     return this.commit('ADDED', resource, object)
@@ -122,6 +122,7 @@ export class Objects {
       Field.check(body, (object) =>
         object.at('metadata.resourceVersion').invalid('must be specified for an update'),
       )
+    if (!/^\d*$/.test(version)) throw new ApiError(500, '', `invalid resource version: "${version}"`)
     if (version !== '' && version !== old.metadata.resourceVersion)
       throw conflict(
         resource,
@@ -130,11 +131,11 @@ export class Objects {
       )
     const isSeparate = hasStatus(store, target)
     const next = { ...body, metadata: this.metadataOf(old, metadata) }
-    // A change of the status of a built-in object can also change its annotations.
-    const annotations = (known === undefined ? old : next).metadata.annotations
+    // A change of the status can also change the metadata of most built-in objects.
+    const keepsMetadata = known === undefined || resource === 'deployments'
     const changed: Draft =
       sub === 'status'
-        ? { ...old, metadata: { ...old.metadata, annotations }, status: body.status }
+        ? { ...old, metadata: keepsMetadata ? old.metadata : next.metadata, status: body.status }
         : { ...next, ...(isSeparate && { status: old.status }) }
     return this.write(resource, old, admitted(store, target, changed, old), !isSeparate)
   }

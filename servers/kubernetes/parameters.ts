@@ -47,10 +47,8 @@ export function checkRequest(method: string, query: URLSearchParams, headers: In
       const [match, initial] = [options.at('resourceVersionMatch'), options.at('sendInitialEvents')]
       match.oneOf('Exact', 'NotOlderThan')
       if (isOn(query, 'watch')) {
-        if (initial.isSet ? match.text !== 'NotOlderThan' : match.isSet)
-          match.forbidden(
-            'a watch needs both resourceVersionMatch=NotOlderThan and sendInitialEvents, or neither',
-          )
+        if (initial.isSet) throw new NotSimulated('sendInitialEvents')
+        if (match.isSet) match.forbidden('resourceVersionMatch is forbidden for watch')
       } else if (initial.isSet) initial.forbidden('sendInitialEvents is forbidden for list')
       else if (match.isSet && (revisionIn(query) ?? -1) < Number(match.text === 'Exact'))
         match.forbidden('resourceVersionMatch is forbidden unless resourceVersion is provided')

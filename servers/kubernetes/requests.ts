@@ -2,7 +2,7 @@ import { parsed, served } from './admission.js'
 import type { ApiServer } from './api-server.js'
 import { decoded, typeOf } from './decode.js'
 import { discovery } from './discovery.js'
-import { ApiError, badRequest, detailsOf, NoSuchPage, notAllowed, NotSimulated } from './errors.js'
+import { ApiError, badRequest, conflict, detailsOf, NoSuchPage, notAllowed, NotSimulated } from './errors.js'
 import { Field, withValue } from './field.js'
 import { CREATED_BY_PUT, ORPHANS, RETURNS_DELETED } from './kinds.js'
 import type { Given, Objects } from './objects.js'
@@ -57,8 +57,10 @@ export async function answerTo(real: Objects, server: ApiServer, request: ApiReq
       CREATED_BY_PUT.has(resource) &&
       sub === undefined &&
       given.metadata?.name === name &&
-      given.metadata.uid === undefined &&
       store.get(resource, namespace, name) === undefined
+    const uid = given.metadata?.uid
+    if (isNew && uid !== undefined)
+      throw conflict(resource, name, `Precondition failed: UID in precondition: ${uid}, UID in object meta: `)
     return isNew
       ? [201, objects.create(target, withValue(given, 'metadata.resourceVersion', undefined))]
       : [200, objects.update(target, given)]

@@ -182,8 +182,7 @@ function checkService(object: Field, old: Field): void {
   if (address.isSet && old.at('spec.clusterIP').isSet) address.stays(old.at('spec.clusterIP'))
 }
 
-function checkClaim(object: Field, old: Field): void {
-  const [spec, before] = [object.at('spec'), old.at('spec')]
+function checkClaimSpec(spec: Field): void {
   const size = spec.at('resources.requests.storage')
   // A claim with an empty spec stays valid, because the example of a released version creates one.
   if (spec.at('accessModes').isSet || size.isSet || spec.at('storageClassName').isSet) {
@@ -191,6 +190,12 @@ function checkClaim(object: Field, old: Field): void {
       mode.oneOf('ReadWriteOnce', 'ReadOnlyMany', 'ReadWriteMany', 'ReadWriteOncePod')
     if ((amountOf(size.required().text) ?? 1n) <= 0n) size.invalid('must be greater than zero')
   }
+}
+
+function checkClaim(object: Field, old: Field): void {
+  const [spec, before] = [object.at('spec'), old.at('spec')]
+  const size = spec.at('resources.requests.storage')
+  checkClaimSpec(spec)
   if (!old.isSet) return
   const isFree = (key: string): boolean =>
     /^(volumeName|storageClassName)$/.test(key)
@@ -253,6 +258,8 @@ const CHECKS: Readonly<Record<string, Check | undefined>> = {
     const spec = object.at('spec')
     checkWorkload(object, old)
     checkStrategy(spec.at('updateStrategy'), 'OnDelete')
+    spec.at('serviceName').fits(DNS_LABEL)
+    for (const claim of spec.at('volumeClaimTemplates').items()) checkClaimSpec(claim.at('spec'))
     spec.at('podManagementPolicy').oneOf('OrderedReady', 'Parallel')
     const free = [
       'replicas',
@@ -310,7 +317,10 @@ const CHECKS: Readonly<Record<string, Check | undefined>> = {
       .flatMap((rule) => rule.at('http.paths').items()))
       path.at('pathType').required().oneOf('Exact', 'Prefix', 'ImplementationSpecific')
   },
-  Event(object) {
+  Event(object, old) {
+    if (object.at('apiVersion').text !== 'v1' && !old.isSet)
+      for (const key of ['eventTime', 'type', 'reason', 'action', 'reportingController', 'reportingInstance'])
+        object.at(key).required()
     const place = object.at('involvedObject.namespace')
     if (
       object.at('involvedObject').isSet &&
@@ -323,6 +333,11 @@ const CHECKS: Readonly<Record<string, Check | undefined>> = {
     object.at('provisioner').required()
     checkKept(object, old, 'provisioner', 'parameters', 'reclaimPolicy', 'volumeBindingMode')
   },
+}
+
+/** Checks the numbers in the status of a built-in object. */
+export function checkStatus(status: Field): void {
+  for (const [, field] of status.entries()) field.between(0)
 }
 
 /** Checks an object of a built-in kind, and its change. `old` has no value for a new object. */

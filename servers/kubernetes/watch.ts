@@ -28,11 +28,9 @@ export async function watch(
   const target = targetOf(store, pathname)
   const { resource, namespace, name } = target
   const asked = revisionIn(query)
-  const marksStart = isOn(query, 'sendInitialEvents')
-  const listsFirst = query.has('sendInitialEvents') ? marksStart : !asked
   // Only version 0 accepts the objects of an outdated cache.
   const source = asked === 0 ? server : store
-  const from = asked && !listsFirst ? asked : source.revision
+  const from = asked || source.revision
   const fits = selector(store, target, query)
   const isWanted = ({ metadata }: Resource): boolean =>
     (namespace === undefined || metadata.namespace === namespace) &&
@@ -52,7 +50,7 @@ export async function watch(
 
   response.writeHead(200, { 'content-type': 'application/json' })
   response.flushHeaders()
-  if (from === asked && from < store.forgotten) {
+  if (asked && from < store.forgotten) {
     send('ERROR', expired(from, store.forgotten).status)
     return void response.end()
   }
@@ -67,21 +65,17 @@ export async function watch(
       : { ...before!, metadata: { ...before!.metadata, resourceVersion: String(revision) } }
     send(has ? (had ? 'MODIFIED' : 'ADDED') : 'DELETED', served(store, target, shown))
   }
-  if (listsFirst)
+  if (!asked)
     for (const object of listed(source.objects, resource, namespace))
       if (isWanted(object) && fits(object)) send('ADDED', served(store, target, object))
-  const bookmark = (revision: number, annotations?: object): void =>
+  const bookmark = (): void =>
     send('BOOKMARK', {
       kind: kindNameOf(store, target) ?? '',
       apiVersion: target.apiVersion,
-      metadata: { resourceVersion: String(revision), annotations },
+      metadata: { resourceVersion: String(Math.max(from, server.revision)) },
     })
-  const wantsBookmarks = isOn(query, 'allowWatchBookmarks')
-  if (marksStart && wantsBookmarks) bookmark(from, { 'k8s.io/initial-events-end': 'true' })
   const stop = server.watch(from, sendEvent)
-  const bookmarks = wantsBookmarks
-    ? setInterval(() => bookmark(Math.max(from, server.revision)), BOOKMARKS)
-    : undefined
+  const bookmarks = isOn(query, 'allowWatchBookmarks') ? setInterval(bookmark, BOOKMARKS) : undefined
   const seconds = Number(query.get('timeoutSeconds')) || LONGEST * (1 + store.random())
   const end = setTimeout(() => response.end(), seconds * 1000)
   response.on('close', () => {

@@ -8,7 +8,7 @@ comparisonSuite('Kubernetes', {
   servers: () => ({ kubernetes: kubernetes({ staleFor: 0 }) }),
   env: { URL: 'http://kubernetes:6443' },
   seeds: 1,
-  refused: ['server-side apply', 'logs', 'tables', 'rules in a definition'],
+  refused: ['server-side apply', 'logs', 'tables', 'rules in a definition', 'a watch with initial events'],
   different: {
     'a claim with an empty spec': 'it is accepted, because the example of a released version creates one',
   },
