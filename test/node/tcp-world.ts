@@ -94,7 +94,7 @@ export class TcpWorld {
     const next = (): number => ((drawn = (drawn * 16_807 + 7) % 2_147_483_647) % 1000) / 1000
     const lives = (): boolean => this.machines[id] === machine && machine.tcp !== null
     const effects = {
-      env: { id, random: () => ({ next }), suffers: () => undefined },
+      env: { id, random: () => ({ next }), suffers: () => undefined, belongingsOf: () => new Map() },
       uptime: () => this.now,
       attempt: (act: () => unknown) => act(),
       send: (to: string, segment: Segment) => void (lives() && this.send(id, to, segment)),

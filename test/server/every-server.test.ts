@@ -5,7 +5,7 @@ import type { Server } from 'seedbed/server'
 import { root } from '../../scripts/entries.mjs'
 
 const folders = readdirSync(join(root, 'servers'), { withFileTypes: true })
-  .filter((entry) => entry.isDirectory())
+  .filter((entry) => entry.isDirectory() && entry.name !== 'common')
   .map(({ name }) => name)
 
 const text = (...path: string[]): string => {
@@ -14,7 +14,7 @@ const text = (...path: string[]): string => {
 }
 
 it.each(folders)('servers/%s runs the suite of all servers', (folder) => {
-  expect(text(folder, 'test/suite.test.ts')).toMatch(/^serverSuite\(/m)
+  expect(text(folder, 'test/suite.test.ts')).toMatch(/^ *serverSuite\(/m)
 })
 
 const SECTIONS = ['Without a scenario', 'Options', 'What a crash loses', 'Checks', 'Clients', 'Limits']

@@ -9,6 +9,8 @@ it.each(installation === undefined ? [false] : [false, true])(
   'a server that is stopped tells its sessions (installed: %s)',
   async (server) => {
     let errors: unknown
+    const stacks = () => [Error.stackTraceLimit, Reflect.get(Error, 'prepareStackTrace')]
+    const before = stacks()
     const stopped = scenario({
       name: 'stopped',
       servers: programs({ app: new URL('programs/stopped.cjs', import.meta.url), db: postgres({ server }) }),
@@ -19,5 +21,6 @@ it.each(installation === undefined ? [false] : [false, true])(
     })
     expect((await run(stopped, { seed: 1 })).violations).toEqual([])
     expect(errors).toContain('57P01')
+    expect(stacks()).toEqual(before)
   },
 )

@@ -65,8 +65,11 @@ class Served<T> extends Program {
 
   override sigterm(): Promise<void> {
     const { exports } = this
-    if (exports !== undefined) void this.act(() => this.#code.stop?.(exports as T))
-    return super.sigterm()
+    const process = this.globals.process as NodeJS.Process
+    return this.act(() => {
+      if (exports !== undefined) this.#code.stop?.(exports as T)
+      process.kill(process.pid, 'SIGTERM')
+    })
   }
 
   afterSetUp(digest: string): unknown {
