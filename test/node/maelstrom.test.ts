@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { nemesis, run, scenario, seconds, type Scenario } from 'seedbed'
 import { maelstrom, type MaelstromOptions, type MaelstromWorkload } from 'seedbed/node'

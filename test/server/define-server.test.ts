@@ -1,3 +1,4 @@
+// @module-tag long
 import { connect, createServer } from 'node:net'
 import { describe, expect, it } from 'vitest'
 import { at, callers, type HostEnv, InputError, run, scenario, seconds, type ScenarioOptions } from 'seedbed'

@@ -1,3 +1,4 @@
+// @module-tag long
 import { beforeAll, describe, expect, it } from 'vitest'
 import { configure, onlyFaults, type Plan, run, type RunResult } from 'seedbed'
 import type { Fault } from 'seedbed/faults'

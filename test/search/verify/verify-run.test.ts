@@ -1,3 +1,4 @@
+// @module-tag long
 import { setTimeout as sleepForReal } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import register from '../../../examples/register.js'
