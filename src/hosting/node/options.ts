@@ -4,6 +4,8 @@ import { fileURLToPath } from 'node:url'
 import { parse as parseEnv } from 'dotenv'
 import { InputError, shown } from '../../engine/input/index.js'
 import { located } from './callers-folder.js'
+import { isGo, loadGo } from './go/load.js'
+import { GoProcess, type Host } from './go/process.js'
 
 /** Options of a program. @public */
 export interface ProgramOptions {
@@ -80,6 +82,8 @@ export function checkForward(
 /** The code that an incarnation runs: a file, a function or the operations of a client. */
 export interface Running extends ProgramOptions {
   readonly file?: string
+  /** Starts the program if it is written in Go. */
+  readonly go?: (host: Host) => void
   /** Whether the program receives standard input. */
   readonly input?: boolean
   /** Runs the program and returns its exports. */
@@ -99,7 +103,7 @@ export function prepared(
   file: string | URL,
   folder: string,
   ...options: readonly ProgramOptions[]
-): ProgramOptions & { readonly file: string } {
+): Running & { readonly file: string } {
   const all = Object.assign({}, ...options) as ProgramOptions
   const ofFile =
     all.envFile === undefined
@@ -114,14 +118,25 @@ export function prepared(
   const { cwd, preload = [] } = all
   if (!Array.isArray(preload))
     throw new InputError(`${field}.preload`, `found ${shown(preload)}; expected a list of files`)
-  return {
+  return withGo(field, {
     ...all,
     env,
     replace: replaced,
     file: located(field, file, folder),
     preload: preload.map((one: string) => located(`${field}.preload`, one, folder)),
     ...(cwd !== undefined && { cwd: workingDirectory(`${field}.cwd`, cwd, folder) }),
-  }
+  })
+}
+
+/**
+ * Builds a program if it is written in Go, and adds the function that starts it.
+ *
+ * @throws InputError when it cannot be built or run
+ */
+export function withGo<T extends Running & { readonly file: string }>(field: string, program: T): T {
+  if (!isGo(program.file)) return program
+  const module = loadGo(field, program.file)
+  return { ...program, go: (host: Host) => new GoProcess(host, module, program).start() }
 }
 
 /** Returns the absolute path of a folder without symbolic links, as `process.cwd()` does. */

@@ -102,12 +102,12 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     // Packages such as @fastify/autoload load TypeScript files only if Node says that it can.
     Object.defineProperty(process, 'features', { value: { ...process.features, typescript: 'transform' } })
     this.#graph = graphFor(this, builtin, options.replace)
-    const fileSystem = (): FileSystem => (void this.files, this.#fileSystem!)
+    const fileSystem = (): FileSystem => this.fileSystem
     const line = this.line.bind(this)
     this.#workers = new Workers({ main: this, fileSystem, line, replace: options.replace }, this.#ownGlobals)
     this.#globals = Object.assign(fetchGlobals(this.#graph), own)
     this.#idleness = new Idleness(this, process)
-    this.#ownBuiltIns = options.file === undefined ? undefined : new OwnBuiltIns(env)
+    this.#ownBuiltIns = options.file === undefined || options.go ? undefined : new OwnBuiltIns(env)
     begin(this)
     env.hosts(this)
   }
@@ -181,6 +181,12 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     return this.#volume!
   }
 
+  /** @internal */
+  get fileSystem(): FileSystem {
+    void this.files
+    return this.#fileSystem!
+  }
+
   get main(): Incarnation {
     return this
   }
@@ -213,8 +219,9 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
   }
 
   start(): Promise<void> {
-    const { file, main } = this.options
+    const { file, main, go } = this.options
     return this.act(() => {
+      if (go) return go(this)
       for (const one of this.options.preload ?? []) this.#graph.preload(one)
       const exports = file === undefined ? main?.() : this.#graph.start(path.resolve(file))
       const keep = (all: unknown): unknown => (this.#exports = all)
@@ -259,7 +266,7 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     this.#tcp.flush()
     if (!this.#effects.over && this.#endsWhenIdle) this.#attempt(() => this.#idleness.check())
     this.#ownBuiltIns?.uninstall()
-    this.#ownGlobals.uninstall()
+    if (!this.options.go) this.#ownGlobals.uninstall()
     this.#acts = false
     if (this.#effects.over) this.#releaseResources()
   }
@@ -312,7 +319,7 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     // Outside its own events, the program would use real sockets and files.
     if (current() !== this) throw new Error(`${this.node} was called outside of a turn of its world`)
     this.#acts = true
-    this.#ownGlobals.install()
+    if (!this.options.go) this.#ownGlobals.install()
     this.#ownBuiltIns?.install()
     try {
       const result = work()
@@ -344,9 +351,9 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     return this.#terminate(reason)
   }
 
-  /** Whether the program ends when it is idle. Clients wait for their next operation instead, and programs with standard input for more of it. */
+  /** Whether the program ends when it is idle. Clients wait for their next operation instead, and programs with standard input for more of it. Go decides itself. */
   get #endsWhenIdle(): boolean {
-    return this.options.operation === undefined && this.options.input !== true
+    return this.options.operation === undefined && this.options.input !== true && !this.options.go
   }
 
   /** Emits `exit` once. Returns the exit code, which the program may have changed. */

@@ -23,12 +23,12 @@ export type ProgramFile =
   | ProcessFactory
 
 /**
- * Runs ordinary Node programs as the servers of a scenario, without changes: CommonJS, ES modules or TypeScript. Each runs on its own node. Its name is
- * also its host name: `http://payments:3001`.
+ * Runs ordinary Node programs as the servers of a scenario, without changes: CommonJS, ES modules or TypeScript. A program may also be a Go
+ * package. Each runs on its own node. Its name is also its host name: `http://payments:3001`.
  *
  * @param files - the programs by name. Paths are relative to the calling file
  * @param options - options for all programs
- * @throws InputError when a file does not exist or an option is unknown
+ * @throws InputError when a file does not exist, an option is unknown, or a Go package cannot be built
  *
  * @example
  * ```typescript

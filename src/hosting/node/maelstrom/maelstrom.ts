@@ -12,7 +12,7 @@ import { readFileSync } from 'node:fs'
 import { type FaultModel, onlyFaults } from '../../../engine/faults/index.js'
 import { callers, type Clients, type Servers, services } from '../../../runs/scenario/index.js'
 import { callersFolder, located } from '../callers-folder.js'
-import { optionsOfPrograms, type ProgramOptions } from '../options.js'
+import { optionsOfPrograms, type ProgramOptions, type Running, withGo } from '../options.js'
 import { type Asked, MaelstromClient, type Workload } from './client.js'
 import { type Body } from './messages.js'
 import { servicesByName } from './services.js'
@@ -78,7 +78,7 @@ const faultModel = onlyFaults('latency', 'loss', 'partition')
  *
  * By default, the program must survive partitions and lost or delayed messages. For more faults, set `faultModel` after these parts.
  *
- * @param file - CommonJS, an ES module or TypeScript. A path is relative to the calling file
+ * @param file - CommonJS, an ES module, TypeScript, or a Go package. A path is relative to the calling file
  * @throws InputError when the file, workload or service does not exist, or an option is unknown
  *
  * @example
@@ -100,7 +100,7 @@ export function maelstrom(file: string | URL, options: MaelstromOptions): Maelst
   const { workload, timeout = 5000, settle = 10_000 } = options
   assertNumbers(options)
   const asked: Workload = named(workloads, workload, 'workload', 'a workload')
-  const running = { ...options, file: located('maelstrom', file, callersFolder()) }
+  const running = withGo('maelstrom', { ...options, file: located('maelstrom', file, callersFolder()) })
   const ids = namesOf(running)
   return {
     servers: serversOf(asked, running, ids),
@@ -119,9 +119,13 @@ export function maelstrom(file: string | URL, options: MaelstromOptions): Maelst
  * Returns the names of the nodes. Released versions counted from n1. A program that was written for these names and mentions the last one, which no longer
  * exists, keeps them.
  */
-function namesOf({ nodes = 5, file }: MaelstromOptions & { readonly file: string }): readonly NodeId[] {
+function namesOf({
+  nodes = 5,
+  file,
+  go,
+}: MaelstromOptions & Running & { readonly file: string }): readonly NodeId[] {
   if (typeof nodes !== 'number') return nodes
-  const source = readFileSync(file, 'utf8')
+  const source = go ? '' : readFileSync(file, 'utf8')
   const mentions = (name: NodeId): boolean => new RegExp(`['"\`]${name}['"\`]`).test(source)
   const first = mentions(`n${nodes}`) && !mentions('n0') ? 1 : 0
   return Array.from({ length: nodes }, (_, i) => `n${first + i}`)

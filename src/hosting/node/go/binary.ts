@@ -1,0 +1,134 @@
+/** Reads and extends the binary format of WebAssembly. */
+
+interface Span {
+  readonly start: number
+  readonly end: number
+}
+
+/** A module and its sections, by number or, for custom sections, by name. `head` is the position of the section's number. */
+export interface Binary {
+  readonly bytes: Buffer
+  readonly sections: ReadonlyMap<number | string, Span & { readonly head: number }>
+}
+
+const [CUSTOM, IMPORTS, EXPORTS, CODE] = [0, 2, 7, 10]
+const KINDS = { function: 0, global: 3 }
+/** The part of the section `name` that names functions. */
+const FUNCTION_NAMES = 1
+
+/** Reads values one after another. It throws a RangeError at the end of the bytes. */
+export class Reader {
+  constructor(
+    private readonly bytes: Buffer,
+    public at: number,
+  ) {}
+
+  /** Reads an unsigned number in the encoding LEB128. */
+  number(): number {
+    for (let sum = 0, factor = 1; ; factor *= 128) {
+      const byte = this.bytes.readUInt8(this.at++)
+      sum += (byte & 127) * factor
+      if (byte < 128) return sum
+    }
+  }
+
+  /** Skips bytes that follow their number, and returns where they are. */
+  span(): Span {
+    const length = this.number()
+    return { start: this.at, end: (this.at += length) }
+  }
+
+  name(): string {
+    const { start, end } = this.span()
+    return this.bytes.toString('utf8', start, end)
+  }
+}
+
+const encoded = (n: number): number[] => (n < 128 ? [n] : [(n & 127) | 128, ...encoded(n >>> 7)])
+
+/** Finds the sections of a valid module. */
+export function binaryOf(bytes: Buffer): Binary {
+  const sections = new Map<number | string, Span & { readonly head: number }>()
+  for (const reader = new Reader(bytes, 8); reader.at < bytes.length;) {
+    const head = reader.at
+    const id = reader.number()
+    const { start, end } = reader.span()
+    const content = new Reader(bytes, start)
+    sections.set(id === CUSTOM ? content.name() : id, { head, start: content.at, end })
+  }
+  return { bytes, sections }
+}
+
+const readerOf = ({ bytes, sections }: Binary, section: number | string): Reader =>
+  new Reader(bytes, sections.get(section)!.start)
+
+/** Returns the index of an export. */
+export function exportOf(binary: Binary, name: string): number | undefined {
+  const reader = readerOf(binary, EXPORTS)
+  for (let left = reader.number(); left > 0; left--) {
+    const [found, , index] = [reader.name(), reader.number(), reader.number()]
+    if (found === name) return index
+  }
+  return undefined
+}
+
+/** Returns the index of a function in a module that has the section `name`. */
+export function functionNamed(binary: Binary, name: string): number | undefined {
+  const reader = readerOf(binary, 'name')
+  while (reader.number() !== FUNCTION_NAMES) reader.span()
+  reader.number()
+  for (let left = reader.number(); left > 0; left--) {
+    const index = reader.number()
+    if (reader.name() === name) return index
+  }
+  return undefined
+}
+
+/** Returns the code of a function in a module that imports only functions. */
+export function bodyOf(binary: Binary, index: number): Span {
+  const reader = readerOf(binary, CODE)
+  reader.number()
+  for (let i = readerOf(binary, IMPORTS).number(); i < index; i++) reader.span()
+  return reader.span()
+}
+
+interface Export {
+  readonly name: string
+  readonly kind: keyof typeof KINDS
+  readonly index: number
+}
+
+/** Returns the bytes of a module with further exports. */
+export function withExports(binary: Binary, added: readonly Export[]): Buffer {
+  const { bytes, sections } = binary
+  const { head, end } = sections.get(EXPORTS)!
+  const reader = readerOf(binary, EXPORTS)
+  const content = [
+    ...encoded(reader.number() + added.length),
+    ...bytes.subarray(reader.at, end),
+    ...added.flatMap(({ name, kind, index }) => [
+      name.length,
+      ...Buffer.from(name),
+      KINDS[kind],
+      ...encoded(index),
+    ]),
+  ]
+  const section = Buffer.from([EXPORTS, ...encoded(content.length), ...content])
+  return Buffer.concat([bytes.subarray(0, head), section, bytes.subarray(end)])
+}
+
+/** A compiled module. */
+export type Compiled = object
+
+/** The parts of `WebAssembly` that are used here. Node's types do not declare them. */
+interface Engine {
+  readonly Module: {
+    new (bytes: Uint8Array): Compiled
+    imports(module: Compiled): { readonly module: string; readonly name: string }[]
+  }
+  readonly Instance: new (module: Compiled, imports: object) => { readonly exports: unknown }
+  readonly RuntimeError: ErrorConstructor
+}
+
+export const { Module, Instance, RuntimeError } = (globalThis as unknown as { WebAssembly: Engine })
+  .WebAssembly

@@ -1,0 +1,226 @@
+import { StringDecoder } from 'node:string_decoder'
+import { CRASH_SIGNAL } from '../../../engine/kernel/index.js'
+import { Failure } from '../errors.js'
+import type { FileSystem } from '../files/file-system.js'
+import type { Incarnation } from '../incarnation.js'
+import { realCwd } from '../portable.js'
+import { fill } from '../stand-ins/randomness.js'
+import { refusal } from '../stand-ins/route.js'
+import { Instance, RuntimeError } from './binary.js'
+import { fileCalls, WORKING_DIRECTORY } from './files.js'
+import { beginsReport, EXIT_OF_PANIC, type Exports, recursiveAddresses, resume } from './internals.js'
+import { type Calls, type Descriptor, Descriptors, ERRNO, errnoOf, Inbox, Memory, TYPE } from './memory.js'
+import { type GoModule, importsFor, NEEDS_OVERLAY } from './module.js'
+import { errorOfOverflow, errorOfReport, errorWithoutPlace } from './panics.js'
+import { socketCalls } from './sockets.js'
+import { Waiting, WAITS } from './waiting.js'
+
+/** The most system calls that a program makes without waiting for anything. */
+const MOST_CALLS = 5_000_000
+/** The most characters that are kept of the report of a panic. */
+const LONGEST_REPORT = 100_000
+/** What a program does with a signal, by the numbers of the overlay. */
+const [BY_DEFAULT, DELIVERED] = [0, 1]
+/** The signals that programs can handle, by their numbers in WASI. */
+const SIGNALS: Readonly<Record<number, NodeJS.Signals>> = {
+  1: 'SIGHUP',
+  2: 'SIGINT',
+  3: 'SIGQUIT',
+  10: 'SIGUSR1',
+  12: 'SIGUSR2',
+  14: 'SIGALRM',
+  15: 'SIGTERM',
+}
+
+/** The incarnation in which a Go program runs. */
+export interface Host extends Incarnation {
+  readonly fileSystem: FileSystem
+  /** Ends the program with an error. */
+  uncaught(error: unknown, origin: 'uncaughtException'): void
+}
+
+interface ProgramOptions {
+  readonly args?: readonly string[]
+  readonly env?: Readonly<Record<string, string | undefined>>
+}
+
+/** One incarnation of a Go program: an instance of its module, and the system calls that connect it to its node. */
+export class GoProcess {
+  private readonly memory = new Memory()
+  private readonly fds = new Descriptors()
+  private readonly process: NodeJS.Process
+  private readonly waiting: Waiting
+  private readonly exports: Exports
+  /** What the program has written to standard error since a panic or a fatal error began. */
+  private report: string | undefined
+  private calls = 0
+
+  constructor(
+    private readonly host: Host,
+    private readonly module: GoModule,
+    options: ProgramOptions,
+  ) {
+    const { memory, fds } = this
+    this.process = host.globals.process as NodeJS.Process
+    this.waiting = new Waiting(host, memory, fds, (call, last) => {
+      if (call === 'poll_oneoff') this.calls = 0
+      this.run(() => resume(this.exports, memory, call, last))
+    })
+    this.openStreams()
+    const calls: Calls = {
+      ...this.startCalls(options),
+      ...this.descriptorCalls(),
+      ...this.processCalls(),
+      ...this.waiting.calls,
+      ...fileCalls(() => host.fileSystem, host.cwd ?? realCwd(), memory, fds),
+      ...socketCalls(host, memory, fds, this.waiting.wake),
+    }
+    const imports = importsFor(module, (name) => this.guarded(calls[name] ?? (() => ERRNO.ENOSYS)))
+    this.exports = new Instance(module.compiled, imports).exports as Exports
+    memory.use(this.exports.memory)
+  }
+
+  start(): void {
+    this.host.effects.env.choose([this.module.name])
+    this.run(() => this.exports._start())
+  }
+
+  /** Runs code of the program until it waits or ends. */
+  private run(enter: () => void): void {
+    try {
+      enter()
+    } catch (thrown) {
+      if (thrown !== WAITS && thrown !== CRASH_SIGNAL)
+        this.host.uncaught(this.errorOf(thrown), 'uncaughtException')
+    }
+  }
+
+  private errorOf(thrown: unknown): unknown {
+    const { module, report } = this
+    if (thrown instanceof RangeError && thrown.message.includes('call stack'))
+      return errorOfOverflow(module, recursiveAddresses(this.exports, this.memory))
+    if (!(thrown instanceof RuntimeError)) return thrown
+    if (report !== undefined) return errorOfReport(module, report)
+    return errorWithoutPlace(
+      module.hasOverlay ? `fatal error: ${thrown.message}` : `the program ${NEEDS_OVERLAY}`,
+    )
+  }
+
+  private guarded(call: Calls[string]): Calls[string] {
+    const { effects } = this.host
+    return (...given: unknown[]) => {
+      if (effects.over) throw CRASH_SIGNAL
+      if (++this.calls > MOST_CALLS)
+        throw errorWithoutPlace(
+          `the program has made ${MOST_CALLS} system calls without waiting for anything`,
+        )
+      try {
+        return call(...given)
+      } catch (error) {
+        if (error instanceof Failure) return errnoOf(error.code)
+        throw error
+      }
+    }
+  }
+
+  private openStreams(): void {
+    const { stdin, stdout, stderr } = this.process
+    const input = new Inbox(this.waiting.wake)
+    stdin
+      .on('data', (bytes: Buffer) => input.received(bytes.toString('latin1')))
+      .on('end', () => input.ended())
+    this.fds.add(input)
+    this.fds.add(outputTo((text) => stdout.write(text)))
+    this.fds.add(
+      outputTo((text) => {
+        if (beginsReport(text)) this.report ??= ''
+        if (this.report !== undefined && this.report.length < LONGEST_REPORT) this.report += text
+        stderr.write(text)
+      }),
+    )
+  }
+
+  private startCalls({ args = [], env = {} }: ProgramOptions): Calls {
+    const { memory } = this
+    const variables = Object.entries({ ...env, PWD: WORKING_DIRECTORY })
+    const lists = {
+      args: ['main', ...args],
+      environ: variables.flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`])),
+    }
+    const calls = Object.entries(lists).flatMap(([name, list]) => {
+      const texts = list.map((text) => Buffer.from(`${text}\0`))
+      const sizes = (count: number, size: number): number =>
+        memory.setU32(count, texts.length) + memory.setU32(size, Buffer.concat(texts).length)
+      const get = (addresses: number, first: number): number => {
+        let at = first
+        for (const [i, text] of texts.entries()) {
+          memory.setU32(addresses + 4 * i, at)
+          at += text.copy(memory.bytes(at, text.length))
+        }
+        return 0
+      }
+      return [[`${name}_sizes_get`, sizes] as const, [`${name}_get`, get] as const]
+    })
+    return { ...Object.fromEntries(calls), asked_address: () => 0 }
+  }
+
+  private descriptorCalls(): Calls {
+    const { memory, fds } = this
+    const result = (out: number, count: number = -ERRNO.EBADF): number =>
+      count < 0 ? -count : memory.setU32(out, count)
+    return {
+      fd_read: (fd: number, vector: number, _count: number, out: number) =>
+        result(out, fds.get(fd).read?.(memory.vector(vector))),
+      fd_write: (fd: number, vector: number, _count: number, out: number) =>
+        result(out, fds.get(fd).write?.(memory.vector(vector))),
+      fd_close: (fd: number) => (fds.close(fd), 0),
+      fd_fdstat_get(fd: number, out: number) {
+        const { type, flags } = fds.get(fd)
+        // Every descriptor has all rights.
+        memory.bytes(out, 24).fill(255).set([type, 0, flags, 0])
+        return 0
+      },
+      fd_fdstat_set_flags: (fd: number, flags: number) => ((fds.get(fd).flags = flags), 0),
+    }
+  }
+
+  private processCalls(): Calls {
+    const { host, memory, process } = this
+    const signals = new Inbox(this.waiting.wake)
+    return {
+      random_get: (at: number, length: number) => (fill(host, memory.bytes(at, length)), 0),
+      host_name: (at: number, room: number) => memory.bytes(at, room).write(host.node),
+      proc_exit: (code: number) => {
+        if (code === EXIT_OF_PANIC && this.report !== undefined) throw errorOfReport(this.module, this.report)
+        return host.exit(code)
+      },
+      signal_open: () => this.fds.add(signals),
+      signal_action(number: number, action: number) {
+        if (!(number in SIGNALS)) return 0
+        process.removeAllListeners(SIGNALS[number])
+        if (action !== BY_DEFAULT)
+          process.on(
+            SIGNALS[number],
+            () => action === DELIVERED && signals.received(String.fromCharCode(number)),
+          )
+        return 0
+      },
+      raise: (number: number) => (process.kill(process.pid, SIGNALS[number] ?? number), 0),
+      refuse_process(at: number, length: number) {
+        refusal(host, `os/exec with "${memory.text(at, length)}"`, 'a simulation has no other processes')
+        return 0
+      },
+    }
+  }
+}
+
+function outputTo(write: (text: string) => unknown): Descriptor {
+  const decoder = new StringDecoder()
+  return {
+    type: TYPE.device,
+    flags: 0,
+    isReadable: false,
+    isWritable: true,
+    write: (bytes) => (write(decoder.write(bytes)), bytes.length),
+  }
+}

@@ -1,0 +1,169 @@
+// @module-tag long
+import { callers, linearizable, nemesis, run, scenario, seconds } from 'seedbed'
+import { kv } from 'seedbed/check'
+import { client, maelstrom, type ProgramOptions, programs } from 'seedbed/node'
+import { redis } from 'seedbed/redis'
+import { describe, expect, it } from 'vitest'
+import { COLD, folderOf, hasGo, output } from './installed.js'
+
+const probe = (name: string, options: ProgramOptions = {}) => ({
+  file: folderOf('probe'),
+  restartAfter: Infinity,
+  ...options,
+  args: [name, ...(options.args ?? [])],
+})
+
+const linesOfProbe = async (name: string, options?: ProgramOptions, seed?: number): Promise<string[]> =>
+  (await output(programs({ probe: probe(name, options) }), seed)).lines
+
+describe.skipIf(!hasGo)('a Go program', { timeout: COLD }, () => {
+  it('has arguments, variables, a host name and virtual time', async () => {
+    expect(await linesOfProbe('start', { args: ['a b'], env: { GREETING: 'hi' } })).toEqual([
+      'probe [a b] hi',
+      '1h30m0s 2030',
+      '! größer',
+    ])
+  })
+
+  it('gets random bytes and an order of goroutines from the seed', async () => {
+    const runs: string[][] = []
+    for (const seed of [1, 1, 2, 3, 4, 5, 6]) runs.push(await linesOfProbe('random', {}, seed))
+    expect(runs[1]).toEqual(runs[0])
+    expect(new Set(runs.map(([order]) => order)).size).toBeGreaterThan(1)
+    expect(new Set(runs.map(([, bytes]) => bytes)).size).toBe(6)
+  })
+
+  it('uses files and folders', async () => {
+    expect(await linesOfProbe('files', { files: { 'given.txt': 'x' } })).toEqual([
+      '"x" <nil> "" open /data/missing: no such file or directory',
+      '<nil> mkdir /data/a: file exists',
+      'Worl <nil> <nil> <nil>',
+      '<nil> "Jello W" <nil>',
+      '0 read /data/a/c/f: bad file number',
+      'true remove /data/a: directory not empty',
+      '8 7 c/f "Jello W!" <nil>',
+      '402 d c/ <nil> "" open /data/a/file-1: no such file or directory',
+    ])
+  })
+
+  it('has sockets with deadlines, half-close, resets and the errors of Linux', async () => {
+    expect(await linesOfProbe('sockets')).toEqual([
+      'true',
+      'true',
+      'question answer',
+      'read: connection reset by peer',
+      'true',
+      '<nil> listen tcp :7000: bind: address already in use',
+      '<nil> dial tcp 127.0.0.1:7001: connect: connection refused',
+      '<nil> dial tcp 10.9.9.9:1: i/o timeout',
+    ])
+  })
+
+  it.each([
+    ['waits to write while the other side does not read', 'pressure', ['true true', '4194304 <nil>']],
+    ['receives data during a loop around Gosched', 'spin', ['done']],
+    ['handles a signal until it stops doing so', 'signal', ['terminated']],
+    ['may call itself 3,000 times', 'deep', ['4501500', '4501500']],
+    [
+      'resolves names',
+      'names',
+      ['[10.0.0.1] <nil>', '[127.0.0.1] <nil>', '<nil> dial tcp: lookup nowhere: no such host'],
+    ],
+  ])('%s', async (_, name, lines) => {
+    expect(await linesOfProbe(name)).toEqual(lines)
+  })
+
+  it('talks to Redis', async () => {
+    expect((await output(programs({ probe: probe('redis'), redis: redis() }))).lines).toContain(':42')
+  })
+
+  it.each([
+    ['udp', 'a simulation has only TCP'],
+    ['exec', 'a simulation has no other processes'],
+  ])('is told that there is no %s', async (name, reason) => {
+    expect((await linesOfProbe(name))[0]).toContain(reason)
+  })
+
+  it.each([
+    ['panic', 'panic: runtime error: index out of range [0] with length 0 at mistakes.go:10'],
+    ['deadlock', 'fatal error: all goroutines are asleep - deadlock! at mistakes.go:14'],
+    ['unlock', 'fatal error: sync: unlock of unlocked mutex at mistakes.go:18'],
+    ['overflow', 'fatal error: stack overflow at mistakes.go:27'],
+  ])('fails with the line of its %s', async (name, message) => {
+    const { violations } = await output(programs({ probe: probe(name) }))
+    expect(violations).toMatchObject([
+      { check: 'no-uncaught-errors', message: expect.stringContaining(message) },
+    ])
+  })
+
+  it('may exit with the code of a panic, and is restarted', async () => {
+    const { verdict, trace } = await output(
+      programs({ probe: probe('exit', { restartAfter: seconds(2500) }) }),
+    )
+    expect(verdict).toBe('pass')
+    expect([...trace!].filter(({ kind }) => kind === 'note').map(({ payload }) => payload)).toMatchObject(
+      Array.from({ length: 3 }, () => ({ data: { reason: 'exit with code 2' } })),
+    )
+  })
+
+  it("speaks Maelstrom's protocol", async () => {
+    const parts = maelstrom(folderOf('probe/main.go'), { workload: 'echo', nodes: 2, args: ['echo'] })
+    const { verdict, history } = await run(scenario({ name: 'echo', ...parts, duration: seconds(2) }), {
+      seed: 1,
+      quiet: true,
+    })
+    expect(verdict).toBe('pass')
+    expect(history.filter(({ outcome }) => outcome === 'ok')).toHaveLength(42)
+  })
+})
+
+interface Request {
+  readonly f: string
+  readonly key: string
+  readonly value?: string
+}
+
+const ask = client(async ({ f, key, value }: Request) => {
+  const sent = f === 'put' && { method: 'PUT', body: value! }
+  const answer = await fetch(`http://store:8080/${key}`, { ...sent, signal: AbortSignal.timeout(2000) })
+  if (!answer.ok) throw new Error(`status ${answer.status}`)
+  return f === 'put' ? true : (await answer.text()) || null
+})
+
+const store = (FSYNC: string) =>
+  scenario({
+    name: 'store',
+    servers: programs({
+      store: { file: folderOf('store'), env: { FSYNC, PEER: 'http://copy:8080' } },
+      copy: folderOf('store'),
+    }),
+    clients: callers(ask, {
+      count: 2,
+      requests: 12,
+      request: ({ client, n }) =>
+        n % 2 === 0 ? { f: 'put', key: 'k', value: `${client} ${n}` } : { f: 'get', key: 'k' },
+    }),
+    faults: nemesis({ only: ['crash', 'partition'] }),
+    duration: seconds(5),
+    checks: [linearizable(kv())],
+  })
+
+describe.skipIf(!hasGo)('a Go server with net/http and files', { timeout: COLD }, () => {
+  const verdictsOf = async (fsync: string): Promise<string[]> => {
+    const verdicts = []
+    for (let seed = 0; seed < 12 && verdicts.at(-1) !== 'fail'; seed++)
+      verdicts.push((await run(store(fsync), { seed })).verdict)
+    return verdicts
+  }
+
+  it('keeps its data through crashes only with fsync', async () => {
+    expect(new Set(await verdictsOf('yes'))).toEqual(new Set(['pass']))
+    expect(await verdictsOf('no')).toContain('fail')
+  })
+
+  it('has the same digest in each run of a seed', async () => {
+    const [first, second] = [await run(store('yes'), { seed: 3 }), await run(store('yes'), { seed: 3 })]
+    expect(second.digest).toBe(first.digest)
+    expect(first.plan.software!.store).toMatch(/^Go 1\.\d+.* \(module [\da-f]{12}\)$/)
+  })
+})

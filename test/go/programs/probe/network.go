@@ -1,0 +1,91 @@
+package main
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"runtime"
+	"sync/atomic"
+	"syscall"
+	"time"
+)
+
+// pair returns both ends of a connection of this node to itself.
+func pair() (client, server *net.TCPConn) {
+	listener, _ := net.Listen("tcp", "localhost:0")
+	defer listener.Close()
+	dialed, _ := net.Dial("tcp", listener.Addr().String())
+	accepted, _ := listener.Accept()
+	return dialed.(*net.TCPConn), accepted.(*net.TCPConn)
+}
+
+func sockets() {
+	client, server := pair()
+	show(client.LocalAddr().String() == server.RemoteAddr().String())
+	server.SetReadDeadline(time.Now().Add(time.Second))
+	_, err := server.Read(make([]byte, 1))
+	show(errors.Is(err, os.ErrDeadlineExceeded))
+	server.SetReadDeadline(time.Time{})
+	client.Write([]byte("question"))
+	client.CloseWrite()
+	question, _ := io.ReadAll(server)
+	server.Write([]byte("answer"))
+	server.Close()
+	answer, _ := io.ReadAll(client)
+	show(string(question), string(answer))
+
+	client, server = pair()
+	server.SetLinger(0)
+	server.Close()
+	_, err = client.Read(make([]byte, 1))
+	show(errors.Unwrap(err))
+	_, err = client.Write([]byte("late"))
+	show(errors.Is(err, syscall.EPIPE))
+
+	net.Listen("tcp", ":7000")
+	show(net.Listen("tcp", ":7000"))
+	show(net.Dial("tcp", "localhost:7001"))
+	show(net.DialTimeout("tcp", "10.9.9.9:1", time.Second))
+}
+
+func pressure() {
+	client, server := pair()
+	all := make([]byte, 4<<20)
+	client.SetWriteDeadline(time.Now().Add(5 * time.Second))
+	sent, err := client.Write(all)
+	show(sent < len(all), errors.Is(err, os.ErrDeadlineExceeded))
+	client.SetWriteDeadline(time.Time{})
+	go func() { client.Write(all[sent:]); client.Close() }()
+	show(io.Copy(io.Discard, server))
+}
+
+func names() {
+	show(net.LookupHost("probe"))
+	show(net.LookupIP("localhost"))
+	show(net.Dial("tcp", "nowhere:80"))
+}
+
+func udp() { show(net.ListenPacket("udp", ":53")) }
+
+func redis() {
+	time.Sleep(time.Second)
+	connection, _ := net.Dial("tcp", "redis:6379")
+	fmt.Fprint(connection, "*3\r\n$6\r\nINCRBY\r\n$1\r\nn\r\n$2\r\n42\r\n")
+	line, _, _ := bufio.NewReader(connection).ReadLine()
+	show(string(line))
+}
+
+// spin waits for the network in a loop that never blocks.
+func spin() {
+	client, server := pair()
+	var done atomic.Bool
+	go func() { server.Read(make([]byte, 1)); done.Store(true) }()
+	client.Write([]byte("x"))
+	for !done.Load() {
+		runtime.Gosched()
+	}
+	show("done")
+}
