@@ -1,7 +1,7 @@
 /* oxlint-disable max-lines -- most lines are Go, and a new version of Go must need changes in one file only */
 /**
  * Everything that depends on undocumented parts of Go: the changes to its standard library, the layout of its modules and stacks, and the text of its
- * tracebacks. `test/go/internals.test.ts` shows which of them a new version has changed.
+ * tracebacks.
  */
 import { type Binary, bodyOf, exportOf, functionNamed, Reader, withExports } from './binary.js'
 import type { Calls, Memory } from './memory.js'
@@ -26,6 +26,14 @@ func pollBeforeYield() {
 			netpollAdjustWaiters(change)
 			injectglist(&ready)
 		})
+	}
+}
+
+// Moves a random goroutine to the head of the run queue. There is only one thread.
+func drawNext(pp *p) {
+	if count, size := pp.runqtail-pp.runqhead, uint32(len(pp.runq)); count > 1 {
+		head, drawn := pp.runqhead%size, (pp.runqhead+cheaprandn(count))%size
+		pp.runq[head], pp.runq[drawn] = pp.runq[drawn], pp.runq[head]
 	}
 }
 
@@ -323,8 +331,7 @@ export type Edit = readonly [found: RegExp, by: (found: string) => string]
 export const OVERLAY: Readonly<Record<string, string | readonly Edit[] | null>> = {
   'runtime/seedbed.go': RUNTIME,
   'runtime/proc.go': [
-    // As with the race detector, the order of runnable goroutines is random.
-    [/(?<=const randomizeScheduler = )raceenabled/, () => 'true'],
+    [/func runqget\(pp \*p\) .*\{/, (head) => `${head} drawNext(pp);`],
     [/func Gosched\(\) \{/, (head) => `${head} pollBeforeYield();`],
   ],
   'syscall/seedbed.go': SYSCALL,
@@ -340,6 +347,8 @@ export const OVERLAY: Readonly<Record<string, string | readonly Edit[] | null>> 
     [/func \(c \*Cmd\) Start\(\) error \{/, (head) => `${head} hostRefuseProcess(c.Path);`],
   ],
   'os/signal/signal_unix.go': SIGNAL,
+  // `Stop` would wait for ever for the runtime's own receiver of signals, which never starts.
+  'os/signal/signal.go': [[/(?<=\t)signalWaitUntilIdle\(\)/, () => '']],
   'net/net_fake.go': NET,
   'net/sockopt_fake.go': null,
   'net/tcpsockopt_stub.go': null,
