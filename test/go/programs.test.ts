@@ -2,6 +2,7 @@
 import { callers, linearizable, nemesis, run, scenario, seconds } from 'seedbed'
 import { kv } from 'seedbed/check'
 import { client, maelstrom, type ProgramOptions, programs } from 'seedbed/node'
+import { findRaces } from 'seedbed/races'
 import { redis } from 'seedbed/redis'
 import { describe, expect, it } from 'vitest'
 import { COLD, folderOf, hasGo, output } from './installed.js'
@@ -159,6 +160,12 @@ describe.skipIf(!hasGo)('a Go server with net/http and files', { timeout: COLD }
   it('keeps its data through crashes only with fsync', async () => {
     expect(new Set(await verdictsOf('yes'))).toEqual(new Set(['pass']))
     expect(await verdictsOf('no')).toContain('fail')
+  })
+
+  it('is refused by the search for races', async () => {
+    await expect(findRaces(store('yes'))).rejects.toThrow(
+      'store is a Go program; the search for races supports only Node programs',
+    )
   })
 
   it('has the same digest in each run of a seed', async () => {

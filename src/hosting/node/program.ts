@@ -187,6 +187,11 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     return this.#fileSystem!
   }
 
+  /** @internal */
+  get isGo(): boolean {
+    return this.options.go !== undefined
+  }
+
   get main(): Incarnation {
     return this
   }

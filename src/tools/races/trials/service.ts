@@ -68,10 +68,17 @@ export class Service {
       .flatMap((node) => [...(this.recordOf(node)?.httpPorts ?? [])].map((port) => `http://${node}:${port}`))
   }
 
-  /** @throws InputError when no program opens a port for HTTP */
+  /** @throws InputError when no program opens a port for HTTP, or one is written in Go */
   async start(): Promise<void> {
     const failed = (): boolean => this.board.deaths.length >= 5 * this.files.length
-    await this.poll(() => this.origins.length > 0 || failed(), START)
+    const inGo = (): string | undefined => this.files.find((node) => this.programs.get(node)!.isGo)
+    await this.poll(() => this.origins.length > 0 || failed() || inGo() !== undefined, START)
+    // The statements of a Go program cannot be held back or assigned to requests, so the search would find nothing.
+    if (inGo() !== undefined)
+      throw new InputError(
+        'programs',
+        `${inGo()} is a Go program; the search for races supports only Node programs. Test it with \`seedbed node\` or a scenario`,
+      )
     if (this.origins.length === 0) {
       const output = this.files.flatMap((node) =>
         this.recordOf(node)!
