@@ -87,6 +87,8 @@ function refuseMissing(object: Field): void {
     'spec.ordinals.start': 0,
     'spec.persistentVolumeClaimRetentionPolicy.whenDeleted': 'Retain',
     'spec.persistentVolumeClaimRetentionPolicy.whenScaled': 'Retain',
+    'spec.podFailurePolicy': undefined,
+    'spec.successPolicy': undefined,
     'spec.managedBy': 'kubernetes.io/job-controller',
     'spec.conversion.strategy': 'None',
   }
@@ -96,7 +98,7 @@ function refuseMissing(object: Field): void {
   }
 }
 
-/** A volume grows only if its storage class allows it. Classes that nobody has created do. */
+/** A volume grows only if its storage class allows it. A class that does not exist allows it. */
 function checkGrowth(store: Store, claim: Draft, old: Resource): void {
   const [spec, before] = [new Field(claim.spec), new Field(old.spec)]
   const found = store.get('storageclasses', undefined, spec.at('storageClassName').text)

@@ -7,6 +7,8 @@ const START = 1000
 const END = 500
 /** The pod of a job is done after this time, ms. */
 const WORK = 2000
+/** The limit of `setTimeout`, ms. */
+const LONGEST_TIMER = 2 ** 31
 
 /**
  * The scheduler and the nodes of a cluster, as far as clients see them: pods run and become ready, the pods of jobs succeed, and volumes are bound. No container runs.
@@ -70,8 +72,12 @@ export class Kubelet {
       conditions,
       containerStatuses,
     })
-    if (pod.metadata.ownerReferences?.some(({ kind }) => kind === 'Job'))
-      this.later(WORK, 'pods', pod, (running) => this.setStatus('pods', running, { phase: 'Succeeded' }))
+    const work = pod.metadata.ownerReferences?.some(({ kind }) => kind === 'Job') ? WORK : Infinity
+    const deadline = (pod.spec?.activeDeadlineSeconds ?? Infinity) * 1000
+    const outcome =
+      work <= deadline ? { phase: 'Succeeded' } : { phase: 'Failed', reason: 'DeadlineExceeded' }
+    if (Math.min(work, deadline) < LONGEST_TIMER)
+      this.later(Math.min(work, deadline), 'pods', pod, (running) => this.setStatus('pods', running, outcome))
   }
 
   private end(pod: Resource): void {

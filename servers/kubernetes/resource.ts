@@ -51,6 +51,10 @@ export interface Spec {
   readonly parallelism?: number
   readonly completions?: number
   readonly ttlSecondsAfterFinished?: number
+  readonly backoffLimit?: number
+  readonly activeDeadlineSeconds?: number
+  readonly minReadySeconds?: number
+  readonly progressDeadlineSeconds?: number
   readonly selector?: object
   readonly template?: Template
   readonly nodeName?: string
@@ -73,12 +77,22 @@ export interface Template {
   readonly spec?: Spec
 }
 
+export interface Condition {
+  readonly type: string
+  readonly status: string
+  readonly lastTransitionTime?: string
+  readonly lastUpdateTime?: string
+}
+
 /** The fields of `status` that the control plane reads. */
 export interface Status {
   readonly phase?: string
-  readonly conditions?: readonly { readonly type: string; readonly status: string }[]
+  readonly conditions?: readonly Condition[]
   readonly replicas?: number
+  readonly availableReplicas?: number
   readonly succeeded?: number
+  readonly failed?: number
+  readonly startTime?: string
   readonly [field: string]: unknown
 }
 

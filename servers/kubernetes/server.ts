@@ -28,6 +28,10 @@ const LARGEST = 3 * 1024 * 1024
 /** The namespaces of a new cluster. */
 const NAMESPACES = ['default', 'kube-system', 'kube-public', 'kube-node-lease']
 
+/** Resources on which only a real cluster acts. */
+const WITHOUT_CONTROLLER =
+  /^(daemonsets|cronjobs|replicationcontrollers|horizontalpodautoscalers|resourcequotas|limitranges|poddisruptionbudgets)\b/
+
 /** Starts the control plane in the current hosted program. Returns the receiver of its commands. */
 export function serve(
   { effects, addresses }: ServerHost,
@@ -48,6 +52,11 @@ export function serve(
     for (const part of parts) part.react(change)
   }
   store.followers.push((change) => void setTimeout(react, 10, change))
+  store.followers.push(({ type, resource, object: { kind, metadata } }) => {
+    if (type !== 'ADDED' || !WITHOUT_CONTROLLER.test(resource)) return
+    const message = `the controller of ${kind} is not simulated by seedbed: ${metadata.name} is only stored`
+    effects.attempt(() => effects.env.log(message), undefined)
+  })
   if (store.revision === 0)
     for (const name of NAMESPACES)
       objects.create(collectionOf('namespaces', undefined), { metadata: { name } })

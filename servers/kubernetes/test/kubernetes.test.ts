@@ -10,6 +10,7 @@ import {
 } from 'seedbed/kubernetes'
 import { client, programs } from 'seedbed/node'
 import operator from '../../../examples/operator/operator.scenario.js'
+import { changesOn } from '../cluster.js'
 import { answersOf } from './requests.js'
 
 /** The answers of Kubernetes 1.34 to the same requests. */
@@ -91,6 +92,7 @@ async function contentsAfter(asked: readonly Asked[]): Promise<readonly string[]
 describe('controllers', () => {
   const selector = { matchLabels: template.metadata.labels }
   const web = { metadata: { name: 'web' }, spec: { replicas: 2, selector, template } }
+  const changed = { ...template, spec: { containers: [{ name: 'web', image: 'web:2' }] } }
   const volume = { metadata: { name: 'data' }, spec: {} }
   const db = {
     metadata: { name: 'db' },
@@ -120,7 +122,6 @@ describe('controllers', () => {
   it('follow the settings of jobs and deployments', async () => {
     const jobs = '/apis/batch/v1/namespaces/default/jobs'
     const jobWith = (name: string, more: object) => ({ metadata: { name }, spec: { ...job.spec, ...more } })
-    const changed = { ...template, spec: { containers: [{ name: 'web', image: 'web:2' }] } }
     const contents = await contentsAfter([
       [100, `POST ${jobs}`, jobWith('many', { completions: 3, parallelism: 2 })],
       [100, `POST ${jobs}`, jobWith('wait', { suspend: true })],
@@ -140,6 +141,86 @@ describe('controllers', () => {
       ...Array<string>(3).fill('pods many-… Succeeded'),
       ...Array<string>(2).fill('pods web-…-… Running'),
     ])
+  })
+
+  /** Returns the states of one object after each change, with the time. */
+  async function statesOf(name: string, asked: readonly Asked[]) {
+    const states: { at: number; status: any }[] = []
+    const reads: Check = {
+      name: 'reads',
+      monitor: (view) => ({
+        end() {
+          for (const { at: time, resource, object } of view.nodes.flatMap(changesOn))
+            if (`${resource}/${object.metadata.name}` === name)
+              states.push({ at: time, status: object.status })
+          return { verdict: 'pass' }
+        },
+      }),
+    }
+    const servers = programs({ kubernetes: kubernetes() })
+    await run(
+      scenario({ name: 'states', servers, clients: asking(asked), duration: seconds(60), checks: [reads] }),
+      { seed: 1 },
+    )
+    return states.map((state) => ({ ...state.status, at: state.at - states[0].at }))
+  }
+
+  it.each([
+    [{ maxSurge: 1, maxUnavailable: 0 }, 5, 4],
+    [{ maxSurge: 0, maxUnavailable: '50%' }, 4, 2],
+    [{ maxSurge: '1%', maxUnavailable: '49%' }, 5, 3],
+  ])('roll out four pods within %j', async (rollingUpdate, most, fewest) => {
+    const spec = { ...web.spec, replicas: 4, strategy: { rollingUpdate } }
+    const states = await statesOf('deployments/web', [
+      [100, `POST ${apps}/deployments`, { ...web, spec }],
+      [9000, `PUT ${apps}/deployments/web`, { ...web, spec: { ...spec, template: changed } }],
+    ])
+    const rollout = states.filter(({ observedGeneration }) => observedGeneration === 2)
+    expect(Math.max(...rollout.map(({ replicas }) => replicas))).toBe(most)
+    expect(Math.min(...rollout.map(({ availableReplicas }) => availableReplicas))).toBe(fewest)
+    const done = rollout.filter(({ conditions }) => conditions[1].reason === 'NewReplicaSetAvailable')
+    expect(done).toMatchObject([{ replicas: 4, updatedReplicas: 4, availableReplicas: 4 }])
+  })
+
+  it.each([
+    ['deployments', web, 10],
+    ['statefulsets', db, 20],
+  ])('count the pods of %s as available only after minReadySeconds', async (resource, object, least) => {
+    const states = await statesOf(`${resource}/${object.metadata.name}`, [
+      [100, `POST ${apps}/${resource}`, { ...object, spec: { ...object.spec, minReadySeconds: 10 } }],
+    ])
+    const { at: time } = states.find(({ availableReplicas }) => availableReplicas === 2)
+    expect(time).toBeGreaterThan(seconds(least - 1))
+    expect(time).toBeLessThan(seconds(least + 4))
+  })
+
+  it('report a deployment that makes no progress', async () => {
+    const gated = { ...template, spec: { ...template.spec, schedulingGates: [{ name: 'closed' }] } }
+    const states = await statesOf('deployments/web', [
+      [
+        100,
+        `POST ${apps}/deployments`,
+        { ...web, spec: { ...web.spec, template: gated, progressDeadlineSeconds: 20 } },
+      ],
+    ])
+    expect(states.at(-1).conditions).toMatchObject([
+      { status: 'False' },
+      { status: 'False', reason: 'ProgressDeadlineExceeded' },
+    ])
+    expect(Math.round(states.at(-1).at / 1000)).toBe(20)
+  })
+
+  it.each([
+    ['DeadlineExceeded', { completions: 9, activeDeadlineSeconds: 5 }],
+    [
+      'BackoffLimitExceeded',
+      { backoffLimit: 1, template: { spec: { ...job.spec.template.spec, activeDeadlineSeconds: 1 } } },
+    ],
+  ])('fail a job with %s', async (reason, more) => {
+    const states = await statesOf('jobs/report', [
+      [100, 'POST /apis/batch/v1/namespaces/default/jobs', { ...job, spec: { ...job.spec, ...more } }],
+    ])
+    expect(states.at(-1).conditions).toMatchObject([{ type: 'Failed', status: 'True', reason }])
   })
 
   it('empty a deleted namespace', async () => {
