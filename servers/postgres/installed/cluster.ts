@@ -135,12 +135,12 @@ export class Cluster extends InstalledServer {
     this.stop()
   }
 
-  /** Writes a short file of the folder `seedbed`, which functions of the database read. Its size must not change. */
+  /** Writes a short file of the folder `seedbed`, which functions of the database read. It never shrinks: spaces fill the rest. */
   write(name: string, text: string): void {
     const open = this.files.get(name)
     if (open?.text === text) return
     outsideHandlers(() => {
-      if (open !== undefined) return void writeSync(open.fd, (open.text = text), 0)
+      if (open !== undefined) return void writeSync(open.fd, (open.text = text.padEnd(open.text.length)), 0)
       const file = path.join(this.data, 'seedbed', name)
       const folder = path.dirname(file)
       if (!existsSync(folder)) {

@@ -38,7 +38,7 @@ export class Control {
         this.stopIf(`backend_type = '${type}' AND wait_event ~* 'writer(Main|Hibernate)$'`),
       )
     const helpers = this.rows(
-      `SELECT pid FROM pg_catalog.pg_stat_activity WHERE backend_type <> 'client backend'`,
+      `SELECT pid FROM pg_catalog.seedbed_pg_stat_activity WHERE backend_type <> 'client backend'`,
     )
     this.helpers = helpers.map(({ pid }) => Number(pid))
   }

@@ -6,7 +6,7 @@ import type { Cluster } from './cluster.js'
 import { Connection } from './connection.js'
 import { Control } from './control.js'
 import { Limits, lockLimitIn } from './limits.js'
-import type { Machine } from './machine.js'
+import { type Machine, PIDS } from './machine.js'
 import type { Calendar } from './moments.js'
 import { OwnConnections } from './own-connections.js'
 import { Sleepers } from './sleepers.js'
@@ -64,6 +64,7 @@ export class Gate {
     this.cluster.startWith(settings)
     this.writeClock()
     for (const file of ['0', 'start']) this.cluster.write(file, this.times)
+    this.writePids()
     this.control = new Control(this.cluster, this.pids)
     this.sleepers.hold(DATABASE)
   }
@@ -102,6 +103,7 @@ export class Gate {
     if (!connection.isClosed) {
       connection.rows(`SELECT pg_catalog.setseed(${this.machine.random()})`)
       client.limits.read(connection)
+      this.writePids()
       this.sleepers.hold(own)
     }
     return [{ to: id, messages: greeting, isClosed: connection.isClosed }, ...this.settled()]
@@ -352,7 +354,7 @@ export class Gate {
       if (waiting.length === 0) return
       const stuck = new Set(
         this.control
-          .rows('SELECT pid FROM pg_catalog.pg_locks WHERE NOT granted')
+          .rows('SELECT pid FROM pg_catalog.seedbed_pg_locks WHERE NOT granted')
           .map(({ pid }) => Number(pid)),
       )
       const free = waiting
@@ -387,8 +389,13 @@ export class Gate {
   }
 
   private holdersOf({ pid }: Connection): readonly number[] {
-    const rows = this.control.rows(`SELECT unnest(pg_catalog.pg_blocking_pids(${pid})) AS pid`)
+    const rows = this.control.rows(`SELECT unnest(pg_catalog.seedbed_pg_blocking_pids(${pid})) AS pid`)
     return rows.flatMap((row) => this.pids.get(Number(row.pid))?.id ?? [])
+  }
+
+  private writePids(): void {
+    const pairs = Array.from(this.clients.values(), ({ connection: { pid, id } }) => [pid, id])
+    this.cluster.write(PIDS, JSON.stringify(Object.fromEntries(pairs)))
   }
 
   private writeClock(): void {

@@ -57,12 +57,42 @@ const SETTING = `CASE WHEN pg_catalog.lower($1) IN (${Object.keys(ownSettings)
   .join()})
   THEN 'seedbed.' || pg_catalog.lower($1) ELSE $1 END`
 
+const isLimit = `pg_catalog.lower($1) IN (${Object.keys(ownSettings)
+  .filter((name) => name.endsWith('_timeout'))
+  .map((name) => `'${name}'`)
+  .join()})`
+
+/** Returns SQL for the value of the setting `$1`. PostgreSQL shows a time limit in the largest unit that divides it. */
+const shown = (value: string): string =>
+  `SELECT CASE WHEN ${isLimit} THEN pg_catalog.seedbed_limit(${value}) ELSE ${value} END`
+const LIMIT = `SELECT CASE WHEN ms = 0 THEN '0' ELSE ms / size || unit END
+  FROM pg_catalog.int8(extract(epoch FROM ($1 || CASE WHEN $1 ~ '[a-z]' THEN '' ELSE 'ms' END)::interval) * 1000) ms,
+    (VALUES (86400000, 'd'), (3600000, 'h'), (60000, 'min'), (1000, 's'), (1, 'ms')) units (size, unit)
+  WHERE ms % size = 0 ORDER BY size DESC LIMIT 1`
+
+/** The file of the folder `seedbed` with a JSON object: for the real process id of each client's backend, the id that programs see. */
+export const PIDS = 'pids'
+const BACKENDS = `(SELECT key::int AS real, value::int AS seen FROM pg_catalog.json_each_text(pg_catalog.pg_read_file('seedbed/${PIDS}')::json)) backends`
+
+/** Returns a statement that replaces a view of processes by one with only the backends of clients, their ids, and virtual times. */
+const ofBackends = (view: string): string => `DO $do$ BEGIN
+  ALTER VIEW pg_catalog.${view} RENAME TO seedbed_${view};
+  EXECUTE pg_catalog.format($view$CREATE VIEW pg_catalog.${view} AS
+    SELECT %s FROM pg_catalog.seedbed_${view} JOIN ${BACKENDS} ON real = pid ORDER BY seen$view$, (
+      SELECT pg_catalog.string_agg(CASE
+        WHEN attname = 'pid' THEN 'seen'
+        WHEN atttypid = 'timestamptz'::regtype THEN pg_catalog.format($time$CASE WHEN %I IS NOT NULL THEN ${read(`'seedbed/' || seen`)} END$time$, attname)
+        ELSE pg_catalog.quote_ident(attname) END || ' AS ' || pg_catalog.quote_ident(attname), ', ' ORDER BY attnum)
+      FROM pg_catalog.pg_attribute WHERE attrelid = 'pg_catalog.seedbed_${view}'::regclass AND attnum > 0));
+  GRANT SELECT ON pg_catalog.${view} TO PUBLIC;
+END $do$`
+
 /** By signature. A replacement applies only if the version of PostgreSQL has the function. */
 const replacements: Readonly<Record<string, Replacement>> = {
-  'current_setting(text)': { returns: 'text', body: `SELECT pg_catalog.seedbed_current_setting(${SETTING})` },
+  'current_setting(text)': { returns: 'text', body: shown(`pg_catalog.seedbed_current_setting(${SETTING})`) },
   'current_setting(text, bool)': {
     returns: 'text',
-    body: `SELECT pg_catalog.seedbed_current_setting(${SETTING}, $2)`,
+    body: shown(`pg_catalog.seedbed_current_setting(${SETTING}, $2)`),
   },
   'set_config(text, text, bool)': {
     returns: 'text',
@@ -91,6 +121,12 @@ const replacements: Readonly<Record<string, Replacement>> = {
   'pg_backend_pid()': {
     returns: 'int',
     body: `SELECT ${CONNECTION}::int`,
+  },
+  'pg_blocking_pids(int)': {
+    returns: 'int[]',
+    body: `SELECT ARRAY(SELECT seen FROM ${BACKENDS}
+      WHERE real = ANY (pg_catalog.seedbed_pg_blocking_pids((SELECT real FROM ${BACKENDS} WHERE seen = $1))) ORDER BY seen)`,
+    volatile: true,
   },
   'pg_cancel_backend(int)': signal('cancel'),
   'pg_terminate_backend(int)': signal('terminate'),
@@ -158,6 +194,8 @@ const definition = (name: string, { returns, body, volatile, language = 'sql' }:
 export const machine: readonly string[] = [
   `ALTER FUNCTION pg_catalog.pg_read_file(text) STABLE`,
   `GRANT EXECUTE ON FUNCTION pg_catalog.pg_read_file(text) TO PUBLIC`,
+  `CREATE ${definition('pg_catalog.seedbed_limit(text)', { returns: 'text', body: LIMIT })}`,
+  ...['pg_locks', 'pg_stat_activity'].map(ofBackends),
   ...Object.entries(replacements).map(([signature, replacement]) => {
     const [, name, given] = /^(\w+)\((.*)\)$/.exec(signature)!
     return `DO $do$ BEGIN

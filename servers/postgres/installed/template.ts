@@ -5,7 +5,7 @@ import type { Statements } from '../../common/migrations.js'
 import { problemIn, type Statement, statementsIn } from '../script.js'
 import { Cluster, defaults } from './cluster.js'
 import { Connection } from './connection.js'
-import { extensions, machine } from './machine.js'
+import { extensions, machine, PIDS } from './machine.js'
 import { translated } from './translate.js'
 
 /** The main database. Clients that name an unknown one get it as well. */
@@ -41,6 +41,7 @@ export function templateOf(installation: Installation, statements: readonly Stat
       } else cluster.restore(templateOf(installation, []))
       cluster.startWith({})
       for (const file of ['0', 'clock', 'start']) cluster.write(file, timesOf(NOON, 0))
+      cluster.write(PIDS, '{}')
       if (statements.length === 0) prepare(cluster)
       else runScripts(cluster, statements)
       // After SIGINT, the server writes everything to its files.

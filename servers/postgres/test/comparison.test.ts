@@ -12,8 +12,6 @@ describe.skipIf(installation === undefined)('an installed server', () =>
     different: {
       'deadlock: the first waiter is the victim':
         'PostgreSQL looks for a deadlock as soon as the cycle is closed',
-      'SHOW of a limit': 'the gate keeps limits as text',
-      'own pid in pg_locks': 'views show the real process ids',
       'unknown database': 'any name stands for postgres, so that services run with their own settings',
     },
   }),

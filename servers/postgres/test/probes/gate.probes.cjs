@@ -124,6 +124,36 @@ probes(
     ),
     'own pid in pg_locks': ({ a }) =>
       valueOf(a, 'SELECT count(*) > 0 FROM pg_locks WHERE pid = pg_backend_pid()'),
+    'limits in their largest units': async ({ a }) => {
+      const values = []
+      for (const limit of ["'120s'", "'1.5s'", '0', "'24h'", "'90min'"]) {
+        await a.query(`SET statement_timeout = ${limit}`)
+        values.push(await valueOf(a, "SELECT current_setting('statement_timeout')"))
+      }
+      return values
+    },
+    'the other connections are ended through pg_stat_activity': async ({ a, b }) => {
+      const sql = `SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()`
+      const ended = await valueOf(a, sql)
+      await sleep(200)
+      return [ended, b.lastError]
+    },
+    'pg_stat_activity and pg_blocking_pids name the holder of a lock': async ({ a, b, t }) => {
+      await a.query('BEGIN')
+      await take(a, t, 1)
+      const waiting = take(b, t, 1)
+      await sleep(1200)
+      const { rows } = await a.query(
+        `SELECT pg_blocking_pids(pid) = ARRAY[pg_backend_pid()] AS mine, state, clock_timestamp() - xact_start BETWEEN '1s' AND '5s' AS recent
+         FROM pg_stat_activity WHERE wait_event_type = 'Lock'`,
+      )
+      await Promise.all([a.query('COMMIT'), waiting])
+      return rows
+    },
+    'advisory locks in pg_locks': async ({ a, b }) => {
+      await a.query('SELECT pg_advisory_lock(7)')
+      return (await b.query("SELECT objid, granted FROM pg_locks WHERE locktype = 'advisory'")).rows
+    },
     'unknown database': () => codeOf(connect(process.env.URL.replace(/postgres$/, 'missing'))),
   },
   {
