@@ -76,7 +76,12 @@ export class Client {
 
   /** Returns the value of one of the gate's variables in this connection, which is in seconds, as ms. */
   durationIn(variable: string): number {
-    return 1000 * Number(this.connection.rows(`SELECT ${variable} AS seconds LIMIT 1`)[0].seconds)
+    return 1000 * Number(this.variable(variable))
+  }
+
+  /** Returns the value of a variable such as `@sql` in this connection. NULL is an empty string. */
+  variable(name: string): string {
+    return this.connection.rows(`SELECT ${name} AS value LIMIT 1`)[0].value ?? ''
   }
 
   private takeLimits(): void {

@@ -6,7 +6,7 @@ import { withoutMachine } from './functions.js'
 import { type Gate, INTERRUPTED, type Surroundings } from './gate.js'
 import { type Login, type Request, Requests } from './requests.js'
 import { standard } from './sql.js'
-import { type Statement, statementOf } from './statement.js'
+import { refusedWith, type Statement, statementOf } from './statement.js'
 import {
   bytesOf,
   CAPABILITIES,
@@ -244,7 +244,8 @@ export class Session implements PeerHandler {
   /** Runs a statement, after a pause that the seed chooses. */
   private execute(statement: Statement, requests: readonly Buffer[], text: string): void {
     const { host } = this
-    const { code, refused } = statement
+    const { code } = statement
+    const refused = refusedWith(statement, (name) => this.client!.variable(name))
     const finish = (answer: Answer, cycle?: readonly Client[]): void => {
       withoutMachine(answer, statement, host.database.server.folder)
       this.record(statement, text, answer, cycle)

@@ -48,6 +48,27 @@ const REFUSED: readonly RegExp[] = [
   /\b(idle_\w*transaction_timeout)\b/,
 ]
 
+/** Matches statements that run SQL from a string, and the functions that cannot be replaced there. */
+const DYNAMIC = /\b(?:prepare \S+ from|execute immediate)\b/
+const REPLACED = /\b(uuid\w*|sleep|random_bytes|get_lock)\s*\(/i
+const IN_DYNAMIC = 'UUID(), SLEEP(), RANDOM_BYTES() or GET_LOCK() in the text of PREPARE or EXECUTE IMMEDIATE'
+
+/**
+ * Returns the feature for which a statement is refused, also if it runs SQL from a variable.
+ *
+ * @param valueOf - reads a variable such as `@sql` in the statement's connection
+ */
+export function refusedWith(
+  { code, refused }: Statement,
+  valueOf: (name: string) => string,
+): string | undefined {
+  if (refused !== undefined || !DYNAMIC.test(code)) return refused
+  const texts = (code.match(/(?<!@)@[\w$]+/g) ?? []).map(valueOf)
+  if (texts.some((text) => REPLACED.test(text))) return IN_DYNAMIC
+  const feature = texts.map((text) => statementOf(text).refused).find((one) => one !== undefined)
+  return feature && `${feature} in the text of PREPARE or EXECUTE IMMEDIATE`
+}
+
 /** @param given - one character per byte */
 export function statementOf(given: string): Statement {
   const code = codeOf(given)
@@ -84,11 +105,7 @@ function refusedIn(sql: string, code: string, sleeps: boolean): string | undefin
   const isAlone = (part: string): boolean => /^ ?(set(?! statement)|show|select(?!.* from ))\b/.test(part)
   if (limit !== undefined && !(LIMIT.test(code) && code.split(';').every(isAlone)))
     return `${limit} outside of a SET, SELECT or SHOW of its own`
-  if (
-    /\b(prepare \w+ from|execute immediate)\b/.test(code) &&
-    /\b(uuid\w*|sleep|random_bytes|get_lock)\s*\(/i.test(sql)
-  )
-    return 'UUID(), SLEEP(), RANDOM_BYTES() or GET_LOCK() in the text of PREPARE or EXECUTE IMMEDIATE'
+  if (DYNAMIC.test(code) && REPLACED.test(sql)) return IN_DYNAMIC
   const globals = code.matchAll(/(?:(?:\bset|,) ?global |@@global\.)(\w+) ?:?=/g)
   const reserved = Array.from(globals, ([, name]) => name).find(isReserved)
   return /(^|; ?)set /.test(code) && reserved !== undefined ? `SET GLOBAL ${reserved}` : undefined

@@ -90,6 +90,9 @@ describe.skipIf(installation === undefined)('mysql', () => {
         await expect(b.query("LOAD DATA LOCAL INFILE 'a' INTO TABLE t")).rejects.toThrow(
           'LOAD DATA is not simulated by seedbed',
         )
+        await b.query("SET @plain = 'SELECT 1', @real = CONCAT('SELECT UU', 'ID()')")
+        await b.query('PREPARE one FROM @plain')
+        await expect(b.query('PREPARE two FROM @real')).rejects.toThrow('is not simulated by seedbed')
         await b.query('SET wait_timeout = 5')
         await sleep(6000)
         expect(await outcomeOf(b, 'SELECT 1')).toMatch(/^error/)
