@@ -12,7 +12,7 @@ import { outcomesIn, probesFile, readAnswers, topicsIn, writeAnswers } from '../
 import { root } from './entries.mjs'
 
 /**
- * What the file `real-server.mjs` of a server exports.
+ * The exports of the file `real-server.mjs` of a server.
  *
  * @typedef {object} RealServer
  * @property {string[]} programs The programs that must be installed.

@@ -167,7 +167,7 @@ export function rounded(value: Numeric, places: number, rounding: Rounding): Num
   return double(Number(`${result.digits}e${result.exponent}`) || Math.sign(Number(value)) * 0)
 }
 
-/** Compares by value, whatever the types. NaN is the smallest number. */
+/** Compares numbers of any types by value. NaN is the smallest number. */
 export function compareNumbers(a: Numeric, b: Numeric): number {
   const [x, y] = [Number(a), Number(b)]
   if (Number.isNaN(x) || Number.isNaN(y)) return Number(Number.isNaN(y)) - Number(Number.isNaN(x))

@@ -6,7 +6,7 @@ import type { Expression, Scope } from './scope.js'
 import { namesOf } from './sort.js'
 import { type Document, fieldOf, isDocument, isTrue, valueAt, withField } from './values.js'
 
-/** What a projection does with a field: keeps or removes it, shortens its array, computes it, or goes on with its own fields. */
+/** The rule of a projection for one field: keep or remove it, shorten its array, compute it, or apply rules to its own fields. */
 type Rule = boolean | { readonly shorten: (array: unknown[], root: Document) => unknown } | Expression | Tree
 type Tree = Map<string, Rule>
 

@@ -19,7 +19,7 @@ export interface Variable {
   value: unknown
 }
 
-/** What a filter, an update or an expression may use beside its document. */
+/** The values that a filter, an update or an expression may use beside its document. */
 export interface Scope {
   /** Undefined for the filter of an index, which depends only on the document. */
   readonly server?: Surroundings

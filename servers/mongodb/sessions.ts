@@ -1,7 +1,7 @@
 import { fail } from './errors.js'
 import { Signal, type Steps } from './steps.js'
 
-/** What a server knows about a session that has sent retryable writes or transactions. */
+/** The state of a session that has sent retryable writes or transactions. */
 class Session {
   /** The highest `txnNumber` so far. */
   number = -1

@@ -30,7 +30,7 @@ export interface ServerProgram<T> {
    * @throws InputError for an unknown command
    */
   operate?(server: T | undefined, command: string, given: unknown): unknown
-  /** Is called when the server gets SIGTERM, for its last messages. It ends afterwards. */
+  /** Is called when the server gets SIGTERM, so that it can send its last messages. The server ends afterwards. */
   stop?(server: T): void
   /**
    * Saves the state after the set-up steps, if it is not on the simulated disk. Runs then begin with an empty disk, and get the result from `setUpOf`.

@@ -106,7 +106,7 @@ export interface RaceFinding {
   readonly failure?: Failure
 }
 
-/** What has become of a route. */
+/** The outcome of the search for one route. */
 export interface RouteResult {
   readonly route: string
   /** `raced`: it writes, and was tested. `reads`: it has succeeded without writing. `failed`: it has never succeeded. `skipped`: see `reason`. */

@@ -84,7 +84,7 @@ export class Search {
       this.notes.add(`not compared, because they change in the background: ${unsteady.join(', ')}`)
   }
 
-  /** Leaves out what was being tested when the run has ended, for this reason. Returns false if the search cannot go on. */
+  /** Excludes the request that was being tested when the run ended, and records the reason. Returns false if the search cannot go on. */
   survive(reason: string): boolean {
     const { current } = this
     this.current = undefined

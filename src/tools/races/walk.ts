@@ -7,7 +7,7 @@ import { isSuccess, noAnswer } from './trials/http.js'
 import { type Service, sleep, type Snapshot } from './trials/service.js'
 import { type Outcome, type Pace, Trial } from './trials/trial.js'
 
-/** A request of a source, and what it has done. */
+/** A request of a source, with its answer and its effects. */
 export interface Visit extends Sending {
   /** Its position in the walk. */
   readonly n: number

@@ -4,7 +4,7 @@ import type { HostEnv } from '../../../engine/kernel/index.js'
 export const troubles: string[] = []
 
 /**
- * Ends the run as undecided, whatever its checks have found. A gate calls it when the real server has done something that the seed has not decided, so that the
+ * Ends the run as undecided, even if a check has failed. A gate calls it when the real server has done something that the seed has not decided, so that the
  * run would not replay.
  *
  * @param reason - a sentence for the user

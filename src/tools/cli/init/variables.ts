@@ -48,7 +48,7 @@ export function variablesRead(sources: Sources): ReadonlyMap<string, boolean> {
   return read
 }
 
-/** Returns the variables that the code gives to a client as its URL, whatever their names. Each has the word of its server, or `sql`. */
+/** Returns the variables that the code gives to a client as its URL. They may have any name. Each has the word of its server, or `sql`. */
 export function urlsRead(sources: Sources): ReadonlyMap<string, string> {
   const pattern =
     /(mongoose\s*\.(?:connect|createConnection)\(|MongoClient(?:\.connect)?\(|connectionString:|new Sequelize\(|amqp\w*\.connect\(|mysql\w*\.create(?:Pool|Connection)\()\s*(?:`\$\{)?process\.env\.(\w+)(?:\}`)?!?\s*(?:[,)}|?]|as\b)(?!\s*process\.env)/g

@@ -26,7 +26,7 @@ export interface Board {
   readonly incomplete: Set<Line>
   /** A step is new, or has another state. */
   changed(step: Step): void
-  /** A program has sent something to a server, for this cause. */
+  /** Records that a program has sent data to a server, and the cause. */
   sent(line: Line, cause: Cause | undefined, statement: DataStatement | undefined): void
 }
 

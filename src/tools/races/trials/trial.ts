@@ -45,7 +45,7 @@ const ARRIVAL = 0.5
 /** The longest time to wait for a service that keeps working after its answer, ms. */
 const BUSY = 3000
 
-/** Sends requests in one way, and reports what they have changed. */
+/** Sends requests in one way, and reports their changes. */
 export class Trial {
   private readonly answers: (HttpAnswer | undefined)[]
   private readonly owners: Owner[] = []
