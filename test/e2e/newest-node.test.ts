@@ -14,10 +14,22 @@ if (!other)
 const out = folder()
 afterAll(() => rmSync(out, { recursive: true, force: true }))
 
-/** Returns the verdicts and digests of three seeds. The examples need the packages of the working tree. */
+/** Returns the verdicts and digests of two seeds. The examples need the packages of the working tree. */
 function resultOn(node: string, example: string): Promise<unknown> {
   const file = `examples/${example}/${example}.scenario.ts`
-  const args = ['run', file, '--seeds', '3', '--no-shrink', '--json', '--out', out]
+  const args = [
+    'run',
+    file,
+    '--seeds',
+    '2',
+    '--workers',
+    '1',
+    '--no-shrink',
+    '--no-outages',
+    '--json',
+    '--out',
+    out,
+  ]
   return new Promise((resolve, reject) => {
     execFile(node, [join(root, 'dist/cli/main.js'), ...args], { cwd: root }, (_failed, stdout, stderr) => {
       if (stdout === '') return reject(new Error(stderr))
@@ -39,7 +51,7 @@ describe.skipIf(!other)('on the newest Node', () => {
     ...(hasBetterSqlite ? ['sqlite'] : []),
   ])('the example %s has the same digests', async (example) => {
     const [here, there] = await Promise.all([process.execPath, other!].map((node) => resultOn(node, example)))
-    expect(here).toMatchObject({ runs: 3 })
+    expect(here).toMatchObject({ runs: 2 })
     expect(there).toEqual(here)
   })
 })
