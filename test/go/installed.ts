@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { run, type RunResult, scenario, seconds, type Servers } from 'seedbed'
-import { TESTED } from '../../src/hosting/node/go/internals.js'
+import { TESTED, TESTED_RANGE } from '../../src/hosting/node/go/internals.js'
 
 // Tests never download anything.
 Object.assign(process.env, { GOPROXY: 'off', GOTOOLCHAIN: 'local' })
@@ -17,8 +17,7 @@ const version = /\d+\.\d+/.exec(settingOf(go, 'GOVERSION'))?.[0]
 
 export const hasGo =
   version !== undefined && (TESTED.includes(version) || process.env.SEEDBED_UNTESTED_GO === '1')
-if (!hasGo)
-  console.warn(`Tests of Go programs are skipped: Go ${TESTED.join(' or ')} is not in PATH or SEEDBED_GO.`)
+if (!hasGo) console.warn(`Tests of Go programs are skipped: ${TESTED_RANGE} is not in PATH or SEEDBED_GO.`)
 
 /** The time limit of a test that may have to compile Go's standard library, ms. */
 export const COLD = 300_000

@@ -30,7 +30,8 @@ describe.skipIf(!hasGo)('a Go program', { timeout: COLD }, () => {
     const runs: string[][] = []
     for (const seed of [1, 1, 2, 3, 4, 5, 6]) runs.push(await linesOfProbe('random', {}, seed))
     expect(runs[1]).toEqual(runs[0])
-    expect(new Set(runs.map(([order]) => order)).size).toBeGreaterThan(1)
+    expect(new Set(runs.map(([order]) => order)).size).toBeGreaterThan(3)
+    expect(new Set(runs.map(([order]) => order[1])).size, 'the first goroutine').toBeGreaterThan(1)
     expect(new Set(runs.map(([, bytes]) => bytes)).size).toBe(6)
   })
 
@@ -64,7 +65,25 @@ describe.skipIf(!hasGo)('a Go program', { timeout: COLD }, () => {
     ['waits to write while the other side does not read', 'pressure', ['true true', '4194304 <nil>']],
     ['receives data during a loop around Gosched', 'spin', ['done']],
     ['handles a signal until it stops doing so', 'signal', ['terminated']],
-    ['may call itself 3,000 times', 'deep', ['4501500', '4501500']],
+    ['may call itself 200,000 times', 'deep', ['20000100000 20000100000', '50']],
+    ['has an empty standard input', 'input', ['[] <nil>']],
+    ['runs the Control function of a dialer', 'control', ['<nil> dial tcp 10.0.0.1:80: not 10.0.0.1:80']],
+    ['waits for the lock of a file', 'locks', ['<nil> <nil> <nil>', '<nil> true', 'closing', '<nil>']],
+    [
+      'has permissions, and sees no files outside its project',
+      'modes',
+      [
+        'drwxr-x--- -rw-r----- -rw-r--r--',
+        '<nil> <nil> -r-------- -rwxr-xr-x',
+        'open /tmp/keys/a: permission denied chown /tmp/keys/a: not implemented on wasip1',
+        '"" open /etc/passwd: no such file or directory',
+      ],
+    ],
+    [
+      'finds its name and its addresses',
+      'records',
+      ['[probe] <nil>', 'probe. <nil>', '[] lookup probe: no such host', '[127.0.0.1/8 10.0.0.1/8] <nil>'],
+    ],
     [
       'resolves names',
       'names',
@@ -74,13 +93,26 @@ describe.skipIf(!hasGo)('a Go program', { timeout: COLD }, () => {
     expect(await linesOfProbe(name)).toEqual(lines)
   })
 
+  it('knows time zones, and takes its own from TZ', async () => {
+    expect(await linesOfProbe('zones', { env: { TZ: 'Asia/Tokyo' } })).toEqual([
+      '1970-01-01 09:00:00 +0900 JST 1969-12-31 19:00:00 -0500 EST <nil>',
+    ])
+  })
+
+  it('has another process ID and another date in ns than a program that starts at the same time', async () => {
+    const { lines } = await output(
+      programs({ a: probe('identity'), b: probe('identity'), c: probe('identity') }),
+    )
+    expect(new Set(lines.flatMap((line) => line.split(' '))).size).toBe(6)
+  })
+
   it('talks to Redis', async () => {
     expect((await output(programs({ probe: probe('redis'), redis: redis() }))).lines).toContain(':42')
   })
 
   it.each([
-    ['udp', 'a simulation has only TCP'],
-    ['exec', 'a simulation has no other processes'],
+    ['udp', 'called net with "udp" (network.go:71): UDP is not simulated, only TCP'],
+    ['exec', 'called os/exec with "ls" (main.go:29): a simulation has no other processes'],
   ])('is told that there is no %s', async (name, reason) => {
     expect((await linesOfProbe(name))[0]).toContain(reason)
   })
@@ -89,11 +121,13 @@ describe.skipIf(!hasGo)('a Go program', { timeout: COLD }, () => {
     ['panic', 'panic: runtime error: index out of range [0] with length 0 at mistakes.go:10'],
     ['deadlock', 'fatal error: all goroutines are asleep - deadlock! at mistakes.go:14'],
     ['unlock', 'fatal error: sync: unlock of unlocked mutex at mistakes.go:18'],
-    ['overflow', 'fatal error: stack overflow at mistakes.go:27'],
+    ['overflow', 'fatal error: stack overflow at mistakes.go:23'],
+    ['memory', 'fatal error: out of memory at mistakes.go:33'],
+    ['nil', 'panic: assignment to entry in nil map at mistakes.go:38'],
   ])('fails with the line of its %s', async (name, message) => {
     const { violations } = await output(programs({ probe: probe(name) }))
     expect(violations).toMatchObject([
-      { check: 'no-uncaught-errors', message: expect.stringContaining(message) },
+      { check: 'no-uncaught-errors', message: expect.stringContaining(message), at: 0 },
     ])
   })
 

@@ -6,6 +6,7 @@ import { InputError, shown } from '../../engine/input/index.js'
 import { located } from './callers-folder.js'
 import { isGo, loadGo } from './go/load.js'
 import { GoProcess, type Host } from './go/process.js'
+import { projectOfGo } from './go/sources.js'
 
 /** Options of a program. @public */
 export interface ProgramOptions {
@@ -84,6 +85,8 @@ export interface Running extends ProgramOptions {
   readonly file?: string
   /** Starts the program if it is written in Go. */
   readonly go?: (host: Host) => void
+  /** The folder whose files the program sees. Default: the package that contains `file`. */
+  readonly project?: string
   /** Whether the program receives standard input. */
   readonly input?: boolean
   /** Runs the program and returns its exports. */
@@ -136,7 +139,8 @@ export function prepared(
 export function withGo<T extends Running & { readonly file: string }>(field: string, program: T): T {
   if (!isGo(program.file)) return program
   const module = loadGo(field, program.file)
-  return { ...program, go: (host: Host) => new GoProcess(host, module, program).start() }
+  const go = (host: Host): void => new GoProcess(host, module, program).start()
+  return { ...program, project: projectOfGo(program.file), go }
 }
 
 /** Returns the absolute path of a folder without symbolic links, as `process.cwd()` does. */

@@ -32,6 +32,9 @@ export function entryNames(): string[] {
   return keys.map((key) => key.replace(/^\./, 'seedbed'))
 }
 
+/** Returns the path of a file that this package contains, from its root. */
+export const packedFile = (path: string): string => join(dirname(manifestPath), path)
+
 /** Returns the path of a built file of this package. It does not depend on the location of the calling code. */
 export function builtFile(path: string): string {
   return join(dirname(manifestPath), 'dist', path)

@@ -162,8 +162,12 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
 
   /** The program's file system. It is read from the node's disk on first use. */
   get files(): FilesApi {
-    const { file, files = {} } = this.options
-    const seen = [this.cwd ?? realCwd(), realCwd(), ...(file === undefined ? [] : [projectOf(file)])]
+    const { file, project, files = {} } = this.options
+    const seen = [
+      this.cwd ?? realCwd(),
+      realCwd(),
+      ...(file === undefined ? [] : [project ?? projectOf(file)]),
+    ]
     if (this.#files === undefined) {
       const { stdout, stderr } = this.#globals.process as NodeJS.Process
       const out = {

@@ -11,10 +11,13 @@ export interface Binary {
   readonly sections: ReadonlyMap<number | string, Span & { readonly head: number }>
 }
 
-const [CUSTOM, IMPORTS, EXPORTS, CODE] = [0, 2, 7, 10]
+const [CUSTOM, IMPORTS, MEMORY, EXPORTS, CODE] = [0, 2, 5, 7, 10]
 const KINDS = { function: 0, global: 3 }
 /** The part of the section `name` that names functions. */
 const FUNCTION_NAMES = 1
+const HAS_LIMIT = 1
+/** The unit of memory, bytes. */
+const PAGE = 65_536
 
 /** Reads values one after another. It throws a RangeError at the end of the bytes. */
 export class Reader {
@@ -115,6 +118,20 @@ export function withExports(binary: Binary, added: readonly Export[]): Buffer {
   ]
   const section = Buffer.from([EXPORTS, ...encoded(content.length), ...content])
   return Buffer.concat([bytes.subarray(0, head), section, bytes.subarray(end)])
+}
+
+/** Returns the bytes of a module whose one memory cannot grow beyond this number of bytes. */
+export function withMemoryLimit(binary: Binary, limit: number): Buffer {
+  const { bytes, sections } = binary
+  const { head, end } = sections.get(MEMORY)!
+  const reader = readerOf(binary, MEMORY)
+  const [count, , initial] = [reader.number(), reader.number(), reader.number()]
+  const content = [count, HAS_LIMIT, ...encoded(initial), ...encoded(Math.max(initial, limit / PAGE))]
+  return Buffer.concat([
+    bytes.subarray(0, head),
+    Buffer.from([MEMORY, content.length, ...content]),
+    bytes.subarray(end),
+  ])
 }
 
 /** A compiled module. */

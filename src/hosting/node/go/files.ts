@@ -3,6 +3,7 @@ import path from 'node:path'
 import { Failure } from '../errors.js'
 import type { FileSystem } from '../files/file-system.js'
 import { File, Folder, type Inode, Link } from '../files/inodes.js'
+import { PERMISSIONS_AT } from './internals.js'
 import { type Calls, type Descriptor, type Descriptors, ERRNO, FLAG, type Memory, TYPE } from './memory.js'
 
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants
@@ -10,6 +11,8 @@ const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_RDONLY, O_RDWR, O_TRUNC, O_WRO
 const OPEN_FLAGS = [O_CREAT, O_DIRECTORY, O_EXCL, O_TRUNC]
 const [MAY_READ, MAY_WRITE] = [2n, 64n]
 const FOLLOW = 1
+/** The operations of `flock`. */
+const [SHARED, EXCLUSIVE, UNLOCKED] = [1, 2, 8]
 /** The largest file in bytes. Files are kept in memory. */
 const LARGEST = 2 ** 30
 
@@ -39,6 +42,7 @@ class OpenFile implements Descriptor {
   readonly inode: Inode
   readonly type: number
   position = 0
+  lock = UNLOCKED
   /** The entries of a folder when the program began to read it. */
   entries: readonly (readonly [string, Inode])[] = []
 
@@ -73,6 +77,7 @@ class OpenFile implements Descriptor {
   }
 
   close(): void {
+    this.lock = UNLOCKED
     this.system.close(this.fd)
   }
 }
@@ -97,7 +102,26 @@ function setStatus(memory: Memory, out: number, inode: Inode): 0 {
   const times = [inode.atime, inode.mtime, inode.ctime].map(nanoseconds)
   for (const [i, value] of [1, inode.ino, typeOf(inode), inode.links, inode.size, ...times].entries())
     memory.setU64(out + 8 * i, value)
+  memory.bytes(out + PERMISSIONS_AT, 2).writeUInt16LE(inode.mode & 0o7777)
   return 0
+}
+
+/** Returns the call `flock`, without waiting. A node has one process, so only its own open files compete for a lock. */
+function locking(fds: Descriptors): Calls[string] {
+  let holders: OpenFile[] = []
+  return (fd: number, how: number) => {
+    const file = fds.as(fd, OpenFile, 'EINVAL')
+    if (![SHARED, EXCLUSIVE, UNLOCKED].includes(how)) return ERRNO.EINVAL
+    // As in Linux, a change of the kind gives up the former lock first.
+    file.lock = UNLOCKED
+    holders = holders.filter(({ lock }) => lock !== UNLOCKED)
+    if (how === UNLOCKED) return 0
+    if (holders.some(({ inode, lock }) => inode === file.inode && [lock, how].includes(EXCLUSIVE)))
+      return ERRNO.EAGAIN
+    file.lock = how
+    holders.push(file)
+    return 0
+  }
 }
 
 /**
@@ -115,18 +139,25 @@ export function fileCalls(system: () => FileSystem, cwd: string, memory: Memory,
     /^\/seedbed(\/|$)/.test(name) ? path.resolve(cwd, path.posix.relative(WORKING_DIRECTORY, name)) : name
   const at = (fd: number, text: number, length: number): string => real(named(fd, text, length))
   type Name = Parameters<typeof at>
+  /** The permissions of the file or folder that the next call creates. */
+  let nextMode: number | undefined
+  const takeMode = (usual: number): number => {
+    const mode = nextMode ?? usual
+    nextMode = undefined
+    return mode
+  }
   return {
     fd_prestat_get: (fd: number, out: number) =>
       fd === root ? memory.setU32(out, 0) + memory.setU32(out + 4, 1) : ERRNO.EBADF,
     fd_prestat_dir_name: (_fd: number, out: number) => (memory.bytes(out, 1).write('/'), 0),
     path_open(...given: [number, number, number, number, number, bigint, bigint, number, number]) {
       const [fd, lookup, text, length, how, rights, , flags, out] = given
-      const name = named(fd, text, length)
+      const [name, mode] = [named(fd, text, length), takeMode(0o666)]
       if (!(lookup & FOLLOW) && !(how & 1) && system().inodeAt(real(name), false) instanceof Link)
         return ERRNO.ELOOP
       const access = rights & MAY_WRITE ? (rights & MAY_READ ? O_RDWR : O_WRONLY) : O_RDONLY
       const bits = OPEN_FLAGS.reduce((all, bit, i) => ((how >> i) & 1 ? all | bit : all), access)
-      const opened = system().openFile(real(name), bits | (flags & FLAG.append ? O_APPEND : 0), 0o666)
+      const opened = system().openFile(real(name), bits | (flags & FLAG.append ? O_APPEND : 0), mode)
       return memory.setU32(out, fds.add(new OpenFile(system(), opened, name, flags)))
     },
     fd_seek(fd: number, offset: bigint, whence: number, out: number) {
@@ -163,7 +194,19 @@ export function fileCalls(system: () => FileSystem, cwd: string, memory: Memory,
       system().setTimes(inode, name, Number(accessed / 1000n) / 1000, Number(modified / 1000n) / 1000)
       return 0
     },
-    path_create_directory: (...name: Name) => (system().makeFolder(at(...name), 0o777), 0),
+    next_mode: (mode: number) => ((nextMode = mode & 0o7777), 0),
+    path_set_mode(fd: number, text: number, length: number, mode: number) {
+      const name = at(fd, text, length)
+      system().set(system().inodeAt(name), name, { mode })
+      return 0
+    },
+    fd_set_mode(fd: number, mode: number) {
+      const { inode, name } = fds.as(fd, OpenFile, 'EINVAL')
+      system().set(inode, real(name), { mode })
+      return 0
+    },
+    fd_lock: locking(fds),
+    path_create_directory: (...name: Name) => (system().makeFolder(at(...name), takeMode(0o777)), 0),
     path_remove_directory: (...name: Name) => (system().removeFolder(at(...name)), 0),
     path_unlink_file: (...name: Name) => (system().unlink(at(...name)), 0),
     path_rename: (fd: number, text: number, length: number, ...to: Name) => (

@@ -1,28 +1,21 @@
 /** Finds the module of a Go program: in memory, in the cache folder, or by a build. */
-import { createHash, randomUUID } from 'node:crypto'
-import {
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { createHash } from 'node:crypto'
+import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import path from 'node:path'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
-import { cacheFolder } from '../own-package.js'
+import { version } from '../own-package.js'
 import { reportUse } from '../used-files.js'
-import { OVERLAY } from './internals.js'
+import { cached } from './cache.js'
+import { overlay } from './internals.js'
 import { type GoModule, moduleOf } from './module.js'
-import { type Build, build, stampOf } from './toolchain.js'
+import { isFresh, type Stamps, stampsOf } from './sources.js'
+import { type Build, Go } from './toolchain.js'
 
 /** Returns whether a path is a Go package, one of its files, or a module. A folder that Node can run is a Node program. */
 export function isGo(file: string): boolean {
   if (!statSync(file).isDirectory()) return /\.(go|wasm)$/.test(file)
-  if (!readdirSync(file).some((name) => name.endsWith('.go') || name === 'go.mod')) return false
+  if (!readdirSync(file).some((name) => /\.go$|^go\.(mod|work)$/.test(name))) return false
   try {
     createRequire(import.meta.url).resolve(file + path.sep)
     return false
@@ -33,10 +26,7 @@ export function isGo(file: string): boolean {
 
 /** The most modules that stay compiled. */
 const MOST_LOADED = 16
-const loaded = new Map<string, Pick<Build, 'stamps'> & { readonly module: GoModule }>()
-
-const isFresh = ({ stamps }: Pick<Build, 'stamps'>): boolean =>
-  Object.entries(stamps).every(([file, stamp]) => stampOf(file) === stamp)
+const loaded = new Map<string, { readonly stamps: Stamps; readonly module: GoModule }>()
 
 const hashOf = (value: unknown): string =>
   createHash('sha256')
@@ -48,57 +38,14 @@ const hashOf = (value: unknown): string =>
     .digest('hex')
     .slice(0, 32)
 
-let overlayHash: string | undefined
-
-/** Returns a name for a program and the environment of its build. */
-function keyOf(source: string): string {
-  const variables = Object.keys(process.env).filter((name) =>
-    /^(GO|SEEDBED_(UNTESTED_)?GO$|PATH$|HOME$)/.test(name),
+function buildOf(field: string, source: string): Build {
+  const isFolder = statSync(source).isDirectory()
+  if (!isFolder && source.endsWith('.wasm'))
+    return { stamps: stampsOf([source]), bytes: readFileSync(source), ownPackages: [] }
+  const go = new Go(field, isFolder ? source : path.dirname(source))
+  return cached(hashOf([source, version(), overlay(), go.settings]), () =>
+    go.build(isFolder ? undefined : path.basename(source)),
   )
-  return hashOf([
-    source,
-    (overlayHash ??= hashOf(OVERLAY)),
-    variables.sort().map((name) => [name, process.env[name]]),
-  ])
-}
-
-/** Reads a stored build: a line of JSON, then the module. Returns undefined if it is missing, damaged or out of date. */
-function stored(file: string): Build | undefined {
-  try {
-    const all = readFileSync(file)
-    const end = all.indexOf('\n')
-    const head = JSON.parse(all.toString('utf8', 0, end)) as Omit<Build, 'bytes'> & { readonly size: number }
-    return head.size === all.length - end - 1 && isFresh(head)
-      ? { ...head, bytes: all.subarray(end + 1) }
-      : undefined
-  } catch {
-    return undefined
-  }
-}
-
-/** Stores a build. Other processes see either the old file or the new one. */
-function store(file: string, { bytes, ...head }: Build): void {
-  const draft = `${file}.${randomUUID()}`
-  try {
-    mkdirSync(path.dirname(file), { recursive: true })
-    writeFileSync(
-      draft,
-      Buffer.concat([Buffer.from(`${JSON.stringify({ ...head, size: bytes.length })}\n`), bytes]),
-    )
-    renameSync(draft, file)
-  } catch {
-    // Without a writable cache, each thread builds the program.
-    if (stampOf(draft) !== '') rmSync(draft)
-  }
-}
-
-function built(field: string, folder: string, key: string): Build {
-  const file = path.resolve(process.env.SEEDBED_CACHE || cacheFolder(), 'go', key)
-  const known = stored(file)
-  if (known !== undefined) return known
-  const made = build(field, folder)
-  store(file, made)
-  return made
 }
 
 /**
@@ -108,19 +55,18 @@ function built(field: string, folder: string, key: string): Build {
  */
 export function loadGo(field: string, file: string): GoModule {
   return outsideHandlers(() => {
-    const isFolder = statSync(file).isDirectory()
-    const isModule = !isFolder && file.endsWith('.wasm')
-    const source = realpathSync(isFolder || isModule ? file : path.dirname(file))
-    const key = keyOf(source)
+    const source = realpathSync(file)
+    // A scenario asks again in each run. Within a thread, only these variables can select another Go.
+    const variables = Object.keys(process.env).filter((name) => /^(GO|SEEDBED_|PATH$|HOME$)/.test(name))
+    const key = JSON.stringify([source, variables.map((name) => [name, process.env[name]])])
     let known = loaded.get(key)
-    if (known === undefined || !isFresh(known)) {
-      const { bytes, ownPackages, stamps } = isModule
-        ? { stamps: { [source]: stampOf(source) }, bytes: readFileSync(source), ownPackages: [] }
-        : built(field, source, key)
+    if (known === undefined || !isFresh(known.stamps)) {
+      const { bytes, ownPackages, stamps } = buildOf(field, source)
       loaded.set(key, (known = { stamps, module: moduleOf(field, file, bytes, ownPackages) }))
       if (loaded.size > MOST_LOADED) loaded.delete(loaded.keys().next().value!)
     }
-    for (const used of Object.keys(known.stamps)) if (/(\.go|go\.mod)$/.test(used)) reportUse({ path: used })
+    for (const [used, stamp] of Object.entries(known.stamps))
+      if (stamp !== '' && /([^*]\.go|go\.mod)$/.test(used)) reportUse({ path: used })
     return known.module
   })
 }

@@ -1,10 +1,21 @@
 import { createHash } from 'node:crypto'
 import { InputError } from '../../../engine/input/index.js'
-import { binaryOf, type Compiled, exportOf, Module } from './binary.js'
-import { OWN_CALLS, resumable, TESTED, trapWithoutOverlay, versionOf } from './internals.js'
+import { binaryOf, type Compiled, exportOf, Module, withMemoryLimit } from './binary.js'
+import {
+  hashedParts,
+  OWN_CALLS,
+  resumable,
+  TESTED,
+  TESTED_RANGE,
+  trapWithoutOverlay,
+  versionOf,
+} from './internals.js'
 import type { Calls } from './memory.js'
 
 const WASI = 'wasi_snapshot_preview1'
+
+/** The memory of a program, bytes. With a fixed limit, a program runs out of memory at the same point on every machine. */
+const MOST_MEMORY = 2 ** 30
 
 export const NEEDS_OVERLAY =
   'uses the network or os/signal, which work only in modules that seedbed builds: give the folder of the Go package instead of the .wasm file'
@@ -33,12 +44,13 @@ export function importsFor({ imports }: GoModule, callOf: (name: string) => Call
  *
  * @param version - such as `go1.26.3`
  * @param subject - the beginning of the message
+ * @param advice - how to use another version
  */
-export function assertTested(field: string, version: string, subject: string): void {
+export function assertTested(field: string, version: string, subject: string, advice: string): void {
   if (TESTED.includes(/\d+\.\d+/.exec(version)?.[0] ?? '') || process.env.SEEDBED_UNTESTED_GO === '1') return
   throw new InputError(
     field,
-    `${subject} ${version}, and seedbed is tested with Go ${TESTED.join(', ')}. Use one of these versions, or set SEEDBED_UNTESTED_GO=1 to try this one`,
+    `${subject} ${version}, and seedbed is tested with ${TESTED_RANGE}. ${advice}. To try this version anyway, set SEEDBED_UNTESTED_GO=1`,
   )
 }
 
@@ -46,7 +58,11 @@ function compiledOrRefused(bytes: Buffer, refuse: (problem: string) => never): C
   try {
     return new Module(bytes)
   } catch {
-    return refuse('is not a valid WebAssembly module; expected a Go package, or a module that Go has built')
+    return refuse(
+      bytes.toString('latin1', 0, 4) === '\0asm'
+        ? 'is incomplete or damaged: build it again'
+        : 'is not a WebAssembly module; expected a Go package, or a module that Go has built',
+    )
   }
 }
 
@@ -65,9 +81,9 @@ export function moduleOf(
   const refuse = (problem: string): never => {
     throw new InputError(field, `${file} ${problem}`)
   }
-  const hash = createHash('sha256').update(bytes).digest('hex').slice(0, 12)
   const imports = Module.imports(compiledOrRefused(bytes, refuse))
   const binary = binaryOf(bytes)
+  const hash = hashedParts(binary).reduce((all, part) => all.update(part), createHash('sha256'))
   const version =
     versionOf(binary) ?? refuse('was not built by Go; seedbed runs no other WebAssembly modules')
   const foreign = imports.find(({ module }) => module !== WASI && module !== OWN_CALLS)
@@ -77,14 +93,13 @@ export function moduleOf(
     refuse(`imports ${foreign.name} from "${foreign.module}"; expected only calls of WASI preview 1`)
   if (exportOf(binary, '_start') === undefined)
     refuse('is a library; expected a program, built without -buildmode')
-  assertTested(field, version, `${file} was built by`)
+  assertTested(field, version, `${file} was built by`, 'Build it with one of these versions')
   const hasOverlay = imports.some(({ module }) => module === OWN_CALLS)
   if (!hasOverlay && !trapWithoutOverlay(binary)) refuse(NEEDS_OVERLAY)
-  const code =
-    resumable(binary) ?? refuse(`has a layout that seedbed does not know; use Go ${TESTED.join(' or ')}`)
+  const code = resumable(binary) ?? refuse(`has a layout that seedbed does not know; use ${TESTED_RANGE}`)
   return {
-    name: `Go ${version.slice(2)} (module ${hash})`,
-    compiled: new Module(code),
+    name: `Go ${version.slice(2)} (module ${hash.digest('hex').slice(0, 12)})`,
+    compiled: new Module(withMemoryLimit(binaryOf(code), MOST_MEMORY)),
     imports,
     hasOverlay,
     ownPackages,

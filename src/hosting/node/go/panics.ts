@@ -32,6 +32,12 @@ export function errorOfReport(module: GoModule, report: string): Error {
   return errorAt(message, ownFrame(module, frames))
 }
 
+/** Returns the user's line in a traceback as a text such as ` (main.go:12)`, or an empty text. */
+export function placeIn(module: GoModule, traceback: string): string {
+  const [frame] = ownFrame(module, parseReport(traceback).frames)
+  return frame === undefined ? '' : ` (${path.posix.basename(frame.file)}:${frame.line})`
+}
+
 /** Returns the error for a recursion that has filled the stack of WebAssembly, from the addresses of its calls. */
 export function errorOfOverflow(module: GoModule, addresses: readonly number[]): Error {
   const frames = module.hasOverlay ? parseReport(tracebackOf(module, addresses)).frames : []

@@ -11,7 +11,7 @@ import { fileCalls, WORKING_DIRECTORY } from './files.js'
 import { beginsReport, EXIT_OF_PANIC, type Exports, recursiveAddresses, resume } from './internals.js'
 import { type Calls, type Descriptor, Descriptors, ERRNO, errnoOf, Inbox, Memory, TYPE } from './memory.js'
 import { type GoModule, importsFor, NEEDS_OVERLAY } from './module.js'
-import { errorOfOverflow, errorOfReport, errorWithoutPlace } from './panics.js'
+import { errorOfOverflow, errorOfReport, errorWithoutPlace, placeIn } from './panics.js'
 import { socketCalls } from './sockets.js'
 import { Waiting, WAITS } from './waiting.js'
 
@@ -206,8 +206,10 @@ export class GoProcess {
         return 0
       },
       raise: (number: number) => (process.kill(process.pid, SIGNALS[number] ?? number), 0),
-      refuse_process(at: number, length: number) {
-        refusal(host, `os/exec with "${memory.text(at, length)}"`, 'a simulation has no other processes')
+      process_id: () => process.pid,
+      refuse: (at: number, length: number) => {
+        const [call, reason, traceback] = memory.text(at, length).split('\0').slice(-3)
+        refusal(host, call + placeIn(this.module, traceback), reason)
         return 0
       },
     }

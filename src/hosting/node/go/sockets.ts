@@ -1,6 +1,5 @@
 import { Failure } from '../errors.js'
 import type { Incarnation } from '../incarnation.js'
-import { refusal } from '../stand-ins/route.js'
 import type { Connection, User } from '../tcp/connection.js'
 import {
   type Calls,
@@ -220,11 +219,13 @@ export function socketCalls(life: Incarnation, memory: Memory, fds: Descriptors,
       life.record.unknownHosts.add(host)
       return ERRNO.ENOENT
     },
-    serves_http: (port: number) => (life.record.httpPorts.add(port), 0),
-    refuse_socket(at: number, length: number) {
-      refusal(life, `a socket of the network "${memory.text(at, length)}"`, 'a simulation has only TCP')
-      return 0
+    name_of(at: number, length: number, out: number, room: number) {
+      const ip = memory.text(at, length)
+      const name = /^(127\.|::1$)/.test(ip) ? 'localhost' : life.addresses.nodeAt(ip)
+      return memory.bytes(out, room).write(name ?? '')
     },
+    own_address: (out: number) => setIp(out, life.addresses.of(life.node)),
+    serves_http: (port: number) => (life.record.httpPorts.add(port), 0),
     sock_accept(fd: number, _flags: number, out: number) {
       const next = fds.as(fd, Listener, 'EINVAL').waiting.shift()
       return next === undefined ? ERRNO.EAGAIN : memory.setU32(out, fds.add(next))

@@ -1,121 +1,211 @@
 /** Builds a Go package with the user's own `go`. */
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs'
 import { devNull, tmpdir } from 'node:os'
 import path from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
-import { type Edit, OVERLAY, TESTED } from './internals.js'
+import { type Edit, overlay, TESTED, TESTED_RANGE } from './internals.js'
 import { assertTested } from './module.js'
+import { inputsOf, type Package, PACKAGE_FIELDS, stampOf, type Stamps, stampsOf } from './sources.js'
 
 /** The longest time for one command, ms. */
 const PATIENCE = 600_000
 /** The most lines of a compiler's output in an error. */
 const MOST_LINES = 30
+/** A build that compiles more packages takes several seconds, and is announced. */
+const FEW_PACKAGES = 15
 const TARGET = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' }
+
+/** The settings of Go that decide what it builds. */
+const SETTINGS = [
+  ...['GOVERSION', 'GOROOT', 'GOFLAGS', 'GOEXPERIMENT', 'GOFIPS140'],
+  ...['GO111MODULE', 'GOPATH', 'GOMOD', 'GOMODCACHE', 'GOWORK'],
+] as const
+
+export type Settings = Readonly<Record<(typeof SETTINGS)[number], string>>
 
 /** The result of a build. */
 export interface Build {
   readonly bytes: Buffer
   /** The import paths of the user's packages. */
   readonly ownPackages: readonly string[]
-  /** The files and folders on which the result depends, with their stamps before the build. */
-  readonly stamps: Readonly<Record<string, string>>
-}
-
-/** Returns a text that changes whenever a file or the list of files in a folder does. */
-export function stampOf(file: string): string {
-  try {
-    const found = statSync(file, { throwIfNoEntry: false })
-    return found === undefined ? '' : `${found.size} ${found.mtimeMs} ${found.ctimeMs}`
-  } catch {
-    return ''
-  }
+  /** The files and folders on which the result depends, as they were before the build. */
+  readonly stamps: Stamps
 }
 
 /** The command `go` in the folder of a package. */
-class Go {
-  command = process.env.SEEDBED_GO || 'go'
-  env: NodeJS.ProcessEnv = { ...process.env, ...TARGET }
+export class Go {
+  readonly settings: Settings
+  private command = process.env.SEEDBED_GO || 'go'
+  private env: NodeJS.ProcessEnv = { ...process.env }
 
+  /** @throws InputError when Go is missing or untested, or the module needs another version */
   constructor(
-    readonly field: string,
-    readonly folder: string,
+    private readonly field: string,
+    private readonly folder: string,
   ) {
     if (this.command.includes(path.sep)) this.command = path.resolve(this.command)
+    // Versions before 1.21 do not know the target, and those before 1.16 have no GOVERSION.
+    this.settings = this.parsed(this.run(['env', '-json', ...SETTINGS])) as Settings
+    assertTested(
+      field,
+      this.settings.GOVERSION || 'older than go1.16',
+      `for ${folder}, the command ${this.command} is`,
+      `Install one of these versions and set SEEDBED_GO to the path of its go, or let Go download one with GOTOOLCHAIN=go${TESTED.at(-1)}.0`,
+    )
+    Object.assign(this.env, TARGET)
+  }
+
+  /**
+   * Builds the program.
+   *
+   * @param file - the name of the file that the user has given, if any
+   * @throws InputError when Go cannot build a program from the package
+   */
+  build(file: string | undefined): Build {
+    const scratch = mkdtempSync(path.join(tmpdir(), 'seedbed-go-'))
+    let packages: Package[] = []
+    try {
+      const flags = ['-trimpath', '-buildvcs=false', '-overlay', this.writeOverlay(scratch)]
+      const target = this.targetFor(file)
+      const all = this.list(['-deps', ...flags, ...target], [...PACKAGE_FIELDS, 'Stale'])
+      packages = all.filter(({ Standard }) => Standard !== true)
+      const main = packages.at(-1)
+      if (main?.Name !== undefined && main.Name !== 'main') this.refuseFolder(`is the package ${main.Name}`)
+      const stamps = stampsOf(inputsOf(this.folder, packages, this.settings))
+      if (all.every((one) => one.Error === undefined)) this.announce(all.filter(({ Stale }) => Stale).length)
+      const out = path.join(scratch, 'main.wasm')
+      this.run(['build', ...flags, '-o', out, ...target])
+      const own = packages.filter(
+        ({ Module, Root, ImportPath }) =>
+          Module?.Main ?? (!Module && Root === main?.Root && !ImportPath.includes('vendor/')),
+      )
+      return { bytes: readFileSync(out), ownPackages: own.map(({ ImportPath }) => ImportPath), stamps }
+    } catch (error) {
+      if (error instanceof InputError) error.message += adviceFor(error.message, packages)
+      throw error
+    } finally {
+      rmSync(scratch, { recursive: true, force: true })
+    }
   }
 
   /** Returns the output of a subcommand. */
-  run(args: readonly string[], env: NodeJS.ProcessEnv = {}): string {
+  private run(args: readonly string[]): string {
     const { field, folder, command } = this
-    const { error, status, stdout, stderr } = spawnSync(command, args, {
+    const { error, status, signal, stdout, stderr } = spawnSync(command, args, {
       cwd: folder,
-      env: { ...this.env, PWD: folder, ...env },
+      env: { ...this.env, PWD: folder },
       encoding: 'utf8',
       timeout: PATIENCE,
       maxBuffer: 2 ** 28,
     })
+    if (status === 0) return stdout
     if (error !== undefined && 'code' in error && error.code === 'ENOENT')
       throw new InputError(
         field,
-        `${folder} is a Go package, but the command ${command} was not found. Install Go ${TESTED.at(-1)} and add it to PATH, or set SEEDBED_GO to its path`,
+        `${folder} is a Go package, but the command ${command} was not found. Install ${TESTED_RANGE} and add it to PATH, or set SEEDBED_GO to its path`,
       )
-    if (status === 0) return stdout
-    const lines = (error?.message ?? stderr).trim().split('\n').slice(0, MOST_LINES)
-    throw new InputError(field, `Go cannot build ${folder} for GOOS=wasip1 GOARCH=wasm:\n${lines.join('\n')}`)
+    const output = error?.message ?? (stderr.trim() || `${command} has ended with ${signal ?? status}`)
+    const lines = output.split('\n').slice(0, MOST_LINES)
+    const advice = /requires go >=|toolchain not available|download go1/.test(output)
+      ? `\nThe module asks for another version of Go. Install it and set SEEDBED_GO to its path, or change the lines "go" and "toolchain" of go.mod. seedbed is tested with ${TESTED_RANGE}`
+      : ''
+    throw new InputError(
+      field,
+      `Go cannot build ${folder} for GOOS=wasip1 GOARCH=wasm:\n${lines.join('\n')}${advice}`,
+    )
   }
-}
 
-/** The fields of `go list` that are used here. */
-interface Package {
-  readonly Dir?: string
-  readonly ImportPath: string
-  readonly Name?: string
-  readonly Root?: string
-  readonly Standard?: boolean
-  readonly Module?: { readonly Main?: boolean; readonly GoMod?: string }
-  readonly GoFiles?: readonly string[]
-  readonly IgnoredGoFiles?: readonly string[]
-  readonly SFiles?: readonly string[]
-  readonly EmbedFiles?: readonly string[]
-}
+  private parsed(output: string): unknown {
+    try {
+      return JSON.parse(output)
+    } catch {
+      throw new InputError(this.field, `the command ${this.command} does not answer like Go`)
+    }
+  }
 
-const FIELDS = 'Dir,ImportPath,Name,Root,Standard,Module,GoFiles,IgnoredGoFiles,SFiles,EmbedFiles'
+  private list(args: readonly string[], fields: readonly (keyof Package)[]): Package[] {
+    const text = this.run(['list', '-e', `-json=${fields.join(',')}`, ...args])
+    return this.parsed(`[${text.replaceAll('\n}\n{', '},{')}]`) as Package[]
+  }
 
-/** Returns the packages of a program outside the standard library. The last one is the program's own. */
-function packagesOf(go: Go, target: readonly string[]): Package[] {
-  const text = go.run(['list', '-e', '-deps', `-json=${FIELDS}`, ...target])
-  return (JSON.parse(`[${text.replaceAll('\n}\n{', '},{')}]`) as Package[]).filter(
-    (one) => one.Standard !== true,
-  )
-}
+  /** Returns the package or the files to build. Of several programs in one folder, the given file selects one. */
+  private targetFor(file: string | undefined): string[] {
+    const names = readdirSync(this.folder).filter((name) => /^[^._].*(?<!_test)\.go$/.test(name))
+    if (names.length === 0) this.refuseFolder('has no Go files')
+    const hasMain = (name: string): boolean =>
+      /^func main\(/m.test(readFileSync(path.join(this.folder, name), 'utf8'))
+    const listed = (files: string[]): string[] => files.sort().map((name) => `./${name}`)
+    const inModule = this.settings.GOMOD !== devNull
+    if (file !== undefined && hasMain(file) && names.some((name) => name !== file && hasMain(name))) {
+      const built = inModule ? (this.list(['.'], ['GoFiles'])[0].GoFiles ?? []) : names
+      if (built.filter(hasMain).join() !== file)
+        return listed([file, ...built.filter((name) => !hasMain(name))])
+    }
+    // Outside a module, Go builds only lists of files.
+    return inModule ? ['.'] : listed(names)
+  }
 
-/** Returns a folder and all folders above it. */
-const upFrom = (folder: string): string[] =>
-  path.dirname(folder) === folder ? [folder] : [folder, ...upFrom(path.dirname(folder))]
+  /** Throws the error for a folder that is no program. It names the programs below the folder. */
+  private refuseFolder(problem: string): never {
+    const below = this.settings.GOMOD === devNull ? [] : this.list(['./...'], ['Dir', 'Name'])
+    const found = below.flatMap(({ Dir, Name }) => (Name === 'main' ? [Dir!] : []))
+    const example = found.length === 0 ? '' : `, such as ${found.slice(0, 5).join(' or ')}`
+    throw new InputError(this.field, `${this.folder} ${problem}; expected a package main${example}`)
+  }
 
-function sourcesOf({
-  Dir,
-  Module,
-  GoFiles = [],
-  IgnoredGoFiles = [],
-  SFiles = [],
-  EmbedFiles = [],
-}: Package): string[] {
-  if (Dir === undefined) return []
-  const files = [...GoFiles, ...IgnoredGoFiles, ...SFiles, ...EmbedFiles].map((name) => path.join(Dir, name))
-  const folders = files.flatMap((file) => upFrom(path.dirname(file)).filter((one) => one.startsWith(Dir)))
-  return [Dir, ...files, ...folders, ...(Module?.GoMod === undefined ? [] : [Module.GoMod])]
-}
+  private announce(packages: number): void {
+    if (packages <= FEW_PACKAGES) return
+    try {
+      // The streams of a thread would show the text only after the build.
+      writeSync(
+        2,
+        `seedbed: Go compiles ${packages} packages for ${this.folder}; only the first build takes so long\n`,
+      )
+    } catch {
+      // Nobody reads the text.
+    }
+  }
 
-/** Returns a sentence about the first file that was left out because it needs cgo, or an empty text. */
-function aboutCgo(packages: readonly Package[]): string {
-  const ignored = packages.flatMap(({ Dir = '', IgnoredGoFiles = [] }) =>
-    IgnoredGoFiles.map((name) => path.join(Dir, name)),
-  )
-  const file = ignored.find((one) => /^\s*(import\s+)?"C"\s*$/m.test(readFileSync(one, 'utf8')))
-  return file === undefined
-    ? ''
-    : `\n${file} needs cgo, which seedbed cannot run: use a package in pure Go instead`
+  /** Returns the folder of Go. Go refuses overlays in its module cache, so a toolchain that it has downloaded is used through a link. */
+  private rootFor(scratch: string): string {
+    const { GOROOT, GOMODCACHE } = this.settings
+    if (GOMODCACHE === '' || !GOROOT.startsWith(GOMODCACHE + path.sep)) return GOROOT
+    const link = path.join(scratch, 'goroot')
+    symlinkSync(GOROOT, link, 'junction')
+    this.command = path.join(GOROOT, 'bin', 'go')
+    this.env = { ...this.env, GOROOT: link, GOTOOLCHAIN: 'local' }
+    return link
+  }
+
+  /** Writes the files of the overlay into a folder, and returns the file for the option `-overlay`. */
+  private writeOverlay(scratch: string): string {
+    const root = this.rootFor(scratch)
+    const replaced = Object.entries(overlay()).map(([name, change], i) => {
+      const original = path.join(root, 'src', name)
+      if (change === null) return [original, '']
+      const text = typeof change === 'string' ? change : edited(original, change)
+      if (text === undefined)
+        throw new InputError(
+          this.field,
+          `seedbed cannot adapt ${original} of this version of Go; use ${TESTED_RANGE}`,
+        )
+      const copy = path.join(scratch, `${i}${path.extname(name)}`)
+      writeFileSync(copy, text)
+      return [original, copy]
+    })
+    const file = path.join(scratch, 'overlay.json')
+    writeFileSync(file, JSON.stringify({ Replace: Object.fromEntries(replaced) as object }))
+    return file
+  }
 }
 
 /** Returns the text of a file of Go after its edits, or undefined if the file or one of the places no longer exists. */
@@ -124,97 +214,23 @@ export function edited(file: string, edits: readonly Edit[]): string | undefined
   let text = readFileSync(file, 'utf8')
   for (const [found, by] of edits) {
     if (text.search(found) === -1) return undefined
-    text = text.replace(found, by)
+    text = text.replace(found, by as string)
   }
   return text
 }
 
-/** Writes the files of the overlay into a folder, and returns the file for the option `-overlay`. */
-function writeOverlay(field: string, root: string, into: string): string {
-  const replaced = Object.entries(OVERLAY).map(([name, change], i) => {
-    const original = path.join(root, 'src', name)
-    if (change === null) return [original, '']
-    const text = typeof change === 'string' ? change : edited(original, change)
-    if (text === undefined)
-      throw new InputError(
-        field,
-        `seedbed cannot adapt ${original} of this version of Go; use Go ${TESTED.join(' or ')}`,
-      )
-    writeFileSync(path.join(into, `${i}.go`), text)
-    return [original, path.join(into, `${i}.go`)]
-  })
-  const file = path.join(into, 'overlay.json')
-  writeFileSync(file, JSON.stringify({ Replace: Object.fromEntries(replaced) as object }))
-  return file
-}
-
-type Settings = Readonly<Record<'GOVERSION' | 'GOROOT' | 'GOMOD' | 'GOMODCACHE' | 'GOENV' | 'GOWORK', string>>
-
-/** Returns the folder of the standard library. Go refuses overlays in its module cache, so a toolchain that it has downloaded is used through a link. */
-function rootFor(go: Go, { GOROOT, GOMODCACHE }: Settings, scratch: string): string {
-  if (GOMODCACHE === '' || !GOROOT.startsWith(GOMODCACHE + path.sep)) return GOROOT
-  const link = path.join(scratch, 'goroot')
-  symlinkSync(GOROOT, link, 'junction')
-  go.command = path.join(GOROOT, 'bin', 'go')
-  go.env = { ...go.env, GOROOT: link, GOTOOLCHAIN: 'local' }
-  return link
-}
-
-/** Returns the files apart from sources that decide what Go builds. Most of them do not exist. */
-function settingFiles({ command, folder }: Go, { GOROOT, GOENV, GOWORK }: Settings): string[] {
-  const commands = path.isAbsolute(command)
-    ? [command]
-    : (process.env.PATH ?? '').split(path.delimiter).map((one) => path.resolve(one, command))
-  const ofModules = upFrom(folder).flatMap((one) =>
-    ['go.mod', 'go.sum', 'go.work', 'vendor/modules.txt'].map((name) => path.join(one, name)),
+/** Returns a further line for the error of a build that needs cgo or an operating system, or an empty text. */
+function adviceFor(message: string, packages: readonly Package[]): string {
+  const failed = packages.filter(({ ImportPath, Error }) => Error ?? message.includes(`# ${ImportPath}\n`))
+  const ignored = [...failed, ...(/undefined: /.test(message) ? packages : [])].flatMap(
+    ({ Dir = '', IgnoredGoFiles = [] }) => IgnoredGoFiles.map((name) => path.join(Dir, name)),
   )
-  return [...commands, path.join(GOROOT, 'VERSION'), GOENV, GOWORK, ...ofModules].filter((one) =>
-    path.isAbsolute(one),
-  )
-}
-
-/**
- * Builds the package in a folder.
- *
- * @throws InputError when Go is missing or untested, or cannot build a program from the package
- */
-export function build(field: string, folder: string): Build {
-  const go = new Go(field, folder)
-  const names = ['GOVERSION', 'GOROOT', 'GOMOD', 'GOMODCACHE', 'GOENV', 'GOWORK']
-  const settings = JSON.parse(go.run(['env', '-json', ...names])) as Settings
-  assertTested(field, settings.GOVERSION, `the command ${go.command} is`)
-  const files = readdirSync(folder).filter((name) => /^[^._].*(?<!_test)\.go$/.test(name))
-  if (files.length === 0)
-    throw new InputError(
-      field,
-      `${folder} has no Go files; expected the folder of a package main, such as ./cmd/server`,
-    )
-  // Outside a module, Go builds only lists of files.
-  const target = settings.GOMOD === devNull ? files.map((name) => `./${name}`) : ['.']
-  const packages = packagesOf(go, target)
-  const main = packages.at(-1)
-  if (main?.Name !== undefined && main.Name !== 'main')
-    throw new InputError(
-      field,
-      `${folder} is the package ${main.Name}; expected a package main, such as ./cmd/server`,
-    )
-  const changeable = packages.filter(({ Dir }) => Dir?.startsWith(settings.GOMODCACHE + path.sep) !== true)
-  const used = [...settingFiles(go, settings), ...changeable.flatMap(sourcesOf)]
-  const stamps = Object.fromEntries([...new Set(used)].map((file) => [file, stampOf(file)]))
-  const own = packages.filter(
-    ({ Module, Root, ImportPath }) =>
-      Module?.Main ?? (!Module && Root === main?.Root && !ImportPath.includes('vendor/')),
-  )
-  const scratch = mkdtempSync(path.join(tmpdir(), 'seedbed-go-'))
-  try {
-    const overlay = writeOverlay(field, rootFor(go, settings, scratch), scratch)
-    const out = path.join(scratch, 'main.wasm')
-    go.run(['build', '-trimpath', '-buildvcs=false', '-overlay', overlay, '-o', out, ...target])
-    return { bytes: readFileSync(out), ownPackages: own.map(({ ImportPath }) => ImportPath), stamps }
-  } catch (error) {
-    if (error instanceof InputError) error.message += aboutCgo(packages)
-    throw error
-  } finally {
-    rmSync(scratch, { recursive: true, force: true })
-  }
+  const file = ignored.find((one) => /^\s*(import\s+)?"C"\s*$/m.test(readFileSync(one, 'utf8')))
+  if (file !== undefined)
+    return `\n${file} needs cgo, which seedbed cannot run: use a package in pure Go instead`
+  const lacksFiles = failed.some(({ IgnoredGoFiles }) => IgnoredGoFiles !== undefined)
+  return /undefined: (syscall|unix)\./.test(message) ||
+    (lacksFiles && /undefined: |build constraints/.test(message))
+    ? '\nThis code may need an operating system. Go leaves out files for linux and unix: a file with the line "//go:build wasip1" can replace them'
+    : ''
 }

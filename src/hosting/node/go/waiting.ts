@@ -40,6 +40,8 @@ export class Waiting {
   private lastReading = 0
   private readings = 0
   private sleep = 1
+  /** How far the date is ahead of the node's, ns. It is drawn at the first reading. */
+  private lead: number | undefined
 
   /** @param resume - continues the program after a call */
   constructor(
@@ -93,10 +95,17 @@ export class Waiting {
     if (clock !== REALTIME) return memory.setU64(out, now)
     const ms = this.life.effects.now()
     const whole = Math.floor(ms)
+    const ahead = now - uptime + (this.lead ??= this.drawLead())
     return memory.setU64(
       out,
-      BigInt(whole) * 1_000_000n + BigInt(Math.round((ms - whole) * 1000) * 1000 + now - uptime),
+      BigInt(whole) * 1_000_000n + BigInt(Math.round((ms - whole) * 1000) * 1000 + ahead),
     )
+  }
+
+  /** Programs seed their random numbers with the date in ns. So it differs between seeds, and between nodes that start at the same moment. */
+  private drawLead(): number {
+    const { effects, addresses, node } = this.life
+    return Math.floor(effects.random() * 64) * TICK + (addresses.indexOf(node) % TICK)
   }
 
   private rest(call: WaitingCall, last: number, finish?: () => void): never {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"syscall"
 	"time"
 )
 
@@ -39,4 +40,28 @@ func files() {
 	}
 	entries, _ := os.ReadDir("/data/a")
 	show(len(entries), entries[0], os.RemoveAll("/data/a"), text("/data/a/file-1"))
+}
+
+func modes() {
+	mode := func(name string) os.FileMode {
+		info, _ := os.Stat(name)
+		return info.Mode()
+	}
+	os.Mkdir("/tmp/keys", 0o750)
+	os.WriteFile("/tmp/keys/a", nil, 0o640)
+	file, _ := os.Create("/tmp/keys/b")
+	show(mode("/tmp/keys"), mode("/tmp/keys/a"), mode("/tmp/keys/b"))
+	show(os.Chmod("/tmp/keys/a", 0o400), file.Chmod(0o755), mode("/tmp/keys/a"), mode("/tmp/keys/b"))
+	show(os.WriteFile("/tmp/keys/a", nil, 0o640), os.Chown("/tmp/keys/a", 0, 0))
+	show(text("/etc/passwd"))
+}
+
+func locks() {
+	one, _ := os.Create("/data/lock")
+	other, _ := os.Open("/data/lock")
+	lock := func(file *os.File, how int) error { return syscall.Flock(int(file.Fd()), how) }
+	show(lock(one, syscall.LOCK_SH), lock(other, syscall.LOCK_SH), lock(other, syscall.LOCK_UN))
+	show(lock(one, syscall.LOCK_EX), lock(other, syscall.LOCK_SH|syscall.LOCK_NB) == syscall.EWOULDBLOCK)
+	time.AfterFunc(5*time.Millisecond, func() { show("closing"); one.Close() })
+	show(lock(other, syscall.LOCK_EX))
 }

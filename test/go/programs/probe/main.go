@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -21,7 +22,9 @@ var show = fmt.Println
 
 var probes = map[string]func(){
 	"files": files, "sockets": sockets, "pressure": pressure, "names": names, "udp": udp, "redis": redis, "spin": spin,
+	"modes": modes, "locks": locks, "records": records, "control": control,
 	"panic": mistakes.Index, "deadlock": mistakes.Deadlock, "unlock": mistakes.Unlock, "overflow": mistakes.Overflow,
+	"memory": mistakes.Memory, "nil": mistakes.Nil,
 	"exit": func() { os.Exit(2) },
 	"exec": func() { show(exec.Command("ls").Run()) },
 	"start": func() {
@@ -43,7 +46,9 @@ var probes = map[string]func(){
 		}
 		all.Wait()
 		show(order)
-		show(rand.Text())
+		bytes := make([]byte, 16)
+		rand.Read(bytes)
+		show(bytes)
 	},
 	"signal": func() {
 		signals := make(chan os.Signal, 1)
@@ -54,7 +59,18 @@ var probes = map[string]func(){
 		syscall.Kill(os.Getpid(), syscall.SIGTERM)
 		show("survived")
 	},
-	"deep": func() { show(mistakes.Sum(3000)); runtime.GC(); show(mistakes.Sum(3000)) },
+	"deep": func() {
+		// The second recursion finds a stack that is large enough already.
+		show(mistakes.Sum(200_000), mistakes.Sum(200_000))
+		runtime.GC()
+		show(wide(50))
+	},
+	"identity": func() { show(os.Getpid(), time.Now().UnixNano()) },
+	"input":    func() { show(io.ReadAll(os.Stdin)) },
+	"zones": func() {
+		zone, err := time.LoadLocation("America/New_York")
+		show(time.Unix(0, 0), time.Unix(0, 0).In(zone), err)
+	},
 	"echo": func() {
 		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 			var message struct {
@@ -66,6 +82,15 @@ var probes = map[string]func(){
 			json.NewEncoder(os.Stdout).Encode(map[string]any{"src": message.Dest, "dest": message.Src, "body": body})
 		}
 	},
+}
+
+// wide has a large frame.
+func wide(depth int) int {
+	var frame [5000]int
+	if frame[depth] = 1; depth == 0 {
+		return 0
+	}
+	return wide(depth-1) + frame[depth]
 }
 
 func main() { probes[os.Args[1]]() }

@@ -89,3 +89,15 @@ func spin() {
 	}
 	show("done")
 }
+
+func records() {
+	show(net.LookupAddr("10.0.0.1"))
+	show(net.LookupCNAME("probe"))
+	show(net.LookupTXT("probe"))
+	show(net.InterfaceAddrs())
+}
+
+func control() {
+	forbid := func(_, address string, _ syscall.RawConn) error { return errors.New("not " + address) }
+	show((&net.Dialer{Control: forbid}).Dial("tcp", "probe:80"))
+}

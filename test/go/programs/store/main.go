@@ -32,7 +32,12 @@ func save(key string, value []byte) error {
 	if err := os.Rename(file.Name(), "/data/"+key); err != nil || os.Getenv("FSYNC") == "no" {
 		return err
 	}
-	return file.Sync()
+	folder, err := os.Open("/data")
+	if err != nil {
+		return err
+	}
+	defer folder.Close()
+	return folder.Sync()
 }
 
 func main() {

@@ -1,0 +1,188 @@
+// Sockets are descriptors of the host. Reads, writes and deadlines are Go's own code for descriptors.
+
+package net
+
+import (
+	"context"
+	"errors"
+	"os"
+	"runtime"
+	"syscall"
+	"time"
+	"unsafe"
+)
+
+//go:wasmimport seedbed listen
+func hostListen(ip unsafe.Pointer, size, port int32, fd unsafe.Pointer) syscall.Errno
+
+//go:wasmimport seedbed connect
+func hostConnect(ip unsafe.Pointer, size, port, localPort int32, fd unsafe.Pointer) syscall.Errno
+
+//go:wasmimport seedbed connected
+func hostConnected(fd int32) syscall.Errno
+
+//go:wasmimport seedbed address
+func hostAddress(fd, ofPeer int32, ip, port unsafe.Pointer) syscall.Errno
+
+//go:wasmimport seedbed set_option
+func hostSetOption(fd, option, value int32) syscall.Errno
+
+// Before Go 1.24, the host cannot be given strings.
+func bytesOf(text string) unsafe.Pointer { return unsafe.Pointer(unsafe.StringData(text)) }
+
+func addressOf(fd *netFD, ofPeer int32) *TCPAddr {
+	var ip [4]byte
+	var port int32
+	hostAddress(int32(fd.pfd.Sysfd), ofPeer, unsafe.Pointer(&ip), unsafe.Pointer(&port))
+	return &TCPAddr{IP: IPv4(ip[0], ip[1], ip[2], ip[3]), Port: int(port)}
+}
+
+func ofDescriptor(number int) *netFD {
+	fd := newFD("tcp", number)
+	fd.family, fd.sotype = syscall.AF_INET, syscall.SOCK_STREAM
+	fd.setAddr(addressOf(fd, 0), addressOf(fd, 1))
+	return fd
+}
+
+func textOf(address *TCPAddr) string {
+	if address.isWildcard() {
+		return "0.0.0.0"
+	}
+	return address.IP.String()
+}
+
+func refuseNetwork(network string) error {
+	name := map[string]string{"ud": "UDP", "un": "a Unix socket", "ip": "raw IP"}[network[:2]]
+	runtime.SeedbedRefuse(`net with "`+network+`"`, name+" is not simulated, only TCP")
+	return errors.New(name + " is not simulated by seedbed")
+}
+
+// The argument of the Control function of a dialer or listener, which runs before the descriptor exists.
+type noSocket struct{}
+
+func (noSocket) Control(use func(uintptr)) error { use(^uintptr(0)); return nil }
+func (noSocket) Read(func(uintptr) bool) error   { return syscall.ENOTCONN }
+func (noSocket) Write(func(uintptr) bool) error  { return syscall.ENOTCONN }
+
+func socket(ctx context.Context, network string, _, _, _ int, _ bool, local, remote sockaddr, control func(context.Context, string, string, syscall.RawConn) error) (*netFD, error) {
+	if network[:2] != "tc" {
+		return nil, refuseNetwork(network)
+	}
+	from, _ := local.(*TCPAddr)
+	to, _ := remote.(*TCPAddr)
+	if from == nil {
+		from = &TCPAddr{}
+	}
+	address := to
+	if to == nil {
+		address = from
+	}
+	if control != nil {
+		if err := control(ctx, "tcp4", address.String(), noSocket{}); err != nil {
+			return nil, err
+		}
+	}
+	var number int32
+	if ip := textOf(address); to == nil {
+		if errno := hostListen(bytesOf(ip), int32(len(ip)), int32(from.Port), unsafe.Pointer(&number)); errno != 0 {
+			return nil, os.NewSyscallError("bind", errno)
+		}
+	} else if errno := hostConnect(bytesOf(ip), int32(len(ip)), int32(to.Port), int32(from.Port), unsafe.Pointer(&number)); errno != 0 {
+		return nil, os.NewSyscallError("connect", errno)
+	}
+	fd := ofDescriptor(int(number))
+	err := fd.init()
+	if err == nil && to != nil {
+		err = awaitConnection(ctx, fd)
+	}
+	if err != nil {
+		fd.Close()
+		return nil, err
+	}
+	return fd, nil
+}
+
+func awaitConnection(ctx context.Context, fd *netFD) error {
+	stop := context.AfterFunc(ctx, func() { fd.SetWriteDeadline(time.Unix(1, 0)) })
+	errno := syscall.EAGAIN
+	for errno == syscall.EAGAIN && fd.pfd.WaitWrite() == nil {
+		errno = hostConnected(int32(fd.pfd.Sysfd))
+	}
+	if !stop() {
+		return mapErr(ctx.Err())
+	}
+	if errno != 0 {
+		return os.NewSyscallError("connect", errno)
+	}
+	return nil
+}
+
+// The numbers of the options are those of SocketOption in the host.
+func setOption(fd *netFD, option int32, value, ifZero int) error {
+	if value == 0 {
+		value = ifZero
+	}
+	if errno := hostSetOption(int32(fd.pfd.Sysfd), option, int32(value)); errno != 0 {
+		return os.NewSyscallError("setsockopt", errno)
+	}
+	return nil
+}
+
+func setKeepAlive(fd *netFD, on bool) error {
+	if on {
+		return setOption(fd, 0, 1, 0)
+	}
+	return setOption(fd, 0, 0, 0)
+}
+
+func wholeSeconds(d time.Duration) int {
+	if d < 0 {
+		return -1
+	}
+	return int((d + time.Second - 1) / time.Second)
+}
+
+// Go 1.22 has this function instead of the next three.
+func setKeepAlivePeriod(fd *netFD, d time.Duration) error {
+	return errors.Join(setKeepAliveInterval(fd, d), setKeepAliveIdle(fd, d))
+}
+
+func setKeepAliveIdle(fd *netFD, d time.Duration) error { return setOption(fd, 1, wholeSeconds(d), 15) }
+func setKeepAliveInterval(fd *netFD, d time.Duration) error {
+	return setOption(fd, 2, wholeSeconds(d), 15)
+}
+func setKeepAliveCount(fd *netFD, count int) error { return setOption(fd, 3, count, 9) }
+func setLinger(fd *netFD, seconds int) error       { return setOption(fd, 4, seconds, 0) }
+func setNoDelay(*netFD, bool) error                { return nil }
+func setReadBuffer(*netFD, int) error              { return nil }
+func setWriteBuffer(*netFD, int) error             { return nil }
+func sysSocket(_, _, _ int) (int, error)           { return 0, syscall.ENOSYS }
+func (*netFD) dup() (*os.File, error)              { return nil, syscall.ENOSYS }
+
+// No socket has a fakeNetFD. The rest of the package only has to compile.
+type fakeNetFD struct{ neverCalled }
+
+type (
+	anyAddress = syscall.Sockaddr
+	address4   = *syscall.SockaddrInet4
+	address6   = *syscall.SockaddrInet6
+)
+
+type neverCalled interface {
+	Conn
+	accept(Addr) (*netFD, error)
+	closeRead() error
+	closeWrite() error
+	readFrom([]byte) (int, anyAddress, error)
+	readFromInet4([]byte, address4) (int, error)
+	readFromInet6([]byte, address6) (int, error)
+	readMsg([]byte, []byte, int) (int, int, int, anyAddress, error)
+	readMsgInet4([]byte, []byte, int, address4) (int, int, int, error)
+	readMsgInet6([]byte, []byte, int, address6) (int, int, int, error)
+	writeMsg([]byte, []byte, anyAddress) (int, int, error)
+	writeMsgInet4([]byte, []byte, address4) (int, int, error)
+	writeMsgInet6([]byte, []byte, address6) (int, int, error)
+	writeTo([]byte, anyAddress) (int, error)
+	writeToInet4([]byte, address4) (int, error)
+	writeToInet6([]byte, address6) (int, error)
+}
