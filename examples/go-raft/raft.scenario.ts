@@ -29,9 +29,13 @@ export default scenario({
   name: 'go-raft',
   parameters: { reads: 'barrier', fsync: 'yes' },
   build: ({ reads, fsync }) => ({
-    servers: programs(Object.fromEntries(ids.map((ID) => [ID, { file: '.', env: { ID } }])), {
-      env: { PEERS: ids.join(), READS: reads, FSYNC: fsync },
-    }),
+    servers: {
+      ...programs(Object.fromEntries(ids.map((ID) => [ID, { file: '.', env: { ID } }])), {
+        env: { PEERS: ids.join(), READS: reads, FSYNC: fsync },
+      }),
+      // The store must recover while one server is down for good.
+      quorum: 2,
+    },
     clients: callers(user, {
       request: ({ client, n, random }): Request => ({
         ...(random.chance(0.5) ? { f: 'get' } : { f: 'put', value: `${client}-${n}` }),
