@@ -88,7 +88,7 @@ func (s *server) put(w http.ResponseWriter, key string, body io.Reader) {
 func startRaft(id string, peers []string, fsm raft.FSM) *raft.Raft {
 	config := raft.DefaultConfig()
 	config.LocalID = raft.ServerID(id)
-	config.LogLevel = "WARN"
+	config.LogLevel = "INFO"
 	// Followers serve no reads, so an idle leader need not send them its commit index every 50 ms.
 	config.CommitTimeout = time.Second
 	// With the defaults, a short run would never take or send a snapshot.
