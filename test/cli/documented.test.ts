@@ -8,6 +8,7 @@ import { exploreCommand } from '../../src/tools/cli/explore/command.js'
 import { initCommand } from '../../src/tools/cli/init/command.js'
 import { labCommand } from '../../src/tools/cli/lab/command.js'
 import { listCommand } from '../../src/tools/cli/list/command.js'
+import { maelstromCommand } from '../../src/tools/cli/maelstrom/command.js'
 import { mutantsCommand } from '../../src/tools/cli/mutants/command.js'
 import { nodeCommand } from '../../src/tools/cli/node/command.js'
 import { campaignsCommand, workerCommand } from '../../src/tools/cli/queue/command.js'
@@ -27,6 +28,7 @@ const commands = [
   initCommand,
   labCommand,
   listCommand,
+  maelstromCommand,
   mutantsCommand,
   nodeCommand,
   racesCommand,

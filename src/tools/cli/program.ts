@@ -6,6 +6,7 @@ import { exploreCommand } from './explore/command.js'
 import { initCommand } from './init/command.js'
 import { labCommand } from './lab/command.js'
 import { listCommand } from './list/command.js'
+import { maelstromCommand } from './maelstrom/command.js'
 import { mutantsCommand } from './mutants/command.js'
 import { nodeCommand } from './node/command.js'
 import { withoutMisplacedSecrets } from './queue/address.js'
@@ -54,6 +55,7 @@ export async function main(args: readonly string[]): Promise<Exit> {
     .addCommand(initCommand(done))
     .addCommand(racesCommand(done))
     .addCommand(nodeCommand(done))
+    .addCommand(maelstromCommand(done))
     .addCommand(replayCommand(done))
     .addCommand(shrinkCommand(done))
     .addCommand(mutantsCommand(done))

@@ -10,42 +10,57 @@ export interface Asked {
   /** The kind of request. `final-read` is a read after the faults, when the nodes have had time to agree. */
   readonly f: string
   readonly key?: number | string
+  /** The keys of a request for several logs. */
+  readonly keys?: readonly string[]
   readonly value?: unknown
   readonly from?: unknown
   readonly to?: unknown
 }
 
-/** The next offset that a client reads, by key. Only the workload `kafka` uses it. */
-export type Places = Map<string, number>
+/** The offsets that a client remembers, by key. Only the workload `kafka` uses them. */
+export type Places = Readonly<Record<'next' | 'polled' | 'sent', Map<string, number>>>
+
+/** The place of a request in a run. */
+export interface Site extends RequestSite {
+  /** A small number that is unique within the run, from 0. */
+  readonly number?: number
+  /** The approximate number of earlier requests of all clients. */
+  readonly earlier?: number
+}
 
 /** The requests of clients, and the checks of the answers. */
 export interface Workload {
   /** Returns the n-th request of a client. */
-  readonly request: (site: RequestSite) => Asked
+  readonly request: (site: Site) => Asked
   /** Returns the message for a request, without its id. */
   readonly body: (asked: Asked, places: Places) => Body
   /** The field of the answer that contains the output, by the type of the request. Other answers only confirm the request. */
   readonly answers: Readonly<Record<string, string>>
   /** Returns whether the value of that field has the right type. Default: every value is valid. */
-  readonly fits?: (value: unknown) => boolean
+  readonly fits?: (value: unknown, type: string) => boolean
   /** Returns the output for the history. Default: the value of that field. */
   readonly shows?: (value: unknown, asked: Asked, places: Places) => unknown
   /** Returns the output for an error that is a valid answer, such as a missing key. Returns undefined for other errors. */
   readonly outputOfError?: (code: unknown, asked: Asked) => unknown
   /** Whether nodes may take time to agree, so that only final reads are checked. */
   readonly agreesInTheEnd?: boolean
+  /** Returns the next request of a final read that consists of several, given the output of the last one. Returns undefined at the end. */
+  readonly finalStep?: (places: Places, last: unknown) => Asked | undefined
   /** Whether nodes receive a list of their neighbours. */
   readonly hasTopology?: boolean
   readonly checks: readonly Check[]
 }
 
 /** Returns a number that is unique to a request within a run. */
-export const unique = ({ client, n }: RequestSite): number => n * 1000 + Number(client.slice(1))
+export const unique = ({ client, n, number }: Site): number => number ?? n * 1000 + Number(client.slice(1))
 
 /** Codes of errors after which the request certainly had no effect. After all others, the outcome is unknown. */
 const definite: ReadonlySet<unknown> = new Set([1, 10, 11, 12, 14, 20, 21, 22, 30])
 
 const isDefinite = (code: unknown): boolean => definite.has(code)
+
+/** The distance between the message ids of the steps of a final read. Repetitions of that read use the ids between them. */
+const STEP = 1000
 
 /** The settings of a client. */
 interface ClientSettings {
@@ -61,7 +76,9 @@ interface ClientSettings {
 /** A client of a program that uses Maelstrom's protocol. It sends one request at a time, always to the same node. */
 export class MaelstromClient implements ClientProcess<Body, Asked> {
   private open: { readonly asked: Asked; readonly body: Body } | null = null
-  private readonly places: Places = new Map()
+  /** The outputs of the steps of a final read; null during other operations. */
+  private steps: unknown[] | null = null
+  private readonly places: Places = { next: new Map(), polled: new Map(), sent: new Map() }
 
   constructor(
     private readonly env: ClientEnv<Body>,
@@ -69,16 +86,18 @@ export class MaelstromClient implements ClientProcess<Body, Asked> {
   ) {}
 
   invoke(asked: Asked, id: number): void {
+    const isFinal = asked.f === 'final-read'
+    this.steps = isFinal ? [] : null
+    const first = isFinal ? this.settings.workload.finalStep?.(this.places, undefined) : undefined
     // Ids begin at 1, because programs may treat 0 as a missing id.
-    const body = { ...this.settings.workload.body(asked, this.places), msg_id: id + 1 }
-    this.open = { asked, body }
-    if (asked.f === 'final-read') this.env.setTimer('ask', this.settings.settle)
+    this.prepare(first ?? asked, id + 1)
+    if (isFinal) this.env.setTimer('ask', this.settings.settle)
     else this.ask()
   }
 
   timeout(name: 'ask' | 'answer'): void {
     // A final read is repeated until it is answered.
-    if (name === 'ask' || this.open!.asked.f === 'final-read') return this.ask()
+    if (name === 'ask' || this.steps !== null) return this.ask()
     this.open = null
     this.env.info(`no answer within ${this.settings.timeout} ms`)
   }
@@ -88,8 +107,19 @@ export class MaelstromClient implements ClientProcess<Body, Asked> {
     if (open === null || answer.in_reply_to !== open.body.msg_id) return
     env.cancelTimer('answer')
     this.open = null
-    if (answer.type === 'error') this.refused(open.asked, answer)
-    else env.ok(this.output(open.asked, open.body.type, answer))
+    if (answer.type === 'error') return this.refused(open.asked, answer)
+    const output = this.output(open.asked, open.body.type, answer)
+    const { finalStep } = this.settings.workload
+    if (this.steps === null || finalStep === undefined) return env.ok(output)
+    this.steps.push(output)
+    const next = finalStep(this.places, output)
+    if (next === undefined) return env.ok(this.steps.flat())
+    this.prepare(next, open.body.msg_id! + STEP)
+    this.ask()
+  }
+
+  private prepare(asked: Asked, id: number): void {
+    this.open = { asked, body: { ...this.settings.workload.body(asked, this.places), msg_id: id } }
   }
 
   /** @throws Error for an answer that violates the protocol */
@@ -100,7 +130,7 @@ export class MaelstromClient implements ClientProcess<Body, Asked> {
     const isAnswer = answer.type === `${type}_ok`
     if (isAnswer && field === undefined) return true
     const value = field === undefined ? undefined : answer[field]
-    if (isAnswer && value !== undefined && fits(value))
+    if (isAnswer && value !== undefined && fits(value, type))
       return shows === undefined ? value : shows(value, asked, this.places)
     const expected = `${type}_ok${field === undefined ? '' : ` with "${field}"`}`
     throw new Error(`${node} answered ${shown(type)} with ${shown(answer)}; expected ${expected}`)
@@ -152,6 +182,6 @@ function parsed(text: string): Partial<Record<'src' | 'dest' | 'body', unknown>>
   try {
     return (JSON.parse(text) ?? {}) as object
   } catch {
-    throw new Error(`${shown(text)} to stdout, where only messages belong; console.error writes to its log`)
+    throw new Error(`${shown(text)} to stdout, where only messages belong; write the log to stderr`)
   }
 }

@@ -131,7 +131,7 @@ function namesOf({
   return Array.from({ length: nodes }, (_, i) => `n${first + i}`)
 }
 
-function serversOf(
+export function serversOf(
   { hasTopology }: Workload,
   running: MaelstromOptions & { readonly file: string },
   ids: readonly NodeId[],
@@ -172,7 +172,7 @@ function assertNumbers({
   timeout = 1,
   settle = 1,
 }: MaelstromOptions): void {
-  if (Array.isArray(nodes)) assertNames(nodes)
+  if (Array.isArray(nodes)) assertNames('maelstrom.nodes', nodes)
   else assertCount('nodes', nodes)
   assertCount('clients', clients)
   assertCount('requests', requests)
@@ -187,13 +187,10 @@ function assertCount(field: string, value: unknown): void {
 }
 
 /** Checks names of nodes. Clients are c1, c2, … */
-function assertNames(names: readonly unknown[]): void {
+export function assertNames(field: string, names: readonly unknown[]): void {
   const isName = (name: unknown): boolean => typeof name === 'string' && /^(?!c\d+$)[\w.-]+$/.test(name)
   if (names.length === 0 || !names.every(isName) || new Set(names).size < names.length)
-    throw new InputError(
-      'maelstrom.nodes',
-      `${shown(names)} is not a list of different names, such as ["n1", "n2"]`,
-    )
+    throw new InputError(field, `${shown(names)} is not a list of different names, such as ["n1", "n2"]`)
 }
 
 function named<T extends object, K extends keyof T & string>(
@@ -227,7 +224,7 @@ const tree =
     a !== b && Math.floor((Math.max(a, b) - 1) / children) === Math.min(a, b)
 
 /** The topologies by name. */
-const shapes = {
+export const shapes = {
   /** A grid that is as square as possible. Neighbours are above, below, left and right. */
   grid: (a: number, b: number, count: number) => {
     const width = Math.ceil(Math.sqrt(count))

@@ -1,6 +1,5 @@
 import {
   type Check,
-  checkLogOffsets,
   counterBounds,
   eachAnswer,
   type HistoryCheckOptions,
@@ -18,11 +17,9 @@ import {
 import { shown } from '../../../engine/input/index.js'
 import { type MaelstromNode } from './node.js'
 import type { RandomStream } from '../../../engine/kernel/index.js'
-import { type Asked, type Places, unique, type Workload } from './client.js'
+import { type Asked, type Site, unique, type Workload } from './client.js'
 import { type Body, KEY_DOES_NOT_EXIST } from './messages.js'
-import { historyCheck } from '../../../checks/check/domain/history-check.js'
-import type { Operation } from '../../../checks/history/index.js'
-import type { RequestSite } from '../../../runs/scenario/index.js'
+import { kafka } from './kafka.js'
 
 /** Fails if requests were not answered because a program has not answered its first messages, such as `init`. */
 export const hasBegun: Check = {
@@ -44,7 +41,7 @@ export const hasBegun: Check = {
 }
 
 /** Selects the operations to check: all writes, but only final reads, before which the nodes had time to agree. */
-const finalReads: NonNullable<HistoryCheckOptions['view']> = ({ input, output }) => {
+export const finalReads: NonNullable<HistoryCheckOptions['view']> = ({ input, output }) => {
   const { f } = input as { f: string }
   if (f === 'read') return undefined
   return { input: f === 'final-read' ? { f: 'read' } : (input as unknown), output: output as unknown }
@@ -77,7 +74,9 @@ const echo: Workload = {
 
 const common = {
   request: (site) => (site.random.chance(0.5) ? { f: 'add', value: unique(site) } : { f: 'read' }),
-  fits: Array.isArray,
+  // Go writes an empty list as null, which Maelstrom accepts.
+  fits: (value) => value === null || Array.isArray(value),
+  shows: (value) => value ?? [],
   agreesInTheEnd: true,
   checks: [setFull({ linearizable: true, view: finalReads })],
 } satisfies Partial<Workload>
@@ -95,74 +94,6 @@ const gSet: Workload = {
   ...common,
   body: ({ f, value }) => (f === 'add' ? { type: 'add', element: value } : { type: 'read' }),
   answers: { read: 'value' },
-}
-
-const KEYS = ['k1', 'k2', 'k3']
-
-/** The output of a poll. */
-interface Polled {
-  /** The first requested offset. */
-  readonly from: number
-  readonly entries: readonly (readonly [number, unknown])[]
-}
-
-/** Logs of messages, one for each key. Clients continue at their last offset or at the committed one. */
-const kafka: Workload = {
-  request(site) {
-    const { random } = site
-    const f = random.pick(['send', 'send', 'send', 'poll', 'poll', 'poll', 'commit', 'assign'])
-    const key = random.pick(KEYS)
-    return f === 'send' ? { f, key, value: unique(site) } : { f, key }
-  },
-  body({ f, key, value }, places): Body {
-    const name = key as string
-    const place = places.get(name) ?? 0
-    if (f === 'send') return { type: 'send', key, msg: value }
-    if (f === 'poll') return { type: 'poll', offsets: { [name]: place } }
-    if (f === 'assign') return { type: 'list_committed_offsets', keys: [key] }
-    return { type: 'commit_offsets', offsets: place === 0 ? {} : { [name]: place - 1 } }
-  },
-  answers: { send: 'offset', poll: 'msgs', list_committed_offsets: 'offsets' },
-  fits: (value) => typeof value === 'number' || (typeof value === 'object' && value !== null),
-  shows,
-  checks: [
-    // `readingOn` changes the processes of the history, for which the public check has no option.
-    historyCheck(
-      { name: 'log-offsets', judge: (history) => checkLogOffsets(readingOn(history)), telling: ['poll'] },
-      {},
-    ),
-  ],
-}
-
-function shows(value: unknown, { f, key }: Asked, places: Places): unknown {
-  if (f === 'send') return value
-  const name = key as string
-  const from = places.get(name) ?? 0
-  if (f === 'poll') {
-    const entries = (value as Record<string, Polled['entries'] | undefined>)[name] ?? []
-    places.set(name, Math.max(from, ...entries.map(([offset]) => offset + 1)))
-    return { from, entries } satisfies Polled
-  }
-  const committed = (value as Record<string, number | undefined>)[name]
-  places.set(name, committed === undefined ? 0 : committed + 1)
-  return committed ?? null
-}
-
-/** Returns the sends and polls in the format of the check. A client that does not continue at its last offset becomes a new process. */
-function readingOn(history: readonly Operation[]): Parameters<typeof checkLogOffsets>[0] {
-  const places = new Map<string, { readonly next: number; readonly turn: number }>()
-  return history.flatMap((operation) => {
-    const { input, output, outcome, process } = operation as Operation<Asked, Polled>
-    const { f, key } = input
-    if (f === 'send') return [operation]
-    if (f !== 'poll' || outcome !== 'ok') return []
-    const { from, entries } = output!
-    const place = `${process} ${key}`
-    const { next, turn } = places.get(place) ?? { next: from, turn: 0 }
-    const now = from === next ? turn : turn + 1
-    places.set(place, { next: Math.max(from, ...entries.map(([offset]) => offset + 1)), turn: now })
-    return [{ ...operation, process: `${process}/${now}`, output: entries }]
-  })
 }
 
 const LIN_KV_KEYS = 3
@@ -188,25 +119,31 @@ const linKv: Workload = {
   checks: [linearizable(kv())],
 }
 
-const TRANSACTION_KEYS = 5
-const MOST_STEPS = 4
-
-const transactions = (write: 'append' | 'w'): Omit<Workload, 'checks'> => ({
+/**
+ * Returns the requests of a workload with transactions.
+ *
+ * @param key - draws the key of a step
+ * @param most - the most steps of a transaction
+ */
+export const transactions = (
+  write: 'append' | 'w',
+  key: (site: Site) => number = ({ random }) => random.int(1, 5),
+  most = 4,
+): Omit<Workload, 'checks'> => ({
   request(site) {
-    const { random } = site
-    const length = random.int(1, MOST_STEPS)
-    return { f: 'txn', value: Array.from({ length }, (_, i) => step(write, i, site)) }
+    const step = (_: unknown, i: number): Step => {
+      const at = key(site)
+      // No value is written twice, so each value identifies its write. None is 0, which programs may use for a missing value.
+      return site.random.chance(0.5)
+        ? ['r', at, null]
+        : [write, at, (site.number === undefined ? unique(site) : site.number + 1) * most + i]
+    }
+    return { f: 'txn', value: Array.from({ length: site.random.int(1, most) }, step) }
   },
   body: ({ value }) => ({ type: 'txn', txn: value }),
   answers: { txn: 'txn' },
   fits: Array.isArray,
 })
-
-/** Returns a step of a transaction. No value is written twice, so each value identifies its write. */
-function step(write: 'append' | 'w', i: number, site: RequestSite): Step {
-  const key = site.random.int(1, TRANSACTION_KEYS)
-  return site.random.chance(0.5) ? ['r', key, null] : [write, key, unique(site) * MOST_STEPS + i]
-}
 
 /** Transactions over lists to which elements are appended. */
 const txnListAppend: Workload = { ...transactions('append'), checks: [listAppend()] }

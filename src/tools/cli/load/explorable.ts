@@ -19,7 +19,7 @@ export async function loadExplorable(reference: Reference, field: string): Promi
     return isModel(found) ? explorable({ name: found.name, model: () => found }) : found
   }
   const { explorableNamed } = await import('../../../../scenarios/by-name.js')
-  const found = await explorableNamed(name!)
+  const found = await explorableNamed(name ?? '')
   if (found !== undefined) return found
   const { explorables } = await import('seedbed/scenarios')
   const names = explorables.map((one) => one.name)

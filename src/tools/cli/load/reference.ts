@@ -10,9 +10,12 @@ export interface Reference {
   readonly member?: string
   /** Whether it is the scenario in which `seedbed races` runs the programs of this one. Its text begins with `races:`. */
   readonly isRaces?: true
+  /** The absolute path of the program that `seedbed maelstrom` runs. Its text begins with `maelstrom:`. */
+  readonly program?: string
 }
 
 const RACES = 'races:'
+const MAELSTROM = 'maelstrom:'
 
 const ENDING = String.raw`\.[cm]?[jt]sx?`
 const looksLikeFile = new RegExp(String.raw`[\\/]|${ENDING}(#[^#]*)?$`)
@@ -22,6 +25,7 @@ const withMember = new RegExp(String.raw`^(.*${ENDING})#([^#]*)$|^(?!.*${ENDING}
 /** Parses a reference from the command line or a failure file. Paths are relative to `base`. */
 export function parseReference(text: string, base: string): Reference {
   if (text.startsWith(RACES)) return { ...parseReference(text.slice(RACES.length), base), isRaces: true }
+  if (text.startsWith(MAELSTROM)) return { program: resolve(base, text.slice(MAELSTROM.length)) }
   if (!looksLikeFile.test(text)) return { name: text }
   const [, path, member, bare, named] = withMember.exec(text) ?? []
   const file = path ?? bare
@@ -33,10 +37,15 @@ export function parseReference(text: string, base: string): Reference {
 /**
  * Parses the argument of a command that runs seeds of a scenario.
  *
- * @throws InputError for `races:…`, which has a meaning only with the plan of a failure file
+ * @throws InputError for `races:…` and `maelstrom:…`, which have a meaning only in a failure file
  */
 export function parseRunnable(text: string): Reference {
   const reference = parseReference(text, process.cwd())
+  if (reference.program !== undefined)
+    throw new InputError(
+      'scenario',
+      `"${MAELSTROM}" occurs only in failure files; run: npx seedbed maelstrom ${quotedPath(text.slice(MAELSTROM.length))} -w WORKLOAD`,
+    )
   if (!reference.isRaces) return reference
   const command = `npx seedbed races ${quotedPath(text.slice(RACES.length))}`
   throw new InputError(
@@ -48,7 +57,8 @@ export function parseRunnable(text: string): Reference {
 /** Returns a reference as text for a file in the folder `base`. Paths are relative to it, so that both can be moved together. */
 export function writeReference({ isRaces, ...reference }: Reference, base: string): string {
   if (isRaces) return RACES + writeReference(reference, base)
-  const { name, file, member } = reference
+  const { name, file, member, program } = reference
+  if (program !== undefined) return MAELSTROM + writeReference({ file: program }, base)
   if (file === undefined) return name!
   const path = relative(base, file).split(sep).join('/')
   const local = /^(\.\.\/|\/|[A-Za-z]:)/.test(path) ? path : `./${path}`

@@ -21,7 +21,8 @@ export async function loadScenario({ isRaces, ...reference }: Reference, field: 
     const scenario = await loadScenario(reference, field)
     return (await import('seedbed/races')).racesOf(scenario)
   }
-  const { name, file, member } = reference
+  const { name, file, member, program } = reference
+  if (program !== undefined) return (await import('../maelstrom/scenario.js')).maelstromScenario(program)
   if (file !== undefined) return scenarioIn(await loadModule(file, field), file, member, field)
   const { scenarioNamed } = await import('../../../../scenarios/by-name.js')
   const found = await scenarioNamed(name!)

@@ -36,6 +36,13 @@ export interface CampaignEnd {
   readonly wallMs: number
   /** The results of the standard outages, if they ran. */
   readonly outages?: readonly KeptOutage[]
+  readonly addition?: Addition
+}
+
+/** Further results of a campaign, as text and as fields for `--json`. */
+export interface Addition {
+  readonly lines: readonly string[]
+  readonly json: object
 }
 
 /** Returns the exit code of a campaign. One that did not run all requested seeds has not passed. */
@@ -133,6 +140,7 @@ export function campaignJson(
     ...(course.outages && {
       outages: course.outages.map(({ outage, node, verdict, file }) => ({ outage, node, verdict, file })),
     }),
+    ...course.addition?.json,
     known,
     ended,
     interrupted: ended === 'interrupt',
@@ -182,6 +190,7 @@ export function campaignText(
     `${label('asked')}${operationsLine(result.operations)}`,
     `${label('digests')}${result.digests}`,
     ...(exitOf(result, course) === Exit.passed ? depthLines(job, result) : []),
+    ...(course.addition?.lines ?? []),
     ...softwareLines(result.software),
     ...timerLines(result.longTimers),
     ...(result.skippedRules ? [`${label('skipped')}${describeSkipped(result.skippedRules)}`] : []),

@@ -2,6 +2,7 @@ import { Command } from 'commander'
 import type { Shard } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import type { Exit } from '../exit-code.js'
+import type { Reference } from '../load/reference.js'
 import { budget, exportFile, FAILURES, MOST_WORKERS, pair, wholeNumber } from '../options.js'
 import { QUEUE_VARIABLE, queueAddress } from '../queue/address.js'
 import { optimiseLater } from '../threads/optimise-later.js'
@@ -97,115 +98,124 @@ export function runCommand(done: (exit: Exit) => void): Command {
     .option('--verify', 'run each seed twice and report differences')
     .option('--json', 'print one JSON object')
     .addHelpText('after', help)
-    .action(
-      async (scenario: string, given: Omit<RunArguments, 'trace'> & { readonly trace?: number | true }) => {
-        const { trace, ...others } = given
-        const options: RunArguments = {
-          ...others,
-          ...(trace !== undefined && { trace: trace === true ? LISTED : trace }),
-        }
-        const { seed, seeds, from, workers, shard, budget, resume, bail, verify, causes } = options
-        const queue = options.queue === undefined ? undefined : queueAddress(options.queue)
-        if (queue !== undefined) {
-          for (const [name, other] of Object.entries({
-            seed,
-            workers,
-            shard,
-            budget,
-            resume,
-            bail,
-            verify,
-          })) {
-            if (other !== undefined) throw new InputError(`--${name}`, 'cannot be used with --queue')
-          }
-          if (seeds !== undefined && seeds > MOST_QUEUED)
-            throw new InputError(
-              '--seeds',
-              `${seeds} is too many for --queue; give at most ${MOST_QUEUED}, and divide the rest with --from`,
-            )
-        }
-        if (seed !== undefined) {
-          for (const [name, other] of Object.entries({
-            seeds,
-            from,
-            // One seed runs in one thread.
-            workers: workers === 1 ? undefined : workers,
-            shard,
-            budget,
-            resume,
-            bail,
-            causes,
-          })) {
-            if (other !== undefined)
-              throw new InputError(`--${name}`, 'cannot be used with --seed, which runs one seed')
-          }
-        }
-        if (options.around !== undefined && seed === undefined)
-          throw new InputError('--around', 'it selects a time in one run; give --seed as well')
-        if (trace !== undefined && seed === undefined)
-          throw new InputError('--trace', 'it lists the events of one run; give --seed as well')
-        if (trace !== undefined && options.json)
-          throw new InputError('--trace', 'cannot be used with --json, which prints one object')
-        if (options.verify) {
-          for (const [name, other] of Object.entries({
-            workers: workers === 1 ? undefined : workers,
-            shard,
-            budget,
-            resume,
-            report: options.report,
-            around: options.around,
-            bail,
-            causes,
-            history: options.history,
-            metrics: options.metrics,
-            traces: options.traces,
-            export: options.export,
-            trace,
-            'shrink-for': options.shrinkFor,
-          })) {
-            if (other !== undefined) throw new InputError(`--${name}`, 'cannot be used with --verify')
-          }
-        }
-        if (causes && bail)
-          throw new InputError('--causes', 'cannot be used with --bail, which stops at the first failure')
-        if (options.shrinkFor !== undefined && !options.shrink)
-          throw new InputError('--shrink-for', 'cannot be used with --no-shrink')
-        const part = shard === undefined ? undefined : await readShard(shard)
-        const { prepare } = await import('./prepare.js')
-        const job = await prepare(scenario, options)
-        if (budget === undefined && (seeds ?? DEFAULT_SEEDS) <= DEFAULT_SEEDS) optimiseLater()
-        if (options.verify) {
-          const { verifySeeds } = await import('./verify.js')
-          done(await verifySeeds(job, seed ?? from ?? 0, seed === undefined ? (seeds ?? DEFAULT_SEEDS) : 1))
-        } else if (seed !== undefined) {
-          const { runOne } = await import('./one.js')
-          done(await runOne(job, seed))
-        } else {
-          const asked = seeds ?? (budget === undefined ? DEFAULT_SEEDS : undefined)
-          const many: Seeds = {
-            ...(asked !== undefined && { seeds: asked }),
-            from: from ?? 0,
-            outages:
-              options.outages === true &&
-              from === undefined &&
-              part === undefined &&
-              (asked ?? DEFAULT_SEEDS) >= DEFAULT_SEEDS,
-            ...(workers !== undefined && { workers }),
-            ...(part !== undefined && { shard: part }),
-            ...(budget !== undefined && { budget }),
-            ...(resume !== undefined && { resume }),
-            ...(causes && { causes }),
-          }
-          if (queue === undefined) {
-            const { runMany } = await import('./many.js')
-            done(await runMany(job, many))
-          } else {
-            const { runOnQueue } = await import('../queue/watch-campaign.js')
-            done(await runOnQueue(job, queue, { ...many, seeds: asked! }))
-          }
-        }
-      },
-    )
+    .action(async (scenario: string, given: GivenToRun) => done(await runScenario(scenario, given)))
+}
+
+/** The options as they are parsed: `--trace` may have no value. */
+export type GivenToRun = Omit<RunArguments, 'trace'> & { readonly trace?: number | true }
+
+/** Checks that the options fit together, and runs one seed or many. */
+export async function runScenario(
+  scenario: string | Reference,
+  given: GivenToRun,
+  afterPass?: Seeds['afterPass'],
+): Promise<Exit> {
+  const { trace, ...others } = given
+  const options: RunArguments = {
+    ...others,
+    ...(trace !== undefined && { trace: trace === true ? LISTED : trace }),
+  }
+  const { seed, seeds, from, workers, shard, budget, resume, bail, verify, causes } = options
+  const queue = options.queue === undefined ? undefined : queueAddress(options.queue)
+  if (queue !== undefined) {
+    for (const [name, other] of Object.entries({
+      seed,
+      workers,
+      shard,
+      budget,
+      resume,
+      bail,
+      verify,
+    })) {
+      if (other !== undefined) throw new InputError(`--${name}`, 'cannot be used with --queue')
+    }
+    if (seeds !== undefined && seeds > MOST_QUEUED)
+      throw new InputError(
+        '--seeds',
+        `${seeds} is too many for --queue; give at most ${MOST_QUEUED}, and divide the rest with --from`,
+      )
+  }
+  if (seed !== undefined) {
+    for (const [name, other] of Object.entries({
+      seeds,
+      from,
+      // One seed runs in one thread.
+      workers: workers === 1 ? undefined : workers,
+      shard,
+      budget,
+      resume,
+      bail,
+      causes,
+    })) {
+      if (other !== undefined)
+        throw new InputError(`--${name}`, 'cannot be used with --seed, which runs one seed')
+    }
+  }
+  if (options.around !== undefined && seed === undefined)
+    throw new InputError('--around', 'it selects a time in one run; give --seed as well')
+  if (trace !== undefined && seed === undefined)
+    throw new InputError('--trace', 'it lists the events of one run; give --seed as well')
+  if (trace !== undefined && options.json)
+    throw new InputError('--trace', 'cannot be used with --json, which prints one object')
+  if (options.verify) {
+    for (const [name, other] of Object.entries({
+      workers: workers === 1 ? undefined : workers,
+      shard,
+      budget,
+      resume,
+      report: options.report,
+      around: options.around,
+      bail,
+      causes,
+      history: options.history,
+      metrics: options.metrics,
+      traces: options.traces,
+      export: options.export,
+      trace,
+      'shrink-for': options.shrinkFor,
+    })) {
+      if (other !== undefined) throw new InputError(`--${name}`, 'cannot be used with --verify')
+    }
+  }
+  if (causes && bail)
+    throw new InputError('--causes', 'cannot be used with --bail, which stops at the first failure')
+  if (options.shrinkFor !== undefined && !options.shrink)
+    throw new InputError('--shrink-for', 'cannot be used with --no-shrink')
+  const part = shard === undefined ? undefined : await readShard(shard)
+  const { prepare } = await import('./prepare.js')
+  const job = await prepare(scenario, options)
+  if (budget === undefined && (seeds ?? DEFAULT_SEEDS) <= DEFAULT_SEEDS) optimiseLater()
+  if (options.verify) {
+    const { verifySeeds } = await import('./verify.js')
+    return verifySeeds(job, seed ?? from ?? 0, seed === undefined ? (seeds ?? DEFAULT_SEEDS) : 1)
+  } else if (seed !== undefined) {
+    const { runOne } = await import('./one.js')
+    return runOne(job, seed)
+  } else {
+    const asked = seeds ?? (budget === undefined ? DEFAULT_SEEDS : undefined)
+    const many: Seeds = {
+      ...(asked !== undefined && { seeds: asked }),
+      from: from ?? 0,
+      outages:
+        options.outages === true &&
+        from === undefined &&
+        part === undefined &&
+        (asked ?? DEFAULT_SEEDS) >= DEFAULT_SEEDS,
+      ...(workers !== undefined && { workers }),
+      ...(part !== undefined && { shard: part }),
+      ...(budget !== undefined && { budget }),
+      ...(resume !== undefined && { resume }),
+      ...(causes && { causes }),
+      ...(afterPass && { afterPass }),
+    }
+    if (queue === undefined) {
+      const { runMany } = await import('./many.js')
+      return runMany(job, many)
+    } else {
+      const { runOnQueue } = await import('../queue/watch-campaign.js')
+      return runOnQueue(job, queue, { ...many, seeds: asked! })
+    }
+  }
 }
 
 async function readShard(text: string): Promise<Shard> {

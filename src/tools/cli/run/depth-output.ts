@@ -15,9 +15,10 @@ export function depthLines(job: Job, result: CampaignResult): string[] {
   const { from, runs } = result
   const isOpen = openNemeses(parts).length > 0
   const more = `--from ${from + runs} --seeds ${10 * Math.max(runs, ONE_ROUND)}`
-  const advice = isOpen
-    ? `${more}; deep flaws take thousands of seeds`
-    : `${more}, or a plain nemesis() for more faults`
+  const advice =
+    isOpen || job.subject.reference.program !== undefined
+      ? `${more}; deep flaws take thousands of seeds`
+      : `${more}, or a plain nemesis() for more faults`
   return [`${label('depth')}${findingOf(result)}`, `${label('deeper')}${advice}`]
 }
 

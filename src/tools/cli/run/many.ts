@@ -16,6 +16,7 @@ import { printResult, announceFailure, saveInterimResult } from '../supervised/k
 import { gather } from '../threads/pool.js'
 import type { Executor } from '../threads/tasks.js'
 import {
+  type Addition,
   campaignJson,
   campaignText,
   type CampaignEnd,
@@ -51,6 +52,8 @@ export interface Seeds {
   readonly executor?: Executor
   /** Called when runs and shrinking have ended, before the results are printed. */
   readonly onAllDone?: () => void
+  /** A further test after all seeds have passed. It returns an addition to the results, or prints its own and returns the exit code. */
+  readonly afterPass?: (job: Job) => Promise<Addition | Exit>
 }
 
 /** The minimum number of runs for which several threads are faster than one. */
@@ -158,7 +161,16 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
     }
     // Threads may have run seeds beyond the one that ended the campaign.
     const counted = summaries.filter(({ seed }) => course.ended !== 'bail' || seed < from + result.runs)
-    await printResults(job, result, found, course, counted)
+    const hasPassed = exitOf(result, course) === Exit.passed
+    if (hasPassed && asked.afterPass) {
+      // Ctrl-C ends the command at once from here on, and must not print a pass.
+      interrupt.release()
+      const cutShort: CampaignEnd = { ...course, ended: 'interrupt' }
+      saveInterimResult(textOf(job, result, found, cutShort, undefined), Exit.interrupted)
+    }
+    const addition = hasPassed ? await asked.afterPass?.(job) : undefined
+    if (typeof addition === 'number') return addition
+    await printResults(job, result, found, { ...course, ...(addition && { addition }) }, counted)
     return exitOf(result, course)
   } finally {
     progress.clear()

@@ -3,7 +3,7 @@ import { assertWritableFile, assertWritableFolder } from '../files/write-whole.j
 import type { Mutant, Scenario } from 'seedbed'
 import { strategyNamed } from 'seedbed/search'
 import { leftOpen } from '../load/left-open.js'
-import { parseRunnable } from '../load/reference.js'
+import { parseRunnable, type Reference } from '../load/reference.js'
 import { loadMutant } from '../load/mutant.js'
 import { loadScenario, settings } from '../load/scenario.js'
 import { FAILURES } from '../options.js'
@@ -82,7 +82,7 @@ export interface Job {
  *
  * @throws InputError
  */
-export async function prepare(named: string, options: RunArguments): Promise<Job> {
+export async function prepare(named: string | Reference, options: RunArguments): Promise<Job> {
   const {
     out,
     report,
@@ -97,7 +97,7 @@ export async function prepare(named: string, options: RunArguments): Promise<Job
     bail = false,
     json = false,
   } = options
-  const reference = parseRunnable(named)
+  const reference = typeof named === 'string' ? parseRunnable(named) : named
   const scenario = await loadScenario(reference, 'scenario')
   const loadsOnce = leftOpen().length > 0
   const parameters = settings(scenario, set)

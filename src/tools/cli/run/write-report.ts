@@ -1,4 +1,5 @@
 import { writeReference } from '../load/reference.js'
+import { commandFor } from '../maelstrom/parameters.js'
 import { quoted, quotedPath } from '../output/quoted.js'
 import type { Kept } from '../files/failure-files.js'
 import type { Job } from './prepare.js'
@@ -15,6 +16,12 @@ export function reportCommand(job: Job, seed: number, kept: Kept | undefined): s
   const file = kept?.shrunk?.file ?? kept?.file
   if (file !== undefined) return `npx seedbed replay ${quotedPath(file)} ${report}`
   const { reference, parameters, mutant, strategy } = job.subject
+  if (reference.program !== undefined)
+    return commandFor(
+      writeReference({ file: reference.program }, process.cwd()),
+      parameters,
+      `--seed ${seed} ${report}`,
+    )
   const defaults = job.scenario.parameters ?? {}
   const set = Object.entries(parameters).filter(([key, value]) => value !== defaults[key])
   return [

@@ -1,3 +1,4 @@
+import { commandFor } from '../maelstrom/parameters.js'
 import { wholeNumber } from '../options.js'
 import { overdue, supervision } from '../supervised/supervision.js'
 import { printCostly } from './costly-package.js'
@@ -29,26 +30,29 @@ export function watchThisThread(scenario: string): Watch {
 }
 
 /** Watches runs of another thread from this one. */
-export function watchAnother(scenario: string): Watch {
+export function watchAnother(scenario: string, commandOf: (seed: number) => string): Watch {
   const asked = overdueAfter()
   let waiting: NodeJS.Timeout | undefined
   return (seed) => {
     clearTimeout(waiting)
     if (seed === null) return
-    const where = `\`seedbed run ${scenario} --seed ${seed}\` shows its position`
+    const where = `\`${commandOf(seed)}\` shows its position`
     const text = overdue(`seed ${seed} of ${scenario}`, asked, where)
     waiting = setTimeout(() => process.stderr.write(text), asked).unref()
   }
 }
 
 /** Returns `runSeeds` with a watch on each seed, and with a hint if one package takes most of a seed. */
-export function watched(
-  runSeeds: Executor['runSeeds'],
-  watch: (scenario: string) => Watch,
-): Executor['runSeeds'] {
+export function watched(runSeeds: Executor['runSeeds'], watch: typeof watchAnother): Executor['runSeeds'] {
   return async (task, onRun, signal) => {
-    const { seeds, reference } = task
-    const watching = watch(reference.name ?? reference.file!)
+    const { seeds, reference, parameters } = task
+    const { name, file, program } = reference
+    const scenario = name ?? file ?? program!
+    const watching = watch(scenario, (seed) =>
+      program === undefined
+        ? `seedbed run ${scenario} --seed ${seed}`
+        : commandFor(program, parameters, `--seed ${seed}`),
+    )
     let ended = 0
     watching(seeds[0])
     try {

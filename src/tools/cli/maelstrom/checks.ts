@@ -1,0 +1,128 @@
+/** The checks that `seedbed maelstrom` adds to those of a workload. */
+import {
+  type Check,
+  type CheckResult,
+  type NodeView,
+  PASS,
+  type Problem,
+  sometimes,
+} from '../../../checks/check/index.js'
+import type { Operation } from '../../../checks/history/index.js'
+import { shown } from '../../../engine/input/index.js'
+import type { Asked } from '../../../hosting/node/maelstrom/client.js'
+import type { MaelstromWorkload } from '../../../hosting/node/maelstrom/maelstrom.js'
+import type { Program } from '../../../hosting/node/program.js'
+
+/** Returns the node to which a client sends its requests. */
+type NodeOf = (client: string) => string
+
+/** The number of lines of a program's output in a message. */
+const LINES = 3
+
+/** Fails if a program ends by itself. Maelstrom's Go library does so after a message for which the program has no handler. */
+export const keepsRunning: Check = {
+  name: 'keeps-running',
+  monitor: () => ({
+    kinds: ['seedbed/ended'],
+    noted({ id, process }: NodeView<Partial<Program>>, _kind: string, { reason }: { reason: string }) {
+      // `no-uncaught-errors` reports the others, with their place.
+      if (!reason.startsWith('exit with code')) return undefined
+      const output = process?.record?.lastOutput().slice(-LINES) ?? []
+      const last = output.length === 0 ? [] : ['last output:', ...output.map((line) => `  ${line}`)]
+      return [`${id} ended (${reason}), but a node must run until the end of the test`, ...last].join('\n')
+    },
+  }),
+}
+
+/** Returns a check that fails if less than this share of the requests succeeds. */
+export function available(share: number, nodeOf: NodeOf): Check {
+  return {
+    name: 'availability',
+    monitor: () => ({
+      end({ history }): CheckResult {
+        const failed = history.filter(({ outcome }) => outcome !== 'ok')
+        if (history.length - failed.length >= share * history.length) return PASS
+        const [{ id, process, invoked, output = 'no answer' }] = failed
+        const needed = share === 1 ? 'all must' : `a share of ${share} must`
+        return {
+          verdict: 'fail',
+          message:
+            `${history.length - failed.length} of ${history.length} requests succeeded, but ${needed}. ` +
+            `Operation ${id} was sent to ${nodeOf(String(process))} at ${invoked} ms and ended with ${shown(output)}`,
+          details: { operations: [failed[0]] },
+        }
+      },
+    }),
+  }
+}
+
+/** The requests of each workload that change something, by their names in the history and in the protocol. */
+const WRITES: Partial<Record<MaelstromWorkload, Readonly<Record<string, string>>>> = {
+  broadcast: { add: 'broadcast' },
+  'g-counter': { add: 'add' },
+  'g-set': { add: 'add' },
+  kafka: { send: 'send', commit: 'commit_offsets', assign: 'list_committed_offsets' },
+  'lin-kv': { get: 'read', put: 'write', cas: 'cas' },
+  'pn-counter': { add: 'add' },
+}
+
+/** Returns a check that leaves a campaign undecided if one type of request never succeeds. A counter that refuses all additions is always right. */
+export function serves(workload: MaelstromWorkload): Check {
+  const reaches = Object.entries(WRITES[workload] ?? {}).map(([f, type]) =>
+    sometimes(`an answer ${type}_ok`, () => ({
+      end: ({ history }) =>
+        history.some(({ input, outcome }) => (input as Asked).f === f && outcome === 'ok'),
+    })),
+  )
+  return { name: 'serves', reaches, monitor: () => ({}) }
+}
+
+/** Returns a check of a history whose messages name the nodes that have answered. */
+export function explained(check: Check, nodeOf: NodeOf): Check {
+  return {
+    ...check,
+    monitor(run) {
+      const monitor = check.monitor(run)
+      return {
+        ...monitor,
+        end(end): CheckResult {
+          const result = monitor.end!(end)
+          if (result.verdict !== 'fail' || !Array.isArray(result.details)) return result
+          const [problem] = result.details as Partial<Problem>[]
+          const node = ({ process }: Operation): string => nodeOf(String(process))
+          const message =
+            sentenceFor(check.name, problem, end.history as Operation<Asked>[], node) ??
+            result.message.replace(/\boperation (\d+)/g, (words, id: string) => {
+              const operation = end.history.find((one) => one.id === Number(id))
+              return operation === undefined ? words : `${words} (at ${node(operation)})`
+            })
+          return { ...result, message }
+        },
+      }
+    },
+  }
+}
+
+/** Describes the problems of final reads. The general checks speak of bounds and of stale reads, because they judge reads at any time. */
+function sentenceFor(
+  check: string,
+  { kind, operations = [] }: Partial<Problem>,
+  history: readonly Operation<Asked>[],
+  node: (operation: Operation) => string,
+): string | undefined {
+  if (check === 'set-full' && kind !== 'unexpected') {
+    const [add, read] = operations as readonly Operation<Asked>[]
+    const how = add.outcome === 'ok' ? `acknowledged` : `received`
+    return `${node(add)} ${how} the value ${shown(add.input.value)} at ${Math.round(add.outcome === 'ok' ? add.completed! : add.invoked)} ms, but it never reached ${node(read)}: it is missing in the final read, long after the last fault and request`
+  }
+  if (kind !== 'out-of-bounds') return undefined
+  const [read] = operations
+  const adds = history.filter(({ input, outcome }) => input.f === 'add' && outcome !== 'fail')
+  const sure = adds.filter(({ outcome }) => outcome === 'ok')
+  const sum = sure.reduce((all, { input }) => all + (input.value as number), 0)
+  const unsure =
+    adds.length === sure.length
+      ? ''
+      : `, and the ${adds.length - sure.length} without an answer do not explain that`
+  return `the final read of ${node(read)} returned ${shown(read.output)}, long after the last fault and request, but the acknowledged additions sum to ${sum}${unsure}`
+}
