@@ -258,7 +258,7 @@ export class Simulation implements WorldListener {
   }
 
   private traffic(): Traffic | undefined {
-    const traffic = this.connections?.traffic()
+    const traffic = this.connections?.traffic(expectationsOf(this.parts.checks).optional)
     const hasEndedInErrors = traffic && this.recovery !== undefined && endsInErrors(this.history.operations())
     return hasEndedInErrors ? { ...traffic, endedInErrors: 1 } : traffic
   }

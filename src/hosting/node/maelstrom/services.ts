@@ -194,7 +194,9 @@ interface Version {
  * A key-value store that is only sequentially consistent. The seed selects a past state for each request, but none older than its sender has already seen. A
  * request that changes nothing in that state is answered from it. Other requests run in the latest state.
  */
-class SeqKv extends Service<Write> {
+export class SeqKv extends Service<Write> {
+  /** The nodes whose last read returned an old value, with its key. */
+  readonly staleReads = new Map<NodeId, unknown>()
   private readonly versions = new Map<string, Version[]>()
   private readonly seen = new Map<NodeId, number>()
   private latest = 0
@@ -213,6 +215,9 @@ class SeqKv extends Service<Write> {
     const past = outcomeOf(request, this.valueAt(key, chosen))
     if (past === undefined || !('write' in past)) {
       this.seen.set(from, chosen)
+      if (request.type !== 'read') return past?.answer
+      if (sameValue(this.valueAt(key, chosen), this.valueAt(key, this.latest))) this.staleReads.delete(from)
+      else this.staleReads.set(from, key)
       return past?.answer
     }
     const now = outcomeOf(request, this.valueAt(key, this.latest))!

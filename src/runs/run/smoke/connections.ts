@@ -110,12 +110,15 @@ export class Connections {
     }
   }
 
-  /** Returns the traffic so far. */
-  traffic(): Traffic {
+  /** Returns the traffic so far. The optional servers need no requests. */
+  traffic(optional: readonly string[] = []): Traffic {
     const counts = new AnswerCounts()
     for (const answers of this.counts.list()) counts.add(answers)
     for (const exchange of this.open.values()) exchange.countUnanswered(counts)
-    return { answers: counts.list(), unreached: this.unreached().map(({ id }) => id) }
+    return {
+      answers: counts.list(),
+      unreached: this.unreached().flatMap(({ id }) => (optional.includes(id) ? [] : id)),
+    }
   }
 
   /** Returns whether a node has no connection to or from another node, and no messages. */

@@ -11,7 +11,9 @@ import type { Operation } from '../../../checks/history/index.js'
 import { shown } from '../../../engine/input/index.js'
 import type { Asked } from '../../../hosting/node/maelstrom/client.js'
 import type { MaelstromWorkload } from '../../../hosting/node/maelstrom/maelstrom.js'
+import type { SeqKv } from '../../../hosting/node/maelstrom/services.js'
 import type { Program } from '../../../hosting/node/program.js'
+import { TIMEOUT } from './parameters.js'
 
 /** Returns the node to which a client sends its requests. */
 type NodeOf = (client: string) => string
@@ -77,30 +79,43 @@ export function serves(workload: MaelstromWorkload): Check {
   return { name: 'serves', reaches, monitor: () => ({}) }
 }
 
-/** Returns a check of a history whose messages name the nodes that have answered. */
+/** Returns a check of a history that ignores early final reads, and whose messages name the nodes that have answered. */
 export function explained(check: Check, nodeOf: NodeOf): Check {
+  const node = ({ process }: Operation): string => nodeOf(String(process))
   return {
     ...check,
-    monitor(run) {
-      const monitor = check.monitor(run)
-      return {
-        ...monitor,
-        end(end): CheckResult {
-          const result = monitor.end!(end)
-          if (result.verdict !== 'fail' || !Array.isArray(result.details)) return result
-          const [problem] = result.details as Partial<Problem>[]
-          const node = ({ process }: Operation): string => nodeOf(String(process))
-          const message =
-            sentenceFor(check.name, problem, end.history as Operation<Asked>[], node) ??
-            result.message.replace(/\boperation (\d+)/g, (words, id: string) => {
-              const operation = end.history.find((one) => one.id === Number(id))
-              return operation === undefined ? words : `${words} (at ${node(operation)})`
-            })
-          return { ...result, message }
-        },
-      }
-    },
+    monitor: (run) => ({
+      end(end): CheckResult {
+        // Shrinking moves operations. A final read that comes too soon after the faults would fail with a correct program too.
+        const earliest = (end.recovery?.from ?? 0) - TIMEOUT
+        const history = (end.history as Operation<Asked>[]).filter(
+          ({ input, invoked }) => input.f !== 'final-read' || invoked >= earliest,
+        )
+        const result = check.monitor(run).end!({ ...end, history })
+        if (result.verdict !== 'fail' || !Array.isArray(result.details)) return result
+        const [problem] = result.details as Partial<Problem>[]
+        const sentence = sentenceFor(check.name, problem, history, node)
+        if (sentence !== undefined)
+          return {
+            ...result,
+            message:
+              sentence + aboutStaleRead(run.nodes as NodeView<SeqKv>[], node(problem.operations!.at(-1)!)),
+          }
+        const message = result.message.replace(/\boperation (\d+)/g, (words, id: string) => {
+          const operation = history.find((one) => one.id === Number(id))
+          return operation === undefined ? words : `${words} (at ${node(operation)})`
+        })
+        return { ...result, message }
+      },
+    }),
   }
+}
+
+/** Returns a further line for a message if the last read of a node from seq-kv was stale. */
+function aboutStaleRead(nodes: readonly NodeView<SeqKv>[], reader: string): string {
+  const stale = nodes.find(({ id }) => id === 'seq-kv')?.process?.staleReads
+  if (stale?.has(reader) !== true) return ''
+  return `\nseq-kv answered the last read of ${shown(stale.get(reader))} by ${reader} from a past state. It may do so until ${reader} writes a new value`
 }
 
 /** Describes the problems of final reads. The general checks speak of bounds and of stale reads, because they judge reads at any time. */

@@ -10,8 +10,7 @@ import type { Addition } from '../run/campaign-output.js'
 import { runOne } from '../run/one.js'
 import type { Job } from '../run/prepare.js'
 import { cannotRun } from '../threads/tasks.js'
-import { allRequests, type Given } from './parameters.js'
-import { SETTLE } from './scenario.js'
+import { allRequests, type Given, SETTLE } from './parameters.js'
 
 /** Returns the figures of the run. If it does not pass, prints it and returns the exit code. */
 export async function fullRun(job: Job, seed: number): Promise<Addition | Exit> {

@@ -27,6 +27,11 @@ export const DEFAULTS = {
 
 export type Given = Readonly<typeof DEFAULTS>
 
+/** The time for which Maelstrom's clients wait for an answer, ms. */
+export const TIMEOUT = 5000
+/** The time that Maelstrom gives nodes to agree after the last request, ms. */
+export const SETTLE = 10_000
+
 /** The faults for `--nemesis`. Maelstrom has only the first. */
 export const FAULTS = [
   'partition',

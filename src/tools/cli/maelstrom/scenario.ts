@@ -2,6 +2,7 @@
 import { basename, dirname } from 'node:path'
 import { type Clients, nemesis, scenario, type Scenario, type ScenarioOptions } from 'seedbed'
 import { listAppend, recovers, rwRegister } from '../../../checks/check/index.js'
+import { smokeTest } from '../../../checks/check/smoke-test.js'
 import { type Fault, type Nemesis, onlyFaults } from '../../../engine/faults/index.js'
 import { drawPartition } from '../../../engine/faults/kinds/partitions.js'
 import type { ClientEnv } from '../../../engine/kernel/index.js'
@@ -14,14 +15,10 @@ import { servicesByName } from '../../../hosting/node/maelstrom/services.js'
 import { hasBegun, transactions, workloads } from '../../../hosting/node/maelstrom/workloads.js'
 import { withGo } from '../../../hosting/node/options.js'
 import { available, explained, keepsRunning, serves } from './checks.js'
-import { DEFAULTS, type Given } from './parameters.js'
+import { DEFAULTS, type Given, SETTLE, TIMEOUT } from './parameters.js'
 import { runnable, type Settings, settingsOf } from './settings.js'
 
 const SERVICES = Object.keys(servicesByName) as MaelstromService[]
-/** The time for which Maelstrom's clients wait for an answer, ms. */
-const TIMEOUT = 5000
-/** The time that Maelstrom gives nodes to agree after the last request, ms. */
-export const SETTLE = 10_000
 /** The number of periods in which clients are busy, if a run has fewer requests than its rate allows. */
 const BURSTS = 10
 
@@ -56,8 +53,9 @@ function partsOf(file: string, settings: Settings): ScenarioOptions {
     ...workload.checks.map((check) => explained(check, (client) => nodeOf(client, nodes))),
     ...(availability > 0 ? [available(availability, (client) => nodeOf(client, nodes))] : []),
     serves(settings.workload),
+    smokeTest({ optional: SERVICES }),
     // An operation may need hundreds of messages, one after the other.
-    recovers({ within: 4 * (TIMEOUT + SETTLE) + 1000 * latency }),
+    recovers({ within: 4 * SETTLE + (workload.finalStep ? 1000 : 100) * latency }),
   ]
   return {
     servers: serversOf(workload, running, nodes),

@@ -42,7 +42,8 @@ export function operationsLine(operations: { ok: number; fail: number; info: num
 
 /** Returns a line with the installed programs that nodes used; none if there are none. */
 export function softwareLines(software: Readonly<Record<string, string>> = {}): string[] {
-  const all = Object.entries(software).map(([node, name]) => `${node} ${name}`)
+  const nodesOf = (name: string): string[] => Object.keys(software).filter((node) => software[node] === name)
+  const all = [...new Set(Object.values(software))].map((name) => `${nodesOf(name).join(' ')} ${name}`)
   return all.length === 0 ? [] : [`${label('programs')}${all.join(', ')}`]
 }
 

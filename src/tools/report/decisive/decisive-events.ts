@@ -6,6 +6,7 @@ import { stallOf } from '../html/stall.js'
 import { namedOperations, nodeOf } from '../html/story-events.js'
 import { isOfConnection } from '../messages.js'
 import type { Wire } from '../wire/wire.js'
+import { conversation } from './conversation.js'
 import { endings, lastWords, restartAfter } from './endings.js'
 import { type ErrorLines, errorLines } from './error-lines.js'
 import { internalEvents } from './internal-events.js'
@@ -84,6 +85,13 @@ export function decisiveEvents(
 
   const caused = moment ?? Math.min(until, lastMention(rated)?.at ?? Infinity)
   const faults = planFaults(trace, plan ?? {}, caused)
+  const all = violation.at === undefined ? conversation(trace, clients) : undefined
+  if (all !== undefined && faults.length + all.length <= limits.limit) {
+    const listed = new Set(faults.map(({ event }) => event.id))
+    return [...faults, ...all.filter(({ event }) => !listed.has(event.id))].sort(
+      (a, b) => a.event.id - b.event.id,
+    )
+  }
   const errors = errorLines(logs.all, {
     isRelated: ({ event, text }) =>
       origins.roleOf(event) >= 2 || names.some(({ pattern }) => pattern.test(text)),

@@ -1,0 +1,22 @@
+import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
+import type { Decisive } from './scored.js'
+
+/** The most requests and messages that are listed completely. */
+const MOST = 32
+
+/**
+ * Returns all requests and messages of a short run of programs for Maelstrom; undefined for other runs. Such programs have no notes and no visible
+ * state, so each message may be the one that explains a wrong answer.
+ */
+export function conversation(trace: Trace, clients: ReadonlySet<string>): Decisive[] | undefined {
+  const events: TraceEvent[] = []
+  let isMaelstrom = false
+  for (const event of trace) {
+    const { kind, peer = '', payload } = event
+    if (kind !== 'invoke' && kind !== 'deliver' && kind !== 'drop') continue
+    if (events.push(event) > MOST) return undefined
+    if (kind === 'deliver' && clients.has(peer))
+      isMaelstrom ||= Object.hasOwn(Object(payload) as object, 'msg_id')
+  }
+  return isMaelstrom ? events.map((event) => ({ event, also: [] })) : undefined
+}
