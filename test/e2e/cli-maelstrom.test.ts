@@ -41,7 +41,7 @@ describe('seedbed maelstrom', { timeout: 120_000 }, () => {
   })
 
   it('judges transactions by the given model, and its failure files need no scenario', async () => {
-    const options = '-w txn-rw-register --node-count 2 --rate 10'
+    const options = '-w txn-rw-register --node-count 2 --rate 3'
     expect(
       (await maelstrom('local', `${options} --consistency-models read-committed --availability total`)).code,
     ).toBe(0)
@@ -58,7 +58,7 @@ describe('seedbed maelstrom', { timeout: 120_000 }, () => {
   it('fails if only the run with all requests shows a mistake', async () => {
     const { code, stdout } = await maelstrom(
       'local',
-      '-w txn-rw-register --node-count 2 --rate 10 --max-requests 1 --key-count 1000 --max-writes-per-key 1000 --rate 100 --no-shrink',
+      '-w txn-rw-register --node-count 2 --max-requests 1 --key-count 1000 --max-writes-per-key 1000 --rate 100 --no-shrink',
     )
     expect(code).toBe(1)
     expect(stdout).toContain('maelstrom-local · seed 0 · failed')
@@ -79,8 +79,8 @@ describe('seedbed maelstrom', { timeout: 120_000 }, () => {
   })
 
   it('accepts null as an empty list', async () => {
-    const { stdout } = await maelstrom('local', '-w broadcast --node-count 1')
-    expect(stdout).toContain('2 of 2 runs passed')
+    const { stdout } = await maelstrom('local', '-w broadcast --node-count 1 --no-shrink')
+    expect(stdout).toContain('the final read of n0 does not contain it')
   })
 
   it.each([

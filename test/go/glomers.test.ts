@@ -12,7 +12,7 @@ const exercises = [
   [
     'broadcast',
     { workload: 'broadcast', 'node-count': 3, rate: 2, nemesis: 'partition' },
-    /the value \d+ .* never reached n\d/,
+    /the value \d+ .* final read of n\d does not contain it/,
   ],
   [
     'counter',

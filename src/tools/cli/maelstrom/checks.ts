@@ -105,7 +105,11 @@ export function explained(check: Check, nodeOf: NodeOf): Check {
           const operation = history.find((one) => one.id === Number(id))
           return operation === undefined ? words : `${words} (at ${node(operation)})`
         })
-        return { ...result, message }
+        const isZero = /garbage-read: \S+ read 0 in/.test(message)
+        return {
+          ...result,
+          message: isZero ? `${message}\na read of a key without a value must return null` : message,
+        }
       },
     }),
   }
@@ -128,7 +132,7 @@ function sentenceFor(
   if (check === 'set-full' && kind !== 'unexpected') {
     const [add, read] = operations as readonly Operation<Asked>[]
     const how = add.outcome === 'ok' ? `acknowledged` : `received`
-    return `${node(add)} ${how} the value ${shown(add.input.value)} at ${Math.round(add.outcome === 'ok' ? add.completed! : add.invoked)} ms, but it never reached ${node(read)}: it is missing in the final read, long after the last fault and request`
+    return `${node(add)} ${how} the value ${shown(add.input.value)} at ${Math.round(add.outcome === 'ok' ? add.completed! : add.invoked)} ms, but the final read of ${node(read)} does not contain it, long after the last fault and request`
   }
   if (kind !== 'out-of-bounds') return undefined
   const [read] = operations
