@@ -16,6 +16,7 @@ Examples:
   seedbed node shop.js --with postgres=schema.sql,redis,s3=bucket
   seedbed node shop.js --with ./nats.ts
   seedbed node 'shop.js --port 3000'
+  seedbed node ./cmd/shop
   seedbed node shop.js --ask 'POST http://shop:3000/orders {"order":"{id}"}'
 
 The scenario is written to <out>/<first program>.scenario.mjs. You can edit it and add your own checks.`
@@ -23,10 +24,10 @@ The scenario is written to <out>/<first program>.scenario.mjs. You can edit it a
 export function nodeCommand(done: (exit: Exit) => void): Command {
   const collect = (text: string, before: readonly string[] = []): string[] => [...before, text]
   return new Command('node')
-    .description('run ordinary Node programs as the nodes of a simulation')
+    .description('run ordinary Node or Go programs as the nodes of a simulation')
     .argument(
       '<programs...>',
-      'JavaScript or TypeScript files, as file or name=file, with arguments in quotes',
+      'JavaScript or TypeScript files or Go packages, as file or name=file, with arguments in quotes',
     )
     .option(
       '--env <key=value>',

@@ -158,7 +158,7 @@ export function named(given: readonly string[]): Files {
   for (const text of given) {
     const [, given, whole = text] = /^([\w-]+)=(.+)$/s.exec(text) ?? []
     const [file = '', ...args] = existsSync(whole) ? [whole] : wordsOf(whole)
-    const name = given ?? basename(file).replace(/\.[^.]*$/, '')
+    const name = given ?? basename(resolve(file)).replace(/\.[^.]*$/, '')
     if (!/^[a-zA-Z][\w-]*$/.test(name))
       throw new InputError('programs', `${shown(name)} is not a host name; give name=file`)
     if (name in files)
