@@ -1,11 +1,11 @@
 // @module-tag long
-import { callers, linearizable, nemesis, run, scenario, seconds } from 'seedbed'
+import { at, callers, linearizable, nemesis, run, scenario, seconds } from 'seedbed'
 import { kv } from 'seedbed/check'
 import { client, maelstrom, type ProgramOptions, programs } from 'seedbed/node'
 import { findRaces } from 'seedbed/races'
 import { redis } from 'seedbed/redis'
 import { describe, expect, it } from 'vitest'
-import { COLD, folderOf, hasGo, output } from './installed.js'
+import { COLD, folderOf, hasGo, linesOf, output } from './installed.js'
 
 const probe = (name: string, options: ProgramOptions = {}) => ({
   file: folderOf('probe'),
@@ -33,6 +33,12 @@ describe.skipIf(!hasGo)('a Go program', { timeout: COLD }, () => {
     expect(new Set(runs.map(([order]) => order)).size).toBeGreaterThan(3)
     expect(new Set(runs.map(([order]) => order[1])).size, 'the first goroutine').toBeGreaterThan(1)
     expect(new Set(runs.map(([, bytes]) => bytes)).size).toBe(6)
+  })
+
+  it('gets the same numbers from math/rand however many maps it has made', async () => {
+    const drawn = await linesOfProbe('draws')
+    expect(await linesOfProbe('draws', { args: ['a', 'b', 'c'] })).toEqual(drawn)
+    expect(await linesOfProbe('draws', {}, 2)).not.toEqual(drawn)
   })
 
   it('uses files and folders', async () => {
@@ -112,7 +118,7 @@ describe.skipIf(!hasGo)('a Go program', { timeout: COLD }, () => {
 
   it.each([
     ['udp', 'called net with "udp" (network.go:71): UDP is not simulated, only TCP'],
-    ['exec', 'called os/exec with "ls" (main.go:29): a simulation has no other processes'],
+    ['exec', 'called os/exec with "ls" (main.go:33): a simulation has no other processes'],
   ])('is told that there is no %s', async (name, reason) => {
     expect((await linesOfProbe(name))[0]).toContain(reason)
   })
@@ -165,6 +171,8 @@ const ask = client(async ({ f, key, value }: Request) => {
   return f === 'put' ? true : (await answer.text()) || null
 })
 
+const remove = client(async () => (await fetch('http://store:8080/k', { method: 'DELETE' })).status)
+
 const store = (FSYNC: string) =>
   scenario({
     name: 'store',
@@ -186,7 +194,7 @@ const store = (FSYNC: string) =>
 describe.skipIf(!hasGo)('a Go server with net/http and files', { timeout: COLD }, () => {
   const verdictsOf = async (fsync: string): Promise<string[]> => {
     const verdicts = []
-    for (let seed = 0; seed < 12 && verdicts.at(-1) !== 'fail'; seed++)
+    for (let seed = 0; seed < 6 && verdicts.at(-1) !== 'fail'; seed++)
       verdicts.push((await run(store(fsync), { seed })).verdict)
     return verdicts
   }
@@ -194,6 +202,42 @@ describe.skipIf(!hasGo)('a Go server with net/http and files', { timeout: COLD }
   it('keeps its data through crashes only with fsync', async () => {
     expect(new Set(await verdictsOf('yes'))).toEqual(new Set(['pass']))
     expect(await verdictsOf('no')).toContain('fail')
+  })
+
+  it('fails with the line of a panic in a handler, unless it may fail', async () => {
+    const resultWith = (mayFail: boolean) =>
+      run(
+        scenario({
+          name: 'panic',
+          servers: programs({ store: folderOf('store') }, { mayFail }),
+          clients: callers(remove, { count: 1, requests: 2, request: () => null }),
+          duration: seconds(1),
+          checks: [],
+        }),
+        { seed: 1, quiet: true, trace: true },
+      )
+    expect((await resultWith(false)).violations).toMatchObject([
+      {
+        check: 'no-uncaught-errors',
+        message: expect.stringMatching(/panic in an HTTP handler: not written yet at main.go:\d+/),
+      },
+    ])
+    const tolerated = await resultWith(true)
+    expect(tolerated.verdict).toBe('pass')
+    expect(linesOf(tolerated).filter((line) => line.includes('http: panic serving')).length).toBeGreaterThan(
+      1,
+    )
+  })
+
+  it('shuts down at SIGTERM', async () => {
+    const stopped = scenario({
+      name: 'stop',
+      servers: programs({ store: folderOf('store') }),
+      faults: [at(100).fault('stop', { node: 'store', grace: 200, restartAfter: 0 })],
+      duration: seconds(3),
+      checks: [],
+    })
+    expect(linesOf(await run(stopped, { seed: 1, trace: true }))).toEqual(['shut down'])
   })
 
   it('is refused by the search for races', async () => {

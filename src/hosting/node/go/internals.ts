@@ -29,6 +29,8 @@ const first = (head: RegExp, statement: string): Edit => [
   `$& ${statement};`,
 ]
 
+const OWN_GENERATOR: Edit = [/(?<!func )runtime_rand\(\)/g, 'programRand()']
+
 /** Returns the overlay. Files that are not named `seedbed…` replace a file of Go. */
 export const overlay = (): Overlay => ({
   'runtime/seedbed.go': added('runtime.go'),
@@ -42,6 +44,10 @@ export const overlay = (): Overlay => ({
   'runtime/asm_wasm.s': [
     [/^TEXT wasm_pc_f_loop\(SB\)[^]*?^\s*Loop\n/m, `$&${added('dispatch.s').replaceAll('$', '$$$$')}`],
   ],
+  'math/rand/seedbed.go': added('rand.go'),
+  'math/rand/rand.go': [OWN_GENERATOR],
+  'math/rand/v2/seedbed.go': added('rand.go'),
+  'math/rand/v2/rand.go': [OWN_GENERATOR],
   'syscall/seedbed.go': added('syscall.go'),
   'syscall/syscall_wasip1.go': [
     [/(?<=return )"wasip1"(?=, nil)/, 'nodeName()'],
@@ -86,7 +92,10 @@ export const overlay = (): Overlay => ({
   ],
   'net/lookup_unix.go': [[/(?<=func \(r \*Resolver\) )lookup(?!Port)\w+(?=\()/g, '$&ByDNS']],
   'net/http/seedbed.go': added('http.go'),
-  'net/http/server.go': [first(/\(\w+ \*Server\) Serve\(l /, 'announce(l)')],
+  'net/http/server.go': [
+    first(/\(\w+ \*Server\) Serve\(l /, 'announce(l)'),
+    [/c\.server\.logf\("http: panic serving .*, err, buf\)/, '$&; reportPanic(err, buf)'],
+  ],
   // Without its dialer, the default transport has no time limit for connecting.
   'net/http/transport_default_wasm.go': [[/(?<=return )nil/, 'dialer.DialContext']],
 })
@@ -108,7 +117,7 @@ export function hashedParts({ bytes, sections }: Binary): Buffer[] {
 }
 
 /** The functions of a module without the overlay that cannot work: Go's network inside the process, and its endless loop that waits for signals. */
-const NEED_OVERLAY = ['net.socket', 'os_signal.loop']
+export const NEED_OVERLAY = ['net.socket', 'os_signal.loop']
 
 /** Makes these functions trap. Returns false if the module has one of them, but no table of names to find it. */
 export function trapWithoutOverlay(binary: Binary): boolean {

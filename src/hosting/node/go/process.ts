@@ -206,6 +206,10 @@ export class GoProcess {
         return 0
       },
       raise: (number: number) => (process.kill(process.pid, SIGNALS[number] ?? number), 0),
+      handler_panicked: (at: number, length: number) => {
+        if (host.record.mayFail) return 0
+        throw errorOfReport(this.module, memory.text(at, length))
+      },
       process_id: () => process.pid,
       refuse: (at: number, length: number) => {
         const [call, reason, traceback] = memory.text(at, length).split('\0').slice(-3)

@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path'
-import type { RunVerdict, Violation } from 'seedbed'
+import type { RunResult, RunVerdict, Violation } from 'seedbed'
 import { InputError, shown } from '../../../engine/input/index.js'
 import { type Failure, replay, type Replay } from 'seedbed/search'
 import { describeSkipped } from '../../../runs/scenario/index.js'
@@ -124,6 +124,25 @@ async function rerun(failure: Failure, file: string, { scenario, mutant }: Playe
   }
 }
 
+/** Nodes that run another Go module, or another version of an installed program, than in the failure. */
+interface ChangedSoftware {
+  readonly nodes: string[]
+  readonly before: string
+  readonly now: string
+}
+
+function changedSoftware({ plan }: Failure, result: RunResult): ChangedSoftware[] {
+  const changes: ChangedSoftware[] = []
+  for (const [node, before] of Object.entries(plan.software ?? {})) {
+    const now = result.plan.software?.[node] ?? before
+    if (now === before) continue
+    const same = changes.find((one) => one.before === before && one.now === now)
+    if (same === undefined) changes.push({ nodes: [node], before, now })
+    else same.nodes.push(node)
+  }
+  return changes
+}
+
 function asJson(
   file: string,
   failure: Failure,
@@ -131,6 +150,7 @@ function asJson(
 ): object {
   const { scenario, seed, mutant, verdict, digest, violations, undecided, unused } = result
   const [violation] = violations
+  const changed = changedSoftware(failure, result)
   return {
     file,
     scenario,
@@ -144,6 +164,7 @@ function asJson(
     ...(later && { later: { ...later, details: undefined } }),
     expected: { digest: failure.digest, violation: failure.violation },
     divergence: divergence ?? null,
+    ...(changed.length > 0 && { changedSoftware: changed }),
     ...(undecided.length > 0 && { reasons: undecided }),
     ...(unused && { unused }),
     ...(result.skippedRules && { skippedRules: result.skippedRules }),
@@ -160,6 +181,8 @@ function printReplay(file: string, failure: Failure, again: Replay, withoutMutan
   print()
   print(`${label('digest')}${result.digest}${again.sameDigest ? '' : `, then ${failure.digest}`}`)
   for (const line of softwareLines(result.plan.software)) print(line)
+  for (const { nodes, before } of changedSoftware(failure, result))
+    print(`${label('changed')}${nodes.join(' ')} ran ${before} when the failure was found`)
   if (result.skippedRules) print(`${label('skipped')}${describeSkipped(result.skippedRules)}`)
   if (divergence !== undefined) {
     const { index, event } = divergence

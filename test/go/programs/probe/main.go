@@ -7,6 +7,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	v1 "math/rand"
+	v2 "math/rand/v2"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -19,6 +21,8 @@ import (
 )
 
 var show = fmt.Println
+
+var kept map[string]bool
 
 var probes = map[string]func(){
 	"files": files, "sockets": sockets, "pressure": pressure, "names": names, "udp": udp, "redis": redis, "spin": spin,
@@ -49,6 +53,12 @@ var probes = map[string]func(){
 		bytes := make([]byte, 16)
 		rand.Read(bytes)
 		show(bytes)
+	},
+	"draws": func() {
+		for _, key := range os.Args[2:] {
+			kept = map[string]bool{key: true}
+		}
+		show(v1.Int63(), v2.Int64())
 	},
 	"signal": func() {
 		signals := make(chan os.Signal, 1)

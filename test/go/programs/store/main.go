@@ -43,6 +43,7 @@ func save(key string, value []byte) error {
 func main() {
 	client := http.Client{Timeout: time.Second}
 	http.HandleFunc("GET /{$}", func(w http.ResponseWriter, r *http.Request) { fmt.Fprintln(w, "ready") })
+	http.HandleFunc("DELETE /{key}", func(http.ResponseWriter, *http.Request) { panic("not written yet") })
 	http.HandleFunc("GET /{key}", func(w http.ResponseWriter, r *http.Request) {
 		value, _ := os.ReadFile("/data/" + r.PathValue("key"))
 		w.Write(value)
