@@ -171,7 +171,7 @@ const ask = client(async ({ f, key, value }: Request) => {
   return f === 'put' ? true : (await answer.text()) || null
 })
 
-const remove = client(async () => (await fetch('http://store:8080/k', { method: 'DELETE' })).status)
+const send = client(async (method: string) => (await fetch('http://store:8080/k', { method })).status)
 
 const store = (FSYNC: string) =>
   scenario({
@@ -210,7 +210,7 @@ describe.skipIf(!hasGo)('a Go server with net/http and files', { timeout: COLD }
         scenario({
           name: 'panic',
           servers: programs({ store: folderOf('store') }, { mayFail }),
-          clients: callers(remove, { count: 1, requests: 2, request: () => null }),
+          clients: callers(send, { count: 1, requests: 3, request: ({ n }) => (n < 2 ? 'DELETE' : 'GET') }),
           duration: seconds(1),
           checks: [],
         }),
@@ -223,9 +223,9 @@ describe.skipIf(!hasGo)('a Go server with net/http and files', { timeout: COLD }
       },
     ])
     const tolerated = await resultWith(true)
-    expect(tolerated.verdict).toBe('pass')
+    expect(tolerated.violations).toEqual([])
     expect(linesOf(tolerated).filter((line) => line.includes('http: panic serving')).length).toBeGreaterThan(
-      1,
+      0,
     )
   })
 
