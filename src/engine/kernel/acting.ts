@@ -16,6 +16,9 @@ export function letAct(turn: Turn | null): Turn | null {
   return before
 }
 
+/** Returns the turn of the world whose code is running. */
+export const actingTurn = (): Turn | null => present.turn
+
 /**
  * Returns the host of the program whose code is running, if there is one. The host stays available after its node has gone down during the
  * event. @internal

@@ -141,6 +141,7 @@ export class Handling {
   actInBackground(node: SimNode, act: () => void): void {
     const { turn } = this.parts
     turn.node = node
+    turn.steps.begin()
     try {
       act()
     } catch (error) {
@@ -182,7 +183,9 @@ export class Handling {
   }
 
   private begin(node: SimNode): Process {
-    this.parts.turn.node = node
+    const { turn } = this.parts
+    turn.node = node
+    turn.steps.begin()
     node.elapsed = node.slowness
     return node.process!
   }

@@ -10,12 +10,17 @@ export interface Limits {
   readonly pending: number
   /** Virtual time, ms. Default: 24 hours, or twice the duration of the scenario if that is longer. */
   readonly virtualMs: number
+  /**
+   * The number of steps that a handler may take for one event. A round of a loop is at least one step. A handler that takes more violates
+   * `handlers-return`, so this limit fails the run. Default: 2,000,000,000.
+   */
+  readonly steps?: number
 }
 
 /** @internal */
 export const defaultLimits: Limits = { events: 20_000_000, pending: 1_000_000, virtualMs: 86_400_000 }
 
-const meaning: Record<keyof Limits, string> = {
+const meaning: Record<LimitError['limit'], string> = {
   events: 'events handled',
   pending: 'messages and timers waiting at one moment',
   virtualMs: 'ms of virtual time',
@@ -26,7 +31,7 @@ export class LimitError extends Error {
   override readonly name = 'LimitError'
 
   constructor(
-    readonly limit: keyof Limits,
+    readonly limit: 'events' | 'pending' | 'virtualMs',
     readonly allowed: number,
     /** The time of the error, ms of virtual time. */
     readonly at: number,

@@ -1,6 +1,7 @@
 import { EventKind, NONE, type Observer } from './observer.js'
 import type { Scheduler } from './scheduler.js'
 import type { SimNode, WorldListener } from './sim-node.js'
+import type { Steps } from './steps.js'
 
 /** The event in progress: its node, and the record of its beginning, which is the cause of all its effects. */
 export class Turn {
@@ -21,10 +22,12 @@ export class Turn {
     private readonly scheduler: Scheduler,
     private readonly observer: Observer,
     private readonly listener: WorldListener,
+    readonly steps: Steps,
   ) {}
 
   /** Records an effect of the event. */
   record(kind: EventKind, node: number, peer: number, hash: number, payload: unknown): number {
+    this.steps.effects++
     return this.observer.record(kind, this.scheduler.now, node, peer, this.cause, hash, payload)
   }
 

@@ -18,6 +18,7 @@ import { SimEnv, type Surroundings } from './sim-env.js'
 import type { OperatorCommand, SimNode, WorldListener } from './sim-node.js'
 import { toMicros, type Micros } from './time.js'
 import { Software } from './software.js'
+import { MOST_STEPS, Steps } from './steps.js'
 import { Timers } from './timers.js'
 import { Traffic } from './traffic.js'
 import type { Transport } from './transport.js'
@@ -93,7 +94,8 @@ export class World implements Surroundings, Batch {
     this.silence = quiet === true ? new Silence() : undefined
     this.budget = new Budget(limits, roster)
     const { scheduler } = this.budget
-    const turn = new Turn(scheduler, observer, listener)
+    const steps = new Steps(limits?.steps ?? MOST_STEPS, (node, error) => this.handling.caught(node, error))
+    const turn = new Turn(scheduler, observer, listener, steps)
     const traffic = new Traffic(turn, scheduler, roster, transport, listener)
     const timers = new Timers(turn, scheduler)
     const lifecycle = new Lifecycle(turn, scheduler, traffic, timers, listener, (node) => this.boot(node))

@@ -279,6 +279,13 @@ export class Monitors {
     this.add({ check, message, ...at }, node)
   }
 
+  /** Reports a handler that does not return. The message names the line of its loop. */
+  endless(error: Error, node: SimNode): void {
+    const at = thrownAt(error)
+    const message = `${node.id} does not return from the loop${at === undefined ? '' : ` at ${at.place}`}: ${error.message}`
+    this.add({ check: 'handlers-return', message, ...at }, node)
+  }
+
   private add(violation: Violation, node: SimNode | undefined): void {
     const { check, message, ...thrown } = violation
     const at = toMillis(this.world.now)

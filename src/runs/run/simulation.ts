@@ -14,6 +14,7 @@ import { HistoryRecorder } from '../../checks/history/index.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import {
   defaultLimits,
+  EndlessError,
   isHosting,
   LimitError,
   RandomStreams,
@@ -303,7 +304,8 @@ export class Simulation implements WorldListener {
   }
 
   uncaught(node: SimNode, error: unknown, who = whoThrows(node)): void {
-    this.monitors.uncaught('no-uncaught-errors', `${who} threw`, error, node)
+    if (error instanceof EndlessError) this.monitors.endless(error, node)
+    else this.monitors.uncaught('no-uncaught-errors', `${who} threw`, error, node)
   }
 
   refused(_node: SimNode, error: unknown): void {

@@ -116,7 +116,7 @@ const DATE =
 
 /** @throws InputError for an unknown limit, or a value that is not a number above 0 */
 function validateLimits(field: string, limits: Partial<Limits>): void {
-  refuseUnknownFields(field, limits, { events: true, pending: true, virtualMs: true })
+  refuseUnknownFields(field, limits, { events: true, pending: true, virtualMs: true, steps: true })
   for (const [name, most] of Object.entries(limits))
     if (most !== undefined && !(typeof most === 'number' && most > 0))
       throw new InputError(`${field}.${name}`, `${shown(most)} is not a number above 0`)

@@ -9,13 +9,18 @@ export const MOST_WORK = 1_100_000
 /** The number of runs that `MOST_WORK` always allows, however long they are. */
 const FEWEST_RUNS = 40
 
+/** The number of runs with an endless handler that `MOST_WORK` allows. Each takes some seconds. */
+const ENDLESS_RUNS = 6
+
 /**
  * Estimates the work of a run. Long histories count more, because checking them takes longer. The start of a program may do work that no
  * number shows, so each run of programs counts as much.
  *
  * @param hasPrograms - whether ordinary programs ran on the nodes
  */
-export function workOf({ events, history, loadedModules = 0 }: RunResult, hasPrograms: boolean): number {
+export function workOf(result: RunResult, hasPrograms: boolean): number {
+  const { events, history, violations, loadedModules = 0 } = result
+  if (violations.some(({ check }) => check === 'handlers-return')) return MOST_WORK / ENDLESS_RUNS
   const runWork = hasPrograms ? 3_000 + 4 * events + 15 * loadedModules : 500 + events
   return Math.min(runWork + history.length ** 2 / 8, MOST_WORK / FEWEST_RUNS)
 }

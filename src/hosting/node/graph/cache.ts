@@ -12,6 +12,7 @@ import type vm from 'node:vm'
 import { threadId } from 'node:worker_threads'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { cacheFolder, version } from '../own-package.js'
+import type { Insertion } from './loops.js'
 import { packageOf } from './packages.js'
 import { stampOf } from './stamps.js'
 import type { Transformed } from './transform.js'
@@ -27,6 +28,8 @@ interface Content {
   readonly build: string
   /** The results of the compiler, by file. */
   readonly transformed: Map<string, Entry<Transformed>>
+  /** The code that counts steps, by file and kind of function. */
+  readonly steps: Map<string, Entry<readonly Insertion[]>>
   /** The bytecode of the engine, by file and kind of function. */
   readonly bytecode: Map<string, Entry<Uint8Array>>
   /** The files for the names of modules. They hold while all of `stamps` are unchanged. */
@@ -67,10 +70,18 @@ export class Cache {
   }
 
   transformed(file: string, hash: string, compute: () => Transformed): Transformed {
-    const known = this.content.transformed.get(file)
+    return this.kept(this.content.transformed, file, hash, compute)
+  }
+
+  steps(key: string, hash: string, compute: () => readonly Insertion[]): readonly Insertion[] {
+    return this.kept(this.content.steps, key, hash, compute)
+  }
+
+  private kept<T>(entries: Map<string, Entry<T>>, key: string, hash: string, compute: () => T): T {
+    const known = entries.get(key)
     if (known?.[0] === hash) return known[1]
     const result = compute()
-    this.content.transformed.set(file, [hash, result])
+    entries.set(key, [hash, result])
     unsaved.add(this)
     return result
   }
@@ -126,7 +137,7 @@ function read(file: string): Content {
   } catch {
     // The work is done again.
   }
-  return { build, transformed: new Map(), bytecode: new Map(), resolved: new Map(), stamps: new Map() }
+  return { build, transformed: new Map(), steps: new Map(), bytecode: new Map(), resolved: new Map(), stamps: new Map() }
 }
 
 let thisBuild: string | undefined

@@ -4,6 +4,7 @@ import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { Cache, hashOf } from './cache.js'
 import { inSource, type Moved } from './layout.js'
 import { IMPORT, withImportVariable } from './lexer.js'
+import { inserted, isCounted, originalColumn, type Shifts, shiftsOf, stepsIn } from './loops.js'
 import { isTypeScript, packageOf, sourceOf } from './packages.js'
 import { fromEngine } from './syntax-errors.js'
 import { compilerVersion, linked, transform, type Transformed } from './transform.js'
@@ -41,6 +42,7 @@ const HEAD = `function (exports, require, module, __filename, __dirname, ${IMPOR
 
 const compiled = new Map<string, Compiled>()
 const movedByFile = new Map<string, Moved>()
+const shiftsByFile = new Map<string, Shifts>()
 
 /** @throws SyntaxError with the position in the file */
 export function compile(file: string): Compiled {
@@ -52,9 +54,9 @@ export function compile(file: string): Compiled {
 /** Compiles text as the content of a file. The compiler's own calls are not simulated. */
 export const compileText = (file: string, text: string): Compiled => outsideHandlers(() => read(file, text))
 
-/** Returns the position in the source for the position of a stack frame. They differ only for code that the compiler has moved. */
+/** Returns the position in the source for the position of a stack frame. They differ only for code that the compiler has moved, and after a count of steps. */
 export function positionInSource(file: string, line: number, column: number): [line: number, column: number] {
-  return inSource(movedByFile.get(file) ?? {}, line, column)
+  return inSource(movedByFile.get(file) ?? {}, line, originalColumn(shiftsByFile.get(file), line, column))
 }
 
 /** The errors of the engine for syntax that only ES modules have. */
@@ -100,15 +102,27 @@ function transformed(
 }
 
 function script(filename: string, source: string, head: string, code: string): Body {
-  const text = `(${head}${code}\n})`
+  const key = `${head.length} ${filename}`
+  const text = counted(filename, key, `(${head}${code}\n})`, head.length + 1)
   const create = (cachedData: Uint8Array | undefined): vm.Script =>
     new vm.Script(text, { filename, columnOffset: -head.length - 1, ...(cachedData && { cachedData }) })
   try {
-    const key = `${head.length} ${filename}`
     return Cache.of(path.dirname(filename)).script(key, hashOf(text), create).runInThisContext() as Body
   } catch (error) {
     throw fromEngine(error, filename, source)
   }
+}
+
+/**
+ * Returns code that counts its steps.
+ *
+ * @param start - the offset at which the code of the file begins
+ */
+function counted(file: string, key: string, code: string, start: number): string {
+  if (!isCounted(file)) return code
+  const steps = Cache.of(path.dirname(file)).steps(key, hashOf(code), () => stepsIn(code))
+  shiftsByFile.set(file, shiftsOf(code, steps, start))
+  return inserted(code, steps)
 }
 
 /** Returns what Node takes a file for. TypeScript is CommonJS if tsc would compile it to that. */

@@ -3,11 +3,12 @@ import { supervision } from '../supervised/supervision.js'
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { resolve } from 'node:path'
+import { join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import type { Jiti, JitiOptions } from 'jiti'
+import type { Jiti, JitiOptions, TransformOptions, TransformResult } from 'jiti'
 import { statOf } from '../files/write-whole.js'
-import { builtFile, cacheFolder, entryNames } from '../../../hosting/node/own-package.js'
+import { inserted, isCounted, stepsIn } from '../../../hosting/node/graph/loops.js'
+import { builtFile, cacheFolder, entryNames, version } from '../../../hosting/node/own-package.js'
 import { oneLine } from '../../report/text/safe-text.js'
 import { notingWhatStarts } from './left-open.js'
 
@@ -69,7 +70,11 @@ async function importModule(file: string, byNode = true): Promise<Record<string,
   if (readFileSync(file, 'utf8').includes('seedbed/node')) void entries['seedbed/node']
   const options = {
     // Compiled files are cached by content: loading the TypeScript compiler took half the time of a short command.
-    fsCache: cacheFolder(),
+    fsCache: join(cacheFolder(), `scenarios-${version()}`),
+    transform(given: TransformOptions): TransformResult {
+      const code = createJiti(import.meta.url, { fsCache: false }).transform(given)
+      return { code: isCounted(given.filename ?? file) ? inserted(code, stepsIn(code)) : code }
+    },
     interopDefault: false,
     virtualModules: entries,
   }

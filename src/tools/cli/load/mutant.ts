@@ -72,7 +72,7 @@ export async function loadMutants(named: string | undefined): Promise<readonly T
 }
 
 /** The checks that every scenario has. */
-const everywhere = ['no-uncaught-errors', 'determinism']
+const everywhere = ['no-uncaught-errors', 'handlers-return', 'determinism']
 
 /** Returns the checks that can catch a mutant. A mutant that names a skipped conformance rule turns it on. */
 function checksOf(scenario: Scenario): readonly Check[] {

@@ -1,0 +1,156 @@
+/** Makes compiled code count its steps, so that the kernel can stop a handler that never returns. */
+import { createRequire } from 'node:module'
+import type * as Acorn from 'acorn'
+import { COUNTER } from '../../../engine/kernel/index.js'
+
+const require = createRequire(import.meta.url)
+
+/** Text to insert at an offset. */
+export type Insertion = readonly [offset: number, text: string]
+
+/** The steps of one round of a loop, by the most expensive thing in it. They are about proportional to CPU time. */
+const COST = { plain: 1, call: 20, waiting: 1000 }
+
+/** Functions that can continue a chain of callbacks within one event. */
+const CHAINS = new Set(['then', 'catch', 'finally', 'nextTick', 'queueMicrotask'])
+
+const MAY_LOOP = /\b(?:for|while|async|then|catch|finally|nextTick|queueMicrotask)\b/
+
+/** Matches a reading of the clock. A loop that waits for the clock is endless, because virtual time stands still during an event. */
+const CLOCK = /\b(?:Date|performance\.now|hrtime)\b/
+
+/** Returns whether the steps of a file are counted. Those of installed packages are not, because parsing them would slow down the first start. */
+export const isCounted = (file: string): boolean => !/[/\\]node_modules[/\\]/.test(file)
+
+/**
+ * Returns the insertions that count each round of a loop, and each call of a function that is async or uses promises or ticks. They are ordered
+ * and contain no line breaks. Code that cannot be parsed gets none.
+ */
+export function stepsIn(code: string): Insertion[] {
+  if (!MAY_LOOP.test(code)) return []
+  const { parse } = require('acorn') as typeof Acorn
+  const walk = new Walk(code)
+  try {
+    walk.visit(parse(code, { ecmaVersion: 'latest', allowAwaitOutsideFunction: true, allowReturnOutsideFunction: true }))
+  } catch {
+    // The engine reports syntax errors.
+    return []
+  }
+  return walk.insertions.filter(([, text]) => text !== '').sort(([a], [b]) => a - b)
+}
+
+/** Returns the code with its insertions. */
+export function inserted(code: string, insertions: readonly Insertion[]): string {
+  let result = ''
+  let done = 0
+  for (const [offset, text] of insertions) {
+    result += code.slice(done, offset) + text
+    done = offset
+  }
+  return result + code.slice(done)
+}
+
+/** The insertions of each line, as pairs of the original column and the length. Lines and columns count from 1. */
+export type Shifts = ReadonlyMap<number, readonly (readonly [column: number, length: number])[]>
+
+/** @param start - the offset at which the first line has its first column */
+export function shiftsOf(code: string, insertions: readonly Insertion[], start: number): Shifts {
+  const shifts = new Map<number, [number, number][]>()
+  const breaks = /\r\n?|[\n\u2028\u2029]/g
+  let [line, lineStart] = [1, start]
+  let next = breaks.exec(code)
+  for (const [offset, { length }] of insertions) {
+    for (; next !== null && next.index < offset; next = breaks.exec(code))
+      [line, lineStart] = [line + 1, breaks.lastIndex]
+    if (!shifts.has(line)) shifts.set(line, [])
+    shifts.get(line)!.push([offset - lineStart + 1, length])
+  }
+  return shifts
+}
+
+/** Returns the column that a position had before the insertions. */
+export function originalColumn(shifts: Shifts | undefined, line: number, column: number): number {
+  let original = column
+  for (const [at, length] of shifts?.get(line) ?? []) if (original > at) original = Math.max(at, original - length)
+  return original
+}
+
+/** The expression has no effect where the counter does not exist, because programs may send the text of a function elsewhere. */
+const step = (cost: number, offset: number): string =>
+  `typeof ${COUNTER}=="object"&&(${COUNTER}.left-=${cost})<0&&${COUNTER}.refill(${offset})`
+
+class Walk {
+  readonly insertions: [offset: number, text: string][] = []
+
+  constructor(private readonly code: string) {}
+
+  /** Returns the cost of a node, without the functions that it defines. */
+  visit(node: Acorn.AnyNode): number {
+    switch (node.type) {
+      case 'ForStatement':
+      case 'ForInStatement':
+      case 'ForOfStatement':
+      case 'WhileStatement':
+      case 'DoWhileStatement':
+        return this.loop(node)
+      case 'FunctionDeclaration':
+      case 'FunctionExpression':
+      case 'ArrowFunctionExpression':
+        this.function(node)
+        return COST.plain
+      default:
+        return Math.max(costOf(node), this.children(node))
+    }
+  }
+
+  private children(node: Acorn.AnyNode): number {
+    let cost = COST.plain
+    for (const field of Object.values(node) as unknown[])
+      if (Array.isArray(field)) for (const one of field) cost = Math.max(cost, this.child(one))
+      else cost = Math.max(cost, this.child(field))
+    return cost
+  }
+
+  private child(value: unknown): number {
+    const node = value as Acorn.AnyNode | null | undefined
+    return typeof node?.type === 'string' ? this.visit(node) : COST.plain
+  }
+
+  private loop(node: Acorn.AnyNode & { readonly body: Acorn.Statement }): number {
+    const { body, start } = node
+    const isBlock = body.type === 'BlockStatement'
+    // Of two insertions at one offset, the outer one opens first and closes last.
+    const opening = this.insert(isBlock ? body.start + 1 : body.start, '')
+    const inside = this.children(node)
+    const test = 'test' in node && node.test ? this.code.slice(node.test.start, node.test.end) : ''
+    const cost = CLOCK.test(test) || ('await' in node && node.await) ? COST.waiting : inside
+    opening[1] = `${isBlock ? '' : '{'}${step(cost, start)};`
+    if (!isBlock) this.insert(body.end, '}')
+    return inside
+  }
+
+  private function(node: Acorn.AnyNode & Acorn.Function): void {
+    const { body, start } = node
+    const isBlock = body.type === 'BlockStatement'
+    const directive = isBlock ? body.body.findLast((one) => 'directive' in one) : undefined
+    const opening = this.insert(directive?.end ?? (isBlock ? body.start + 1 : body.start), '')
+    if (this.children(node) < COST.waiting && !node.async) return
+    opening[1] = isBlock ? `;${step(COST.waiting, start)};` : `(${step(COST.waiting, start)},`
+    if (!isBlock) this.insert(body.end, ')')
+  }
+
+  private insert(offset: number, text: string): [offset: number, text: string] {
+    const insertion: [number, string] = [offset, text]
+    this.insertions.push(insertion)
+    return insertion
+  }
+}
+
+function costOf(node: Acorn.AnyNode): number {
+  if (node.type === 'AwaitExpression') return COST.waiting
+  if (node.type !== 'CallExpression' && node.type !== 'NewExpression') return COST.plain
+  const { callee } = node
+  const [owner, name] = callee.type === 'MemberExpression' ? [callee.object, callee.property] : [undefined, callee]
+  if (name.type === 'Identifier' && CHAINS.has(name.name)) return COST.waiting
+  return owner?.type === 'Identifier' && owner.name === 'Math' ? COST.plain : COST.call
+}

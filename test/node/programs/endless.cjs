@@ -1,0 +1,44 @@
+// A timer runs the function that the variable KIND names. Tests refer to the lines of this file.
+const sum = (n) => {
+  let total = 0
+  for (let i = 0; i < n; i++) total += i
+  return total
+}
+
+const kinds = {
+  loop() {
+    for (let i = 0; i !== 0.5; i++);
+  },
+  outer() {
+    while (sum(10) > 0) for (const n of [1, 2]) sum(n)
+  },
+  catches() {
+    for (;;) {
+      try {
+        while (sum(2) > 0);
+      } catch {
+        console.log('caught')
+      }
+    }
+  },
+  async awaits() {
+    while (sum(2) > 0) await null
+  },
+  promises: () => Promise.resolve().then(kinds.promises).catch(kinds.promises),
+  ticks: () => process.nextTick(kinds.ticks),
+  microtasks: () => queueMicrotask(kinds.microtasks),
+  logs() {
+    do console.log('again')
+    while (sum(2) > 0)
+  },
+  clock() {
+    const end = Date.now() + 5
+    while (Date.now() < end);
+  },
+  finite: () => setInterval(() => sum(900_000), 100),
+  stack() {
+    for (const text of ['thrown']) console.log(new Error(text).stack.split('\n')[1])
+  },
+}
+
+setTimeout(kinds[process.env.KIND], 10)
