@@ -64,12 +64,12 @@ it.concurrent('a command ends even if its scenario has left resources open, and 
 it.concurrent.each(['SIGINT', 'SIGTERM'] as const)(
   'a run that never lets go of its thread is ended by %s, and what was found before is printed',
   async (signal) => {
-    // Of these seeds, the first fails and the second loops for ever.
+    // Of these seeds, the first fails and the second loops for ever, in code whose steps are not counted.
     const file = scenarioFile(signal.toLowerCase(), {
       beside: "import { writeSync } from 'node:fs'",
       handler: `if (this.env.random('end').chance(0.5)) throw new Error('found')
     writeSync(2, 'looping')
-    for (;;);`,
+    eval('for (;;);')`,
     })
     const args = ['run', file, '--from', '4', '--seeds', '2', '--workers', '1', '--strategy', 'random']
     const { code, stdout, stderr } = await struckAt(/looping/, args, cwd, signal)

@@ -63,7 +63,7 @@ withServer('finds a race, replays it, and passes once it is accepted', async () 
 })
 
 withServer('names the request in which a service loops for ever', async () => {
-  const cwd = project((code) => code.replace('const isBooked', 'for (;;);\nconst isBooked'))
+  const cwd = project((code) => code.replace('const isBooked', 'eval("for (;;);")\nconst isBooked'))
   expect(await endless(['races'], cwd)).toMatch(/seedbed: .* has not ended/)
 })
 

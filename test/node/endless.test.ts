@@ -31,7 +31,7 @@ describe('a handler of a program that never returns', () => {
       { check: 'handlers-return', node: 'app', place: `endless.cjs:${line}`, at: 10 },
     ])
     expect(first.violations[0].message).toContain(`app does not return from the loop at endless.cjs:${line}`)
-    const again = await run(of(kind), { seed: 1, plan: first.plan, trace: true, guard: false })
+    const again = await run(of(kind), { seed: 1, plan: first.plan, trace: true })
     expect([again.digest, again.violations]).toEqual([first.digest, first.violations])
   })
 
