@@ -7,7 +7,7 @@ import { endless, folder, seedbed } from './command.js'
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-const counter = (limits: string): string => `import { scenario } from 'seedbed'
+const counter = (loop: string): string => `import { scenario } from 'seedbed'
 class Counter {
   count = 0
   constructor(env) {
@@ -23,7 +23,7 @@ class Counter {
     this.countTo(message.n)
   }
   countTo(n) {
-    while (this.count !== n + 0.5) this.count = (this.count + 1) % 10
+    ${loop}
   }
 }
 export default scenario({
@@ -32,28 +32,37 @@ export default scenario({
   duration: 100,
   checks: [],
   defaultChecks: false,
-  limits: ${limits},
+  limits: { steps: 1e6 },
 })
 `
 
-// Node itself loads this file, so its steps are not counted.
-writeFileSync(join(cwd, 'endless.mjs'), counter('{}'))
+const LOOP = 'while (this.count !== n + 0.5) this.count = (this.count + 1) % 10'
+const commonJs = (code: string): string =>
+  code.replace("import { scenario } from 'seedbed'", "const { scenario } = require('seedbed')").replace('export default', 'module.exports =')
+
 symlinkSync(join(inject('project'), 'node_modules'), join(cwd, 'node_modules'))
-writeFileSync(join(cwd, 'counted.ts'), counter('{ steps: 1e6 }'))
+writeFileSync(join(cwd, 'endless.mjs'), counter("/(a+)+b/.test('a'.repeat(80))"))
+writeFileSync(join(cwd, 'counted.ts'), counter(LOOP))
+writeFileSync(join(cwd, 'counted.mjs'), counter('void (async () => { for (;;) await n })()'))
+writeFileSync(join(cwd, 'counted.cjs'), commonJs(counter(LOOP)))
 
 describe('a handler that takes too many steps', { timeout: 60_000 }, () => {
-  it('fails each seed of a campaign, and is shrunk and replayed', async () => {
-    const sentence = 'n2 does not return from the loop at counted.ts:17'
-    const campaign = await seedbed(['run', 'counted.ts', '--seeds', '3', '--json'], cwd)
-    expect([campaign.code, JSON.parse(campaign.stdout)]).toMatchObject([1, { runs: 3, failed: 3 }])
-    expect(campaign.stdout).toContain(sentence)
-    const replay = await seedbed(['replay', 'seedbed-failures/endless-seed-0.json'], cwd)
+  it.each([
+    ['counted.ts', '2'],
+    ['counted.mjs', '1'],
+    ['counted.cjs', '1'],
+  ])('fails each seed of a campaign, and is shrunk and replayed: %s with %s workers', async (file, workers) => {
+    rmSync(join(cwd, 'seedbed-failures'), { recursive: true, force: true })
+    const campaign = await seedbed(['run', file, '--seeds', '3', '--workers', workers], cwd)
+    expect(campaign.code).toBe(1)
+    expect(campaign.stdout).toContain('0 of 3 runs passed, 3 failed')
+    const replay = await seedbed(['replay', 'seedbed-failures/endless-seed-0.min.json'], cwd)
     expect(replay.code).toBe(1)
-    expect(replay.stdout).toContain('handlers-return')
+    expect(replay.stdout).toContain(`n2 does not return from the loop at ${file}:17`)
   })
 })
 
-describe('a handler that loops for ever in code whose steps are not counted', { timeout: 60_000 }, () => {
+describe('a handler that never returns from code whose steps are not counted', { timeout: 60_000 }, () => {
   it.each([[['--seed', '7']], [['--seeds', '3', '--from', '7', '--workers', '1']]])(
     'is told of, with its seed, node and event: %s',
     async (args) => {
@@ -62,6 +71,16 @@ describe('a handler that loops for ever in code whose steps are not counted', { 
       expect(told).toContain('n2 handles receive({"type":"countTo","n":3},"n1"), and is in countTo')
     },
   )
+
+  it.each([
+    [['--seed', '7'], 'n2 handles receive'],
+    [['--seeds', '2', '--from', '7', '--workers', '2'], 'shows its position'],
+  ])('ends the command without a verdict: %s', async (args, position) => {
+    const { code, stderr } = await seedbed(['run', 'endless.mjs', ...args], cwd, { SEEDBED_EVENT_TIMEOUT: '700' })
+    expect(code).toBe(2)
+    expect(stderr).toMatch(/seed [78] gets no verdict, because one event has not ended after 0.7 s/)
+    expect(stderr).toContain(position)
+  })
 
   it('in another thread is reported with its seed', async () => {
     const told = await endless(['run', 'endless.mjs', '--seeds', '2', '--from', '7', '--workers', '2'], cwd)

@@ -1,6 +1,7 @@
 import { runInNewContext } from 'node:vm'
 import { describe, expect, it } from 'vitest'
 import { run, scenario, type Scenario } from 'seedbed'
+import { campaign } from 'seedbed/search'
 import { programs } from 'seedbed/node'
 import { inserted, stepsIn } from '../../src/hosting/node/graph/loops.js'
 
@@ -25,14 +26,18 @@ describe('a handler of a program that never returns', () => {
     ['microtasks', 29],
     ['logs', 31],
     ['clock', 36],
-  ])('violates handlers-return at the same point in each run: %s', async (kind, line) => {
+  ])('violates handlers-return at the same point in each run, also without the guard: %s', async (kind, line) => {
     const first = await run(of(kind), { seed: 1 })
     expect(first.violations).toMatchObject([
       { check: 'handlers-return', node: 'app', place: `endless.cjs:${line}`, at: 10 },
     ])
     expect(first.violations[0].message).toContain(`app does not return from the loop at endless.cjs:${line}`)
-    const again = await run(of(kind), { seed: 1, plan: first.plan, trace: true })
+    const again = await run(of(kind), { seed: 1, plan: first.plan, trace: true, guard: false })
     expect([again.digest, again.violations]).toEqual([first.digest, first.violations])
+  })
+
+  it('does not end a campaign', async () => {
+    expect(await campaign(of('loop'), { seeds: 3 })).toMatchObject({ runs: 3, failed: 3 })
   })
 
   it('does not change later runs, and the limit is for each event', async () => {

@@ -9,6 +9,27 @@ const present = ((globalThis as unknown as Record<symbol, { turn: Turn | null } 
   Symbol.for('seedbed.turn')
 ] ??= { turn: null })
 
+/** The name of the global variable through which compiled code counts its steps. */
+export const COUNTER = '$seedbedSteps'
+
+/** The steps that code may take before it has to ask for more. */
+export const BATCH = 100_000
+
+/** Compiled code subtracts its steps from `left`. Below 0 it calls `refill` with the offset of the loop or function in its file. */
+class Counter {
+  left = BATCH
+
+  refill(offset: number): void {
+    const { turn } = present
+    if (turn === null || turn.watched) this.left = BATCH
+    else turn.steps.refill(offset)
+  }
+}
+
+if (!(COUNTER in globalThis)) Object.defineProperty(globalThis, COUNTER, { value: new Counter() })
+
+export const counter = Reflect.get(globalThis, COUNTER) as Counter
+
 /** Sets the current turn, or clears it with null. Returns the previous turn. */
 export function letAct(turn: Turn | null): Turn | null {
   const before = present.turn

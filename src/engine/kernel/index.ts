@@ -6,8 +6,8 @@ export {
   type Env,
   type NodeId,
 } from './env.js'
-export { actingHost, actingTurn } from './acting.js'
-export { COUNTER, EndlessError, type Steps } from './steps.js'
+export { actingHost, actingTurn, COUNTER } from './acting.js'
+export { EndlessError, type Steps } from './steps.js'
 export { isCallMessage } from './calls.js'
 export { CRASH_SIGNAL } from './host-env.js'
 export { hosting, isHosting } from './process.js'

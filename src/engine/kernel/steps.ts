@@ -1,42 +1,26 @@
-import { actingTurn } from './acting.js'
+import { actingTurn, BATCH, counter } from './acting.js'
+import type { NodeId } from './env.js'
 import { wholeStack } from './guard/calling-line.js'
-import { outsideHandlers } from './guard/index.js'
+import { currentSite, outsideHandlers, watchedLightly } from './guard/context.js'
 import { CRASH_SIGNAL } from './host-env.js'
-import type { SimNode } from './sim-node.js'
 
 /** The default of `limits.steps`: some seconds of CPU time. */
 export const MOST_STEPS = 2_000_000_000
 
-/** The name of the global variable through which compiled code counts its steps. */
-export const COUNTER = '$seedbedSteps'
-
-/** The steps that code may take before it has to ask for more. */
-const BATCH = 100_000
-/** The steps that an effect costs, such as a message or a log line. */
-const EFFECT = 5_000
+/** The steps that an effect costs, such as a message or a log line. A loop that only sends messages reaches `limits.pending` first. */
+const EFFECT = 1_000
 /** The part of the limit, at its end, in which each step is examined to find the loop. */
 const EXAMINED = 0.01
 
-/** Compiled code subtracts its steps from `left`. Below 0 it calls `refill` with the offset of the loop or function in its file. */
-interface Counter {
-  left: number
-  refill(offset: number): void
-}
+/**
+ * Shows another thread whether this one is blocked by code whose steps are not counted. The first number counts events. The second is the seed plus
+ * 1 while a world runs, and else 0. A tool that watches the thread stores shared memory under this symbol.
+ */
+const pulseOfThread = (): Float64Array =>
+  (Reflect.get(globalThis, Symbol.for('seedbed.pulse')) as Float64Array | undefined) ?? new Float64Array(2)
 
-// A process may load this module twice, and both copies must use one counter.
-if (!(COUNTER in globalThis)) {
-  const value: Counter = {
-    left: BATCH,
-    refill(offset) {
-      const turn = actingTurn()
-      if (turn?.node == null) value.left = BATCH
-      else turn.steps.refill(offset)
-    },
-  }
-  Object.defineProperty(globalThis, COUNTER, { value })
-}
-
-const counter = Reflect.get(globalThis, COUNTER) as Counter
+/** Returns the node of the event, or the node whose handler has started the running promise and not returned it. */
+const actingNode = (): NodeId | undefined => actingTurn()?.node?.id ?? currentSite()?.node
 
 /** The error of a handler that has reached `limits.steps`. Its stack begins at the loop. */
 export class EndlessError extends Error {
@@ -57,22 +41,33 @@ export class EndlessError extends Error {
 export class Steps {
   /** The number of effects of the event. */
   effects = 0
+  /** Whether the handler of the event has been stopped. */
+  hasStopped = false
+  private readonly pulse = pulseOfThread()
   private spent = 0
   private granted = 0
   private readonly batch: number
   /** The stacks of the loops and functions that ran just before the limit, by offset. */
   private examined: Map<number, readonly string[]> | undefined
 
-  /** @param endless - reports the error, and stops the acting node */
+  /** @param endless - reports the error, and stops the node. It ignores a node that has crashed during its event: that gets no real answers, so its loop is not a mistake */
   constructor(
     readonly limit: number,
-    private readonly endless: (node: SimNode, error: EndlessError) => void,
+    private readonly endless: (node: NodeId, error: EndlessError) => void,
   ) {
     this.batch = Math.min(BATCH, Math.floor(limit * EXAMINED))
   }
 
+  /** Shows that the world of this seed has the thread, or with undefined that it has released it. */
+  occupy(seed: number | undefined): void {
+    this.pulse[0]++
+    this.pulse[1] = seed === undefined ? 0 : seed + 1
+  }
+
   /** Begins the count of an event. */
   begin(): void {
+    this.pulse[0]++
+    this.hasStopped = false
     this.spent = this.effects = 0
     counter.left = this.granted = this.batch
     this.examined = undefined
@@ -85,7 +80,8 @@ export class Steps {
   }
 
   refill(offset: number): void {
-    const rest = this.spend(this.granted - counter.left)
+    const isOfHandler = actingNode() !== undefined || watchedLightly()?.handles === true
+    const rest = isOfHandler ? this.spend(this.granted - counter.left) : Infinity
     const examines = rest < 2 * this.batch + this.limit * EXAMINED
     counter.left = this.granted = examines ? 0 : this.batch
     if (!examines) return
@@ -99,9 +95,11 @@ export class Steps {
 
   /** Stops the handler. Each further step of the event throws again, so the handler cannot catch the error and go on. */
   stop(frames: readonly string[]): never {
-    const node = actingTurn()?.node
-    // A node that has crashed during its event gets no real answers, so its loop is not a mistake.
-    if (node?.up === true) this.endless(node, new EndlessError(this.limit, frames))
+    const node = actingNode()
+    this.hasStopped = true
+    // A light watch does not know who has started a promise. The run is repeated with a close one.
+    if (node === undefined) watchedLightly()?.suspect()
+    else this.endless(node, new EndlessError(this.limit, frames))
     throw CRASH_SIGNAL
   }
 }

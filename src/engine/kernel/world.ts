@@ -94,7 +94,7 @@ export class World implements Surroundings, Batch {
     this.silence = quiet === true ? new Silence() : undefined
     this.budget = new Budget(limits, roster)
     const { scheduler } = this.budget
-    const steps = new Steps(limits?.steps ?? MOST_STEPS, (node, error) => this.handling.caught(node, error))
+    const steps = new Steps(limits?.steps ?? MOST_STEPS, (id, error) => this.handling.caught(roster.named(id), error))
     const turn = new Turn(scheduler, observer, listener, steps)
     const traffic = new Traffic(turn, scheduler, roster, transport, listener)
     const timers = new Timers(turn, scheduler)
@@ -201,6 +201,7 @@ export class World implements Surroundings, Batch {
   /** Called when the host starts a batch of turns for this world. */
   begins(): void {
     letAct(this.turn)
+    this.turn.steps.occupy(this.streams.seed)
     this.guard.begins()
     this.silence?.begins()
   }
@@ -211,6 +212,7 @@ export class World implements Surroundings, Batch {
     this.handling.settle()
     this.silence?.ends()
     this.guard.ends()
+    this.turn.steps.occupy(undefined)
     letAct(null)
   }
 

@@ -3,6 +3,7 @@ import { thrownAt, withPlace } from '../../engine/input/index.js'
 import type { Exit } from './exit-code.js'
 import { leftOpen } from './load/left-open.js'
 import { oneLine, safeText } from '../report/text/safe-text.js'
+import { sharePulse } from './supervised/pulse.js'
 import { supervision } from './supervised/supervision.js'
 import { writeAtOnce } from './supervised/output-streams.js'
 
@@ -12,6 +13,7 @@ else void run().then((exit) => supervision!.report({ exit, open: leftOpen() }))
 
 async function run(): Promise<Exit> {
   if (supervision !== undefined) {
+    sharePulse()
     writeAtOnce(supervision.columns)
     process.on('uncaughtException', (error: unknown) => supervision!.report({ thrown: thrownText(error) }))
   }

@@ -1,4 +1,6 @@
 /** The tasks of a campaign's worker threads, by name. */
+import { sharePulse } from './supervised/pulse.js'
+
 export {
   huntMutant,
   probe,
@@ -8,3 +10,5 @@ export {
   shrinkFailureInWorker,
 } from './threads/tasks.js'
 export { recordCoverage } from './causes/coverage.js'
+
+sharePulse()

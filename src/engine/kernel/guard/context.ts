@@ -1,4 +1,4 @@
-import { letAct } from '../acting.js'
+import { counter, letAct } from '../acting.js'
 import { caller } from './calling-line.js'
 import { type AsyncHooks, builtinModule, host, startedSoFar } from './host.js'
 import { Started, watchAwaits, watchAwaitsLightly } from './foreign.js'
@@ -127,13 +127,15 @@ export function uncounted(call: () => unknown): unknown {
   }
 }
 
-/** Calls code that only observes the run, such as a check or a log. The determinism guard ignores what it does. */
+/** Calls code that only observes the run, such as a check or a log. The determinism guard ignores what it does, and its steps do not count. */
 export function outsideHandlers<T>(call: () => T): T {
   watching.calls++
   const turn = letAct(null)
+  const { left } = counter
   try {
     return call()
   } finally {
+    counter.left = left
     letAct(turn)
     watching.calls--
   }

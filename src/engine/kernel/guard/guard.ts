@@ -5,7 +5,7 @@ import type { Watched } from './site.js'
 import { installTraps, removeTraps } from './traps.js'
 
 /** The number of worlds that are running, by kind of watch. */
-const holds = { close: 0, light: 0 }
+const holds = { close: 0, light: 0, none: 0 }
 let outlived = false
 
 /** Returns whether a light watch works in this host and is cheaper. If promises are tracked anyway, a close watch costs no more. */
@@ -14,19 +14,17 @@ export function lightWatchWorks(): boolean {
 }
 
 /** Installs the traps when the first world starts. They stay until the last world ends. */
-function hold(watch: 'close' | 'light'): void {
-  if (holds.close + holds.light === 0) {
-    installTraps()
-    catchRejections()
-  }
-  if (holds[watch]++ === 0) startTracking(watch)
+function hold(watch: keyof typeof holds): void {
+  if (holds.close + holds.light + holds.none === 0) catchRejections()
+  if (watch !== 'none' && holds.close + holds.light === 0) installTraps()
+  if (holds[watch]++ === 0 && watch !== 'none') startTracking(watch)
 }
 
-function release(watch: 'close' | 'light'): void {
-  if (--holds[watch] === 0) stopTracking(watch)
+function release(watch: keyof typeof holds): void {
+  if (--holds[watch] === 0 && watch !== 'none') stopTracking(watch)
   if (holds.close + holds.light > 0) return
-  removeTraps()
-  if (!outlived) releaseRejections()
+  if (watch !== 'none') removeTraps()
+  if (holds.none === 0 && !outlived) releaseRejections()
 }
 
 /** Keeps the handler for rejections installed for good: real work may end after its run, and its rejections must not reach the host. */
@@ -44,8 +42,8 @@ export function guarded(world: Watched, loop: () => boolean): boolean {
   }
 }
 
-/** Installs the traps, and watches promises as well if the host can, until `work` has ended. */
-export async function attended<T>(work: () => Promise<T>, watch: 'close' | 'light'): Promise<T> {
+/** Installs the traps, and watches promises as well if the host can, until `work` has ended. Without a watch, it only catches uncaught errors. */
+export async function attended<T>(work: () => Promise<T>, watch: keyof typeof holds): Promise<T> {
   hold(watch)
   try {
     return await work()

@@ -1,4 +1,5 @@
-import { actingHost } from '../acting.js'
+import { actingHost, actingTurn } from '../acting.js'
+import { CRASH_SIGNAL } from '../host-env.js'
 import { originOf, round } from './context.js'
 import type { WatchedLightly } from './site.js'
 import { host } from './host.js'
@@ -41,12 +42,15 @@ export function finishInterrupted(): void {
   }
 }
 
+/** Returns whether an error has ended the ticks or promises of a handler that took too many steps. That has been reported. */
+const stoppedHandler = (error: unknown): boolean => error === CRASH_SIGNAL && actingTurn()?.steps.hasStopped === true
+
 /** Passes an uncaught error of a hosted program, such as one thrown in a tick, to the host of that program. */
 function programThrew(error: unknown): boolean {
   const program = actingHost()
-  if (program?.uncaught === undefined) return false
+  if (program?.uncaught === undefined && !stoppedHandler(error)) return false
   round.interrupted = true
-  program.uncaught(error, 'uncaughtException')
+  program?.uncaught?.(error, 'uncaughtException')
   return true
 }
 
@@ -54,6 +58,7 @@ function filtered(this: unknown, event: string, ...details: unknown[]): boolean 
   if (event === 'uncaughtException' && programThrew(details[0])) return true
   if (event === 'unhandledRejection') {
     const [reason, promise] = details
+    if (stoppedHandler(reason)) return true
     const site = originOf(promise as object)
     if (site !== undefined) {
       site.world.strayRejection(site, reason, promise as Promise<unknown>)

@@ -57,7 +57,7 @@ class CloseGuard implements WorldGuard, Watched {
   }
 
   attend<T>(work: () => Promise<T>): Promise<T> {
-    return this.on ? attended(work, 'close') : work()
+    return attended(work, this.on ? 'close' : 'none')
   }
 
   async rest(): Promise<void> {

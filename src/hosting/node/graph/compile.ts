@@ -119,7 +119,7 @@ function script(filename: string, source: string, head: string, code: string): B
  * @param start - the offset at which the code of the file begins
  */
 function counted(file: string, key: string, code: string, start: number): string {
-  if (!isCounted(file)) return code
+  if (!isCounted(file, code)) return code
   const steps = Cache.of(path.dirname(file)).steps(key, hashOf(code), () => stepsIn(code))
   shiftsByFile.set(file, shiftsOf(code, steps, start))
   return inserted(code, steps)

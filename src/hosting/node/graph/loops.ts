@@ -9,7 +9,7 @@ const require = createRequire(import.meta.url)
 export type Insertion = readonly [offset: number, text: string]
 
 /** The steps of one round of a loop, by the most expensive thing in it. They are about proportional to CPU time. */
-const COST = { plain: 1, call: 20, waiting: 1000 }
+const COST = { plain: 1, call: 20, waiting: 400 }
 
 /** Functions that can continue a chain of callbacks within one event. */
 const CHAINS = new Set(['then', 'catch', 'finally', 'nextTick', 'queueMicrotask'])
@@ -19,19 +19,28 @@ const MAY_LOOP = /\b(?:for|while|async|then|catch|finally|nextTick|queueMicrotas
 /** Matches a reading of the clock. A loop that waits for the clock is endless, because virtual time stands still during an event. */
 const CLOCK = /\b(?:Date|performance\.now|hrtime)\b/
 
-/** Returns whether the steps of a file are counted. Those of installed packages are not, because parsing them would slow down the first start. */
-export const isCounted = (file: string): boolean => !/[/\\]node_modules[/\\]/.test(file)
+/** Longer files are bundles of packages. Parsing takes about a second for 3,000,000 characters. */
+const LONGEST = 500_000
+
+/** Returns whether the steps of a file are counted. Those of packages are not, because parsing them would slow down the first start. */
+export const isCounted = (file: string, code: string): boolean =>
+  code.length <= LONGEST && !/[/\\]node_modules[/\\]/.test(file)
+
+/** Returns the code of a script or ES module, which counts its steps if the file is one that does. */
+export const withSteps = (file: string, code: string): string =>
+  isCounted(file, code) ? inserted(code, stepsIn(code)) : code
 
 /**
  * Returns the insertions that count each round of a loop, and each call of a function that is async or uses promises or ticks. They are ordered
  * and contain no line breaks. Code that cannot be parsed gets none.
  */
 export function stepsIn(code: string): Insertion[] {
-  if (!MAY_LOOP.test(code)) return []
+  // The engine warns about asm.js that has other statements.
+  if (!MAY_LOOP.test(code) || code.includes('use asm')) return []
   const { parse } = require('acorn') as typeof Acorn
   const walk = new Walk(code)
   try {
-    walk.visit(parse(code, { ecmaVersion: 'latest', allowAwaitOutsideFunction: true, allowReturnOutsideFunction: true }))
+    walk.visit(parse(code, { ecmaVersion: 'latest', allowAwaitOutsideFunction: true, allowReturnOutsideFunction: true, allowImportExportEverywhere: true }))
   } catch {
     // The engine reports syntax errors.
     return []
@@ -78,6 +87,9 @@ export function originalColumn(shifts: Shifts | undefined, line: number, column:
 /** The expression has no effect where the counter does not exist, because programs may send the text of a function elsewhere. */
 const step = (cost: number, offset: number): string =>
   `typeof ${COUNTER}=="object"&&(${COUNTER}.left-=${cost})<0&&${COUNTER}.refill(${offset})`
+
+/** Matches such an expression. */
+export const STEP = /typeof \$seedbedSteps[^;,]*/
 
 class Walk {
   readonly insertions: [offset: number, text: string][] = []

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { SourceMap, type SourceMapPayload } from 'node:module'
 import { basename, isAbsolute } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { STEP } from '../../../hosting/node/graph/loops.js'
 import { builtFile } from '../../../hosting/node/own-package.js'
 
 /** The sources of this package that are under test, as its source maps name them. */
@@ -32,7 +33,7 @@ export class Script {
    * @param code - the text that V8 has compiled. Compilers keep the lines of the user's files
    */
   placeOf(code: string, offset: number): string {
-    const gap = /(?:[\s{};]|\/\/.*)*/y
+    const gap = new RegExp(`(?:[\\s{};]|//.*|${STEP.source})*`, 'y')
     gap.lastIndex = offset
     const lines = code.slice(0, offset + gap.exec(code)![0].length).split('\n')
     const entry = this.map?.findEntry(lines.length - 1, lines.at(-1)!.length)

@@ -7,9 +7,10 @@ import { join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { Jiti, JitiOptions, TransformOptions, TransformResult } from 'jiti'
 import { statOf } from '../files/write-whole.js'
-import { inserted, isCounted, stepsIn } from '../../../hosting/node/graph/loops.js'
+import { withSteps } from '../../../hosting/node/graph/loops.js'
 import { builtFile, cacheFolder, entryNames, version } from '../../../hosting/node/own-package.js'
 import { oneLine } from '../../report/text/safe-text.js'
+import { countingSteps } from './counting.js'
 import { notingWhatStarts } from './left-open.js'
 
 let refused = false
@@ -73,7 +74,7 @@ async function importModule(file: string, byNode = true): Promise<Record<string,
     fsCache: join(cacheFolder(), `scenarios-${version()}`),
     transform(given: TransformOptions): TransformResult {
       const code = createJiti(import.meta.url, { fsCache: false }).transform(given)
-      return { code: isCounted(given.filename ?? file) ? inserted(code, stepsIn(code)) : code }
+      return { code: withSteps(given.filename ?? file, code) }
     },
     interopDefault: false,
     virtualModules: entries,
@@ -82,7 +83,7 @@ async function importModule(file: string, byNode = true): Promise<Record<string,
     createJiti(pathToFileURL(file).href, { ...options, ...more })
   const jiti = withPaths(create) ?? create()
   const found = byNode
-    ? await jiti.import<Record<string, unknown>>(file)
+    ? await countingSteps(() => jiti.import<Record<string, unknown>>(file))
     : (jiti(file) as Record<string, unknown>)
   // ES modules that were compiled to CommonJS have their exports one level deeper.
   const inner = found.default as Record<string, unknown> | null | undefined

@@ -1,8 +1,10 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { isatty } from 'node:tty'
 import { SHARE_ENV, Worker } from 'node:worker_threads'
 import { Exit } from '../exit-code.js'
 import { oneLine, safeText } from '../../report/text/safe-text.js'
 import { COMMAND, overdue, type Activity, type Given, type Known, type Report } from './supervision.js'
+import { endThreads, watchPulses } from './pulse.js'
 import { writeWhole } from './output-streams.js'
 
 /** Clears the progress line of a terminal. */
@@ -13,6 +15,8 @@ const GRACE = 600
 const EXIT_GRACE_MS = 200
 /** The delay before a failure is printed on stderr, ms. A command that ends sooner prints it itself. */
 const SOON = 500
+/** The time that the command's thread has to tell its position, ms. */
+const ANSWER = 20_000
 
 /**
  * Runs the command of this process in its own thread. The main thread always receives signals, even if a scenario blocks the other one, and notices when the command
@@ -21,6 +25,7 @@ const SOON = 500
 export function supervise(): void {
   const interrupted = new Int32Array(new SharedArrayBuffer(4))
   const columns = isatty(1) ? process.stdout.columns : undefined
+  watchPulses(1, (_seed, text) => void supervisor.blocked(text))
   const thread = new Worker(new URL('./command.js', import.meta.url), {
     argv: process.argv.slice(2),
     env: SHARE_ENV,
@@ -99,11 +104,24 @@ class Supervisor {
     if (this.struck && grace !== undefined) this.stopAfter(grace)
     if (what === undefined || patience === undefined) return
     this.overdue = setTimeout(() => {
-      void import('./where.js')
-        .then(({ whereThreadIs }) => whereThreadIs(this.thread))
-        .catch(() => 'its position could not be determined')
-        .then((where) => print(2, overdue(what, patience, `${where}; it is process ${process.pid}`)))
+      void this.where().then((where) => print(2, overdue(what, patience, `${where}; it is process ${process.pid}`)))
     }, patience)
+  }
+
+  /** Ends the command, because one event blocks its thread. */
+  async blocked(text: string): Promise<void> {
+    const where = await this.where()
+    await Promise.race([endThreads([this.thread.removeAllListeners('exit')]), sleep(ANSWER)])
+    this.giveUp(`${text}: ${where}`, Exit.badInput)
+  }
+
+  /** Returns the position of the command's thread. A thread that waits in a call of the system does not answer. */
+  private where(): Promise<string> {
+    const unknown = 'its position could not be determined'
+    return new Promise((resolve) => {
+      setTimeout(resolve, ANSWER, unknown)
+      import('./where.js').then(({ whereThreadIs }) => whereThreadIs(this.thread)).then(resolve, () => resolve(unknown))
+    })
   }
 
   private end(exit: Exit, open: readonly string[]): void {

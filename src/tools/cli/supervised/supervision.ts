@@ -43,7 +43,7 @@ export type Report =
   /** A failure, as a line for stderr. It is printed unless the command ends within half a second. */
   | { readonly found: string }
   | { readonly activity: Activity | null }
-  /** The message of an uncaught error. */
+  /** The message of an uncaught error, or about a blocked thread. */
   | { readonly thrown: string }
   /** The command has ended. `open` lists the resources that its scenario file has left open. */
   | { readonly exit: Exit; readonly open: readonly string[] }

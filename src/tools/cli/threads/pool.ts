@@ -6,6 +6,8 @@ import { InputError } from '../../../engine/input/index.js'
 import { builtFile } from '../../../hosting/node/own-package.js'
 import { traceWidth } from '../output/layout.js'
 import type { LimitedShrunk } from '../shrink/shrink-within.js'
+import { endThreads, watchPulses } from '../supervised/pulse.js'
+import { supervision } from '../supervised/supervision.js'
 import type {
   Executor,
   FirstRun,
@@ -18,9 +20,23 @@ import type {
 } from './tasks.js'
 import { watchAnother, watched } from './watch.js'
 
+/** Starts worker threads. If an event blocks one of them, the command ends. */
+function startThreads(size: number): Pick<Tinypool, 'run' | 'destroy'> {
+  const endWatch = watchPulses(size, (seed, text) => {
+    const thrown = `${text}: \`--seed ${seed}\` shows its position`
+    // A debugger may have paused the thread.
+    if (supervision === undefined) return
+    // The command must not end by itself when its threads have gone.
+    setTimeout(() => undefined, 60_000)
+    void endThreads(threads.threads).then(() => supervision!.report({ thrown }))
+  })
+  const threads = new Tinypool({ filename: builtFile('cli/worker.js'), minThreads: size, maxThreads: size })
+  return { run: (task, options) => threads.run(task, options), destroy: () => (endWatch(), threads.destroy()) }
+}
+
 /** Creates an executor of worker threads. Each loads the scenario itself. */
 export async function pool(size: number): Promise<LocalExecutor> {
-  const threads = new Tinypool({ filename: builtFile('cli/worker.js'), minThreads: size, maxThreads: size })
+  const threads = startThreads(size)
   const ask =
     <T, R>(name: string) =>
     async (task: T, transferList: Transferable[] = []): Promise<R> => {
@@ -130,7 +146,7 @@ export function probeOf(task: SeedTask): Promise<NotedSummary> {
 }
 
 async function inNewThread<R>(name: string, task: unknown): Promise<R> {
-  const thread = new Tinypool({ filename: builtFile('cli/worker.js'), minThreads: 1, maxThreads: 1 })
+  const thread = startThreads(1)
   try {
     return (await thread.run(task, { name })) as R
   } catch (error) {

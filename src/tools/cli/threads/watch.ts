@@ -10,10 +10,11 @@ const DAY = 86_400_000
 /**
  * Returns the time after which a run that has not ended is reported, ms of real time: `SEEDBED_PATIENCE`. No verdict depends on it.
  *
- * @throws InputError when the value is not a whole number from 1 to the ms of a day
+ * @throws InputError when this value or `SEEDBED_EVENT_TIMEOUT` is not a whole number from 1 to the ms of a day
  */
 export function overdueAfter(): number {
-  const { SEEDBED_PATIENCE: asked } = process.env
+  const { SEEDBED_PATIENCE: asked, SEEDBED_EVENT_TIMEOUT: timeout } = process.env
+  if (timeout) wholeNumber('SEEDBED_EVENT_TIMEOUT', 1, DAY)(timeout)
   return asked ? wholeNumber('SEEDBED_PATIENCE', 1, DAY)(asked) : DEFAULT
 }
 
