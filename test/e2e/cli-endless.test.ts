@@ -38,7 +38,9 @@ export default scenario({
 
 const LOOP = 'while (this.count !== n + 0.5) this.count = (this.count + 1) % 10'
 const commonJs = (code: string): string =>
-  code.replace("import { scenario } from 'seedbed'", "const { scenario } = require('seedbed')").replace('export default', 'module.exports =')
+  code
+    .replace("import { scenario } from 'seedbed'", "const { scenario } = require('seedbed')")
+    .replace('export default', 'module.exports =')
 
 symlinkSync(join(inject('project'), 'node_modules'), join(cwd, 'node_modules'))
 writeFileSync(join(cwd, 'endless.mjs'), counter("/(a+)+b/.test('a'.repeat(80))"))
@@ -51,15 +53,18 @@ describe('a handler that takes too many steps', { timeout: 60_000 }, () => {
     ['counted.ts', '2'],
     ['counted.mjs', '1'],
     ['counted.cjs', '1'],
-  ])('fails each seed of a campaign, and is shrunk and replayed: %s with %s workers', async (file, workers) => {
-    rmSync(join(cwd, 'seedbed-failures'), { recursive: true, force: true })
-    const campaign = await seedbed(['run', file, '--seeds', '3', '--workers', workers], cwd)
-    expect(campaign.code).toBe(1)
-    expect(campaign.stdout).toContain('0 of 3 runs passed, 3 failed')
-    const replay = await seedbed(['replay', 'seedbed-failures/endless-seed-0.min.json'], cwd)
-    expect(replay.code).toBe(1)
-    expect(replay.stdout).toContain(`n2 does not return from the loop at ${file}:17`)
-  })
+  ])(
+    'fails each seed of a campaign, and is shrunk and replayed: %s with %s workers',
+    async (file, workers) => {
+      rmSync(join(cwd, 'seedbed-failures'), { recursive: true, force: true })
+      const campaign = await seedbed(['run', file, '--seeds', '3', '--workers', workers], cwd)
+      expect(campaign.code).toBe(1)
+      expect(campaign.stdout).toContain('0 of 3 runs passed, 3 failed')
+      const replay = await seedbed(['replay', 'seedbed-failures/endless-seed-0.min.json'], cwd)
+      expect(replay.code).toBe(1)
+      expect(replay.stdout).toContain(`n2 does not return from the loop at ${file}:17`)
+    },
+  )
 })
 
 describe('a handler that never returns from code whose steps are not counted', { timeout: 60_000 }, () => {
@@ -76,7 +81,9 @@ describe('a handler that never returns from code whose steps are not counted', {
     [['--seed', '7'], 'n2 handles receive'],
     [['--seeds', '2', '--from', '7', '--workers', '2'], 'shows its position'],
   ])('ends the command without a verdict: %s', async (args, position) => {
-    const { code, stderr } = await seedbed(['run', 'endless.mjs', ...args], cwd, { SEEDBED_EVENT_TIMEOUT: '700' })
+    const { code, stderr } = await seedbed(['run', 'endless.mjs', ...args], cwd, {
+      SEEDBED_EVENT_TIMEOUT: '700',
+    })
     expect(code).toBe(2)
     expect(stderr).toMatch(/seed [78] gets no verdict, because one event has not ended after 0.7 s/)
     expect(stderr).toContain(position)

@@ -26,15 +26,20 @@ describe('a handler of a program that never returns', () => {
     ['microtasks', 29],
     ['logs', 31],
     ['clock', 36],
-  ])('violates handlers-return at the same point in each run, also without the guard: %s', async (kind, line) => {
-    const first = await run(of(kind), { seed: 1 })
-    expect(first.violations).toMatchObject([
-      { check: 'handlers-return', node: 'app', place: `endless.cjs:${line}`, at: 10 },
-    ])
-    expect(first.violations[0].message).toContain(`app does not return from the loop at endless.cjs:${line}`)
-    const again = await run(of(kind), { seed: 1, plan: first.plan, trace: true, guard: false })
-    expect([again.digest, again.violations]).toEqual([first.digest, first.violations])
-  })
+  ])(
+    'violates handlers-return at the same point in each run, also without the guard: %s',
+    async (kind, line) => {
+      const first = await run(of(kind), { seed: 1 })
+      expect(first.violations).toMatchObject([
+        { check: 'handlers-return', node: 'app', place: `endless.cjs:${line}`, at: 10 },
+      ])
+      expect(first.violations[0].message).toContain(
+        `app does not return from the loop at endless.cjs:${line}`,
+      )
+      const again = await run(of(kind), { seed: 1, plan: first.plan, trace: true, guard: false })
+      expect([again.digest, again.violations]).toEqual([first.digest, first.violations])
+    },
+  )
 
   it('does not end a campaign', async () => {
     expect(await campaign(of('loop'), { seeds: 3 })).toMatchObject({ runs: 3, failed: 3 })

@@ -94,7 +94,9 @@ export class World implements Surroundings, Batch {
     this.silence = quiet === true ? new Silence() : undefined
     this.budget = new Budget(limits, roster)
     const { scheduler } = this.budget
-    const steps = new Steps(limits?.steps ?? MOST_STEPS, (id, error) => this.handling.caught(roster.named(id), error))
+    const steps = new Steps(limits?.steps ?? MOST_STEPS, (id, error) =>
+      this.handling.caught(roster.named(id), error),
+    )
     const turn = new Turn(scheduler, observer, listener, steps)
     const traffic = new Traffic(turn, scheduler, roster, transport, listener)
     const timers = new Timers(turn, scheduler)

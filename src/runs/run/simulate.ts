@@ -196,7 +196,8 @@ async function runWithGuard(
   const first = await outcomeOf(lightly)
   if (first !== undefined && !lightly.suspected) return first
   const second = await once('close', subjectOf(scenario, subject), true).run()
-  if (second.violations.some(({ check }) => check === 'determinism' || check === 'handlers-return')) return second
+  if (second.violations.some(({ check }) => check === 'determinism' || check === 'handlers-return'))
+    return second
   // Only a close watch stops the node of a promise that fails unawaited, so the two runs differ.
   if (second.violations.some(({ message }) => message.includes('neither returned nor awaited, threw')))
     return second

@@ -43,7 +43,8 @@ export function finishInterrupted(): void {
 }
 
 /** Returns whether an error has ended the ticks or promises of a handler that took too many steps. That has been reported. */
-const stoppedHandler = (error: unknown): boolean => error === CRASH_SIGNAL && actingTurn()?.steps.hasStopped === true
+const stoppedHandler = (error: unknown): boolean =>
+  error === CRASH_SIGNAL && actingTurn()?.steps.hasStopped === true
 
 /** Passes an uncaught error of a hosted program, such as one thrown in a tick, to the host of that program. */
 function programThrew(error: unknown): boolean {

@@ -137,7 +137,14 @@ function read(file: string): Content {
   } catch {
     // The work is done again.
   }
-  return { build, transformed: new Map(), steps: new Map(), bytecode: new Map(), resolved: new Map(), stamps: new Map() }
+  return {
+    build,
+    transformed: new Map(),
+    steps: new Map(),
+    bytecode: new Map(),
+    resolved: new Map(),
+    stamps: new Map(),
+  }
 }
 
 let thisBuild: string | undefined

@@ -40,7 +40,14 @@ export function stepsIn(code: string): Insertion[] {
   const { parse } = require('acorn') as typeof Acorn
   const walk = new Walk(code)
   try {
-    walk.visit(parse(code, { ecmaVersion: 'latest', allowAwaitOutsideFunction: true, allowReturnOutsideFunction: true, allowImportExportEverywhere: true }))
+    walk.visit(
+      parse(code, {
+        ecmaVersion: 'latest',
+        allowAwaitOutsideFunction: true,
+        allowReturnOutsideFunction: true,
+        allowImportExportEverywhere: true,
+      }),
+    )
   } catch {
     // The engine reports syntax errors.
     return []
@@ -80,7 +87,8 @@ export function shiftsOf(code: string, insertions: readonly Insertion[], start: 
 /** Returns the column that a position had before the insertions. */
 export function originalColumn(shifts: Shifts | undefined, line: number, column: number): number {
   let original = column
-  for (const [at, length] of shifts?.get(line) ?? []) if (original > at) original = Math.max(at, original - length)
+  for (const [at, length] of shifts?.get(line) ?? [])
+    if (original > at) original = Math.max(at, original - length)
   return original
 }
 
@@ -162,7 +170,8 @@ function costOf(node: Acorn.AnyNode): number {
   if (node.type === 'AwaitExpression') return COST.waiting
   if (node.type !== 'CallExpression' && node.type !== 'NewExpression') return COST.plain
   const { callee } = node
-  const [owner, name] = callee.type === 'MemberExpression' ? [callee.object, callee.property] : [undefined, callee]
+  const [owner, name] =
+    callee.type === 'MemberExpression' ? [callee.object, callee.property] : [undefined, callee]
   if (name.type === 'Identifier' && CHAINS.has(name.name)) return COST.waiting
   return owner?.type === 'Identifier' && owner.name === 'Math' ? COST.plain : COST.call
 }

@@ -68,9 +68,16 @@ function inModules(): () => void {
 
 /** Before version 22.15, the hooks of Node need a thread of their own. These versions read ES modules with `readFile`. */
 const inFilesOfModules = (): (() => void) =>
-  replace(fs.promises as { readFile: (...given: any[]) => Promise<Source> }, 'readFile', (read) => (...given) => {
-    const [url] = given as unknown[]
-    const isModule =
-      url instanceof URL && /\.m?js$/.test(url.pathname) && /^.*\n.*\n.*node:internal\/modules\/esm/.test(new Error().stack ?? '')
-    return isModule ? read(url).then((source) => counted(fileURLToPath(url), source)) : read(...given)
-  })
+  replace(
+    fs.promises as { readFile: (...given: any[]) => Promise<Source> },
+    'readFile',
+    (read) =>
+      (...given) => {
+        const [url] = given as unknown[]
+        const isModule =
+          url instanceof URL &&
+          /\.m?js$/.test(url.pathname) &&
+          /^.*\n.*\n.*node:internal\/modules\/esm/.test(new Error().stack ?? '')
+        return isModule ? read(url).then((source) => counted(fileURLToPath(url), source)) : read(...given)
+      },
+  )

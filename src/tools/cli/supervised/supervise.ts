@@ -104,7 +104,9 @@ class Supervisor {
     if (this.struck && grace !== undefined) this.stopAfter(grace)
     if (what === undefined || patience === undefined) return
     this.overdue = setTimeout(() => {
-      void this.where().then((where) => print(2, overdue(what, patience, `${where}; it is process ${process.pid}`)))
+      void this.where().then((where) =>
+        print(2, overdue(what, patience, `${where}; it is process ${process.pid}`)),
+      )
     }, patience)
   }
 
@@ -120,7 +122,9 @@ class Supervisor {
     const unknown = 'its position could not be determined'
     return new Promise((resolve) => {
       setTimeout(resolve, ANSWER, unknown)
-      import('./where.js').then(({ whereThreadIs }) => whereThreadIs(this.thread)).then(resolve, () => resolve(unknown))
+      import('./where.js')
+        .then(({ whereThreadIs }) => whereThreadIs(this.thread))
+        .then(resolve, () => resolve(unknown))
     })
   }
 

@@ -31,7 +31,10 @@ function startThreads(size: number): Pick<Tinypool, 'run' | 'destroy'> {
     void endThreads(threads.threads).then(() => supervision!.report({ thrown }))
   })
   const threads = new Tinypool({ filename: builtFile('cli/worker.js'), minThreads: size, maxThreads: size })
-  return { run: (task, options) => threads.run(task, options), destroy: () => (endWatch(), threads.destroy()) }
+  return {
+    run: (task, options) => threads.run(task, options),
+    destroy: () => (endWatch(), threads.destroy()),
+  }
 }
 
 /** Creates an executor of worker threads. Each loads the scenario itself. */
