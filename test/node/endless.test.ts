@@ -42,7 +42,10 @@ describe('a handler of a program that never returns', () => {
   )
 
   it('does not end a campaign', async () => {
-    expect(await campaign(of('loop'), { seeds: 3 })).toMatchObject({ runs: 3, failed: 3 })
+    const { runs, failed } = await campaign(of('sometimes'), { seeds: 8 })
+    expect(runs).toBe(8)
+    expect(failed).toBeGreaterThan(1)
+    expect(failed).toBeLessThan(8)
   })
 
   it('does not change later runs, and the limit is for each event', async () => {

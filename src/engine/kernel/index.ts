@@ -7,7 +7,7 @@ export {
   type NodeId,
 } from './env.js'
 export { actingHost, actingTurn, COUNTER } from './acting.js'
-export { EndlessError, type Steps } from './steps.js'
+export { EndlessError } from './steps.js'
 export { isCallMessage } from './calls.js'
 export { CRASH_SIGNAL } from './host-env.js'
 export { hosting, isHosting } from './process.js'

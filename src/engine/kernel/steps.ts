@@ -3,6 +3,7 @@ import type { NodeId } from './env.js'
 import { wholeStack } from './guard/calling-line.js'
 import { currentSite, outsideHandlers, watchedLightly } from './guard/context.js'
 import { CRASH_SIGNAL } from './host-env.js'
+import type { Steps } from './turn.js'
 
 /** The default of `limits.steps`: some seconds of CPU time. */
 export const MOST_STEPS = 2_000_000_000
@@ -38,10 +39,8 @@ export class EndlessError extends Error {
  * Counts the steps of the current event, and stops a handler that takes too many. The count does not depend on the machine or its load, so the
  * handler is stopped at the same point in every run.
  */
-export class Steps {
-  /** The number of effects of the event. */
+export class StepLimit implements Steps {
   effects = 0
-  /** Whether the handler of the event has been stopped. */
   hasStopped = false
   private readonly pulse = pulseOfThread()
   private spent = 0
@@ -58,13 +57,11 @@ export class Steps {
     this.batch = Math.min(BATCH, Math.floor(limit * EXAMINED))
   }
 
-  /** Shows that the world of this seed has the thread, or with undefined that it has released it. */
   occupy(seed: number | undefined): void {
     this.pulse[0]++
     this.pulse[1] = seed === undefined ? 0 : seed + 1
   }
 
-  /** Begins the count of an event. */
   begin(): void {
     this.pulse[0]++
     this.hasStopped = false
@@ -73,7 +70,6 @@ export class Steps {
     this.examined = undefined
   }
 
-  /** Adds steps to the event. Returns the number that it may still take. */
   spend(steps: number): number {
     this.spent += steps
     return this.limit - this.spent - this.effects * EFFECT
@@ -93,7 +89,6 @@ export class Steps {
     this.stop(frames)
   }
 
-  /** Stops the handler. Each further step of the event throws again, so the handler cannot catch the error and go on. */
   stop(frames: readonly string[]): never {
     const node = actingNode()
     this.hasStopped = true

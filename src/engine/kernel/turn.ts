@@ -1,7 +1,26 @@
 import { EventKind, NONE, type Observer } from './observer.js'
 import type { Scheduler } from './scheduler.js'
 import type { SimNode, WorldListener } from './sim-node.js'
-import type { Steps } from './steps.js'
+
+/** The count of the steps of the current event. */
+export interface Steps {
+  /** The steps that one event may take. */
+  readonly limit: number
+  /** The number of effects of the event. */
+  effects: number
+  /** Whether the handler of the event has been stopped. */
+  readonly hasStopped: boolean
+  /** Shows that the world of this seed has the thread, or with undefined that it has released it. */
+  occupy(seed: number | undefined): void
+  /** Begins the count of an event. */
+  begin(): void
+  /** Adds steps to the event. Returns the number that it may still take. */
+  spend(steps: number): number
+  /** Gives JavaScript more steps, or stops it. `offset` is the place of its loop or function. */
+  refill(offset: number): void
+  /** Stops the handler. Each further step of the event throws again, so the handler cannot catch the error and go on. */
+  stop(frames: readonly string[]): never
+}
 
 /** The event in progress: its node, and the record of its beginning, which is the cause of all its effects. */
 export class Turn {

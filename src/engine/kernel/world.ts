@@ -18,7 +18,7 @@ import { SimEnv, type Surroundings } from './sim-env.js'
 import type { OperatorCommand, SimNode, WorldListener } from './sim-node.js'
 import { toMicros, type Micros } from './time.js'
 import { Software } from './software.js'
-import { MOST_STEPS, Steps } from './steps.js'
+import { MOST_STEPS, StepLimit } from './steps.js'
 import { Timers } from './timers.js'
 import { Traffic } from './traffic.js'
 import type { Transport } from './transport.js'
@@ -94,7 +94,7 @@ export class World implements Surroundings, Batch {
     this.silence = quiet === true ? new Silence() : undefined
     this.budget = new Budget(limits, roster)
     const { scheduler } = this.budget
-    const steps = new Steps(limits?.steps ?? MOST_STEPS, (id, error) =>
+    const steps = new StepLimit(limits?.steps ?? MOST_STEPS, (id, error) =>
       this.handling.caught(roster.named(id), error),
     )
     const turn = new Turn(scheduler, observer, listener, steps)

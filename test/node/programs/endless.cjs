@@ -39,6 +39,7 @@ const kinds = {
   stack() {
     for (const text of ['thrown']) console.log(new Error(text).stack.split('\n')[1])
   },
+  sometimes: () => Math.random() < 0.4 && kinds.loop(),
 }
 
 setTimeout(kinds[process.env.KIND], 10)

@@ -59,7 +59,7 @@ function inModules(): () => void {
   const hooks = loader.registerHooks!({
     load(url, context, next) {
       const loaded = next(url, context)
-      if (loaded.format !== 'module' || !url.startsWith('file:') || loaded.source == null) return loaded
+      if (loaded.format !== 'module' || !url.startsWith('file:') || !loaded.source) return loaded
       return { ...loaded, source: counted(fileURLToPath(url), loaded.source) }
     },
   })
@@ -69,11 +69,11 @@ function inModules(): () => void {
 /** Before version 22.15, the hooks of Node need a thread of their own. These versions read ES modules with `readFile`. */
 const inFilesOfModules = (): (() => void) =>
   replace(
-    fs.promises as { readFile: (...given: any[]) => Promise<Source> },
+    fs.promises as { readFile: (...given: unknown[]) => Promise<Source> },
     'readFile',
     (read) =>
       (...given) => {
-        const [url] = given as unknown[]
+        const [url] = given
         const isModule =
           url instanceof URL &&
           /\.m?js$/.test(url.pathname) &&
