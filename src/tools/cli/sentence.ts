@@ -4,8 +4,8 @@ import { oneLine, safeText } from '../report/text/safe-text.js'
 
 /** Returns an error as one sentence on one line. `SEEDBED_STACK=1` adds the stack trace. */
 export function sentence(error: unknown): string {
-  // The output of a program keeps its lines.
-  const [first, ...output] = described(error).split(/(?=\nlast output:\n)/)
+  // The output of a program or a compiler keeps its lines.
+  const [first, ...output] = described(error).split(/(?=\n(?:last output|output of go):\n)/)
   const text = oneLine(first) + output.join('')
   return safeText(process.env.SEEDBED_STACK && error instanceof Error ? `${text}\n${error.stack}` : text)
 }

@@ -120,7 +120,7 @@ export class Go {
       : ''
     throw new InputError(
       field,
-      `Go cannot build ${folder} for GOOS=wasip1 GOARCH=wasm:\n${lines.join('\n')}${advice}`,
+      `Go cannot build ${folder} for GOOS=wasip1 GOARCH=wasm\noutput of go:\n${lines.join('\n')}${advice}`,
     )
   }
 
