@@ -53,7 +53,9 @@ function digestsOf(go, node, order) {
     cpSync(fileURLToPath(new URL('go-digests', import.meta.url)), cwd, { recursive: true })
     const env = { ...process.env, SEEDBED_GO: go, SEEDBED_CACHE: join(cwd, 'cache') }
     const args = [fileURLToPath(import.meta.url), '--seeds', values.seeds, '--order', order]
-    return JSON.parse(execFileSync(node, args, { cwd, env, encoding: 'utf8', timeout: 1_200_000 }))
+    /** @type {Digests} */
+    const found = JSON.parse(execFileSync(node, args, { cwd, env, encoding: 'utf8', timeout: 1_200_000 }))
+    return found
   } finally {
     rmSync(cwd, { recursive: true })
   }
