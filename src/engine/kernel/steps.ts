@@ -70,7 +70,8 @@ export class StepLimit implements Steps {
     this.examined = undefined
   }
 
-  spend(steps: number): number {
+  /** Adds steps to the event. Returns the number that it may still take. */
+  private spend(steps: number): number {
     this.spent += steps
     return this.limit - this.spent - this.effects * EFFECT
   }

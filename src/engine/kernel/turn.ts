@@ -14,8 +14,6 @@ export interface Steps {
   occupy(seed: number | undefined): void
   /** Begins the count of an event. */
   begin(): void
-  /** Adds steps to the event. Returns the number that it may still take. */
-  spend(steps: number): number
   /** Gives JavaScript more steps, or stops it. `offset` is the place of its loop or function. */
   refill(offset: number): void
   /** Stops the handler. Each further step of the event throws again, so the handler cannot catch the error and go on. */

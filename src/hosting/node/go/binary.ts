@@ -11,7 +11,7 @@ export interface Binary {
   readonly sections: ReadonlyMap<number | string, Span & { readonly head: number }>
 }
 
-const [CUSTOM, IMPORTS, MEMORY, EXPORTS, CODE] = [0, 2, 5, 7, 10]
+const [CUSTOM, IMPORTS, MEMORY, GLOBALS, EXPORTS, CODE] = [0, 2, 5, 6, 7, 10]
 const KINDS = { function: 0, global: 3 }
 /** The part of the section `name` that names functions. */
 const FUNCTION_NAMES = 1
@@ -131,6 +131,59 @@ export function withMemoryLimit(binary: Binary, limit: number): Buffer {
     bytes.subarray(0, head),
     Buffer.from([MEMORY, content.length, ...content]),
     bytes.subarray(end),
+  ])
+}
+
+/** Returns the encoding of a number for the instruction `i32.const`. */
+const signed = (n: number): number[] =>
+  n >= -64 && n < 64 ? [n & 127] : [(n & 127) | 128, ...signed(n >> 7)]
+
+/**
+ * Returns the bytes of a module that counts down a new global variable at one point in each function. At 0 it calls an import with -1 minus the position of
+ * the function in the module and with its first local variable, and counts down from the result.
+ *
+ * @param pointIn - returns the point, given the position of a function's first instruction; undefined if the function does not count
+ */
+export function withCountdown(
+  binary: Binary,
+  called: number,
+  pointIn: (code: number) => number | undefined,
+): Buffer {
+  const { bytes, sections } = binary
+  const [globals, code] = [sections.get(GLOBALS)!, sections.get(CODE)!]
+  const section = (id: number, content: Uint8Array): Uint8Array[] => [
+    Buffer.from([id, ...encoded(content.length)]),
+    content,
+  ]
+  const variables = readerOf(binary, GLOBALS)
+  const index = variables.number()
+  const [get, set] = [
+    [0x23, ...encoded(index)],
+    [0x24, ...encoded(index)],
+  ]
+  // get, i32.eqz, if, i32.const POSITION; then local.get 0, call, set, end, get, i32.const 1, i32.sub, set.
+  const before = [...get, 0x45, 0x04, 0x40, 0x41]
+  const after = [0x20, 0, 0x10, ...encoded(called), ...set, 0x0b, ...get, 0x41, 1, 0x6b, ...set]
+  const reader = readerOf(binary, CODE)
+  const count = reader.number()
+  const bodies: Uint8Array[] = [Buffer.from(encoded(count))]
+  for (let position = 0; position < count; position++) {
+    const { start, end } = reader.span()
+    const locals = new Reader(bytes, start)
+    for (let left = 2 * locals.number(); left > 0; left--) locals.number()
+    const point = pointIn(locals.at)
+    const added = Buffer.from(point === undefined ? [] : before.concat(signed(-1 - position), after))
+    const size = Buffer.from(encoded(end - start + added.length))
+    bodies.push(size, bytes.subarray(start, point ?? end), added, bytes.subarray(point ?? end, end))
+  }
+  // The new variable is a mutable i32 that begins at 0.
+  const all = [...encoded(index + 1), ...bytes.subarray(variables.at, globals.end), 0x7f, 1, 0x41, 0, 0x0b]
+  return Buffer.concat([
+    bytes.subarray(0, globals.head),
+    ...section(GLOBALS, Buffer.from(all)),
+    bytes.subarray(globals.end, code.head),
+    ...section(CODE, Buffer.concat(bodies)),
+    bytes.subarray(code.end),
   ])
 }
 

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { packedFile } from '../own-package.js'
-import { type Binary, bodyOf, exportOf, functionNamed, Reader, withExports } from './binary.js'
+import { type Binary, bodyOf, exportOf, functionNamed, Reader, withCountdown, withExports } from './binary.js'
 import type { Calls, Memory } from './memory.js'
 
 /** The versions of Go that pass the tests, without gaps. */
@@ -193,6 +193,29 @@ export function recursiveAddresses(exports: Exports, { view }: Memory): number[]
   }
   return [...counts].flatMap(([word, count]) => (count >= 8 ? [word] : [])).sort((a, b) => a - b)
 }
+
+/** A call with two arguments that every module imports. With a negative first argument, it asks for more steps. */
+export const STEP_CALL = 'args_sizes_get'
+
+/** The beginning of a function with jumps: it may copy the stack pointer and open a block, and then opens a loop. */
+const BEFORE_JUMPS = /^(?:\x23\0\x21\x01)?(?:\x02\x40)?\x03\x40(?=\x02\x40)/ // oxlint-disable-line no-control-regex -- it matches instructions
+
+/**
+ * Returns a module that counts calls and jumps. Go compiles a function to one loop, at whose head a table selects the place in local variable 0. Each
+ * call begins at place 0, and each jump returns to the head.
+ *
+ * @param call - the index of `STEP_CALL` among the imports
+ */
+export function withSteps(binary: Binary, call: number): Buffer {
+  return withCountdown(binary, call, (code) => {
+    const head = BEFORE_JUMPS.exec(binary.bytes.toString('latin1', code, code + 10))
+    return head === null ? undefined : code + head[0].length
+  })
+}
+
+/** Returns the address whose line is that of a place in a function. Go takes addresses for return addresses, and subtracts 1. */
+export const addressOf = (position: number, place: number): number =>
+  CODE.from + position * 0x1_0000 + place + 1
 
 /** Returns whether one write to standard error begins the report of a panic or a fatal error. */
 export const beginsReport = (text: string): boolean => text === 'panic: ' || text === 'fatal error: '

@@ -5,10 +5,12 @@ import {
   hashedParts,
   OWN_CALLS,
   resumable,
+  STEP_CALL,
   TESTED,
   TESTED_RANGE,
   trapWithoutOverlay,
   versionOf,
+  withSteps,
 } from './internals.js'
 import type { Calls } from './memory.js'
 
@@ -32,10 +34,20 @@ export interface GoModule {
   readonly ownPackages: readonly string[]
 }
 
-/** Returns the imports of an instance. */
-export function importsFor({ imports }: GoModule, callOf: (name: string) => Calls[string]): object {
+/**
+ * Returns the imports of an instance.
+ *
+ * @param refill - returns the number of steps that the instance may take next, given its function and the place in it
+ */
+export function importsFor(
+  { imports }: GoModule,
+  callOf: (name: string) => Calls[string],
+  refill: (position: number, place: number) => number = () => 2 ** 30,
+): object {
   const all: Record<string, Record<string, unknown>> = { [WASI]: {}, [OWN_CALLS]: {} }
   for (const { module, name } of imports) all[module][name] = callOf(name)
+  const call = callOf(STEP_CALL)
+  all[WASI][STEP_CALL] = (one: number, two: number) => (one < 0 ? refill(-1 - one, two) : call(one, two))
   return all
 }
 
@@ -97,9 +109,13 @@ export function moduleOf(
   const hasOverlay = imports.some(({ module }) => module === OWN_CALLS)
   if (!hasOverlay && !trapWithoutOverlay(binary)) refuse(NEEDS_OVERLAY)
   const code = resumable(binary) ?? refuse(`has a layout that seedbed does not know; use ${TESTED_RANGE}`)
+  const counted = withSteps(
+    binaryOf(code),
+    imports.findIndex(({ name }) => name === STEP_CALL),
+  )
   return {
     name: `Go ${version.slice(2)} (module ${hash.digest('hex').slice(0, 12)})`,
-    compiled: new Module(withMemoryLimit(binaryOf(code), MOST_MEMORY)),
+    compiled: new Module(withMemoryLimit(binaryOf(counted), MOST_MEMORY)),
     imports,
     hasOverlay,
     ownPackages,

@@ -18,7 +18,7 @@ function errorAt(message: string, frames: readonly Frame[]): Error {
 export const errorWithoutPlace = (message: string): Error => errorAt(message, [])
 
 /** Returns the innermost frame of the user's packages, or else that of a library. */
-function ownFrame({ ownPackages }: GoModule, frames: readonly Frame[]): Frame[] {
+export function ownFrame({ ownPackages }: GoModule, frames: readonly Frame[]): Frame[] {
   const found =
     frames.find(
       ({ name, file }) => name.startsWith('main.') || ownPackages.includes(path.posix.dirname(file)),
@@ -45,7 +45,7 @@ export function errorOfOverflow(module: GoModule, addresses: readonly number[]):
 }
 
 /** Lets a new instance print the lines of code addresses. It ends before any code of the user runs. */
-function tracebackOf(module: GoModule, addresses: readonly number[]): string {
+export function tracebackOf(module: GoModule, addresses: readonly number[]): string {
   const [memory, left, end] = [new Memory(), [...addresses], new Error('end')]
   let [text, now] = ['', 0]
   const calls: Calls = {

@@ -13,10 +13,9 @@ import { type Calls, type Descriptor, Descriptors, ERRNO, errnoOf, Inbox, Memory
 import { type GoModule, importsFor, NEEDS_OVERLAY } from './module.js'
 import { errorOfOverflow, errorOfReport, errorWithoutPlace, placeIn } from './panics.js'
 import { socketCalls } from './sockets.js'
+import { GoSteps } from './steps.js'
 import { Waiting, WAITS } from './waiting.js'
 
-/** The most system calls that a program makes without waiting for anything. */
-const MOST_CALLS = 5_000_000
 /** The most characters that are kept of the report of a panic. */
 const LONGEST_REPORT = 100_000
 /** What a program does with a signal, by the numbers of the overlay. */
@@ -53,7 +52,7 @@ export class GoProcess {
   private readonly exports: Exports
   /** What the program has written to standard error since a panic or a fatal error began. */
   private report: string | undefined
-  private calls = 0
+  private readonly steps: GoSteps
 
   constructor(
     private readonly host: Host,
@@ -62,8 +61,9 @@ export class GoProcess {
   ) {
     const { memory, fds } = this
     this.process = host.globals.process as NodeJS.Process
+    this.steps = new GoSteps(module)
     this.waiting = new Waiting(host, memory, fds, (call, last) => {
-      if (call === 'poll_oneoff') this.calls = 0
+      if (call === 'poll_oneoff') this.steps.waited()
       this.run(() => resume(this.exports, memory, call, last))
     })
     this.openStreams()
@@ -75,7 +75,11 @@ export class GoProcess {
       ...fileCalls(() => host.fileSystem, host.cwd ?? realCwd(), memory, fds),
       ...socketCalls(host, memory, fds, this.waiting.wake),
     }
-    const imports = importsFor(module, (name) => this.guarded(calls[name] ?? (() => ERRNO.ENOSYS)))
+    const imports = importsFor(
+      module,
+      (name) => this.guarded(calls[name] ?? (() => ERRNO.ENOSYS)),
+      this.steps.refill,
+    )
     this.exports = new Instance(module.compiled, imports).exports as Exports
     memory.use(this.exports.memory)
   }
@@ -110,10 +114,7 @@ export class GoProcess {
     const { effects } = this.host
     return (...given: unknown[]) => {
       if (effects.over) throw CRASH_SIGNAL
-      if (++this.calls > MOST_CALLS)
-        throw errorWithoutPlace(
-          `the program has made ${MOST_CALLS} system calls without waiting for anything`,
-        )
+      this.steps.called()
       try {
         return call(...given)
       } catch (error) {

@@ -14,7 +14,7 @@ const TICK = 100
 const ORIGIN = 1e9
 /** A program that reads the clock or yields so often without waiting sleeps, so that virtual time passes. */
 const BUSY = 20_000
-/** Each such sleep in a row is twice as long, from 1 ms up to this time, ms. */
+/** Each such sleep in a row is twice as long, from 1 ms up to this time, ms. From then on, the program does twice as much between two sleeps. */
 const LONGEST_SLEEP = 1000
 const LONGEST_TIMER = 2 ** 31 - 1
 const REALTIME = 0
@@ -40,6 +40,7 @@ export class Waiting {
   private lastReading = 0
   private readings = 0
   private sleep = 1
+  private busy = BUSY
   /** How far the date is ahead of the node's, ns. It is drawn at the first reading. */
   private lead: number | undefined
 
@@ -53,10 +54,10 @@ export class Waiting {
 
   readonly calls: Calls = {
     clock_time_get: (clock: number, _precision: bigint, out: number) => {
-      if (++this.readings < BUSY) return this.readClock(clock, out)
+      if (++this.readings < this.busy) return this.readClock(clock, out)
       return this.rest('clock_time_get', out, () => this.readClock(clock, out))
     },
-    sched_yield: () => (++this.readings < BUSY ? 0 : this.rest('sched_yield', 0)),
+    sched_yield: () => (++this.readings < this.busy ? 0 : this.rest('sched_yield', 0)),
     poll_oneoff: (subscriptions: number, events: number, count: number, out: number) => {
       const deadline = this.deadlineOf(subscriptions >>> 0, count)
       const isOver = (): boolean => {
@@ -66,6 +67,7 @@ export class Waiting {
       }
       if (isOver()) return 0
       this.sleep = 1
+      this.busy = BUSY
       return this.begin({ call: 'poll_oneoff', last: out, deadline, isOver })
     },
   }
@@ -110,6 +112,7 @@ export class Waiting {
 
   private rest(call: WaitingCall, last: number, finish?: () => void): never {
     const deadline = this.now + this.sleep * MS
+    if (this.sleep === LONGEST_SLEEP) this.busy *= 2
     this.sleep = Math.min(2 * this.sleep, LONGEST_SLEEP)
     return this.begin({ call, last, deadline, isOver: () => this.now >= deadline && (finish?.(), true) })
   }
