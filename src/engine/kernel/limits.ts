@@ -11,7 +11,7 @@ export interface Limits {
   /** Virtual time, ms. Default: 24 hours, or twice the duration of the scenario if that is longer. */
   readonly virtualMs: number
   /**
-   * The number of steps that a handler may take for one event. A round of a loop is at least one step. A handler that takes more violates
+   * The number of steps that a handler may take for one event. A round of a loop is at least one step. Go counts from one wait to the next. A handler that takes more violates
    * `handlers-return`, so this limit fails the run. Default: 2,000,000,000.
    */
   readonly steps?: number
