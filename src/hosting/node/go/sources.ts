@@ -12,7 +12,10 @@ export interface Package {
   /** Whether Go has to compile it. */
   readonly Stale?: boolean
   readonly Error?: object
-  readonly Module?: { readonly Main?: boolean; readonly GoMod?: string }
+  readonly Module?: { readonly Main?: boolean } & Partial<
+    Readonly<Record<'GoMod' | 'Dir' | 'Path' | 'Version', string>>
+  >
+  readonly Imports?: readonly string[]
   readonly GoFiles?: readonly string[]
   readonly IgnoredGoFiles?: readonly string[]
   readonly SFiles?: readonly string[]
@@ -37,6 +40,7 @@ export const PACKAGE_FIELDS = [
   'Standard',
   'Error',
   'Module',
+  'Imports',
   ...FILE_LISTS,
 ] as const
 

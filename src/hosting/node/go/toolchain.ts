@@ -13,6 +13,7 @@ import { devNull, tmpdir } from 'node:os'
 import path from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
 import { type Edit, overlay, TESTED, TESTED_RANGE } from './internals.js'
+import { adviceOnLibrary, brokenIn, type Changes, outsideCache, withFilesOf } from './libraries.js'
 import { assertTested } from './module.js'
 import { inputsOf, type Package, PACKAGE_FIELDS, stampOf, type Stamps, stampsOf } from './sources.js'
 
@@ -73,6 +74,7 @@ export class Go {
   build(file: string | undefined): Build {
     const scratch = mkdtempSync(path.join(tmpdir(), 'seedbed-go-'))
     let packages: Package[] = []
+    let own: Package[] = []
     try {
       const flags = ['-trimpath', '-buildvcs=false', '-overlay', this.writeOverlay(scratch)]
       const target = this.targetFor(file)
@@ -82,27 +84,57 @@ export class Go {
       if (main?.Name !== undefined && main.Name !== 'main') this.refuseFolder(`is the package ${main.Name}`)
       const stamps = stampsOf(inputsOf(this.folder, packages, this.settings))
       if (all.every((one) => one.Error === undefined)) this.announce(all.filter(({ Stale }) => Stale).length)
-      const out = path.join(scratch, 'main.wasm')
-      this.run(['build', ...flags, '-o', out, ...target])
-      const own = packages.filter(
+      own = packages.filter(
         ({ Module, Root, ImportPath }) =>
           Module?.Main ?? (!Module && Root === main?.Root && !ImportPath.includes('vendor/')),
       )
+      const out = path.join(scratch, 'main.wasm')
+      this.compile(['build', ...flags, '-o', out, ...target], packages, scratch)
       return { bytes: readFileSync(out), ownPackages: own.map(({ ImportPath }) => ImportPath), stamps }
     } catch (error) {
-      if (error instanceof InputError) error.message += adviceFor(error.message, packages)
+      if (error instanceof InputError) error.message += adviceFor(error.message, packages, own)
       throw error
     } finally {
       rmSync(scratch, { recursive: true, force: true })
     }
   }
 
+  /** Runs the build. A library that does not compile gets a second try, with its files for `GOOS=js`. */
+  private compile(args: readonly string[], packages: readonly Package[], scratch: string): void {
+    const { GOMOD, GOMODCACHE, GOWORK } = this.settings
+    const tried: Package[] = []
+    let changes: Changes = {}
+    for (let earlier: InputError | undefined; ;) {
+      try {
+        return void this.run(args)
+      } catch (error) {
+        if (!(error instanceof InputError)) throw error
+        const broken = brokenIn(error.message, packages)
+        // The user knows neither the mirror nor the renamed files.
+        const isOurs = /\.seedbed[\\/]|_seedbed\.go/.test(error.message)
+        if (earlier && (isOurs || broken.some((one) => tried.includes(one)))) throw earlier
+        const count = tried.length
+        for (const one of broken.filter(({ Name }) => Name !== 'main')) {
+          const found = withFilesOf(one, this.list([one.ImportPath], ['GoFiles', 'Imports'], 'js')[0])
+          if (found !== undefined) tried.push(one)
+          changes = { ...changes, ...found }
+        }
+        if (tried.length === count) throw error
+        earlier = error
+        this.writeOverlay(
+          scratch,
+          outsideCache(changes, tried, GOMODCACHE, path.isAbsolute(GOWORK) ? GOWORK : GOMOD),
+        )
+      }
+    }
+  }
+
   /** Returns the output of a subcommand. */
-  private run(args: readonly string[]): string {
+  private run(args: readonly string[], GOOS = this.env.GOOS): string {
     const { field, folder, command } = this
     const { error, status, signal, stdout, stderr } = spawnSync(command, args, {
       cwd: folder,
-      env: { ...this.env, PWD: folder },
+      env: { ...this.env, GOOS, PWD: folder },
       encoding: 'utf8',
       timeout: PATIENCE,
       maxBuffer: 2 ** 28,
@@ -132,8 +164,8 @@ export class Go {
     }
   }
 
-  private list(args: readonly string[], fields: readonly (keyof Package)[]): Package[] {
-    const text = this.run(['list', '-e', `-json=${fields.join(',')}`, ...args])
+  private list(args: readonly string[], fields: readonly (keyof Package)[], GOOS?: string): Package[] {
+    const text = this.run(['list', '-e', `-json=${fields.join(',')}`, ...args], GOOS)
     return this.parsed(`[${text.replaceAll('\n}\n{', '},{')}]`) as Package[]
   }
 
@@ -180,18 +212,19 @@ export class Go {
     const { GOROOT, GOMODCACHE } = this.settings
     if (GOMODCACHE === '' || !GOROOT.startsWith(GOMODCACHE + path.sep)) return GOROOT
     const link = path.join(scratch, 'goroot')
-    symlinkSync(GOROOT, link, 'junction')
+    if (stampOf(link) === '') symlinkSync(GOROOT, link, 'junction')
     this.command = path.join(GOROOT, 'bin', 'go')
     this.env = { ...this.env, GOROOT: link, GOTOOLCHAIN: 'local' }
     return link
   }
 
   /** Writes the files of the overlay into a folder, and returns the file for the option `-overlay`. */
-  private writeOverlay(scratch: string): string {
+  private writeOverlay(scratch: string, ofLibraries: Changes = {}): string {
     const root = this.rootFor(scratch)
-    const replaced = Object.entries(overlay()).map(([name, change], i) => {
-      const original = path.join(root, 'src', name)
+    const replaced = Object.entries({ ...overlay(), ...ofLibraries }).map(([name, change], i) => {
+      const original = path.resolve(root, 'src', name)
       if (change === null) return [original, '']
+      if (typeof change === 'object' && 'file' in change) return [original, change.file]
       const text = typeof change === 'string' ? change : edited(original, change)
       if (text === undefined)
         throw new InputError(
@@ -220,14 +253,24 @@ export function edited(file: string, edits: readonly Edit[]): string | undefined
 }
 
 /** Returns a further line for the error of a build that needs cgo or an operating system, or an empty text. */
-function adviceFor(message: string, packages: readonly Package[]): string {
+function adviceFor(message: string, packages: readonly Package[], own: readonly Package[]): string {
   const failed = packages.filter(({ ImportPath, Error }) => Error ?? message.includes(`# ${ImportPath}\n`))
-  const ignored = [...failed, ...(/undefined: /.test(message) ? packages : [])].flatMap(
+  const imported = packages.filter(({ ImportPath }) =>
+    failed.some(({ Imports }) => Imports?.includes(ImportPath)),
+  )
+  const ignored = [...failed, ...(/undefined: /.test(message) ? imported : [])].flatMap(
     ({ Dir = '', IgnoredGoFiles = [] }) => IgnoredGoFiles.map((name) => path.join(Dir, name)),
   )
-  const file = ignored.find((one) => /^\s*(import\s+)?"C"\s*$/m.test(readFileSync(one, 'utf8')))
+  const file = ignored.find((one) => {
+    const text = readFileSync(one, 'utf8')
+    // A file for another system, or one that only generates code, is not what the build lacks.
+    const constraint = /^\/\/(?:go:build| *\+build) (.*)/m.exec(text)?.[1].trim() ?? 'cgo'
+    return constraint === 'cgo' && /^\s*(import\s+)?"C"\s*$/m.test(text)
+  })
   if (file !== undefined)
     return `\n${file} needs cgo, which seedbed cannot run: use a package in pure Go instead`
+  const onLibrary = adviceOnLibrary(message, packages, own)
+  if (onLibrary !== undefined) return onLibrary
   const lacksFiles = failed.some(({ IgnoredGoFiles }) => IgnoredGoFiles !== undefined)
   return /undefined: (syscall|unix)\./.test(message) ||
     (lacksFiles && /undefined: |build constraints/.test(message))
