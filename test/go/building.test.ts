@@ -293,6 +293,17 @@ describe.skipIf(!hasGo || process.env.SEEDBED_PLAIN_GO !== '1')(
       )
     })
 
+    it('says that its stack is small', async () => {
+      build(
+        `${main('println(sum(-1))')}func sum(n int) int { if n == 0 { return 0 }; return n + sum(n-1) }`,
+        'wasip1',
+      )
+      const { violations } = await output(programs({ app: join(folder, 'a.wasm') }))
+      expect(violations[0].message).toContain(
+        'stack overflow. A module that seedbed has not built has a small stack',
+      )
+    })
+
     it('names the line of a panic', async () => {
       build(main('panic("no")'), 'wasip1')
       expect((await output(programs({ app: join(folder, 'a.wasm') }))).violations[0].message).toContain(

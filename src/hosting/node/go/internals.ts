@@ -179,21 +179,6 @@ export function resume(exports: Exports, memory: Memory, call: WaitingCall, last
   exports.dispatch()
 }
 
-/** The range of code addresses: the number of a function from 4096 on, and 16 bits for the place in it. */
-const CODE = { from: 0x1000_0000, to: 0x4000_0000 }
-
-/** Returns the return addresses that occur again and again at the top of the stack, in ascending order. They do not depend on where a recursion was stopped. */
-export function recursiveAddresses(exports: Exports, { view }: Memory): number[] {
-  const top = exports.stackPointer.value >>> 0
-  const counts = new Map<number, number>()
-  for (let at = top; at < Math.min(top + 32_768, view.byteLength - 8); at += 8) {
-    const word = view.getUint32(at, true)
-    if (word >= CODE.from && word < CODE.to && view.getUint32(at + 4, true) === 0)
-      counts.set(word, (counts.get(word) ?? 0) + 1)
-  }
-  return [...counts].flatMap(([word, count]) => (count >= 8 ? [word] : [])).sort((a, b) => a - b)
-}
-
 /** A call with two arguments that every module imports. With a negative first argument, it asks for more steps. */
 export const STEP_CALL = 'args_sizes_get'
 
@@ -213,9 +198,12 @@ export function withSteps(binary: Binary, call: number): Buffer {
   })
 }
 
+/** A code address is the number of a function from 4096 on, and 16 bits for the place in it. */
+const FIRST_ADDRESS = 0x1000_0000
+
 /** Returns the address whose line is that of a place in a function. Go takes addresses for return addresses, and subtracts 1. */
 export const addressOf = (position: number, place: number): number =>
-  CODE.from + position * 0x1_0000 + place + 1
+  FIRST_ADDRESS + position * 0x1_0000 + place + 1
 
 /** Returns whether one write to standard error begins the report of a panic or a fatal error. */
 export const beginsReport = (text: string): boolean => text === 'panic: ' || text === 'fatal error: '

@@ -38,12 +38,6 @@ export function placeIn(module: GoModule, traceback: string): string {
   return frame === undefined ? '' : ` (${path.posix.basename(frame.file)}:${frame.line})`
 }
 
-/** Returns the error for a recursion that has filled the stack of WebAssembly, from the addresses of its calls. */
-export function errorOfOverflow(module: GoModule, addresses: readonly number[]): Error {
-  const frames = module.hasOverlay ? parseReport(tracebackOf(module, addresses)).frames : []
-  return errorAt('fatal error: stack overflow', ownFrame(module, frames))
-}
-
 /** Lets a new instance print the lines of code addresses. It ends before any code of the user runs. */
 export function tracebackOf(module: GoModule, addresses: readonly number[]): string {
   const [memory, left, end] = [new Memory(), [...addresses], new Error('end')]

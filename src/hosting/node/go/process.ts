@@ -8,10 +8,10 @@ import { fill } from '../stand-ins/randomness.js'
 import { refusal } from '../stand-ins/route.js'
 import { Instance, RuntimeError } from './binary.js'
 import { fileCalls, WORKING_DIRECTORY } from './files.js'
-import { beginsReport, EXIT_OF_PANIC, type Exports, recursiveAddresses, resume } from './internals.js'
+import { beginsReport, EXIT_OF_PANIC, type Exports, resume } from './internals.js'
 import { type Calls, type Descriptor, Descriptors, ERRNO, errnoOf, Inbox, Memory, TYPE } from './memory.js'
 import { type GoModule, importsFor, NEEDS_OVERLAY } from './module.js'
-import { errorOfOverflow, errorOfReport, errorWithoutPlace, placeIn } from './panics.js'
+import { errorOfReport, errorWithoutPlace, placeIn } from './panics.js'
 import { socketCalls } from './sockets.js'
 import { GoSteps } from './steps.js'
 import { Waiting, WAITS } from './waiting.js'
@@ -102,7 +102,9 @@ export class GoProcess {
   private errorOf(thrown: unknown): unknown {
     const { module, report } = this
     if (thrown instanceof RangeError && thrown.message.includes('call stack'))
-      return errorOfOverflow(module, recursiveAddresses(this.exports, this.memory))
+      return errorWithoutPlace(
+        'fatal error: stack overflow. A module that seedbed has not built has a small stack: give the folder of the Go package instead of the .wasm file',
+      )
     if (!(thrown instanceof RuntimeError)) return thrown
     if (report !== undefined) return errorOfReport(module, report)
     return errorWithoutPlace(
