@@ -115,3 +115,20 @@ test('none', () => assertPasses(counting, { seeds: 0 }))
     expect(text).toContain('seeds: 0 is not a whole number from 1 to 1000000000')
   })
 })
+
+describe('assertPasses with a handler that never returns, in code whose steps are not counted', () => {
+  it('names the seed and ends the process', async () => {
+    const blocked = counting(3).replace(
+      'this.count++',
+      'for (const end = 1e11; this.count < end; ) this.count++',
+    )
+    project.write(
+      'blocked.js',
+      `${imports}\nimport { assertPasses } from 'seedbed/test'\n${blocked}\nawait assertPasses(counting, { from: 4 })\n`,
+    )
+    const ended = await project.shell('SEEDBED_EVENT_TIMEOUT=500 node blocked.js 2>&1; echo "code $?"')
+    expect(JSON.stringify(ended)).toMatch(
+      /seed 4 gets no verdict, because one event has not ended after 0.5 s.*code 137/,
+    )
+  })
+})

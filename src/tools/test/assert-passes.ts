@@ -8,6 +8,7 @@ import { describeSkipped } from '../../runs/scenario/index.js'
 import type { Home } from './home.js'
 import { judgeStored } from './judge-stored.js'
 import { type TestContext, runOf, reportFailure, reportReplay } from './report-failure.js'
+import { startWatchdog } from './watchdog.js'
 
 /** The seeds or the failure file that a test runs, after the environment variables were applied. */
 interface SeedSelection {
@@ -150,6 +151,7 @@ export class SimulationFailure extends Error {
  */
 export async function assertPasses(scenario: Scenario, options: AssertPassesOptions = {}): Promise<void> {
   refuseUnknownFields('assertPasses', options, known)
+  startWatchdog()
   const testFile = options.file === undefined ? callingFile(assertPasses) : resolve(plainPath(options.file))
   const call = { stack: '' }
   Error.captureStackTrace(call, assertPasses)

@@ -1,11 +1,21 @@
 /** Notices a thread that one event blocks for minutes. The kernel cannot stop code whose steps are not counted. */
 import { getEnvironmentData, setEnvironmentData, type Worker } from 'node:worker_threads'
 
-const KEY = 'seedbed.pulse'
+export const KEY = 'seedbed.pulse'
 /** The default of `SEEDBED_EVENT_TIMEOUT`, ms. */
 const TIMEOUT = 300_000
 /** The number of checks within that time. Checks are counted, so a suspended process does not reach the limit. */
-const CHECKS = 10
+export const CHECKS = 10
+
+/** Returns the real time that one event may take, ms. */
+export function eventTimeout(): number {
+  const asked = Number(process.env.SEEDBED_EVENT_TIMEOUT)
+  return asked >= 1 ? asked : TIMEOUT
+}
+
+/** Returns the message about a seed whose event has taken that time, without the seed. */
+export const noVerdict = (timeout: number): string =>
+  `gets no verdict, because one event has not ended after ${timeout / 1000} s (SEEDBED_EVENT_TIMEOUT). Look for an endless loop or a regular expression that backtracks`
 
 interface Shared {
   /** The number of threads that have taken their place. */
@@ -20,8 +30,7 @@ interface Shared {
  * @param blocked - is called once, with the seed and the first part of a message
  */
 export function watchPulses(threads: number, blocked: (seed: number, text: string) => void): () => void {
-  const asked = Number(process.env.SEEDBED_EVENT_TIMEOUT)
-  const timeout = asked >= 1 ? asked : TIMEOUT
+  const timeout = eventTimeout()
   const pulses = new Float64Array(new SharedArrayBuffer(16 * threads))
   setEnvironmentData(KEY, { taken: new Int32Array(new SharedArrayBuffer(4)), pulses } satisfies Shared)
   const seen = Array.from({ length: threads }, () => ({ events: 0, checks: 0 }))
@@ -32,10 +41,7 @@ export function watchPulses(threads: number, blocked: (seed: number, text: strin
       last.events = events
       if (last.checks < CHECKS) continue
       clearInterval(timer)
-      return blocked(
-        seed,
-        `seed ${seed} gets no verdict, because one event has not ended after ${timeout / 1000} s (SEEDBED_EVENT_TIMEOUT). Look for an endless loop or a regular expression that backtracks`,
-      )
+      return blocked(seed, `seed ${seed} ${noVerdict(timeout)}`)
     }
   }, timeout / CHECKS).unref()
   return () => clearInterval(timer)

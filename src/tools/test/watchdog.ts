@@ -1,0 +1,34 @@
+import inspector from 'node:inspector'
+import { Worker } from 'node:worker_threads'
+import { CHECKS, eventTimeout, KEY, noVerdict } from '../cli/supervised/pulse.js'
+
+/** The code of the thread that watches. Only a signal can end a process whose main thread is blocked. */
+const WATCH = `
+const { pulse, every, text } = require('node:worker_threads').workerData
+let [events, checks] = [0, 0]
+setInterval(() => {
+  checks = pulse[1] > 0 && pulse[0] === events ? checks + 1 : 0
+  events = pulse[0]
+  if (checks < ${CHECKS}) return
+  try {
+    require('node:fs').writeSync(2, 'seedbed: seed ' + (pulse[1] - 1) + ' ' + text + '\\n')
+  } finally {
+    process.kill(process.pid, 'SIGKILL')
+  }
+}, every)`
+
+/** Ends this process with a message if one event blocks it for minutes. The timeout of a test runner cannot interrupt that. */
+export function startWatchdog(): void {
+  // A debugger may pause a handler for any time.
+  if (Symbol.for(KEY) in globalThis || inspector.url() !== undefined) return
+  const pulse = new Float64Array(new SharedArrayBuffer(16))
+  Object.defineProperty(globalThis, Symbol.for(KEY), { value: pulse })
+  const timeout = eventTimeout()
+  const text = `${noVerdict(timeout)}. \`seedbed run\` with this seed shows its position`
+  const workerData = { pulse, every: timeout / CHECKS, text }
+  try {
+    new Worker(WATCH, { eval: true, workerData, env: {}, execArgv: [] }).on('error', () => undefined).unref()
+  } catch {
+    // The process may not start threads. Its tests run without the watch.
+  }
+}
