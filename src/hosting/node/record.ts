@@ -1,7 +1,12 @@
 import { PROGRAM_RECORD, type ProgramRecord } from '../../checks/check/smoke-test.js'
 import type { HostEnv } from '../../engine/kernel/index.js'
 import { excerptOf } from './excerpt.js'
-import type { Running } from './options.js'
+
+/** The options of a program that its record keeps. */
+interface Recorded {
+  readonly file?: string | undefined
+  readonly mayFail?: boolean | undefined
+}
 
 /** The number of lines that are kept of the beginning of the output, and at least of its end. */
 const KEPT = 500
@@ -18,13 +23,13 @@ export class RecordOfProgram implements ProgramRecord {
   /** Returns the text that the latest incarnation has written without a line break after it. */
   private unfinished: () => readonly string[] = () => []
 
-  private constructor({ file, mayFail = false }: Running) {
+  private constructor({ file, mayFail = false }: Recorded) {
     this.isFile = file !== undefined
     this.mayFail = mayFail
   }
 
   /** Returns the record of a node for its next incarnation. */
-  static of(env: HostEnv, options: Running, unfinished: () => readonly string[]): RecordOfProgram {
+  static of(env: HostEnv, options: Recorded, unfinished: () => readonly string[]): RecordOfProgram {
     const belongings = env.belongingsOf(env.id)
     const record = (belongings.get(PROGRAM_RECORD) as RecordOfProgram) ?? new RecordOfProgram(options)
     belongings.set(PROGRAM_RECORD, record)
