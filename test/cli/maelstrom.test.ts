@@ -87,6 +87,23 @@ describe('the scenario for Maelstrom', () => {
     nemesis: 'partition',
   }
 
+  it('lets a program call a service before it answers init', async () => {
+    const small = { workload: 'txn-rw-register', 'node-count': 1, 'time-limit': 1, availability: 'total' }
+    const { violations, history } = await run(maelstromScenario(program('local')), {
+      seed: 0,
+      parameters: small,
+    })
+    expect([violations, history.length]).toEqual([[], 6])
+  })
+
+  it('ends a run in which two nodes return a message to each other for ever', async () => {
+    const bouncing = { ...parameters, nemesis: '', args: '["bounces"]' }
+    const { violations } = await run(maelstromScenario(program('local')), { seed: 0, parameters: bouncing })
+    expect(violations[0].message).toContain(
+      'n0 and n1 have returned the same message "gossip" to each other 100 times',
+    )
+  })
+
   it('ignores a final read that comes before the nodes could agree', async () => {
     const plan = {
       faults: [

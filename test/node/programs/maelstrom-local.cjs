@@ -1,11 +1,11 @@
-// Keeps everything in the memory of its own node. The argument selects a way to refuse work.
+// Keeps everything in the memory of its own node. It refuses additions. The arguments `exits` and `bounces` select other mistakes.
 const node = require('./maelstrom-node.cjs')
 
 const [way] = process.argv.slice(2)
 const registers = new Map()
 
+node.on('init', () => node.ask('seq-kv', { type: 'write', key: node.id, value: 0 }).then(() => ({})))
 node.on('txn', ({ txn }) => {
-  if (way === 'aborts') throw Object.assign(new Error('conflict'), { code: 30 })
   const apply = ([f, key, value]) => {
     if (f === 'w') registers.set(key, value)
     return [f, key, registers.get(key) ?? null]
@@ -19,4 +19,6 @@ node.on('add', () => {
   }
   throw Object.assign(new Error('not yet'), { code: 10 })
 })
+node.on('topology', () => way === 'bounces' && node.send(node.peers[0], { type: 'gossip' }))
+node.on('gossip', (body, from) => node.send(from, body))
 node.on('read', () => ({ value: 0, messages: null }))

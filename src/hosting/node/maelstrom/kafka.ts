@@ -121,11 +121,14 @@ function missed(history: readonly LogOperation[]): Problem[] {
   for (const operation of history) {
     const { input, outcome, invoked } = operation
     if (input.f === 'send' && outcome === 'ok')
-      (sends.get(input.key) ?? sends.set(input.key, []).get(input.key)!).push(operation as Operation<Asked, number>)
+      (sends.get(input.key) ?? sends.set(input.key, []).get(input.key)!).push(
+        operation as Operation<Asked, number>,
+      )
     for (const { key, entries } of pollsOf(operation))
       for (const [offset] of entries) if (!seen.has(`${key} ${offset}`)) seen.set(`${key} ${offset}`, invoked)
   }
-  const seenAt = ({ input, output }: LogOperation): number => seen.get(`${input.key} ${output as number}`) ?? Infinity
+  const seenAt = ({ input, output }: LogOperation): number =>
+    seen.get(`${input.key} ${output as number}`) ?? Infinity
   const problems: Problem[] = []
   const add = (kind: string, send: LogOperation | undefined, by: LogOperation, what: string): void => {
     if (send === undefined) return

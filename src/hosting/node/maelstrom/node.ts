@@ -14,10 +14,11 @@ import { written, type Written } from './client.js'
  */
 export class MaelstromNode extends Program {
   readonly #known: readonly NodeId[]
-  /** The first messages, such as `init`, that the program has not answered yet. It receives other messages after the last answer. */
+  /** The first messages, such as `init`, that the program has not answered yet. It receives other requests after the last answer. */
   readonly #greetings: Body[]
   /** Messages that arrived before that. */
   readonly #early: { readonly body: Body; readonly from: NodeId }[] = []
+  #hasSent = false
 
   constructor(env: HostEnv, running: Running, greetings: readonly Body[]) {
     super(env, { ...running, input: true })
@@ -40,7 +41,9 @@ export class MaelstromNode extends Program {
     if (isSegment(message)) return super.receive(message, from)
     return this.act(() => {
       const body = message as Body
-      if (this.#greetings.length === 0) this.#receiveBody(body, from)
+      // The program may call a service before it answers `init`.
+      const isAwaited = body.in_reply_to !== undefined && this.#hasSent
+      if (this.#greetings.length === 0 || isAwaited) this.#receiveBody(body, from)
       else this.#early.push({ body, from })
     })
   }
@@ -56,7 +59,10 @@ export class MaelstromNode extends Program {
     }
     const { dest, body } = message
     if (dest === STARTER) this.#greeted(body)
-    else this.effects.send(dest, body)
+    else {
+      this.#hasSent = true
+      this.effects.send(dest, body)
+    }
   }
 
   #greeted(answer: Body): void {

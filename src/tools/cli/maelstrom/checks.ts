@@ -2,15 +2,18 @@
 import {
   type Check,
   type CheckResult,
+  type MessageView,
   type NodeView,
   PASS,
   type Problem,
+  sameValue,
   sometimes,
 } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { shown } from '../../../engine/input/index.js'
 import type { Asked } from '../../../hosting/node/maelstrom/client.js'
 import type { MaelstromWorkload } from '../../../hosting/node/maelstrom/maelstrom.js'
+import type { Body } from '../../../hosting/node/maelstrom/messages.js'
 import type { SeqKv } from '../../../hosting/node/maelstrom/services.js'
 import type { Program } from '../../../hosting/node/program.js'
 import { TIMEOUT } from './parameters.js'
@@ -34,6 +37,34 @@ export const keepsRunning: Check = {
       return [`${id} ended (${reason}), but a node must run until the end of the test`, ...last].join('\n')
     },
   }),
+}
+
+/** The number of immediate returns after which a message counts as bouncing for ever. */
+const BOUNCES = 100
+
+const contentOf = ({ msg_id: _id, in_reply_to: _request, ...content }: Body): object => content
+
+/** Fails if two nodes return a message to each other for ever. Only the speed of a real machine limits that, so the run would not end. */
+export const noEndlessReplies: Check = {
+  name: 'no-endless-replies',
+  monitor(run) {
+    const bounces = new WeakMap<Body, number>()
+    const last = new Map<string, MessageView<Body> & { readonly at: number }>()
+    return {
+      received: (message: MessageView<Body>) => void last.set(message.to, { ...message, at: run.now() }),
+      sent({ from, to, body }: MessageView<Body>) {
+        const cause = last.get(from)
+        if (cause?.from !== to || cause.at !== run.now() || cause.body.type !== body.type) return undefined
+        if (!sameValue(contentOf(cause.body), contentOf(body))) return undefined
+        const times = (bounces.get(cause.body) ?? 0) + 1
+        bounces.set(body, times)
+        return (
+          times >= BOUNCES &&
+          `${[from, to].sort().join(' and ')} have returned the same message ${shown(body.type)} to each other ${times} times without a pause. A reply needs another type than its request`
+        )
+      },
+    }
+  },
 }
 
 /** Returns a check that fails if less than this share of the requests succeeds. */

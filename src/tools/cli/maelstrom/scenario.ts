@@ -14,7 +14,7 @@ import type { Body } from '../../../hosting/node/maelstrom/messages.js'
 import { servicesByName } from '../../../hosting/node/maelstrom/services.js'
 import { hasBegun, transactions, workloads } from '../../../hosting/node/maelstrom/workloads.js'
 import { withGo } from '../../../hosting/node/options.js'
-import { available, explained, keepsRunning, serves } from './checks.js'
+import { available, explained, keepsRunning, noEndlessReplies, serves } from './checks.js'
 import { DEFAULTS, type Given, SETTLE, TIMEOUT } from './parameters.js'
 import { runnable, type Settings, settingsOf } from './settings.js'
 
@@ -50,10 +50,12 @@ function partsOf(file: string, settings: Settings): ScenarioOptions {
   const checks = [
     hasBegun,
     keepsRunning,
+    noEndlessReplies,
     ...workload.checks.map((check) => explained(check, (client) => nodeOf(client, nodes))),
     ...(availability > 0 ? [available(availability, (client) => nodeOf(client, nodes))] : []),
     serves(settings.workload),
-    smokeTest({ optional: SERVICES }),
+    // The checks above find programs that do nothing. A smoke test would run without them, and not stop at endless replies.
+    smokeTest({ optional: SERVICES, skip: true }),
     // An operation may need hundreds of messages, one after the other.
     recovers({ within: 4 * SETTLE + (workload.finalStep ? 1000 : 100) * latency }),
   ]
@@ -66,6 +68,8 @@ function partsOf(file: string, settings: Settings): ScenarioOptions {
     // Delays of a few ms are like those of threads on a busy machine. Multiples of a real latency are a fault.
     schedules: latency === 0 || faults.includes('latency'),
     duration,
+    // A flood of messages ends as undecided after minutes, not hours.
+    limits: { events: nodes.length * (2 * (duration + 3 * SETTLE) + 100 * settings.requests) },
     checks,
     // By default, some fault must have an effect. No partition affects nodes that need no messages.
     defaultChecks: false,

@@ -175,6 +175,8 @@ export function campaignText(
   full: Kept | undefined,
 ): string {
   const smoke = countedSmokeTest(result)
+  // Its own checks replace the smoke test.
+  const isMaelstrom = job.subject.reference.program !== undefined
   const seedFields = {
     ...result,
     failures: result.failures.filter(({ digest }) => digest !== smoke?.run?.digest),
@@ -185,7 +187,7 @@ export function campaignText(
     ...(result.thrown.length > 0 ? ['', thrownTable(result.thrown)] : []),
     ...stateLines(result),
     ...strategyLines(result),
-    ...trafficLines(result.traffic, smokeWarnings(result.smokeTest)),
+    ...trafficLines(result.traffic, isMaelstrom ? [] : smokeWarnings(result.smokeTest)),
     '',
     `${label('asked')}${operationsLine(result.operations)}`,
     `${label('digests')}${result.digests}`,

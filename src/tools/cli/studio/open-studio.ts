@@ -41,7 +41,12 @@ interface Given {
 function contentOf(file: string): Given {
   if (/\.[cm]?[jt]s$/.test(file)) return { code: textOf(file) }
   const { scenario } = readFailure(file)
-  const { file: source } = parseReference(scenario, dirname(resolve(file)))
+  const { file: source, program } = parseReference(scenario, dirname(resolve(file)))
+  if (program !== undefined)
+    throw new InputError(
+      file,
+      'the studio cannot run programs; use seedbed replay with --report to see this run',
+    )
   return { failure: textOf(file), ...(source !== undefined && { code: textOf(source) }) }
 }
 
