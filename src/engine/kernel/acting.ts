@@ -9,7 +9,7 @@ const present = ((globalThis as unknown as Record<symbol, { turn: Turn | null } 
   Symbol.for('seedbed.turn')
 ] ??= { turn: null })
 
-/** The name of the global variable through which compiled code counts its steps. */
+/** The name of the global variable through which compiled code counts its steps. @internal */
 export const COUNTER = '$seedbedSteps'
 
 /** The steps that code may take before it has to ask for more. */
@@ -37,7 +37,7 @@ export function letAct(turn: Turn | null): Turn | null {
   return before
 }
 
-/** Returns the turn of the world whose code is running. */
+/** Returns the turn of the world whose code is running. @internal */
 export const actingTurn = (): Turn | null => present.turn
 
 /**

@@ -23,7 +23,7 @@ const pulseOfThread = (): Float64Array =>
 /** Returns the node of the event, or the node whose handler has started the running promise and not returned it. */
 const actingNode = (): NodeId | undefined => actingTurn()?.node?.id ?? currentSite()?.node
 
-/** The error of a handler that has reached `limits.steps`. Its stack begins at the loop. */
+/** The error of a handler that has reached `limits.steps`. Its stack begins at the loop. @internal */
 export class EndlessError extends Error {
   override readonly name = 'EndlessError'
 
