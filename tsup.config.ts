@@ -25,7 +25,7 @@ const createDatabase = {
 /** By which the command loads what it runs: no entry of the package, but built with the scenarios, so that each of them is one object. */
 const byName = { name: 'scenarios/by-name', source: 'scenarios/by-name.ts' }
 /** The scenario of `seedbed maelstrom`. It is built with the library, so that the command needs no second copy of the host of programs. */
-const maelstrom = { name: 'maelstrom-scenario', source: 'src/tools/cli/maelstrom/scenario.ts' }
+const maelstrom = { name: 'node/maelstrom-scenario', source: 'src/tools/cli/maelstrom/scenario.ts' }
 
 /** Lets the command import these two files from where they are built. */
 const builtElsewhere: NonNullable<Options['esbuildPlugins']>[number] = {

@@ -1,6 +1,6 @@
 import { counter, letAct } from '../acting.js'
 import { caller } from './calling-line.js'
-import { type AsyncHooks, builtinModule, host, startedSoFar } from './host.js'
+import { type AsyncHooks, builtinModule, hostGlobals, startedSoFar } from './host.js'
 import { Started, watchAwaits, watchAwaitsLightly } from './foreign.js'
 import { realWork } from './real-work.js'
 import type { Site, Watched, WatchedLightly } from './site.js'
@@ -43,11 +43,11 @@ export const tracksPromises = tracking !== undefined
  * Whether all code between the first turn of a batch and its end belongs to a run. In a page, clicks may come between two turns, so
  * handlers are watched only until they first wait.
  */
-export const ownsBatches = tracksPromises || host.WorkerGlobalScope !== undefined
+export const ownsBatches = tracksPromises || hostGlobals.WorkerGlobalScope !== undefined
 
 // Messages to a worker may arrive between two turns. Their listeners do not belong to the run, which goes on with its next turn.
-if (host.WorkerGlobalScope !== undefined)
-  host.addEventListener?.('message', () => {
+if (hostGlobals.WorkerGlobalScope !== undefined)
+  hostGlobals.addEventListener?.('message', () => {
     present.guard = null
     spinning = null
   })

@@ -14,7 +14,7 @@ export interface Host {
   }
 }
 
-export const host = globalThis as unknown as Host
+export const hostGlobals = globalThis as unknown as Host
 
 /** The part of Node's `async_hooks` that reports which code started a promise. */
 export interface AsyncHooks {
@@ -29,7 +29,7 @@ export interface AsyncHooks {
 /** Returns a built-in module of Node; undefined in a host without modules. */
 export function builtinModule<T>(name: string): T | undefined {
   try {
-    return host.process?.getBuiltinModule?.(name) as T | undefined
+    return hostGlobals.process?.getBuiltinModule?.(name) as T | undefined
   } catch {
     return undefined
   }

@@ -2,7 +2,7 @@ import { actingHost, actingTurn } from '../acting.js'
 import { CRASH_SIGNAL } from '../host-env.js'
 import { originOf, round } from './context.js'
 import type { WatchedLightly } from './site.js'
-import { host } from './host.js'
+import { hostGlobals } from './host.js'
 import { Ours } from './foreign.js'
 
 type Emit = (event: string, ...details: unknown[]) => boolean
@@ -15,7 +15,7 @@ let inPlace = false
  * the host pass unchanged.
  */
 export function catchRejections(): void {
-  const { process } = host
+  const { process } = hostGlobals
   if (inPlace || typeof process?.emit !== 'function') return
   inPlace = true
   before = process.emit
@@ -24,7 +24,7 @@ export function catchRejections(): void {
 
 /** Restores the host's function, unless other code has replaced it meanwhile. */
 export function releaseRejections(): void {
-  const { process } = host
+  const { process } = hostGlobals
   if (!inPlace || process?.emit !== filtered) return
   inPlace = false
   process.emit = before!
@@ -35,7 +35,7 @@ export function finishInterrupted(): void {
   while (round.interrupted) {
     round.interrupted = false
     try {
-      host.process?._tickCallback?.()
+      hostGlobals.process?._tickCallback?.()
     } catch (error) {
       if (!programThrew(error)) throw error
     }

@@ -1,7 +1,7 @@
 import { actingHost } from '../acting.js'
 import { currentSite, mayBePage, outsideHandlers, uncounted, watchedLightly } from './context.js'
 import { clock, forbidden, type Forbidden } from './forbidden.js'
-import { builtinModule, host } from './host.js'
+import { builtinModule, hostGlobals } from './host.js'
 import { atLine, caller, NondeterminismError } from './calling-line.js'
 
 /** Drops the console output of the handlers and checks of one run. */
@@ -58,8 +58,8 @@ let installed: Trap[] = []
 export function installTraps(): void {
   places ??= forbidden()
   for (const place of places) install(place.holder, place.key, (found) => trapOf(found as AnyFunction, place))
-  installInDate(host.Date)
-  for (const key of talking) install(host.console, key, (found) => aside(found as AnyFunction))
+  installInDate(hostGlobals.Date)
+  for (const key of talking) install(hostGlobals.console, key, (found) => aside(found as AnyFunction))
   trapImports()
 }
 

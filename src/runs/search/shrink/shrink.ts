@@ -1,7 +1,7 @@
 import type { Violation } from '../../../checks/check/index.js'
 import type { Fault } from '../../../engine/faults/index.js'
 import { InputError, shown } from '../../../engine/input/index.js'
-import { host } from '../../../engine/kernel/guard/host.js'
+import { hostGlobals } from '../../../engine/kernel/guard/host.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
 import { failureOf, type Failure } from '../failure.js'
@@ -178,10 +178,10 @@ function signalOf({
   if (!(typeof shrinkFor === 'number' && shrinkFor > 0))
     throw new InputError('shrinkFor', `${shown(shrinkFor)} is not a number of ms above 0`)
   // Only this limit reads the real clock. No run depends on it.
-  const end = host.performance.now() + shrinkFor
+  const end = hostGlobals.performance.now() + shrinkFor
   return {
     get aborted() {
-      return signal?.aborted === true || host.performance.now() >= end
+      return signal?.aborted === true || hostGlobals.performance.now() >= end
     },
   }
 }
