@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { at, run, scenario } from 'seedbed'
+import { programs } from 'seedbed/node'
 import { portable } from '../../src/hosting/node/portable.js'
 import { written } from './stand-ins.lab.js'
 
@@ -90,4 +92,35 @@ it('FORCE_COLOR in the shell does not colour the log of a program', async () => 
   vi.stubEnv('FORCE_COLOR', '1')
   onTestFinished(() => void vi.unstubAllEnvs())
   expect((await written(pathToFileURL(file))).lines).toEqual(['{ sold: 1 } late'])
+})
+
+it('gives a program that writes into its project the same digest in every folder, and keeps its files', async () => {
+  async function resultIn(folder: string) {
+    const file = join(folder, 'counter.cjs')
+    writeFileSync(
+      file,
+      `const fs = require('fs')
+fs.mkdirSync('logs', { recursive: true })
+fs.appendFileSync(__dirname + '/logs/starts', 'x', { flush: true })
+fs.writeFileSync('logs/draft', fs.readFileSync('logs/starts'), { flush: true })
+fs.renameSync('logs/draft', 'logs/copy')
+console.log(fs.readFileSync('logs/copy', 'utf8'))
+setInterval(() => {}, 1000)`,
+    )
+    process.chdir(folder)
+    const faults = [at(100).crash('counter').lasting(100)]
+    const of = scenario({
+      name: 'files',
+      servers: programs({ counter: file }),
+      faults,
+      duration: 500,
+      checks: [],
+    })
+    const { digest, trace } = await run(of, { seed: 1, strategy: 'random', trace: true })
+    return { digest, lines: [...trace!].flatMap(({ kind, payload }) => (kind === 'log' ? [payload] : [])) }
+  }
+  workIn(newFolder())
+  const first = await resultIn(newFolder())
+  expect(first.lines).toEqual(['x', 'xx'])
+  expect(await resultIn(newFolder())).toEqual(first)
 })

@@ -93,7 +93,7 @@ export class StepLimit implements Steps {
   stop(frames: readonly string[]): never {
     const node = actingNode()
     this.hasStopped = true
-    // A light watch does not know who has started a promise. The run is repeated with a close one.
+    // A light watch does not know which node has started a promise. The run is repeated with a close watch.
     if (node === undefined) watchedLightly()?.suspect()
     else this.endless(node, new EndlessError(this.limit, frames))
     throw CRASH_SIGNAL

@@ -4,7 +4,7 @@ import type { SimNode, WorldListener } from './sim-node.js'
 
 /** The count of the steps of the current event. */
 export interface Steps {
-  /** The steps that one event may take. */
+  /** The count and the limit of the steps of an event. */
   readonly limit: number
   /** The number of effects of the event. */
   effects: number

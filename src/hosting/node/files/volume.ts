@@ -3,6 +3,7 @@ import { CorruptRecordError, DiskFullError } from '../../../engine/kernel/index.
 import type { Effects } from '../effects.js'
 import { File, Folder, Link, type Device, type Inode } from './inodes.js'
 import { Failure } from '../errors.js'
+import { realCwd } from '../portable.js'
 import { Tree, type Place } from './tree.js'
 
 const { S_IFDIR, S_IFMT } = fs.constants
@@ -23,6 +24,17 @@ type Change =
   | { readonly change: string; readonly log: string }
   | { readonly set: Partial<Pick<Inode, 'mode' | 'uid' | 'gid'>>; readonly log: string }
 
+/** The fields of a change that are paths. */
+const PATHS = new Set(['make', 'link', 'rename', 'to', 'remove', 'change'])
+
+const withPaths = (change: Change, convert: (file: string) => string): Change =>
+  Object.fromEntries(
+    Object.entries(change).map(([field, value]) => [
+      field,
+      PATHS.has(field) ? convert(value as string) : value,
+    ]),
+  ) as Change
+
 /** A change of a file's content or times. The simulated disk has a separate file of these for each file. */
 type Write =
   /** Bytes as latin1 text. */
@@ -37,6 +49,7 @@ type Write =
 export class Volume {
   readonly tree: Tree
   private nextNumber = FIRST_NUMBER
+  private readonly project = realCwd()
   /** Changed files, by the name of the file on the simulated disk that stores their content. */
   readonly logged = new Map<string, Inode>()
 
@@ -53,7 +66,10 @@ export class Volume {
     effects.attempt(() => disk.writesBack(WRITE_BACK), undefined)
     for (const change of effects.attempt(() => disk.recover<Change & { ms: number }>(JOURNAL), [])) {
       try {
-        this.apply(change, change.ms)
+        this.apply(
+          withPaths(change, (file) => file.replace(/^\.(?=\/)/, () => this.project)),
+          change.ms,
+        )
       } catch (error) {
         // The change also failed when it was recorded.
         if (!(error instanceof Failure)) throw error
@@ -82,7 +98,9 @@ export class Volume {
   /** Changes names or permissions. */
   change(change: Change): void {
     const ms = this.now()
-    this.onDisk((disk) => disk.append(JOURNAL, { ...change, ms }))
+    this.onDisk((disk) =>
+      disk.append(JOURNAL, { ...withPaths(change, (file) => this.onEveryMachine(file)), ms }),
+    )
     this.apply(change, ms)
   }
 
@@ -158,9 +176,17 @@ export class Volume {
 
   /** Returns a readable name for a new disk file: the path of the file, with a number if an earlier file had the same path. */
   newLog(file: string): string {
-    let log = file
-    for (let n = 2; this.logged.has(log); n++) log = `${file} (${n})`
+    const name = this.onEveryMachine(file)
+    let log = name
+    for (let n = 2; this.logged.has(log); n++) log = `${name} (${n})`
     return log
+  }
+
+  /** Returns a path as the disk records it. Records are part of the digest, so paths in the project begin with `./`. Every node has `/tmp` and `/data`. */
+  private onEveryMachine(file: string): string {
+    const { project } = this
+    const isInside = file.startsWith(`${project}/`) && project !== '/tmp' && project !== '/data'
+    return isInside ? `.${file.slice(project.length)}` : file
   }
 
   private recover(inode: File, log: string): void {

@@ -18,7 +18,7 @@ import { Waiting, WAITS } from './waiting.js'
 
 /** The most characters that are kept of the report of a panic. */
 const LONGEST_REPORT = 100_000
-/** What a program does with a signal, by the numbers of the overlay. */
+/** The reactions of a program to a signal, by the numbers of the overlay. */
 const [BY_DEFAULT, DELIVERED] = [0, 1]
 /** The signals that programs can handle, by their numbers in WASI. */
 const SIGNALS: Readonly<Record<number, NodeJS.Signals>> = {
@@ -50,7 +50,7 @@ export class GoProcess {
   private readonly process: NodeJS.Process
   private readonly waiting: Waiting
   private readonly exports: Exports
-  /** What the program has written to standard error since a panic or a fatal error began. */
+  /** The text on standard error since a panic or a fatal error began. */
   private report: string | undefined
   private readonly steps: GoSteps
 

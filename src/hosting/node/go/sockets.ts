@@ -13,7 +13,7 @@ import {
   TYPE,
 } from './memory.js'
 
-/** The most bytes that one call writes, and that wait outside the receive window of a connection. */
+/** The limit of bytes for one write, and for the bytes that wait outside the receive window of a connection. */
 const CHUNK = 65_536
 /** The time after which Linux reports that a machine does not exist, ms. */
 const UNREACHABLE = 3000

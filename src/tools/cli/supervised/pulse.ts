@@ -1,4 +1,4 @@
-/** Notices a thread that one event blocks for minutes. The kernel cannot stop code whose steps are not counted. */
+/** Notices when a single event blocks a thread for minutes. The kernel cannot stop code whose steps are not counted. */
 import { getEnvironmentData, setEnvironmentData, type Worker } from 'node:worker_threads'
 
 export const KEY = 'seedbed.pulse'
@@ -7,7 +7,7 @@ const TIMEOUT = 300_000
 /** The number of checks within that time. Checks are counted, so a suspended process does not reach the limit. */
 export const CHECKS = 10
 
-/** Returns the real time that one event may take, ms. */
+/** Returns the limit of real time for an event, ms. */
 export function eventTimeout(): number {
   const asked = Number(process.env.SEEDBED_EVENT_TIMEOUT)
   return asked >= 1 ? asked : TIMEOUT

@@ -15,7 +15,7 @@ const GRACE = 600
 const EXIT_GRACE_MS = 200
 /** The delay before a failure is printed on stderr, ms. A command that ends sooner prints it itself. */
 const SOON = 500
-/** The time that the command's thread has to tell its position, ms. */
+/** The time limit for finding the position of the command's thread, ms. */
 const ANSWER = 20_000
 
 /**
