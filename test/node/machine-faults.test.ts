@@ -111,3 +111,28 @@ it('disk-slow: asynchronous functions of fs take longer', async () => {
   const { history } = await run(of, { seed: 1 })
   expect([...new Set(history.map(({ output }) => output as number))]).toEqual([0, 200])
 })
+
+it('disk-slow: a connection works if the fault ends while its program waits for the disk', async () => {
+  const flushes = client(
+    async () => {
+      const { writeFileSync } = await import('node:fs')
+      const { connect } = await import('node:net')
+      const { text } = await import('node:stream/consumers')
+      for (let i = 0; i < 20; i++) writeFileSync('/tmp/state', String(i), { flush: true })
+      const answer = await text(connect(3000, '10.0.0.1').end('GET / HTTP/1.0\r\n\r\n'))
+      return Number(answer.split(' ')[1])
+    },
+    { timeout: 10_000 },
+  )
+  const of = scenario({
+    name: 'flushes',
+    servers: programs({ version: './programs/version.cjs' }),
+    clients: callers(flushes, { count: 1, request: () => null }),
+    duration: 10_000,
+    checks: [],
+  })
+  const faults = [at(0).fault('disk-slow', { node: 'c1', by: 200 }).until(500)]
+  const operations = [{ id: 1, client: 'c1', at: 100, input: null }]
+  const { violations, history } = await run(of, { seed: 1, plan: { faults, operations } })
+  expect([violations, history[0].output]).toEqual([[], 200])
+})

@@ -162,6 +162,8 @@ class RoundTrip {
   private deviation = 0
 
   took(ms: number): void {
+    // The end of a slow disk cuts a long event short, and so sets back the clock that was read in it.
+    if (ms < 0) return
     if (this.mean === undefined) {
       this.mean = ms
       this.deviation = ms / 2
