@@ -90,7 +90,9 @@ async function seeds(count) {
   }
   line('seed of three Raft servers', time / count, `ms, with ${Math.round(events / count)} events`)
   line('virtual time per CPU second', virtual / time, `s (goal: ${GOAL})`)
-  console.log(`  memory: ${sizes.join(', ')}; at most ${Math.round(process.resourceUsage().maxRSS / 1024)} MB`)
+  console.log(
+    `  memory: ${sizes.join(', ')}; at most ${Math.round(process.resourceUsage().maxRSS / 1024)} MB`,
+  )
 }
 
 console.log(`CPU time on Node ${process.versions.node}, without the builds`)
