@@ -76,7 +76,8 @@ function memory() {
 async function seeds(count) {
   const jiti = createJiti(import.meta.url, { nativeModules: ['seedbed'] })
   const file = fileURLToPath(new URL(`${RAFT}/raft.scenario.ts`, import.meta.url))
-  const raft = /** @type {import('seedbed').Scenario} */ (await jiti.import(file, { default: true }))
+  /** @type {import('seedbed').Scenario} */
+  const raft = await jiti.import(file, { default: true })
   const sizes = []
   let [time, virtual, events] = [0, 0, 0]
   for (let seed = 1; seed <= count; seed++) {
