@@ -37,8 +37,8 @@ interface Entry extends Job {
   timer?: { close(): unknown }
   /** The time limit of its `GET_LOCK`, ms. */
   nameLimit?: number
-  /** Whether it continues together with others, in a way in which their order does not matter. */
-  isInGroup?: boolean
+  /** The inserts that the server would wake together with it. They are withdrawn, while it stays for the release. */
+  rivals?: Entry[]
 }
 
 const DEADLOCK = failure(1213, '40001', 'Deadlock found when trying to get lock; try restarting transaction')
@@ -48,7 +48,9 @@ export const INTERRUPTED = failure(1317, '70100', 'Query execution was interrupt
 const ONE_ROW = /^insert (ignore )?into [^()]+(\([^()]*\) ?)?values? ?\(([^()]|\([^()]*\))*\)$/
 
 /** Returns whether a statement must stay in the server while it waits. */
-const stays = ({ statement, isInGroup }: Entry): boolean => !statement.isAtomic || isInGroup === true
+const stays = ({ statement, rivals }: Entry): boolean => !statement.isAtomic || rivals !== undefined
+
+const weightOf = ({ wait }: Entry): number => wait!.transaction!.weight
 
 /**
  * Lets one statement work at a time. Statements wait for locks in the queues of the server, but they are not woken there, because their threads would run side by
@@ -62,6 +64,8 @@ export class Gate {
   private readonly pending: Entry[] = []
   private readonly deliveries: (() => void)[] = []
   private readonly waits: Waits
+  /** The insert that has rivals. */
+  private favourite: Entry | undefined
   readonly clients = new Set<Client>()
 
   constructor(
@@ -163,14 +167,19 @@ export class Gate {
         : holds && (wait!.mayHaveOthers || wait!.blockers.includes(id)),
     )
     if (first < 0) return
-    // Inserts of the same key all get their shared lock at once. Then all fail, or they are in a deadlock. One after the other, they would never be.
+    // Inserts of the same key all get their shared lock at once. Then all fail, or only the heaviest survives their deadlock.
     const inserts = this.inside.filter(({ statement, wait }) => {
       const { mode, index } = wait!.transaction?.wanted ?? {}
-      const isSafe = what.code === 'rollback' || (what.code === 'commit' && /^`?PRIMARY`?$/.test(index ?? ''))
-      return mode === 'S' && isSafe && wait!.blockers.includes(id) && ONE_ROW.test(statement.code)
+      const sharesGap =
+        what.code === 'rollback' || (what.code === 'commit' && /^`?PRIMARY`?$/.test(index ?? ''))
+      const isOneRow = statement.isAtomic && ONE_ROW.test(statement.code)
+      return mode === 'S' && sharesGap && isOneRow && wait!.blockers.includes(id)
     })
     const group = inserts.filter(({ wait }) => wait!.key === inserts[0].wait!.key)
-    if (group.length > 1) for (const entry of group) entry.isInGroup = true
+    if (group.length > 1) {
+      this.favourite = group.reduce((a, b) => (weightOf(b) > weightOf(a) ? b : a))
+      this.favourite.rivals = group.filter((one) => one !== this.favourite)
+    }
     this.withdraw(group.length > 1 ? 0 : first)
   }
 
@@ -234,9 +243,8 @@ export class Gate {
     waitUntil('a statement of MySQL to end or to wait for a lock', rests, STATEMENT_MS)
     const ended = all.filter(({ answer }) => answer!.isComplete)
     const moved = open.filter(({ wait }, i) => wait?.key !== waits![i].key)
-    const woken = [...ended, ...moved].filter((one) => one !== sent && !one.isInGroup)
-    const hasGroup = all.some(({ isInGroup }) => isInGroup)
-    if (woken.length > (hasGroup || sent?.statement.isAtomic === false ? 0 : 1))
+    const woken = [...ended, ...moved].filter((one) => one !== sent)
+    if (woken.length > (sent?.statement.isAtomic === false ? 0 : 1))
       this.surroundings.doubt(
         `several statements continued at the same time, in an order that the seed does not decide. One is ${woken[0].statement.code.slice(0, 80)}`,
       )
@@ -277,19 +285,32 @@ export class Gate {
   }
 
   private resolveDeadlocks(): void {
+    if (this.favourite !== undefined) this.rollBackRivals(this.favourite)
     for (let cycle; (cycle = cycleIn(this.inside));) {
       // Among equally light transactions, InnoDB chooses the one that has closed the cycle.
-      const weightOf = ({ wait }: Entry): number => wait!.transaction!.weight
       const victim = this.inside
         .filter((one) => cycle.includes(one))
         .reduce((a, b) => (weightOf(b) <= weightOf(a) ? b : a))
-      const others = cycle.filter((one) => one !== victim).map(({ client }) => client)
-      if (!this.takeOut(victim, 0)) continue
-      victim.client.connection.rows('ROLLBACK')
-      this.end(victim, Answer.of(DEADLOCK), others)
-      this.settle()
+      this.rollBackVictim(victim, cycle)
     }
-    for (const entry of this.inside) entry.isInGroup = false
+  }
+
+  /** If the insert has found no duplicate, it would have met the shared locks of its rivals, and they would have met its own. */
+  private rollBackRivals(favourite: Entry): void {
+    const { answer, wait, rivals } = favourite
+    this.favourite = favourite.rivals = undefined
+    const hasNoDuplicate = answer!.isComplete
+      ? answer!.error === undefined && answer!.results[0].affected! > 0
+      : wait!.transaction?.wanted!.mode === 'X'
+    if (hasNoDuplicate) for (const rival of rivals!) this.rollBackVictim(rival, [favourite])
+  }
+
+  private rollBackVictim(victim: Entry, cycle: readonly Entry[]): void {
+    if (!this.takeOut(victim, 0)) return
+    victim.client.connection.rows('ROLLBACK')
+    const others = cycle.filter((one) => one !== victim).map(({ client }) => client)
+    this.end(victim, Answer.of(DEADLOCK), others)
+    this.settle()
   }
 
   private end(entry: Entry, answer: Answer, cycle?: readonly Client[]): void {

@@ -63,6 +63,13 @@ const locks: Record<string, string> = {
     a: ${write(2, 1)} => 1 changed; b: => ${DEADLOCK}`,
   'inserts of one key fail after the commit of the first': `${BEGIN}; a: INSERT INTO t VALUES (3, 1); b: INSERT INTO t VALUES (3, 2) => waits;
     c: INSERT INTO t VALUES (3, 3) => waits; a: COMMIT; b: => error 1062; c: => error 1062`,
+  'the heavier of two inserts of one key survives a rollback, and locks the gap': `${BEGIN}; c: ${write(1, 0)}; c: ${write(2, 0)};
+    a: INSERT INTO t VALUES (3, 1); b: INSERT INTO t VALUES (3, 2) => waits; c: INSERT INTO t VALUES (3, 3) => waits; a: ROLLBACK; b: => ${DEADLOCK};
+    c: => 1 changed; d: INSERT INTO t VALUES (4, 4) => waits; c: COMMIT; d: => 1 changed`,
+  'inserts of a deleted key end in a deadlock': `${BEGIN}; b: ${write(1, 0)}; b: ${write(1, 1)}; a: DELETE FROM t WHERE id = 2; b: INSERT INTO t VALUES (2, 2) => waits;
+    c: INSERT INTO t VALUES (2, 3) => waits; a: COMMIT; b: => 1 changed; c: => ${DEADLOCK}`,
+  'ignored inserts of one key are no deadlock': `${BEGIN}; a: ${write(2, 0)}; b: INSERT IGNORE INTO t VALUES (2, 2) => waits;
+    c: INSERT IGNORE INTO t VALUES (2, 3) => waits; a: ROLLBACK; b: => 0 changed; c: => 0 changed`,
   'a time limit ends only the statement': `${BEGIN}; a: ${write(1, 11)}; b: SET innodb_lock_wait_timeout = 1; b: SELECT @@innodb_lock_wait_timeout => 1;
     b: ${write(2, 22)}; b: ${write(1, 12)} => waits; b: => ${TIMEOUT}; b: COMMIT; c: ${read(2)} => 22; c: SELECT @@innodb_lock_wait_timeout => 50`,
   'SKIP LOCKED skips': `${BEGIN}; a: ${write(1, 11)}; b: ${ALL} FOR UPDATE SKIP LOCKED => 2,20`,
