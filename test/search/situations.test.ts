@@ -34,7 +34,10 @@ const ticking = (words: number, faults: unknown = nemesis({ only: ['latency'] })
 async function linesOf(of: ReturnType<typeof ticking>, seeds: number) {
   const result = await campaign(of, { seeds, strategy: 'swarm' })
   expect(result.passed).toBe(seeds)
-  const lines = depthLines({ scenario: of, subject: { parameters: {} } } as unknown as Job, result)
+  const lines = depthLines(
+    { scenario: of, subject: { parameters: {}, reference: {} } } as unknown as Job,
+    result,
+  )
   return { ...result.situations, text: lines.join('\n') }
 }
 

@@ -22,7 +22,7 @@ const kinds = {
     }
   },
   async awaits() {
-    while (sum(2) > 0) await null
+    while (sum(2) > 0) await Promise.resolve()
   },
   promises: () => Promise.resolve().then(kinds.promises).catch(kinds.promises),
   ticks: () => process.nextTick(kinds.ticks),
@@ -42,4 +42,4 @@ const kinds = {
   sometimes: () => Math.random() < 0.4 && kinds.loop(),
 }
 
-setTimeout(kinds[process.env.KIND], 10)
+setTimeout(() => kinds[process.env.KIND](), 10)
