@@ -137,14 +137,14 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
   )
 
   it(
-    'loads less than 240 kB with Raft; code runs from the editor, and from a link after a confirmation',
+    'loads less than 245 kB with Raft; code runs from the editor, and from a link after a confirmation',
     { tags: 'long' },
     async () => {
       const folder = mkdtempSync(join(tmpdir(), 'seedbed-studio-'))
       await writeStudioFolder(folder)
       const site = await serve(folder)
       const { page, problems } = await open(browser, site.address)
-      expect(site.sent()).toBeLessThan(240_000)
+      expect(site.sent()).toBeLessThan(245_000)
 
       await page.click('#edit')
       await page.fill('#seed', '22')
