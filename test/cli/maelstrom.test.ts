@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { run } from 'seedbed'
+import { run, scenario } from 'seedbed'
 import { describe, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
 import type { Operation } from '../../src/checks/history/index.js'
@@ -7,6 +7,7 @@ import type { Asked } from '../../src/hosting/node/maelstrom/client.js'
 import { checkLogs } from '../../src/hosting/node/maelstrom/kafka.js'
 import { parseReference, parseRunnable, writeReference } from '../../src/tools/cli/load/reference.js'
 import { stableLatencies } from '../../src/tools/cli/maelstrom/full-run.js'
+import { reportsProgress } from '../../src/tools/cli/maelstrom/long-runs.js'
 import { commandFor, DEFAULTS, type Given } from '../../src/tools/cli/maelstrom/parameters.js'
 import { maelstromScenario } from '../../src/tools/cli/maelstrom/scenario.js'
 import { runnable, settingsOf } from '../../src/tools/cli/maelstrom/settings.js'
@@ -102,6 +103,34 @@ describe('the scenario for Maelstrom', () => {
     expect(violations[0].message).toContain(
       'n0 and n1 have returned the same message "gossip" to each other 100 times',
     )
+  })
+
+  it('is undecided if all requests of one type fail, and shows the error', async () => {
+    const refusing = {
+      workload: 'g-counter',
+      'node-count': 1,
+      'time-limit': 1,
+      rate: 80,
+      args: '["no additions"]',
+    }
+    const { verdict, undecided } = await run(maelstromScenario(program('wrong')), {
+      seed: 0,
+      parameters: refusing,
+    })
+    expect(verdict).toBe('undecided')
+    expect(undecided.join()).toMatch(/none of \d+ requests "add" succeeded; the last ended with .*no disk/)
+  })
+
+  it('reports the progress of a run with many messages, and their most frequent type', async () => {
+    const lines: string[] = []
+    const parts = maelstromScenario(program('broadcast')).options({ ...parameters, nemesis: '' })
+    const checks = [reportsProgress(40_000, (line) => lines.push(line), 40)]
+    await run(scenario({ ...parts, name: 'progress', checks, sometimes: [] }), { seed: 0 })
+    expect(lines.slice(0, 3)).toEqual([
+      expect.stringMatching(/^a run is at \d+ s of at most about 55 s .* \d+ requests and 40 messages$/),
+      expect.stringMatching(/^\d+ of these messages have the type "\w+"\. For a quicker verdict/),
+      expect.stringContaining('and 80 messages'),
+    ])
   })
 
   it('ignores a final read that comes before the nodes could agree', async () => {

@@ -191,6 +191,17 @@ describe.skipIf(!hasGo)('the build of a package', { timeout: COLD }, () => {
     expect(await printed()).toBe('work')
   })
 
+  it('names the line of a panic in a module that is replaced by a folder', async () => {
+    write({
+      'app/go.mod': `${MODULE}require example.com/lib v1.0.0\nreplace example.com/lib => ../lib\n`,
+      'app/main.go': main('lib.Start()', 'import "example.com/lib"'),
+      'lib/go.mod': 'module example.com/lib\n\ngo 1.22\n',
+      'lib/lib.go': 'package lib\n\nfunc Start() { panic("no state") }\n',
+    })
+    const { violations } = await output(programs({ app: join(folder, 'app') }))
+    expect(violations[0].message).toContain('panic: no state at lib.go:3')
+  })
+
   it('follows the first copy of a package in GOPATH', async () => {
     vi.stubEnv('GO111MODULE', 'off')
     vi.stubEnv('GOPATH', `${folder}/one:${folder}/two`)

@@ -37,6 +37,11 @@ describe.skipIf(!hasGo)('the steps of a Go program', { timeout: COLD }, () => {
     expect(violations[0].at).toBeGreaterThan(seconds(1))
   })
 
+  it('add up for a loop that polls the clock, and waits only now and then', async () => {
+    const { violations } = await run(of('polls', 100_000_000), { seed: 1 })
+    expect(violations).toMatchObject([{ check: 'handlers-return' }])
+  })
+
   it('are counted anew after each wait, and do not change the run', async () => {
     const result = await run(of('finite'), { seed: 1, trace: true })
     expect([result.verdict, linesOf(result)]).toEqual(['pass', ['done']])

@@ -1,13 +1,13 @@
 // @module-tag long
 /** Shows which undocumented parts a version of Go has changed. For a new version: `SEEDBED_GO=PATH SEEDBED_UNTESTED_GO=1 npx vitest run --project unit test/go`. */
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { programs } from 'seedbed/node'
 import { describe, expect, it } from 'vitest'
 import { binaryOf, functionNamed } from '../../src/hosting/node/go/binary.js'
 import {
   beginsReport,
   EXIT_OF_PANIC,
+  fileIn,
   NEED_OVERLAY,
   overlay,
   parseReport,
@@ -19,18 +19,18 @@ import { edited, Go } from '../../src/hosting/node/go/toolchain.js'
 import { COLD, folderOf, go, hasGo, output, settingOf } from './installed.js'
 
 describe.skipIf(!hasGo)('the installed Go', { timeout: COLD }, () => {
-  const root = hasGo ? join(settingOf(go, 'GOROOT'), 'src') : ''
+  const root = hasGo ? settingOf(go, 'GOROOT') : ''
   const changes = Object.entries(overlay())
 
   it('has each file that the overlay replaces', () => {
-    const missing = changes.filter(([name]) => !name.includes('seedbed') && !existsSync(join(root, name)))
+    const missing = changes.filter(([name]) => !name.includes('seedbed') && !existsSync(fileIn(root, name)))
     expect(missing.map(([name]) => name)).toEqual([])
   })
 
   it('has each place that the overlay edits', () => {
     const missing = changes.flatMap(([name, change]) =>
       (typeof change === 'string' ? [] : (change ?? []))
-        .filter((edit) => edited(join(root, name), [edit]) === undefined)
+        .filter((edit) => edited(fileIn(root, name), [edit]) === undefined)
         .map(([place]) => `${name}: ${place}`),
     )
     expect(missing).toEqual([])

@@ -16,4 +16,10 @@ if (way === 'no start') {
   })
 }
 if (way === 'silence') node.on('init', () => new Promise(() => {}))
+if (way === 'no additions') {
+  node.on('read', () => ({ value: 0 }))
+  node.on('add', () => {
+    throw new Error('no disk')
+  })
+}
 node.on('echo', () => ways[way]())

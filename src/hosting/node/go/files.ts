@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import fs from 'node:fs'
 import path from 'node:path'
 import { Failure } from '../errors.js'
@@ -15,6 +16,8 @@ const FOLLOW = 1
 const [SHARED, EXCLUSIVE, UNLOCKED] = [1, 2, 8]
 /** The largest file in bytes. Files are kept in memory. */
 const LARGEST = 2 ** 30
+/** The longest name of a file in bytes, as in Linux. */
+const LONGEST_NAME = 255
 
 /**
  * The working directory as a program sees it. The length of the real path would change the addresses in the program's memory, and so its run. Paths in
@@ -33,6 +36,16 @@ function within(size: number): number {
   if (size < 0) throw new Failure('EINVAL')
   if (size > LARGEST) throw new Failure('EFBIG')
   return size
+}
+
+/** Returns a path as text. Names that are not UTF-8 are refused, because different ones would become the same text. */
+function pathIn(bytes: Buffer): string {
+  if (bytes.includes(0)) throw new Failure('EINVAL')
+  if (!isUtf8(bytes)) throw new Failure('EILSEQ')
+  const text = bytes.toString()
+  if (text.split('/').some((name) => Buffer.byteLength(name) > LONGEST_NAME))
+    throw new Failure('ENAMETOOLONG')
+  return text
 }
 
 /** An open file or folder. */
@@ -129,12 +142,19 @@ function locking(fds: Descriptors): Calls[string] {
  *
  * @param system - returns the node's file system, which is read from the disk on first use
  * @param cwd - the real working directory
+ * @param random - the device `/dev/urandom`
  */
-export function fileCalls(system: () => FileSystem, cwd: string, memory: Memory, fds: Descriptors): Calls {
+export function fileCalls(
+  system: () => FileSystem,
+  cwd: string,
+  memory: Memory,
+  fds: Descriptors,
+  random: Descriptor,
+): Calls {
   const root = fds.add({ type: TYPE.folder, flags: 0, isReadable: true, isWritable: true })
   const file = (fd: number): OpenFile => fds.as(fd, OpenFile, 'ESPIPE')
   const named = (fd: number, at: number, length: number): string =>
-    path.posix.resolve(fd === root ? '/' : file(fd).name, memory.text(at, length))
+    path.posix.resolve(fd === root ? '/' : file(fd).name, pathIn(memory.bytes(at, length)))
   const real = (name: string): string =>
     /^\/seedbed(\/|$)/.test(name) ? path.resolve(cwd, path.posix.relative(WORKING_DIRECTORY, name)) : name
   const at = (fd: number, text: number, length: number): string => real(named(fd, text, length))
@@ -153,6 +173,7 @@ export function fileCalls(system: () => FileSystem, cwd: string, memory: Memory,
     path_open(...given: [number, number, number, number, number, bigint, bigint, number, number]) {
       const [fd, lookup, text, length, how, rights, , flags, out] = given
       const [name, mode] = [named(fd, text, length), takeMode(0o666)]
+      if (/^\/dev\/u?random$/.test(name)) return memory.setU32(out, fds.add(random))
       if (!(lookup & FOLLOW) && !(how & 1) && system().inodeAt(real(name), false) instanceof Link)
         return ERRNO.ELOOP
       const access = rights & MAY_WRITE ? (rights & MAY_READ ? O_RDWR : O_WRONLY) : O_RDONLY

@@ -2,7 +2,8 @@
  * Everything that depends on undocumented parts of Go: the changes to its standard library, the layout of its modules and stacks, and the text of its
  * tracebacks. The code that is added to the standard library is in the folder `internals`. `test/go/internals.test.ts` shows what a new version has changed.
  */
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
+import path from 'node:path'
 import { packedFile } from '../own-package.js'
 import { type Binary, bodyOf, exportOf, functionNamed, Reader, withCountdown, withExports } from './binary.js'
 import type { Calls, Memory } from './memory.js'
@@ -29,7 +30,33 @@ const first = (head: RegExp, statement: string): Edit => [
   `$& ${statement};`,
 ]
 
+/** The texts of errors that differ from Go's for WASI in more than their first letter. */
+const TEXTS_OF_LINUX = {
+  EADDRNOTAVAIL: 'cannot assign requested address',
+  EAGAIN: 'resource temporarily unavailable',
+  EBADF: 'bad file descriptor',
+  EHOSTUNREACH: 'no route to host',
+  EILSEQ: 'invalid or incomplete multibyte or wide character',
+  EIO: 'input/output error',
+  ELOOP: 'too many levels of symbolic links',
+}
+
+/** In Linux, an empty path is a file that does not exist. */
+const EMPTY_PATH: Edit = [/(?<=if (path|filePath) == "" \{\s+return .*)EINVAL/g, 'ENOENT']
+
 const OWN_GENERATOR: Edit = [/(?<!func )runtime_rand\(\)/g, 'programRand()']
+
+/** Returns the edits that let other goroutines run before these functions. */
+const pointsBefore = (head: RegExp): Edit[] => [
+  [/^package \w+$/m, '$&; import seedbed "runtime"'],
+  [new RegExp(`^func ${head.source}\\(.*? \\{`, 'gm'), '$& seedbed.SeedbedPoint();'],
+]
+
+/** Returns the path of a file of the overlay. Go 1.24 and 1.25 keep `sync.Map` in another file. */
+export function fileIn(root: string, name: string): string {
+  const other = path.resolve(root, 'src/sync/hashtriemap.go')
+  return name === 'sync/map.go' && existsSync(other) ? other : path.resolve(root, 'src', name)
+}
 
 /** Returns the overlay. Files that are not named `seedbed…` replace a file of Go. */
 export const overlay = (): Overlay => ({
@@ -40,6 +67,19 @@ export const overlay = (): Overlay => ({
     // A panic would sleep for other threads to stop, and end the program in a later event than its cause.
     first(/freezetheworld\(/, 'return'),
   ],
+  'runtime/seedbed_switches.go': added('switches.go'),
+  'runtime/chan.go': [first(/(chansend1|chanrecv[12]|selectnb(send|recv)|closechan)\(/, 'SeedbedPoint()')],
+  'runtime/select.go': [first(/selectgo\(/, 'SeedbedPoint()')],
+  'runtime/netpoll_wasip1.go': [
+    [/var toRun gList/, 'if delay != 0 { pointsToExamine = hostPointsToExamine() }; $&'],
+  ],
+  'sync/mutex.go': pointsBefore(/\(m \*Mutex\) Lock/),
+  'sync/rwmutex.go': pointsBefore(/\(rw \*RWMutex\) R?Lock/),
+  'sync/map.go': pointsBefore(/\(m \*Map\) (Load|Store|Delete)/),
+  'sync/atomic/type.go': pointsBefore(/\(x \*(Bool|Int32|Int64|Uint32|Uint64)\) (Load|Store|Add)/),
+  'os/file.go': pointsBefore(
+    /(Create|Open|OpenFile|ReadFile|Rename|WriteFile|\(f \*File\) Write(At|String)?)/,
+  ),
   'runtime/stack.go': [[/newsize := oldsize \* 2/, 'continueIfRoom(gp); $&']],
   'runtime/asm_wasm.s': [
     [/^TEXT wasm_pc_f_loop\(SB\)[^]*?^\s*Loop\n/m, `$&${added('dispatch.s').replaceAll('$', '$$$$')}`],
@@ -56,15 +96,23 @@ export const overlay = (): Overlay => ({
     first(/StartProcess\(argv0 /, 'refuseProcess(argv0)'),
   ],
   // Libraries look for the texts of Linux, such as "connection refused".
-  'syscall/tables_wasip1.go': [[/(?<=\bE\w+: +")[A-Z](?=[a-z])/g, (letter) => letter.toLowerCase()]],
-  // WASI has no permissions. The host writes them into the gap after the type of a file.
+  'syscall/tables_wasip1.go': [
+    [/(?<=\bE\w+: +")[A-Z](?=[a-z])/g, (letter) => letter.toLowerCase()],
+    ...Object.entries(TEXTS_OF_LINUX).map(([code, text]): Edit => [
+      new RegExp(`(?<=\\b${code}: +")[^"]+`),
+      text,
+    ]),
+  ],
   'syscall/fs_wasip1.go': [
+    EMPTY_PATH,
+    // WASI has no permissions. The host writes them into the gap after the type of a file.
     [/Filetype +uint8(?=\n\tNlink)/, '$&; Permissions uint16'],
     first(/setDefaultMode\(st /, 'st.Mode = int(st.Permissions); return'),
     first(/(Open|Openat|Mkdir)\(.*perm uint32/, 'hostNextMode(perm)'),
     first(/Chmod\(path string, mode /, 'return setModeOfPath(path, mode)'),
     first(/Fchmod\(fd int, mode /, 'return errnoErr(hostSetMode(int32(fd), mode))'),
   ],
+  'os/file_open_wasip1.go': [EMPTY_PATH],
   'os/stat_wasip1.go': [
     first(
       /fillFileStatFromSys\(fs /,

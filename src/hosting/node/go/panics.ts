@@ -17,12 +17,14 @@ function errorAt(message: string, frames: readonly Frame[]): Error {
 
 export const errorWithoutPlace = (message: string): Error => errorAt(message, [])
 
+/** Returns whether a frame belongs to the user's packages. */
+export const isOwn = ({ ownPackages }: GoModule, { name, file }: Frame): boolean =>
+  name.startsWith('main.') || ownPackages.includes(path.posix.dirname(file).replace(/@[^/]*/, ''))
+
 /** Returns the innermost frame of the user's packages, or else that of a library. */
-export function ownFrame({ ownPackages }: GoModule, frames: readonly Frame[]): Frame[] {
+export function ownFrame(module: GoModule, frames: readonly Frame[]): Frame[] {
   const found =
-    frames.find(
-      ({ name, file }) => name.startsWith('main.') || ownPackages.includes(path.posix.dirname(file)),
-    ) ?? frames.find(({ name }) => /^[^/]+\.[^/]+\//.test(name))
+    frames.find((frame) => isOwn(module, frame)) ?? frames.find(({ name }) => /^[^/]+\.[^/]+\//.test(name))
   return found === undefined ? [] : [found]
 }
 

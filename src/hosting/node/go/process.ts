@@ -7,6 +7,7 @@ import { realCwd } from '../portable.js'
 import { fill } from '../stand-ins/randomness.js'
 import { refusal } from '../stand-ins/route.js'
 import { Instance, RuntimeError } from './binary.js'
+import { delayCalls } from './delays.js'
 import { fileCalls, WORKING_DIRECTORY } from './files.js'
 import { beginsReport, EXIT_OF_PANIC, type Exports, resume } from './internals.js'
 import { type Calls, type Descriptor, Descriptors, ERRNO, errnoOf, Inbox, Memory, TYPE } from './memory.js'
@@ -62,8 +63,8 @@ export class GoProcess {
     const { memory, fds } = this
     this.process = host.globals.process as NodeJS.Process
     this.steps = new GoSteps(module)
-    this.waiting = new Waiting(host, memory, fds, (call, last) => {
-      if (call === 'poll_oneoff') this.steps.waited()
+    this.waiting = new Waiting(host, memory, fds, (call, last, wasIdle) => {
+      if (wasIdle) this.steps.waited()
       this.run(() => resume(this.exports, memory, call, last))
     })
     this.openStreams()
@@ -72,7 +73,8 @@ export class GoProcess {
       ...this.descriptorCalls(),
       ...this.processCalls(),
       ...this.waiting.calls,
-      ...fileCalls(() => host.fileSystem, host.cwd ?? realCwd(), memory, fds),
+      ...delayCalls(host.effects, module, memory),
+      ...fileCalls(() => host.fileSystem, host.cwd ?? realCwd(), memory, fds, randomDevice(host)),
       ...socketCalls(host, memory, fds, this.waiting.wake),
     }
     const imports = importsFor(
@@ -145,7 +147,7 @@ export class GoProcess {
 
   private startCalls({ args = [], env = {} }: ProgramOptions): Calls {
     const { memory } = this
-    const variables = Object.entries({ ...env, PWD: WORKING_DIRECTORY })
+    const variables = Object.entries({ HOME: '/data', USER: 'app', ...env, PWD: WORKING_DIRECTORY })
     const lists = {
       args: ['main', ...args],
       environ: variables.flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`])),
@@ -223,10 +225,19 @@ export class GoProcess {
   }
 }
 
+const randomDevice = (host: Host): Descriptor => ({
+  type: TYPE.device,
+  flags: 0,
+  isReadable: true,
+  isWritable: false,
+  read: (into) => (fill(host, into), into.length),
+})
+
 function outputTo(write: (text: string) => unknown): Descriptor {
   const decoder = new StringDecoder()
   return {
-    type: TYPE.device,
+    // WASI has no type for pipes. Programs take a device for a terminal.
+    type: TYPE.unknown,
     flags: 0,
     isReadable: false,
     isWritable: true,

@@ -17,6 +17,8 @@ import {
 const CHUNK = 65_536
 /** The time after which Linux reports that a machine does not exist, ms. */
 const UNREACHABLE = 3000
+/** The ports for listeners at port 0. They are above those of outgoing connections. */
+const FREE_PORTS = { first: 60_768, count: 4096 }
 const LOOPBACK = '127.0.0.1'
 const [SHUT_READ, SHUT_WRITE] = [1, 2]
 
@@ -197,9 +199,18 @@ export function socketCalls(life: Incarnation, memory: Memory, fds: Descriptors,
     memory.bytes(at, 4).set((ip.includes(':') ? LOOPBACK : ip).split('.').map(Number))
     return 0
   }
+  let chosen = 0
+  /** Returns another port each time. Programs find free ports by listening at port 0 and closing the listener. */
+  const freePort = (): number => {
+    const port = FREE_PORTS.first + (chosen++ % FREE_PORTS.count)
+    const { ports } = life.tcp
+    return ports.includes(port) && ports.length < FREE_PORTS.count ? freePort() : port
+  }
   return {
-    listen: (at: number, length: number, port: number, out: number) =>
-      memory.setU32(out, fds.add(new Listener(life, wake, { ip: memory.text(at, length), port }))),
+    listen(at: number, length: number, port: number, out: number) {
+      const address = { ip: memory.text(at, length), port: port || freePort() }
+      return memory.setU32(out, fds.add(new Listener(life, wake, address)))
+    },
     connect: (at: number, length: number, port: number, fromPort: number, out: number) =>
       memory.setU32(out, fds.add(connect(life, wake, { ip: memory.text(at, length), port }, fromPort))),
     connected: (fd: number) => socket(fd).status,
@@ -212,9 +223,9 @@ export function socketCalls(life: Incarnation, memory: Memory, fds: Descriptors,
     set_option: (fd: number, option: number, value: number) => (socket(fd).set(OPTIONS[option], value), 0),
     resolve(at: number, length: number, out: number) {
       const host = memory.text(at, length).replace(/\.$/, '')
-      if (host === 'localhost') return setIp(out, LOOPBACK)
+      if (host.toLowerCase() === 'localhost') return setIp(out, LOOPBACK)
       if (life.effects.env.suffers(life.node, 'dns-failure') !== undefined) return ERRNO.EAGAIN
-      const node = life.addresses.nodeAt(host)
+      const node = life.addresses.nodeAt(host) ?? life.addresses.nodeAt(host.toLowerCase())
       if (node !== undefined) return setIp(out, life.addresses.of(node))
       life.record.unknownHosts.add(host)
       return ERRNO.ENOENT

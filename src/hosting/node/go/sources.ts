@@ -12,7 +12,7 @@ export interface Package {
   /** Whether Go has to compile it. */
   readonly Stale?: boolean
   readonly Error?: object
-  readonly Module?: { readonly Main?: boolean } & Partial<
+  readonly Module?: { readonly Main?: boolean; readonly Replace?: { readonly Version?: string } } & Partial<
     Readonly<Record<'GoMod' | 'Dir' | 'Path' | 'Version', string>>
   >
   readonly Imports?: readonly string[]

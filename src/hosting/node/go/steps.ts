@@ -11,7 +11,7 @@ const SYSTEM_CALL = 400
 const EXAMINED = 0.005
 
 /**
- * Counts the steps of a Go program since all its goroutines last waited, and stops it if they are too many. The count can span events, because virtual
+ * Counts the steps of a Go program since it was last idle, and stops it if they are too many. The count can span events, because virtual
  * time passes for a program that yields or reads the clock in a loop.
  */
 export class GoSteps {

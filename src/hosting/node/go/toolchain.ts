@@ -12,7 +12,7 @@ import {
 import { devNull, tmpdir } from 'node:os'
 import path from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
-import { type Edit, overlay, TESTED, TESTED_RANGE } from './internals.js'
+import { type Edit, fileIn, overlay, TESTED, TESTED_RANGE } from './internals.js'
 import { adviceOnLibrary, brokenIn, type Changes, outsideCache, withFilesOf } from './libraries.js'
 import { assertTested } from './module.js'
 import { inputsOf, type Package, PACKAGE_FIELDS, stampOf, type Stamps, stampsOf } from './sources.js'
@@ -88,9 +88,12 @@ export class Go {
         ({ Module, Root, ImportPath }) =>
           Module?.Main ?? (!Module && Root === main?.Root && !ImportPath.includes('vendor/')),
       )
+      // A module that go.mod replaces by a folder is usually another part of the same project.
+      const local = packages.filter(({ Module }) => Module?.Replace && Module.Replace.Version === undefined)
+      const ownPackages = [...own, ...local].map(({ ImportPath }) => ImportPath)
       const out = path.join(scratch, 'main.wasm')
       this.compile(['build', ...flags, '-o', out, ...target], packages, scratch)
-      return { bytes: readFileSync(out), ownPackages: own.map(({ ImportPath }) => ImportPath), stamps }
+      return { bytes: readFileSync(out), ownPackages, stamps }
     } catch (error) {
       if (error instanceof InputError) error.message += adviceFor(error.message, packages, own)
       throw error
@@ -222,7 +225,7 @@ export class Go {
   private writeOverlay(scratch: string, ofLibraries: Changes = {}): string {
     const root = this.rootFor(scratch)
     const replaced = Object.entries({ ...overlay(), ...ofLibraries }).map(([name, change], i) => {
-      const original = path.resolve(root, 'src', name)
+      const original = fileIn(root, name)
       if (change === null) return [original, '']
       if (typeof change === 'object' && 'file' in change) return [original, change.file]
       const text = typeof change === 'string' ? change : edited(original, change)

@@ -41,15 +41,18 @@ export class Waiting {
   private readings = 0
   private sleep = 1
   private busy = BUSY
+  /** How much longer the program has slept in a loop than it has waited since, ns. */
+  private overtime = 0
+  private waitsSince = 0
   /** How far the date is ahead of the node's, ns. It is drawn at the first reading. */
   private lead: number | undefined
 
-  /** @param resume - continues the program after a call */
+  /** @param resume - continues the program after a call. A program that waits only for a smaller part of its time is not idle */
   constructor(
     private readonly life: Incarnation,
     private readonly memory: Memory,
     private readonly fds: Descriptors,
-    private readonly resume: (call: WaitingCall, last: number) => void,
+    private readonly resume: (call: WaitingCall, last: number, wasIdle: boolean) => void,
   ) {}
 
   readonly calls: Calls = {
@@ -66,8 +69,7 @@ export class Waiting {
         return ready > 0
       }
       if (isOver()) return 0
-      this.sleep = 1
-      this.busy = BUSY
+      this.waitsSince = this.now
       return this.begin({ call: 'poll_oneoff', last: out, deadline, isOver })
     },
   }
@@ -78,7 +80,13 @@ export class Waiting {
     if (wait === undefined || this.life.effects.over || !wait.isOver()) return
     this.wait = undefined
     this.readings = 0
-    this.resume(wait.call, wait.last)
+    if (wait.call === 'poll_oneoff') this.overtime = Math.max(0, this.overtime - (this.now - this.waitsSince))
+    const wasIdle = this.overtime === 0
+    if (wasIdle) {
+      this.sleep = 1
+      this.busy = BUSY
+    }
+    this.resume(wait.call, wait.last, wasIdle)
   }
 
   /** The node's monotonic clock, ns. */
@@ -112,6 +120,7 @@ export class Waiting {
 
   private rest(call: WaitingCall, last: number, finish?: () => void): never {
     const deadline = this.now + this.sleep * MS
+    this.overtime += this.sleep * MS
     if (this.sleep === LONGEST_SLEEP) this.busy *= 2
     this.sleep = Math.min(2 * this.sleep, LONGEST_SLEEP)
     return this.begin({ call, last, deadline, isOver: () => this.now >= deadline && (finish?.(), true) })

@@ -99,15 +99,32 @@ const WRITES: Partial<Record<MaelstromWorkload, Readonly<Record<string, string>>
   'pn-counter': { add: 'add' },
 }
 
+/** A run without faults in which so many requests of one type all fail is undecided. */
+const MANY = 20
+
 /** Returns a check that leaves a campaign undecided if one type of request never succeeds. A counter that refuses all additions is always right. */
-export function serves(workload: MaelstromWorkload): Check {
-  const reaches = Object.entries(WRITES[workload] ?? {}).map(([f, type]) =>
+export function serves(workload: MaelstromWorkload, hasFaults: boolean): Check {
+  const types = Object.entries(WRITES[workload] ?? {})
+  const reaches = types.map(([f, type]) =>
     sometimes(`an answer ${type}_ok`, () => ({
       end: ({ history }) =>
         history.some(({ input, outcome }) => (input as Asked).f === f && outcome === 'ok'),
     })),
   )
-  return { name: 'serves', reaches, monitor: () => ({}) }
+  const end = ({ history }: { readonly history: readonly Operation[] }): CheckResult => {
+    // A correct store refuses most compare-and-sets.
+    for (const [f, type] of hasFaults ? [] : types.filter(([f]) => f !== 'cas')) {
+      const all = history.filter(({ input }) => (input as Asked).f === f)
+      if (all.length < MANY || all.some(({ outcome }) => outcome === 'ok')) continue
+      const last = shown(all.at(-1)!.output ?? 'no answer')
+      return {
+        verdict: 'undecided',
+        reason: `none of ${all.length} requests ${shown(type)} succeeded; the last ended with ${last}`,
+      }
+    }
+    return PASS
+  }
+  return { name: 'serves', reaches, monitor: () => ({ end }) }
 }
 
 /** Returns a check of a history that ignores early final reads, and whose messages name the nodes that have answered. */

@@ -68,7 +68,9 @@ export async function fullRun(job: Job, seed: number): Promise<Addition | Exit> 
 }
 
 function withFaults(faults: RunResult['faults']): string {
-  const injected = Object.values(faults).reduce((sum, one) => sum + one.injected, 0)
+  const injected = Object.entries(faults)
+    .filter(([name]) => !name.startsWith('setting:'))
+    .reduce((sum, [, one]) => sum + one.injected, 0)
   return injected === 0 ? '' : ` and ${injected} ${injected === 1 ? 'fault' : 'faults'}`
 }
 

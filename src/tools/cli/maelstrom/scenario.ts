@@ -7,14 +7,16 @@ import { type Fault, type Nemesis, onlyFaults } from '../../../engine/faults/ind
 import { drawPartition } from '../../../engine/faults/kinds/partitions.js'
 import type { ClientEnv } from '../../../engine/kernel/index.js'
 import { exponential, type NetworkOptions, uniform } from '../../../engine/network/index.js'
+import { forbidDelays } from '../../../hosting/node/go/delays.js'
 import { MaelstromClient, type Site, type Workload } from '../../../hosting/node/maelstrom/client.js'
 import { kafkaWith, SENDS } from '../../../hosting/node/maelstrom/kafka.js'
 import { type MaelstromService, serversOf } from '../../../hosting/node/maelstrom/maelstrom.js'
 import type { Body } from '../../../hosting/node/maelstrom/messages.js'
 import { servicesByName } from '../../../hosting/node/maelstrom/services.js'
 import { hasBegun, transactions, workloads } from '../../../hosting/node/maelstrom/workloads.js'
-import { withGo } from '../../../hosting/node/options.js'
+import { type Running, withGo } from '../../../hosting/node/options.js'
 import { available, explained, keepsRunning, noEndlessReplies, serves } from './checks.js'
+import { reportsProgress } from './long-runs.js'
 import { DEFAULTS, type Given, SETTLE, TIMEOUT } from './parameters.js'
 import { runnable, type Settings, settingsOf } from './settings.js'
 
@@ -47,26 +49,28 @@ function partsOf(file: string, settings: Settings): ScenarioOptions {
   const { nodes, duration, faults, topology, args, availability, latency } = settings
   const workload = workloadOf(settings)
   const running = withGo('program', { file, args, workload: settings.workload, services: SERVICES, topology })
+  // Delays of a few ms are like those of threads on a busy machine. Multiples of a real latency are a fault.
+  const schedules = latency === 0 || faults.includes('latency')
   const checks = [
     hasBegun,
     keepsRunning,
     noEndlessReplies,
     ...workload.checks.map((check) => explained(check, (client) => nodeOf(client, nodes))),
     ...(availability > 0 ? [available(availability, (client) => nodeOf(client, nodes))] : []),
-    serves(settings.workload),
+    serves(settings.workload, faults.length > 0),
+    reportsProgress(duration),
     // The checks above find programs that do nothing. A smoke test would run without them, and not stop at endless replies.
     smokeTest({ optional: SERVICES, skip: true }),
     // An operation may need hundreds of messages, one after the other.
     recovers({ within: 4 * SETTLE + (workload.finalStep ? 1000 : 100) * latency }),
   ]
   return {
-    servers: serversOf(workload, running, nodes),
+    servers: serversOf(workload, schedules ? running : withoutDelays(running), nodes),
     clients: clientsOf(workload, settings),
     network: networkOf(settings),
     ...(faults.length > 0 && { faults: faultsOf(settings) }),
     faultModel: onlyFaults(...faults),
-    // Delays of a few ms are like those of threads on a busy machine. Multiples of a real latency are a fault.
-    schedules: latency === 0 || faults.includes('latency'),
+    schedules,
     duration,
     // A flood of messages ends as undecided after minutes, not hours.
     limits: { events: nodes.length * (2 * (duration + 3 * SETTLE) + 100 * settings.requests) },
@@ -75,6 +79,17 @@ function partsOf(file: string, settings: Settings): ScenarioOptions {
     defaultChecks: false,
     sometimes: checks.flatMap(({ reaches = [] }) => reaches),
   }
+}
+
+/** Returns a program whose goroutines are never delayed, so that its latencies are those of its algorithm. */
+function withoutDelays<T extends Running>(program: T): T {
+  const { go } = program
+  if (go === undefined) return program
+  const start: typeof go = (host) => {
+    forbidDelays(host.effects.env)
+    go(host)
+  }
+  return { ...program, go: start }
 }
 
 const indexOf = (client: string): number => Number.parseInt(client.slice(1)) - 1

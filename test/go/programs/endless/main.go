@@ -66,6 +66,14 @@ var kinds = map[string]func(){
 			total = len(make([]byte, 1000+total%2))
 		}
 	},
+	"polls": func() {
+		for next := time.Now(); ; {
+			if time.Now().After(next) {
+				time.Sleep(time.Millisecond)
+				next = time.Now().Add(10 * time.Millisecond)
+			}
+		}
+	},
 	"library": func() { io.Copy(io.Discard, zeros{}) },
 	// Each round takes a part of the limit, and all together take more.
 	"finite": func() {

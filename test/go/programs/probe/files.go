@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -64,4 +66,18 @@ func locks() {
 	show(lock(one, syscall.LOCK_EX), lock(other, syscall.LOCK_SH|syscall.LOCK_NB) == syscall.EWOULDBLOCK)
 	time.AfterFunc(5*time.Millisecond, func() { show("closing"); one.Close() })
 	show(lock(other, syscall.LOCK_EX))
+}
+
+func paths() {
+	_, err := os.Stat("")
+	show(text(""), os.IsNotExist(err))
+	for _, name := range []string{"a\x00", "a\xff", string(bytes.Repeat([]byte("a"), 256))} {
+		show(errors.Unwrap(os.WriteFile("/data/"+name, nil, 0o644)))
+	}
+	device, _ := os.Open("/dev/urandom")
+	random := make([]byte, 16)
+	_, err = io.ReadFull(device, random)
+	info, _ := os.Stdout.Stat()
+	show(err, bytes.Count(random, []byte{0}) < 4, info.Mode()&os.ModeCharDevice != 0)
+	show(os.UserHomeDir())
 }

@@ -101,3 +101,16 @@ func control() {
 	forbid := func(_, address string, _ syscall.RawConn) error { return errors.New("not " + address) }
 	show((&net.Dialer{Control: forbid}).Dial("tcp", "probe:80"))
 }
+
+func ports() {
+	found := map[string]bool{}
+	for range 3 {
+		listener, _ := net.Listen("tcp", "LocalHost:0")
+		found[listener.Addr().String()] = true
+		listener.Close()
+	}
+	closed, _ := pair()
+	closed.Close()
+	pair()
+	show(len(found), errors.Is(closed.SetLinger(0), net.ErrClosed), errors.Is(closed.SetNoDelay(true), net.ErrClosed))
+}

@@ -29,6 +29,7 @@ func pollBeforeYield() {
 
 // Draws the goroutine that runs next. Go prefers the one in runnext to the head of the queue. There is only one thread.
 func drawNext(pp *p) {
+	pointsPassed = 0
 	count, size := pp.runqtail-pp.runqhead, uint32(len(pp.runq))
 	first := &pp.runq[pp.runqhead%size]
 	if pp.runnext != 0 {
@@ -62,6 +63,9 @@ func continueIfRoom(gp *g) {
 
 // An endless recursion ends long before it has filled the memory.
 func init() { maxstacksize = 32 << 20 }
+
+// A reused goroutine starts with the stack that a typical handler needs. Growing it each time took 9 % of a run with many messages.
+func init() { debug.adaptivestackstart, startingStackSize = 0, 8<<10 }
 
 // To find the lines of code addresses, the host starts a second instance, which prints them and ends.
 func init() {

@@ -122,7 +122,12 @@ func setOption(fd *netFD, option int32, value, ifZero int) error {
 	if value == 0 {
 		value = ifZero
 	}
-	if errno := hostSetOption(int32(fd.pfd.Sysfd), option, int32(value)); errno != 0 {
+	// After Close, the number of the descriptor may belong to another socket.
+	var errno syscall.Errno
+	if err := fd.pfd.RawControl(func(number uintptr) { errno = hostSetOption(int32(number), option, int32(value)) }); err != nil {
+		return err
+	}
+	if errno != 0 {
 		return os.NewSyscallError("setsockopt", errno)
 	}
 	return nil
@@ -153,9 +158,10 @@ func setKeepAliveInterval(fd *netFD, d time.Duration) error {
 }
 func setKeepAliveCount(fd *netFD, count int) error { return setOption(fd, 3, count, 9) }
 func setLinger(fd *netFD, seconds int) error       { return setOption(fd, 4, seconds, 0) }
-func setNoDelay(*netFD, bool) error                { return nil }
-func setReadBuffer(*netFD, int) error              { return nil }
-func setWriteBuffer(*netFD, int) error             { return nil }
+func setNoDelay(fd *netFD, _ bool) error           { return ignoreOption(fd) }
+func setReadBuffer(fd *netFD, _ int) error         { return ignoreOption(fd) }
+func setWriteBuffer(fd *netFD, _ int) error        { return ignoreOption(fd) }
+func ignoreOption(fd *netFD) error                 { return fd.pfd.RawControl(func(uintptr) {}) }
 func sysSocket(_, _, _ int) (int, error)           { return 0, syscall.ENOSYS }
 func (*netFD) dup() (*os.File, error)              { return nil, syscall.ENOSYS }
 
