@@ -16,6 +16,9 @@ export interface Column {
   readonly isUnsigned: boolean
 }
 
+/** The values of a row. */
+export type Cells = (Buffer | null)[]
+
 const UNSIGNED = 32
 const NULL = 251
 
@@ -66,20 +69,36 @@ export class Answer {
     )
   }
 
-  /** Changes the names of columns, and gives some columns the value NULL. */
-  edit(rename: (name: string) => string, isHidden: (column: Column) => boolean): void {
-    const changed = new Map<Buffer, Buffer>()
-    const change = (list: Buffer[], to: (payload: Buffer) => Buffer): void => {
-      for (const [i, payload] of list.entries()) changed.set(payload, (list[i] = to(payload)))
+  /** Changes the names of columns and the message of an error. The texts have one character per byte. */
+  reword(change: (text: string) => string): void {
+    for (const { columns } of this.results)
+      this.replace(
+        columns,
+        columns.map((column) => renamed(column, change)),
+      )
+    if (this.error === undefined) return
+    this.add(bytesOf(change(this.payloads.pop()!.toString('latin1'))))
+  }
+
+  /** Changes the values of the rows, or their order. Each value is given as it is sent. */
+  edit(change: (rows: Cells[], columns: readonly Column[]) => Cells[]): void {
+    for (const { rows, columns: given } of this.results) {
+      const columns = given.map(columnOf)
+      const changed = change(
+        rows.map((row) => cellsOf(row, columns, this.isBinary)),
+        columns,
+      )
+      this.replace(
+        rows,
+        changed.map((cells) => rowOf(cells, this.isBinary)),
+      )
     }
-    for (const result of this.results) {
-      change(result.columns, (column) => renamed(column, rename))
-      const columns = result.columns.map(columnOf)
-      const hiding = (cell: Buffer | null, i: number): Buffer | null => (isHidden(columns[i]) ? null : cell)
-      if (columns.some(isHidden))
-        change(result.rows, (row) => rowOf(cellsOf(row, columns, this.isBinary).map(hiding), this.isBinary))
-    }
-    for (const [i, payload] of this.payloads.entries()) this.payloads[i] = changed.get(payload) ?? payload
+  }
+
+  /** Replaces a list of consecutive payloads. */
+  private replace(list: Buffer[], others: readonly Buffer[]): void {
+    const first = this.payloads.indexOf(list[0])
+    for (const [i, payload] of others.entries()) this.payloads[first + i] = list[i] = payload
   }
 
   private get isBinary(): boolean {
@@ -128,8 +147,8 @@ function fromName(payload: Buffer): Fields {
 function columnOf(payload: Buffer): Column {
   const fields = fromName(payload)
   const [name, original] = [fields.sized().toString(), fields.sized().toString()]
-  // The length of the rest, the character set, and the width.
-  fields.take(7)
+  // The type, the flags, the decimals and two unused bytes come last.
+  fields.at = payload.length - 6
   return { name, original, type: fields.integer(1), isUnsigned: (fields.integer(2) & UNSIGNED) !== 0 }
 }
 
@@ -145,7 +164,7 @@ const FIRST_BIT = 10
 const headOf = (columns: number): number => Math.ceil((FIRST_BIT + columns) / 8)
 
 /** Returns the values of a row as they were sent. */
-function cellsOf(row: Buffer, columns: readonly Column[], isBinary: boolean): (Buffer | null)[] {
+function cellsOf(row: Buffer, columns: readonly Column[], isBinary: boolean): Cells {
   const fields = new Fields(row, isBinary ? headOf(columns.length) : 0)
   return columns.map(({ type }, i) => {
     if (isBinary) return row[(FIRST_BIT + i) >> 3] & (1 << ((FIRST_BIT + i) % 8)) ? null : fields.cell(type)
@@ -155,7 +174,7 @@ function cellsOf(row: Buffer, columns: readonly Column[], isBinary: boolean): (B
   })
 }
 
-function rowOf(cells: readonly (Buffer | null)[], isBinary: boolean): Buffer {
+function rowOf(cells: Cells, isBinary: boolean): Buffer {
   if (!isBinary) return bytesOf(...cells.map((cell) => cell ?? [NULL]))
   const head = Buffer.alloc(headOf(cells.length))
   for (const [i, cell] of cells.entries())

@@ -1,6 +1,6 @@
 import type { Answer } from './answer.js'
 import type { Connection } from './connection.js'
-import { OWN } from './functions.js'
+import { CONNECTIONS } from './functions.js'
 import type { RealServer } from './real-server.js'
 import { LIMITS } from './settings.js'
 import type { Statement } from './statement.js'
@@ -8,7 +8,10 @@ import { COMMAND, IN_TRANSACTION, query } from './wire.js'
 
 /** Statements that ask about the previous one. A statement of the gate in between would change their answers. */
 const LOOKS_BACK =
-  /\b(row_count ?\(|(warning|error)_count\b)|^show (count\(\*\) )?(warnings|errors)|^get (\w+ )?diagnostics/
+  /^[^;]*(\brow_count ?\(|@@(\w+\.)?(warning|error)_count\b)|^show (count\(\*\) )?(warnings|errors)|^get (\w+ )?diagnostics/
+
+/** Matches a statement by which the client sets the time itself. The group is the beginning of the value. */
+const SETS_TIME = /^set (?:.*, ?)?(?:session |@@(?:session\.)?)?timestamp ?:?= ?(\w*)/
 
 /** The real connection of one client. It gets the virtual time, and its time limits stay in the gate. */
 export class Client {
@@ -17,8 +20,14 @@ export class Client {
   status: number
   /** Whether it may have locks that outlast a transaction. */
   locksTables = false
+  /** Whether the server has woken a statement of its transaction. The number of its locks then depends on the server's threads. */
+  wasWoken = false
+  /** `max_allowed_packet`. The server would close the connection after a request of this size. */
+  largestRequest = Infinity
   private limits: Partial<Record<(typeof LIMITS)[number], string | null>> = {}
   private time: number | undefined
+  /** Whether the client has stopped its clock with `SET timestamp`. */
+  private hasOwnTime = false
   /** The answer to the last statement that has set the time. */
   private timeSet: Answer | undefined
 
@@ -39,9 +48,11 @@ export class Client {
     this.id = id
     const seed = (): number => Math.floor(random() * 2 ** 30)
     this.time = undefined
+    this.wasWoken = this.hasOwnTime = false
     this.takeLimits()
+    this.largestRequest = Number(this.variable('@@max_allowed_packet'))
     connection.rows(`SET pseudo_thread_id = ${id}, rand_seed1 = ${seed()}, rand_seed2 = ${seed()}`)
-    this.server.control.rows(`REPLACE INTO ${OWN}.connections VALUES (${connection.id}, ${id})`)
+    this.server.control.rows(`REPLACE INTO ${CONNECTIONS} VALUES (${connection.id}, ${id})`)
   }
 
   /** Returns a time limit, ms. */
@@ -55,10 +66,8 @@ export class Client {
       ? Object.entries(this.limits).map(([name, value]) => `${name} = ${value}`)
       : []
     if (sleeps) settings.push('@seedbed_slept = 0e0')
-    if (time !== this.time && !(this.time !== undefined && LOOKS_BACK.test(code)))
+    if (time !== this.time && !this.hasOwnTime && !(this.time !== undefined && LOOKS_BACK.test(code)))
       settings.push(`timestamp = ${((this.time = time) / 1000).toFixed(6)}`)
-    // The client may set the time itself.
-    if (/^set .*\btimestamp\b/.test(code)) this.time = undefined
     const own = settings.length === 0 ? [] : [query(`SET ${settings.join()}`)]
     const answers = this.connection.send(...own, ...requests)
     this.timeSet = own.length === 0 ? undefined : answers[0]
@@ -69,7 +78,13 @@ export class Client {
   ended({ usesLimits, code }: Statement, answer: Answer): string | undefined {
     // An error has no status, although it may have ended the transaction.
     this.status = answer.status ?? this.connection.ask(Buffer.of(COMMAND.ping)).status ?? 0
+    this.wasWoken &&= this.isInTransaction
     this.locksTables ||= /\b(lock tables?|flush|handler|call|backup)\b/.test(code)
+    if (SETS_TIME.test(code)) {
+      // A variable may contain a time that the client has saved, and the clock must then go on.
+      this.hasOwnTime = answer.error === undefined && /^[1-9]|^unix_/.test(SETS_TIME.exec(code)![1])
+      this.time = undefined
+    }
     if (usesLimits) this.takeLimits()
     return this.timeSet?.error?.message
   }

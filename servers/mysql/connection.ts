@@ -6,6 +6,7 @@ import {
   bytesOf,
   CAPABILITIES,
   COMMAND,
+  EXTENDED_METADATA,
   Fields,
   framed,
   payloadAt,
@@ -21,7 +22,7 @@ export const STATEMENT_MS = 300_000
 const REQUIRED = 0x8_8200
 const UTF8MB4 = 45
 /** The login of the gate's own connections. They may send several statements at once. */
-const OWN: Login = { flags: 0x7_2005, charset: UTF8MB4, database: undefined }
+const OWN: Login = { flags: 0x7_2005, extended: 0, charset: UTF8MB4, database: undefined }
 
 /** The server has rejected a statement of the gate or of a check. */
 export class SqlError extends Error {
@@ -47,7 +48,7 @@ export class Connection {
 
   private constructor(
     private readonly channel: ServerChannel,
-    { flags, charset, database }: Login,
+    { flags, extended, charset, database }: Login,
   ) {
     let first: ReturnType<typeof payloadAt>
     while ((first = payloadAt(this.unread)) === undefined) this.append(channel.read())
@@ -61,9 +62,14 @@ export class Connection {
     const own =
       (flags & CAPABILITIES & ~WITH_DATABASE) | REQUIRED | (database === undefined ? 0 : WITH_DATABASE)
     const names = `root\0\0${database === undefined ? '' : `${database}\0`}${plugin}\0`
-    channel.write(
-      framed([bytesOf(uint32(own), uint32(1 << 30), [charset], Buffer.alloc(23), Buffer.from(names))], 1),
+    const head = bytesOf(
+      uint32(own),
+      uint32(1 << 30),
+      [charset],
+      Buffer.alloc(19),
+      uint32(extended & EXTENDED_METADATA),
     )
+    channel.write(framed([bytesOf(head, Buffer.from(names))], 1))
     this.expected.push((this.welcome = new Answer(COMMAND.query)))
     this.finish()
   }

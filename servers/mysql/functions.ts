@@ -1,9 +1,10 @@
-import path from 'node:path'
-import type { Answer } from './answer.js'
 import { replacedInCode } from './sql.js'
 
-/** The database that contains the replacements. A call gets it as a prefix, and the names of columns lose it again. */
-export const OWN = 'seedbed'
+/** The database that contains the replacements. Tools skip it, because it belongs to the server. */
+const OWN = 'sys'
+/** The beginning of their names. A call gets it, and answers lose it again. */
+export const PREFIX = `${OWN}.seedbed_`
+export const CONNECTIONS = `${PREFIX}connections`
 
 /** A time limit that never ends during a run, in seconds. */
 export const NEVER = 2_000_000
@@ -13,18 +14,18 @@ const GREGORIAN = '122192928000000000'
 
 /** Returns the statements that replace the functions which use the real clock, real randomness or real ids. */
 export const functionsFor = (isMariaDb: boolean): string[] => [
-  `CREATE DATABASE ${OWN}`,
+  `CREATE DATABASE IF NOT EXISTS ${OWN}`,
   // For each real id of a connection, the one that programs see. A table in memory has neither row locks nor snapshots.
-  `CREATE TABLE ${OWN}.connections (id bigint PRIMARY KEY, seen bigint) ENGINE = MEMORY`,
+  `CREATE TABLE ${CONNECTIONS} (id bigint PRIMARY KEY, seen bigint) ENGINE = MEMORY`,
   ...[
     `uuid() RETURNS varchar(36) CHARSET ascii NO SQL BEGIN
       DECLARE t char(15) CHARSET ascii;
-      SET @seedbed_uuid = GREATEST(IFNULL(CAST(@seedbed_uuid AS UNSIGNED), 0) + 1, CAST(UNIX_TIMESTAMP(NOW(6)) * 10000000 AS UNSIGNED) + ${GREGORIAN});
+      SET @seedbed_uuid = GREATEST(CAST(IFNULL(@seedbed_uuid, 0) AS UNSIGNED) + 1, CAST(UNIX_TIMESTAMP(NOW(6)) * 10000000 AS UNSIGNED) + ${GREGORIAN});
       SET t = LPAD(HEX(CAST(@seedbed_uuid AS UNSIGNED)), 15, '0');
       RETURN LOWER(CONCAT(RIGHT(t, 8), '-', MID(t, 4, 4), '-1', LEFT(t, 3), '-8000-', LPAD(HEX(CONNECTION_ID()), 12, '0')));
     END`,
     `uuid_short() RETURNS bigint unsigned NO SQL BEGIN
-      SET @seedbed_short = GREATEST(IFNULL(CAST(@seedbed_short AS UNSIGNED), 0) + 1024, (1 << 56) + (CAST(UNIX_TIMESTAMP(NOW(6)) * 16384 AS UNSIGNED) << 10));
+      SET @seedbed_short = GREATEST(CAST(IFNULL(@seedbed_short, 0) AS UNSIGNED) + 1024, (1 << 56) + (CAST(UNIX_TIMESTAMP(NOW(6)) * 16384 AS UNSIGNED) << 10));
       RETURN CAST(@seedbed_short AS UNSIGNED) + CONNECTION_ID() % 1024;
     END`,
     `random_bytes(size int) RETURNS varbinary(1024) NO SQL BEGIN
@@ -44,8 +45,8 @@ export const functionsFor = (isMariaDb: boolean): string[] => [
       RETURN GET_LOCK(name, IF(seconds > 0${isMariaDb ? '' : ' OR seconds < 0'}, ${NEVER}, seconds));
     END`,
     `is_used_lock(name text CHARSET utf8mb4) RETURNS bigint READS SQL DATA
-      RETURN (SELECT seen FROM ${OWN}.connections WHERE id = IS_USED_LOCK(name))`,
-  ].map((text) => `CREATE FUNCTION ${OWN}.${text.replace(/^\w+/, '`$&`')}`),
+      RETURN (SELECT seen FROM ${CONNECTIONS} WHERE id = IS_USED_LOCK(name))`,
+  ].map((text) => `CREATE FUNCTION ${PREFIX}${text}`),
 ]
 
 /** The default of a column cannot call a stored function. */
@@ -53,7 +54,7 @@ const UUID = `(INSERT(INSERT(INSERT(INSERT(LEFT(SHA2(CONCAT(RAND(),RAND()),256),
 
 /** Matches a call, the beginning of a table's definition, or the end of a statement. Tables and indexes may have the name of a function. */
 const CALLS =
-  /\b(?=[ursgi])(?<![.@$]|\b(?:into|table|exists|references|key|index|function|procedure|call)\s+)(?:uuid(?:_short)?\s*\(\s*\)|(?:random_bytes|sleep|get_lock|is_used_lock)\s*\()|\b(?:create|alter)\s+(?:or\s+replace\s+)?(?:temporary\s+)?table\b|\bselect\b|;/
+  /\b(?=[ursgi])(?<![.@$]|\b(?:into|table|exists|references|key|index|unique|function|procedure|call)\s+)(?:uuid(?:_short)?\s*\(\s*\)|(?:random_bytes|sleep|get_lock|is_used_lock)\s*\()|\b(?:create|alter)\s+(?:or\s+replace\s+)?(?:temporary\s+)?table\b|\bselect\b|;/
 
 /** Returns SQL that calls the replacements, their names, and the feature for which it must be refused. */
 export function translated(given: string): { sql: string; used: string[]; refused: string | undefined } {
@@ -67,33 +68,12 @@ export function translated(given: string): { sql: string; used: string[]; refuse
     }
     const name = /\w+/.exec(found)![0].toLowerCase()
     used.push(name)
-    if (!isDefinition) return `${OWN}.${found}`
+    if (!isDefinition) return PREFIX + found
     if (name !== 'uuid') refused = `${name.toUpperCase()}() in the definition of a table`
     return UUID
   })
   return { sql, used, refused }
 }
 
-const untranslated = (name: string): string => name.replace(/\bseedbed\.(?=\w+\s*\()/g, '')
-
-/** Columns of the catalog that contain the real time, or the state of real files. */
-const OF_MACHINE = /^((create|update|check)_time|created|last_altered|modified|data_free)$/i
-
-/**
- * Removes the traces of the replacements and of the real machine from an answer.
- *
- * @param folder - the folder of the server. Its name is random
- */
-export function withoutMachine(
-  answer: Answer,
-  { sql, code }: { sql: string; code: string },
-  folder: string,
-): void {
-  const isOfCatalog = /\binformation_schema\b|^show\b/.test(code)
-  if (isOfCatalog || sql.includes(`${OWN}.`))
-    answer.edit(untranslated, ({ name, original }) => isOfCatalog && OF_MACHINE.test(original || name))
-  if (!/@@|^show\b|_variables\b/.test(code)) return
-  const name = path.basename(folder)
-  for (const payload of answer.payloads)
-    for (let at; (at = payload.indexOf(name)) >= 0;) payload.write('mysql'.padEnd(name.length, '_'), at)
-}
+/** Removes the prefixes of the replacements from a text. */
+export const untranslated = (text: string): string => text.replaceAll(PREFIX, '')

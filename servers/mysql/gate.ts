@@ -2,11 +2,12 @@ import { waitUntil } from 'seedbed/server'
 import { Answer } from './answer.js'
 import type { Client } from './client.js'
 import { STATEMENT_MS } from './connection.js'
+import { cycleIn, heaviestFirst, rivalsIn } from './deadlocks.js'
 import type { RealServer } from './real-server.js'
 import type { Statement } from './statement.js'
 import { ofPrograms } from './template.js'
 import { type Wait, Waits } from './waits.js'
-import { COMMAND, failure, query } from './wire.js'
+import { COMMAND, failure, IN_TRANSACTION, query } from './wire.js'
 
 /** A request of a client, from its arrival until its answer. */
 export interface Job {
@@ -37,20 +38,23 @@ interface Entry extends Job {
   timer?: { close(): unknown }
   /** The time limit of its `GET_LOCK`, ms. */
   nameLimit?: number
-  /** The inserts that the server would wake together with it. They are withdrawn, while it stays for the release. */
-  rivals?: Entry[]
+  /** The inserts of the same key that the server would have woken together with it. */
+  rivals?: Entry[] | undefined
 }
 
 const DEADLOCK = failure(1213, '40001', 'Deadlock found when trying to get lock; try restarting transaction')
 const TIMEOUT = failure(1205, 'HY000', 'Lock wait timeout exceeded; try restarting transaction')
 export const INTERRUPTED = failure(1317, '70100', 'Query execution was interrupted')
 
-const ONE_ROW = /^insert (ignore )?into [^()]+(\([^()]*\) ?)?values? ?\(([^()]|\([^()]*\))*\)$/
+/** A pattern for SQL whose result shows whether a row is locked. */
+const SEES_LOCKS = 'skip +locked|nowait'
+
+/** Returns whether a change of the schema waits for InnoDB's lock on a table, such as a child of its table. `KILL` does not end this wait. */
+const ignoresKill = ({ statement, wait }: Entry): boolean =>
+  statement.releases && wait?.transaction?.wanted!.mode === 'X' && wait.transaction.wanted.index === undefined
 
 /** Returns whether a statement must stay in the server while it waits. */
-const stays = ({ statement, rivals }: Entry): boolean => !statement.isAtomic || rivals !== undefined
-
-const weightOf = ({ wait }: Entry): number => wait!.transaction!.weight
+const stays = (entry: Entry): boolean => !entry.statement.isAtomic || ignoresKill(entry)
 
 /**
  * Lets one statement work at a time. Statements wait for locks in the queues of the server, but they are not woken there, because their threads would run side by
@@ -64,8 +68,6 @@ export class Gate {
   private readonly pending: Entry[] = []
   private readonly deliveries: (() => void)[] = []
   private readonly waits: Waits
-  /** The insert that has rivals. */
-  private favourite: Entry | undefined
   readonly clients = new Set<Client>()
 
   constructor(
@@ -119,31 +121,44 @@ export class Gate {
   /** Cancels all statements, and rolls back all transactions. Connections stay. */
   rollBack(): void {
     this.withdraw(0)
-    for (let last; (last = this.inside.at(-1));) {
+    for (let last; (last = this.lastToCancel());) {
       this.cancel(last)
       this.pending.unshift(last)
       this.settle()
     }
     for (const entry of this.pending.splice(0)) this.end(entry, Answer.of(INTERRUPTED))
-    for (const client of this.clients) {
+    for (const client of this.idleClients()) {
       if (client.isInTransaction) client.status = client.connection.ask(query('ROLLBACK')).status ?? 0
       if (client.locksTables) client.connection.rows('UNLOCK TABLES')
     }
+    this.settle()
     this.proceed()
   }
 
   /** Ends all connections without answers. The server keeps what was committed. */
   crash(): void {
-    for (let last; (last = this.inside.at(-1));) {
+    for (let last; (last = this.lastToCancel());) {
       this.cancel(last)
       if (this.inside.some(stays)) this.settle(true)
     }
-    for (const { connection } of this.clients) {
+    for (const { client } of this.inside) this.server.control.rows(`KILL QUERY ${client.connection.id}`)
+    for (const { connection } of [
+      ...this.idleClients(),
+      ...this.inside.splice(0).map(({ client }) => client),
+    ]) {
       connection.ask(Buffer.of(COMMAND.reset))
       this.server.disconnect(connection)
     }
     this.clients.clear()
     this.deliveries.length = 0
+  }
+
+  private lastToCancel(): Entry | undefined {
+    return this.inside.filter((one) => !ignoresKill(one)).at(-1)
+  }
+
+  private idleClients(): Client[] {
+    return [...this.clients].filter((client) => !this.inside.some((one) => one.client === client))
   }
 
   private proceed(): void {
@@ -152,6 +167,7 @@ export class Gate {
       this.inside.push(entry)
       this.settle(false, entry)
       if (entry.wait?.kind === 'name' && entry.nameLimit === undefined) this.readNameLimit(entry)
+      this.rollBackRivals(entry)
       this.resolveDeadlocks()
     }
     for (let deliver; (deliver = this.deliveries.shift());) deliver()
@@ -167,20 +183,12 @@ export class Gate {
         : holds && (wait!.mayHaveOthers || wait!.blockers.includes(id)),
     )
     if (first < 0) return
-    // Inserts of the same key all get their shared lock at once. Then all fail, or only the heaviest survives their deadlock.
-    const inserts = this.inside.filter(({ statement, wait }) => {
-      const { mode, index } = wait!.transaction?.wanted ?? {}
-      const sharesGap =
-        what.code === 'rollback' || (what.code === 'commit' && /^`?PRIMARY`?$/.test(index ?? ''))
-      const isOneRow = statement.isAtomic && ONE_ROW.test(statement.code)
-      return mode === 'S' && sharesGap && isOneRow && wait!.blockers.includes(id)
-    })
-    const group = inserts.filter(({ wait }) => wait!.key === inserts[0].wait!.key)
-    if (group.length > 1) {
-      this.favourite = group.reduce((a, b) => (weightOf(b) > weightOf(a) ? b : a))
-      this.favourite.rivals = group.filter((one) => one !== this.favourite)
-    }
-    this.withdraw(group.length > 1 ? 0 : first)
+    const blocked = this.inside.filter(({ wait }) => wait!.blockers.includes(id))
+    const [favourite, ...rivals] = rivalsIn(blocked, what.code, this.server)
+    this.withdraw(first)
+    if (!this.pending.includes(favourite)) return
+    favourite.rivals = rivals
+    this.pending.unshift(...this.pending.splice(this.pending.indexOf(favourite), 1))
   }
 
   /** Withdraws the statements from a position on, except those that must stay. */
@@ -205,7 +213,13 @@ export class Gate {
     this.withdraw(stays(entry) ? 0 : from)
     if (this.pending.includes(entry)) return this.pending.splice(this.pending.indexOf(entry), 1).length > 0
     if (!this.inside.includes(entry)) return false
-    if (!entry.statement.isAtomic && this.hasHandlers())
+    if (ignoresKill(entry)) {
+      this.surroundings.doubt(
+        `the server cannot interrupt ${entry.statement.code.slice(0, 80)} while it waits for a table`,
+      )
+      return false
+    }
+    if (!entry.statement.isAtomic && this.isInRoutine('handler'))
       this.surroundings.doubt(
         'a stored program got a deadlock or reached a time limit, and its handlers cannot see these errors',
       )
@@ -214,8 +228,8 @@ export class Gate {
     return true
   }
 
-  private hasHandlers(): boolean {
-    const sql = `SELECT 1 FROM information_schema.routines WHERE ${ofPrograms('routine_schema')} AND routine_definition LIKE '%HANDLER%'`
+  private isInRoutine(pattern: string): boolean {
+    const sql = `SELECT 1 FROM information_schema.routines WHERE ${ofPrograms('routine_schema')} AND LOWER(routine_definition) REGEXP '${pattern}'`
     return this.server.control.rows(sql).length > 0
   }
 
@@ -235,8 +249,10 @@ export class Gate {
     const rests = (): boolean => {
       open = []
       if (sent !== undefined && works(sent) && (this.clients.size === 1 || ++tries < 3)) return false
+      const working = all.filter(works)
+      // The waits must not be read again only because the answer came late: the next release would withdraw other statements.
       if (isSimple && sent?.answer!.isComplete && sent.answer.error === undefined) return true
-      open = all.filter(works)
+      open = working
       waits = open.length === 0 ? [] : this.waits.of(open.map(({ client }) => client.connection))
       return waits !== undefined
     }
@@ -248,11 +264,32 @@ export class Gate {
       this.surroundings.doubt(
         `several statements continued at the same time, in an order that the seed does not decide. One is ${woken[0].statement.code.slice(0, 80)}`,
       )
+    else if (woken[0]?.wait!.kind === 'row') this.afterWaking(woken[0], sent)
     this.inside = all.filter((one) => !ended.includes(one))
-    for (const [i, entry] of open.entries()) entry.wait = waits![i]
+    // The locks of a woken transaction may or may not fit into the server's list.
+    const isUnsure = open.length > 0 && [...this.clients].some(({ wasWoken }) => wasWoken)
+    for (const [i, entry] of open.entries())
+      entry.wait = { ...waits![i], ...(isUnsure && { mayHaveOthers: true }) }
     if (isCrash) return
     for (const entry of ended) this.end(entry, entry.answer!)
     for (const entry of moved) this.beginWait(entry)
+  }
+
+  /** A statement that the server wakes runs beside the end of the transaction that it has waited for. So it may or may not meet further locks of that one. */
+  private afterWaking({ client, statement, wait, answer }: Entry, cause: Entry | undefined): void {
+    client.wasWoken = true
+    const { code } = statement
+    const keepsLocks = !answer!.isComplete || ((answer!.status ?? IN_TRANSACTION) & IN_TRANSACTION) !== 0
+    // A rollback wakes it as soon as the row is gone. Meeting further new rows would give it locks on their gaps.
+    const isEarly = wait!.transaction!.wanted!.mayBeNew && cause?.statement.code !== 'commit' && keepsLocks
+    if (
+      isEarly ||
+      new RegExp(SEES_LOCKS).test(code) ||
+      (/\bcall\b/.test(code) && this.isInRoutine(SEES_LOCKS))
+    )
+      this.surroundings.doubt(
+        `a statement continued while another transaction was ending, and the seed does not decide which of its locks it met. It is ${code.slice(0, 80)}`,
+      )
   }
 
   private beginWait(entry: Entry): void {
@@ -285,24 +322,23 @@ export class Gate {
   }
 
   private resolveDeadlocks(): void {
-    if (this.favourite !== undefined) this.rollBackRivals(this.favourite)
     for (let cycle; (cycle = cycleIn(this.inside));) {
-      // Among equally light transactions, InnoDB chooses the one that has closed the cycle.
-      const victim = this.inside
-        .filter((one) => cycle.includes(one))
-        .reduce((a, b) => (weightOf(b) <= weightOf(a) ? b : a))
+      const all = heaviestFirst(this.inside.filter((one) => cycle.includes(one)))
+      const victim = all.filter((one) => !ignoresKill(one)).at(-1)
+      if (victim === undefined) return this.surroundings.doubt('changes of the schema are in a deadlock')
       this.rollBackVictim(victim, cycle)
     }
   }
 
-  /** If the insert has found no duplicate, it would have met the shared locks of its rivals, and they would have met its own. */
+  /** If an insert has found no duplicate, it would have met the shared locks of its rivals, and they would have met its own. */
   private rollBackRivals(favourite: Entry): void {
     const { answer, wait, rivals } = favourite
-    this.favourite = favourite.rivals = undefined
+    if (rivals === undefined) return
+    favourite.rivals = undefined
     const hasNoDuplicate = answer!.isComplete
       ? answer!.error === undefined && answer!.results[0].affected! > 0
       : wait!.transaction?.wanted!.mode === 'X'
-    if (hasNoDuplicate) for (const rival of rivals!) this.rollBackVictim(rival, [favourite])
+    if (hasNoDuplicate) for (const rival of rivals) this.rollBackVictim(rival, [favourite])
   }
 
   private rollBackVictim(victim: Entry, cycle: readonly Entry[]): void {
@@ -322,18 +358,4 @@ export class Gate {
     if (entry.nameLimit !== undefined) client.connection.rows('SET @seedbed_expired = 0')
     this.deliveries.push(() => entry.done(answer, cycle))
   }
-}
-
-/** Returns statements that wait for each other in a cycle. It prefers a short one with the youngest statement. */
-function cycleIn(entries: readonly Entry[]): Entry[] | undefined {
-  for (const start of [...entries].reverse()) {
-    const paths = new Map([[start, [start]]])
-    // The loop also visits the paths that it adds.
-    for (const [{ wait }, path] of paths)
-      for (const next of entries.filter(({ client }) => wait!.blockers.includes(client.connection.id))) {
-        if (next === start) return path
-        if (!paths.has(next)) paths.set(next, [...path, next])
-      }
-  }
-  return undefined
 }

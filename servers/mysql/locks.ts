@@ -13,6 +13,8 @@ interface Lock {
   readonly records: readonly string[]
   /** The first field of its first record. */
   readonly key: string
+  /** False if a rollback cannot remove its first record. */
+  readonly mayBeNew: boolean
 }
 
 /** A transaction with its locks. */
@@ -31,6 +33,9 @@ export interface Transaction {
 
 /** The number of the record that stands for the end of a page. It has only a gap. */
 const SUPREMUM = '1'
+
+/** Matches the transaction id and the undo pointer of a row that was updated or is committed. The first bit of the pointer marks an insert. */
+const OLD_ROW = /len 6; hex \w{12};.*\n \d+: len 7; hex ([0-7]|80{13})/
 
 /** For each mode, the modes that others may hold at the same time. */
 const COMPATIBLE: Readonly<Record<string, readonly string[]>> = {
@@ -88,6 +93,7 @@ function lockIn(text: string): Lock {
     isWaiting: rest.endsWith('waiting'),
     records: Array.from(text.matchAll(/^Record lock, heap no (\d+)/gm), ([, record]) => record),
     key: /^ 0: len \d+; hex (\w+)/m.exec(text)?.[1] ?? '',
+    mayBeNew: covers !== 'insert' && line.startsWith('RECORD') && !OLD_ROW.test(text),
   }
 }
 
@@ -108,6 +114,7 @@ export function transactionsWith(rows: readonly SqlRow[], listed: readonly Trans
   return Array.from(byTransaction.values(), (own) => {
     // The lock on a new row is recorded by the thread that meets it. Each transaction locks its tables itself.
     const connection = Number(own.find(({ idx }) => idx === null)?.connection)
+    const { changes = 0, wanted } = listed.find((one) => one.connection === connection) ?? {}
     const locks = own.map(({ id, db, tab, idx, mode, status, data }): Lock => {
       // An id ends with the file, the page, the record, and the address of the lock.
       const [file, page, record] = id!.split(':').slice(-4)
@@ -127,9 +134,9 @@ export function transactionsWith(rows: readonly SqlRow[], listed: readonly Trans
         isWaiting: status === 'WAITING',
         records: [record],
         key: data ?? '',
+        mayBeNew: wanted?.mayBeNew ?? true,
       }
     })
-    const changes = listed.find((one) => one.connection === connection)?.changes ?? 0
     const weight = changes + new Set(own.map(({ id }) => id!.split(':').at(-1))).size
     return {
       connection,

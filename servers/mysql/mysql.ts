@@ -53,7 +53,7 @@ export const mysql: Server<MysqlOptions> = defineServer({
       'a name of up to 64 letters, digits, "_" and "-", other than those of the server\'s own databases',
       (name) =>
         typeof name === 'string' &&
-        /^(?!(mysql|sys|seedbed|(information|performance)_schema)$)[\w-]{1,64}$/i.test(name),
+        /^(?!(mysql|sys|(information|performance)_schema)$)[\w-]{1,64}$/i.test(name),
     ),
     port: option.port(3306),
     settings: option.other<NonNullable<MysqlOptions['settings']>>(

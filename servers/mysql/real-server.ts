@@ -23,15 +23,16 @@ const FIXED =
   `--skip-networking --skip-log-bin --sysdate-is-now --event-scheduler=OFF --local-infile=0 --thread-cache-size=0
   --innodb-deadlock-detect=0 --innodb-stats-auto-recalc=0 --innodb-stats-persistent-sample-pages=1000000
   --innodb-buffer-pool-load-at-startup=0 --innodb-buffer-pool-dump-at-shutdown=0 --loose-innodb-change-buffering=none --innodb-purge-threads=1
-  --innodb-flush-log-at-trx-commit=0 --innodb-doublewrite=0 --innodb-use-native-aio=0 --innodb-flush-method=nosync --innodb-fast-shutdown=0`.split(
+  --innodb-read-ahead-threshold=0   --innodb-flush-log-at-trx-commit=0 --innodb-doublewrite=0 --innodb-use-native-aio=0 --innodb-flush-method=nosync --innodb-fast-shutdown=0`.split(
     /\s+/,
   )
+// MariaDB orders the ties of a sort by the addresses of the rows, if an intermediate result is in memory.
 const OF_MARIADB =
-  '--innodb-status-output-locks=1 --innodb-log-file-size=4M --debug-no-sync --key-buffer-size=64K --aria-pagecache-buffer-size=2M'.split(
+  '--loose-big-tables=1 --tmp-memory-table-size=0 --innodb-status-output-locks=1 --innodb-log-file-size=4M --debug-no-sync --key-buffer-size=64K --aria-pagecache-buffer-size=2M'.split(
     ' ',
   )
 const OF_MYSQL =
-  '--innodb-redo-log-capacity=8M --mysqlx=0 --performance-schema-instrument=%=OFF --performance-schema-digests-size=0 --performance-schema-error-size=0 --tls-version= --auto-generate-certs=0 --information-schema-stats-expiry=0'.split(
+  '--innodb-parallel-read-threads=1 --innodb-ddl-threads=1 --innodb-redo-log-capacity=8M --mysqlx=0 --performance-schema-instrument=%=OFF --performance-schema-digests-size=0 --performance-schema-error-size=0 --tls-version= --auto-generate-certs=0 --information-schema-stats-expiry=0'.split(
     ' ',
   )
 

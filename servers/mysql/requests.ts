@@ -4,6 +4,8 @@ import { COMMAND, Fields, isNumber, textOfCell, TYPE, WITH_DATABASE } from './wi
 /** The first message of a client. */
 export interface Login {
   readonly flags: number
+  /** The further flags of MariaDB. */
+  readonly extended: number
   readonly charset: number
   readonly database: string | undefined
 }
@@ -49,10 +51,13 @@ export class Requests {
     this.hasLoggedIn = true
     const flags = fields.integer(4)
     // The largest size of a packet, the character set, and unused bytes.
-    const charset = fields.take(28)[4]
+    const charset = fields.take(24)[4]
+    const extended = fields.integer(4)
     fields.text()
     fields.sized()
-    return { login: { flags, charset, database: (flags & WITH_DATABASE && fields.text()) || undefined } }
+    return {
+      login: { flags, extended, charset, database: (flags & WITH_DATABASE && fields.text()) || undefined },
+    }
   }
 
   private request(fields: Fields): Request {

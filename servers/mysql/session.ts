@@ -2,22 +2,21 @@ import type { Pauses, Peer, PeerHandler } from 'seedbed/server'
 import { Answer } from './answer.js'
 import { Client } from './client.js'
 import type { Database } from './database.js'
-import { withoutMachine } from './functions.js'
 import { type Gate, INTERRUPTED, type Surroundings } from './gate.js'
+import { withoutMachine } from './machine.js'
 import { type Login, type Request, Requests } from './requests.js'
 import { standard } from './sql.js'
 import { refusedWith, type Statement, statementOf } from './statement.js'
 import {
   bytesOf,
-  CAPABILITIES,
   COMMAND,
   failure,
   framed,
+  greeting,
   packetsFor,
   payloadAt,
   refusal,
   success,
-  uint32,
 } from './wire.js'
 
 /** The node, as far as its sessions need it. */
@@ -74,23 +73,7 @@ export class Session implements PeerHandler {
     private readonly id: number,
   ) {
     host.sessions.set(id, this)
-    const flags = uint32(CAPABILITIES)
-    const { version } = host.database.server.control
-    // The protocol, two parts of a salt, the character set utf8mb4, and the status "autocommit".
-    this.write([
-      bytesOf(
-        [10],
-        `${version}\0`,
-        uint32(id),
-        'seedbed!\0',
-        flags.subarray(0, 2),
-        [45, 2, 0],
-        flags.subarray(2),
-        [21],
-        Buffer.alloc(10),
-        'seedbed-salt\0mysql_native_password\0',
-      ),
-    ])
+    this.write([greeting(host.database.server.control.version, id)])
   }
 
   received(data: string): void {
@@ -154,6 +137,10 @@ export class Session implements PeerHandler {
       this.close(...(command === undefined ? [failure(1835, 'HY000', 'Malformed communication packet')] : []))
       return this.answer()
     }
+    if (payload.length >= client.largestRequest) {
+      this.close(failure(1153, '08S01', "Got a packet bigger than 'max_allowed_packet' bytes"))
+      return this.answer()
+    }
     if (command === COMMAND.query || command === COMMAND.prepare) {
       const statement = statementOf(payload.toString('latin1', 1))
       const request = bytesOf([command], statement.sql)
@@ -212,7 +199,7 @@ export class Session implements PeerHandler {
         this.prepared.set(number, { id: first.readUInt32LE(1), statement, long: [] })
         first.writeUInt32LE(number, 1)
       }
-      withoutMachine(answer, statement, this.host.database.server.folder)
+      withoutMachine(answer, statement, this.host.database.server)
       this.answer(answer.payloads)
     })
   }
@@ -247,7 +234,7 @@ export class Session implements PeerHandler {
     const { code } = statement
     const refused = refusedWith(statement, (name) => this.client!.variable(name))
     const finish = (answer: Answer, cycle?: readonly Client[]): void => {
-      withoutMachine(answer, statement, host.database.server.folder)
+      withoutMachine(answer, statement, host.database.server)
       this.record(statement, text, answer, cycle)
       if (statement.usesLimits) this.watchIdleness(this.client!.limitOf('wait_timeout'))
       this.answer(answer.payloads)

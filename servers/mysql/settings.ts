@@ -15,7 +15,7 @@ export const LIMITS = [
 
 /** Settings for the network, files, replication, threads and background work, and those that change how locks are released or what a crash loses. */
 const RESERVED =
-  /^(port|bind_|socket|user|skip_|loose_|enable_|disable_|maximum_|admin_|extra_|mysqlx|wsrep|plugin|early_|feedback|init_|log_(bin$|error$)|relay|ssl|tls|require_secure|thread_|event_|performance_schema|sysdate|secure_|idle_|chroot|daemon|defaults|innodb_(deadlock_d|flush|stats|status|purge|force|read_only|rollback_on|change_buffering|fast_shutdown|log|redo|undo|page_size))|(dir|_file|_path)$/
+  /^(port|bind_|socket|user|skip_|loose_|enable_|disable_|maximum_|admin_|extra_|mysqlx|wsrep|plugin|early_|feedback|init_|log_(bin$|error$)|relay|ssl|tls|require_secure|thread_|event_|performance_schema|sysdate|secure_|idle_|big_tables|completion_type|chroot|daemon|defaults|innodb_(deadlock_d|flush|stats|status|purge|force|read_only|rollback_on|change_buffering|fast_shutdown|log|redo|undo|page_size))|(dir|_file|_path)$/
 
 export const isReserved = (name: string): boolean => RESERVED.test(name)
 

@@ -27,8 +27,19 @@ const KEEPS_LOCKS =
   /^[( ]*(select|insert|update|delete|replace|with|show|do|savepoint|use|explain|describe)\b/
 /** Statements that consist of others. */
 const COMPOUND = /^(call|execute|begin not atomic|if|case|loop|while|repeat|for)\b|;/
-const LIMIT = new RegExp(`\\b(${LIMITS.join('|')})\\b`)
+const NAMES = LIMITS.join('|')
+/** Matches a time limit of the connection. In statements about tables, its name without `@@` is that of a column. */
+const LIMIT = new RegExp(
+  `(?:@@(?:\\w+\\.)?|(?:^|;)(?![( ]*(?:select|insert|update|delete|replace|with|(?:create|alter) table)\\b)[^;]*\\b)(${NAMES})\\b`,
+)
+/** Matches the time limit of a locking read or of `LOCK TABLES`, and that of a change of the schema. */
 const WAIT = /(?<=\b(?:update|mode|share|write|read)\s+)wait\s+\d+(?:\.\d+)?/
+const SCHEMA_WAIT = /\bwait\s+\d+(?:\.\d+)?/
+const OF_SCHEMA = /^(alter|create (or replace )?(\w+ )?index|drop|truncate|rename|optimize)\b/
+/** Options of a table with which its statistics would be sampled at random, or in the background. */
+const STATISTICS = /\bstats_(?:auto_recalc|persistent|sample_pages)\s*=?\s*\d+/
+/** MariaDB orders the ties of a sort of such a table by the addresses of its rows. */
+const IN_MEMORY = /\bengine\s*=?\s*(?:memory|heap)\b/
 const HINT = /(?<=\/\*\+[^*]*)\bmax_execution_time\s*\(\s*(\d+)\s*\)/i
 
 /** Matches the beginning of a statement, also within a stored program. */
@@ -46,6 +57,8 @@ const REFUSED: readonly RegExp[] = [
   /\b(performance_schema|information_schema ?\. ?(?:processlist|innodb_(?:trx|lock|metrics|buffer)\w*|\w+_status))\b/,
   /\b(?:from|join) (sys ?\. ?\w+)/,
   /\b(idle_\w*transaction_timeout)\b/,
+  /\b((?:commit|rollback)(?: work)?(?: and no chain)? release)(?:;|$)/,
+  /^(?=.*\binformation_schema\b).*(?:\( ?|\b(?:where|and|or|by) )(?:\w+\.)?((?:create|update|check)_time)\b/,
 ]
 
 /** Matches statements that run SQL from a string, and the functions that cannot be replaced there. */
@@ -75,8 +88,13 @@ export function statementOf(given: string): Statement {
   const isCompound = COMPOUND.test(code)
   const { sql: withFunctions, used, refused } = translated(given)
   let sql = withFunctions
-  const seconds = Number(WAIT.exec(code)?.[0].slice('wait '.length) ?? 0)
-  if (seconds > 0) sql = replacedInCode(sql, WAIT, () => '')
+  const wait = OF_SCHEMA.test(code) ? SCHEMA_WAIT : WAIT
+  const seconds = Number(wait.exec(code)?.[0].slice('wait '.length) ?? 0)
+  if (seconds > 0) sql = replacedInCode(sql, wait, () => '')
+  if (/\b(create|alter) (\w+ ){0,3}table\b/.test(code)) {
+    sql = replacedInCode(sql, STATISTICS, (found) => found.replace(/\d+$/, 'DEFAULT'))
+    sql = replacedInCode(sql, IN_MEMORY, () => 'ENGINE=MyISAM')
+  }
   const hint = sql.includes('/*+') ? HINT.exec(sql) : null
   if (hint !== null) sql = sql.replace(HINT, 'MAX_EXECUTION_TIME(0)')
   const sleeps = used.includes('sleep')

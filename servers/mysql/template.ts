@@ -2,7 +2,7 @@ import { InputError } from 'seedbed'
 import { cachedTemplate } from 'seedbed/server'
 import type { Statements } from '../common/migrations.js'
 import type { Connection } from './connection.js'
-import { functionsFor, OWN } from './functions.js'
+import { functionsFor } from './functions.js'
 import type { Edition } from './installation.js'
 import { ARGUMENTS, RealServer } from './real-server.js'
 import { runScript } from './script.js'
@@ -21,7 +21,7 @@ const NOON = 1_893_412_800
 
 /** Selects the databases of programs by a column with their name. */
 export const ofPrograms = (column: string): string =>
-  `${column} NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', '${OWN}')`
+  `${column} NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`
 
 /**
  * Returns the folder with the files of a server after its scripts. It is created once and kept in the project's cache folder.

@@ -20,10 +20,12 @@ export interface Wait {
 /** MariaDB updates its tables of locks only after 100 ms of real time without a query. */
 const CACHED_MS = 110
 
+/** When these tables were last read, in real ms. The server outlives a crash of its node, and the gate does not. */
+const readAt = new WeakMap<RealServer, number>()
+
 /** Finds out which statements wait for a lock. */
 export class Waits {
   private readonly threads = new WeakMap<Connection, string>()
-  private readAt = -Infinity
 
   constructor(private readonly server: RealServer) {}
 
@@ -90,12 +92,12 @@ export class Waits {
   private edges(): string[] {
     const { control } = this.server
     const now = (): number => outsideHandlers(() => performance.now())
-    waitUntil('the tables of locks', () => now() > this.readAt + CACHED_MS)
+    waitUntil('the tables of locks', () => now() > (readAt.get(this.server) ?? -Infinity) + CACHED_MS)
     const rows =
       control.rows(`SELECT CONCAT(a.trx_mysql_thread_id, ' ', b.trx_mysql_thread_id) AS edge FROM information_schema.innodb_lock_waits
       JOIN information_schema.innodb_trx a ON a.trx_id = requesting_trx_id AND a.trx_requested_lock_id = requested_lock_id
       JOIN information_schema.innodb_trx b ON b.trx_id = blocking_trx_id`)
-    this.readAt = now()
+    readAt.set(this.server, now())
     return rows.map(({ edge }) => edge!)
   }
 

@@ -5,12 +5,16 @@ export const COMMAND = {
 } as const
 
 /** The features that the gate offers. They exclude TLS, compression, local files, attributes and results without EOF packets. */
-export const CAPABILITIES = 0x000f_e74f
+export const CAPABILITIES = 0x008f_e74f
 export const WITH_DATABASE = 8
+/** MariaDB clears this flag, and then has a further word of flags. Of those, the gate offers the one that marks columns as JSON or UUID. */
+export const IS_MYSQL = 1
+export const EXTENDED_METADATA = 8
 
 /** Flags in the status of a connection. */
 export const IN_TRANSACTION = 1
 export const MORE_RESULTS = 8
+const STATE_CHANGED = 0x4000
 
 /** The size of the header of a packet, and the largest payload. A longer one continues in the next packet. */
 const HEAD = 4
@@ -64,6 +68,25 @@ export function sized(bytes: Buffer): Buffer {
 
 export const query = (sql: string): Buffer => Buffer.from(`\x03${sql}`)
 
+/** Returns the first message of the server: the protocol, two parts of a salt, the character set utf8mb4, and the status "autocommit". */
+export function greeting(version: string, id: number): Buffer {
+  const isMariaDb = /mariadb/i.test(version)
+  const flags = uint32(CAPABILITIES & ~(isMariaDb ? IS_MYSQL : 0))
+  return bytesOf(
+    ...[
+      [10],
+      `${version}\0`,
+      uint32(id),
+      'seedbed!\0',
+      flags.subarray(0, 2),
+      [45, 2, 0],
+      flags.subarray(2),
+      [21],
+    ],
+    ...[Buffer.alloc(6), uint32(isMariaDb ? EXTENDED_METADATA : 0), 'seedbed-salt\0mysql_native_password\0'],
+  )
+}
+
 export const failure = (code: number, state: string, message: string): Buffer =>
   bytesOf([255, code & 255, code >> 8], `#${state}`, Buffer.from(message))
 
@@ -72,7 +95,8 @@ export const notSimulated = (feature: string): string => `${feature} is not simu
 /** Returns the error for a feature that a simulation does not have. */
 export const refusal = (feature: string): Buffer => failure(1235, '42000', notSimulated(feature))
 
-export const success = (status: number): Buffer => bytesOf([0, 0, 0, status & 255, status >> 8, 0, 0])
+export const success = (status: number): Buffer =>
+  bytesOf([0, 0, 0, status & 255, (status & ~STATE_CHANGED) >> 8, 0, 0])
 
 export const isEof = (payload: Buffer): boolean => payload[0] === 254 && payload.length < 9
 

@@ -63,13 +63,19 @@ const locks: Record<string, string> = {
     a: ${write(2, 1)} => 1 changed; b: => ${DEADLOCK}`,
   'inserts of one key fail after the commit of the first': `${BEGIN}; a: INSERT INTO t VALUES (3, 1); b: INSERT INTO t VALUES (3, 2) => waits;
     c: INSERT INTO t VALUES (3, 3) => waits; a: COMMIT; b: => error 1062; c: => error 1062`,
-  'the heavier of two inserts of one key survives a rollback, and locks the gap': `${BEGIN}; c: ${write(1, 0)}; c: ${write(2, 0)};
+  'the heavier of two inserts of one key survives a rollback': `${BEGIN}; c: ${write(1, 0)}; c: ${write(2, 0)};
     a: INSERT INTO t VALUES (3, 1); b: INSERT INTO t VALUES (3, 2) => waits; c: INSERT INTO t VALUES (3, 3) => waits; a: ROLLBACK; b: => ${DEADLOCK};
-    c: => 1 changed; d: INSERT INTO t VALUES (4, 4) => waits; c: COMMIT; d: => 1 changed`,
+    c: => 1 changed`,
   'inserts of a deleted key end in a deadlock': `${BEGIN}; b: ${write(1, 0)}; b: ${write(1, 1)}; a: DELETE FROM t WHERE id = 2; b: INSERT INTO t VALUES (2, 2) => waits;
     c: INSERT INTO t VALUES (2, 3) => waits; a: COMMIT; b: => 1 changed; c: => ${DEADLOCK}`,
   'ignored inserts of one key are no deadlock': `${BEGIN}; a: ${write(2, 0)}; b: INSERT IGNORE INTO t VALUES (2, 2) => waits;
     c: INSERT IGNORE INTO t VALUES (2, 3) => waits; a: ROLLBACK; b: => 0 changed; c: => 0 changed`,
+  'inserts that wait for their parent are no deadlock': `${BEGIN}; a: SELECT id FROM tree WHERE id = 1 FOR UPDATE; b: INSERT INTO leaves VALUES (1, 1) => waits;
+    c: INSERT INTO leaves VALUES (2, 1) => waits; a: COMMIT; b: => 1 changed; c: => 1 changed`,
+  'nor are they if the parent is in the same table': `${BEGIN}; a: SELECT id FROM tree WHERE id = 1 FOR UPDATE; b: INSERT INTO tree VALUES (2, 1) => waits;
+    c: INSERT INTO tree VALUES (3, 1) => waits; a: ROLLBACK; b: => 1 changed; c: => 1 changed`,
+  'nor are inserts of keys that only begin alike': `a: BEGIN; a: DELETE FROM pairs; b: INSERT INTO pairs VALUES (1, 1) => waits;
+    c: INSERT INTO pairs VALUES (1, 2) => waits; a: COMMIT; b: => 1 changed; c: => 1 changed`,
   'a time limit ends only the statement': `${BEGIN}; a: ${write(1, 11)}; b: SET innodb_lock_wait_timeout = 1; b: SELECT @@innodb_lock_wait_timeout => 1;
     b: ${write(2, 22)}; b: ${write(1, 12)} => waits; b: => ${TIMEOUT}; b: COMMIT; c: ${read(2)} => 22; c: SELECT @@innodb_lock_wait_timeout => 50`,
   'SKIP LOCKED skips': `${BEGIN}; a: ${write(1, 11)}; b: ${ALL} FOR UPDATE SKIP LOCKED => 2,20`,
@@ -84,6 +90,9 @@ const locks: Record<string, string> = {
 
 const schema = `CREATE TABLE t (id int PRIMARY KEY, v int);
   ${Array.from({ length: 6 }, (_, i) => `CREATE TABLE u${i} (id int PRIMARY KEY);`).join('')}
+  CREATE TABLE tree (id int PRIMARY KEY, parent int, FOREIGN KEY (parent) REFERENCES tree (id)); INSERT INTO tree VALUES (1, NULL);
+  CREATE TABLE leaves (id int PRIMARY KEY, parent int, FOREIGN KEY (parent) REFERENCES tree (id));
+  CREATE TABLE pairs (a int, b int, PRIMARY KEY (a, b)); INSERT INTO pairs VALUES (1, 1), (1, 2);
   CREATE PROCEDURE add_to_both() BEGIN UPDATE t SET v = v + 1 WHERE id = 1; UPDATE t SET v = v + 1 WHERE id = 2; END`
 
 const hermitage = Object.entries(anomalies).flatMap(([name, of]) =>

@@ -129,6 +129,77 @@ describe.skipIf(installation === undefined)('mysql', () => {
     expect(result.undecided[0]).toMatch(/^db: several statements continued at the same time/)
   })
 
+  it.each([
+    ['a new row is rolled back', 'INSERT INTO t (id) VALUES (3)', 'ROLLBACK', '', 'undecided'],
+    ['it skips locked rows', 'INSERT INTO t (id) VALUES (3)', 'COMMIT', ' SKIP LOCKED', 'undecided'],
+    ['a new row is committed', 'INSERT INTO t (id) VALUES (3)', 'COMMIT', '', 'pass'],
+    ['an update is rolled back', 'UPDATE t SET v = 0 WHERE id = 2', 'ROLLBACK', '', 'pass'],
+  ])('judges a request that continues in the server when %s', async (_, write, end, skip, verdict) => {
+    const both = `SELECT 1 FROM t WHERE id > 1 FOR UPDATE; SELECT 1 FROM t FOR UPDATE${skip}`
+    const lines = ['a: BEGIN', `a: ${write}`, 'b: BEGIN', `b: ${both}`, `a: ${end}`]
+    const open = (): Promise<Connection> => connect({ multipleStatements: true })
+    const checks = [neverNegative('t', 'v')]
+    const { result } = await simulated(() => play(lines, open, 400), { schema, checks })
+    expect(result.verdict).toBe(verdict)
+  })
+
+  it('orders ties and the catalog alike in each run, and shows no real ids in errors', async () => {
+    const script = async (): Promise<string[]> => {
+      const db = await connect({ multipleStatements: true })
+      await db.query(`CREATE TABLE c (p int); CREATE TABLE z (n int); CREATE TABLE a (n int); INSERT INTO c
+        WITH RECURSIVE s (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 600) SELECT i FROM s`)
+      const ties = 'SELECT p FROM c GROUP BY p ORDER BY COUNT(*)'
+      const tables = `SELECT table_name FROM information_schema.tables
+        WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`
+      const failed = await db.query('ALTER TABLE c ADD FOREIGN KEY (p) REFERENCES t (id)').catch(String)
+      const orders = new Set<string>()
+      for (let i = 0; i < 4; i++) orders.add(await outcomeOf(i === 0 ? db : await connect(), ties))
+      expect(orders.size).toBe(1)
+      return [[...orders][0], await outcomeOf(db, tables), failed as string]
+    }
+    const [one, two] = [await simulated(script, { schema }), await simulated(script, { schema })]
+    expect(two.value).toEqual(one.value)
+    if (installation.isMariaDb) expect(one.value[1]).toBe('a c t z')
+    expect(one.value[2]).toContain('`#sql-alter`')
+  })
+
+  it.runIf(installation?.isMariaDb)(
+    'lets an ALTER wait for the child of its table, also in a crash',
+    async () => {
+      const lines = (end: string): string[] =>
+        `a: BEGIN; a: INSERT INTO c VALUES (NULL); b: ALTER TABLE t FORCE => waits; ${end}`.split('; ')
+      const [committed, crashed] = [lines('a: COMMIT; b: => 0 changed'), lines('b: => waits')]
+      const script = async (): Promise<string[][]> => {
+        await (await connect()).query('CREATE TABLE c (p int, FOREIGN KEY (p) REFERENCES t (id))')
+        const played = [await play(committed, connect, 400), await play(crashed, connect, 5000)]
+        return [played[0], [await outcomeOf(await connect(), 'SELECT COUNT(*) FROM c')]]
+      }
+      const { value } = await simulated(script, { schema, faults: [at(9000).crash('db').lasting(100)] })
+      expect(value).toEqual([committed, ['1']])
+    },
+  )
+
+  it('gives a driver the answers of the plain server', async () => {
+    await simulated(
+      async () => {
+        const db = await connect()
+        await db.query('CREATE TABLE j (d json, error_count int, at datetime(3), u char(36))')
+        await sleep(5000)
+        await db.query(`INSERT INTO j (d, error_count, at) VALUES ('{"a": 1}', 0, NOW(3))`)
+        expect((await db.query('UPDATE j SET u = UUID()'))[0]).toMatchObject({
+          info: 'Rows matched: 1  Changed: 1  Warnings: 0',
+        })
+        expect(await firstRow(db, 'SELECT d, SECOND(at) AS s FROM j')).toEqual({ d: { a: 1 }, s: 5 })
+        await db.query('SET timestamp = 1000000000')
+        expect(await outcomeOf(db, 'SELECT YEAR(NOW())')).toBe('2001')
+        await db.query('SET timestamp = DEFAULT')
+        expect(await outcomeOf(db, 'SELECT YEAR(NOW())')).toBe('2030')
+        expect(await outcomeOf(db, `SELECT '${'x'.repeat(70_000)}'`)).toBe('error 1153')
+      },
+      { schema, settings: { max_allowed_packet: 65_536 } },
+    )
+  })
+
   it('keeps only what was committed in a crash', async () => {
     const lines = [
       'a: UPDATE t SET v = 1 WHERE id = 1',

@@ -20,6 +20,10 @@ describe('a statement', () => {
     ],
     ['SET GLOBAL innodb_deadlock_detect = 1', 'SET GLOBAL innodb_deadlock_detect'],
     ['CREATE TABLE t (id bigint DEFAULT UUID_SHORT())', 'UUID_SHORT() in the definition of a table'],
+    ['COMMIT RELEASE', 'COMMIT RELEASE'],
+    ['SELECT MAX(t.update_time) FROM information_schema.tables t', 'UPDATE_TIME'],
+    ['UPDATE t SET v = @@wait_timeout', 'wait_timeout outside of a SET, SELECT or SHOW of its own'],
+    ['UPDATE jobs SET max_execution_time = 5 WHERE create_time > 0', undefined],
     ["INSERT INTO sleep (a) VALUES ('LOAD DATA; it\\'s sleep(1)') -- kill", undefined],
     ['SELECT CASE WHEN a THEN `restart` ELSE clone END FROM event', undefined],
     ['SET GLOBAL max_connections = 9, SESSION lock_wait_timeout = 1', undefined],
@@ -27,13 +31,23 @@ describe('a statement', () => {
 
   it('calls replacements, except in strings and names', () => {
     expect(statementOf("SELECT uuid( ), 'uuid()', t.uuid, my_uuid()").sql).toBe(
-      "SELECT seedbed.uuid( ), 'uuid()', t.uuid, my_uuid()",
+      "SELECT sys.seedbed_uuid( ), 'uuid()', t.uuid, my_uuid()",
     )
     expect(statementOf('SELECT 1 FROM t FOR UPDATE WAIT 3')).toMatchObject({
       sql: 'SELECT 1 FROM t FOR UPDATE ',
       lockLimit: 3000,
     })
   })
+
+  it.each([
+    ['ALTER TABLE t WAIT 2 ADD v int', { sql: 'ALTER TABLE t  ADD v int', lockLimit: 2000 }],
+    [
+      'CREATE TABLE t (v int) ENGINE = Memory STATS_AUTO_RECALC=1',
+      { sql: 'CREATE TABLE t (v int) ENGINE=MyISAM STATS_AUTO_RECALC=DEFAULT' },
+    ],
+  ])('%s loses what the real machine would decide', (sql, parts) =>
+    expect(statementOf(sql)).toMatchObject(parts),
+  )
 
   it.each([
     [
