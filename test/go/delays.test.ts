@@ -1,8 +1,9 @@
 // @module-tag long
 import { readFileSync } from 'node:fs'
-import { run, type RunResult } from 'seedbed'
+import { nemesis, run, type RunResult, scenario as scenarioOf, setting } from 'seedbed'
 import { campaign, failureOf, replay } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
+import { GOROUTINE_DELAYS } from '../../src/engine/faults/kinds/settings.js'
 import { maelstromScenario } from '../../src/tools/cli/maelstrom/scenario.js'
 import { COLD, folderOf, hasGo } from './installed.js'
 
@@ -48,7 +49,7 @@ describe.skipIf(!hasGo)('delays of goroutines', { timeout: COLD }, () => {
   it('let a correct program answer all requests', async () => {
     const { passed, faults } = await campaign(probe(), { seeds: 12, parameters: parametersOf('correct') })
     expect(passed).toBe(12)
-    expect(Object.keys(faults).join()).toContain('delay the goroutine')
+    expect(Object.keys(faults)).toContain('setting:delay the goroutine')
   })
 
   it('do not occur with --latency', async () => {
@@ -56,4 +57,20 @@ describe.skipIf(!hasGo)('delays of goroutines', { timeout: COLD }, () => {
     expect(await campaign(probe(), { seeds: 8, parameters })).toMatchObject({ passed: 8, faults: {} })
     expect(settingsOf(await run(probe(), { seed: 0, parameters }))).toEqual([])
   })
+})
+
+it('a delay does not count as a fault that touched something', async () => {
+  const idle = scenarioOf({
+    name: 'idle',
+    servers: {
+      count: 2,
+      process: (env) => ({ start: () => void setting(env, GOROUTINE_DELAYS.longest, [0, 5]) }),
+    },
+    faults: nemesis({ only: ['loss'] }),
+    duration: 1000,
+    checks: [],
+  })
+  const { faults, reached } = await campaign(idle, { seeds: 8 })
+  expect(faults[`setting:${GOROUTINE_DELAYS.longest}`].effective).toBeGreaterThan(0)
+  expect(reached).toEqual({ 'a fault that touched something': 0 })
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { at, callers, run, scenario, type Check, type ScenarioOptions } from 'seedbed'
+import { at, callers, run, scenario, type Check, type Fault, type ScenarioOptions } from 'seedbed'
 import { client, programs } from 'seedbed/node'
 
 type Way = 'new' | 'open' | 'address' | 'tls'
@@ -135,4 +135,46 @@ it('disk-slow: a connection works if the fault ends while its program waits for 
   const operations = [{ id: 1, client: 'c1', at: 100, input: null }]
   const { violations, history } = await run(of, { seed: 1, plan: { faults, operations } })
   expect([violations, history[0].output]).toEqual([[], 200])
+})
+
+/** Returns the result of a function that runs in a client at 100 ms and at 300 ms. */
+async function outputsOf(act: () => Promise<unknown>, faults: readonly Fault[] = []) {
+  const of = scenario({
+    name: 'twice',
+    servers: programs({ version: './programs/version.cjs' }),
+    clients: callers(client(act), { count: 1, request: () => null }),
+    duration: 1000,
+    checks: [],
+  })
+  const operations = [100, 300].map((time, id) => ({ id, client: 'c1', at: time, input: null }))
+  const { history } = await run(of, { seed: 1, plan: { faults, operations } })
+  return history.slice(0, 2).map(({ output }) => output)
+}
+
+it('disk-full: files can be removed and renamed, but not created', async () => {
+  const tidies = async () => {
+    const fs = await import('node:fs')
+    if (!fs.existsSync('/tmp/a')) for (const name of 'ab') fs.writeFileSync(`/tmp/${name}`, name)
+    else {
+      fs.rmSync('/tmp/a')
+      fs.renameSync('/tmp/b', '/tmp/c')
+    }
+    const problem = await fs.promises.mkdir(`/tmp/${Date.now() % 1000}`).catch(({ code }) => code)
+    return [fs.readdirSync('/tmp').join(), problem ?? 'ok']
+  }
+  expect(await outputsOf(tidies, [at(200).fault('disk-full', { node: 'c1' }).until(900)])).toEqual([
+    ['100,a,b', 'ok'],
+    ['100,c', 'ENOSPC'],
+  ])
+})
+
+it('gives each listener at port 0 another port, also after a close', async () => {
+  const findsPort = async () => {
+    const server = (await import('node:net')).createServer()
+    await new Promise<void>((resolve) => server.listen(0, resolve))
+    const { port } = server.address() as { port: number }
+    await new Promise((resolve) => server.close(resolve))
+    return port
+  }
+  expect(await outputsOf(findsPort)).toEqual([60_768, 60_769])
 })

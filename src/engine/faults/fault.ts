@@ -6,7 +6,7 @@ import { byzantineFaults, linkFaults, type ByzantineFault, type LinkFault } from
 import { machineFaults, type MachineFault } from './kinds/machines.js'
 import { nodeFaults, operate, type NodeFault, type OperatorFault } from './kinds/nodes.js'
 import { partition, type PartitionFault } from './kinds/partitions.js'
-import { setting, type SettingFault } from './kinds/settings.js'
+import { GOROUTINE_DELAYS, setting, type SettingFault } from './kinds/settings.js'
 import { twins, type TwinsFault } from './kinds/twins.js'
 
 /** One fault as plain data: its kind, its targets, and its times. Times are in ms; rates are probabilities. @public */
@@ -73,7 +73,8 @@ export const kindOf = (fault: Fault): string => (fault.fault === 'custom' ? faul
 export function countedAs(fault: Fault): string {
   if (fault.fault === 'partition') return `partition:${fault.shape}`
   if (fault.fault === 'operate') return `operate:${fault.command}`
-  if (fault.fault === 'setting') return `setting:${fault.name}`
+  if (fault.fault === 'setting')
+    return `setting:${fault.name.startsWith(`${GOROUTINE_DELAYS.path} before `) ? GOROUTINE_DELAYS.path : fault.name}`
   return fault.fault === 'crash' && fault.afterEffects !== undefined ? 'crash:between-effects' : kindOf(fault)
 }
 

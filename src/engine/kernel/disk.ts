@@ -40,6 +40,8 @@ export interface Disk {
 
 /** The disk of a process that hosts programs, with the functions of an operating system. @public */
 export interface HostDisk extends Disk {
+  /** @param needsSpace - false for a record that a full disk accepts too, such as the removal of a file. Default: true */
+  append(file: string, record: unknown, needsSpace?: boolean): void
   /** Does the same as `flush`, but only for these files. */
   flushOnly(files: readonly string[]): void
   /** Makes later writes of this process safe `after` ms, even without a flush. */
@@ -91,7 +93,7 @@ export interface LostWrite {
 /** The disk device as the kernel uses it: the operations of `Disk`, with times as arguments. @internal */
 export interface DiskDevice extends Omit<Disk, 'flush' | 'append' | 'truncate' | 'replace'> {
   /** @param safeFrom - the time from which this write is safe even without a flush, microseconds. Default: never. */
-  append(file: string, record: unknown, safeFrom?: number): void
+  append(file: string, record: unknown, safeFrom?: number, needsSpace?: boolean): void
   truncate(file: string, length: number, safeFrom?: number): void
   replace(file: string, records: readonly unknown[], safeFrom?: number): void
   /**

@@ -39,11 +39,11 @@ export class SimDisk implements HostDisk {
     return this.node.disk.readUnchecked<R>(file).map(handedOver)
   }
 
-  append(file: string, record: unknown): void {
+  append(file: string, record: unknown, needsSpace?: boolean): void {
     this.env.guard()
     const hash = seal(record)
     const kept = handedOver(record)
-    this.node.disk.append(file, kept, this.safeFrom)
+    this.node.disk.append(file, kept, this.safeFrom, needsSpace)
     this.wrote('append', file, hash, kept)
   }
 

@@ -86,9 +86,9 @@ export class SimulatedDisk implements DiskDevice {
     return (this.files.get(file)?.records ?? NOTHING) as readonly R[]
   }
 
-  append(file: string, record: unknown, safeFrom?: Micros): void {
+  append(file: string, record: unknown, safeFrom?: Micros, needsSpace = true): void {
     this.opened.add(file)
-    this.refuseWhenFull(file)
+    if (needsSpace) this.refuseWhenFull(file)
     this.version++
     const state = this.file(file)
     this.pending.push(pendingWrite(file, 'append', state.records.length, record, null, safeFrom))

@@ -1,4 +1,5 @@
 import { defaultFaultModel, type Fault, type Injector } from '../../engine/faults/index.js'
+import { GOROUTINE_DELAYS } from '../../engine/faults/kinds/settings.js'
 import { Adversary } from '../../engine/faults/live/adversary.js'
 import { generators } from '../../engine/faults/live/generators.js'
 import { Pace } from '../../engine/faults/live/pace.js'
@@ -56,6 +57,7 @@ export class LiveFaults {
       faultsLast: () => world.now < toMicros(duration),
       used: (fault, isDrawn) => injector.note(isDrawn ? add(fault) : fault),
     })
+    if (parts.schedules === false) this.settings.valueOf(GOROUTINE_DELAYS.longest, [0])
     if (live?.generator === undefined) return
     const { groups } = parts.servers
     const scope = new Scope(openNemeses(parts)[live.nemesis ?? 0].options, {

@@ -1,5 +1,6 @@
 import { sometimes, sometimesFault, type Check, type Sometimes } from '../../checks/check/index.js'
 import { recoversWithin } from '../../checks/check/recovers.js'
+import { GOROUTINE_DELAYS } from '../../engine/faults/kinds/settings.js'
 import type { ScenarioOptions } from './options.js'
 
 /** The longest time for recovery if a scenario has no limit of its own, ms. Protocols that recover at all need much less. */
@@ -8,8 +9,12 @@ const DEFAULT_RECOVERY_MS = 30_000
 const BY_DEFAULT =
   '.\nrecovers is a default check of scenarios with clients. `defaultChecks: false` turns it off, and `recovers({ within })` in `checks` sets another time'
 
+/** These belong to the schedule of a run, and say nothing about its nemesis. */
+const DELAYS = Object.values(GOROUTINE_DELAYS).map((name) => `setting:${name}`)
+
 const touched = sometimes('a fault that touched something', () => ({
-  end: ({ faults }) => Object.values(faults).some(({ effective }) => effective > 0),
+  end: ({ faults }) =>
+    Object.entries(faults).some(([kind, { effective }]) => effective > 0 && !DELAYS.includes(kind)),
 }))
 
 const answered = sometimes('a client that was answered', () => ({

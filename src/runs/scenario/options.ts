@@ -45,7 +45,7 @@ export interface ScenarioOptions {
   readonly faultModel?: FaultModel
   /**
    * Whether strategies may delay messages beyond their latency, up to a few times that latency. Default: true if a nemesis draws the faults
-   * and the fault model has `latency`. Set it to false if checks depend on the speed of the network.
+   * and the fault model has `latency`. Set it to false if checks depend on the speed of the network. Then goroutines are not delayed either.
    */
   readonly schedules?: boolean
   /** The time during which faults strike and clients send requests. */

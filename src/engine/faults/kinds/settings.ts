@@ -16,6 +16,9 @@ export interface SettingFault extends Span {
   readonly to?: never
 }
 
+/** The settings by which the host of Go programs delays goroutines. A rare path has the name `path`, followed by its line. */
+export const GOROUTINE_DELAYS = { longest: 'longest delay of a goroutine, ms', path: 'delay the goroutine' }
+
 export const setting: FaultRecord<SettingFault> = {
   fields: {
     ...span,

@@ -95,12 +95,11 @@ export class Volume {
     this.touch(inode, this.now())
   }
 
-  /** Changes names or permissions. */
+  /** Changes names or permissions. A full disk refuses only new names. */
   change(change: Change): void {
     const ms = this.now()
-    this.onDisk((disk) =>
-      disk.append(JOURNAL, { ...withPaths(change, (file) => this.onEveryMachine(file)), ms }),
-    )
+    const entry = { ...withPaths(change, (file) => this.onEveryMachine(file)), ms }
+    this.onDisk((disk) => disk.append(JOURNAL, entry, 'make' in change || 'link' in change))
     this.apply(change, ms)
   }
 

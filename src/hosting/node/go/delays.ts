@@ -1,21 +1,19 @@
 import path from 'node:path'
-import { type Env, rarely, setting } from '../../../engine/kernel/index.js'
+import { GOROUTINE_DELAYS } from '../../../engine/faults/kinds/settings.js'
+import { rarely, setting } from '../../../engine/kernel/index.js'
 import type { Effects } from '../effects.js'
 import { parseReport } from './internals.js'
 import type { Calls, Memory } from './memory.js'
 import type { GoModule } from './module.js'
 import { isOwn } from './panics.js'
 
-/** The setting that limits each delay of a run, and its values. */
-const [LONGEST, VALUES] = ['longest delay of a goroutine, ms', [0, 5, 20]]
+/** The possible limits for each delay of a run, ms. */
+const LIMITS = [0, 5, 20]
 /** After a delay, the node has none for this multiple of its length. So delays cannot add up within a request, or overload a node. */
 const REST = 2
 /** The most points that are examined between two waits of the program. Each costs a traceback. */
 const MOST_POINTS = 500
 const UNKNOWN = -1
-
-/** Keeps the goroutines of all nodes from being delayed in this run. It must be called before the first program starts. */
-export const forbidDelays = (env: Env): void => void setting(env, LONGEST, [0])
 
 /**
  * Returns the calls that delay a goroutine before a lock, a channel operation or a similar point in the user's code, as a busy machine does. Otherwise
@@ -25,14 +23,14 @@ export function delayCalls(effects: Effects, module: GoModule, memory: Memory): 
   const { env } = effects
   /** The names of the rare paths by code address; null outside the user's packages. */
   const paths = new Map<number, string | null>()
-  const longest = (): number => setting(env, LONGEST, VALUES)
+  const longest = (): number => setting(env, GOROUTINE_DELAYS.longest, LIMITS)
   let restsUntil = 0
   return {
     points_to_examine: () => (longest() > 0 && effects.uptime() >= restsUntil ? MOST_POINTS : 0),
     describe_point(address: number, at: number, length: number) {
       const frame = parseReport(memory.text(at, length)).frames.find((one) => isOwn(module, one))
       const place = frame && `${path.posix.basename(frame.file)}:${frame.line}`
-      paths.set(address, place === undefined ? null : `delay the goroutine before ${place}`)
+      paths.set(address, place === undefined ? null : `${GOROUTINE_DELAYS.path} before ${place}`)
       return 0
     },
     delay_at(address: number) {

@@ -17,8 +17,6 @@ import {
 const CHUNK = 65_536
 /** The time after which Linux reports that a machine does not exist, ms. */
 const UNREACHABLE = 3000
-/** The ports for listeners at port 0. They are above those of outgoing connections. */
-const FREE_PORTS = { first: 60_768, count: 4096 }
 const LOOPBACK = '127.0.0.1'
 const [SHUT_READ, SHUT_WRITE] = [1, 2]
 
@@ -199,18 +197,9 @@ export function socketCalls(life: Incarnation, memory: Memory, fds: Descriptors,
     memory.bytes(at, 4).set((ip.includes(':') ? LOOPBACK : ip).split('.').map(Number))
     return 0
   }
-  let chosen = 0
-  /** Returns another port each time. Programs find free ports by listening at port 0 and closing the listener. */
-  const freePort = (): number => {
-    const port = FREE_PORTS.first + (chosen++ % FREE_PORTS.count)
-    const { ports } = life.tcp
-    return ports.includes(port) && ports.length < FREE_PORTS.count ? freePort() : port
-  }
   return {
-    listen(at: number, length: number, port: number, out: number) {
-      const address = { ip: memory.text(at, length), port: port || freePort() }
-      return memory.setU32(out, fds.add(new Listener(life, wake, address)))
-    },
+    listen: (at: number, length: number, port: number, out: number) =>
+      memory.setU32(out, fds.add(new Listener(life, wake, { ip: memory.text(at, length), port }))),
     connect: (at: number, length: number, port: number, fromPort: number, out: number) =>
       memory.setU32(out, fds.add(connect(life, wake, { ip: memory.text(at, length), port }, fromPort))),
     connected: (fd: number) => socket(fd).status,

@@ -8,6 +8,8 @@ import { TAP, type Tap } from './tap.js'
 
 const FIRST_PORT = 32_768
 const PORTS = 28_000
+/** The number of ports for listeners at port 0. They follow those of outgoing connections. */
+const FREE_PORTS = 4096
 const ANYWHERE = ['::', '0.0.0.0']
 
 /** The callback of a server for a new connection. */
@@ -50,6 +52,7 @@ export class Tcp {
   private alone = false
   private readonly entropy
   private nextNumber: number
+  private freePortsTried = 0
 
   constructor(
     private readonly effects: Effects,
@@ -82,10 +85,15 @@ export class Tcp {
     return { connection: this.make(id, true, to), localPort }
   }
 
-  /** Listens at a port, or at a free one if it is 0. Returns the port; undefined if it is taken. */
+  /**
+   * Listens at a port. Returns the port; undefined if it is taken.
+   *
+   * @param port - 0 gives another port each time, because programs find free ports by listening there and closing the listener
+   */
   listen(port: number, address: string, accept: Accept): number | undefined {
     let free = port
-    if (port === 0) for (free = FIRST_PORT + PORTS; this.isTaken(free, address);) free++
+    for (let i = 0; port === 0 && i < FREE_PORTS && (i === 0 || this.isTaken(free, address)); i++)
+      free = FIRST_PORT + PORTS + (this.freePortsTried++ % FREE_PORTS)
     if (this.isTaken(free, address)) return undefined
     this.listeners.add({ port: free, address, accept })
     return free

@@ -7,14 +7,13 @@ import { type Fault, type Nemesis, onlyFaults } from '../../../engine/faults/ind
 import { drawPartition } from '../../../engine/faults/kinds/partitions.js'
 import type { ClientEnv } from '../../../engine/kernel/index.js'
 import { exponential, type NetworkOptions, uniform } from '../../../engine/network/index.js'
-import { forbidDelays } from '../../../hosting/node/go/delays.js'
 import { MaelstromClient, type Site, type Workload } from '../../../hosting/node/maelstrom/client.js'
 import { kafkaWith, SENDS } from '../../../hosting/node/maelstrom/kafka.js'
 import { type MaelstromService, serversOf } from '../../../hosting/node/maelstrom/maelstrom.js'
 import type { Body } from '../../../hosting/node/maelstrom/messages.js'
 import { servicesByName } from '../../../hosting/node/maelstrom/services.js'
 import { hasBegun, transactions, workloads } from '../../../hosting/node/maelstrom/workloads.js'
-import { type Running, withGo } from '../../../hosting/node/options.js'
+import { withGo } from '../../../hosting/node/options.js'
 import { available, explained, keepsRunning, noEndlessReplies, serves } from './checks.js'
 import { reportsProgress } from './long-runs.js'
 import { DEFAULTS, type Given, SETTLE, TIMEOUT } from './parameters.js'
@@ -65,7 +64,7 @@ function partsOf(file: string, settings: Settings): ScenarioOptions {
     recovers({ within: 4 * SETTLE + (workload.finalStep ? 1000 : 100) * latency }),
   ]
   return {
-    servers: serversOf(workload, schedules ? running : withoutDelays(running), nodes),
+    servers: serversOf(workload, running, nodes),
     clients: clientsOf(workload, settings),
     network: networkOf(settings),
     ...(faults.length > 0 && { faults: faultsOf(settings) }),
@@ -79,17 +78,6 @@ function partsOf(file: string, settings: Settings): ScenarioOptions {
     defaultChecks: false,
     sometimes: checks.flatMap(({ reaches = [] }) => reaches),
   }
-}
-
-/** Returns a program whose goroutines are never delayed, so that its latencies are those of its algorithm. */
-function withoutDelays<T extends Running>(program: T): T {
-  const { go } = program
-  if (go === undefined) return program
-  const start: typeof go = (host) => {
-    forbidDelays(host.effects.env)
-    go(host)
-  }
-  return { ...program, go: start }
 }
 
 const indexOf = (client: string): number => Number.parseInt(client.slice(1)) - 1
