@@ -1,6 +1,7 @@
 import { decoded, typeOf } from './decode.js'
 import { checkDefinition, completedDefinition } from './definitions.js'
 import { ApiError, badRequest, forbidden, NotSimulated } from './errors.js'
+import { inGroup } from './events.js'
 import { Field, type Fields, isFields, withValue } from './field.js'
 import { checkKind, checkMetadata, checkStatus } from './validation.js'
 import type { Resource } from './resource.js'
@@ -8,6 +9,7 @@ import { checkValue, pruned, sortedKeys } from './schema.js'
 import { withAddresses } from './services.js'
 import type { Draft, Store } from './store.js'
 import { kindNameOf, type Target, versionOf } from './target.js'
+import { checkTypes } from './type-validation.js'
 
 /** The largest object that etcd accepts, bytes. */
 const LARGEST = 1.5 * 1024 * 1024
@@ -25,7 +27,7 @@ export function normalized(object: Draft, unknown: string[] = []): Draft {
 /** Returns a stored object in the version of a request, with the defaults that its definition has now. */
 export function served<T extends Draft>(store: Store, target: Target, object: T, unknown: string[] = []): T {
   const schema = versionOf(store, target)?.schema?.openAPIV3Schema
-  if (schema === undefined) return object
+  if (schema === undefined) return inGroup(target.apiVersion, object)
   const root = { ...schema, 'x-kubernetes-embedded-resource': true }
   return sortedKeys(pruned(root, new Field({ ...object, apiVersion: target.apiVersion }), unknown)) as T
 }
@@ -52,7 +54,10 @@ export function parsed(store: Store, target: Target, body: unknown, unknown: str
   const object = served(store, target, normalized({ ...(body as Draft), kind, apiVersion }, unknown), unknown)
   if (namespace !== undefined && (object.metadata.namespace ?? namespace) !== namespace)
     throw badRequest('the namespace of the provided object does not match the namespace sent on the request')
-  return object as Resource
+  const owners = new Map(object.metadata.ownerReferences?.map((owner) => [JSON.stringify(owner), owner]))
+  return (
+    owners.size > 0 ? withValue(object, 'metadata.ownerReferences', [...owners.values()]) : object
+  ) as Resource
 }
 
 /**
@@ -71,8 +76,10 @@ export function admitted(store: Store, target: Target, draft: Draft, old: Resour
     const schema = versionOf(store, target)?.schema?.openAPIV3Schema
     if (schema !== undefined) checkValue(schema, root, before)
     if (resource === 'customresourcedefinitions') checkDefinition(root, before)
-    else if (known !== undefined && sub === undefined) checkKind(known.kind, root, before)
-    else if (known !== undefined) checkStatus(root.at('status'))
+    else if (known !== undefined && sub === undefined) {
+      checkKind(known.kind, root, before)
+      checkTypes(typeOf(known.apiVersion, known.kind) ?? 'any', root)
+    } else if (known !== undefined) checkStatus(root.at('status'))
   })
   if (known !== undefined) refuseMissing(new Field(object))
   if (resource === 'persistentvolumeclaims' && old !== undefined) checkGrowth(store, object, old)
@@ -198,6 +205,24 @@ function completedJob(given: Draft, old: Resource | undefined): Draft {
   return withValue(job, 'metadata.labels', job.metadata.labels ?? job.spec?.template?.metadata?.labels)
 }
 
+function completedAutoscaler(given: Draft): Draft {
+  const behavior = new Field(given).at('spec.behavior')
+  if (!behavior.isSet) return given
+  const [pods, all] = [
+    { type: 'Pods', value: 4 },
+    { type: 'Percent', value: 100 },
+  ].map((policy) => ({ ...policy, periodSeconds: 15 }))
+  const rules = (name: string, defaults: object): object => ({
+    selectPolicy: 'Max',
+    ...defaults,
+    ...(behavior.at(name).value as object),
+  })
+  return withValue(given, 'spec.behavior', {
+    scaleUp: rules('scaleUp', { stabilizationWindowSeconds: 0, policies: [pods, all] }),
+    scaleDown: rules('scaleDown', { policies: [all] }),
+  })
+}
+
 /** The changes that the server makes to whole objects, by kind. */
 const COMPLETIONS: Readonly<
   Record<string, ((object: Draft, old: Resource | undefined, store: Store) => Draft) | undefined>
@@ -205,6 +230,9 @@ const COMPLETIONS: Readonly<
   Pod: completedPod,
   Job: completedJob,
   Service: withAddresses,
+  HorizontalPodAutoscaler: completedAutoscaler,
+  // These fields need a feature gate that is off by default.
+  Lease: (lease) => ({ ...lease, spec: { ...lease.spec, strategy: undefined, preferredHolder: undefined } }),
   CustomResourceDefinition: completedDefinition,
   Secret({ stringData, ...secret }) {
     const added = new Field(stringData)

@@ -52,6 +52,10 @@ export class ApiServer {
           504,
           'Timeout',
           `Too large resource version: ${revision}, current: ${this.revision}`,
+          {
+            causes: [{ reason: 'ResourceVersionTooLarge', message: 'Too large resource version' }],
+            retryAfterSeconds: 1,
+          },
         )
       await new Promise((resolve) => setTimeout(resolve, 100))
     }

@@ -16,6 +16,8 @@ export const USER = '/user'
 /** Carries out the commands of a trial: `declare`, `lose-event` and `stall-caches`. */
 export class Commands {
   private loss: EventLoss | undefined
+  /** The event that was lost last. */
+  private lost: (EventLoss & { readonly revision: number }) | undefined
   private readonly objects: Objects
   private readonly declarations = new Declarations<KubernetesManifest>({
     keyOf: ({ kind, metadata }) => `${kind}/${metadata.namespace ?? 'default'}/${metadata.name}`,
@@ -50,10 +52,13 @@ export class Commands {
 
   /** Counts a watch event for a node. If it is to be lost, returns the time until its watch ends, ms. */
   loses(node: string | undefined, revision: number): number | undefined {
-    const { loss, effects } = this
+    const { loss, lost, effects } = this
+    // All watches of the node lose it, because the first may be left over from before a crash.
+    if (lost?.revision === revision && lost.controller === node) return lost.lasting
     if (loss === undefined || loss.controller !== node) return undefined
     this.loss = loss.nth > 1 ? { ...loss, nth: loss.nth - 1 } : undefined
     if (this.loss !== undefined) return undefined
+    this.lost = { ...loss, revision }
     effects.attempt(() => effects.env.note('watch-event-lost', { revision }), undefined)
     return loss.lasting
   }

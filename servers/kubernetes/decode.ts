@@ -166,6 +166,6 @@ export function decoded(type: string, given: unknown, path = '', unknown: string
   for (const [key, member] of members)
     if (all[key] !== undefined || member.always)
       result[key] = decoded(member.type, all[key], inner(key), unknown)
-    else if (member.type === 'Time' && type.endsWith('Condition')) result[key] = null
+    else if (member.type.endsWith('Time') && /(Condition|Event)$/.test(type)) result[key] = null
   return result
 }

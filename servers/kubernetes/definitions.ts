@@ -1,3 +1,4 @@
+import { badRequest } from './errors.js'
 import { DNS_LABEL, Field, SUBDOMAIN } from './field.js'
 import { type Resource, type Seen, timestamp } from './resource.js'
 import { checkValue, pruned, type Schema } from './schema.js'
@@ -42,6 +43,20 @@ function checkSchema(schema: Field): void {
   if (schema.at('uniqueItems').value === true)
     schema.at('uniqueItems').forbidden('uniqueItems cannot be set to true')
   if (schema.at('$ref').isSet) schema.at('$ref').forbidden('$ref is not supported')
+  if (schema.at('required').isSet && !Array.isArray(schema.at('required').value))
+    throw badRequest(`cannot unmarshal the field ${schema.path}.required: it must be a list`)
+  if (schema.at('x-kubernetes-list-type').text === 'map') schema.at('x-kubernetes-list-map-keys').required()
+  // The regular expressions of Go have no lookaround and no back references.
+  if (/\(\?<?[=!]|\\[1-9]/.test(schema.at('pattern').text.replace(/\\\D/g, '')))
+    schema.at('pattern').invalid('must be a valid regular expression')
+  const types = schema
+    .at('anyOf')
+    .items()
+    .map((choice) => choice.at('type').text)
+    .join()
+  for (const choice of ['allOf', 'anyOf', 'oneOf'].flatMap((name) => schema.at(name).items()))
+    if (choice.at('type').isSet && types !== 'integer,string')
+      choice.at('type').forbidden('must be empty to be structural')
   const others = schema.at('additionalProperties')
   if (others.isSet && others.value !== true && schema.at('properties').entries().length > 0)
     others.forbidden('additionalProperties and properties are mutual exclusive')
@@ -63,6 +78,7 @@ export function checkDefinition(definition: Field, old: Field): void {
   spec.at('scope').required().oneOf('Cluster', 'Namespaced')
   const name = definition.at('metadata.name')
   if (name.text !== `${plural.text}.${group.text}`) name.invalid('must be spec.names.plural+"."+spec.group')
+  spec.at('preserveUnknownFields').oneOf(false)
   versions.unique('name')
   if (versions.items().filter((version) => version.at('storage').value === true).length !== 1)
     versions.invalid('must have exactly one version marked as storage version')
@@ -70,6 +86,12 @@ export function checkDefinition(definition: Field, old: Field): void {
     version.at('name').required().fits(DNS_LABEL)
     const schema = version.at('schema.openAPIV3Schema').required()
     if (schema.isSet) checkSchema(schema)
+    schema.at('type').oneOf('object')
+    for (const [key, field] of schema.at('properties.metadata.properties').entries())
+      if (key !== 'name' && key !== 'generateName')
+        field.forbidden('only name and generateName may be specified')
+    for (const column of version.at('additionalPrinterColumns').items())
+      for (const key of ['name', 'type', 'jsonPath']) column.at(key).required()
   }
   for (const stored of definition.at('status.storedVersions').items())
     if (!versions.items().some((version) => version.at('name').equals(stored)))

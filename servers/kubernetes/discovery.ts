@@ -1,6 +1,6 @@
 import { type Kind, kindOf, KINDS } from './kinds.js'
 import type { Store } from './store.js'
-import { type Definition, hasStatus, scalePaths } from './target.js'
+import { type Definition, definitionOf, hasStatus, scalePaths } from './target.js'
 
 const VERBS = ['create', 'delete', 'deletecollection', 'get', 'list', 'patch', 'update', 'watch']
 
@@ -17,7 +17,7 @@ export function discovery(store: Store, path: string): object | undefined {
   })
   const kinds = [...KINDS, ...custom]
   const [, root, ...rest] = path.split('/').filter((part, i) => i === 0 || part !== '')
-  if (root === 'version') return { major: '1', minor: '35', gitVersion: 'v1.35.0', platform: 'linux/amd64' }
+  if (root === 'version') return { major: '1', minor: '34', gitVersion: 'v1.34.3', platform: 'linux/amd64' }
   if (root === 'api' && rest.length === 0) return { kind: 'APIVersions', versions: ['v1'] }
   if (root === 'apis' && rest.length === 0)
     return { kind: 'APIGroupList', apiVersion: 'v1', groups: groupsOf(kinds) }
@@ -31,7 +31,8 @@ export function discovery(store: Store, path: string): object | undefined {
   if (found.length === 0) return undefined
   const resources = found.flatMap(({ resource, kind, namespaced }) => {
     const fields = { singularName: kind.toLowerCase(), namespaced, kind }
-    const own = { name: resource, ...fields, verbs: VERBS }
+    const { shortNames, categories } = definitionOf(store, `${resource}.${rest[0]}`)?.names ?? {}
+    const own = { name: resource, ...fields, verbs: VERBS, shortNames, categories }
     const known = kindOf(groupVersion, resource)
     const target = {
       apiVersion: groupVersion,

@@ -47,20 +47,27 @@ function about(
   resource: string,
   name: string,
   message: (object: string) => string,
+  causes?: readonly Cause[],
 ): ApiError {
   const details = detailsOf(resource, name)
   const qualified = [details.kind, details.group].filter(Boolean).join('.')
-  return new ApiError(code, reason, message(`${qualified} "${name}"`), details)
+  return new ApiError(code, reason, message(`${qualified} "${name}"`), { ...details, causes })
 }
 
 export const notFound = (resource: string, name: string): ApiError =>
   about(404, 'NotFound', resource, name, (object) => `${object} not found`)
 
-export const alreadyExists = (resource: string, name: string): ApiError =>
-  about(409, 'AlreadyExists', resource, name, (object) => `${object} already exists`)
+export const alreadyExists = (resource: string, name: string, isEnding: boolean): ApiError =>
+  about(
+    409,
+    'AlreadyExists',
+    resource,
+    name,
+    (object) => `${isEnding ? 'object is being deleted: ' : ''}${object} already exists`,
+  )
 
-export const forbidden = (resource: string, name: string, why: string): ApiError =>
-  about(403, 'Forbidden', resource, name, (object) => `${object} is forbidden: ${why}`)
+export const forbidden = (resource: string, name: string, why: string, causes?: readonly Cause[]): ApiError =>
+  about(403, 'Forbidden', resource, name, (object) => `${object} is forbidden: ${why}`, causes)
 
 export const notAllowed = (): ApiError =>
   new ApiError(405, 'MethodNotAllowed', 'the server does not allow this method on the requested resource')

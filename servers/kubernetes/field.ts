@@ -114,6 +114,10 @@ export class Field {
     this.fail('Invalid', `Invalid value: ${this.shown()}: ${why}`)
   }
 
+  wrongType(why: string): void {
+    this.fail('TypeInvalid', `Invalid value: ${this.shown()}: ${why}`)
+  }
+
   forbidden(why: string): void {
     this.fail('Forbidden', `Forbidden: ${why}`)
   }

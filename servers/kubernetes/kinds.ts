@@ -28,6 +28,8 @@ const NAMES: Readonly<Record<string, readonly [namespaced: string, others: strin
     'roles Role, rolebindings RoleBinding',
     'clusterroles ClusterRole, clusterrolebindings ClusterRoleBinding',
   ],
+  'node.k8s.io/v1': ['', 'runtimeclasses RuntimeClass'],
+  'scheduling.k8s.io/v1': ['', 'priorityclasses PriorityClass'],
   'storage.k8s.io/v1': ['', 'storageclasses StorageClass, volumeattachments VolumeAttachment'],
   'apiextensions.k8s.io/v1': ['', 'customresourcedefinitions CustomResourceDefinition'],
 }

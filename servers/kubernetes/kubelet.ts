@@ -1,5 +1,9 @@
-import { type Objects, PROTECTION } from './objects.js'
+import { createHash } from 'node:crypto'
+import { Field } from './field.js'
+import { type Objects, PROTECTIONS } from './objects.js'
 import { type Seen, type Resource, type Status, timestamp } from './resource.js'
+
+const CLAIMS = 'persistentvolumeclaims'
 
 /** A pod runs after this time, ms. */
 const START = 1000
@@ -18,19 +22,23 @@ export class Kubelet {
 
   react({ type, resource, object }: Seen): void {
     if (resource === 'pods') this.reactToPod(type, object)
-    if (resource !== 'persistentvolumeclaims' || type === 'DELETED') return
-    if (object.metadata.deletionTimestamp !== undefined) return this.releaseVolume(object)
-    if (object.status?.phase === 'Pending')
-      this.later(100, resource, object, (claim) => this.setStatus(resource, claim, { phase: 'Bound' }))
+    if (resource === 'persistentvolumes') this.release(resource, undefined, object.metadata.name)
+    if (resource !== CLAIMS) return
+    const { name, namespace, deletionTimestamp } = object.metadata
+    if (type === 'DELETED')
+      return this.release('persistentvolumes', undefined, new Field(object).at('spec.volumeName').text)
+    if (deletionTimestamp !== undefined) return this.release(CLAIMS, namespace, name)
+    if (object.status?.phase === 'Pending' || !sizeOf(object).equals(new Field(object.status?.capacity)))
+      this.later(100, resource, object, (claim) => {
+        const { accessModes } = claim.spec ?? {}
+        this.setStatus(resource, claim, { phase: 'Bound', accessModes, capacity: sizeOf(claim).value })
+      })
   }
 
   private reactToPod(type: Seen['type'], pod: Resource): void {
     const { deletionTimestamp, deletionGracePeriodSeconds = 0, namespace } = pod.metadata
     if (type === 'DELETED') {
-      for (const claimName of volumesOf(pod)) {
-        const claim = this.objects.store.get('persistentvolumeclaims', namespace, claimName)
-        if (claim?.metadata.deletionTimestamp !== undefined) this.releaseVolume(claim)
-      }
+      for (const claimName of volumesOf(pod)) this.release(CLAIMS, namespace, claimName)
     } else if (deletionTimestamp !== undefined) {
       const time = Math.min(END, deletionGracePeriodSeconds * 1000)
       if (time > 0) this.later(time, 'pods', pod, (ending) => this.end(ending))
@@ -40,14 +48,22 @@ export class Kubelet {
       this.later(START * (0.5 + this.objects.store.random()), 'pods', pod, (next) => this.run(next))
   }
 
-  /** Lets a volume that is being deleted go, unless a pod uses it. */
-  private releaseVolume(claim: Resource): void {
-    const { name, namespace, finalizers = [] } = claim.metadata
-    const pods = this.objects.store.list('pods', namespace)
-    if (!finalizers.includes(PROTECTION) || pods.some((pod) => volumesOf(pod).includes(name))) return
-    const others = finalizers.filter((one) => one !== PROTECTION)
-    const next = { ...claim, metadata: { ...claim.metadata, finalizers: others } }
-    this.objects.write('persistentvolumeclaims', claim, next)
+  /** Lets a claim or a volume that is being deleted go, unless it is in use. */
+  private release(resource: string, namespace: string | undefined, name: string): void {
+    const { store } = this.objects
+    const volume = store.get(resource, namespace, name)
+    if (volume?.metadata.deletionTimestamp === undefined) return
+    const { finalizers = [] } = volume.metadata
+    const isUsed =
+      resource === 'persistentvolumes'
+        ? store.list(CLAIMS).some(({ spec }) => spec?.volumeName === name)
+        : store.list('pods', namespace).some((pod) => volumesOf(pod).includes(name))
+    const others = finalizers.filter((one) => one !== PROTECTIONS.get(resource))
+    if (!isUsed && others.length < finalizers.length)
+      this.objects.write(resource, volume, {
+        ...volume,
+        metadata: { ...volume.metadata, finalizers: others },
+      })
   }
 
   private schedule(pod: Resource): void {
@@ -68,16 +84,30 @@ export class Kubelet {
     this.setStatus('pods', pod, {
       phase: 'Running',
       startTime: since,
-      podIP: '10.244.0.1',
+      podIP: addressOf(pod),
       conditions,
       containerStatuses,
     })
     const work = pod.metadata.ownerReferences?.some(({ kind }) => kind === 'Job') ? WORK : Infinity
     const deadline = (pod.spec?.activeDeadlineSeconds ?? Infinity) * 1000
-    const outcome =
-      work <= deadline ? { phase: 'Succeeded' } : { phase: 'Failed', reason: 'DeadlineExceeded' }
     if (Math.min(work, deadline) < LONGEST_TIMER)
-      this.later(Math.min(work, deadline), 'pods', pod, (running) => this.setStatus('pods', running, outcome))
+      this.later(Math.min(work, deadline), 'pods', pod, (running) => this.finish(running, work <= deadline))
+  }
+
+  private finish(pod: Resource, isSuccess: boolean): void {
+    const { conditions = [], containerStatuses = [], startTime: startedAt } = pod.status ?? {}
+    const finishedAt = timestamp(this.objects.store.now())
+    const exit = isSuccess ? { exitCode: 0, reason: 'Completed' } : { exitCode: 137, reason: 'Error' }
+    const state = { terminated: { ...exit, startedAt, finishedAt } }
+    this.setStatus('pods', pod, {
+      ...(isSuccess ? { phase: 'Succeeded' } : { phase: 'Failed', reason: 'DeadlineExceeded' }),
+      conditions: conditions.map((one) =>
+        one.type.endsWith('Ready') ? { ...one, status: 'False', lastTransitionTime: finishedAt } : one,
+      ),
+      containerStatuses: (containerStatuses as readonly object[]).map((one) => ({
+        ...{ ...one, ready: false, started: false, state },
+      })),
+    })
   }
 
   private end(pod: Resource): void {
@@ -101,6 +131,14 @@ export class Kubelet {
       if (now?.metadata.uid === metadata.uid) act(now)
     }, ms)
   }
+}
+
+const sizeOf = (claim: Resource): Field => new Field(claim).at('spec.resources.requests')
+
+/** Returns the IP address of a pod. It depends only on its name, so that the runs of a trial agree. */
+function addressOf({ metadata: { namespace, name } }: Resource): string {
+  const [a, b, c] = createHash('sha256').update(`${namespace}/${name}`).digest()
+  return `10.${128 + (a >> 1)}.${b}.${1 + (c % 254)}`
 }
 
 /** Returns the names of the volume claims that a pod uses. */

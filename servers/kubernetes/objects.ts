@@ -27,8 +27,11 @@ export interface Deletion {
 /** Finalizers by which the garbage collector handles dependents first. */
 export const FOREGROUND = 'foregroundDeletion'
 export const ORPHAN = 'orphan'
-/** Keeps a volume as long as a pod uses it. */
-export const PROTECTION = 'kubernetes.io/pvc-protection'
+/** Keep a claim as long as a pod uses it, and a volume as long as a claim does. */
+export const PROTECTIONS: ReadonlyMap<string, string> = new Map([
+  ['persistentvolumeclaims', 'kubernetes.io/pvc-protection'],
+  ['persistentvolumes', 'kubernetes.io/pv-protection'],
+])
 
 /** Keeps a definition until its custom resources are gone. */
 export const CLEANUP = 'customresourcecleanup.apiextensions.k8s.io'
@@ -78,6 +81,7 @@ export class Objects {
     if (store.get('customresourcedefinitions', undefined, resource)?.metadata.deletionTimestamp !== undefined)
       throw notAllowed()
     const { kind, apiVersion } = fields
+    const protection = PROTECTIONS.get(resource)
     const draft: Draft = {
       ...fields,
       metadata: {
@@ -86,8 +90,8 @@ export class Objects {
         uid: store.get(resource, namespace, name)?.metadata.uid ?? this.newUid(),
         creationTimestamp: timestamp(store.now()),
         ...(hasGeneration(apiVersion, kind) && { generation: 1 }),
-        ...(resource === 'persistentvolumeclaims' && {
-          finalizers: [...new Set([...(metadata.finalizers ?? []), PROTECTION])],
+        ...(protection !== undefined && {
+          finalizers: [...new Set([...(metadata.finalizers ?? []), protection])],
         }),
       },
       // A node registers itself with its status.
@@ -96,7 +100,9 @@ export class Objects {
     const object = admitted(store, target, draft, undefined)
     if (Number(resourceVersion) > 0)
       throw new ApiError(500, '', 'resourceVersion should not be set on objects to be created')
-    if (store.get(resource, namespace, name) !== undefined) throw alreadyExists(resource, name)
+    const present = store.get(resource, namespace, name)
+    if (present !== undefined)
+      throw alreadyExists(resource, name, present.metadata.deletionTimestamp !== undefined)
     return this.commit('ADDED', resource, object)
   }
 
@@ -111,7 +117,7 @@ export class Objects {
         `the name of the object (${metadata.name ?? ''}) does not match the name on the URL (${name})`,
       )
     const old = served(store, target, this.get(resource, namespace, name))
-    const version = metadata.resourceVersion ?? ''
+    const version = metadata.resourceVersion === '0' ? '' : (metadata.resourceVersion ?? '')
     if (metadata.uid !== undefined && metadata.uid !== old.metadata.uid)
       throw conflict(
         resource,
@@ -132,12 +138,21 @@ export class Objects {
     const isSeparate = hasStatus(store, target)
     const next = { ...body, metadata: this.metadataOf(old, metadata) }
     // A change of the status can also change the metadata of most built-in objects.
-    const keepsMetadata = known === undefined || resource === 'deployments'
+    const { labels } = resource === 'deployments' ? old.metadata : next.metadata
     const changed: Draft =
       sub === 'status'
-        ? { ...old, metadata: keepsMetadata ? old.metadata : next.metadata, status: body.status }
+        ? {
+            ...old,
+            metadata: known === undefined ? old.metadata : { ...next.metadata, labels },
+            status: body.status,
+          }
         : { ...next, ...(isSeparate && { status: old.status }) }
-    return this.write(resource, old, admitted(store, target, changed, old), !isSeparate)
+    return this.write(
+      resource,
+      old,
+      admitted(store, target, changed, old),
+      known === undefined ? !isSeparate : sub === undefined,
+    )
   }
 
   /** Deletes an object, or marks it as being deleted if it has finalizers or time to end. */
@@ -175,30 +190,42 @@ export class Objects {
     const ends = resource === 'pods' && isRunning && gracePeriodSeconds > 0
     const isHeld = finalizersOf({ ...current, metadata: { ...current.metadata, finalizers } }).length > 0
     if (!isHeld && !ends) return this.commit('DELETED', resource, current)
-    if (object.metadata.deletionTimestamp !== undefined) return object
-    const deletionTimestamp = timestamp(this.store.now() + (ends ? gracePeriodSeconds * 1000 : 0))
+    const grace = ends ? gracePeriodSeconds : 0
+    if (current.metadata.deletionTimestamp !== undefined)
+      return this.hurry(resource, current, finalizers, grace)
+    const deletionTimestamp = timestamp(this.store.now() + grace * 1000)
     const { generation } = current.metadata
     const metadata = {
       ...{ ...current.metadata, finalizers, deletionTimestamp, generation: generation && generation + 1 },
-      ...(resource !== 'namespaces' && { deletionGracePeriodSeconds: ends ? gracePeriodSeconds : 0 }),
+      ...(resource !== 'namespaces' && { deletionGracePeriodSeconds: grace }),
     }
     const status = resource === 'namespaces' ? { ...current.status, phase: 'Terminating' } : current.status
     return this.commit('MODIFIED', resource, normalized({ ...current, metadata, status }))
   }
 
+  /** A second deletion can change the policy, and shorten the time in which a pod ends. */
+  private hurry(resource: string, old: Resource, finalizers: readonly string[], grace: number): Resource {
+    const { deletionTimestamp = '', deletionGracePeriodSeconds: before = 0 } = old.metadata
+    const earlier = grace < before && {
+      deletionTimestamp: timestamp(Date.parse(deletionTimestamp) - (before - grace) * 1000),
+      deletionGracePeriodSeconds: grace,
+    }
+    return this.write(resource, old, { ...old, metadata: { ...old.metadata, finalizers, ...earlier } })
+  }
+
   /**
    * Writes a changed object, unless nothing has changed. Deletes it if it was only waiting for its last finalizer.
    *
-   * @param countsStatus - whether a new status of a custom resource increases its generation
+   * @param countsAll - whether the status of a custom resource, or the annotations of a deployment, count for its generation
    */
-  write(resource: string, old: Resource, draft: Draft, countsStatus = false): Resource {
+  write(resource: string, old: Resource, draft: Draft, countsAll = false): Resource {
     const { resourceVersion, generation } = old.metadata
     const next = normalized({
       ...draft,
       metadata: { ...draft.metadata, resourceVersion } as ResourceMetadata,
     })
     if (isDeepStrictEqual(next, old)) return old
-    const isNew = !isDeepStrictEqual(counted(next, countsStatus), counted(old, countsStatus))
+    const isNew = !isDeepStrictEqual(counted(next, countsAll), counted(old, countsAll))
     const written =
       generation !== undefined && isNew
         ? { ...next, metadata: { ...next.metadata, generation: generation + 1 } }
@@ -248,6 +275,13 @@ export class Objects {
         resource,
         name,
         `unable to create new content in namespace ${namespace} because it is being terminated`,
+        [
+          {
+            reason: 'NamespaceTerminating',
+            message: `namespace ${namespace} is being terminated`,
+            field: 'metadata.namespace',
+          },
+        ],
       )
   }
 
@@ -265,7 +299,9 @@ const finalizersOf = ({ kind, metadata, spec }: Draft): readonly string[] => [
 ]
 
 /** Returns the fields whose changes increase the generation. */
-function counted({ metadata, status, apiVersion, ...fields }: Draft, countsStatus: boolean): unknown {
-  if (!isBuiltIn(apiVersion, fields.kind)) return [fields, countsStatus && status]
-  return [fields, fields.kind === 'Deployment' && metadata.annotations]
+function counted({ metadata, status, apiVersion, ...fields }: Draft, countsAll: boolean): unknown {
+  if (!isBuiltIn(apiVersion, fields.kind)) return [fields, countsAll && status]
+  // The scheduler binds a pod to its node without a new generation.
+  if (fields.kind === 'Pod') return { ...fields.spec, nodeName: undefined }
+  return [fields, countsAll && fields.kind === 'Deployment' && metadata.annotations]
 }

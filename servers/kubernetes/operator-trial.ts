@@ -3,6 +3,8 @@ import { InputError } from 'seedbed'
 import { shown } from 'seedbed/server'
 import { changesOn } from './cluster.js'
 import { USER } from './commands.js'
+import { REVISION } from './deployments.js'
+import { Field } from './field.js'
 import { type KubernetesManifest, type KubernetesObject, REGULAR } from './resource.js'
 
 type Parts = ReturnType<typeof trialOf>
@@ -15,11 +17,33 @@ export interface OperatorTrialOptions extends TrialOptions<KubernetesManifest, K
 
 const NODE = 'kubernetes'
 
-/** Fields that count changes, at any depth. */
-const COUNTERS = new Set(['resourceVersion', 'generation', 'observedGeneration'])
+/** Fields that count changes or that the cluster draws at random, at any depth. */
+const IGNORED = new Set([
+  'resourceVersion',
+  'generation',
+  'observedGeneration',
+  REVISION,
+  'nodePort',
+  'healthCheckNodePort',
+])
 
+/** Returns whether a field names a version of a template by its hash. The template may contain random names, and is compared itself. */
+const hasHash = (field: string, value: unknown): boolean =>
+  /^(current|update)Revision$/.test(field) ||
+  (field === 'message' && /^(Created new replica set|ReplicaSet) "/.test(String(value)))
+
+/** Returns the part of an object that the cluster has drawn, and that other objects may repeat. */
+function randomNameOf(object: KubernetesObject): string | undefined {
+  if (isRandom(object)) return object.metadata.name
+  const address = new Field(object).at('spec.clusterIP').text
+  return object.kind === 'Service' && address.includes('.') ? address : undefined
+}
+
+/** Returns whether a name is generated. The pods of a stateful set have a `generateName` too, but end with their number. */
 const isRandom = ({ metadata: { name, generateName } }: KubernetesObject): boolean =>
-  generateName !== undefined && name.startsWith(generateName)
+  generateName !== undefined &&
+  name.startsWith(generateName) &&
+  !/^\d{1,4}$/.test(name.slice(generateName.length))
 
 /** Sorts lists whose order depends on the order of writes. */
 function inOrder(field: string, value: unknown): unknown {
@@ -46,10 +70,12 @@ const cluster: TrialCluster<KubernetesObject> = {
     const path = [namespace, isRandom(object) ? `${generateName}*` : name]
     return `${object.kind} ${path.filter((part) => part !== undefined).join('/')}`
   },
-  randomNameOf: (object) => (isRandom(object) ? object.metadata.name : undefined),
+  randomNameOf,
   fieldsOf: (object) =>
     JSON.parse(
-      JSON.stringify(object, (field, value) => (COUNTERS.has(field) ? undefined : inOrder(field, value))),
+      JSON.stringify(object, (field, value) =>
+        IGNORED.has(field) || hasHash(field, value) ? undefined : inOrder(field, value),
+      ),
     ) as object,
 }
 

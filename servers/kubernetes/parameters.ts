@@ -57,7 +57,10 @@ export function checkRequest(method: string, query: URLSearchParams, headers: In
 }
 
 /** Returns the options of a deletion: those in its body, or else those in its address. @throws ApiError when one is invalid */
-export function deletionOf(query: URLSearchParams, body: unknown): Deletion & { readonly isDry: boolean } {
+export function deletionOf(
+  query: URLSearchParams,
+  body: unknown,
+): Deletion & { readonly isDry: boolean; readonly orphanDependents?: boolean } {
   const given = (body ?? {
     propagationPolicy: query.get('propagationPolicy') ?? undefined,
     gracePeriodSeconds: query.has('gracePeriodSeconds') ? Number(query.get('gracePeriodSeconds')) : undefined,

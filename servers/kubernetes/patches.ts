@@ -1,4 +1,4 @@
-import { applyPatch, type Operation } from 'rfc6902'
+import { applyPatch, type Operation, Pointer } from 'rfc6902'
 import { type Member, membersOf } from './decode.js'
 import { ApiError, badRequest } from './errors.js'
 import { Field, isFields } from './field.js'
@@ -26,7 +26,8 @@ function afterOperations<T>(object: T, patch: unknown): T {
   if (!Array.isArray(patch) || !patch.every(isFields))
     throw badRequest('error decoding patch: it must be a list of operations')
   const copy = structuredClone(object)
-  for (const given of patch as unknown as readonly Operation[]) {
+  for (const written of patch as unknown as readonly Operation[]) {
+    const given = { ...written, path: fromStart(copy, written) }
     // Kubernetes also replaces a field that is absent, and takes it for null in a test.
     const operation: Operation =
       given.op === 'replace' && !/\/(\d+|-)$/.test(given.path) ? { ...given, op: 'add' } : given
@@ -46,8 +47,16 @@ function afterOperations<T>(object: T, patch: unknown): T {
   return copy
 }
 
+/** Returns the path of an operation. A negative index at its end counts from the end of its list. */
+function fromStart(object: unknown, { op, path }: Operation): string {
+  const [, parent, index] = /^(.*)\/(-\d+)$/.exec(path) ?? []
+  const list: unknown = parent === undefined ? undefined : Pointer.fromJSON(parent).get(object)
+  return Array.isArray(list) ? `${parent}/${list.length + Number(index) + Number(op === 'add')}` : path
+}
+
 /** @param type - the type of the target in a strategic patch; undefined in a merge patch */
 function merged(target: unknown, patch: unknown, type: string | undefined): unknown {
+  if (Array.isArray(patch) && type === undefined) return patch.map((item) => merged(undefined, item, type))
   if (!isFields(patch)) return patch
   const [given, old] = [new Field(patch), new Field(target)]
   const directive = type === undefined ? undefined : patch.$patch
@@ -59,6 +68,7 @@ function merged(target: unknown, patch: unknown, type: string | undefined): unkn
     if (type !== undefined && key.startsWith('$')) continue
     const member = type === undefined ? undefined : membersOf(type)?.get(key)
     if (value === null) result.delete(key)
+    else if (type === 'policy.PodDisruptionBudgetSpec' && key === 'selector') result.set(key, value)
     else if (member?.mergeKey !== undefined && Array.isArray(value))
       result.set(key, mergedList(new Field(result.get(key)), given.child(key), member))
     else result.set(key, merged(result.get(key), value, type && (member?.type ?? 'any')))

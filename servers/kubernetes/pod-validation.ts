@@ -24,7 +24,7 @@ export function checkPort(port: Field): void {
 export const PROTOCOLS = ['TCP', 'UDP', 'SCTP']
 
 /** Checks that an object has exactly one of some fields. */
-function checkChoice(object: Field, isChoice: (key: string) => boolean): void {
+export function checkChoice(object: Field, isChoice: (key: string) => boolean): void {
   const count = object.entries().filter(([key]) => isChoice(key)).length
   if (object.isSet && count !== 1) object.invalid('must specify exactly one type')
 }
@@ -63,10 +63,8 @@ function checkContainer(container: Field, volumes: readonly string[]): void {
   for (const name of ['livenessProbe', 'readinessProbe', 'startupProbe']) {
     const probe = container.at(name)
     checkChoice(probe, (key) => /^(exec|httpGet|tcpSocket|grpc)$/.test(key))
-    for (const [, field] of probe.entries()) {
-      field.between(0)
-      if (field.at('port').isSet) checkPort(field.at('port'))
-    }
+    for (const [, field] of probe.entries()) field.between(0)
+    probe.at('grpc.port').between(1, 65_535)
     if (name !== 'readinessProbe') probe.at('successThreshold').between(1, 1)
   }
   const resources = container.at('resources')

@@ -1,6 +1,7 @@
 import { served } from './admission.js'
 import type { ApiServer } from './api-server.js'
 import { ApiError, badRequest, expired, notFound } from './errors.js'
+import { inGroup } from './events.js'
 import { revisionIn } from './parameters.js'
 import { keyOf, type Resource } from './resource.js'
 import { selector } from './selectors.js'
@@ -110,6 +111,8 @@ export function listOf(
     items:
       known === undefined
         ? items.map((item) => served(store, target, item))
-        : items.map(({ kind: _kind, apiVersion: _version, ...item }) => item),
+        : items
+            .map((item) => inGroup(apiVersion, item))
+            .map(({ kind: _kind, apiVersion: _version, ...item }) => item),
   }
 }

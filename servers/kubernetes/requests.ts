@@ -47,7 +47,7 @@ export async function answerTo(real: Objects, server: ApiServer, request: ApiReq
   }
   const isNamespaced = known?.namespaced ?? definitionOf(store, resource)?.scope === 'Namespaced'
   if (isNamespaced && namespace === undefined) throw known === undefined ? new NoSuchPage() : notAllowed()
-  if (method === 'DELETE' && sub === undefined) return [200, remove(real, target, request)]
+  if (method === 'DELETE' && sub === undefined) return remove(real, target, request)
   if (method === 'POST' && name === undefined)
     return [201, objects.create(target, checked(store, target, query, body))]
   if (name === undefined || (method !== 'PUT' && method !== 'PATCH')) throw notAllowed()
@@ -69,11 +69,15 @@ export async function answerTo(real: Objects, server: ApiServer, request: ApiReq
   if (sub !== 'scale') return [200, patch(objects, target, old, request)]
   const scale = method === 'PUT' ? body : patched(scaleOf(store, target, old), body, type, known && SCALE)
   const { spec, metadata } = decoded(SCALE, scale) as Given
+  if (metadata?.name !== name)
+    throw badRequest(
+      `the name of the object (${metadata?.name ?? ''}) does not match the name on the URL (${name})`,
+    )
   const next = withValue(old, scalePaths(store, target)!.specReplicasPath, spec?.replicas ?? 0)
   const versioned = withValue(
     next,
     'metadata.resourceVersion',
-    metadata?.resourceVersion ?? old.metadata.resourceVersion,
+    metadata.resourceVersion ?? old.metadata.resourceVersion,
   )
   return [200, scaleOf(store, target, objects.update({ ...target, sub: undefined }, versioned))]
 }
@@ -101,26 +105,27 @@ function patch(objects: Objects, target: Target, old: Resource, { url, body, typ
   return objects.update(target, withValue(next, 'metadata.resourceVersion', resourceVersion))
 }
 
-function remove(real: Objects, target: Target, { url: { searchParams: query }, body }: ApiRequest): object {
+function remove(real: Objects, target: Target, { url: { searchParams: query }, body }: ApiRequest): Answer {
   const { store } = real
   const { resource, namespace, name } = target
-  const {
-    isDry,
-    propagationPolicy = ORPHANS.has(resource) ? 'Orphan' : undefined,
-    ...given
-  } = deletionOf(query, body)
-  const options = { ...given, propagationPolicy }
+  const { isDry, orphanDependents, ...given } = deletionOf(query, body)
   const objects = isDry ? real.dry() : real
+  const deleted = (object: Resource): Resource => {
+    const orphans = ORPHANS.has(resource) && object.metadata.deletionTimestamp === undefined
+    const { propagationPolicy = orphans ? 'Orphan' : undefined } = given
+    return objects.remove(resource, object, { ...given, propagationPolicy })
+  }
   if (name === undefined) {
     if (resource === 'namespaces') throw notAllowed()
     const chosen = store.list(resource, namespace).filter(selector(store, target, query))
-    for (const object of chosen) objects.remove(resource, object, options)
-    return listOf(store, target, chosen, store.revision)
+    for (const object of chosen) deleted(object)
+    return [200, listOf(store, target, chosen, store.revision)]
   }
-  const result = objects.remove(resource, objects.get(resource, namespace, name), options)
-  if (result.metadata.deletionTimestamp !== undefined || RETURNS_DELETED.has(resource))
-    return served(store, target, result)
-  return { ...SUCCESS, details: { ...detailsOf(resource, name), uid: result.metadata.uid } }
+  const result = deleted(objects.get(resource, namespace, name))
+  const isPending = result.metadata.deletionTimestamp !== undefined
+  if (isPending || RETURNS_DELETED.has(resource))
+    return [isPending && orphanDependents === false ? 202 : 200, served(store, target, result)]
+  return [200, { ...SUCCESS, details: { ...detailsOf(resource, name), uid: result.metadata.uid } }]
 }
 
 function evict(objects: Objects, { resource, namespace, name = '' }: Target, body: unknown): object {

@@ -54,6 +54,7 @@ export interface Spec {
   readonly backoffLimit?: number
   readonly activeDeadlineSeconds?: number
   readonly minReadySeconds?: number
+  readonly revisionHistoryLimit?: number
   readonly progressDeadlineSeconds?: number
   readonly selector?: object
   readonly template?: Template
@@ -80,6 +81,8 @@ export interface Template {
 export interface Condition {
   readonly type: string
   readonly status: string
+  readonly reason?: string
+  readonly message?: string
   readonly lastTransitionTime?: string
   readonly lastUpdateTime?: string
 }
@@ -101,6 +104,8 @@ export interface Resource extends KubernetesObject {
   readonly spec?: Spec
   readonly status?: Status
 }
+
+export const ownersOf = ({ metadata }: Resource): readonly OwnerReference[] => metadata.ownerReferences ?? []
 
 /** A change of an object. Its revision is the `resourceVersion` of the object. */
 export interface Change {

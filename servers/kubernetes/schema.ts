@@ -148,7 +148,7 @@ export function checkValue(schema: Schema, field: Field, old = new Field(undefin
   const { value } = field
   if (value === undefined || (value === null && schema.nullable === true) || field.equals(old)) return
   if (!hasType(schema, value))
-    return field.invalid(`${field.path} in body must be of type ${schema.type ?? 'integer or string'}`)
+    return field.wrongType(`${field.path} in body must be of type ${schema.type ?? 'integer or string'}`)
   if (schema.enum !== undefined) field.oneOf(...schema.enum)
   checkLimits(schema, field)
   for (const { rule, message = `failed rule: ${rule}` } of schema['x-kubernetes-validations'] ?? []) {

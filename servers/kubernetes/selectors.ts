@@ -1,4 +1,5 @@
 import { badRequest } from './errors.js'
+import { inGroup } from './events.js'
 import { Field, KEY, LABEL_VALUE } from './field.js'
 import type { Resource } from './resource.js'
 import type { Store } from './store.js'
@@ -39,13 +40,15 @@ export function selector(
   const fields = termsOf(query.get('fieldSelector')).map((term) =>
     fieldTerm(term, allowed, target.known !== undefined),
   )
-  return (object) => labels(object.metadata.labels) && fields.every((fits) => fits(object))
+  return (object) =>
+    labels(object.metadata.labels) && fields.every((fits) => fits(inGroup(target.apiVersion, object)))
 }
 
 type Labels = Readonly<Record<string, string | undefined>>
 
 /** Returns whether labels fit a selector. */
 export function labelSelector(text: string | null): (labels: Labels | undefined) => boolean {
+  if (/^\s*,|,\s*$/.test(text ?? '')) throw badRequest(`unable to parse requirement: ${text}`)
   const terms = termsOf(text).map(labelTerm)
   return (labels = {}) => terms.every((fits) => fits(labels))
 }

@@ -13,7 +13,7 @@ import { checkRequest, isOn } from './parameters.js'
 import type { Seen } from './resource.js'
 import { answerTo } from './requests.js'
 import { Store } from './store.js'
-import { collectionOf } from './target.js'
+import { collectionOf, targetOf } from './target.js'
 import { type Loses, watch } from './watch.js'
 
 export interface KubernetesSettings {
@@ -98,7 +98,12 @@ async function answer(
   const { method = 'GET', headers } = request
   if (/^\/(healthz|livez|readyz)$/.test(url.pathname)) return void response.end('ok')
   checkRequest(method, url.searchParams, headers)
-  if (method === 'GET' && isOn(url.searchParams, 'watch'))
+  // The path of a single object answers with that object, also with `watch`.
+  if (
+    method === 'GET' &&
+    isOn(url.searchParams, 'watch') &&
+    targetOf(objects.store, url.pathname).name === undefined
+  )
     return watch(server, objects.store, url, response, loses)
   const type = headers['content-type'] ?? 'application/json'
   const [code, reply] = await answerTo(objects, server, { method, url, body: bodyOf(text), type })

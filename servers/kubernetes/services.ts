@@ -49,6 +49,7 @@ export function withAddresses(service: Draft, old: Resource | undefined, store: 
     }
     return undefined
   }
+  const freePort = (): unknown => free(LAST_PORT - FIRST_PORT + 1, (i) => FIRST_PORT + i)
   const losesPorts = hasNodePorts(before) && !hasNodePorts(spec)
   const ports = spec
     .at('ports')
@@ -59,14 +60,17 @@ export function withAddresses(service: Draft, old: Resource | undefined, store: 
         .items()
         .find((one) => one.at('name').equals(port.at('name')))
       const allocates = hasNodePorts(spec) && spec.at('allocateLoadBalancerNodePorts').value !== false
-      const allocated = (): unknown =>
-        earlier?.at('nodePort').value ?? free(LAST_PORT - FIRST_PORT + 1, (i) => FIRST_PORT + i)
+      const allocated = (): unknown => earlier?.at('nodePort').value ?? freePort()
       const nodePort = losesPorts
         ? undefined
         : (port.at('nodePort').value ?? (allocates ? allocated() : undefined))
       return { ...(port.value as object), nodePort }
     })
   const type = spec.at('type').text
+  const needsCheck = type === 'LoadBalancer' && spec.at('externalTrafficPolicy').text === 'Local'
+  const healthCheckNodePort = needsCheck
+    ? (spec.at('healthCheckNodePort').value ?? before.at('healthCheckNodePort').value ?? freePort())
+    : undefined
   const dropped = {
     ...(losesPorts && { externalTrafficPolicy: undefined }),
     ...(type !== 'LoadBalancer' && { allocateLoadBalancerNodePorts: undefined }),
@@ -84,5 +88,5 @@ export function withAddresses(service: Draft, old: Resource | undefined, store: 
     ipFamilies: clusterIP && ['IPv4'],
     ipFamilyPolicy: clusterIP && (spec.at('ipFamilyPolicy').value ?? 'SingleStack'),
   }
-  return { ...service, spec: { ...service.spec, ports, ...addresses, ...dropped } }
+  return { ...service, spec: { ...service.spec, ports, healthCheckNodePort, ...addresses, ...dropped } }
 }

@@ -20,7 +20,7 @@ export interface Target {
 
 /** Paths of Kubernetes that this server does not have. */
 const MISSING =
-  /^\/(openapi|metrics|logs|openid|\.well-known|apis\/((admissionregistration|apiregistration|authentication|authorization)\.k8s\.io|autoscaling\/v1)|(api|apis\/[^/]+)\/[^/]+\/watch)(\/|$)/
+  /^\/(openapi|metrics|logs|openid|\.well-known|apis\/((admissionregistration|apiregistration|authentication|authorization|certificates|flowcontrol\.apiserver|resource)\.k8s\.io|autoscaling\/v1)|(api|apis\/[^/]+)\/[^/]+\/watch)(\/|$)/
 const MISSING_KINDS =
   /^(bindings|componentstatuses|csi(drivers|nodes|storagecapacities)|volumeattributesclasses|ipaddresses|servicecidrs)$/
 const MISSING_PARTS =
@@ -84,7 +84,13 @@ export interface Version {
 export interface Definition {
   readonly group: string
   readonly scope: string
-  readonly names: { readonly plural: string; readonly kind: string; readonly listKind?: string }
+  readonly names: {
+    readonly plural: string
+    readonly kind: string
+    readonly listKind?: string
+    readonly shortNames?: readonly string[]
+    readonly categories?: readonly string[]
+  }
   readonly versions: readonly Version[]
 }
 

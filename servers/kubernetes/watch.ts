@@ -1,4 +1,5 @@
 import type { ServerResponse } from 'node:http'
+import { isDeepStrictEqual } from 'node:util'
 import type { ApiServer } from './api-server.js'
 import { served } from './admission.js'
 import { expired } from './errors.js'
@@ -12,6 +13,8 @@ import { kindNameOf, targetOf } from './target.js'
 const BOOKMARKS = 60_000
 /** A watch without `timeoutSeconds` ends after this time or up to twice as long, s. */
 const LONGEST = 1800
+/** The time between a change of a definition and the end of its watches, ms. */
+const TEARDOWN = 1000
 
 /** Returns the time until the watch ends with 410 Gone, ms, if it loses the event with this revision. */
 export type Loses = (revision: number) => number | undefined
@@ -26,20 +29,19 @@ export async function watch(
 ): Promise<void> {
   const { searchParams: query, pathname } = url
   const target = targetOf(store, pathname)
-  const { resource, namespace, name } = target
+  const { resource, namespace } = target
   const asked = revisionIn(query)
   // Only version 0 accepts the objects of an outdated cache.
   const source = asked === 0 ? server : store
   const from = asked || source.revision
   const fits = selector(store, target, query)
   const isWanted = ({ metadata }: Resource): boolean =>
-    (namespace === undefined || metadata.namespace === namespace) &&
-    (name === undefined || metadata.name === name)
+    namespace === undefined || metadata.namespace === namespace
   /** Set after a lost event. The client gets nothing more until this timer ends the watch. */
   let gap: NodeJS.Timeout | undefined
   const line = (type: string, object: object): string => `${JSON.stringify({ type, object })}\n`
   const send = (type: string, object: object): void => {
-    if (gap === undefined) response.write(line(type, object))
+    if (gap === undefined && !response.writableEnded) response.write(line(type, object))
   }
   const isLost = (revision: number): boolean => {
     const time = gap === undefined ? loses(revision) : undefined
@@ -54,8 +56,18 @@ export async function watch(
     send('ERROR', expired(from, store.forgotten).status)
     return void response.end()
   }
+  const opened = store.revision
   /** An object that no longer fits the selector counts as deleted. */
   const sendEvent = ({ type, resource: changed, object, before, revision }: Event): void => {
+    const isDefinition = changed === 'customresourcedefinitions' && object.metadata.name === resource
+    // A server sets a kind up again when its definition changes, which ends its watches.
+    if (
+      isDefinition &&
+      revision > opened &&
+      before &&
+      (type === 'DELETED' || !isDeepStrictEqual(before.spec, object.spec))
+    )
+      setTimeout(() => response.end(), TEARDOWN)
     if (changed !== resource || !isWanted(object)) return
     const had = before !== undefined && fits(before)
     const has = type !== 'DELETED' && fits(object)
@@ -78,10 +90,13 @@ export async function watch(
   const bookmarks = isOn(query, 'allowWatchBookmarks') ? setInterval(bookmark, BOOKMARKS) : undefined
   const seconds = Number(query.get('timeoutSeconds')) || LONGEST * (1 + store.random())
   const end = setTimeout(() => response.end(), seconds * 1000)
+  // One more bookmark comes 2 s before the end.
+  const last = bookmarks && seconds > 2 ? setTimeout(bookmark, (seconds - 2) * 1000) : undefined
   response.on('close', () => {
     stop()
     clearInterval(bookmarks)
     clearTimeout(end)
+    clearTimeout(last)
     clearTimeout(gap)
   })
 }

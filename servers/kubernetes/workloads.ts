@@ -1,43 +1,79 @@
 import { createHash } from 'node:crypto'
+import { Field } from './field.js'
 import type { Given, Objects } from './objects.js'
-import type { Condition, Resource, Spec } from './resource.js'
+import {
+  type Condition,
+  type OwnerReference,
+  ownersOf,
+  type Resource,
+  type Spec,
+  type Template,
+} from './resource.js'
+import { labelSelector, selectorText } from './selectors.js'
 import { collectionOf } from './target.js'
 
 /** The operations with which controllers read and change the objects that they own. */
 export abstract class Workloads {
+  /** By the UID of a job, its last pause after a failed pod and the end of that pause, ms. */
+  readonly pauses = new Map<string, { readonly time: number; readonly until: number }>()
+
   constructor(protected readonly objects: Objects) {}
 
   /** Looks at an object again after a time, ms. */
   abstract again(object: Resource, time: number): void
 
+  /** Returns the objects that an owner controls. */
+  controlledBy({ metadata }: Resource, resource: string): readonly Resource[] {
+    return this.objects.store
+      .list(resource, metadata.namespace)
+      .filter((object) => controllerOf(object)?.uid === metadata.uid)
+  }
+
   /** Returns the objects that an owner controls and that are not being deleted. */
   ownedBy(owner: Resource, resource: string): readonly Resource[] {
-    return this.objects.store
-      .list(resource, owner.metadata.namespace)
-      .filter(
-        ({ metadata }) =>
-          metadata.deletionTimestamp === undefined &&
-          metadata.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid) === true,
-      )
+    return this.controlledBy(owner, resource).filter((object) => !isEnding(object))
+  }
+
+  /** Takes over the objects without a controller that fit the selector of an owner, and lets go of its own that no longer fit. */
+  adopt(owner: Resource, resource: string, isMember = (_: Resource) => true): void {
+    const { uid, namespace } = owner.metadata
+    const selects = labelSelector(selectorText(new Field(owner).at('spec.selector')))
+    for (const object of this.objects.store.list(resource, namespace)) {
+      const controller = controllerOf(object)
+      const fits = selects(object.metadata.labels) && isMember(object)
+      const others = ownersOf(object).filter((one) => one.uid !== uid)
+      if (controller === undefined && fits && !isEnding(object))
+        this.change(object, { ownerReferences: [...others, referenceTo(owner)] })
+      else if (controller?.uid === uid && !fits) this.change(object, { ownerReferences: others })
+    }
   }
 
   create(owner: Resource, resource: string, { metadata, ...body }: Given): void {
-    const { apiVersion, kind, metadata: own } = owner
-    const { name, uid, namespace } = own
-    const reference = { apiVersion, kind, name, uid, controller: true, blockOwnerDeletion: true }
-    this.objects.create(collectionOf(resource, namespace), {
+    this.objects.create(collectionOf(resource, owner.metadata.namespace), {
       ...body,
-      metadata: { ...metadata, ownerReferences: [reference] },
+      metadata: { ...metadata, ownerReferences: [referenceTo(owner)] },
     })
   }
 
-  remove(resource: string, objects: readonly Resource[]): void {
-    for (const object of objects) this.objects.remove(resource, object)
+  /** Changes the metadata of an object, which must be in its current state. */
+  change(object: Resource, metadata: Given['metadata']): Resource {
+    const next = { ...object, metadata: { ...object.metadata, ...metadata } }
+    return this.objects.write(resourceOf(object.kind), object, next)
   }
 
-  /** Returns whether a pod with this name exists, also one that is ending. */
-  exists({ metadata }: Resource, pod: string): boolean {
-    return this.objects.store.get('pods', metadata.namespace, pod) !== undefined
+  /** Removes a finalizer. */
+  release(object: Resource, finalizer: string): Resource {
+    return this.change(object, { finalizers: object.metadata.finalizers?.filter((one) => one !== finalizer) })
+  }
+
+  remove(resource: string, objects: readonly Resource[], propagationPolicy?: string): void {
+    for (const object of objects)
+      if (!isEnding(object)) this.objects.remove(resource, object, { propagationPolicy })
+  }
+
+  /** Returns an object in the namespace of an owner, also one that is ending. */
+  named({ metadata }: Resource, resource: string, name: string): Resource | undefined {
+    return this.objects.store.get(resource, metadata.namespace, name)
   }
 
   /** Creates a volume for a pod of a stateful set. It stays when the set is deleted. */
@@ -54,18 +90,51 @@ export abstract class Workloads {
       this.objects.write('replicasets', set, { ...set, spec })
   }
 
-  /** Returns whether a pod of one of these owners exists, also one that is ending. */
+  /** Returns whether a pod of one of these owners has not ended yet. */
   hasPods(owners: readonly Resource[]): boolean {
-    return this.objects.store
-      .list('pods')
-      .some(({ metadata }) =>
-        owners.some((owner) => owner.metadata.uid === metadata.ownerReferences?.[0].uid),
-      )
+    return owners.some((owner) => !this.controlledBy(owner, 'pods').every(hasEnded))
   }
 
   now(): number {
     return this.objects.store.now()
   }
+}
+
+export const resourceOf = (kind: string): string => `${kind.toLowerCase()}s`
+
+export const controllerOf = (object: Resource): OwnerReference | undefined =>
+  ownersOf(object).find(({ controller }) => controller === true)
+
+const referenceTo = ({ apiVersion, kind, metadata: { name, uid } }: Resource): OwnerReference => ({
+  ...{ apiVersion, kind, name, uid, controller: true, blockOwnerDeletion: true },
+})
+
+/** Returns whether an object is being deleted. */
+export const isEnding = ({ metadata }: Resource): boolean => metadata.deletionTimestamp !== undefined
+
+export const hasEnded = ({ status }: Resource): boolean => /Succeeded|Failed/.test(status?.phase ?? '')
+
+/** Returns a pod of a template. */
+export const podOf = (template: Template | undefined, metadata: Given['metadata'], labels = {}): Given => ({
+  metadata: {
+    ...template?.metadata,
+    namespace: undefined,
+    name: undefined,
+    ...metadata,
+    labels: { ...template?.metadata?.labels, ...labels },
+  },
+  spec: template?.spec,
+})
+
+/** Returns conditions with a new one. As in Kubernetes, a condition that changes moves to the end. @param at - the present time */
+export function withCondition(all: readonly Condition[], next: Condition, at: string): readonly Condition[] {
+  const old = all.find(({ type }) => type === next.type)
+  const isSame = old?.status === next.status
+  if (isSame && old.reason === next.reason && old.message === next.message) return all
+  return [
+    ...all.filter((one) => one !== old),
+    { ...next, lastTransitionTime: isSame ? old.lastTransitionTime : at },
+  ]
 }
 
 /** Returns the name of a version of a template. */
@@ -82,7 +151,7 @@ export const isReady = (pod: Resource): boolean => readiness(pod) !== undefined
 
 /** Returns whether a pod has been ready for the `minReadySeconds` of its owner. If only time is missing, the owner's controller runs again after it. */
 export function isAvailable(workloads: Workloads, pod: Resource | undefined, owner: Resource): boolean {
-  const ready = pod && readiness(pod)
+  const ready = pod === undefined || hasEnded(pod) ? undefined : readiness(pod)
   if (ready === undefined) return false
   const seconds = owner.spec?.minReadySeconds ?? 0
   const left =

@@ -8,8 +8,17 @@ comparisonSuite('Kubernetes', {
   servers: () => ({ kubernetes: kubernetes({ staleFor: 0 }) }),
   env: { URL: 'http://kubernetes:6443' },
   seeds: 1,
-  refused: ['server-side apply', 'logs', 'tables', 'rules in a definition', 'a watch with initial events'],
+  refused: [
+    'server-side apply',
+    'logs',
+    'tables',
+    'rules in a definition',
+    'a watch with initial events',
+    'other built-in groups',
+  ],
   different: {
+    'a body as text': 'it is accepted, because `fetch` sends this type unless it is given another',
+    'a priority class that is missing': 'like a storage class, it counts as part of the cluster',
     'a claim with an empty spec': 'it is accepted, because the example of a released version creates one',
   },
 })

@@ -220,7 +220,34 @@ describe('controllers', () => {
     const states = await statesOf('jobs/report', [
       [100, 'POST /apis/batch/v1/namespaces/default/jobs', { ...job, spec: { ...job.spec, ...more } }],
     ])
-    expect(states.at(-1).conditions).toMatchObject([{ type: 'Failed', status: 'True', reason }])
+    expect(states.at(-1).conditions).toMatchObject(
+      ['FailureTarget', 'Failed'].map((type) => ({ type, status: 'True', reason })),
+    )
+  })
+
+  it('give pods different addresses, and report the end of their containers', async () => {
+    const podOf = (name: string) => ({
+      metadata: { name },
+      spec: { ...template.spec, activeDeadlineSeconds: 2 },
+    })
+    const asked = ['a', 'b'].map((name): Asked => [100, 'POST /api/v1/namespaces/default/pods', podOf(name)])
+    const [a, b] = [(await statesOf('pods/a', asked)).at(-1), (await statesOf('pods/b', asked)).at(-1)]
+    expect(a.podIP).not.toBe(b.podIP)
+    expect(a.conditions.at(-1)).toMatchObject({ type: 'Ready', status: 'False' })
+    expect(a.containerStatuses).toMatchObject([{ ready: false, state: { terminated: { exitCode: 137 } } }])
+  })
+
+  it('report the capacity of a claim that grows', async () => {
+    const claims = '/api/v1/namespaces/default/persistentvolumeclaims'
+    const sized = (storage: string) => ({
+      ...volume,
+      spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage } } },
+    })
+    const states = await statesOf('persistentvolumeclaims/data', [
+      [100, `POST ${claims}`, sized('1Gi')],
+      [2000, `PUT ${claims}/data`, sized('2Gi')],
+    ])
+    expect(states.map(({ capacity }) => capacity?.storage)).toEqual([undefined, '1Gi', '1Gi', '2Gi'])
   })
 
   it('empty a deleted namespace', async () => {

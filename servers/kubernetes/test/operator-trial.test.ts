@@ -46,6 +46,15 @@ it.each([
   expect([...violations.map(({ check, message }) => `${check}: ${message}`), ...undecided]).toEqual(expected)
 })
 
+it('accepts other addresses, ports and hashes in a service and a deployment that are created again', async () => {
+  const trial = scenario({ name: 'sites', ...operatorTrial(options('none')) })
+  const again = [[site(2)], [], [site(1)]].map((state, i) =>
+    at(1_000 + 10_000 * i).operate('kubernetes', 'declare', state),
+  ) as readonly Fault[]
+  const { violations, undecided } = await run(trial, { seed: 1, plan: { faults: again, operations: [] } })
+  expect([...violations, ...undecided]).toEqual([])
+})
+
 it.each([
   [
     { controller: 'oprator' },

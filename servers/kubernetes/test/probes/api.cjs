@@ -60,6 +60,15 @@ const cm = (name, more, meta) => ({
   ...more,
 })
 
+/** Returns a value without its times and hashes. */
+const plain = (value) =>
+  JSON.parse(
+    JSON.stringify(value)
+      .replace(/\d{4}-\d\d-\d\dT[\d:]+Z/g, 'time')
+      .replace(/\b([wj])-[a-z\d]{5,}/g, '$1-*'),
+    (_, part) => (part?.constructor === Object ? Object.fromEntries(Object.entries(part).sort()) : part),
+  )
+
 /** Gives each probe a namespace. */
 const hooks = {
   async before(name) {
@@ -88,5 +97,6 @@ module.exports = {
   tpl,
   work,
   cm,
+  plain,
   hooks,
 }

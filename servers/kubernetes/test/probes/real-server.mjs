@@ -1,11 +1,11 @@
-// Starts etcd and an API server, without controllers. With RECORD_FIELDS=true, it also writes fields.ts again.
+// Starts etcd and an API server; cluster.cjs adds the controllers for their probes. With RECORD_FIELDS=true, it also writes fields.ts again.
 import { generateKeyPairSync } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { get } from 'node:https'
 
-export const programs = ['etcd', 'kube-apiserver']
+export const programs = ['etcd', 'kube-apiserver', 'kube-controller-manager']
 
 export async function start({ folder, freePort, spawn, output, until }) {
   const [etcd, peer] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`]
@@ -34,7 +34,22 @@ export async function start({ folder, freePort, spawn, output, until }) {
       '--allow-privileged',
     ],
   ])
-  const env = { URL: `https://127.0.0.1:${port}`, TOKEN: 'probes', NODE_EXTRA_CA_CERTS: certificate }
+  const [server, config] = [`https://127.0.0.1:${port}`, join(folder, 'kubeconfig')]
+  writeFileSync(
+    config,
+    JSON.stringify({
+      ...{ apiVersion: 'v1', kind: 'Config', 'current-context': 'probes' },
+      clusters: [{ name: 'probes', cluster: { server, 'certificate-authority': certificate } }],
+      users: [{ name: 'probes', user: { token: 'probes' } }],
+      contexts: [{ name: 'probes', context: { cluster: 'probes', user: 'probes' } }],
+    }),
+  )
+  const env = {
+    URL: server,
+    TOKEN: 'probes',
+    NODE_EXTRA_CA_CERTS: certificate,
+    CONTROLLERS_KUBECONFIG: config,
+  }
   const isReady = () =>
     new Promise((resolve, reject) => {
       const options = { ca: readFileSync(certificate), headers: { authorization: 'Bearer probes' } }

@@ -1,4 +1,4 @@
-// An operator that gives each Site a deployment, and a secret with a random name and token. MISTAKE selects a mistake. It uses no client library, which takes long to load.
+// An operator that gives each Site a deployment, a service, and a secret with a random name and token. MISTAKE selects a mistake. It uses no client library, which takes long to load.
 const http = require('node:http')
 const { createInterface } = require('node:readline')
 const { json } = require('node:stream/consumers')
@@ -6,6 +6,7 @@ const { json } = require('node:stream/consumers')
 const { MISTAKE } = process.env
 const SITES = '/apis/example.com/v1/namespaces/default/sites'
 const SECRETS = '/api/v1/namespaces/default/secrets'
+const SERVICES = '/api/v1/namespaces/default/services'
 const DEPLOYMENTS = '/apis/apps/v1/namespaces/default/deployments'
 
 const open = (path, method, body) =>
@@ -30,6 +31,8 @@ async function secretOf({ name, uid }, ownerReferences) {
 async function provide({ apiVersion, kind, metadata: { name, uid }, spec: { replicas } }) {
   const ownerReferences = [{ apiVersion, kind, name, uid }]
   const secret = await secretOf({ name, uid }, ownerReferences)
+  const service = { type: 'NodePort', ports: [{ port: 80 }] }
+  await ask(SERVICES, 'POST', { metadata: { name, ownerReferences }, spec: service })
   const containers = [{ name, image: 'web', envFrom: [{ secretRef: { name: secret.metadata.name } }] }]
   const spec = {
     replicas,
