@@ -12,6 +12,7 @@ import {
   HEARTBEAT,
   HEARTBEAT_FRAME,
   METHOD,
+  OVERHEAD,
 } from './protocol/frames.js'
 import {
   type Arguments,
@@ -144,6 +145,11 @@ export class Connection implements PeerHandler {
     const { type, channel: number, payload } = received
     // Clients may send the rest of their messages after they have closed the connection.
     if (type === HEARTBEAT || this.state === 'closed') return
+    const { frameMax } = this.limits
+    if (payload.length > frameMax && this.state === 'open')
+      throw new RangeError(
+        `type ${type}, all octets = <<>>: {frame_too_large,${payload.length},${frameMax - OVERHEAD}}`,
+      )
     const method = type === METHOD ? decodeMethod(payload) : undefined
     try {
       if (type === METHOD && method === undefined) throw new AmqpError('NOT_IMPLEMENTED', 'unknown method')

@@ -166,8 +166,10 @@ export class Deliveries {
     this.timeout?.timer.close()
     const consumers = [...this.consumers.values()]
     this.consumers.clear()
-    for (const consumer of consumers) consumer.queue.removeConsumer(consumer)
+    // The messages return first. Otherwise the next single active consumer would get later ones before them.
+    for (const consumer of consumers) consumer.isClosed = true
     this.settle({ deliveryTag: 0, multiple: true, outcome: 'abandon' })
+    for (const consumer of consumers) consumer.queue.removeConsumer(consumer)
   }
 
   private consume({
@@ -291,6 +293,7 @@ class ChannelConsumer implements Consumer {
   readonly priority: number
   private readonly prefetch: number
   unacked = 0
+  isClosed = false
 
   constructor(
     private readonly deliveries: Deliveries,
@@ -305,7 +308,10 @@ class ChannelConsumer implements Consumer {
   }
 
   get canTake(): boolean {
-    return this.noAck || ((this.prefetch === 0 || this.unacked < this.prefetch) && !this.deliveries.isFull)
+    if (this.isClosed) return false
+    // Quorum queues ignore the limit of the channel.
+    const isHeld = this.deliveries.isFull && this.queue.settings.type === 'classic'
+    return this.noAck || ((this.prefetch === 0 || this.unacked < this.prefetch) && !isHeld)
   }
 
   take(queue: Queue, entry: Entry): void {

@@ -117,7 +117,7 @@ function matchesHeaders(wanted: Table, headers: Table): boolean {
     // A binding without a value matches any value.
     return (
       field.type === 'V' ||
-      valueOf(found) === valueOf(field) ||
+      (valueOf(found) === valueOf(field) && 'fd'.includes(found.type) === 'fd'.includes(field.type)) ||
       (found.type === field.type && found.bytes === field.bytes)
     )
   }

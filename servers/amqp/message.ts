@@ -38,15 +38,18 @@ export class Message {
     return fieldsIn(this.parsed.headers?.get(header)).map((field) => valueOf(field) as string)
   }
 
-  /** Returns the message with other properties. */
-  with(properties: Properties): Message {
+  /** Returns the message with other properties. RabbitMQ sorts the headers by name. */
+  with(given: Properties): Message {
+    const headers = given.headers && new Map([...given.headers].sort(([a], [b]) => (a < b ? -1 : 1)))
+    const properties = headers === undefined ? given : { ...given, headers }
     return new Message({ ...this.stored, properties: encodeProperties(properties) }, properties)
   }
 
-  /** Returns the message as consumers receive it, without the header `BCC`. */
-  withoutHiddenKeys(): Message {
+  /** Returns the message as consumers receive it: with sorted headers, and without `BCC`. */
+  asRouted(): Message {
     const { headers } = this.parsed
-    if (headers?.has('BCC') !== true) return this
+    if (headers === undefined || headers.size === 0) return this
+    if (!headers.has('BCC')) return this.with(this.parsed)
     const kept = new Message({ ...this.stored, hiddenKeys: this.keysIn('BCC') }, this.parsed)
     return kept.with({ ...this.parsed, headers: new Map([...headers].filter(([name]) => name !== 'BCC')) })
   }
