@@ -2,6 +2,7 @@ import { commands } from './commands/index.js'
 import { WAITS, type Waiting } from './commands/command.js'
 import { keyIn, type Client } from './client.js'
 import type { Instance } from './instance.js'
+import { remarkOn } from './missing.js'
 import { Requests } from './resp/format.js'
 import { noReplicas } from './store.js'
 import { NO_LIST, OK, RedisError, Status, type Reply } from './resp/reply.js'
@@ -102,6 +103,11 @@ export class Conversation {
   private handle(words: readonly string[]): Answer {
     const { client, known } = this
     const name = words[0].toLowerCase()
+    if (name === 'unwatch' && client.transaction !== undefined) {
+      // It is queued, and has no effect when `EXEC` has compared the keys.
+      client.transaction.commands.push(words)
+      return new Status('QUEUED')
+    }
     if (known.hasTransactions && Object.hasOwn(this.transactions, name)) return this.transactions[name](words)
     try {
       this.check(name, words)
@@ -141,6 +147,7 @@ export class Conversation {
   private carryOut(name: string, words: readonly string[], mayWait: boolean): Answer {
     const { server, client, known } = this
     const [, ...given] = words
+    if (name === 'unwatch') return OK
     if (Object.hasOwn(known.session, name)) return known.session[name].act(server, client, ...given)
     const waiting = commands[name].waits?.(server.store.databases[client.db], ...given)
     const reply = server.store.run(client.db, words)
@@ -153,7 +160,7 @@ export class Conversation {
     const name = words[0].toLowerCase()
     const session = Object.hasOwn(sessionCommands, name) ? sessionCommands[name] : undefined
     if (session === undefined && !Object.hasOwn(this.transactions, name))
-      throw new RedisError('ERR Unknown Redis command called from script')
+      throw new RedisError(`ERR Unknown Redis command called from script ${remarkOn(name)}`.trimEnd())
     if (session?.inScripts !== true) throw new RedisError('ERR This Redis command is not allowed from script')
     checkCount(name, words, session.arity)
     return session.act(this.server, this.client, ...words.slice(1))

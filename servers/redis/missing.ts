@@ -1,7 +1,8 @@
 /** Matches the commands of Redis 7.0 that are not simulated, and the subcommands of those that are. */
 const MISSING = new RegExp(
   `^(${[
-    'acl|debug|failover|latency|lolwut|memory|module|monitor|object|reset|slowlog|swapdb|sync|lcs|sort(_ro)?',
+    'acl|debug|dump|failover|latency|lolwut|memory|module|monitor|move|object|restore|slowlog|swapdb|sync|lcs|sort(_ro)?',
+    'b?zmpop|zintercard|zrandmember|[a-z]+ help',
     'bit(count|field|field_ro|op|pos)|[gs]etbit|geo[a-z_]+|pf[a-z]+|fcall(_ro)?|function|s(publish|subscribe|unsubscribe)',
     'client (caching|pause|reply|tracking|trackinginfo|unpause)|command getkeys(andflags)?|pubsub shard[a-z]+|script (debug|kill)',
     'cluster ((add|del)slots(range)?|bumpepoch|flushslots|forget|links|meet|reset|set-config-epoch)',

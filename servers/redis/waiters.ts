@@ -16,6 +16,16 @@ export interface Waiter {
 
 const isOfGroup = ({ words }: Waiter): boolean => words[0].toLowerCase() === 'xreadgroup'
 
+/** Returns a command for only one of its keys. A client that has waited is answered from the key that was filled first. */
+function wordsFor({ words, keys, type }: Waiter, key: string): readonly string[] {
+  const { length } = keys
+  if (length === 1) return words
+  if (type === 'stream') return [...words.slice(0, -2 * length), key, words.at(keys.indexOf(key) - length)!]
+  return /mpop$/i.test(words[0])
+    ? [words[0], words[1], '1', key, ...words.slice(3 + length)]
+    : [words[0], key, words.at(-1)!]
+}
+
 /** The waiting clients. They are served in the order in which they began to wait. */
 export class Waiters {
   private readonly all = new Set<Waiter>()
@@ -58,17 +68,18 @@ export class Waiters {
     // A served client may continue with a command that changes keys and calls this method again.
     if (this.isServing) return
     this.isServing = true
-    while (this.changed.size > 0) {
-      const changed = new Set(this.changed)
-      this.changed.clear()
+    // The loop also reaches the keys that a served client changes.
+    for (const changed of this.changed) {
+      this.changed.delete(changed)
       for (const waiter of this.all) {
         const { db, keys, type } = waiter
-        const types = keys.filter((key) => changed.has(keyIn(db, key))).map((key) => this.typeOf(db, key))
-        const isGone = isOfGroup(waiter) && types.some((one) => one !== type)
-        if (!isGone && !types.includes(type)) continue
+        const key = keys.find((one) => keyIn(db, one) === changed)
+        if (key === undefined) continue
+        const isGone = this.typeOf(db, key) !== type
+        if (isGone && !isOfGroup(waiter)) continue
         const reply = isGone
           ? new RedisError('UNBLOCKED the stream key no longer exists')
-          : this.tried(waiter)
+          : this.tried(waiter, key)
         if (reply === WAITS) continue
         this.all.delete(waiter)
         waiter.done(reply)
@@ -77,9 +88,9 @@ export class Waiters {
     this.isServing = false
   }
 
-  private tried(waiter: Waiter): Reply | typeof WAITS {
+  private tried(waiter: Waiter, key: string): Reply | typeof WAITS {
     try {
-      return this.attempt(waiter.db, waiter.words)
+      return this.attempt(waiter.db, wordsFor(waiter, key))
     } catch (error) {
       if (!(error instanceof RedisError)) throw error
       return isOfGroup(waiter) && error.message.startsWith('NOGROUP')

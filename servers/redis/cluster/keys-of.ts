@@ -31,7 +31,7 @@ const streams: Find = (given) => {
 const finds: ReadonlyMap<string, Find> = new Map(
   (
     [
-      [none, 'keys dbsize randomkey scan flushdb flushall echo time publish'],
+      [none, 'keys dbsize randomkey scan flushdb flushall echo time publish unwatch'],
       [second, 'object xinfo xgroup'],
       [firstTwo, 'rename renamenx copy rpoplpush brpoplpush lmove blmove smove zrangestore'],
       [all, 'del unlink exists touch mget sunion sinter sdiff sunionstore sinterstore sdiffstore watch'],

@@ -146,5 +146,6 @@ export const general: Commands = {
   echo: read(2, (_db, text) => text),
   time: read(1, ({ now }) => [String(Math.floor(now / 1000)), String(Math.floor((now % 1000) * 1000))]),
   publish: read(3, (db, channel, message) => db.server.publish(channel, message)),
-  spublish: read(3, (db, channel, message) => db.server.publish(channel, message)),
+  // No client can subscribe to a sharded channel.
+  spublish: read(3, () => 0),
 }

@@ -46,8 +46,11 @@ function take(db: Keyspace, key: string, end: End, count: number): string[] | un
 function move(db: Keyspace, from: string, to: string, source: End, target: End): string | null {
   if (get(db, from).length === 0) return null
   get(db, to)
+  const until = db.until(to)
   const [value] = take(db, from, source, 1)!
   put(db, to, target, [value])
+  // A list with one element that is rotated keeps its expiry.
+  if (typeof until === 'number' && db.until(to) === null) db.expire(to, until)
   return value
 }
 

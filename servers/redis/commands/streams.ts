@@ -58,8 +58,9 @@ const NODE = { entries: 100, bytes: 4096 }
 function sizeOfNode(entries: readonly StreamEntry[]): number {
   let bytes = 0
   for (const [i, { fields }] of entries.entries()) {
-    if (i === NODE.entries || bytes >= NODE.bytes) return i
-    bytes += fields.reduce((sum, { length }) => sum + length + 2, 8)
+    const size = fields.reduce((sum, { length }) => sum + length, 0)
+    if (i === NODE.entries || (i > 0 && bytes + size >= NODE.bytes)) return i
+    bytes += size + 2 * fields.length + 8
   }
   return entries.length
 }

@@ -38,6 +38,8 @@ export class Requests {
       if (text[0] !== '*') {
         // An inline command, as typed in telnet.
         this.text = text.slice(end + 2)
+        if (/["']/.test(text.slice(0, end)))
+          throw new RedisError('ERR Protocol error: a quote in an inline command is not simulated by seedbed')
         const words = text.slice(0, end).split(' ').filter(Boolean)
         if (words.length > 0) return words
         continue
