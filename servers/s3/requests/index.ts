@@ -1,12 +1,12 @@
 import { checkDigests } from '../checksums.js'
 import { notSimulated } from '../errors.js'
-import { checkExpiry } from '../presigned.js'
+import { checkPresigned } from '../presigned.js'
 import type { S3Answer, S3Request } from '../request.js'
 import type { Store } from '../store.js'
 import { createBucket, deleteBucket, deleteObjects, headBucket, listBuckets } from './buckets.js'
 import { listObjects } from './listing.js'
 import { copyObject, deleteObject, getObject, putObject } from './objects.js'
-import { checkSupported, PARAMETERS } from './supported.js'
+import { checkLength, checkSupported, PARAMETERS } from './supported.js'
 import { abortUpload, completeUpload, createUpload, listParts, listUploads, uploadPart } from './uploads.js'
 
 type Operation = (store: Store, request: S3Request) => S3Answer
@@ -43,11 +43,12 @@ function operationOf({ method, bucket, key, query, headers }: S3Request): string
 
 /** @throws S3Error when the operation fails or does not exist */
 export function answerTo(store: Store, request: S3Request): S3Answer {
-  checkExpiry(request.query, store.now())
+  checkPresigned(request, store.now())
   const name = operationOf(request)
   const operation = operations[name]
   if (operation === undefined) throw notSimulated(name)
   checkSupported(request)
+  if (request.method === 'PUT') checkLength(request)
   // The checksums of a completion are those of the object.
   if (operation !== completeUpload && request.method.startsWith('P'))
     checkDigests(request.headers, request.body)

@@ -28,9 +28,7 @@ export function listObjects(store: Store, { bucket, query }: S3Request): S3Answe
     return end === -1 ? undefined : key.slice(0, end + delimiter.length)
   }
   const keys = [...objects.keys()]
-    .filter(
-      (key) => key.startsWith(prefix) && inOrder(key, after) > 0 && (last === '' || groupOf(key) !== last),
-    )
+    .filter((key) => key.startsWith(prefix) && inOrder(groupOf(key) ?? key, after) > 0)
     .sort(inOrder)
   const entries = [...new Map(keys.map((key) => [groupOf(key) ?? key, groupOf(key) !== undefined]))]
   const page = entries.slice(0, most)

@@ -20,6 +20,26 @@ export function checkVersion(version: string | null): void {
   if (version !== null && version !== 'null') throw notSimulated('VersionId')
 }
 
+function checkTags(names: readonly string[]): void {
+  if (names.length > 10) throw new S3Error(400, 'BadRequest', 'Object tags cannot be greater than 10')
+  if (new Set(names).size < names.length)
+    throw new S3Error(400, 'InvalidTag', 'Cannot provide multiple Tags with the same key')
+}
+
+/** @throws S3Error when a signed upload does not state its length, or has another one */
+export function checkLength({ headers, query, body }: S3Request): void {
+  const length = headers['x-amz-decoded-content-length'] ?? headers['content-length']
+  const isSigned = headers.authorization !== undefined || query.has('X-Amz-Signature')
+  if (length === undefined && isSigned && body !== '')
+    throw new S3Error(411, 'MissingContentLength', 'You must provide the Content-Length HTTP header.')
+  if (length !== undefined && Number(length) !== body.length)
+    throw new S3Error(
+      400,
+      'IncompleteBody',
+      'You did not provide the number of bytes specified by the Content-Length HTTP header.',
+    )
+}
+
 /** @throws S3Error when a request has a parameter or header that is invalid or not simulated */
 export function checkSupported({ key, query, headers }: S3Request): void {
   checkVersion(query.get('versionId'))
@@ -35,6 +55,9 @@ export function checkSupported({ key, query, headers }: S3Request): void {
       throw notSimulated(`the checksum ${value}`)
     if (name.endsWith('-directive') && !/^(COPY|REPLACE)$/i.test(value))
       throw invalidArgument(`Unknown directive ${value}.`)
+    if (name === 'server-side-encryption' && !/^(AES256|aws:(fsx|kms(:dsse)?))$/.test(value))
+      throw invalidArgument('The encryption method specified is not supported')
+    if (name === 'tagging') checkTags([...new URLSearchParams(value).keys()])
     if (name === 'storage-class' && !CLASSES.test(value))
       throw /GLACIER|ARCHIVE|OUTPOSTS|SNOW|EXPRESS|FSX/.test(value)
         ? notSimulated(`the storage class ${value}`)

@@ -39,6 +39,13 @@ export function uploadPart(store: Store, request: S3Request): S3Answer {
   const number = Number(query.get('partNumber'))
   if (!Number.isInteger(number) || number < 1 || number > 10_000)
     throw new S3Error(400, 'InvalidArgument', 'Part number must be an integer between 1 and 10000, inclusive')
+  const [given] = Object.keys(checksumsOf(headers)).map((name) => name.split('-').at(-1))
+  if (algorithm !== undefined && given !== undefined && given !== algorithm)
+    throw new S3Error(
+      400,
+      'InvalidRequest',
+      `Checksum Type mismatch occurred, expected checksum Type: ${algorithm}, actual checksum Type: ${given}`,
+    )
   const isCopy = headers['x-amz-copy-source'] !== undefined
   const data = isCopy ? copied(store, request) : body
   const etag = `"${md5(data)}"`
@@ -129,6 +136,13 @@ export function completeUpload(store: Store, request: S3Request): S3Answer {
   const { parts, target } = uploadOf(store, request)
   checkWrite(headers, present)
   const chosen = chosenParts(body, parts)
+  const { algorithm = '', isFull = true } = target.checksum ?? {}
+  if (!isFull && elementsIn(body, `Checksum${algorithm.toUpperCase()}`).length < chosen.length)
+    throw new S3Error(
+      400,
+      'InvalidRequest',
+      `The upload was created using a ${algorithm} checksum. The complete request must include the checksum for each part.`,
+    )
   const data = chosen.map((part) => part.data).join('')
   if (Number(headers['x-amz-mp-object-size'] ?? data.length) !== data.length)
     throw new S3Error(

@@ -15,4 +15,8 @@ comparisonSuite('S3', {
     'copy of a version',
     'deletion of a version in a batch',
   ],
+  different: {
+    'a presigned URL with another method': 'the server has no secret key with which to check signatures',
+    'a download without a signature': 'access rights are not simulated',
+  },
 })
