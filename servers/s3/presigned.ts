@@ -1,5 +1,4 @@
 import { S3Error } from './errors.js'
-import type { S3Request } from './request.js'
 
 /** The parameters of the signature itself, and checksums: S3 ignores those in a URL. */
 const SIGNATURE =
@@ -20,7 +19,11 @@ const WEEK = 604_800
  * @param now - ms since 1970
  * @throws S3Error when it has expired or does not fit the request
  */
-export function checkPresigned({ query, headers }: S3Request, now: number): void {
+export function checkPresigned(
+  query: URLSearchParams,
+  headers: Readonly<Record<string, string | undefined>>,
+  now: number,
+): void {
   const [date, seconds] = [query.get('X-Amz-Date'), query.get('X-Amz-Expires')]
   if (date === null || seconds === null) return
   if (Number(seconds) > WEEK)

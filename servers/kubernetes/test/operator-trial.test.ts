@@ -50,7 +50,7 @@ it('accepts other addresses, ports and hashes in a service and a deployment that
   const trial = scenario({ name: 'sites', ...operatorTrial(options('none')) })
   const again = [[site(2)], [], [site(1)]].map((state, i) =>
     at(1_000 + 10_000 * i).operate('kubernetes', 'declare', state),
-  ) as readonly Fault[]
+  ) as unknown as readonly Fault[]
   const { violations, undecided } = await run(trial, { seed: 1, plan: { faults: again, operations: [] } })
   expect([...violations, ...undecided]).toEqual([])
 })

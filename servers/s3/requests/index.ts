@@ -43,7 +43,7 @@ function operationOf({ method, bucket, key, query, headers }: S3Request): string
 
 /** @throws S3Error when the operation fails or does not exist */
 export function answerTo(store: Store, request: S3Request): S3Answer {
-  checkPresigned(request, store.now())
+  checkPresigned(request.query, request.headers, store.now())
   const name = operationOf(request)
   const operation = operations[name]
   if (operation === undefined) throw notSimulated(name)
