@@ -250,7 +250,8 @@ const all = {
     const path = await running(n, 'Deployment', { replicas: 2 })
     await merge(path, { spec: { template: { spec: { schedulingGates: [{ name: 'g' }] } } } })
     const { conditions: _, ...counts } = await statusOf(path, 2000)
-    return [counts, await reasonsOf(path)]
+    // The reason of `Progressing` varies in Kubernetes.
+    return counts
   },
   'status of a ReplicaSet': async (n) => statusOf(await running(n, 'ReplicaSet')),
   'status of a StatefulSet': async (n) => statusOf(await running(n, 'StatefulSet', { replicas: 2 })),
