@@ -20,6 +20,8 @@ interface Cursor {
   /** The document that did not fit into the last batch. */
   left?: Document | undefined
   session?: string | undefined
+  /** The number of the transaction in which it was opened. */
+  transaction?: number | undefined
 }
 
 /** The number of documents in a first batch without `batchSize`. */
@@ -67,10 +69,10 @@ export class Cursors {
       : answer(isOver ? 0 : id, cursor, { nextBatch: batch })
   }
 
-  /** Notes the session of the cursor in an answer. */
-  belongsTo({ cursor }: Document, session: string | undefined): void {
+  /** Notes the session and the transaction of the cursor in an answer. */
+  belongsTo({ cursor }: Document, session: string | undefined, transaction: number | undefined): void {
     const found = this.open.get(Number((cursor as Document | undefined)?.id))
-    if (found !== undefined) found.session = session
+    if (found !== undefined) Object.assign(found, { session, transaction })
   }
 
   closeAllOf(session: string): void {

@@ -42,7 +42,7 @@ function treeOf(rules: readonly (readonly [string, Rule])[], codes = [31_250, 31
 function selected(value: unknown, tree: Tree, keepsOthers: boolean, root: Document): unknown {
   if (Array.isArray(value))
     return value.map((item) => selected(item, tree, keepsOthers, root)).filter((item) => item !== undefined)
-  if (!isDocument(value)) return keepsOthers ? value : undefined
+  if (!isDocument(value)) return keepsOthers ? value : computes(tree) ? {} : undefined
   const kept = Object.entries(value).map(([name, item]): [string, unknown] => {
     const rule = tree.get(name) ?? keepsOthers
     if (rule instanceof Map) return [name, selected(item, rule, keepsOthers, root)]

@@ -268,8 +268,14 @@ const TEST_ORDER = [
 export function positionIn(document: Document, filter: Document, scope: Scope): number {
   const found = conjuncts(filter).flatMap(([path, given]) => {
     if (path === '$or') {
-      const branch = (given as Document[]).find((one) => query(one, scope)(document))
-      return [{ path, rank: -1, index: branch === undefined ? -1 : positionIn(document, branch, scope) }]
+      // Alternatives give no position, unless MongoDB can write them as one condition.
+      const branches = given as Document[]
+      const [field] = Object.keys(branches[0])
+      const $in = branches.map((one) =>
+        Object.keys(one).length === 1 ? demanded(fieldOf(one, field)) : undefined,
+      )
+      const single = branches.length === 1 ? branches[0] : $in.includes(undefined) ? {} : { [field]: { $in } }
+      return [{ path, rank: -1, index: positionIn(document, single, scope) }]
     }
     const names = path.split('.')
     const end =

@@ -45,8 +45,11 @@ export function keysAt(document: Document, path: string): unknown[] {
 export const foremost = (values: readonly unknown[], direction: number, { collation }: Scope): unknown =>
   values.reduce((best, value) => (compare(value, best, collation) * direction < 0 ? value : best))
 
+/** A sort by `_id` alone compares arrays as a whole. They can occur there after `$group`. */
 export const sortKeys = (document: Document, order: Order, scope: Scope): unknown[] =>
-  order.map(([path, direction]) => foremost(keysAt(document, path), direction, scope))
+  order.length === 1 && order[0][0] === '_id'
+    ? [document._id ?? null]
+    : order.map(([path, direction]) => foremost(keysAt(document, path), direction, scope))
 
 export const compareKeys = (
   a: readonly unknown[],

@@ -1,7 +1,7 @@
 import { fail, writeConflict } from './errors.js'
 import { checkIndexable, duplicateKey, entriesOf } from './indexes.js'
 import { Signal } from './steps.js'
-import { type Before, type Change, ID_INDEX, type Store, View } from './store.js'
+import { type Before, type Change, type Collection, ID_INDEX, type Store, View } from './store.js'
 import { type Document, keyOf } from './values.js'
 
 /** `transactionLifetimeLimitSeconds`, ms. */
@@ -27,6 +27,8 @@ export class Transaction {
   constructor(
     readonly session: string,
     readonly number: number,
+    /** The options and indexes of each collection when it began. */
+    readonly definitions: ReadonlyMap<string, readonly object[]>,
   ) {}
 }
 
@@ -36,6 +38,8 @@ export class Locked extends Error {
     super('an open transaction has changed the document')
   }
 }
+
+const definitionOf = ({ options, indexes }: Collection): object[] => [options, ...indexes]
 
 const placeOf = (ns: string, key: string): string => `${ns} ${key}`
 
@@ -57,7 +61,8 @@ export class Transactions {
   }
 
   begin(session: string, number: number): void {
-    const transaction = new Transaction(session, number)
+    const definitions = Array.from(this.store().collections, ([ns, one]) => [ns, definitionOf(one)] as const)
+    const transaction = new Transaction(session, number, new Map(definitions))
     transaction.timer = this.after(LIFETIME, () => this.end(transaction))
     this.open.set(session, transaction)
   }
@@ -111,7 +116,8 @@ export class Transactions {
       const place = placeOf(change.ns, key)
       const store = this.store()
       if (change.doc !== undefined) store.place(change.doc, store.document(change.ns, key, transaction.view))
-      if (!store.collections.has(change.ns)) transaction.created.add(change.ns)
+      if (!store.collections.has(change.ns) || !transaction.definitions.has(change.ns))
+        transaction.created.add(change.ns)
       transaction.log.push(change)
       transaction.view.of(change.ns).set(key, change.doc)
       transaction.changes.set(place, change)
@@ -135,7 +141,12 @@ export class Transactions {
     // Somebody has changed the document since the transaction began.
     if (own !== undefined && holder !== own && own.view.of(ns).has(key)) throw writeConflict()
     const collection = store.collections.get(ns)
-    if (doc === undefined || collection === undefined) return
+    if (collection === undefined) return
+    // Somebody has changed its indexes or options since the transaction began.
+    const now = definitionOf(collection)
+    const then = own?.definitions.get(ns) ?? now
+    if (then.length !== now.length || then.some((part, at) => part !== now[at])) throw writeConflict()
+    if (doc === undefined) return
     for (const index of collection.indexes) {
       checkIndexable(index, doc)
       if (index.unique !== true) continue

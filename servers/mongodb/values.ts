@@ -162,6 +162,7 @@ export function shown(value: unknown): string {
     return `{ ${Object.entries(value)
       .map(([name, item]) => `${name}: ${shown(item)}`)
       .join(', ')} }`
+  if (typeof value === 'string') return `"${value}"`
   return value === undefined ? 'null' : JSON.stringify(value)
 }
 

@@ -162,7 +162,7 @@ function* executed(server: Instance, cursors: Cursors, command: Common, name: st
           return run(autocommit === false ? transactionOf(server, command, name, retry, isNew) : undefined)
         },
       )
-  cursors.belongsTo(reply, command.lsid?.id.toString('hex'))
+  cursors.belongsTo(reply, command.lsid?.id.toString('hex'), autocommit === false ? retry?.number : undefined)
   const writesNow =
     Object.hasOwn(changing, name) && !isRead && (autocommit !== false || name === 'committransaction')
   const writeConcernError = writesNow ? yield* confirmed(server, writeConcern) : undefined

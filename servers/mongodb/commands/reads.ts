@@ -101,10 +101,16 @@ function aggregate(call: Call): Document {
   return cursors.first(ns, { ...source, more: () => snapshot ?? {} }, cursor.batchSize)
 }
 
-function* getMore({ server, cursors, command }: Call): Steps<Document> {
+function* getMore({ server, cursors, command, transaction }: Call): Steps<Document> {
   const { batchSize = 0, maxTimeMS = AWAIT } = command
   const id = Number(command.getMore)
-  const end = cursors.get(id).source.tail === 'waits' ? server.now() + Number(maxTimeMS) : -Infinity
+  const { source, transaction: own } = cursors.get(id)
+  if (own !== transaction?.number)
+    fail(
+      own === undefined ? 50_739 : transaction === undefined ? 50_740 : 50_741,
+      `Cannot run getMore on cursor ${id}, which was created in ${own === undefined ? 'no transaction' : `transaction ${own}`}`,
+    )
+  const end = source.tail === 'waits' ? server.now() + Number(maxTimeMS) : -Infinity
   for (;;) {
     const reply = cursors.next(id, Number(batchSize) || Infinity, server.now() < end)
     if (reply !== undefined) return reply

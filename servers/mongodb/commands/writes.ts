@@ -169,7 +169,9 @@ export function* updated(
 
   const change = (before: Document): Written => {
     const { document, paths } = update(before)
-    const after = identical(document, before) ? before : document
+    // MongoDB compares a replacement as it is given, so one with fields but without `_id` is always a change.
+    const isGiven = isReplacement(u) && Object.keys(u).length > 0
+    const after = identical(isGiven ? u : document, before) ? before : document
     if (after !== before) validate(call, after, before)
     const result = { n: 1, nModified: Number(after !== before), ...(keepsDocuments && { before, after }) }
     server.write(
@@ -295,12 +297,22 @@ function* findAndModify(call: Call): Steps<Document> {
     fail(9, 'Either an update or remove=true must be specified, and not both')
   if (isTrue(remove) && (isTrue(wantsNew) || isTrue(options.upsert)))
     fail(9, 'Cannot specify remove=true with new=true or upsert=true')
+  if (isTrue(wantsNew) && Object.keys(fields as Document).some((path) => path.endsWith('.$')))
+    fail(2, 'cannot use a positional projection and return the new document')
   const project = projection(fields as Document, scopeOf(call), q as Document)
-  const result = yield* once(call, 0, (writer) =>
-    u === undefined
-      ? deleted(call, { ...options, q, limit: 1 }, writer, true)
-      : updated(call, { ...options, q, u }, writer, true),
-  )
+  let result: Written
+  try {
+    result = yield* once(call, 0, (writer) =>
+      u === undefined
+        ? deleted(call, { ...options, q, limit: 1 }, writer, true)
+        : updated(call, { ...options, q, u }, writer, true),
+    )
+  } catch (error) {
+    // Programs recognise a duplicate key by this message too.
+    if (error instanceof ServerError && error.code === 11_000)
+      error.message = `Plan executor error during findAndModify :: caused by :: ${error.message}`
+    throw error
+  }
   const document = isTrue(wantsNew) ? result.after : result.before
   return {
     lastErrorObject: {

@@ -19,6 +19,7 @@ export function outward(command: Fields, given: Fields, names: Names): Fields {
   const reply = { ...scrubbed(given) }
   for (const key of OF_REAL_SET) delete reply[key]
   if ('writeErrors' in reply) reply.writeErrors = listOf(reply.writeErrors).map(scrubbed)
+  if ('nErrors' in reply) reply.cursor = { ...cursorIn(reply), firstBatch: batchIn(reply).map(scrubbed) }
   const snapshot = (command.readConcern as Fields | undefined)?.atClusterTime ?? time
   if ('atClusterTime' in reply) reply.atClusterTime = snapshot
   // The driver keeps the time of the first batch.

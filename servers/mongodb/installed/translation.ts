@@ -87,7 +87,7 @@ export class Translation {
       ...{ let: this.constant, pipeline: this.pipeline, documents: each(document), update: change },
     }) as Fields
     // A text search collects its scores in a hash table.
-    if (this.hasText && name === 'find') {
+    if (this.hasText && (name === 'find' || name === 'findAndModify')) {
       const sort = isFields(given.sort) ? given.sort : {}
       this.command.sort = { ...sort, _id: sort._id ?? 1 }
     }

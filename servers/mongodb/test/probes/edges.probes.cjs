@@ -228,4 +228,77 @@ mongoProbes({
     await c.insertOne({})
     return err(events(stream, 1))
   },
+  'groups sorted by an _id that is an array': async ({ c }) => {
+    await c.insertMany([{ l: [3, 1] }, { l: [] }, { l: 2 }, {}])
+    return c.aggregate([{ $group: { _id: '$l' } }, { $sort: { _id: 1 } }]).toArray()
+  },
+  'the place of a field with a computed part': async ({ c }) => {
+    await c.insertOne({ _id: 1, o: null, l: [1, {}] })
+    return c.aggregate([{ $project: { z: '$_id', 'o.x': '$_id', 'l.x': '$_id' } }]).toArray()
+  },
+  ...table(
+    'a position from',
+    [
+      [{ 'l.k': 2 }, { a: 1 }],
+      [{ 'l.k': 2 }, { 'l.k': 3 }],
+      [{ 'l.k': 2 }, { 'l.k': { $gt: 5 } }],
+      [{ 'l.k': 2 }],
+    ],
+    async ($or, { c }) => {
+      await c.insertOne({ _id: 1, l: [{ k: 1 }, { k: 2 }] })
+      return [await err(c.updateOne({ $or }, { $set: { 'l.$.k': 0 } })), await all(c)]
+    },
+  ),
+  'a positional projection of the new document': async ({ c }) => {
+    const options = { returnDocument: 'after', projection: { 'l.$': 1 } }
+    await c.insertOne({ _id: 1, l: [1] })
+    return [await err(c.findOneAndUpdate({ l: 1 }, { $set: { a: 1 } }, options)), await all(c)]
+  },
+  'messages of duplicate keys': async ({ c }) => {
+    const text = (write) => write.catch(({ message }) => message.replace(/collection: \S+/, ''))
+    const $set = { e: 'a"b' }
+    await c.createIndex({ e: 1 }, { unique: true })
+    await c.insertMany([{ _id: 1, ...$set }, { _id: 2 }])
+    return [
+      await text(c.updateOne({ _id: 2 }, { $set })),
+      await text(c.findOneAndUpdate({ _id: 2 }, { $set })),
+    ]
+  },
+  'a replacement by the same fields': async ({ c }) => {
+    await c.insertOne({ _id: 1, a: 1 })
+    const counts = []
+    for (const same of [{ a: 1 }, { _id: 1, a: 1 }, { a: 1, _id: 1 }])
+      counts.push((await c.replaceOne({}, same)).modifiedCount)
+    return counts
+  },
+  'txn: a cursor is read outside of its transaction': async ({ c }) => {
+    await c.insertMany(n(5))
+    const results = []
+    for (const [before, after] of [
+      [true, false],
+      [false, true],
+      [true, true],
+    ]) {
+      const { session } = txn()
+      if (!before) await session.abortTransaction()
+      const cursor = c.find({}, { session, batchSize: 2 })
+      await cursor.next()
+      if (before) await session.commitTransaction()
+      if (after) session.startTransaction()
+      if (after) await c.findOne({}, { session })
+      results.push(await err(cursor.toArray()))
+    }
+    return results
+  },
+  ...table(
+    'txn: a write after another client has run',
+    ['insertOne', 'createIndex'],
+    async (method, { db, c }) => {
+      const [other, t] = [db.collection('other'), txn()]
+      await (method === 'insertOne' ? c : other).insertOne({})
+      await c.findOne({}, t)
+      await other[method]({ a: 1 })
+      return [await err(other.insertOne({}, t)), await err(t.session.commitTransaction())]
+    },
+  ),
 })

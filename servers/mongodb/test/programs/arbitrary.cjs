@@ -62,7 +62,8 @@ const cases = {
   async textScores() {
     await c.createIndex({ text: 'text' })
     const [filter, sort] = [{ $text: { $search: 'red shoes' } }, { score: { $meta: 'textScore' } }]
-    return [await c.find(filter).sort(sort).toArray(), await of({ $match: filter }, { $sort: sort })()]
+    const best = await c.findOneAndUpdate(filter, { $set: { text: 'red shoes' } }, { sort })
+    return [best, await c.find(filter).sort(sort).toArray(), await of({ $match: filter }, { $sort: sort })()]
   },
   async validation() {
     const properties = Object.fromEntries(names.map((name) => [name, { bsonType: 'int' }]))
@@ -72,6 +73,16 @@ const cases = {
   },
   failedIndex: () =>
     c.createIndex({ parent: 1 }, { unique: true }).catch(({ errorResponse }) => errorResponse),
+  async conflictingInserts() {
+    const sessions = [client.startSession(), client.startSession()]
+    const messages = []
+    for (const session of sessions) {
+      session.startTransaction()
+      await c.insertOne({ _id: 'new' }, { session }).catch(({ message }) => messages.push(message))
+    }
+    await sessions[0].abortTransaction()
+    return messages
+  },
   async writes() {
     const w = db.collection('w')
     const wide = Object.fromEntries(names.map((name) => [name, 1]))
