@@ -11,9 +11,9 @@ export interface Write {
   isHidden: boolean
 }
 
-/** Parts of error messages that name real things: UUIDs, times of the oplog, resume tokens, cursors and files. */
+/** Parts of error messages that name real things: UUIDs, times of the oplog, resume tokens, cursors, files and durations. */
 const REAL =
-  /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|Timestamp\(\d+, \d+\)|\b82[\dA-F]{24,}|(?<=cursor (id )?)\d+|(?<=\b(index|collection)-)\d+--?\d+/g
+  /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|Timestamp\(\d+, \d+\)|\b82[\dA-F]{24,}|(?<=cursor (id )?|durationMillis: )\d+|(?<=\b(index|collection)-)\d+--?\d+/g
 
 export const withoutRealNames = (text: string): string => text.replace(REAL, '…')
 

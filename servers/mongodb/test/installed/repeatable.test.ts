@@ -60,6 +60,7 @@ describe.skipIf(installation === undefined)('two processes of an installed Mongo
       { a: 2, b: 5, h: 1 },
       { a: 1, h: 1, z: 1 },
     ])
+    expect(one.failedScan).toContain('durationMillis: …')
     expect(one.times[0].now).toMatch(/^2030-01-01T00:00:0/)
   })
 })

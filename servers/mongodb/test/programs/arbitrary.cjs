@@ -73,6 +73,7 @@ const cases = {
   },
   failedIndex: () =>
     c.createIndex({ parent: 1 }, { unique: true }).catch(({ errorResponse }) => errorResponse),
+  failedScan: () => c.createIndex({ text: '2dsphere' }).catch(({ message }) => message),
   async conflictingInserts() {
     const sessions = [client.startSession(), client.startSession()]
     const messages = []
