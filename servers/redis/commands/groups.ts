@@ -3,7 +3,7 @@ import { ByKey, NO_LIST, OK, RedisError, type Reply } from '../resp/reply.js'
 import { integer } from '../values/numbers.js'
 import { compareIds, idOf, idText, Stream, type Group, type Id, type Pending } from '../values/stream.js'
 import { type Command, type Commands, optionsOf, read, syntaxError, WAITS, write } from './command.js'
-import { blockOf, entryReply, readingOf } from './streams.js'
+import { blockOf, bound, entryReply, readingOf } from './streams.js'
 
 /** A stream and one of its groups. */
 interface Place {
@@ -47,9 +47,11 @@ const xreadgroup: Command = {
     const from = ids.map((id) => (id === '>' ? undefined : idOf(id)))
     const found = keys.flatMap((key, i): (readonly [Reply, Reply])[] => {
       const { stream, group } = places[i]
-      const isNew = !group.consumers.has(consumer)
-      group.consumers.set(consumer, db.now)
       const after = from[i]
+      const entries = after === undefined ? stream.after(group.last, count) : []
+      // A read that finds no new entry neither creates its consumer nor counts as its activity.
+      if (after === undefined && entries.length === 0) return []
+      group.consumers.set(consumer, db.now)
       if (after !== undefined) {
         const own = group.pending.filter((one) => one.consumer === consumer && compareIds(one, after) > 0)
         const again = own.slice(0, count)
@@ -57,11 +59,14 @@ const xreadgroup: Command = {
         db.keep(key, stream)
         return [[key, again.map((one) => [idText(one), stream.find(one)?.fields ?? NO_LIST])]]
       }
-      const entries = stream.after(group.last, count)
-      if (entries.length > 0) group.last = entries.at(-1)!
-      if (given.noack === undefined) for (const entry of entries) deliver(group, entry, consumer, db.now)
-      if (entries.length > 0 || isNew) db.keep(key, stream)
-      return entries.length === 0 ? [] : [[key, entries.map(entryReply)]]
+      for (const entry of entries) {
+        group.last = entry
+        group.read =
+          group.read === undefined || stream.hasGapFrom(entry) ? stream.addedUpTo(entry) : group.read + 1
+        if (given.noack === undefined) deliver(group, entry, consumer, db.now)
+      }
+      db.keep(key, stream)
+      return [[key, entries.map(entryReply)]]
     })
     return found.length === 0 ? WAITS : new ByKey(found)
   },
@@ -71,8 +76,15 @@ const xreadgroup: Command = {
   },
 }
 
+/** Returns the value of the option `ENTRIESREAD`. */
+function readOf(words: readonly string[] | undefined): number | undefined {
+  const count = words === undefined ? -1 : integer(words[0])
+  if (count < -1) throw new RedisError('ERR value for ENTRIESREAD must be positive or -1')
+  return count < 0 ? undefined : count
+}
+
 function create(db: Keyspace, [key, name, id, ...rest]: readonly string[]): Reply {
-  const { mkstream } = optionsOf(rest, { mkstream: 0, entriesread: 1 })
+  const { mkstream, entriesread } = optionsOf(rest, { mkstream: 0, entriesread: 1 })
   const known = db.get(key, 'stream')
   if (known === undefined && mkstream === undefined)
     throw new RedisError(
@@ -81,7 +93,7 @@ function create(db: Keyspace, [key, name, id, ...rest]: readonly string[]): Repl
   const stream = known ?? new Stream()
   const last = id === '$' ? stream.last : idOf(id)
   if (stream.groups.has(name)) throw new RedisError('BUSYGROUP Consumer Group name already exists')
-  stream.groups.set(name, { last, pending: [], consumers: new Map() })
+  stream.groups.set(name, { last, read: readOf(entriesread), pending: [], consumers: new Map() })
   db.keep(key, stream)
   return OK
 }
@@ -101,7 +113,11 @@ function change(db: Keyspace, action: string, [key, name, ...rest]: readonly str
   if (group === undefined)
     throw new RedisError(`NOGROUP No such consumer group '${name}' for key name '${key}'`)
   const [word] = rest
-  if (action === 'setid') group.last = word === '$' ? known.last : idOf(word)
+  if (action === 'setid')
+    Object.assign(group, {
+      last: word === '$' ? known.last : idOf(word),
+      read: readOf(optionsOf(rest.slice(1), { entriesread: 1 }).entriesread),
+    })
   const had = group.consumers.has(word)
   const pending = group.pending.filter(({ consumer }) => consumer === word).length
   if (action === 'createconsumer' && !had) group.consumers.set(word, db.now)
@@ -139,13 +155,12 @@ function pendingOf(db: Keyspace, key: string, name: string, ...rest: string[]): 
   const [from, to, count, consumer] = hasIdle ? rest.slice(2) : rest
   if (count === undefined) throw syntaxError()
   const most = Math.max(0, integer(count))
-  const first = from === '-' ? undefined : idOf(from)
-  const last = to === '+' ? undefined : idOf(to, Infinity)
+  const [first, last] = [bound(from, 'from'), bound(to, 'to')]
   return mustFind(db, key, name)
     .group.pending.filter(
       (one) =>
-        (first === undefined || compareIds(one, first) >= 0) &&
-        (last === undefined || compareIds(one, last) <= 0) &&
+        compareIds(one, first) >= 0 &&
+        compareIds(one, last) <= 0 &&
         (consumer === undefined || one.consumer === consumer) &&
         db.now - one.deliveredAt >= idle,
     )
@@ -202,12 +217,12 @@ function claimNext(
   ...rest: string[]
 ): Reply {
   const least = integer(idle, 'ERR Invalid min-idle-time argument for XAUTOCLAIM')
-  const first = from === '-' ? undefined : idOf(from)
+  const first = bound(from, 'from')
   const { count, justid } = optionsOf(rest, { count: 1, justid: 0 })
   const most = count === undefined ? 100 : integer(count[0], 'ERR COUNT must be > 0')
   if (most < 1) throw new RedisError('ERR COUNT must be > 0')
   const { stream, group } = mustFind(db, key, name)
-  const candidates = group.pending.filter((one) => first === undefined || compareIds(one, first) >= 0)
+  const candidates = group.pending.filter((one) => compareIds(one, first) >= 0)
   const claimed: Reply[] = []
   const gone: string[] = []
   let seen = 0

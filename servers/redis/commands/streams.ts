@@ -45,7 +45,7 @@ function trim(stream: Stream, { mayGo, most, isRough }: Trimming): number {
   while (entries.length > 0) {
     const size = isRough ? sizeOfNode(entries) : 1
     if (gone + size > most || !mayGo(entries, size)) break
-    stream.deleted = entries.splice(0, size).at(-1)!
+    entries.splice(0, size)
     gone += size
   }
   return gone
@@ -95,7 +95,8 @@ function add(db: Keyspace, key: string, ...words: string[]): Reply {
   return idText(next)
 }
 
-const bound = (text: string, end: 'from' | 'to'): Id => {
+/** Reads one end of a range of ids. */
+export const bound = (text: string, end: 'from' | 'to'): Id => {
   if (text === '-') return ZERO
   if (text === '+') return LAST
   if (!text.startsWith('(')) return idOf(text, end === 'from' ? 0 : Infinity)
@@ -225,6 +226,9 @@ export const streams: Commands = {
 
 const shown = (fields: Readonly<Record<string, Reply>>): Pairs => new Pairs(Object.entries(fields))
 
+const byName = <T>(all: ReadonlyMap<string, T>): readonly (readonly [string, T])[] =>
+  [...all].sort(([a], [b]) => (a < b ? -1 : 1))
+
 function streamInfo({ entries, last, deleted, added, groups }: Stream): Reply {
   const [first] = entries
   return shown({
@@ -242,15 +246,16 @@ function streamInfo({ entries, last, deleted, added, groups }: Stream): Reply {
 }
 
 const groupsInfo = (stream: Stream): Reply =>
-  [...stream.groups].map(([name, { last, pending, consumers }]) => {
-    const lag = stream.after(last).length
+  byName(stream.groups).map(([name, { last, read: known, pending, consumers }]) => {
+    const isExact = known !== undefined && stream.added > 0 && !stream.hasGapFrom(last)
+    const done = isExact ? known : stream.addedUpTo(last)
     return shown({
       name,
       consumers: consumers.size,
       pending: pending.length,
       'last-delivered-id': idText(last),
-      'entries-read': stream.added - lag,
-      lag,
+      'entries-read': known ?? null,
+      lag: done === undefined ? null : stream.added - done,
     })
   })
 
@@ -263,12 +268,14 @@ export const streamInformation: Commands = {
     if (!enough) throw new RedisError(`ERR wrong number of arguments for 'xinfo|${what}' command`)
     const stream = db.get(key, 'stream')
     if (stream === undefined) throw new RedisError('ERR no such key')
+    if (what === 'stream' && name?.toLowerCase() === 'full')
+      throw new RedisError('ERR XINFO STREAM FULL is not simulated by seedbed')
     if (what === 'stream') return streamInfo(stream)
     if (what === 'groups') return groupsInfo(stream)
     const group = stream.groups.get(name)
     if (group === undefined)
       throw new RedisError(`NOGROUP No such consumer group '${name}' for key name '${key}'`)
-    return [...group.consumers].map(([consumer, seenAt]) =>
+    return byName(group.consumers).map(([consumer, seenAt]) =>
       shown({
         name: consumer,
         pending: group.pending.filter((one) => one.consumer === consumer).length,

@@ -21,6 +21,8 @@ export interface Pending extends Id {
 /** A group of consumers that share the entries of a stream. */
 export interface Group {
   last: Id
+  /** How many entries were added up to `last`, if that is known. */
+  read: number | undefined
   /** Sorted by id. */
   pending: Pending[]
   /** The time at which each consumer was last active, by name. */
@@ -50,6 +52,7 @@ export interface StreamData {
   readonly groups: readonly {
     readonly name: string
     readonly last: Id
+    readonly read?: number | undefined
     readonly pending: readonly Pending[]
     readonly consumers: readonly (readonly [name: string, seenAt: number])[]
   }[]
@@ -105,12 +108,28 @@ export class Stream {
     return true
   }
 
+  /** Returns whether `XDEL` has left a gap at an id or after it. */
+  hasGapFrom(id: Id): boolean {
+    const { entries, deleted } = this
+    return entries.length > 0 && compareIds(entries[0], deleted) <= 0 && compareIds(id, deleted) <= 0
+  }
+
+  /** Returns how many entries were ever added up to an id. Like Redis, it knows this only at both ends of the stream. */
+  addedUpTo(id: Id): number | undefined {
+    const { entries, added } = this
+    const toLast = compareIds(id, this.last)
+    if (added === 0 || toLast === 0 || (toLast < 0 && entries.length === 0)) return added
+    if (toLast > 0 || this.hasGapFrom(ZERO)) return undefined
+    const toFirst = compareIds(id, entries[0])
+    return toFirst > 0 ? undefined : added - entries.length + Number(toFirst === 0)
+  }
+
   /** Returns a copy of the stream as plain data. */
   get data(): StreamData {
     const { entries, last, deleted, added } = this
-    const groups = [...this.groups].map(([name, { last: read, pending, consumers }]) => ({
+    const groups = [...this.groups].map(([name, { pending, consumers, ...position }]) => ({
       name,
-      last: read,
+      ...position,
       pending: pending.map((one) => ({ ...one })),
       consumers: [...consumers],
     }))
@@ -119,9 +138,10 @@ export class Stream {
 
   static of({ entries, last, deleted, added, groups }: StreamData): Stream {
     const stream = Object.assign(new Stream(), { entries: [...entries], last, deleted, added })
-    for (const { name, last: read, pending, consumers } of groups)
+    for (const { name, last: delivered, read, pending, consumers } of groups)
       stream.groups.set(name, {
-        last: read,
+        last: delivered,
+        read,
         pending: pending.map((one) => ({ ...one })),
         consumers: new Map(consumers),
       })
