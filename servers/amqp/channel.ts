@@ -5,6 +5,7 @@ import type { Message } from './message.js'
 import { Reader } from './protocol/bytes.js'
 import { BODY, type Frame, HEADER } from './protocol/frames.js'
 import type { Arguments, Method, MethodName } from './protocol/methods.js'
+import { isUnreadable, type Table } from './protocol/table.js'
 import { type PublishingHost, Publishing } from './publishing.js'
 import type { Handlers, Session } from './session.js'
 
@@ -46,7 +47,7 @@ export class Channel {
       ...queueMethods(
         session,
         () => host.unique(),
-        (key) => host.replies.has(key),
+        (key) => host.replies.has(key) && key !== this.reply?.key,
       ),
       ...this.deliveries.methods,
       ...this.publishing.methods,
@@ -78,6 +79,9 @@ export class Channel {
         'UNEXPECTED_FRAME',
         `expected content header for class 60, got non content header frame instead`,
       )
+    const { arguments: table } = given as { readonly arguments?: Table }
+    if (table !== undefined && isUnreadable(table))
+      throw new AmqpError('INTERNAL_ERROR', 'an argument contains NaN or Infinity')
     const handle = this.methods[name]
     if (handle === undefined) throw new AmqpError('COMMAND_INVALID', `unexpected method ${name}`)
     if (name !== 'basic.publish') this.publishing.release()

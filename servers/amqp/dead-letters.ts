@@ -48,9 +48,10 @@ export function deadLetter(
   const earlier = deaths.find((death) => death.queue === queue && death.reason === reason)
   const table = new Map<string, Field>(earlier?.table)
   const count = earlier === undefined ? 0 : (valueOf(table.get('count')!) as number)
+  if (earlier === undefined && expiration !== undefined)
+    table.set('original-expiration', textField(expiration))
   table.set('count', longField(count + 1))
   if (earlier === undefined) {
-    if (expiration !== undefined) table.set('original-expiration', textField(expiration))
     table.set('reason', textField(reason))
     table.set('queue', textField(queue))
     table.set('time', timeField(Math.floor(now / 1000)))

@@ -1,8 +1,8 @@
 import { AmqpError, notSimulated } from './errors.js'
 import { type Exchange, type ExchangeOptions, isExchangeType } from './exchange.js'
-import { textIn } from './protocol/table.js'
+import { textIn, valueOf } from './protocol/table.js'
 import type { Queue } from './queue.js'
-import { argumentsOf, checkedType } from './queue-arguments.js'
+import { argumentsOf } from './queue-arguments.js'
 import { checkSame, checkSameArguments, type QueueOptions } from './queue-options.js'
 import type { Handlers, Session } from './session.js'
 
@@ -48,7 +48,10 @@ function checkRedeclared(session: Session, queue: Queue, given: QueueOptions): v
   // An exclusive queue is never durable.
   if (!given.exclusive) checkSame(what, { durable: current.durable }, { durable: given.durable })
   checkSame(what, { auto_delete: current.autoDelete }, { auto_delete: given.autoDelete })
-  checkSame(what, { 'x-queue-type': settings.type }, { 'x-queue-type': checkedType(what, given.arguments) })
+  // Only the first declaration checks whether the arguments are valid.
+  const field = given.arguments.get('x-queue-type')
+  const type = field === undefined ? 'classic' : (valueOf(field) as string)
+  checkSame(what, { 'x-queue-type': settings.type }, { 'x-queue-type': type })
   checkSameArguments(what, argumentsOf(settings.type), current.arguments, given.arguments)
 }
 
@@ -139,7 +142,7 @@ export function exchangeMethods(session: Session): Handlers {
  * Handles the methods of queues.
  *
  * @param unique - returns a part of a name that no other call has returned
- * @param awaitsReply - returns whether a client consumes replies with this routing key
+ * @param awaitsReply - returns whether another channel consumes replies with this routing key
  */
 export function queueMethods(
   session: Session,
@@ -159,6 +162,8 @@ export function queueMethods(
     }) => {
       if (given === REPLY_TO || awaitsReply(given))
         return session.send('queue.declare-ok', { queue: given, consumerCount: 1 })
+      if (given.startsWith(`${REPLY_TO}.`))
+        throw new AmqpError('NOT_FOUND', `no ${vhost.describe('queue', given)}`)
       const name = given === '' && !passive ? `amq.gen-${unique()}` : given
       if (!passive) checkName('queue', given)
       let queue = vhost.queues.get(name)

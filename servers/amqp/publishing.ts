@@ -3,7 +3,7 @@ import { REPLY_TO } from './declarations.js'
 import type { Deliveries, Settlement } from './deliveries.js'
 import { Message } from './message.js'
 import type { Arguments } from './protocol/methods.js'
-import { type Field, fieldsIn, type Table, valueOf } from './protocol/table.js'
+import { isUnreadable } from './protocol/table.js'
 import type { Queue } from './queue.js'
 import { LONGEST_TTL } from './queue-arguments.js'
 import type { Handlers, Session } from './session.js'
@@ -134,7 +134,7 @@ export class Publishing {
   private checked(message: Message): Message {
     const { session } = this
     const { stored, parsed } = message
-    if ([...(parsed.headers?.values() ?? [])].some(isUnreadable))
+    if (parsed.headers !== undefined && isUnreadable(parsed.headers))
       throw new AmqpError('INTERNAL_ERROR', 'a header contains NaN or Infinity')
     const exchange = session.vhost.exchange(stored.exchange)
     if (exchange.options.internal)
@@ -215,13 +215,6 @@ export class Publishing {
     this.transaction = { publishes: [], settlements: [] }
     return transaction
   }
-}
-
-/** Returns whether a field contains a number that Erlang does not have. */
-function isUnreadable(field: Field): boolean {
-  if (field.type === 'A') return fieldsIn(field).some(isUnreadable)
-  if (field.type === 'F') return [...(valueOf(field) as Table).values()].some(isUnreadable)
-  return 'fd'.includes(field.type) && !Number.isFinite(valueOf(field))
 }
 
 /** Returns RabbitMQ's reason if the property `expiration` is invalid. */

@@ -131,3 +131,12 @@ const TYPE_NAMES: Readonly<Record<string, string>> = {
 }
 
 export const typeName = ({ type }: Field): string => TYPE_NAMES[type] ?? 'binary'
+
+function isNotFinite(field: Field): boolean {
+  if (field.type === 'A') return fieldsIn(field).some(isNotFinite)
+  if (field.type === 'F') return isUnreadable(valueOf(field) as Table)
+  return 'fd'.includes(field.type) && !Number.isFinite(valueOf(field))
+}
+
+/** Returns whether a table contains NaN or Infinity, which Erlang does not have. */
+export const isUnreadable = (table: Table): boolean => [...table.values()].some(isNotFinite)
