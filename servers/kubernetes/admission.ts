@@ -3,7 +3,7 @@ import { checkDefinition, completedDefinition } from './definitions.js'
 import { ApiError, badRequest, forbidden, NotSimulated } from './errors.js'
 import { inGroup } from './events.js'
 import { Field, type Fields, isFields, withValue } from './field.js'
-import { checkKind, checkMetadata, checkStatus } from './validation.js'
+import { checkKind, checkMetadata, checkStatus, jobLabels } from './validation.js'
 import type { Resource } from './resource.js'
 import { checkValue, pruned, sortedKeys } from './schema.js'
 import { withAddresses } from './services.js'
@@ -124,7 +124,31 @@ function checkGrowth(store: Store, claim: Draft, old: Resource): void {
 const withEntries = <T>(object: T, path: string, labels: object): T =>
   withValue(object, path, { ...(new Field(object).at(path).value as object), ...labels })
 
-function completedPod(pod: Draft, old: Resource | undefined): Draft {
+/** The priority classes of every cluster. */
+const PRIORITIES = new Map([
+  ['system-cluster-critical', 2_000_000_000],
+  ['system-node-critical', 2_000_001_000],
+])
+
+/** Returns the fields that a pod gets from its priority class. @throws ApiError when the class is missing */
+function priorityOf(pod: Draft, old: Resource | undefined, store: Store): Fields {
+  const spec = new Field((old ?? pod).spec)
+  const name = spec.at('priorityClassName').text
+  if (old !== undefined)
+    return { priority: spec.at('priority').value, preemptionPolicy: spec.at('preemptionPolicy').value }
+  const found = store
+    .list('priorityclasses')
+    .find(({ metadata, globalDefault }) => (name === '' ? globalDefault === true : metadata.name === name))
+  if (found === undefined && name !== '' && !PRIORITIES.has(name))
+    throw forbidden('pods', pod.metadata.name, `no PriorityClass with name ${name} was found`)
+  return {
+    priorityClassName: found?.metadata.name,
+    priority: found?.value ?? PRIORITIES.get(name) ?? 0,
+    preemptionPolicy: found?.preemptionPolicy ?? 'PreemptLowerPriority',
+  }
+}
+
+function completedPod(pod: Draft, old: Resource | undefined, store: Store): Draft {
   const spec = new Field(pod.spec)
   const completed = (container: Field): unknown => {
     const [limits, requests] = ['limits', 'requests'].map(
@@ -166,7 +190,7 @@ function completedPod(pod: Draft, old: Resource | undefined): Draft {
     : amounts.every(([request, limit]) => limit !== '' && request === limit)
       ? 'Guaranteed'
       : 'Burstable'
-  const defaults = { enableServiceLinks: true, priority: 0, preemptionPolicy: 'PreemptLowerPriority' }
+  const defaults = { enableServiceLinks: true, ...priorityOf(pod, old, store) }
   const tolerations = [...own.map(({ value }) => value), ...added]
   return {
     ...withValue(pod, 'spec', { ...defaults, ...pod.spec, containers, initContainers, tolerations }),
@@ -190,12 +214,7 @@ function completedJob(given: Draft, old: Resource | undefined): Draft {
   let job: Draft = { ...given, spec: { ...defaults, ...given.spec } }
   if (old === undefined && job.spec?.manualSelector !== true) {
     const selected = { 'batch.kubernetes.io/controller-uid': uid }
-    const labels = {
-      ...selected,
-      'batch.kubernetes.io/job-name': name,
-      'controller-uid': uid,
-      'job-name': name,
-    }
+    const labels = { ...jobLabels(name, uid), ...job.spec?.template?.metadata?.labels }
     job = withEntries(
       withEntries(job, 'spec.template.metadata.labels', labels),
       'spec.selector.matchLabels',
@@ -223,6 +242,19 @@ function completedAutoscaler(given: Draft): Draft {
   })
 }
 
+/** The default limits of containers follow from the largest amounts, and the default requests from these or the smallest. */
+function completedLimit(limit: Field): unknown {
+  if (limit.at('type').text !== 'Container') return limit.value
+  const [min, max, limits, requests] = ['min', 'max', 'default', 'defaultRequest'].map(
+    (key) => limit.at(key).value as object,
+  )
+  return {
+    ...(limit.value as object),
+    default: { ...max, ...limits },
+    defaultRequest: { ...min, ...max, ...limits, ...requests },
+  }
+}
+
 /** The changes that the server makes to whole objects, by kind. */
 const COMPLETIONS: Readonly<
   Record<string, ((object: Draft, old: Resource | undefined, store: Store) => Draft) | undefined>
@@ -230,6 +262,9 @@ const COMPLETIONS: Readonly<
   Pod: completedPod,
   Job: completedJob,
   Service: withAddresses,
+  PriorityClass: (given) => ({ preemptionPolicy: 'PreemptLowerPriority', ...given }),
+  LimitRange: (range) =>
+    withValue(range, 'spec.limits', new Field(range).at('spec.limits').items().map(completedLimit)),
   HorizontalPodAutoscaler: completedAutoscaler,
   // These fields need a feature gate that is off by default.
   Lease: (lease) => ({ ...lease, spec: { ...lease.spec, strategy: undefined, preferredHolder: undefined } }),

@@ -71,6 +71,7 @@ export class Controllers extends Workloads {
     } catch (error) {
       // A pod may be invalid, or its namespace may be closed.
       if (!(error instanceof ApiError)) throw error
+      this.explain(current, error.message)
       this.again(current, RETRY)
     }
   }
@@ -96,6 +97,9 @@ export class Controllers extends Workloads {
   }
 }
 
+const costOf = ({ metadata }: Resource): number =>
+  Number(metadata.annotations?.['controller.kubernetes.io/pod-deletion-cost']) || 0
+
 /** The work of the controller of each kind. It returns the new status. */
 const reconcilers: Readonly<Record<string, (controllers: Workloads, object: Resource) => object>> = {
   Deployment: (controllers, deployment) => new Rollout(controllers, deployment).reconcile(),
@@ -119,9 +123,12 @@ const reconcilers: Readonly<Record<string, (controllers: Workloads, object: Reso
         message: error.message,
       }
       conditions = set.status?.conditions ?? withCondition([], failure, timestamp(controllers.now()))
+      controllers.explain(set, error.message)
       controllers.again(set, RETRY)
     }
-    const readyFirst = pods.toSorted((a, b) => Number(isReady(b)) - Number(isReady(a)))
+    const readyFirst = pods.toSorted(
+      (a, b) => Number(isReady(b)) - Number(isReady(a)) || costOf(b) - costOf(a),
+    )
     controllers.remove('pods', readyFirst.slice(replicas))
     return { ...counted(controllers, pods, set), fullyLabeledReplicas: pods.length, conditions }
   },

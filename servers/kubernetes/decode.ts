@@ -38,6 +38,8 @@ const ORDER: Readonly<Record<string, string | undefined>> = {
   'apps.DeploymentStrategy': 'type',
   'apps.StatefulSetUpdateStrategy': 'type',
   'apps.RollingUpdateDeployment': 'maxUnavailable',
+  'rbac.Subject': 'kind apiGroup name',
+  'rbac.PolicyRule': 'verbs apiGroups resources resourceNames',
   'coordination.LeaseSpec': 'holderIdentity leaseDurationSeconds acquireTime renewTime',
 }
 

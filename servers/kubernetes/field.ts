@@ -91,6 +91,11 @@ export class Field {
     return new Field(value, this.path === '' ? key : `${this.path}.${key}`, this.causes)
   }
 
+  /** Returns an entry of a map, whose path has the form `data[key]`. */
+  entry(key: string): Field {
+    return new Field(this.child(key).value, `${this.path}[${key}]`, this.causes)
+  }
+
   items(): readonly Field[] {
     return Array.isArray(this.value)
       ? this.value.map((item, i) => new Field(item, `${this.path}[${i}]`, this.causes))

@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto'
 import { Field } from './field.js'
+import { missingClaim, missingFile, missingVariable, volumesOf } from './needs.js'
 import { type Objects, PROTECTIONS } from './objects.js'
-import { type Seen, type Resource, type Status, timestamp } from './resource.js'
+import { type Condition, type Seen, type Resource, type Status, timestamp } from './resource.js'
+import { type Explain, withCondition } from './workloads.js'
 
 const CLAIMS = 'persistentvolumeclaims'
 
@@ -18,10 +20,16 @@ const LONGEST_TIMER = 2 ** 31
  * The scheduler and the nodes of a cluster, as far as clients see them: pods run and become ready, the pods of jobs succeed, and volumes are bound. No container runs.
  */
 export class Kubelet {
-  constructor(private readonly objects: Objects) {}
+  constructor(
+    private readonly objects: Objects,
+    private readonly explain: Explain,
+  ) {}
 
   react({ type, resource, object }: Seen): void {
     if (resource === 'pods') this.reactToPod(type, object)
+    if (/^(secrets|configmaps|persistentvolumeclaims)$/.test(resource))
+      for (const pod of this.objects.store.list('pods', object.metadata.namespace))
+        if (isWaiting(pod)) this.reactToPod('MODIFIED', pod)
     if (resource === 'persistentvolumes') this.release(resource, undefined, object.metadata.name)
     if (resource !== CLAIMS) return
     const { name, namespace, deletionTimestamp } = object.metadata
@@ -57,7 +65,9 @@ export class Kubelet {
     const isUsed =
       resource === 'persistentvolumes'
         ? store.list(CLAIMS).some(({ spec }) => spec?.volumeName === name)
-        : store.list('pods', namespace).some((pod) => volumesOf(pod).includes(name))
+        : store
+            .list('pods', namespace)
+            .some((pod) => pod.spec?.nodeName !== undefined && volumesOf(pod).includes(name))
     const others = finalizers.filter((one) => one !== PROTECTIONS.get(resource))
     if (!isUsed && others.length < finalizers.length)
       this.objects.write(resource, volume, {
@@ -67,11 +77,49 @@ export class Kubelet {
   }
 
   private schedule(pod: Resource): void {
+    const problem = missingClaim(this.objects.store, pod)
+    if (problem !== undefined) {
+      const message = `0/1 nodes are available: ${problem}.`
+      return this.wait(pod, problem, [
+        { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message },
+      ])
+    }
     this.objects.write('pods', pod, { ...pod, spec: { ...pod.spec, nodeName: 'node-1' } })
   }
 
+  /** Shows why a pod does not start. It gets another attempt when a secret, config map or claim changes. */
+  private wait(pod: Resource, problem: string, news: readonly Condition[], more: Status = {}): void {
+    const at = timestamp(this.objects.store.now())
+    const conditions = news.reduce((all, one) => withCondition(all, one, at), pod.status?.conditions ?? [])
+    this.explain(pod, problem)
+    this.setStatus('pods', pod, { conditions, ...more })
+  }
+
+  /** Returns whether the volumes and variables of a pod can be filled. If not, the pod waits. */
+  private prepare(pod: Resource): boolean {
+    const { store } = this.objects
+    const file = missingFile(store, pod)
+    const message = file ?? missingVariable(store, pod)
+    if (message === undefined) return true
+    const waiting =
+      file === undefined ? { reason: 'CreateContainerConfigError', message } : { reason: 'ContainerCreating' }
+    const containerStatuses = (pod.spec?.containers ?? []).map(({ name, image }) => ({
+      ...{ name, image, imageID: '', ready: false, started: false, restartCount: 0, state: { waiting } },
+    }))
+    const conditions = [
+      { type: 'PodScheduled', status: 'True' },
+      ...['ContainersReady', 'Ready'].map((type) => ({
+        type,
+        status: 'False',
+        reason: 'ContainersNotReady',
+      })),
+    ]
+    this.wait(pod, message, conditions, { containerStatuses })
+    return false
+  }
+
   private run(pod: Resource): void {
-    if (pod.status?.phase !== 'Pending') return
+    if (pod.status?.phase !== 'Pending' || !this.prepare(pod)) return
     const since = timestamp(this.objects.store.now())
     const conditions = ['PodScheduled', 'Initialized', 'ContainersReady', 'Ready'].map((type) => ({
       ...{ type, status: 'True', lastTransitionTime: since },
@@ -133,6 +181,9 @@ export class Kubelet {
   }
 }
 
+const isWaiting = ({ status, metadata }: Resource): boolean =>
+  status?.phase === 'Pending' && status.conditions !== undefined && metadata.deletionTimestamp === undefined
+
 const sizeOf = (claim: Resource): Field => new Field(claim).at('spec.resources.requests')
 
 /** Returns the IP address of a pod. It depends only on its name, so that the runs of a trial agree. */
@@ -140,7 +191,3 @@ function addressOf({ metadata: { namespace, name } }: Resource): string {
   const [a, b, c] = createHash('sha256').update(`${namespace}/${name}`).digest()
   return `10.${128 + (a >> 1)}.${b}.${1 + (c % 254)}`
 }
-
-/** Returns the names of the volume claims that a pod uses. */
-const volumesOf = ({ spec }: Resource): readonly string[] =>
-  (spec?.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])

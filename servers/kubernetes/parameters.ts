@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import { badRequest, NotSimulated } from './errors.js'
+import { ApiError, badRequest, NotSimulated } from './errors.js'
 import { Field } from './field.js'
 import type { Deletion } from './objects.js'
 
@@ -27,6 +27,16 @@ export function checkRequest(method: string, query: URLSearchParams, headers: In
   const { accept = '*/*', 'content-type': type = '' } = headers
   if (type.includes('apply-patch')) throw new NotSimulated('server-side apply')
   if (/yaml|protobuf|cbor/.test(type)) throw new NotSimulated(`a body of the type ${type}`)
+  // `fetch` sends a text as `text/plain`. The clients of a scenario may do so: without credentials, they never meet a real cluster.
+  const hasBody =
+    /^(POST|PUT|DELETE)$/.test(method) &&
+    (Number(headers['content-length']) > 0 || 'transfer-encoding' in headers)
+  if (hasBody && headers.authorization !== undefined && !/^(application\/json\s*(;|$)|$)/i.test(type))
+    throw new ApiError(
+      415,
+      'UnsupportedMediaType',
+      'the body of the request was in an unknown format - accepted media types include: application/json',
+    )
   if (!accept.split(',').some((one) => /^\s*(\*|application)\/(\*|json)/.test(one) && !/;\s*as=/.test(one)))
     throw new NotSimulated(`an answer of the type ${accept}`)
   if (headers['impersonate-user'] !== undefined) throw new NotSimulated('impersonation')

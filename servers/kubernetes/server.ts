@@ -15,6 +15,7 @@ import { answerTo } from './requests.js'
 import { Store } from './store.js'
 import { collectionOf, targetOf } from './target.js'
 import { type Loses, watch } from './watch.js'
+import type { Explain } from './workloads.js'
 
 export interface KubernetesSettings {
   readonly port: number
@@ -42,10 +43,16 @@ export function serve(
   // The first server is always up to date, so that a cluster never stands still as a whole.
   const apiServers = Array.from({ length: servers }, (_, i) => new ApiServer(store, i === 0 ? 0 : staleFor))
   const commands = new Commands(effects, store, apiServers)
+  const explained = new Set<string>()
+  const explain: Explain = ({ kind, metadata: { uid, namespace, name } }, reason) => {
+    if (!explained.has(uid))
+      effects.attempt(() => effects.env.log(`${kind} ${namespace}/${name} waits: ${reason}`), undefined)
+    explained.add(uid)
+  }
   const parts = [
     new Collector(objects),
-    new Kubelet(objects),
-    new Controllers(objects),
+    new Kubelet(objects, explain),
+    new Controllers(objects, explain),
     new Definitions(objects),
   ]
   const react = (change: Seen): void => {

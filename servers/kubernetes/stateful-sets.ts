@@ -10,23 +10,31 @@ function storedRevision(controllers: Workloads, set: Resource): string {
   const { template } = set.spec ?? {}
   const name = `${set.metadata.name}-${hashOf(template)}`
   controllers.adopt(set, 'controllerrevisions')
-  if (controllers.named(set, 'controllerrevisions', name) === undefined)
+  const stored = controllers.named(set, 'controllerrevisions', name)
+  const others = controllers
+    .ownedBy(set, 'controllerrevisions')
+    .filter(({ metadata }) => metadata.name !== name)
+  const revision = 1 + Math.max(0, ...others.map((other) => Number(other.revision)))
+  if (stored === undefined)
     controllers.create(set, 'controllerrevisions', {
       metadata: { name, labels: template?.metadata?.labels },
       data: { spec: { template } },
-      revision: controllers.ownedBy(set, 'controllerrevisions').length + 1,
+      revision,
     })
+  // After a rollback, an old template is the newest again.
+  else if (Number(stored.revision) < revision) controllers.change(stored, {}, { revision })
   return name
 }
 
-/** Creates the pod with a number, and its volumes. */
+/** Creates the pod with a number, and its claims. A pod that has not started yet gets the claims that it has lost. */
 function createPod(controllers: Workloads, set: Resource, number: number, revision: string): void {
   const { volumeClaimTemplates = [], serviceName, template: newest } = set.spec ?? {}
   const stored = new Field(controllers.named(set, 'controllerrevisions', revision)).at('data.spec.template')
   const template = (stored.value as Template | undefined) ?? newest
   const generateName = `${set.metadata.name}-`
   const name = `${generateName}${number}`
-  if (controllers.named(set, 'pods', name) !== undefined) return
+  const present = controllers.named(set, 'pods', name)
+  if (present !== undefined && (present.status?.phase !== 'Pending' || isEnding(present))) return
   const volumes = volumeClaimTemplates.map((claim) => {
     const claimName = `${claim.metadata.name}-${name}`
     const labels = {
@@ -36,6 +44,7 @@ function createPod(controllers: Workloads, set: Resource, number: number, revisi
     controllers.claim(set, { ...claim, metadata: { ...claim.metadata, name: claimName, labels } })
     return { name: claim.metadata.name, persistentVolumeClaim: { claimName } }
   })
+  if (present !== undefined) return
   const others = (template?.spec?.volumes ?? []).filter(
     (one) => !volumes.some((volume) => volume.name === one.name),
   )
@@ -71,8 +80,8 @@ export function reconcileStatefulSet(controllers: Workloads, set: Resource): obj
   const atOnce = isParallel ? Infinity : 1
   for (const number of unready.slice(0, atOnce)) {
     const pod = podAt(number)
-    if (pod === undefined) createPod(controllers, set, number, number < partition ? before : updateRevision)
-    else if (hasEnded(pod)) controllers.remove('pods', [pod])
+    if (pod !== undefined && hasEnded(pod)) controllers.remove('pods', [pod])
+    else createPod(controllers, set, number, number < partition ? before : updateRevision)
   }
   if (isParallel || unready.length === 0) controllers.remove('pods', surplus.slice(-atOnce))
   const rolls = strategy.at('type').text !== 'OnDelete'

@@ -111,8 +111,9 @@ const CHECKS: Readonly<Record<string, Check | undefined>> = {
     for (const address of spec.at('externalIPs').items()) address.fits(ADDRESS)
     const name = spec.at('externalName')
     name.with(name.text.replace(/\.$/, '')).fits(SUBDOMAIN)
-    // The cluster has only IPv4.
-    spec.at('ipFamilyPolicy').oneOf('SingleStack', 'PreferDualStack')
+    // The cluster has only IPv4. That does not matter to a service without an address and without pods.
+    const isFree = spec.at('clusterIP').text === 'None' && !spec.at('selector').isSet
+    spec.at('ipFamilyPolicy').oneOf('SingleStack', 'PreferDualStack', ...(isFree ? ['RequireDualStack'] : []))
     spec.at('internalTrafficPolicy').oneOf('Cluster', 'Local')
   },
   EndpointAddress: (address) => address.at('ip').required().fits(ADDRESS),
@@ -122,8 +123,11 @@ const CHECKS: Readonly<Record<string, Check | undefined>> = {
   Secret(secret) {
     const [type, data] = [secret.at('type').text.replace('kubernetes.io/', '/'), secret.at('data')]
     const config = data.child('.dockerconfigjson')
-    if (type === '/basic-auth' && data.child('password').value === undefined)
-      data.child('username').required()
+    if (
+      type === '/basic-auth' &&
+      ['username', 'password'].every((key) => data.child(key).value === undefined)
+    )
+      data.entry('username').required()
     if (type === '/dockerconfigjson' && !isJson(Buffer.from(config.text, 'base64').toString()))
       config.with('<secret contents redacted>').invalid('must be JSON')
     if (type === '/service-account-token')

@@ -143,7 +143,8 @@ function checkStrategy(strategy: Field, other: string): void {
 function checkData(object: Field, old: Field, binary: string): void {
   let size = 0
   for (const map of ['data', 'binaryData'])
-    for (const [key, value] of object.at(map).entries()) {
+    for (const [key] of object.at(map).entries()) {
+      const value = object.at(map).entry(key)
       value.with(key).required().fits(DATA_KEY)
       size += Buffer.byteLength(value.text, map === binary ? 'base64' : 'utf8')
       if (map === 'data' && object.at('binaryData').child(key).isSet)
@@ -179,7 +180,8 @@ function checkService(object: Field, old: Field): void {
     if (type.text === 'ClusterIP' && port.at('nodePort').isSet)
       port.at('nodePort').forbidden("may not be used when `type` is 'ClusterIP'")
   }
-  if (address.isSet && old.at('spec.clusterIP').isSet) address.stays(old.at('spec.clusterIP'))
+  if (address.isSet && old.at('spec.clusterIP').isSet && !address.equals(old.at('spec.clusterIP')))
+    spec.at('clusterIPs').entry('0').with([address.text]).invalid('may not change once set')
 }
 
 function checkClaimSpec(spec: Field): void {
@@ -207,6 +209,24 @@ function checkClaim(object: Field, old: Field): void {
     )
   if ((amountOf(size.text) ?? 0n) < (amountOf(before.at('resources.requests.storage').text) ?? 0n))
     size.forbidden('field can not be less than previous value')
+}
+
+/** Returns the labels that the server gives to the pods of a job. */
+export const jobLabels = (name: string, uid: string): Record<string, string> => ({
+  'batch.kubernetes.io/controller-uid': uid,
+  'batch.kubernetes.io/job-name': name,
+  'controller-uid': uid,
+  'job-name': name,
+})
+
+/** Rejects a job with its own selector, or with the labels of the job from which it was copied. */
+function checkGeneratedLabels(job: Field): void {
+  const expected = jobLabels(job.at('metadata.name').text, job.at('metadata.uid').text)
+  const [labels, selector] = [job.at('spec.template.metadata.labels'), job.at('spec.selector')]
+  if (job.causes.length === 0 && !labelSelector(selectorText(selector))(expected))
+    selector.invalid('`selector` not auto-generated')
+  for (const [key, value] of Object.entries(expected))
+    if (labels.entry(key).text !== value) labels.entry(key).invalid(`must be '${value}'`)
 }
 
 const checkBinding: Check = (object, old) => {
@@ -242,7 +262,7 @@ const CHECKS: Readonly<Record<string, Check | undefined>> = {
     checkData(object, old, 'data')
     checkKept(object, old, 'type')
     for (const key of SECRET_KEYS.get(object.at('type').text) ?? [])
-      if (object.at('data').child(key).value === undefined) object.at('data').child(key).required()
+      if (object.at('data').child(key).value === undefined) object.at('data').entry(key).required()
   },
   Pod(object, old) {
     checkPodSpec(object.at('spec'), ['Always', 'OnFailure', 'Never'])
@@ -271,11 +291,14 @@ const CHECKS: Readonly<Record<string, Check | undefined>> = {
       'minReadySeconds',
     ]
     if (old.isSet && changedKeys(spec, old.at('spec')).some((key) => !free.includes(key)))
-      spec.forbidden(`updates to statefulset spec for fields other than '${free.join("', '")}' are forbidden`)
+      spec.forbidden(
+        `updates to statefulset spec for fields other than '${free.slice(0, -1).join("', '")}' and '${free.at(-1)}' are forbidden`,
+      )
   },
   Job(object, old) {
     checkWorkload(object, old, ['OnFailure', 'Never'])
     checkKept(object, old, 'spec.completions', 'spec.completionMode', 'spec.podFailurePolicy')
+    if (!old.isSet && object.at('spec.manualSelector').value !== true) checkGeneratedLabels(object)
     // A job that has never run may still change where its pods run.
     const isWaiting = old.at('spec.suspend').value === true && !old.at('status.startTime').isSet
     const moves = changedKeys(object.at('spec.template.spec'), old.at('spec.template.spec')).every((key) =>

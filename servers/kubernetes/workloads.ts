@@ -12,12 +12,18 @@ import {
 import { labelSelector, selectorText } from './selectors.js'
 import { collectionOf } from './target.js'
 
+/** Tells the user why an object makes no progress. Kubernetes records an event instead. */
+export type Explain = (object: Resource, reason: string) => void
+
 /** The operations with which controllers read and change the objects that they own. */
 export abstract class Workloads {
   /** By the UID of a job, its last pause after a failed pod and the end of that pause, ms. */
   readonly pauses = new Map<string, { readonly time: number; readonly until: number }>()
 
-  constructor(protected readonly objects: Objects) {}
+  constructor(
+    protected readonly objects: Objects,
+    readonly explain: Explain,
+  ) {}
 
   /** Looks at an object again after a time, ms. */
   abstract again(object: Resource, time: number): void
@@ -55,9 +61,9 @@ export abstract class Workloads {
     })
   }
 
-  /** Changes the metadata of an object, which must be in its current state. */
-  change(object: Resource, metadata: Given['metadata']): Resource {
-    const next = { ...object, metadata: { ...object.metadata, ...metadata } }
+  /** Changes the metadata and other fields of an object, which must be in its current state. */
+  change(object: Resource, metadata: Given['metadata'], fields: object = {}): Resource {
+    const next = { ...object, ...fields, metadata: { ...object.metadata, ...metadata } }
     return this.objects.write(resourceOf(object.kind), object, next)
   }
 

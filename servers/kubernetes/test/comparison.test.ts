@@ -17,8 +17,6 @@ comparisonSuite('Kubernetes', {
     'other built-in groups',
   ],
   different: {
-    'a body as text': 'it is accepted, because `fetch` sends this type unless it is given another',
-    'a priority class that is missing': 'like a storage class, it counts as part of the cluster',
     'a claim with an empty spec': 'it is accepted, because the example of a released version creates one',
   },
 })

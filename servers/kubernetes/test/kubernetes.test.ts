@@ -338,6 +338,42 @@ it('keepsDependents finds a deleted volume of a live owner, and needs an owner t
   expect((await run(deleting(false), { seed: 1 })).reached).not.toContain(state)
 })
 
+describe('a pod that needs other objects', () => {
+  const core = 'POST /api/v1/namespaces/default'
+  const pod = (name: string, container: object, volume?: object): Asked => {
+    const volumeMounts = volume && [{ name: 'v', mountPath: '/v' }]
+    const containers = [{ name: 'c', image: 'i', volumeMounts, ...container }]
+    const spec = { containers, volumes: volume && [{ name: 'v', ...volume }] }
+    return [100, `${core}/pods`, { metadata: { name }, spec }]
+  }
+  const pods = [
+    pod('a', {}, { secret: { secretName: 's' } }),
+    pod('b', {}, { projected: { sources: [{ configMap: { name: 'm' } }] } }),
+    pod('c', {}, { persistentVolumeClaim: { claimName: 'v' } }),
+    pod('d', { envFrom: [{ configMapRef: { name: 'm' } }] }),
+    pod('e', { env: [{ name: 'K', valueFrom: { secretKeyRef: { name: 's', key: 'k' } } }] }),
+    pod('f', { env: [{ name: 'K', valueFrom: { secretKeyRef: { name: 's', key: 'typo' } } }] }),
+    pod('g', { envFrom: [{ secretRef: { name: 'none', optional: true } }] }),
+    pod('h', {}, { configMap: { name: 'kube-root-ca.crt' } }),
+  ]
+  const waiting = async (asked: readonly Asked[]): Promise<string> =>
+    (await contentsAfter(asked)).flatMap((line) => /^pods (.) Pending$/.exec(line)?.[1] ?? []).join('')
+
+  it('waits for them, unless they are optional', async () => {
+    expect(await waiting(pods)).toBe('abcdef')
+  })
+
+  it('starts when they exist with its keys', async () => {
+    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } }
+    const needed: readonly Asked[] = [
+      [4000, `${core}/secrets`, { metadata: { name: 's' }, stringData: { k: '' } }],
+      [4000, `${core}/configmaps`, { metadata: { name: 'm' } }],
+      [4000, `${core}/persistentvolumeclaims`, { metadata: { name: 'v' }, spec }],
+    ]
+    expect(await waiting([...pods, ...needed])).toBe('f')
+  })
+})
+
 it('controllersFinish finds a program that never stops writing', async () => {
   const of = scenario({
     name: 'restless',
