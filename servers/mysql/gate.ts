@@ -275,7 +275,7 @@ export class Gate {
     for (const entry of moved) this.beginWait(entry)
   }
 
-  /** A statement that the server wakes runs beside the end of the transaction that it has waited for. So it may or may not meet further locks of that one. */
+  /** A woken statement runs while the transaction that blocked it is still ending. Which further locks of that transaction it meets is chance. */
   private afterWaking({ client, statement, wait, answer }: Entry, cause: Entry | undefined): void {
     client.wasWoken = true
     const { code } = statement
