@@ -1,3 +1,4 @@
+// @module-tag long
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -60,7 +61,7 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
   })
   afterAll(() => browser?.close())
 
-  it('runs ten families with the digests of Node', { tags: 'long' }, async () => {
+  it('runs ten families with the digests of Node', async () => {
     const { page, problems } = await open(browser, studio)
     const subjects = scenarios.flatMap((scenario) =>
       Array.from({ length: SEEDS }, (_, seed) => ({ scenario, seed })),
@@ -103,67 +104,59 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
     await Promise.all([page.close(), shared.page.close()])
   })
 
-  it(
-    'opens failure files and links in reports, and refuses another file with the reason',
-    { tags: 'long' },
-    async () => {
-      const scenario = (await scenarioNamed('two-phase-commit'))!
-      const mutant = (await mutantNamed('majority-suffices')) as Mutant
-      const result = await run(scenario, { seed: 1, mutant, trace: true })
-      const { page, problems } = await open(browser, studio)
-      const give = async (text: string) => {
-        await page.setInputFiles('#file', {
-          name: 'f.json',
-          mimeType: 'application/json',
-          buffer: Buffer.from(text),
-        })
-        return idle(page)
-      }
-      await give(`\uFEFF${JSON.stringify(failureOf(result, scenario.name), null, 2)}`)
-      expect(await page.locator('#original .digest').innerText()).toBe(result.digest)
-      expect(await page.locator('#original').innerText()).toContain(result.violations[0].message)
-      expect(await give('{"seedbed": "campaign"}')).toMatch(/^this is no failure file/)
+  it('opens failure files and links in reports, and refuses another file with the reason', async () => {
+    const scenario = (await scenarioNamed('two-phase-commit'))!
+    const mutant = (await mutantNamed('majority-suffices')) as Mutant
+    const result = await run(scenario, { seed: 1, mutant, trace: true })
+    const { page, problems } = await open(browser, studio)
+    const give = async (text: string) => {
+      await page.setInputFiles('#file', {
+        name: 'f.json',
+        mimeType: 'application/json',
+        buffer: Buffer.from(text),
+      })
+      return idle(page)
+    }
+    await give(`\uFEFF${JSON.stringify(failureOf(result, scenario.name), null, 2)}`)
+    expect(await page.locator('#original .digest').innerText()).toBe(result.digest)
+    expect(await page.locator('#original').innerText()).toContain(result.violations[0].message)
+    expect(await give('{"seedbed": "campaign"}')).toMatch(/^this is no failure file/)
 
-      const folder = mkdtempSync(join(tmpdir(), 'seedbed-report-'))
-      writeFileSync(join(folder, 'report.html'), runReport(result, { studio }))
-      await page.goto(`file://${folder}/report.html`)
-      await page.click('#studio')
-      await idle(page)
-      expect(await page.locator('#original .digest').innerText()).toBe(result.digest)
-      expect(problems).toEqual([])
-      await page.close()
-      rmSync(folder, { recursive: true })
-    },
-  )
+    const folder = mkdtempSync(join(tmpdir(), 'seedbed-report-'))
+    writeFileSync(join(folder, 'report.html'), runReport(result, { studio }))
+    await page.goto(`file://${folder}/report.html`)
+    await page.click('#studio')
+    await idle(page)
+    expect(await page.locator('#original .digest').innerText()).toBe(result.digest)
+    expect(problems).toEqual([])
+    await page.close()
+    rmSync(folder, { recursive: true })
+  })
 
-  it(
-    'loads less than 245 kB with Raft; code runs from the editor, and from a link after a confirmation',
-    { tags: 'long' },
-    async () => {
-      const folder = mkdtempSync(join(tmpdir(), 'seedbed-studio-'))
-      await writeStudioFolder(folder)
-      const site = await serve(folder)
-      const { page, problems } = await open(browser, site.address)
-      expect(site.sent()).toBeLessThan(245_000)
+  it('loads less than 245 kB with Raft; code runs from the editor, and from a link after a confirmation', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'seedbed-studio-'))
+    await writeStudioFolder(folder)
+    const site = await serve(folder)
+    const { page, problems } = await open(browser, site.address)
+    expect(site.sent()).toBeLessThan(245_000)
 
-      await page.click('#edit')
-      await page.fill('#seed', '22')
-      await page.click('#run')
-      await idle(page)
-      await page.locator('#original > h2', { hasText: /^stale-reads, seed 22/ }).waitFor()
-      const linked = await open(browser, page.url())
-      expect(await linked.page.locator('#original').innerText()).toBe('')
-      expect(await linked.page.locator('.cm-content').innerText()).toContain('class StaleReads')
-      await linked.page.click('#confirm button')
-      await idle(linked.page)
-      const digest = await page.locator('#original .digest').innerText()
-      expect(await linked.page.locator('#original .digest').innerText()).toBe(digest)
-      expect([...problems, ...linked.problems]).toEqual([])
-      await Promise.all([page.close(), linked.page.close()])
-      site.close()
-      rmSync(folder, { recursive: true })
-    },
-  )
+    await page.click('#edit')
+    await page.fill('#seed', '22')
+    await page.click('#run')
+    await idle(page)
+    await page.locator('#original > h2', { hasText: /^stale-reads, seed 22/ }).waitFor()
+    const linked = await open(browser, page.url())
+    expect(await linked.page.locator('#original').innerText()).toBe('')
+    expect(await linked.page.locator('.cm-content').innerText()).toContain('class StaleReads')
+    await linked.page.click('#confirm button')
+    await idle(linked.page)
+    const digest = await page.locator('#original .digest').innerText()
+    expect(await linked.page.locator('#original .digest').innerText()).toBe(digest)
+    expect([...problems, ...linked.problems]).toEqual([])
+    await Promise.all([page.close(), linked.page.close()])
+    site.close()
+    rmSync(folder, { recursive: true })
+  })
 
   it('shows names and messages as text', async () => {
     const nasty = '</script><img src=x onerror=alert(1)>'
@@ -191,7 +184,7 @@ export default scenario({
     await page.close()
   })
 
-  it('is used with the keyboard alone, and passes axe', { tags: 'long' }, async () => {
+  it('is used with the keyboard alone, and passes axe', async () => {
     const { page, problems } = await open(browser, studio)
     const press = async (selector: string, key = 'Enter') => {
       for (let i = 0; i < 80; i++) {
