@@ -80,9 +80,10 @@ export class Client {
     this.status = answer.status ?? this.connection.ask(Buffer.of(COMMAND.ping)).status ?? 0
     this.wasWoken &&= this.isInTransaction
     this.locksTables ||= /\b(lock tables?|flush|handler|call|backup)\b/.test(code)
-    if (SETS_TIME.test(code)) {
+    const ownTime = SETS_TIME.exec(code)?.[1]
+    if (ownTime !== undefined) {
       // A variable may contain a time that the client has saved, and the clock must then go on.
-      this.hasOwnTime = answer.error === undefined && /^[1-9]|^unix_/.test(SETS_TIME.exec(code)![1])
+      this.hasOwnTime = answer.error === undefined && /^[1-9]|^unix_/.test(ownTime)
       this.time = undefined
     }
     if (usesLimits) this.takeLimits()

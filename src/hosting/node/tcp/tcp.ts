@@ -91,12 +91,18 @@ export class Tcp {
    * @param port - 0 gives another port each time, because programs find free ports by listening there and closing the listener
    */
   listen(port: number, address: string, accept: Accept): number | undefined {
-    let free = port
-    for (let i = 0; port === 0 && i < FREE_PORTS && (i === 0 || this.isTaken(free, address)); i++)
-      free = FIRST_PORT + PORTS + (this.freePortsTried++ % FREE_PORTS)
-    if (this.isTaken(free, address)) return undefined
+    const free = port === 0 ? this.freePort(address) : port
+    if (free === undefined || this.isTaken(free, address)) return undefined
     this.listeners.add({ port: free, address, accept })
     return free
+  }
+
+  private freePort(address: string): number | undefined {
+    for (let i = 0; i < FREE_PORTS; i++) {
+      const port = FIRST_PORT + PORTS + (this.freePortsTried++ % FREE_PORTS)
+      if (!this.isTaken(port, address)) return port
+    }
+    return undefined
   }
 
   /** Whether a socket, a server or unacknowledged data keeps the program running. */
