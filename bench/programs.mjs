@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { getDefaultHighWaterMark } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import { parseArgs, promisify } from 'node:util'
 
@@ -37,6 +38,9 @@ const batch = Number(values.batch)
 /** The number of seeds that run before the first compared one. */
 const BEFORE = 50
 
+/** Gives other versions of Node the size of stream buffers of this one. A run may depend on it. */
+const SAME_DEFAULTS = `--import=data:text/javascript,import stream from 'node:stream'; stream.setDefaultHighWaterMark(false, ${getDefaultHighWaterMark(false)})`
+
 const start = promisify(execFile)
 const options = { cwd: root, maxBuffer: 2 ** 28 }
 
@@ -51,7 +55,7 @@ async function run(file, from, count, { node = process.execPath, workers = 1 } =
   const journal = `${folder}/journal`
   rmSync(journal, { force: true })
   const range = ['--from', from, '--seeds', count, '--workers', workers, '--resume', journal]
-  const given = [command, 'run', file, ...range, '--no-shrink', '--out', `${folder}/failures`]
+  const given = [SAME_DEFAULTS, command, 'run', file, ...range, '--no-shrink', '--out', `${folder}/failures`]
   // Failures have digests too.
   await start(node, given.map(String), options).catch(({ code, stderr }) => {
     if (code !== 1) throw new Error(`${given.join(' ')}: ${stderr}`)

@@ -1,6 +1,6 @@
 // @module-tag long
 import { execFile } from 'node:child_process'
-import { rmSync } from 'node:fs'
+import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
@@ -14,29 +14,30 @@ if (!other)
 const out = folder()
 afterAll(() => rmSync(out, { recursive: true, force: true }))
 
-/** Returns the verdicts and digests of two seeds. The examples need the packages of the working tree. */
-function resultOn(node: string, example: string): Promise<unknown> {
-  const file = `examples/${example}/${example}.scenario.ts`
-  const args = [
-    'run',
-    file,
-    '--seeds',
-    '2',
-    '--workers',
-    '1',
-    '--no-shrink',
-    '--no-outages',
-    '--json',
-    '--out',
-    out,
-  ]
+/** Runs the command of the working tree, whose packages the examples need. Returns the JSON that it prints. */
+function printedBy(
+  [node, ...options]: readonly string[],
+  args: readonly string[],
+): Promise<Record<string, unknown>> {
+  const all = [...options, join(root, 'dist/cli/main.js'), ...args, '--json']
   return new Promise((resolve, reject) => {
-    execFile(node, [join(root, 'dist/cli/main.js'), ...args], { cwd: root }, (_failed, stdout, stderr) => {
-      if (stdout === '') return reject(new Error(stderr))
-      const { runs, passed, digests } = JSON.parse(stdout)
-      resolve({ runs, passed, digests })
-    })
+    execFile(node, all, { cwd: root }, (_failed, stdout, stderr) =>
+      stdout === '' ? reject(new Error(stderr)) : resolve(JSON.parse(stdout)),
+    )
   })
+}
+
+const QUICK = ['--workers', '1', '--no-shrink', '--no-outages']
+
+/** Gives every version of Node the same size of stream buffers. */
+const SAME_DEFAULTS = `--import=data:text/javascript,import stream from 'node:stream'; stream.setDefaultHighWaterMark(false, 65536)`
+
+/** Returns the verdicts and digests of two seeds. */
+async function resultOn(node: string, example: string): Promise<unknown> {
+  const file = `examples/${example}/${example}.scenario.ts`
+  const args = ['run', file, '--seeds', '2', ...QUICK, '--out', out]
+  const { runs, passed, digests } = await printedBy([node, SAME_DEFAULTS], args)
+  return { runs, passed, digests }
 }
 
 describe.skipIf(!other)('on the newest Node', () => {
@@ -49,9 +50,20 @@ describe.skipIf(!other)('on the newest Node', () => {
     'albums',
     'grpc',
     ...(hasBetterSqlite ? ['sqlite'] : []),
-  ])('the example %s has the same digests', async (example) => {
+  ])('the example %s has the same digests with the same defaults', async (example) => {
     const [here, there] = await Promise.all([process.execPath, other!].map((node) => resultOn(node, example)))
     expect(here).toMatchObject({ runs: 2 })
     expect(there).toEqual(here)
+  })
+
+  it.each([
+    ['this Node replays there', process.execPath, other!],
+    ['that Node replays here', other!, process.execPath],
+  ])('a failure that depends on the defaults of %s with the same digest', async (name, first, second) => {
+    const kept = join(out, name.slice(0, 4))
+    await printedBy([first], ['node', 'test/node/programs/fills-buffer.cjs', '--seeds', '1', '--out', kept])
+    const file = readdirSync(kept).find((one) => one.endsWith('.json'))!
+    const replayed = await printedBy([second], ['replay', join(kept, file)])
+    expect(replayed).toMatchObject({ reproduced: true, sameDigest: true })
   })
 })

@@ -32,8 +32,22 @@ export interface Belonging {
   doubt?(): string | undefined
 }
 
+/** The defaults that differ between versions of Node, and that programs can notice. @internal */
+export interface NodeDefaults {
+  /** The size of the buffers of streams, bytes. */
+  readonly highWaterMark?: number
+  /** The same for streams of HTTP/2. */
+  readonly http2HighWaterMark?: number
+  /** The result of `net.getDefaultAutoSelectFamilyAttemptTimeout()`, ms. */
+  readonly autoSelectFamilyAttemptTimeout?: number
+  /** The value of `Buffer.poolSize`, bytes. */
+  readonly bufferPoolSize?: number
+}
+
 /** Callbacks for the host of a program. @public */
 export interface HostHooks {
+  /** The defaults of Node with which the program has started. @internal */
+  readonly nodeDefaults?: NodeDefaults | undefined
   /** The time zone of the program, such as `Europe/Berlin`. Default: UTC. */
   readonly timeZone?: string | undefined
   /** Long timers of the program, such as `a timer of 1440 min at report.js:8`, and whether they have fired. */
@@ -119,6 +133,8 @@ export interface HostEnv<M = any> extends Env<M> {
   suffers(node: NodeId, kind: string): unknown
   /** The date at which programs see the run begin, in ISO 8601. */
   readonly startDate: string
+  /** The defaults of Node that the plan has recorded. @internal */
+  readonly nodeDefaults: NodeDefaults | undefined
   /** Returns how often a node has moved to another address. */
   movesOf(node: NodeId): number
   /**

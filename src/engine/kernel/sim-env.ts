@@ -44,6 +44,7 @@ export interface Surroundings {
   readonly placesOfCalls: boolean
   readonly software: Software
   readonly startDate: string
+  readonly nodeDefaults: HostEnv['nodeDefaults']
   readonly now: Micros
   /** Ends the process of a node, with this reason. */
   exit(node: SimNode, reason: string): void
@@ -219,6 +220,10 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
 
   get startDate(): string {
     return this.world.startDate
+  }
+
+  get nodeDefaults(): HostEnv['nodeDefaults'] {
+    return this.world.nodeDefaults
   }
 
   movesOf(node: NodeId): number {

@@ -17,6 +17,7 @@ import { Queued, type Scheduler } from './scheduler.js'
 import { SimEnv, type Surroundings } from './sim-env.js'
 import type { OperatorCommand, SimNode, WorldListener } from './sim-node.js'
 import { toMicros, type Micros } from './time.js'
+import type { NodeDefaults } from './host-env.js'
 import { Software } from './software.js'
 import { MOST_STEPS, StepLimit } from './steps.js'
 import { Timers } from './timers.js'
@@ -47,6 +48,8 @@ export interface WorldOptions {
   readonly startDate?: string
   /** The recorded versions of programs, by node. Default: each node uses the preferred one. */
   readonly software?: Readonly<Record<NodeId, string>>
+  /** The recorded defaults of Node. Default: those of the running Node. */
+  readonly nodeDefaults?: NodeDefaults | undefined
 }
 
 /**
@@ -70,6 +73,7 @@ export class World implements Surroundings, Batch {
   readonly placesOfCalls: boolean
   readonly software: Software
   readonly startDate: string
+  readonly nodeDefaults: NodeDefaults | undefined
   private readonly budget: Budget
   private readonly dispatcher: Dispatcher
   private stopped = false
@@ -91,6 +95,7 @@ export class World implements Surroundings, Batch {
     this.placesOfCalls = placesOfCalls ?? false
     this.software = new Software(options.software)
     this.startDate = options.startDate ?? START_DATE
+    this.nodeDefaults = options.nodeDefaults
     this.silence = quiet === true ? new Silence() : undefined
     this.budget = new Budget(limits, roster)
     const { scheduler } = this.budget

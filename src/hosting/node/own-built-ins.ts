@@ -3,6 +3,7 @@ import http from 'node:http'
 import net from 'node:net'
 import stream from 'node:stream'
 import type { HostEnv } from '../../engine/kernel/index.js'
+import { isSetting } from './own-globals.js'
 
 /** The classes and namespaces that all programs share, and that polyfills and tracing libraries change. */
 const shared: readonly object[] = [
@@ -56,9 +57,7 @@ function changedSince(before: Snapshot): Slot[] {
       const isSame = (field: keyof PropertyDescriptor): boolean => Object.is(descriptor![field], now![field])
       if (descriptor !== undefined && now !== undefined && isSame('value') && isSame('get') && isSame('set'))
         continue
-      // `OwnGlobals` has the settings of `Error`.
-      if (holder !== Error || (key !== 'stackTraceLimit' && key !== 'prepareStackTrace'))
-        changed.push({ holder, key, descriptor })
+      if (!isSetting(holder, key)) changed.push({ holder, key, descriptor })
     }
   return changed
 }

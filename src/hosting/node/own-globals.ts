@@ -1,11 +1,14 @@
 import { EventEmitter } from 'node:events'
 import http from 'node:http'
 import https from 'node:https'
+import net from 'node:net'
 import stream from 'node:stream'
 import crypto from 'node:crypto'
 import { createRequire, isBuiltin } from 'node:module'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
+import type { HostEnv, NodeDefaults } from '../../engine/kernel/index.js'
 import { type GlobalName, GlobalNames } from './global-names.js'
+import { defaultsOf } from './node-defaults.js'
 import { portableStack, STACK_DEPTH } from './portable.js'
 
 /** The global variables and process-wide settings of one program. They are in place only while its code runs. */
@@ -17,10 +20,16 @@ export class OwnGlobals {
   /** The global names at the end of the program's last event. */
   private names: GlobalNames | undefined
   private ownKeys: readonly GlobalName[] = []
-  private values = settings.map(([holder, name, first]) =>
-    first ? first() : (Reflect.get(holder, name) as unknown),
-  )
+  readonly defaults: Required<NodeDefaults>
+  private values: unknown[]
   private before: unknown[] = []
+
+  constructor(env: HostEnv) {
+    this.defaults = defaultsOf(env)
+    this.values = settings.map(([holder, name, first]) =>
+      first ? first(this.defaults) : (Reflect.get(holder, name) as unknown),
+    )
+  }
 
   /** Installs the program's values before its code runs. */
   install(): void {
@@ -93,31 +102,31 @@ class Outside {
 
 const agent = { keepAlive: true, scheduling: 'lifo' as const, timeout: 5000 }
 
-// The originals, before the simulation replaces them.
-const { getDefaultHighWaterMark, setDefaultHighWaterMark } = stream
+/** Returns an object whose property `value` is a setting that Node has functions for. */
+const through = <T>(get: () => T, set: (value: T) => void): object =>
+  Object.defineProperty({}, 'value', { get, set })
 
-/** The default buffer sizes of streams, which differ between versions of Node. */
-const streams = {
-  get bytes(): number {
-    return getDefaultHighWaterMark(false)
-  },
-  set bytes(count: number) {
-    setDefaultHighWaterMark(false, count)
-  },
-  get objects(): number {
-    return getDefaultHighWaterMark(true)
-  },
-  set objects(count: number) {
-    setDefaultHighWaterMark(true, count)
-  },
-}
+const highWaterMark = (ofObjects: boolean): object =>
+  through(
+    stream.getDefaultHighWaterMark.bind(stream, ofObjects),
+    stream.setDefaultHighWaterMark.bind(stream, ofObjects),
+  )
+
+type Setting = readonly [holder: object, name: string, first?: (defaults: Required<NodeDefaults>) => unknown]
 
 /** Settings that apply to the whole process in Node. Each program has its own values: the object, the property, and the initial value. */
-const settings: readonly (readonly [holder: object, name: string, first?: () => unknown])[] = [
+const settings: readonly Setting[] = [
   [http, 'globalAgent', () => new http.Agent(agent)],
   [https, 'globalAgent', () => new https.Agent(agent)],
-  [streams, 'bytes', () => 65_536],
-  [streams, 'objects'],
+  [highWaterMark(false), 'value', (defaults) => defaults.highWaterMark],
+  [highWaterMark(true), 'value'],
+  [through(net.getDefaultAutoSelectFamily, net.setDefaultAutoSelectFamily), 'value'],
+  [
+    through(net.getDefaultAutoSelectFamilyAttemptTimeout, net.setDefaultAutoSelectFamilyAttemptTimeout),
+    'value',
+    (defaults) => defaults.autoSelectFamilyAttemptTimeout,
+  ],
+  [Buffer, 'poolSize', (defaults) => defaults.bufferPoolSize],
   [EventEmitter, 'defaultMaxListeners'],
   [Error, 'stackTraceLimit', () => STACK_DEPTH],
   [Error, 'prepareStackTrace', () => portableStack],
@@ -125,6 +134,10 @@ const settings: readonly (readonly [holder: object, name: string, first?: () => 
     .filter((name) => name in globalThis)
     .map((name) => [globalThis, name] as const),
 ]
+
+/** Returns whether a property is one of these settings. */
+export const isSetting = (holder: object, key: PropertyKey): boolean =>
+  settings.some((setting) => setting[0] === holder && setting[1] === key)
 
 const valuesNow = (): unknown[] => settings.map(([holder, name]) => Reflect.get(holder, name) as unknown)
 

@@ -54,7 +54,7 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
   readonly #graph: Graph
   readonly #record: RecordOfProgram
   readonly #globals: Record<string, unknown>
-  readonly #ownGlobals = new OwnGlobals()
+  readonly #ownGlobals: OwnGlobals
   readonly #ownBuiltIns: OwnBuiltIns | undefined
   #files: FilesApi | undefined
   #fileSystem: FileSystem | undefined
@@ -73,6 +73,7 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     env: HostEnv,
     private readonly options: Running,
   ) {
+    this.#ownGlobals = new OwnGlobals(env)
     const effects = (this.#effects = new Effects(env))
     const timers = (this.#timers = new Timers(effects))
     this.#threads = new Threads(effects, timers)
@@ -114,6 +115,11 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
 
   get timeZone(): string | undefined {
     return this.options.env?.TZ
+  }
+
+  /** @internal */
+  get nodeDefaults(): HostHooks['nodeDefaults'] {
+    return this.options.go ? undefined : this.#ownGlobals.defaults
   }
 
   get cwd(): string | undefined {

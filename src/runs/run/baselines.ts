@@ -16,7 +16,7 @@ export async function withBaselines(
   plan: Plan,
   simulate: (plan: Plan, adapt: Adapt) => Promise<Outcome>,
 ): Promise<Adapt> {
-  const { faults, operations, software, startDate } = fieldsOf(plan)
+  const { faults, operations, software, nodeDefaults, startDate } = fieldsOf(plan)
   const prepared = new Map<number, (check: Check) => Check['monitor']>()
   for (const [index, { baseline }] of checks.entries()) {
     if (baseline === undefined) continue
@@ -27,6 +27,7 @@ export async function withBaselines(
         faults: baseline.faults(faults),
         operations,
         ...(software && { software }),
+        ...(nodeDefaults && { nodeDefaults }),
         ...(startDate !== undefined && { startDate }),
       }),
       (parts) => ({ ...parts, checks: [observer], sometimes: [] }),

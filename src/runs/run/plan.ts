@@ -1,4 +1,4 @@
-import { type Override, RandomStreams, withoutTwin } from '../../engine/kernel/index.js'
+import { type NodeDefaults, type Override, RandomStreams, withoutTwin } from '../../engine/kernel/index.js'
 import { defaultFaultModel, type Fault, type FaultKind, readFaults } from '../../engine/faults/index.js'
 import { asData } from '../../engine/faults/combine.js'
 import type { Delay, Loss, Schedule } from '../../engine/network/index.js'
@@ -43,11 +43,19 @@ export interface Plan {
   readonly smoke?: boolean
   /** The versions of installed programs that the nodes use, such as `{ db: 'PostgreSQL 15.18' }`. Default: the preferred ones. */
   readonly software?: Readonly<Record<string, string>>
+  /**
+   * The defaults that programs get from Node, such as `{ highWaterMark: 16384 }`. A missing entry has the value of the releases that recorded none.
+   * Default: those of the running Node.
+   */
+  readonly nodeDefaults?: NodeDefaults
   /** The date at which programs see the run begin. Default: that of the scenario, or `2030-01-01` if the scenario has a list. */
   readonly startDate?: string
   /** The faults and settings to draw during the run. The plan of the run's result lists them instead. @internal */
   readonly live?: Live
 }
+
+/** The parts of a plan that depend on what is installed, and not on the seed. */
+export type Installed = Pick<Plan, 'software' | 'nodeDefaults'>
 
 /** Says what is drawn while a run is in progress. Settings always are. @internal */
 export interface Live {
@@ -166,6 +174,23 @@ const schedule = v.variant(
   'a schedule of kind "pct" or "pos"',
 )
 
+/** Returns the schema of an optional whole number within limits. */
+function amount(unit: string, least: number, most: number) {
+  const expected = `a whole number of ${unit} from ${least} to ${most}`
+  return v.optional(
+    v.pipe(v.number(expected), v.integer(expected), v.minValue(least, expected), v.maxValue(most, expected)),
+  )
+}
+
+const bytes = amount('bytes', 1, 2 ** 30)
+
+const nodeDefaults = v.strictObject({
+  highWaterMark: bytes,
+  http2HighWaterMark: bytes,
+  autoSelectFamilyAttemptTimeout: amount('ms', 10, 2 ** 31 - 1),
+  bufferPoolSize: bytes,
+})
+
 /** The parts of a plan that contain single decisions, as plain data. */
 const decisionSchemas = {
   overrides: v.optional(v.array(override, 'a list of overrides')),
@@ -174,6 +199,7 @@ const decisionSchemas = {
   schedule: v.optional(schedule),
   calm: v.optional(v.boolean('true or false')),
   chanceOf: v.optional(v.pipe(whole, v.safeInteger('a whole number from 0 on'))),
+  nodeDefaults: v.optional(nodeDefaults),
 }
 
 /** A plan from a file. Its faults and clients are compared with the scenario later. */
@@ -196,6 +222,7 @@ export const PARTS_OF_PLANS: Readonly<Record<string, string>> = {
   delays: 'a delay',
   losses: 'a lost message',
   schedule: 'a schedule of this kind',
+  nodeDefaults: 'the defaults of Node',
 }
 
 const schema = v.object(decisionSchemas)
@@ -207,8 +234,8 @@ const schema = v.object(decisionSchemas)
  * @throws InputError naming the field, what was found, and what is allowed
  */
 export function validateDecisions(plan: Plan, nodes: readonly string[], field = ''): void {
-  const { overrides, delays, losses, schedule, calm, chanceOf } = plan
-  const decisions = { overrides, delays, losses, schedule, calm, chanceOf }
+  const { overrides, delays, losses, schedule, calm, chanceOf, nodeDefaults } = plan
+  const decisions = { overrides, delays, losses, schedule, calm, chanceOf, nodeDefaults }
   if (Object.values(decisions).every((decision) => decision === undefined)) return
   const within = field === '' ? '' : `${field}.`
   const result = v.safeParse(schema, decisions, { abortEarly: true })

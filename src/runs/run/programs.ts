@@ -31,12 +31,14 @@ export function startDateOf(parts: ScenarioOptions, plan: Plan): string | undefi
 export function factsOfPrograms(
   nodes: readonly SimNode[],
   startDate: string | undefined,
-): Pick<RunResult, 'startDate' | 'timeZones' | 'longTimers' | 'loadedModules'> {
+): Pick<RunResult, 'startDate' | 'timeZones' | 'longTimers' | 'loadedModules'> & Pick<Plan, 'nodeDefaults'> {
   const timeZones: Record<string, string> = {}
   const longTimers: Record<string, boolean> = {}
   let loadedModules = 0
+  let nodeDefaults: Plan['nodeDefaults']
   for (const { id, lastEnv, incarnation } of nodes) {
     const { timeZone, longTimers: own = [], loadedModules: ofStart = 0 } = lastEnv?.host ?? {}
+    nodeDefaults ??= lastEnv?.host?.nodeDefaults
     loadedModules += incarnation * ofStart
     if (timeZone !== undefined) timeZones[id] = timeZone
     for (const [timer, fired] of own) longTimers[`${timer} of ${id}`] = fired
@@ -45,6 +47,7 @@ export function factsOfPrograms(
     ...(startDate !== undefined && { startDate, timeZones }),
     ...(Object.keys(longTimers).length > 0 && { longTimers }),
     ...(loadedModules > 0 && { loadedModules }),
+    ...(nodeDefaults && { nodeDefaults }),
   }
 }
 

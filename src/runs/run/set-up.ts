@@ -18,7 +18,8 @@ import { SimulatedDisk } from '../../engine/storage/index.js'
 import { Recorder } from '../../engine/trace/index.js'
 import { type ScenarioOptions, serverIds } from '../scenario/index.js'
 import { giveSetUpState, type SetUp, type SetUpStep } from '../scenario/set-up.js'
-import type { Plan } from './plan.js'
+import type { Installed } from './plan.js'
+import { factsOfPrograms } from './programs.js'
 import { recordOf } from './smoke/connections.js'
 
 /** The result of the set-up steps on one node. */
@@ -52,21 +53,25 @@ export function beginningOf(
     readonly mutant?: { readonly name: string }
     readonly parts: ScenarioOptions
   },
-  software: Plan['software'],
+  installed: Installed,
 ): Promise<Beginning> {
   const { scenario, parameters, mutant, parts } = subject
   const known = results.get(scenario) ?? new Map<string, Promise<Beginning>>()
   results.set(scenario, known)
-  const keyFor = (versions: Plan['software']): string => JSON.stringify([parameters, mutant?.name, versions])
+  const keyFor = ({ software, nodeDefaults }: Installed): string =>
+    JSON.stringify([parameters, mutant?.name, software, nodeDefaults])
   const runSteps = async (): Promise<Beginning> => {
-    const setUp = new SetUpRun(parts, parts.servers.setUp!, software)
+    const setUp = new SetUpRun(parts, parts.servers.setUp!, installed)
     const beginning = await setUp.run()
-    // The plans of finished runs name the versions that were chosen.
-    known.set(keyFor(setUp.world.software.used), Promise.resolve(beginning))
+    // The plans of finished runs name the versions that were chosen, and the defaults of Node.
+    const { software, nodes } = setUp.world
+    const { nodeDefaults } = factsOfPrograms(nodes, undefined)
+    for (const used of [software.used, installed.software])
+      known.set(keyFor({ software: used, nodeDefaults }), Promise.resolve(beginning))
     return beginning
   }
-  const result = known.get(keyFor(software)) ?? runSteps()
-  known.set(keyFor(software), result)
+  const result = known.get(keyFor(installed)) ?? runSteps()
+  known.set(keyFor(installed), result)
   return result
 }
 
@@ -82,7 +87,7 @@ class SetUpRun implements WorldListener {
   constructor(
     parts: ScenarioOptions,
     private readonly setUp: SetUp,
-    software: Plan['software'],
+    { software, nodeDefaults }: Installed,
   ) {
     const streams = new RandomStreams(0)
     const network = new Network(streams, undefined, { until: 0 })
@@ -100,6 +105,7 @@ class SetUpRun implements WorldListener {
       quiet: true,
       limits: { virtualMs: setUp.steps.reduce((sum, { within }) => sum + within + SLICE, 3 * REST) },
       ...(software && { software }),
+      nodeDefaults,
       startDate: setUp.startBefore([parts.startDate ?? START_DATE].flat()),
     })
     const program = hosting((env: Env) => createProcess(this.step?.process ?? setUp.idle, env))

@@ -1,6 +1,6 @@
 import { InputError, shown } from '../../engine/input/index.js'
 import { type Adapt, withBaselines } from './baselines.js'
-import { fieldsOf, type Plan, planOf } from './plan.js'
+import { fieldsOf, type Installed, type Plan, planOf } from './plan.js'
 import {
   configure,
   type Mutant,
@@ -109,6 +109,7 @@ export async function simulate(
     isDoubted && (await runWithErrorLines(subjectOf(scenario, subject), plan, seed, { ...all, quiet: true }))
   const {
     software,
+    nodeDefaults,
     added = [],
     hasRealServers: _,
     ...outcome
@@ -119,7 +120,7 @@ export async function simulate(
     parameters,
     ...(mutant && { mutant: mutant.name }),
     ...outcome,
-    plan: completed(plan, added, software),
+    plan: completed(plan, added, { ...(software && { software }), ...(nodeDefaults && { nodeDefaults }) }),
   }
 }
 
@@ -129,10 +130,10 @@ function unconfirmed(outcome: Outcome): Outcome {
 }
 
 /** Returns a plan with everything that was decided during its run. */
-function completed(plan: Plan, added: readonly Fault[], software: Plan['software']): Plan {
+function completed(plan: Plan, added: readonly Fault[], used: Installed): Plan {
   const { live, ...fields } = fieldsOf(plan)
-  if (live === undefined && software === undefined) return plan
-  return planOf({ ...fields, faults: [...fields.faults, ...added], ...(software && { software }) })
+  if (live === undefined && Object.keys(used).length === 0) return plan
+  return planOf({ ...fields, faults: [...fields.faults, ...added], ...used })
 }
 
 /** @throws InputError if `seed` is not a valid seed */
@@ -186,7 +187,7 @@ async function runWithGuard(
   options: GuardOptions,
 ): Promise<Outcome> {
   const { scenario, parts } = subject
-  const beginning = parts.servers.setUp && (await beginningOf(subject, plan.software))
+  const beginning = parts.servers.setUp && (await beginningOf(subject, plan))
   const once = (watch: Watch, of: Subject, quiet = options.quiet): Simulation =>
     simulationOf(of, plan, seed, watch, { ...options, beginning, ...(quiet !== undefined && { quiet }) })
   if (options.guard === false) return once('none', subject).run()

@@ -74,6 +74,7 @@ export interface SimulationOptions {
 /** The result of a simulation, without the fields that identify the run. */
 export interface Outcome extends Omit<RunResult, 'scenario' | 'seed' | 'parameters' | 'plan'> {
   readonly software?: Plan['software']
+  readonly nodeDefaults?: Plan['nodeDefaults']
   /** The faults that were drawn during the run. */
   readonly added?: readonly Fault[]
   readonly hasRealServers?: boolean
@@ -143,6 +144,7 @@ export class Simulation implements WorldListener {
       placesOfCalls: options.placesOfCalls,
       limits: { virtualMs: Math.max(defaultLimits.virtualMs, 2 * duration), ...parts.limits },
       ...(plan.software && { software: plan.software }),
+      nodeDefaults: plan.nodeDefaults,
       ...(startDate !== undefined && { startDate }),
     })
     const doubled = faults.flatMap((fault) => (fault.fault === 'twins' ? fault.node : []))

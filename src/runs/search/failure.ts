@@ -79,7 +79,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
   const violation = violationOf(result)
   if (violation === undefined || trace === null)
     throw new RangeError(`the run of seed ${seed} was not traced, or passed`)
-  const { software, ...others } = plan
+  const { software = {}, nodeDefaults = {}, ...others } = plan
   const { check, kind, message, at, node, place, stack } = violation
   return {
     seedbed: 'failure',
@@ -100,17 +100,23 @@ export function failureOf(result: RunResult, scenario: string): Failure {
       ...(place !== undefined && { place }),
       ...(stack !== undefined && { stack }),
     },
-    plan: Object.keys(software ?? {}).length > 0 ? plan : others,
+    plan: {
+      ...others,
+      ...(Object.keys(software).length > 0 && { software }),
+      ...(Object.keys(nodeDefaults).length > 0 && { nodeDefaults }),
+    },
     trail: trace.trail.toString(),
   }
 }
 
 /**
  * Returns the plan of a stored failure. Without recorded versions of programs, nodes would use the preferred ones, which earlier releases did not have.
+ * Without recorded defaults, programs would get those of the running Node.
  */
 export const storedPlan = ({ plan }: Pick<Failure, 'plan'>): Plan => ({
   ...plan,
   software: plan.software ?? {},
+  nodeDefaults: plan.nodeDefaults ?? {},
 })
 
 /** Returns the violation that describes a run that did not pass. */

@@ -53,8 +53,8 @@ export async function judgeStored(
       continue
     }
     assertValid(failure, scenario, file)
-    // Earlier releases recorded no versions of programs, and used the last ones.
-    const plan = { ...failure.plan, software: failure.plan.software ?? {} }
+    // Earlier releases recorded no versions of programs and no defaults of Node. Empty records select theirs.
+    const plan = { software: {}, nodeDefaults: {}, ...failure.plan }
     const result = await runOf({ ...failure, plan }, place)
     if (result.verdict !== 'pass') {
       // The stored plan is already shrunk, unless it now violates another check.

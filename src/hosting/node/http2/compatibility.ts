@@ -2,7 +2,6 @@ import type { EventEmitter } from 'node:events'
 import http2 from 'node:http2'
 import process from 'node:process'
 import type { Headers } from './headers.js'
-import { HIGH_WATER_MARK } from './stream.js'
 
 type Request = typeof http2.Http2ServerRequest
 type Response = typeof http2.Http2ServerResponse
@@ -46,7 +45,8 @@ export function emitRequest(
   headers: Headers,
   raw: readonly string[],
 ): void {
-  const request = new Http2ServerRequest(stream, headers as never, { highWaterMark: HIGH_WATER_MARK }, raw)
+  const highWaterMark = stream.readableHighWaterMark
+  const request = new Http2ServerRequest(stream, headers as never, { highWaterMark }, raw)
   const response = new Http2ServerResponse(stream)
   const offer = (event: string): boolean => server.emit(event, request, response)
   const reject = (statusCode: number): void => void Object.assign(response, { statusCode }).end()

@@ -4,6 +4,7 @@ import { Duplex } from 'node:stream'
 import { END_STREAM } from '../../../engine/trace/http2/frames.js'
 import type { Field } from '../../../engine/trace/http2/hpack.js'
 import type { Incarnation } from '../incarnation.js'
+import { defaultsOf } from '../node-defaults.js'
 import type { Channel, WhenSent } from './channel.js'
 import {
   CANCEL,
@@ -39,9 +40,6 @@ export const attach = Symbol('attach')
 /** The type of a HEADERS frame, for the event `frameError`. */
 const HEADERS = 1
 
-/** The default of Node 20. Later versions have a larger one, which would change the flow control and thereby the digest. */
-export const HIGH_WATER_MARK = 16_384
-
 /** A stream of `node:http2`. This class has what the streams of clients and servers have in common. */
 export abstract class Http2Stream extends Duplex {
   id: number | undefined
@@ -59,7 +57,8 @@ export abstract class Http2Stream extends Duplex {
   #wasRead = false
 
   constructor(host: StreamHost) {
-    super({ allowHalfOpen: true, autoDestroy: false, highWaterMark: HIGH_WATER_MARK })
+    const highWaterMark = defaultsOf(host.incarnation.effects.env).http2HighWaterMark
+    super({ allowHalfOpen: true, autoDestroy: false, highWaterMark })
     this.#host = host
     this.#idle = new IdleTimer(host.incarnation.timers, this)
     // `closed` of other streams means that they are destroyed. Here it means that the protocol has closed the stream.

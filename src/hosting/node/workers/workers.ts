@@ -176,7 +176,7 @@ export class Workers {
   /** Call it only while no thread's globals are installed, or for a thread that has run before. */
   private globalsOf(thread: Thread | undefined): OwnGlobals {
     if (thread === undefined) return this.globalsOfMain
-    if (!this.globals.has(thread)) this.globals.set(thread, new OwnGlobals())
+    if (!this.globals.has(thread)) this.globals.set(thread, new OwnGlobals(thread.effects.env))
     return this.globals.get(thread)!
   }
 }

@@ -4,7 +4,7 @@ import { InputError, shown } from '../../../engine/input/index.js'
 import { hostGlobals } from '../../../engine/kernel/guard/host.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
-import { failureOf, type Failure } from '../failure.js'
+import { failureOf, type Failure, storedPlan } from '../failure.js'
 import { MOST_WORK } from '../work.js'
 import { Attempts } from './attempts.js'
 import { cutAfter, largePieces, largePiecesOfPrograms, withMoreTime } from './passes/large-pieces.js'
@@ -125,7 +125,8 @@ export async function shrinkTraced(
   scenario: Scenario,
   options: TracedShrinkOptions,
 ): Promise<TracedShrunk | null> {
-  const { seed, parameters, plan, violation } = failing
+  const { seed, parameters, violation } = failing
+  const plan = 'seedbed' in failing ? storedPlan(failing) : failing.plan
   const { mutant, onRun, runs, shrinkFor, share = shrinkFor === undefined ? 1 : Infinity } = options
   const signal = signalOf(options)
   const first = { seed, parameters, plan }

@@ -97,7 +97,7 @@ export async function shrinkWithin(
   const { recordOf } = await import('../output/story.js')
   const described = ({ shrunk, result }: TracedShrunk): LimitedShrunk =>
     limit.withStop({ ...recordOf(result, width), ...shrunk })
-  let reported = failure.plan
+  let reported: Failure['plan'] | undefined
   let due = performance.now() + EVERY_MS
   const traced = await shrinkTraced(failure, scenario, {
     ...limits,
@@ -109,6 +109,7 @@ export async function shrinkWithin(
       // Let signals and the rest of the campaign be handled between runs.
       await new Promise((resolve) => setImmediate(resolve))
       const { plan } = partial.smallest!
+      reported ??= plan
       if (onSmaller === undefined || plan === reported || performance.now() < due || limit.aborted) return
       reported = plan
       onSmaller(described(await record()))
