@@ -20,7 +20,7 @@ const modulesOf = {
   engine: {
     // Errors about invalid input.
     input: [],
-    kernel: [],
+    kernel: ['input'],
     network: ['kernel'],
     storage: ['kernel'],
     faults: ['input', 'kernel', 'network', 'storage'],

@@ -1,15 +1,11 @@
+import { frameOf, placeOf, type Frame } from './stack-frame.js'
+
 /** The place in the user's code where an error was thrown. It is the same on every machine, because files have no folders and lines no columns. */
 export interface ThrownAt {
   /** `file:line`. */
   readonly place: string
   /** The calls that led there, innermost first, one per line: `at Server.bump (server.ts:8)`. */
   readonly stack: string
-}
-
-interface Frame {
-  readonly call: string | undefined
-  readonly path: string
-  readonly line: string
 }
 
 const MOST_FRAMES = 5
@@ -46,10 +42,6 @@ function isIn(path: string, folders: readonly string[]): boolean {
   return home !== undefined && folders.some((folder) => path.startsWith(`${home}${folder}/`))
 }
 
-function placeOf({ path, line }: Frame): string {
-  return `${path.slice(path.lastIndexOf('/') + 1)}:${line}`
-}
-
 /** Returns the stack frames that are in files. Only V8's format is supported: stacks of other engines yield none. */
 function framesOf(error: unknown): Frame[] {
   try {
@@ -57,22 +49,9 @@ function framesOf(error: unknown): Frame[] {
     if (typeof stack !== 'string') return []
     // A message may contain lines that look like frames.
     const frames = stack.includes(message) ? stack.slice(stack.indexOf(message) + message.length) : stack
-    return frames.split('\n').flatMap((text) => {
-      const found = /^\s+at (?:(.+?) \((.+):(\d+):\d+\)|(?:async )?(.+):(\d+):\d+)$/.exec(text)
-      if (found === null) return []
-      const [, call, path = found[4], line = found[5]] = found
-      return [{ call, path: plainPath(path), line }]
-    })
+    return frames.split('\n').flatMap((text) => frameOf(text) ?? [])
   } catch {
     // Anything can be thrown: `null`, or an object whose getters throw.
     return []
   }
-}
-
-/** Returns the path of a module. It may be a URL or a path, depending on how the module was loaded. Vite adds a query. */
-function plainPath(path: string): string {
-  const plain = path.startsWith('file://')
-    ? decodeURI(path.replace(/^file:\/\/(\/(?=[A-Za-z]:))?/, ''))
-    : path
-  return plain.replaceAll('\\', '/').replace(/\?.*$/, '')
 }

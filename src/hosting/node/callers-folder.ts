@@ -1,11 +1,11 @@
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { existsSync } from 'node:fs'
-import { InputError, shown } from '../../engine/input/index.js'
-import { isOwnCode } from '../../engine/kernel/own-code.js'
+import { frameOf, InputError, shown } from '../../engine/input/index.js'
+import { isOwnCode, packageFolderOf } from '../../engine/kernel/own-code.js'
 import { reportUse } from './used-files.js'
 
-const PACKAGE_FOLDER = fileURLToPath(import.meta.url).replace(/^(.*[\\/])(?:src|dist)[\\/].*$/, '$1')
+const PACKAGE_FOLDER = packageFolderOf(fileURLToPath(import.meta.url)) ?? fileURLToPath(import.meta.url)
 
 /** Returns whether a file contains the code of seedbed or of one of its servers. */
 export const isOwnFile = (file: string): boolean => isOwnCode(file, PACKAGE_FOLDER)
@@ -17,10 +17,8 @@ export const isOwnFile = (file: string): boolean => isOwnCode(file, PACKAGE_FOLD
 export function callersFolder(): string {
   const frames = new Error().stack!.split('\n').slice(1)
   for (const frame of frames) {
-    const place = /(?:\(|at )(?:async )?((?:file:\/\/|\/|[A-Za-z]:\\)[^()]*?):\d+:\d+\)?$/.exec(frame)?.[1]
-    if (place === undefined) continue
-    const file = place.startsWith('file:') ? fileURLToPath(place) : place
-    if (!isOwnFile(file)) return path.dirname(file.replace(/\?.*$/, ''))
+    const file = path.normalize(frameOf(frame)?.path ?? '')
+    if (path.isAbsolute(file) && !isOwnFile(file)) return path.dirname(file)
   }
   return process.cwd()
 }

@@ -3,6 +3,7 @@ import path from 'node:path'
 import process from 'node:process'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { isOwnFile } from './callers-folder.js'
+import { MACHINE_FOLDERS } from './files/machine-folders.js'
 import { positionInSource } from './graph/compile.js'
 
 /** The number of stack frames that are captured. */
@@ -63,10 +64,28 @@ export function portable(text: string): string {
       line = line.replaceAll(above + PACKAGES, folder + PACKAGES)
   }
   if (folder === '/') return line
-  for (const name of [pathToFileURL(folder).href, `file://${folder}`, folder])
-    line = without(`${name}/`, line)
+  for (const [name, relative] of namesOf(folder)) line = withRelative(name, relative, line)
   return line
 }
+
+const names = new Map<string, readonly (readonly [name: string, relative: string])[]>()
+
+/** Returns the paths and URLs of a folder and of the folders above it, each with its relative path. A path with one name may as well be a route. */
+function namesOf(folder: string): readonly (readonly [name: string, relative: string])[] {
+  if (!names.has(folder)) {
+    const folders = [folder]
+    for (let at = path.dirname(folder); !MACHINE_FOLDERS.has(at) && !hasOneName(at); at = path.dirname(at))
+      folders.push(at)
+    const forms = (one: string): string[] => [...new Set([pathToFileURL(one).href, `file://${one}`, one])]
+    names.set(
+      folder,
+      folders.flatMap((one) => forms(one).map((name) => [name, path.relative(folder, one)] as const)),
+    )
+  }
+  return names.get(folder)!
+}
+
+const hasOneName = (folder: string): boolean => folder.lastIndexOf('/') <= 0
 
 /** Names a file of code. Where a package is installed depends on the package manager, so its name begins with the last `node_modules`. */
 function portableFile(name: string, folder: string): string {
@@ -75,13 +94,17 @@ function portableFile(name: string, folder: string): string {
   return path.isAbsolute(file) ? path.relative(folder, file) : name
 }
 
-/** Removes a folder from the beginning of paths. The folder `/app/` does not begin a path in `http://app/orders` or in `/api/app/orders`. */
-function without(folder: string, line: string): string {
-  return line.replaceAll(folder, (_, at: number) => {
-    const before = line.slice(Math.max(0, at - 8), at)
+/** Replaces a folder at the beginning of paths. The folder `/app` does not begin a path in `http://app/orders`, `/api/app/orders` or `/apple`. */
+function withRelative(folder: string, relative: string, line: string): string {
+  const [first, ...rests] = line.split(folder)
+  return rests.reduce((done, rest) => {
+    const before = done.slice(-8)
     // In JSON and in colours, a line break or an escape sequence ends with a letter.
-    return /[\w./-]$/.test(before) && !/(\\[nrt]|\[[\d;]*m)$/.test(before) ? folder : ''
-  })
+    const begins = !/[\w./-]$/.test(before) || /(\\[nrt]|\[[\d;]*m)$/.test(before)
+    if (begins && rest.startsWith('/')) return relative === '' ? done + rest.slice(1) : done + relative + rest
+    const isWhole = begins && !hasOneName(folder) && !/^(?:[\w-]|\.\w)/.test(rest)
+    return done + (isWhole ? relative || '.' : folder) + rest
+  }, first)
 }
 
 function pathOf(file: string): string {

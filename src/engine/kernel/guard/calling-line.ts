@@ -1,3 +1,4 @@
+import { frameOf, placeOf } from '../../input/index.js'
 import { isOwnCode, packageFolderOf } from '../own-code.js'
 
 const ENOUGH_FRAMES = 100
@@ -46,9 +47,11 @@ function callBefore(frames: readonly string[], position: number): string | undef
 
 /** Returns a test for frames of this package, from one such frame. */
 function ownFrames(own: string): (frame: string) => boolean {
-  const folder = packageFolderOf(own)
-  return (frame) => (folder === undefined ? frame.includes(own) : isOwnCode(frame, folder))
+  const folder = packageFolderOf(pathIn(own))
+  return (frame) => (folder === undefined ? frame.includes(own) : isOwnCode(pathIn(frame), folder))
 }
+
+const pathIn = (frame: string): string => frameOf(frame)?.path ?? frame
 
 /** Returns the innermost line of the hosted program that is running. A line of a package is returned only if there is no other. */
 export function programLine(): string | undefined {
@@ -97,7 +100,10 @@ export function theLine(line: string | undefined): string {
 }
 
 function lineOf(frame: string | undefined): string | undefined {
-  return frame === undefined ? undefined : /([^/\\(\s]+:\d+):\d+\)?$/.exec(frame)?.[1]
+  if (frame === undefined) return undefined
+  const found = frameOf(frame)
+  // Firefox and Safari write `call@url:line:column`.
+  return found === undefined ? /([^/]+:\d+):\d+$/.exec(frame)?.[1] : placeOf(found)
 }
 
 /** The error for a handler that called a function whose result the seed does not decide. It is thrown at the line of the call. */

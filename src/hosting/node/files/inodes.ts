@@ -130,6 +130,8 @@ export class Folder extends Inode {
   readonly entries = new Map<string, Inode>()
   /** Names of the real folder that the program has removed. */
   readonly removed = new Set<string>()
+  /** Names that lead only to installed packages. They depend on the real machine, so listings omit them. */
+  readonly unlisted = new Set<string>()
   readonly size = 4096
 
   constructor(

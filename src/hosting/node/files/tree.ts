@@ -3,6 +3,7 @@ import path from 'node:path'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { hashString } from '../../../engine/kernel/index.js'
 import { Device, File, Folder, Link, type Inode } from './inodes.js'
+import { MACHINE_FOLDERS } from './machine-folders.js'
 import { Failure } from '../errors.js'
 import { reportUse } from '../used-files.js'
 
@@ -30,6 +31,8 @@ export class Tree {
     path: path.resolve('/'),
     whole: false,
   })
+  /** The real folders that lead from a folder of the machine to the project, by path. They depend on its location, so no listing shows them. */
+  private readonly ways = new Map<string, Place>()
 
   /**
    * @param seen - the real folders that are visible to the program
@@ -40,9 +43,9 @@ export class Tree {
     given: Readonly<Record<string, string | Uint8Array>>,
     devices: Readonly<Record<string, Device['take']>>,
   ) {
-    for (const folder of ['/tmp', '/data']) this.folderFor(folder)
+    for (const folder of MACHINE_FOLDERS) this.folderFor(folder)
     for (const [name, take] of Object.entries(devices))
-      this.folderFor('/dev').entries.set(name, new Device(this.numberOf(name), BUILT, take))
+      this.folderFor('/dev').entries.set(name, new Device(this.numberOf(`/dev/${name}`), BUILT, take))
     for (const folder of seen) this.folderFor(folder)
     for (const [file, content] of Object.entries(given)) {
       const bytes = typeof content === 'string' ? Buffer.from(content) : content
@@ -59,9 +62,10 @@ export class Tree {
    */
   at(file: string, follow = true, links = 0): Place {
     if (links > MOST_LINKS) throw new Failure('ELOOP')
-    const { root } = path.parse(file)
+    const way = this.wayTo(file)
+    const root = way ?? path.parse(file).root
     const names = file.slice(root.length).split(path.sep).filter(Boolean)
-    let place: Place = { folder: this.root, name: '', inode: this.root }
+    let place = this.ways.get(root) ?? { folder: this.root, name: '', inode: this.root }
     for (const [i, name] of names.entries()) {
       const { inode: folder } = place
       if (folder === undefined) throw new Failure('ENOENT')
@@ -82,14 +86,15 @@ export class Tree {
     const { real, removed, entries } = folder
     const inProject = real?.whole === true ? outsideHandlers(() => readdirSync(real.path)) : []
     const names = new Set([...entries.keys(), ...inProject.filter((name) => !removed.has(name))])
+    for (const name of folder.unlisted) names.delete(name)
     return [...names].sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
   }
 
   /** Returns the path with all symbolic links resolved. */
   realpath(file: string): string {
-    const parts = path.resolve(file).split(path.sep)
-    let found = parts[0] + path.sep
-    for (const part of parts.slice(1)) {
+    const full = path.resolve(file)
+    let found = this.wayTo(full) ?? path.parse(full).root
+    for (const part of full.slice(found.length).split(path.sep)) {
       if (part === '') continue
       found = path.join(found, part)
       const { inode } = this.at(found, false)
@@ -97,6 +102,16 @@ export class Tree {
       if (inode instanceof Link) found = this.realpath(path.resolve(path.dirname(found), inode.target))
     }
     return found
+  }
+
+  /** Returns whether a path names the project or its surroundings, and thus depends on the location of the project. */
+  isNearProject(file: string): boolean {
+    return this.wayTo(file) !== undefined
+  }
+
+  private wayTo(file: string): string | undefined {
+    for (const way of this.ways.keys()) if (isWithin(file, way)) return way
+    return undefined
   }
 
   /** @param names - the rest of the path, beginning with this name */
@@ -107,7 +122,9 @@ export class Tree {
     if (!whole && !names.includes(PACKAGES)) return undefined
     if (whole) reportUse({ path: path.join(above, name) })
     const found = outsideHandlers(() => this.inProject(path.join(above, name), whole || name === PACKAGES))
-    if (found !== undefined) folder.entries.set(name, found)
+    if (found === undefined) return undefined
+    folder.entries.set(name, found)
+    if (!whole && MACHINE_FOLDERS.has(above)) folder.unlisted.add(name)
     return found
   }
 
@@ -128,25 +145,39 @@ export class Tree {
     return stats.isFile() ? new File(number, mode, BUILT, { path: real, size: stats.size }) : undefined
   }
 
-  /** Returns the inode number of a project file. It does not depend on the location of the project. */
+  /** Returns the inode number of a file that exists from the beginning. It does not depend on the location of the project. */
   private numberOf(file: string): number {
-    return FIRST_OF_PROJECT + (hashString(path.relative(this.seen[0], file)) >>> 0)
+    const moves = this.seen.some((one) => isWithin(path.resolve(file), one)) || this.isNearProject(file)
+    return moves ? this.numberInProject(file) : numberFor(file)
+  }
+
+  private numberInProject(file: string): number {
+    return numberFor(path.relative(this.seen[0], file))
   }
 
   /** Creates a folder with all its parents. */
   private folderFor(folder: string): Folder {
-    const { dir, base } = path.parse(path.resolve(folder))
+    const full = path.resolve(folder)
+    const { dir, base } = path.parse(full)
     if (base === '') return this.root
     const above = this.folderFor(dir)
-    const known = above.entries.get(base)
-    const whole = this.seen.some((one) => isWithin(path.resolve(folder), one))
+    const known = this.ways.get(full)?.inode ?? above.entries.get(base)
     if (known instanceof Folder) return known
-    const made = new Folder(this.numberOf(folder), 0o755, BUILT, { path: path.resolve(folder), whole })
-    above.entries.set(base, made)
-    above.links++
+    const whole = this.seen.some((one) => isWithin(full, one))
+    const leadsToProject = this.seen.some((one) => isWithin(one, full))
+    const isWay = leadsToProject && MACHINE_FOLDERS.has(dir) && !MACHINE_FOLDERS.has(full)
+    const number = isWay ? this.numberInProject(full) : this.numberOf(full)
+    const made = new Folder(number, 0o755, BUILT, { path: full, whole })
+    if (isWay) this.ways.set(full, { folder: above, name: base, inode: made })
+    else {
+      above.entries.set(base, made)
+      above.links++
+    }
     return made
   }
 }
+
+const numberFor = (name: string): number => FIRST_OF_PROJECT + (hashString(name) >>> 0)
 
 const isWithin = (file: string, folder: string): boolean =>
   file === folder || file.startsWith(folder + path.sep)

@@ -1,7 +1,9 @@
 import fs from 'node:fs'
+import path from 'node:path'
 import { CorruptRecordError, DiskFullError } from '../../../engine/kernel/index.js'
 import type { Effects } from '../effects.js'
 import { File, Folder, Link, type Device, type Inode } from './inodes.js'
+import { MACHINE_FOLDERS } from './machine-folders.js'
 import { Failure } from '../errors.js'
 import { realCwd } from '../portable.js'
 import { Tree, type Place } from './tree.js'
@@ -67,7 +69,7 @@ export class Volume {
     for (const change of effects.attempt(() => disk.recover<Change & { ms: number }>(JOURNAL), [])) {
       try {
         this.apply(
-          withPaths(change, (file) => file.replace(/^\.(?=\/)/, () => this.project)),
+          withPaths(change, (file) => path.resolve(this.project, file)),
           change.ms,
         )
       } catch (error) {
@@ -136,6 +138,7 @@ export class Volume {
 
   private put(folder: Folder, name: string, inode: Inode, ms: number): void {
     folder.entries.set(name, inode)
+    folder.unlisted.delete(name)
     if (inode instanceof Folder) folder.links++
     inode.ctime = ms
     folder.mtime = folder.ctime = ms
@@ -181,11 +184,12 @@ export class Volume {
     return log
   }
 
-  /** Returns a path as the disk records it. Records are part of the digest, so paths in the project begin with `./`. Every node has `/tmp` and `/data`. */
+  /** Returns a path as the disk records it. Records are part of the digest, so paths in the project begin with `./`, and those beside it with `../`. */
   private onEveryMachine(file: string): string {
     const { project } = this
-    const isInside = file.startsWith(`${project}/`) && project !== '/tmp' && project !== '/data'
-    return isInside ? `.${file.slice(project.length)}` : file
+    if (file.startsWith(`${project}/`) && !MACHINE_FOLDERS.has(project))
+      return `.${file.slice(project.length)}`
+    return this.tree.isNearProject(file) ? path.relative(project, file) : file
   }
 
   private recover(inode: File, log: string): void {

@@ -1,3 +1,4 @@
+import { frameOf } from '../../../engine/input/index.js'
 import { STDERR, withoutColours } from '../../../engine/trace/log-level.js'
 import { brief } from '../values.js'
 
@@ -77,9 +78,10 @@ function withoutHeaders(name: string, value: unknown): unknown {
 
 /** Returns the first frame of a stack in the program's own code, as in `(at app.js:12)`; undefined if there is none. */
 export function placeIn(stack: string): string | undefined {
-  for (const [frame, place] of stack.matchAll(/^\s+at (?:.*\()?([^\s()]+:\d+):\d+\)?(?: \{)?$/gm))
-    if (!/node_modules|node:/.test(frame)) return `(at ${place})`
-  return undefined
+  // Node prints the fields of an error in braces after its last frame.
+  const frames = stack.split('\n').flatMap((line) => frameOf(line.replace(/ \{$/, '')) ?? [])
+  const own = frames.find(({ path }) => !/node_modules|^node:/.test(path))
+  return own && `(at ${own.path}:${own.line})`
 }
 
 /** The text of an error. The name of a level is not one, because a long prefix may follow it. */

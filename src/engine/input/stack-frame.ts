@@ -1,0 +1,32 @@
+/** One line of a stack trace. */
+export interface Frame {
+  readonly call: string | undefined
+  /** The path of its file, with forward slashes, or a name such as `node:fs`. */
+  readonly path: string
+  readonly line: string
+}
+
+/** Reads one line of a stack trace in V8's format. A path may contain spaces and brackets. Returns undefined if the line names no file. */
+export function frameOf(text: string): Frame | undefined {
+  const found = /^\s+at (?:(.+?) \((.+):(\d+):\d+\)|(?:async )?(.+):(\d+):\d+)$/.exec(text)
+  if (found === null) return undefined
+  const [, call, path = found[4], line = found[5]] = found
+  return { call, path: plainPath(path), line }
+}
+
+/** Returns `file:line` without folders, which differ between machines. */
+export function placeOf({ path, line }: Frame): string {
+  return `${path.slice(path.lastIndexOf('/') + 1)}:${line}`
+}
+
+/** Returns the path of a module. It may be a URL or a path, depending on how the module was loaded. Vite adds a query. */
+function plainPath(name: string): string {
+  if (!name.startsWith('file://')) return name.replaceAll('\\', '/').replace(/\?[^/]*$/, '')
+  const path = name.replace(/^file:\/\/(\/(?=[A-Za-z]:))?/, '').replace(/\?.*$/, '')
+  try {
+    return decodeURIComponent(path)
+  } catch {
+    // Some loaders put `file://` before a path without encoding it.
+    return path
+  }
+}
