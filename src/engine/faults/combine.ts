@@ -48,15 +48,23 @@ export function asData(faults: readonly Fault[]): readonly Fault[] {
 export function combine(sources: readonly FaultSource[]): Nemesis {
   const nemeses = sources.filter((source) => typeof source === 'function')
   const limits = nemeses.flatMap(({ mostDown }) => mostDown ?? [])
+  const keepsQuorum = nemeses.every((one) => one.keepsQuorum === true)
   const draw: Nemesis = (site) => {
     const { servers, duration, model } = site
     const written = readFaults(sources, site, duration)
     const drawn = nemeses.flatMap((one) => asData(one(site)))
-    const kept = withoutTooManyDown(withSurvivors(drawn, site, written), model.mostDown, servers, written)
+    const survivors = keepsQuorum ? site : { ...site, quorum: undefined }
+    const kept = withoutTooManyDown(
+      withSurvivors(drawn, survivors, written),
+      model.mostDown,
+      servers,
+      written,
+    )
     return [...written, ...kept].sort((a, b) => a.at - b.at)
   }
   return Object.assign(draw, {
     mixes: nemeses.length === sources.length && nemeses.every(({ mixes }) => mixes === true),
+    keepsQuorum,
     open: nemeses.flatMap(({ open = [] }) => open),
     choosesNodes: nemeses.some(({ choosesNodes }) => choosesNodes === true),
     ...(limits.length > 0 && { mostDown: Math.min(...limits) }),

@@ -72,21 +72,22 @@ function downUntil(fault: Fault): number | undefined {
 }
 
 /**
- * Omits faults so that a quorum of servers and one client survive for good.
+ * Omits faults so that a majority of the servers, the quorum and one client survive for good.
  *
  * @param kept - faults that are never omitted, and are not part of the result
  */
 export function withSurvivors(
   faults: readonly Fault[],
-  { servers, clients }: NamedNodes,
+  { servers, clients, quorum = 0 }: NamedNodes & { readonly quorum?: number | undefined },
   kept: readonly Fault[] = [],
 ): readonly Fault[] {
   const gone = new Set(kept.flatMap((fault) => nodeLostTo(fault) ?? []))
+  const mostServers = Math.min(Math.floor((servers.length - 1) / 2), servers.length - quorum)
   return faults.filter((fault) => {
     const node = nodeLostTo(fault)
     if (node === undefined || gone.has(node)) return true
     const isServer = servers.includes(node)
-    const most = isServer ? Math.floor((servers.length - 1) / 2) : clients.length - 1
+    const most = isServer ? mostServers : clients.length - 1
     if ([...gone].filter((other) => servers.includes(other) === isServer).length >= most) return false
     gone.add(node)
     return true

@@ -5,7 +5,7 @@ import { definitionOf, type FaultDefinition, isDefinition } from './custom/defin
 import { choose, drawFault, drawFaultOn, type Targets } from './draw-fault.js'
 import { recordOf, type Fault, type FaultFamily, type FaultKind } from './fault.js'
 import { kindsNamed, validateMostDown, type FaultModel } from './fault-model.js'
-import { tooManyDown } from './most-down.js'
+import { tooManyDown, withSurvivors } from './most-down.js'
 import type { NamedNodes } from './named-nodes.js'
 import { logUniform } from './kinds/kind.js'
 import { drawProfile, evenProfile } from './profile.js'
@@ -22,6 +22,8 @@ export interface Nemesis {
   readonly choosesNodes?: boolean
   /** The largest number of servers that may be down at once in the whole plan. Default: the limit of the fault model. */
   readonly mostDown?: number
+  /** Whether it leaves the servers that recovery needs. Otherwise it leaves only a majority. @internal */
+  readonly keepsQuorum?: boolean
   /** The nemeses in it whose faults a strategy may draw during the run instead. @internal */
   readonly open?: readonly OpenNemesis[]
 }
@@ -33,6 +35,8 @@ export interface OpenNemesis {
 
 /** The data that a nemesis can use. @public */
 export interface NemesisSite extends NamedNodes {
+  /** The number of servers that recovery needs, if a check judges it. @internal */
+  readonly quorum?: number | undefined
   readonly random: RandomStream
   /** The time during which faults may strike, ms. */
   readonly duration: number
@@ -91,8 +95,8 @@ const DEFAULT_MOST = 24
 const roles: readonly string[] = ['server', 'client']
 
 /**
- * Creates a nemesis that first draws a profile from the seed, and then the faults. A quorum of servers always survives for good. Apart from
- * that, any fault may strike at any time, even all servers at once, unless `mostDown` limits it.
+ * Creates a nemesis that first draws a profile from the seed, and then the faults. A majority of the servers survives for good, and so does
+ * `servers.quorum` if a check judges recovery, unless `only` names a fault such as `kill`. Apart from that, any fault may strike at any time, even all servers at once, unless `mostDown` limits it.
  *
  * @throws InputError for an unknown option, an invalid value, or an unknown fault
  *
@@ -110,6 +114,10 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
   const chosen = nodes === undefined && spare === undefined ? undefined : { nodes, spare }
   const choosesNodes = [...(nodes ?? []), ...(spare ?? [])].some((name) => !roles.includes(name))
   const open: OpenNemesis = { options }
+  // A user who asks for `kill` by name must get it, even if no server can be spared.
+  const keepsQuorum = ![...(only ?? [])].some(
+    (kind) => recordOf(kind).losesNode && options.only!.includes(kind),
+  )
   const drawBuiltIn = (site: NemesisSite): Fault[] => {
     const { random, duration, model, servers, clients, evenly = false } = site
     const choice = chosen && choose(chosen, site)
@@ -144,12 +152,13 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
       const own = site.streamOf?.(kind) ?? random
       for (let left = own.int(0, Math.min(3, most)); left > 0; left--) add(own, kind)
     }
-    return faults
+    return keepsQuorum ? [...withSurvivors(faults, site)] : faults
   }
   const draw: Nemesis = (site) =>
     [...drawBuiltIn(site), ...drawCustom(options, site)].sort((a, b) => a.at - b.at)
   return Object.assign(draw, {
     mixes: true,
+    keepsQuorum,
     ...((options.most ?? Infinity) > DEFAULT_MOST && { open: [open] }),
     ...(choosesNodes && { choosesNodes }),
     ...(mostDown !== undefined && { mostDown }),
@@ -205,7 +214,7 @@ function validateOptions(options: NemesisOptions): void {
       )
 }
 
-/** Draws the nodes that need not recover. A quorum of all servers and one client remain without them. */
+/** Draws the nodes that need not recover. A majority of all servers and one client remain without them. */
 function drawExpendable(random: RandomStream, among: Targets, all: Targets): Targets {
   return {
     servers: random.shuffle(among.servers).slice(0, Math.floor((all.servers.length - 1) / 2)),

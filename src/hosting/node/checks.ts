@@ -1,5 +1,5 @@
 import type { Operation } from '../../checks/history/index.js'
-import { PASS, type Check, type NodeView, type RunEnd } from '../../checks/check/index.js'
+import { PASS, type Check, type NodeView, type RunEnd, type RunView } from '../../checks/check/index.js'
 import { statusOf } from '../../checks/check/confirmed.js'
 import { nameOfJudged } from '../../checks/check/judged.js'
 import { describeCall } from '../../checks/check/model.js'
@@ -31,6 +31,7 @@ export function staysUp(): Check {
       const ended = new Map<string, { times: number; last: number }>()
       // Without requests, nothing else keeps the phase going while the programs start again.
       const least = run.nodes.some(({ role }) => role === 'client') ? 0 : UP
+      let withoutQuorum: string | undefined
       return {
         kinds: ['seedbed/ended'],
         noted({ id, process }: NodeView<Partial<Program>>, _kind: string, { reason, finished }: Ended) {
@@ -43,8 +44,12 @@ export function staysUp(): Check {
           const times = run.fairPhase === undefined ? 0 : earlier + 1
           ended.set(id, { times, last: now })
           if (times < ENDS) return undefined
-          return `${id} has ended ${times} times in a row after the faults were over, the last time with: ${reason}`
+          const loop = `${id} has ended ${times} times in a row after the faults were over, the last time with: ${reason}`
+          if (run.fairPhase!.core.length > 0) return loop
+          withoutQuorum ??= `stays-up: a server that may be needed was gone for good, and ${loop}`
+          return undefined
         },
+        end: () => (withoutQuorum === undefined ? PASS : { verdict: 'undecided', reason: withoutQuorum }),
         waits: () =>
           run.now() < run.fairPhase!.from + least ||
           [...ended.values()].some(({ last }) => run.now() - last < UP),
@@ -63,8 +68,15 @@ interface Request {
   readonly began: number
 }
 
+/** Returns false for a server that is down, or that the fair phase cuts off. A host may also be another name of a server. */
+function canAnswer({ nodes, fairPhase }: RunView, host: string): boolean {
+  const node = nodes.find(({ id }) => id === host)
+  const { core = [] } = fairPhase ?? {}
+  return node === undefined || (node.up && (core.length === 0 || core.includes(host)))
+}
+
 /**
- * Returns a check that fails if a program leaves a visitor's request unanswered for a minute while it is running all the time. An error is an answer too.
+ * Returns a check that fails if a program leaves a visitor's request unanswered for a minute after the faults, while it is running all the time. An error is an answer too.
  * The usual cause is a call to another service without a timeout.
  *
  * @public
@@ -81,13 +93,16 @@ export function answersEveryRequest(): Check {
       },
     ],
     monitor(run) {
-      const open = new Map<string, Request & { readonly at: number }>()
-      /** Removes the requests to a program that has ended. */
-      const forget = (host: string): void => {
-        for (const [key, one] of open) if (one.host === host) open.delete(key)
+      const open = new Map<string, Request & { readonly at: number; readonly visitor: string }>()
+      /** Removes the requests to a program that has ended, and those of a visitor that has ended. */
+      const forget = (node: string): void => {
+        for (const [key, one] of open) if (one.host === node || one.visitor === node) open.delete(key)
       }
       const incarnations = new Map<string, number>()
-      const late = () => [...open.values()].find(({ at }) => run.now() - at >= FOR_EVER)
+      const owed = () => [...open.values()].filter(({ host }) => canAnswer(run, host))
+      // A partition may have kept a request or its answer away until the faults ended.
+      const late = () =>
+        owed().find(({ at }) => run.now() - Math.max(at, run.fairPhase?.from ?? 0) >= FOR_EVER)
       return {
         changed({ id, up, incarnation }) {
           if (!up || incarnations.get(id) !== incarnation) forget(id)
@@ -98,10 +113,10 @@ export function answersEveryRequest(): Check {
         noted({ id }, kind, asking: Request) {
           const key = `${id} ${asking.request} ${asking.began}`
           if (kind === 'seedbed/answered') open.delete(key)
-          else open.set(key, { ...asking, at: run.now() })
+          else open.set(key, { ...asking, at: run.now(), visitor: id })
           return undefined
         },
-        waits: () => open.size > 0 && late() === undefined,
+        waits: () => owed().length > 0 && late() === undefined,
         end() {
           const found = late()
           if (found === undefined) return PASS

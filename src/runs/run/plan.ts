@@ -5,7 +5,7 @@ import type { Delay, Loss, Schedule } from '../../engine/network/index.js'
 import * as v from 'valibot'
 import { InputError, schemaError, shown, unknownWord } from '../../engine/input/index.js'
 import { clientIds, type ScenarioOptions } from '../scenario/index.js'
-import { faultNames } from '../scenario/node-ids.js'
+import { faultNames, quorumOf } from '../scenario/node-ids.js'
 import { timetableOf } from '../scenario/workload.js'
 import type { GeneratorName } from '../../engine/faults/live/generators.js'
 import { PendingOperations, type PlannedOperation } from './pending-operations.js'
@@ -299,7 +299,8 @@ function drawFaults(options: ScenarioOptions, streams: RandomStreams, evenly: bo
   if (typeof faults !== 'function') return readFaults(faults, nodes, duration)
   const random = streams.get('plan/faults')
   const streamOf = (kind: FaultKind) => streams.get(`plan/faults/${kind}`)
-  return asData(faults({ ...nodes, random, streamOf, duration, model: faultModel, evenly }))
+  const quorum = quorumOf(options)
+  return asData(faults({ ...nodes, quorum, random, streamOf, duration, model: faultModel, evenly }))
 }
 
 function drawOperations(options: ScenarioOptions, streams: RandomStreams): PlanFields['operations'] {

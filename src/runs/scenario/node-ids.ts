@@ -23,6 +23,12 @@ export function faultNames(
   return { servers: serverIds(parts), clients: clientIds(parts), ...(groups && { groups }), customFaults }
 }
 
+/** Returns the number of servers that recovery needs; undefined if no check judges recovery. */
+export function quorumOf({ servers, checks }: ScenarioOptions): number | undefined {
+  if (!checks.some(({ fairPhase = 0 }) => fairPhase > 0)) return undefined
+  return servers.quorum ?? Math.floor(servers.count / 2) + 1
+}
+
 /** Returns the limits of the scenario's plans. */
 export function planBounds(parts: ScenarioOptions): PlanBounds {
   const names = faultNames(parts)

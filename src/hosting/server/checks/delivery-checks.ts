@@ -108,7 +108,13 @@ export function deliveryChecks<M extends SentMessage>(delivery: Delivery<M>): De
       return {
         ...seen.recorder(undefined),
         waits: () => waits(seen),
-        end: ({ history }) => resultOf(problem(seen, history), history),
+        end({ history, recovery }) {
+          const found = problem(seen, history)
+          // Only this check demands progress, which may be impossible without the lost server.
+          if (name === EVERY && found !== undefined && recovery?.core.length === 0)
+            return { verdict: 'undecided', reason: `${name}: ${found.text}, but a server was gone for good` }
+          return resultOf(found, history)
+        },
       }
     },
   })

@@ -1,6 +1,7 @@
 import type { Fault } from '../../../engine/faults/index.js'
 import { withoutTooManyDown, withSurvivors } from '../../../engine/faults/most-down.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../scenario/index.js'
+import { quorumOf } from '../../scenario/node-ids.js'
 import { logUniform } from '../../../engine/faults/kinds/kind.js'
 import { type RandomStream, RandomStreams } from '../../../engine/kernel/index.js'
 import { PendingOperations } from '../pending-operations.js'
@@ -13,8 +14,9 @@ import type { Lesson, Strategy, StrategySite } from './strategy.js'
  * and no more servers are down at once than the fault model allows.
  */
 function repairFaults(faults: readonly Fault[], parts: ScenarioOptions): readonly Fault[] {
-  const { duration, faultModel } = parts
-  const nodes = { servers: serverIds(parts), clients: clientIds(parts) }
+  const { duration, faultModel, faults: nemesis } = parts
+  const quorum = typeof nemesis === 'function' && nemesis.keepsQuorum === true ? quorumOf(parts) : undefined
+  const nodes = { servers: serverIds(parts), clients: clientIds(parts), quorum }
   const end = Math.round(duration * 0.98)
   const kept: Fault[] = []
   for (const fault of [...faults].sort((a, b) => a.at - b.at)) {

@@ -51,7 +51,8 @@ export function fairPhaseOf(
   until: number,
 ): Decisive[] {
   if (fairPhase === undefined || fairPhase.from >= until) return []
-  const outside = servers.filter((id) => !fairPhase.core.includes(id))
+  const { core } = fairPhase
+  const outside = core.length === 0 ? [] : servers.filter((id) => !core.includes(id))
   const rest =
     outside.length === 0
       ? ''
