@@ -70,6 +70,7 @@ describe('a process that hosts programs', () => {
           env.note('says', env.disk.read('log').length)
           env.setTimer('exit', 10)
         },
+        receive() {},
         timeout() {
           env.disk.append('log', 'exit')
           env.disk.flush()

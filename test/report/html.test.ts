@@ -14,6 +14,8 @@ class Talker implements Process<Hello> {
     this.env.setTimer('talk', 20)
   }
 
+  receive() {}
+
   timeout() {
     this.env.note(nasty, { nasty })
     this.env.note('leader-elected', { term: 3 })

@@ -12,6 +12,8 @@ class Chatter {
     this.env.setTimer('talk', 1)
   }
 
+  receive() {}
+
   timeout() {
     this.env.send(this.env.peers[0], {
       type: 'talk',

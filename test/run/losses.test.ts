@@ -106,6 +106,7 @@ describe('an event of a message has the number by which a plan loses the message
       start() {
         this.env.setTimer('talk', 1)
       }
+      receive() {}
       timeout() {
         this.env.send(this.env.peers[0], 'hello')
         this.start()

@@ -96,6 +96,8 @@ export interface RecoveryRequest {
   readonly attempts?: number
   /** The node to which a client without an answer last sent a message. */
   readonly contacted?: string
+  /** Set if `invoke` has returned as if that ended the operation. `place` is the line of its first request. @internal */
+  readonly returned?: { readonly place: string | undefined }
 }
 
 /** The state of a server at the end of a fair phase. @public */

@@ -99,8 +99,17 @@ function describe(recovery: Recovery, waiting: readonly RecoveryRequest[], withi
     ...stopped.map(({ id, stopped, since }) => `${id} had stopped at ${since} ms: ${stopped}`),
     ...(leaders.length === 0 ? [] : [`${list(leaders)} led`]),
     ...waiting.slice(0, DESCRIBED).map(describeRequest),
+    ...ignoredResult(waiting),
     ...disconnected(recovery),
   ].join('. ')
+}
+
+function ignoredResult(waiting: readonly RecoveryRequest[]): string[] {
+  const { client, returned } = waiting.find((request) => request.returned !== undefined) ?? {}
+  if (returned === undefined) return []
+  return [
+    `The method invoke of ${client}${returned.place === undefined ? '' : ` (${returned.place})`} returned without a call of env.ok, env.fail or env.info. Only these calls end an operation: the result of invoke is ignored`,
+  ]
 }
 
 /** Explains why running servers were not connected: a scenario that needs all of its servers must say so. */

@@ -2,6 +2,7 @@ import { CRASH_SIGNAL } from './host-env.js'
 import { DiskError } from './disk.js'
 import { type NodeId, RemoteError } from './env.js'
 import type { WorldGuard } from './guard/index.js'
+import { reasonOf } from './reason-of.js'
 import type { SimNode, WorldListener } from './sim-node.js'
 import type { Turn } from './turn.js'
 
@@ -123,9 +124,8 @@ export class Calls {
       if (waits) settled()
       if (error === CRASH_SIGNAL || error instanceof DiskError || isBug(error)) return ended(error)
       this.listener.refused?.(node, error)
-      const reason = error instanceof Error ? error.message : String(error)
       try {
-        env.send(from, { type: 'seedbed/reply', id, error: reason })
+        env.send(from, { type: 'seedbed/reply', id, error: reasonOf(error) })
       } catch (crash) {
         ended(crash)
       }

@@ -1,9 +1,12 @@
+import { reasonOf } from './reason-of.js'
 import { isCallMessage, type Calls } from './calls.js'
 import { CRASH_SIGNAL, type HostHooks } from './host-env.js'
 import { DiskError } from './disk.js'
+import type { NodeId } from './env.js'
 import { NondeterminismError, outsideHandlers, type WorldGuard } from './guard/index.js'
 import type { Lifecycle } from './lifecycle.js'
 import { LimitError } from './limits.js'
+import { ignoresMessages, isBystander, MissingHandlerError } from './missing-handler.js'
 import { EventKind, NONE } from './observer.js'
 import type { ClientProcess, Process } from './process.js'
 import type { Roster } from './roster.js'
@@ -36,12 +39,10 @@ export class Handling {
     const { turn, listener } = this.parts
     // The event of the sending represents the message, so the digest shows which of two messages came first.
     turn.begin(EventKind.deliver, node.index, from, cause, cause, payload)
-    const process = this.begin(node)
+    this.begin(node)
     if (listener.received !== undefined) this.notifyReceived(from, node, payload)
     try {
-      const result = this.parts.calls.hasCalls
-        ? this.receiveOrServe(node, from, payload)
-        : process.receive?.(payload, this.parts.roster.nodes[from].name)
+      const result = this.receiveOrServe(node, this.parts.roster.nodes[from].name, payload)
       if (result !== undefined) this.watchPromise(node, result)
     } catch (error) {
       this.caught(node, error)
@@ -56,10 +57,13 @@ export class Handling {
     outsideHandlers(() => this.parts.listener.received!(from, node.index, payload))
   }
 
-  private receiveOrServe(node: SimNode, from: number, payload: unknown): unknown {
-    if (isCallMessage(payload))
-      return this.parts.calls.receive(node, this.parts.roster.nodes[from].name, payload)
-    return node.process!.receive?.(payload, this.parts.roster.nodes[from].name)
+  private receiveOrServe(node: SimNode, from: NodeId, payload: unknown): unknown {
+    const { calls } = this.parts
+    if (calls.hasCalls && isCallMessage(payload)) return calls.receive(node, from, payload)
+    const process = node.process!
+    if (process.receive !== undefined) return process.receive(payload, from)
+    if (ignoresMessages(process, node.role) || isBystander(process, this.parts.roster.nodes)) return undefined
+    throw MissingHandlerError.ofMessage(node, from)
   }
 
   /** Handles a timer that has expired. */
@@ -69,7 +73,8 @@ export class Handling {
     turn.begin(EventKind.timeout, node.index, NONE, timer.cause, timer.hash, timer.name)
     const process = this.begin(node)
     try {
-      this.watch(node, process.timeout?.(timer.name))
+      if (process.timeout === undefined) throw MissingHandlerError.ofTimer(node, timer.name)
+      this.watch(node, process.timeout(timer.name))
     } catch (error) {
       this.caught(node, error)
     }
@@ -91,7 +96,15 @@ export class Handling {
     turn.begin(EventKind.invoke, node.index, NONE, cause, seal(input), input)
     const process = this.begin(node) as ClientProcess
     try {
-      this.watch(node, process.invoke(input, id))
+      if (typeof process.invoke !== 'function') throw MissingHandlerError.ofOperation(node)
+      node.ignoredResult = false
+      const result: unknown = process.invoke(input, id)
+      const returned = (value: unknown): void => {
+        node.ignoredResult = value !== undefined || (process.receive ?? process.timeout) === undefined
+      }
+      // The operations of a program go on after its handler has returned.
+      if (node.lastEnv?.host) this.watch(node, result)
+      else if (!this.watchPromise(node, result, returned)) returned(result)
     } catch (error) {
       this.caught(node, error)
     }
@@ -179,7 +192,7 @@ export class Handling {
     if (error instanceof DiskError) return lifecycle.exit(node, error.message)
     const isReported = error instanceof NondeterminismError || error === turn.reported
     if (!isReported) listener.uncaught?.(node, error, who)
-    lifecycle.exit(node, error instanceof Error ? error.message : String(error))
+    lifecycle.exit(node, reasonOf(error))
   }
 
   private begin(node: SimNode): Process {
@@ -235,17 +248,24 @@ export class Handling {
     if (result !== undefined) this.watchPromise(node, result)
   }
 
-  private watchPromise(node: SimNode, result: unknown): void {
-    if (typeof (result as Promise<unknown> | null)?.then !== 'function') return
+  /** Returns false if the result is not a promise. */
+  private watchPromise(node: SimNode, result: unknown, fulfilled?: (value: unknown) => void): boolean {
+    if (typeof (result as Promise<unknown> | null)?.then !== 'function') return false
     const { turn, guard } = this.parts
     turn.unsettled = true
     guard.handlerWaits()
     const { incarnation } = node
     node.waiting++
-    const settled = (): void => node.settled(incarnation)
-    ;(result as Promise<unknown>).then(settled, (error: unknown) => {
-      settled()
-      if (node.incarnation === incarnation) this.caught(node, error)
-    })
+    ;(result as Promise<unknown>).then(
+      (value) => {
+        node.settled(incarnation)
+        fulfilled?.(value)
+      },
+      (error: unknown) => {
+        node.settled(incarnation)
+        if (node.incarnation === incarnation) this.caught(node, error)
+      },
+    )
+    return true
   }
 }

@@ -1,3 +1,4 @@
+export { MissingHandlerError } from './missing-handler.js'
 export {
   CallTimeoutError,
   RemoteError,

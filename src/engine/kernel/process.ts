@@ -56,6 +56,15 @@ export function createProcess(factory: ProcessFactory, env: Env): Process {
   return isClass(factory) ? new factory(env) : factory(env)
 }
 
+/** @throws TypeError if a function has not returned a process */
+export function refuseUnlessProcess(made: unknown): void {
+  const isPromise = Object.prototype.toString.call(made) === '[object Promise]'
+  if (made !== undefined && made !== null && !isPromise) return
+  throw new TypeError(
+    `the function that creates a process must return an object with its handlers; found ${isPromise ? 'a promise. Do the waiting in its method start' : String(made)}`,
+  )
+}
+
 function isClass(factory: ProcessFactory): factory is new (env: Env) => Process {
   return typeof factory === 'function' && /^class\b/.test(Function.prototype.toString.call(factory))
 }

@@ -1,4 +1,5 @@
-import { type Calls, withoutStack } from './calls.js'
+import { shown } from '../input/index.js'
+import { type Calls, isCallMessage, withoutStack } from './calls.js'
 import {
   CRASH_SIGNAL,
   type ExitOptions,
@@ -92,14 +93,25 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
 
   send(to: NodeId, message: unknown): void {
     this.guard()
+    const { world, node } = this
     const hash = seal(message)
-    this.world.traffic.send(this.node, this.nodeNamed(to).index, handedOver(message), hash)
+    const receiver = this.nodeNamed(to)
+    if (this.host === null) {
+      if (world.placesOfCalls && !isCallMessage(message)) receiver.callers.receive = new Error('sent')
+      if (world.turn.kind === EventKind.invoke) node.firstRequest ??= new Error('sent')
+    }
+    world.traffic.send(node, receiver.index, handedOver(message), hash)
     this.effect()
   }
 
   setTimer(name: string, ms: number): void {
     this.guard()
+    if (typeof name === 'function')
+      throw this.mistake(
+        'env.setTimer takes a name and ms, and calls the method timeout(name); found a function',
+      )
     this.refuseUnless(ms, `timer "${name}"`)
+    if (this.world.placesOfCalls && this.host === null) this.node.callers.timeout = new Error('set')
     this.world.timers.set(this.node, name, this.node.clock.duration(ms))
   }
 
@@ -173,7 +185,11 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
 
   call<R>(to: NodeId, request: unknown, options: CallOptions): Promise<R> {
     this.guard()
-    const { timeout } = options
+    const timeout = (options as Partial<CallOptions> | null | undefined)?.timeout
+    if (timeout === undefined)
+      throw this.mistake(
+        `env.call needs options with a timeout, because an answer may be lost: env.call(to, request, { timeout: 100 }); found ${shown(options)}`,
+      )
     this.refuseUnless(timeout, `call to ${to}`)
     this.world.calls.hasCalls = true
     const id = this.node.nextCall++
@@ -326,6 +342,10 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
     const node = roster.find(id)
     if (node === undefined) throw turn.mistake(roster.unknown(id))
     return node
+  }
+
+  private mistake(message: string): TypeError {
+    return this.world.turn.mistake(new TypeError(message))
   }
 
   private refuseUnless(ms: number, what: string): void {

@@ -101,6 +101,12 @@ export class SimNode {
   stopped: { readonly at: Micros; readonly why: string } | null = null
   /** The node to which it last sent a message. */
   contacted = NONE
+  /** Whether the last call of `invoke` has returned a value, or has returned although no other handler could end the operation. */
+  ignoredResult = false
+  /** Holds the stack of the first message that `invoke` sent. */
+  firstRequest: Error | undefined
+  /** The stacks of the last calls that need a handler of this node, if `placesOfCalls` is set. */
+  readonly callers: { receive?: Error; timeout?: Error } = {}
   /** The reason why the process stopped at its own request, if it did. */
   exitReason: string | null = null
   /** Returns the machine's answers while its process is down, if the process has exited and the machine is running. */

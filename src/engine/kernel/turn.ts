@@ -40,6 +40,8 @@ export class Turn {
     private readonly observer: Observer,
     private readonly listener: WorldListener,
     readonly steps: Steps,
+    /** Receives the error of a callback that the host has called during a turn, such as a tick. */
+    readonly escaped: (error: unknown) => void,
   ) {}
 
   /** Records an effect of the event. */

@@ -6,11 +6,12 @@ import { Dispatcher } from './dispatcher.js'
 import type { NodeId } from './env.js'
 import { finishInterrupted, guardOf, Silence, type Watch, type WorldGuard } from './guard/index.js'
 import { Handling, TERMINATE } from './handling.js'
+import { CRASH_SIGNAL } from './host-env.js'
 import { Lifecycle } from './lifecycle.js'
 import type { Limits } from './limits.js'
 import { inTurns, type Batch } from './macrotask.js'
 import { NONE, type EventKind, type Observer } from './observer.js'
-import { createProcess, type ProcessFactory } from './process.js'
+import { createProcess, refuseUnlessProcess, type ProcessFactory } from './process.js'
 import type { RandomStreams } from './random.js'
 import { Roster } from './roster.js'
 import { Queued, type Scheduler } from './scheduler.js'
@@ -77,6 +78,7 @@ export class World implements Surroundings, Batch {
   private readonly budget: Budget
   private readonly dispatcher: Dispatcher
   private stopped = false
+  private stray: { readonly error: unknown } | undefined
 
   constructor(options: WorldOptions) {
     const {
@@ -102,7 +104,7 @@ export class World implements Surroundings, Batch {
     const steps = new StepLimit(limits?.steps ?? MOST_STEPS, (id, error) =>
       this.handling.caught(roster.named(id), error),
     )
-    const turn = new Turn(scheduler, observer, listener, steps)
+    const turn = new Turn(scheduler, observer, listener, steps, (error) => this.escaped(error))
     const traffic = new Traffic(turn, scheduler, roster, transport, listener)
     const timers = new Timers(turn, scheduler)
     const lifecycle = new Lifecycle(turn, scheduler, traffic, timers, listener, (node) => this.boot(node))
@@ -188,6 +190,7 @@ export class World implements Surroundings, Batch {
       return this.guard.spin(loop)
     }
     await this.guard.attend(() => inTurns(turn, this))
+    if (this.stray !== undefined) throw this.stray.error
     const { exhausted } = this.budget
     if (exhausted !== null) throw exhausted
     if (!this.stopped && this.now < until) this.scheduler.now = until
@@ -318,6 +321,13 @@ export class World implements Surroundings, Batch {
     return this.lifecycle.burnFuses(node)
   }
 
+  /** Without a watch, a callback may run after its event. `run` then throws its error, because no node is known. */
+  private escaped(error: unknown): void {
+    const { node } = this.turn
+    if (node !== null) this.handling.caught(node, error)
+    else if (error !== CRASH_SIGNAL && !this.guard.strayError()) this.stray ??= { error }
+  }
+
   private boot(node: SimNode): void {
     this.handling.startProcess(node, () => {
       const env = new SimEnv(this, node)
@@ -325,6 +335,7 @@ export class World implements Surroundings, Batch {
       const process = createProcess(node.factory, env)
       // The node may have crashed while its process was created, and the constructor may have caught the error.
       if (node.env !== env) return
+      refuseUnlessProcess(process)
       node.process = process
       return process.start?.()
     })

@@ -1,9 +1,11 @@
 import type { FairPhase, Recovery, RecoveryRequest, ServerState } from '../../checks/check/index.js'
 import type { Injector } from '../../engine/faults/index.js'
 import type { HistoryRecorder } from '../../checks/history/index.js'
+import { thrownAt } from '../../engine/input/index.js'
 import { type RandomStreams, toMillis, type World } from '../../engine/kernel/index.js'
 import type { Network } from '../../engine/network/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
+import { quorumOf } from '../scenario/node-ids.js'
 import type { ClientDriver } from './client-driver.js'
 import type { Monitors } from './monitors.js'
 import type { Plan } from './plan.js'
@@ -66,7 +68,8 @@ export class FairPhaseRun {
 
   private begin(phase: FairPhase): void {
     const { parts, streams } = this.site
-    this.site.injector.heal([...phase.core, ...clientIds(parts)])
+    // Without a quorum no core is chosen, so there is no reason to cut off a server that is left.
+    this.site.injector.heal([...(phase.core.length > 0 ? phase.core : this.survivors()), ...clientIds(parts)])
     if (parts.network?.fifo === true) this.site.network.settle(phase.from)
     this.site.monitors.beginFairPhase(phase)
     if (this.site.plan.probes === false) return
@@ -84,10 +87,13 @@ export class FairPhaseRun {
       .operations()
       .filter(({ process, completed = from }) => completed >= from && String(process).split('.')[0] === id)
     const operation = attempts.at(-1)
-    const contacted = world.nodes[world.nodeNamed(id).contacted]?.id
+    const node = world.nodeNamed(id)
+    const contacted = world.nodes[node.contacted]?.id
+    const hasReturned = node.ignoredResult && operation !== undefined && operation.outcome === undefined
     return {
       ...(operation && { operation, attempts: attempts.length }),
       ...(contacted !== undefined && { contacted }),
+      ...(hasReturned && { returned: { place: thrownAt(node.firstRequest)?.place } }),
     }
   }
 
@@ -99,11 +105,14 @@ export class FairPhaseRun {
     })
   }
 
+  private survivors(): string[] {
+    return serverIds(this.site.parts).filter((id) => !this.site.injector.lost.has(id))
+  }
+
   /** Draws a quorum, or more, of the servers that can recover. */
   private drawCore(): string[] {
-    const { servers } = this.site.parts
-    const quorum = servers.quorum ?? Math.floor(servers.count / 2) + 1
-    const candidates = serverIds(this.site.parts).filter((id) => !this.site.injector.lost.has(id))
+    const quorum = quorumOf(this.site.parts)!
+    const candidates = this.survivors()
     if (candidates.length < quorum) return []
     const random = this.site.streams.get('plan/core')
     return random.shuffle(candidates).slice(0, random.int(quorum, candidates.length)).sort()

@@ -15,6 +15,7 @@ import type {
 } from '../../checks/check/index.js'
 import {
   isCallMessage,
+  type MissingHandlerError,
   type SimNode,
   toMillis,
   type World,
@@ -284,6 +285,12 @@ export class Monitors {
     const at = thrownAt(error)
     const message = `${node.id} does not return from the loop${at === undefined ? '' : ` at ${at.place}`}: ${error.message}`
     this.add({ check: 'handlers-return', message, ...at }, node)
+  }
+
+  missingHandler(error: MissingHandlerError, node: SimNode): void {
+    const at = outsideHandlers(() => thrownAt(error))
+    const message = error.message + (at === undefined ? '' : `. ${error.origin} at ${at.place}`)
+    this.add({ check: 'no-uncaught-errors', message, ...at }, node)
   }
 
   private add(violation: Violation, node: SimNode | undefined): void {

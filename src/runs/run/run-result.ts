@@ -1,3 +1,4 @@
+import { errorText } from './violations.js'
 import type { Violation } from '../../checks/check/index.js'
 import type { FaultCounts, FaultKind } from '../../engine/faults/index.js'
 import type { Operation } from '../../checks/history/index.js'
@@ -191,7 +192,7 @@ export class ThrownErrors {
     }
     if (this.byFrame.size === MOST) return
     const place = thrownAt(error)?.place
-    this.byFrame.set(frame, { error: String(error), ...(place !== undefined && { place }), times: 1 })
+    this.byFrame.set(frame, { error: errorText(error), ...(place !== undefined && { place }), times: 1 })
   }
 
   /** The counts, with the most frequent line first. */
@@ -224,9 +225,9 @@ function mostFrequentFirst(counts: Iterable<ThrownError>): readonly ThrownError[
 function innermostFrame(error: unknown): string {
   // A test runner may load code into a realm with its own `Error` class.
   const { stack, message } = Object(error) as Partial<Error>
-  if (typeof stack !== 'string' || typeof message !== 'string') return String(error)
+  if (typeof stack !== 'string' || typeof message !== 'string') return errorText(error)
   const begin = stack.indexOf('\n    at ', stack.indexOf(message) + message.length)
-  if (begin === -1) return String(error)
+  if (begin === -1) return errorText(error)
   const end = stack.indexOf('\n', begin + 1)
   return stack.slice(begin, end === -1 ? undefined : end)
 }

@@ -149,7 +149,7 @@ const needsFullGuard = new WeakSet<Scenario>()
 /**
  * Runs a plan and checks that only the seed decides what happens. Recording the origin of each promise makes a run of services a quarter
  * longer (`npm run bench:services`). Each run therefore gets a light watch first, and a close watch only if the light one suspects
- * something. The kind of watch does not change a run.
+ * something. The kind of watch changes only runs with ticks, which a light watch always suspects.
  */
 async function runWithErrorLines(
   subject: Subject,
@@ -195,14 +195,17 @@ async function runWithGuard(
     return once('close', subject).run()
   const lightly = once('light', subject)
   const first = await outcomeOf(lightly)
-  if (first !== undefined && !lightly.suspected) return first
-  const second = await once('close', subjectOf(scenario, subject), true).run()
+  if (first !== undefined && !lightly.guard.suspected) return first
+  const closely = (): Simulation => once('close', subjectOf(scenario, subject), true)
+  const watched = closely()
+  const second = await watched.run()
   if (second.violations.some(({ check }) => check === 'determinism' || check === 'handlers-return'))
     return second
   // Only a close watch stops the node of a promise that fails unawaited, so the two runs differ.
   if (second.violations.some(({ message }) => message.includes('neither returned nor awaited, threw')))
     return second
-  if (first === undefined || first.digest !== second.digest) return asNondeterministic(second)
+  const other = watched.guard.hasDeferred && first?.digest !== second.digest ? await closely().run() : first
+  if (other?.digest !== second.digest) return asNondeterministic(second)
   needsFullGuard.add(scenario)
   return second
 }
@@ -212,7 +215,7 @@ async function outcomeOf(simulation: Simulation): Promise<Outcome | undefined> {
   try {
     return await simulation.run()
   } catch (error) {
-    if (!simulation.suspected) throw error
+    if (!simulation.guard.suspected) throw error
     return undefined
   }
 }

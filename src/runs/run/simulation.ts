@@ -17,6 +17,7 @@ import {
   EndlessError,
   isHosting,
   LimitError,
+  MissingHandlerError,
   RandomStreams,
   toMillis,
   twinOf,
@@ -182,9 +183,8 @@ export class Simulation implements WorldListener {
       )
   }
 
-  /** Whether a light watch has found something that a close watch should check. */
-  get suspected(): boolean {
-    return this.world.guard.suspected
+  get guard(): World['guard'] {
+    return this.world.guard
   }
 
   get settings(): Settings {
@@ -193,7 +193,7 @@ export class Simulation implements WorldListener {
 
   /** @throws InputError if a check returns a value of the wrong type */
   async run(): Promise<Outcome> {
-    await this.world.guard.attend(() => this.drive())
+    await this.guard.attend(() => this.drive())
     const smoke = this.smokeTest?.judge(this.monitors, this.parts.duration)
     const traffic = this.traffic()
     const { hasRealServers, doubted } = realServersOf(this.world.nodes)
@@ -242,7 +242,7 @@ export class Simulation implements WorldListener {
   }
 
   private async drive(): Promise<void> {
-    const { guard } = this.world
+    const { guard } = this
     try {
       await this.world.run(this.parts.duration)
       if (this.smokeTest === undefined) this.recovery = await this.fairPhase().run()
@@ -269,8 +269,7 @@ export class Simulation implements WorldListener {
   private listenToMessages(): void {
     const { connections } = this
     const { sent, received } = this.monitors.messageListeners()
-    this.received = received
-    this.sent = sent
+    Object.assign(this, { sent, received })
     const { adversary } = this.live
     if (connections === undefined && adversary === undefined) return
     this.sent = (from, to, message) => {
@@ -307,6 +306,7 @@ export class Simulation implements WorldListener {
 
   uncaught(node: SimNode, error: unknown, who = whoThrows(node)): void {
     if (error instanceof EndlessError) this.monitors.endless(error, node)
+    else if (error instanceof MissingHandlerError) this.monitors.missingHandler(error, node)
     else this.monitors.uncaught('no-uncaught-errors', `${who} threw`, error, node)
   }
 

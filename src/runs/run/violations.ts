@@ -1,10 +1,11 @@
+import { reasonOf } from '../../engine/kernel/reason-of.js'
 import type { CheckResult, Monitor, RunView, Violation } from '../../checks/check/index.js'
 import { InputError, shown, thrownAt, unknownWord, withPlace } from '../../engine/input/index.js'
 import type { SimNode, World } from '../../engine/kernel/index.js'
 
 /** Formats a thrown value for a sentence. */
 export function errorText(error: unknown): string {
-  return error instanceof Error ? `${error.name}: ${error.message}` : String(error)
+  return error instanceof Error ? `${error.name}: ${reasonOf(error)}` : reasonOf(error)
 }
 
 type Failed = Extract<CheckResult, { verdict: 'fail' }>

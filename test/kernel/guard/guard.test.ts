@@ -293,7 +293,7 @@ describe('a promise that is neither returned nor awaited', () => {
           await first
         },
       }),
-      n2: (env) => ({ start: () => env.send('n1', { type: 'x' }) }),
+      n2: (env) => ({ start: () => env.send('n1', { type: 'x' }), receive() {} }),
     })
     test.faults({ at: 1.5, fault: 'crash', node: 'n1', until: 9, afterEffects: 1 })
     await test.run(20)

@@ -129,7 +129,7 @@ function linesOf(written: string, temporary: string): string[] {
       .replaceAll(temporary, '/tmp')
       .replaceAll(`file://${process.cwd()}/`, '')
       .replaceAll(`${process.cwd()}/`, '')
-      .replaceAll(process.cwd(), '/project')
+      .replaceAll(process.cwd(), '.')
       .replace(/\(node:\d+\)/g, '(node)')
       // Plain Node shows the place of an error that ends a program, frames of its own, and its version.
       .replace(/^.+:\d+\n.*\n *\^+\n\n/gm, '')

@@ -29,6 +29,7 @@ const tracking = hooks?.createHook({
     Started.mark(resource, site)
     // Most resources are promises. They need no closer check.
     if (type === 'PROMISE') return
+    if (type === 'TickObject' || type === 'Microtask') return site.world.defers()
     // The host schedules this resource to finish its interrupted processing later.
     if (round.interrupted && type === 'Immediate') return
     const work = realWork(type)

@@ -2,6 +2,7 @@
 export interface Host {
   Date?: DateConstructor
   performance: { now(): number }
+  queueMicrotask: (callback: () => void) => void
   console: Record<string, unknown>
   /** Only the workers of browsers have it. */
   WorkerGlobalScope?: unknown
@@ -11,6 +12,8 @@ export interface Host {
     getBuiltinModule?: (name: string) => unknown
     /** Runs the ticks and promise jobs that are due. */
     _tickCallback?: () => void
+    /** Treats an error as uncaught. Returns whether a listener has handled it. */
+    _fatalException?: (error: unknown) => boolean
   }
 }
 
@@ -19,6 +22,8 @@ export const hostGlobals = globalThis as unknown as Host
 /** The part of Node's `async_hooks` that reports which code started a promise. */
 export interface AsyncHooks {
   executionAsyncResource(): object
+  executionAsyncId(): number
+  triggerAsyncId(): number
   AsyncResource: new (type: string) => { asyncId(): number }
   createHook(callbacks: { init(id: number, type: string, trigger: number, resource: object): void }): {
     enable(): void
@@ -44,6 +49,11 @@ let asked = 0
  */
 export function startedSoFar(): number {
   return hooks === undefined ? ++asked : new hooks.AsyncResource('seedbed').asyncId()
+}
+
+/** Returns the numbers of the resource whose callback is running, and of the one that started it. */
+export function runningResources(): number[] {
+  return hooks === undefined ? [] : [hooks.executionAsyncId(), hooks.triggerAsyncId()]
 }
 
 /**

@@ -1,13 +1,15 @@
 import { actingHost, actingTurn } from '../acting.js'
 import { CRASH_SIGNAL } from '../host-env.js'
-import { originOf, round } from './context.js'
+import { NondeterminismError } from './calling-line.js'
+import { currentSite, originOf, round } from './context.js'
 import type { WatchedLightly } from './site.js'
-import { hostGlobals } from './host.js'
+import { hostGlobals, runningResources } from './host.js'
 import { Ours } from './foreign.js'
 
 type Emit = (event: string, ...details: unknown[]) => boolean
 
 let before: Emit | undefined
+let queueBefore = hostGlobals.queueMicrotask
 let inPlace = false
 
 /**
@@ -20,6 +22,8 @@ export function catchRejections(): void {
   inPlace = true
   before = process.emit
   process.emit = filtered
+  if (hostGlobals.queueMicrotask !== queueCaught) queueBefore = hostGlobals.queueMicrotask
+  hostGlobals.queueMicrotask = queueCaught
 }
 
 /** Restores the host's function, unless other code has replaced it meanwhile. */
@@ -28,6 +32,19 @@ export function releaseRejections(): void {
   if (!inPlace || process?.emit !== filtered) return
   inPlace = false
   process.emit = before!
+  if (hostGlobals.queueMicrotask === queueCaught) hostGlobals.queueMicrotask = queueBefore
+}
+
+/** Catches the error of a run's microtask at once. If it reached Node, Node's stack of asynchronous calls would break, which ends the process. */
+function queueCaught(callback: () => void): void {
+  if (actingTurn() === null || typeof callback !== 'function') return queueBefore(callback)
+  queueBefore(() => {
+    try {
+      callback()
+    } catch (error) {
+      if (!passToRun(error)) throw error
+    }
+  })
 }
 
 /** Lets the host finish the processing that an error has interrupted, before anything else happens. */
@@ -37,7 +54,8 @@ export function finishInterrupted(): void {
     try {
       hostGlobals.process?._tickCallback?.()
     } catch (error) {
-      if (!programThrew(error)) throw error
+      // Only Node can repair its stack of asynchronous calls. It then emits `uncaughtException`.
+      if (hostGlobals.process?._fatalException?.(error) !== true) throw error
     }
   }
 }
@@ -46,17 +64,38 @@ export function finishInterrupted(): void {
 const stoppedHandler = (error: unknown): boolean =>
   error === CRASH_SIGNAL && actingTurn()?.steps.hasStopped === true
 
-/** Passes an uncaught error of a hosted program, such as one thrown in a tick, to the host of that program. */
-function programThrew(error: unknown): boolean {
+/** Handles an error that has interrupted the host's ticks. Returns false if it belongs to no turn. */
+function runThrew(error: unknown): boolean {
+  if (actingTurn() !== null) round.interrupted = true
+  return passToRun(error)
+}
+
+/** Passes an uncaught error of a turn to the host of its program, or else to its world. */
+function passToRun(error: unknown): boolean {
+  const turn = actingTurn()
+  if (turn === null) return false
   const program = actingHost()
-  if (program?.uncaught === undefined && !stoppedHandler(error)) return false
-  round.interrupted = true
-  program?.uncaught?.(error, 'uncaughtException')
+  if (program?.uncaught !== undefined) program.uncaught(error, 'uncaughtException')
+  else if (!stoppedHandler(error)) turn.escaped(error)
   return true
 }
 
+/** The last ranges of the host's resources that lightly watched runs have started. A close watch marks each resource instead. */
+const ranges: (readonly [first: number, last: number])[] = []
+const MOST_RANGES = 1000
+
+export function startedByRun(first: number, last: number): void {
+  if (ranges.push([first, last]) > MOST_RANGES) ranges.shift()
+}
+
+/** Returns whether an error comes from the callback of real work that a handler has started. That work has violated `determinism` already. */
+function realWorkThrew(error: unknown): boolean {
+  if (error === CRASH_SIGNAL || error instanceof NondeterminismError || currentSite() !== null) return true
+  return runningResources().some((id) => ranges.some(([first, last]) => first < id && id < last))
+}
+
 function filtered(this: unknown, event: string, ...details: unknown[]): boolean {
-  if (event === 'uncaughtException' && programThrew(details[0])) return true
+  if (event === 'uncaughtException' && (runThrew(details[0]) || realWorkThrew(details[0]))) return true
   if (event === 'unhandledRejection') {
     const [reason, promise] = details
     if (stoppedHandler(reason)) return true

@@ -20,6 +20,8 @@ export interface Watched {
   site(): Site | null
   /** Reports that something depends on more than the seed, so the run cannot be trusted. */
   nondeterministic(site: Site, sentence: string): void
+  /** Makes the event wait for a callback of `process.nextTick` or `queueMicrotask`. */
+  defers(): void
   /** Reports that a handler has started real work, such as a timer, whose end the seed does not decide. */
   startedRealWork(site: Site, work: RealWork): void
   /** Reports the rejection of a promise that was neither returned nor awaited. */

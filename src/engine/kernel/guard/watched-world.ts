@@ -18,6 +18,8 @@ export interface WatchedWorld {
 export interface WorldGuard extends Batch {
   /** Whether a light watch has found something that a close watch should check. */
   readonly suspected: boolean
+  /** Whether an event has waited for a tick. Only a close watch sees ticks, so such a run may differ under a light one. */
+  readonly hasDeferred: boolean
   /**
    * Whether promises settle after each event, even if its handler returned none. In a worker of a browser, this is how a close watch knows
    * which event started the code of a promise.
@@ -31,6 +33,8 @@ export interface WorldGuard extends Batch {
   rest(): Promise<void>
   /** Called when the current handler has returned a promise. */
   handlerWaits(): void
+  /** Called for the error of a callback that belongs to no event. Returns whether the guard has found its cause. */
+  strayError(): boolean
   /** Reports that the environment of a node was used while none of its handlers was running. */
   actedOutside(node: string): Error
 }

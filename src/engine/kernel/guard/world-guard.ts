@@ -4,6 +4,7 @@ import { DiskError } from '../disk.js'
 import { LimitError } from '../limits.js'
 import { macrotask } from '../macrotask.js'
 import { NONE } from '../observer.js'
+import { reasonOf } from '../reason-of.js'
 import { atLine, caller, NondeterminismError, programCall, programLine, theLine } from './calling-line.js'
 import {
   currentSite,
@@ -16,6 +17,7 @@ import {
 } from './context.js'
 import { attended, guarded, outlives } from './guard.js'
 import type { RealWork } from './real-work.js'
+import { startedByRun } from './rejections.js'
 import { Site, type Watched, type WatchedLightly } from './site.js'
 import type { WatchedWorld, WorldGuard } from './watched-world.js'
 import type { Turn } from '../turn.js'
@@ -27,6 +29,7 @@ import { startedSoFar } from './host.js'
  */
 class CloseGuard implements WorldGuard, Watched {
   readonly suspected = false
+  hasDeferred = false
   readonly settlesEach: boolean
   private last: Site | null = null
   private outer: Watched | null = null
@@ -83,6 +86,12 @@ class CloseGuard implements WorldGuard, Watched {
     if (site !== null) site.waits = true
   }
 
+  defers(): void {
+    const { turn } = this.world ?? {}
+    // The events of programs wait anyway.
+    if (turn?.node?.env?.host === null) this.hasDeferred = turn.unsettled = true
+  }
+
   nondeterministic(site: Site, sentence: string): void {
     this.world?.listener.nondeterministic?.(site.node, sentence)
   }
@@ -122,6 +131,11 @@ class CloseGuard implements WorldGuard, Watched {
     return error
   }
 
+  strayError(): boolean {
+    // A callback outside of events belongs to real work or to a stray promise. Both have been reported.
+    return this.on && currentSite() !== null
+  }
+
   strayRejection(site: Site, error: unknown, promise: Promise<unknown>): void {
     if (this.world === null || error instanceof LimitError || error instanceof NondeterminismError) return
     const { world } = this
@@ -136,7 +150,7 @@ class CloseGuard implements WorldGuard, Watched {
       return
     }
     if (!(error instanceof DiskError)) world.listener.uncaught?.(node, error, stray)
-    world.exit(node, error instanceof Error ? error.message : String(error))
+    world.exit(node, reasonOf(error))
   }
 }
 
@@ -150,8 +164,11 @@ class CloseGuard implements WorldGuard, Watched {
  */
 class LightGuard implements WorldGuard, WatchedLightly {
   suspected = false
+  readonly hasDeferred = false
   readonly settlesEach = false
   private spinning = false
+  /** The count of the host's resources at the beginning of the batch, and this count with the ignored ones. */
+  private first = 0
   private started = 0
 
   constructor(private readonly turn: Turn) {}
@@ -163,13 +180,15 @@ class LightGuard implements WorldGuard, WatchedLightly {
 
   begins(): void {
     present.guard = this
-    this.started = startedSoFar()
+    this.first = this.started = startedSoFar()
   }
 
   ends(): void {
     present.guard = null
-    if (startedSoFar() === this.started + 1) return
+    const last = startedSoFar()
+    if (last === this.started + 1) return
     outlives()
+    startedByRun(this.first, last)
     this.suspect()
   }
 
@@ -204,6 +223,10 @@ class LightGuard implements WorldGuard, WatchedLightly {
   actedOutside(node: string): Error {
     this.suspect()
     return new NondeterminismError(`${node} acted outside of its handlers`)
+  }
+
+  strayError(): boolean {
+    return (this.suspected = true)
   }
 
   strayRejection(error: unknown, promise: Promise<unknown>): void {

@@ -1,3 +1,4 @@
+import { ignoresMessages, withoutReceive, withoutTimeout } from '../../../engine/kernel/missing-handler.js'
 import { createProcess } from '../../../engine/kernel/process.js'
 import type {
   ClientFactory,
@@ -35,12 +36,16 @@ export class Handlers {
         break
       case 'deliver': {
         const { from, message } = this.messages.all[event.message]
-        this.settled(site, step, live.process!.receive?.(message, this.sites[from].id))
+        const [process, sender] = [live.process!, this.sites[from].id]
+        if (process.receive === undefined && !ignoresMessages(process, site.role))
+          throw new TypeError(withoutReceive(site.id, sender, process))
+        this.settled(site, step, process.receive?.(message, sender))
         break
       }
       case 'timeout':
         step.timers.delete(event.timer)
-        this.settled(site, step, live.process!.timeout?.(event.timer))
+        if (live.process!.timeout === undefined) throw new TypeError(withoutTimeout(site.id, event.timer))
+        this.settled(site, step, live.process!.timeout(event.timer))
         break
       case 'invoke':
         this.invoke(site, step, live)

@@ -1,0 +1,70 @@
+import type { Process } from './process.js'
+import type { SimNode } from './sim-node.js'
+
+/** The methods of a client that sends requests and ignores the replies. */
+const OF_SENDER = ['start', 'invoke', 'timeout']
+
+/**
+ * Returns whether a process without `receive` means to ignore messages. A process without any method stands for a node that does nothing. A
+ * client may ignore replies, unless it has a further method, which may be a handler with a wrong name.
+ */
+export function ignoresMessages(process: Process, role: string): boolean {
+  return methodsOf(process).every((name) => role === 'client' && OF_SENDER.includes(name))
+}
+
+/** Returns whether a service stands beside servers that do receive messages. It then gets those that are sent to all servers. */
+export function isBystander(service: Process, nodes: readonly SimNode[]): boolean {
+  const mayReceive = ({ role, process }: SimNode): boolean =>
+    role === 'server' && (process === null || process.receive !== undefined)
+  return service.serve !== undefined && nodes.some(mayReceive)
+}
+
+function methodsOf(object: object): string[] {
+  const inherited = Object.getPrototypeOf(object) as object | null
+  if (inherited === null) return []
+  const own = Object.entries(Object.getOwnPropertyDescriptors(object))
+    .filter(([name, { value }]) => name !== 'constructor' && typeof value === 'function')
+    .map(([name]) => name)
+  return [...own, ...methodsOf(inherited)]
+}
+
+/** Describes a message that a process has no method for. */
+export function withoutReceive(id: string, from: string, process: Process): string {
+  const remedy =
+    process.serve === undefined
+      ? 'An empty method ignores all messages'
+      : 'Its method serve gets only the requests of env.call'
+  return `${id} got a message from ${from}, but its process has no method receive(message, from). ${remedy}`
+}
+
+/** Describes a timer that a process has no method for. */
+export function withoutTimeout(id: string, name: string): string {
+  return `the timer "${name}" of ${id} expired, but its process has no method timeout(name)`
+}
+
+/** The error for an event that a process has no method for. If it has a stack, that leads to the call that caused the event. @internal */
+export class MissingHandlerError extends Error {
+  private constructor(
+    message: string,
+    /** The beginning of a sentence that ends with the line of that call. */
+    readonly origin: string,
+    caller: Error | undefined,
+  ) {
+    super(message)
+    this.stack = caller?.stack ?? ''
+  }
+
+  static ofMessage(node: SimNode, from: string): MissingHandlerError {
+    const message = withoutReceive(node.id, from, node.process!)
+    return new MissingHandlerError(message, 'The message was sent', node.callers.receive)
+  }
+
+  static ofTimer(node: SimNode, name: string): MissingHandlerError {
+    return new MissingHandlerError(withoutTimeout(node.id, name), 'The timer was set', node.callers.timeout)
+  }
+
+  static ofOperation(node: SimNode): MissingHandlerError {
+    const message = `${node.id} got an operation, but its process has no method invoke(input, id)`
+    return new MissingHandlerError(message, '', undefined)
+  }
+}
