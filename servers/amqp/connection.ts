@@ -50,7 +50,7 @@ const OLD_CLIENTS = /^(amqplib 0\.(\d\.|10\.[0-6]$)|amqp-client\.js ([12]\.|3\.[
 const LINGER = 30_000
 
 /** The version of RabbitMQ that this server simulates. */
-const VERSION = '4.2.5'
+export const VERSION = '4.2.5'
 
 const CAPABILITIES = [
   'publisher_confirms',

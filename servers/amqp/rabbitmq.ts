@@ -1,4 +1,5 @@
 import { defineServer, option, type Server } from 'seedbed/server'
+import { VERSION } from './connection.js'
 import { amqpMessages } from './describe.js'
 import { RabbitmqNode } from './rabbitmq-node.js'
 
@@ -31,6 +32,7 @@ export interface RabbitmqOptions {
  */
 export const rabbitmq: Server<RabbitmqOptions> = defineServer({
   name: 'rabbitmq',
+  product: `RabbitMQ ${VERSION}`,
   options: {
     port: option.port(5672),
     vhosts: option.other<readonly string[]>(

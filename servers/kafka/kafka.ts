@@ -31,6 +31,7 @@ const INTERVAL = 500
  */
 export const kafka: Server<KafkaOptions> = defineServer({
   name: 'kafka',
+  product: 'Kafka',
   options: brokerOptions,
   prepare: (options) => filled('kafka', { ...singleBroker, ...options }),
   create: (env, given) => new KafkaNode(env, settingsOf(given, [env.id], env.id)),
@@ -47,6 +48,7 @@ export const kafka: Server<KafkaOptions> = defineServer({
 /** A broker or the controller of a cluster. */
 const clusterNode = defineServer({
   name: 'kafkaCluster',
+  product: 'Kafka',
   options: { ...brokerOptions, ...clusterOptions },
   prepare(options) {
     const { brokers, controller } = nodesOf(options)

@@ -29,6 +29,7 @@ export interface KubernetesOptions {
  */
 export const kubernetes: Server<KubernetesOptions> = defineServer({
   name: 'kubernetes',
+  product: 'Kubernetes 1.34',
   options: {
     port: option.port(6443),
     servers: option.integer(2, { min: 1, max: 100 }),

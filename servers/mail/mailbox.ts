@@ -34,6 +34,7 @@ export interface MailboxOptions {
  */
 export const mailbox: Server<MailboxOptions> = defineServer({
   name: 'mailbox',
+  product: 'SMTP',
   word: 'mail',
   options: {
     port: option.port(undefined),

@@ -8,6 +8,7 @@ import {
   type ServerOption,
   shown,
 } from 'seedbed/server'
+import { VERSION } from './commands/members.js'
 import { mongodbData } from './data.js'
 import { mongodbMessages } from './describe.js'
 import type { Saved } from './installed/collections.js'
@@ -70,6 +71,7 @@ const data: ServerData<MongodbNode | InstalledNode, unknown> = {
  */
 export const mongodb: Server<MongodbOptions> = defineServer({
   name: 'mongodb',
+  product: `MongoDB ${VERSION}`,
   options: {
     port: option.port(27_017),
     password: option.other<string | undefined>(undefined, 'a text', (text) => typeof text === 'string'),

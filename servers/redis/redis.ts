@@ -1,5 +1,6 @@
 import { defineServer, option, type Server } from 'seedbed/server'
 import type { Appendfsync } from './append-only-file.js'
+import { VERSION } from './client.js'
 import { checkNames, clusterOf, clusterOption } from './cluster/plan.js'
 import { redisData } from './data.js'
 import { redisMessages } from './describe.js'
@@ -60,6 +61,7 @@ export interface RedisOptions {
  */
 export const redis: Server<RedisOptions> = defineServer({
   name: 'redis',
+  product: `Redis ${VERSION}`,
   options: {
     port: option.port(6379),
     save: option.other(

@@ -27,6 +27,7 @@ export interface S3Options {
  */
 export const s3: Server<S3Options> = defineServer({
   name: 's3',
+  product: 'S3 2006-03-01',
   options: {
     buckets: option.other<readonly string[]>(
       [],

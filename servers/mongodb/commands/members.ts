@@ -6,7 +6,7 @@ import { type Document, fieldOf } from '../values.js'
 import type { Call, Command } from './command.js'
 import { login } from './login.js'
 
-const VERSION = '8.0.0'
+export const VERSION = '8.0.0'
 
 const LIMITS = {
   maxBsonObjectSize: 16_777_216,

@@ -16,6 +16,8 @@ import type { DataTables, ServerData } from './server-data.js'
 export interface ServerDefinition<Options = any, Settings = any> {
   /** The name of its function, with which errors begin. */
   readonly name: string
+  /** The product and version that it simulates, such as `Redis 7.0.15`. `seedbed races` states it. Default: `name`. */
+  readonly product?: string
   readonly options: { readonly [K in keyof Options]: ServerOption<Options[K]> }
   /**
    * Returns the settings for `create`. It runs once when the server is declared, and may check options against each other or read files. Default: the
@@ -70,7 +72,7 @@ export interface Server<Options> {
 }
 
 const FIELDS: Record<keyof ServerDefinition, true> = {
-  ...{ name: true, options: true, prepare: true, join: true, create: true },
+  ...{ name: true, product: true, options: true, prepare: true, join: true, create: true },
   ...{ messages: true, data: true, received: true, word: true, argument: true, env: true, files: true },
 }
 
@@ -138,9 +140,10 @@ function check(definition: ServerDefinition): void {
   const expect = (field: string, found: unknown, expected: string, holds: boolean): void => {
     if (!holds) throw new InputError(`defineServer.${field}`, `found ${shown(found)}; expected ${expected}`)
   }
-  const { name, word = name, messages, argument } = definition
+  const { name, product = name, word = name, messages, argument } = definition
   const options = definition.options as ServerOptions<Record<string, unknown>> | null
   expect('name', name, 'a name such as "nats"', typeof name === 'string' && name !== '')
+  expect('product', product, 'a text such as "NATS 2.11"', typeof product === 'string' && product !== '')
   const wordField = definition.word === undefined ? 'name' : 'word'
   expect(wordField, word, 'a host name: letters, digits and "-"', /^[a-zA-Z][a-zA-Z\d-]*$/.test(word))
   const isObject = typeof options === 'object' && options !== null

@@ -96,11 +96,16 @@ export class Experiment {
       return judgeRace(reference('', last), serial, alone, this.setting.requests)
     }
     const nothing = { answers: [undefined, undefined], changes: [], steps: [], death: undefined }
-    return judgeInterruption(reference('', first), reference('', last), {
-      none: reference('not sent', nothing),
-      once: reference('sent once', a.first),
-      twice: reference('sent twice', a.last),
-    })
+    return judgeInterruption(
+      reference('', first),
+      reference('', last),
+      {
+        none: reference('not sent', nothing),
+        once: reference('sent once', a.first),
+        twice: reference('sent twice', a.last),
+      },
+      this.setting.requests[0],
+    )
   }
 
   private read(trial: Trial, outcome: Outcome): Promise<Outcome> {

@@ -1,9 +1,11 @@
 import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
 import type { MessageFormat } from '../../engine/trace/message-format.js'
+import { definitionOf } from '../../hosting/server/define-server.js'
 import { run, type RunResult } from '../../runs/run/index.js'
 import { formatsOf } from '../../runs/run/programs.js'
 import { checkSeed } from '../../runs/run/simulate.js'
 import { configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
+import type { Services } from '../../runs/scenario/services.js'
 import { failureOf } from '../../runs/search/index.js'
 import { requestsOfClients } from './client-requests.js'
 import type { SetUpInput, TestInput } from './confirm.js'
@@ -11,13 +13,14 @@ import { causeOf, findingOf, idOf, subjectOf } from './findings.js'
 import type { RacesOptions } from './options.js'
 import { sourcesOf } from './requests/index.js'
 import type { Session, Source } from './requests/source.js'
-import { KINDS, type RaceFinding, type RacesResult, type RouteResult, SERIOUS } from './result.js'
+import { KINDS, type RaceFinding, type RacesResult, SERIOUS } from './result.js'
+import { routesOf, shareOf } from './routes.js'
 import { CHECK, type Link, linkedRacesOf } from './scenario.js'
 import { scriptOf } from './script.js'
 import { Search, type Suspect } from './search.js'
-import { isSuccess } from './trials/http.js'
 import { DRIVER, type Service } from './trials/service.js'
-import { isWriter, Walk } from './walk.js'
+import { doubtsOf, verdictOf } from './verdict.js'
+import { Walk } from './walk.js'
 
 /**
  * Finds races in the programs of a scenario, without a check: concurrent requests must end like some serial order of the same requests. The clients, faults and
@@ -53,6 +56,7 @@ function checkOptions(options: RacesOptions): void {
 
 /** The largest number of suspects with one cause that are tried in a new run. */
 const ATTEMPTS = 2
+const REFUTED = 'a new run ends like a serial order'
 
 class Finder {
   private readonly link: Link = {}
@@ -60,6 +64,11 @@ class Finder {
   private readonly parameters: Parameters
   private readonly formats: ReadonlyMap<string, MessageFormat>
   private readonly notes: string[] = []
+  /** The routes with a serious difference that a new run could neither confirm nor refute, with the reason. */
+  private readonly unjudged = new Map<string, string>()
+  private formerNames: ReadonlyMap<string, string> = new Map()
+  /** The versions that nodes have chosen among the installed ones. */
+  private software: Readonly<Record<string, string>> = {}
 
   constructor(
     private readonly scenario: Scenario,
@@ -77,6 +86,7 @@ class Finder {
     const inputs =
       options.requests === undefined ? await requestsOfClients(this.scenario, this.parameters) : []
     const sources = await sourcesOf(options, { folder, inputs, visit: (act) => this.visit(act) })
+    this.formerNames = new Map(sources.flatMap(({ formerNames = [] }) => [...formerNames]))
     const search = await this.search(sources)
     const isShown = ({ kind }: { readonly kind: RaceFinding['kind'] }): boolean =>
       all || SERIOUS.includes(kind)
@@ -86,21 +96,50 @@ class Finder {
       causes.filter(([first]) => isShown(first.difference)),
       search,
     )
-    const ids = new Set([...search.suspects.map(idOfSuspect), ...findings.map(({ id }) => id)])
     const isComplete = search.isDone && options.signal?.aborted !== true
-    if (!isComplete) this.notes.push('the search has ended early')
-    const isTested = isComplete && search.raced.size > 0
+    const routes = routesOf(sources, search, this.unjudged)
+    const share = shareOf(routes, sources, search, options)
+    const servers = this.servers()
+    const undecided = doubtsOf({ isComplete, routes, share, servers, sources, visits: search.visits })
+    const ids = new Set([
+      ...search.suspects.flatMap((suspect) => this.idsOf(suspect)),
+      ...[...findings, ...share.notRaced].map(({ id }) => id),
+    ])
     return {
       scenario: this.scenario.name,
-      verdict: findings.some(({ isAccepted }) => !isAccepted) ? 'fail' : isTested ? 'pass' : 'undecided',
+      verdict: verdictOf(findings, undecided),
+      undecided,
+      share,
+      servers,
       findings,
       minor,
       unusedAccepted: isComplete && options.only === undefined ? accepted.filter((id) => !ids.has(id)) : [],
       sources: sources.map(({ name }) => name),
-      routes: routesOf(sources, search),
+      routes,
       counts: search.counts,
       notes: [...sources.flatMap(({ notes }) => notes), ...search.notes, ...this.notes],
     }
+  }
+
+  private servers(): Record<string, string> {
+    const { process } = this.races.options(this.parameters).servers
+    const { processes } = process as unknown as { readonly processes: Services }
+    return Object.fromEntries(
+      Object.entries(processes).flatMap(([node, factory]) => {
+        const definition = definitionOf(factory)
+        if (definition === undefined) return []
+        const { [node]: chosen = '' } = this.software
+        // A choice without a version is a built-in server.
+        return [[node, /\d/.test(chosen) ? chosen : `${definition.product ?? definition.name} (simulated)`]]
+      }),
+    )
+  }
+
+  /** Returns the id of a suspect, and the one that earlier releases gave it. */
+  private idsOf({ difference, experiment, how }: Suspect): string[] {
+    const { requests } = experiment.setting
+    const former = requests.map((one) => ({ ...one, route: this.formerNames.get(one.route) ?? one.route }))
+    return [requests, former].map((named) => idOf(difference, named, how))
   }
 
   /** Runs the operations, or else the job. */
@@ -132,10 +171,7 @@ class Finder {
     const search = new Search(sources, this.options)
     while (!search.isDone) {
       const result = await this.run([null], (service) => search.continue(service))
-      if (Object.values(result.plan.software ?? {}).some((name) => name.startsWith('PGlite')))
-        search.notes.add(
-          'PGlite runs one transaction at a time: install PostgreSQL to find races between transactions',
-        )
+      this.software = { ...this.software, ...result.plan.software }
       if (result.verdict === 'pass' || search.survive(reasonOf(result))) continue
       if (search.visits.length === 0)
         throw new InputError('', `the service does not run: ${reasonOf(result)}`)
@@ -156,7 +192,7 @@ class Finder {
     finding: Omit<RaceFinding, 'isAccepted' | 'also'>,
     same: readonly Suspect[],
   ): RaceFinding {
-    const ids = [finding.id, ...same.map(idOfSuspect)]
+    const ids = [finding.id, ...same.flatMap((suspect) => this.idsOf(suspect))]
     const subjects = new Set(same.map(({ experiment, how }) => subjectOf(experiment.setting.requests, how)))
     return {
       ...finding,
@@ -180,9 +216,11 @@ class Finder {
       let result: Confirmed | string = ''
       for (const suspect of same.slice(0, ATTEMPTS))
         if (typeof result === 'string') result = await this.confirm(suspect, search)
-      if (typeof result === 'string')
+      if (typeof result === 'string') {
         this.notes.push(`a difference for ${subject} was not confirmed: ${result}`)
-      else if (found.has(result.cause)) found.get(result.cause)!.same.push(...same)
+        if (result !== REFUTED && 'schedule' in same[0].how)
+          this.unjudged.set(same[0].group.visit.request.route, 'its race could not be judged; see the note')
+      } else if (found.has(result.cause)) found.get(result.cause)!.same.push(...same)
       else found.set(result.cause, { finding: result.finding, same: [...same] })
     }
     return [...found.values()]
@@ -212,7 +250,7 @@ class Finder {
       }
       const result = await this.run([...setUp, test])
       const { judged } = this.link
-      reason = result.verdict === 'pass' ? 'a new run ends like a serial order' : reasonOf(result)
+      reason = result.verdict === 'pass' ? REFUTED : reasonOf(result)
       if (judged?.difference === undefined || result.violations[0]?.check !== CHECK) continue
       const failure = failureOf(result, `races:${this.scenario.name}`)
       const finding = { ...findingOf(judged.difference, judged, how, this.formats), script, failure }
@@ -228,9 +266,6 @@ interface Confirmed {
 }
 
 const reasonOf = ({ violations, undecided }: RunResult): string => violations[0]?.message ?? undecided[0]
-
-const idOfSuspect = ({ difference, experiment, how }: Suspect): string =>
-  idOf(difference, experiment.setting.requests, how)
 
 /** Worst first: by kind, and within it those that break a later request. */
 const rankOf = ({
@@ -249,26 +284,4 @@ function byCause(suspects: readonly Suspect[]): Suspect[][] {
     causes.set(cause, [...(causes.get(cause) ?? []), suspect])
   }
   return [...causes.values()]
-}
-
-function routesOf(
-  sources: readonly Source[],
-  { visits, raced, skipped, unsupported }: Search,
-): RouteResult[] {
-  return [...new Set(sources.flatMap(({ routes }) => routes))].map((route): RouteResult => {
-    const own = visits.filter(({ request }) => request.route === route)
-    if (raced.has(route)) return { route, state: 'raced' }
-    const reason = unsupported.get(route) ?? skipped.get(route)
-    if (reason !== undefined || own.some(isWriter))
-      return {
-        route,
-        state: 'skipped',
-        reason: reason ?? 'it was not selected, or the search has ended early',
-      }
-    if (own.some(({ answer }) => isSuccess(answer))) return { route, state: 'reads' }
-    const last = own.at(-1)
-    const death = last?.outcome.death
-    const text = death ? `${death.node} ends with "${death.reason}"` : last?.answer.text
-    return { route, state: 'failed', ...(last && { answer: { status: last.answer.status, text: text! } }) }
-  })
 }

@@ -45,7 +45,7 @@ export function summaryOf(
     logged: `only the log ${tables} differs`,
     overwritten: `one overwrites a value of the other in ${tables}`,
     accepted: statuses,
-    refused: statuses,
+    refused: difference.isDeclined ? 'one request writes nothing, and its answer says so' : statuses,
     answer: 'an answer differs from those of all serial orders',
     repaired: `${tables} is incomplete until the client retries`,
     repeated: 'a retry carries it out a second time',

@@ -16,7 +16,7 @@ export interface RacesOptions extends RequestOptions {
   readonly interrupt?: boolean
   /** Whether findings of all kinds are confirmed and count as failures. Default: false. */
   readonly all?: boolean
-  /** The ids of findings that do not count as failures. Default: none. */
+  /** The ids of findings that do not count as failures, and of routes that need not be raced, such as `not raced: POST /refunds`. Default: none. */
   readonly accepted?: readonly string[]
   /** The seed of the simulation. Default: 0. */
   readonly seed?: number

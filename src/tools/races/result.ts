@@ -109,23 +109,41 @@ export interface RaceFinding {
 /** The outcome of the search for one route. */
 export interface RouteResult {
   readonly route: string
-  /** `raced`: it writes, and was tested. `reads`: it has succeeded without writing. `failed`: it has never succeeded. `skipped`: see `reason`. */
+  /** `raced`: it writes, and was tested. `reads`: it has succeeded, and only reads. `failed`: it has never succeeded. `skipped`: see `reason`. */
   readonly state: 'raced' | 'reads' | 'failed' | 'skipped'
   /** The last answer of a route that has failed. Missing if it was never sent. */
   readonly answer?: { readonly status: number; readonly text: string }
   readonly reason?: string
 }
 
+/** The share of the writing routes that was raced. */
+export interface RouteShare {
+  readonly raced: number
+  /** The number of routes that were seen to write, or have a writing method and were not seen to only read. */
+  readonly writing: number
+  /** The writing routes that were not raced, each with the id that accepts this. */
+  readonly notRaced: readonly { readonly route: string; readonly id: string; readonly isAccepted: boolean }[]
+  /** The routes for sign-up and login, which the numbers leave out. Empty if no other route writes. */
+  readonly signUpAndLogin: readonly string[]
+  /** Whether the numbers count only the routes that the option `only` selects. */
+  readonly isSelection: boolean
+}
+
 /** The result of `findRaces`. @public */
 export interface RacesResult {
   readonly scenario: string
-  /** `fail` if a shown finding is not accepted. `undecided` if no request that writes could be tested. */
+  /** `fail` if a shown finding is not accepted. Otherwise `undecided` if the field `undecided` has a reason. */
   readonly verdict: 'pass' | 'fail' | 'undecided'
+  /** The reasons why too little was tested for a pass, each with its remedy. */
+  readonly undecided: readonly string[]
+  readonly share: RouteShare
+  /** The product and version of each server, by node, such as `PostgreSQL 17.2` or `Redis 7.0.15 (simulated)`. */
+  readonly servers: Readonly<Record<string, string>>
   /** The confirmed findings of the kinds that are shown, worst first, one for each cause. */
   readonly findings: readonly RaceFinding[]
   /** The findings of the other kinds. They are not confirmed. Empty with the option `all`. */
   readonly minor: readonly RaceFinding[]
-  /** The accepted ids that no finding has. */
+  /** The accepted ids that no finding and no route has. */
   readonly unusedAccepted: readonly string[]
   /** The files and URLs from which the requests come. */
   readonly sources: readonly string[]

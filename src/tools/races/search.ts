@@ -33,6 +33,9 @@ const RUNS = 20
 const DEATHS = 3
 const [UNAUTHORIZED, FORBIDDEN, TOO_MANY_REQUESTS] = [401, 403, 429]
 
+export const isSelected = (route: string, only: RacesOptions['only']): boolean =>
+  only?.some((text) => route.includes(text)) ?? true
+
 /** A trial has shown that the service has state which was not restored. */
 class Stale extends Error {
   constructor(readonly status: number | undefined) {
@@ -127,9 +130,7 @@ export class Search {
 
   private tasksOf({ visits }: Walk): Task[] {
     const { only, pairs = 3, interrupt = true } = this.options
-    const isWanted = ({ request }: Visit): boolean =>
-      only?.some((text) => request.route.includes(text)) ?? true
-    const writers = writersIn(visits).filter(isWanted)
+    const writers = writersIn(visits).filter(({ request }) => isSelected(request.route, only))
     const { groups, skipped } = pairsOf(writers, pairs)
     this.counts.skippedPairs = skipped
     return [
@@ -281,10 +282,12 @@ export class Search {
   }
 
   /** Returns whether noise may explain a difference, or later requests may show that it is harmful. */
-  private needsCloserLook({ kind }: Difference): boolean {
+  private needsCloserLook({ kind, isDeclined }: Difference): boolean {
     return (
       kind !== 'died' &&
-      (this.options.all === true || ['data', 'partial', 'leftover', 'logged', 'overwritten'].includes(kind))
+      (isDeclined === true ||
+        this.options.all === true ||
+        ['data', 'partial', 'leftover', 'logged', 'overwritten'].includes(kind))
     )
   }
 }

@@ -21,6 +21,8 @@ export interface Visit extends Sending {
   readonly pace: Pace
   /** Whether programs have sent statements or messages long after the answer. */
   readonly hasPollers: boolean
+  /** The servers at which it or a worker has committed a transaction. */
+  readonly committers: readonly string[]
 }
 
 export const writesOf = ({ statements }: Pick<Visit, 'statements'>): string[] => [
@@ -107,6 +109,7 @@ export class Walk implements Session {
       statements: widened(outcome),
       pace,
       hasPollers,
+      committers: [...board.committers],
     })
     this.remember([changes, request], n)
     if (sending.isUndone === true) await service.restore(base)

@@ -46,7 +46,7 @@ describe('the text', () => {
 
         id          data in db/shows: POST /shows/hamlet/bookings twice
 
-      seats · failed · 1 finding
+      seats · failed · 1 finding · 1 of 1 writing route raced · PostgreSQL 17.2
 
         routes      1 of 1 reached, 1 raced; from openapi.yaml
         trials      2 concurrent, 4 interrupted
@@ -113,10 +113,10 @@ describe('the text', () => {
   })
 
   it.each(['x'.repeat(900), '漢字 '.repeat(200), ODD.repeat(5)])(
-    'fits 100 columns, except for ids',
+    'fits 100 columns, except for ids and the verdict',
     (long) => {
       const lines = describeRaces(resultWith(long)).split('\n')
-      expect(lines.filter((line) => stringWidth(line) > 100 && !line.startsWith('  id '))).toEqual([])
+      expect(lines.filter((line) => stringWidth(line) > 100 && !/^ +id | · failed · /.test(line))).toEqual([])
     },
   )
 })
@@ -193,9 +193,11 @@ describe('JUnit XML', () => {
   })
 
   it('does not look passed if the search is undecided', () => {
-    expect(racesJunit(resultOf([], { verdict: 'undecided', routes: [] }))).toContain(
-      '<error message="no request that writes',
-    )
+    expect(
+      racesJunit(
+        resultOf([], { verdict: 'undecided', undecided: ['no request that writes was tested'], routes: [] }),
+      ),
+    ).toContain('<error message="no request that writes')
   })
 })
 

@@ -65,6 +65,9 @@ export function resultOf(findings: readonly RaceFinding[], more: Partial<RacesRe
   return {
     scenario: 'seats',
     verdict: findings.some(({ isAccepted }) => !isAccepted) ? 'fail' : 'pass',
+    undecided: [],
+    share: { raced: 1, writing: 1, notRaced: [], signUpAndLogin: [], isSelection: false },
+    servers: { db: 'PostgreSQL 17.2' },
     findings,
     minor: [],
     unusedAccepted: [],
@@ -111,6 +114,8 @@ export function resultWith(text: string): RacesResult {
     scenario: text,
     unusedAccepted: [text],
     sources: [text],
+    undecided: [text],
+    servers: { [text]: text },
     notes: [text],
     routes: [
       { route: sent.route, state: 'raced' },

@@ -18,7 +18,7 @@ Exit codes:
   0  no new finding
   1  a finding that is not accepted
   2  wrong usage or input
-  3  undecided: no request that writes could be tested`
+  3  undecided: too little was tested, such as fewer than half of the writing routes`
 
 export function racesCommand(done: (exit: Exit) => void): Command {
   const collect = (text: string, before: readonly string[] = []): string[] => [...before, text]
@@ -66,7 +66,10 @@ export function racesCommand(done: (exit: Exit) => void): Command {
       '--accepted <file>',
       'the file with accepted findings (default: <name>.accepted-races.txt beside the scenario)',
     )
-    .option('--accept', 'add the findings to that file')
+    .option(
+      '--accept',
+      'add the findings to that file, and the routes that were not raced if they are too many',
+    )
     .option('--out <folder>', 'the folder for failure files and scripts', FAILURES)
     .option('--report <file>', 'write a report as one HTML file')
     .option('--junit <file>', 'write the result as JUnit XML')

@@ -7,6 +7,7 @@ import { racesPage } from '../../races/report/html.js'
 import { racesJunit } from '../../races/report/junit.js'
 import { newFindings } from '../../races/report/parts.js'
 import { RacesText } from '../../races/report/text.js'
+import { routesToAccept, withAccepted } from '../../races/verdict.js'
 import { counted } from '../../report/html/page.js'
 import { safeText } from '../../report/text/safe-text.js'
 import { refused } from '../bad-input.js'
@@ -59,12 +60,13 @@ export async function searchRaces(named: string | undefined, given: RacesArgumen
   const { result: found, isInterrupted } = await search(scenario, { ...options, parameters })
   const fresh = newFindings(found)
   const kept = new Map(fresh.map((finding) => [finding.id, keepFinding(finding, reference, parameters, out)]))
-  const ids = fresh.map(({ id }) => id)
+  const lacking = isInterrupted ? [] : routesToAccept(found)
+  const ids = [...fresh.map(({ id }) => id), ...lacking]
   const isAdded =
     accept === true &&
     ids.length > 0 &&
     attempt('--accept', acceptedFile, () => addAccepted(acceptedFile, ids))
-  const result = isAdded ? withAllAccepted(found, isInterrupted) : found
+  const result = isAdded ? withAccepted(found, ids) : found
   const written = Object.entries({
     report: [report, racesPage],
     junit: [junit, racesJunit],
@@ -81,7 +83,7 @@ export async function searchRaces(named: string | undefined, given: RacesArgumen
       ...(isInterrupted ? ['Interrupted: the search is incomplete.'] : []),
       ...(isAdded
         ? [
-            `Added ${counted(ids.length, 'finding')} to ${acceptedFile}:`,
+            `Added ${counted(ids.length, lacking.length > 0 ? 'line' : 'finding')} to ${acceptedFile}:`,
             ...ids.map((id) => `  ${id.replaceAll('\n', ' ')}`),
           ]
         : []),
@@ -161,11 +163,6 @@ async function search(
     progress.end()
     interrupt.release()
   }
-}
-
-function withAllAccepted(result: RacesResult, isInterrupted: boolean): RacesResult {
-  const findings = result.findings.map((finding) => ({ ...finding, isAccepted: true }))
-  return { ...result, findings, verdict: isInterrupted ? 'undecided' : 'pass' }
 }
 
 function exitOf({ verdict }: RacesResult, isInterrupted: boolean): Exit {

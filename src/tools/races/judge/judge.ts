@@ -1,6 +1,7 @@
 import type { HttpRequest } from '../requests/source.js'
 import type { RaceKind } from '../result.js'
 import { isSuccess, NEVER_ANSWERED } from '../trials/http.js'
+import { answersOtherwise, hasStoodBack } from './declined.js'
 import { harmlessKindOf, isRecord } from './harmless.js'
 import { canonical, compared, type Normal, type NormalRow } from './normalise.js'
 
@@ -19,6 +20,8 @@ export interface Difference {
   readonly tables: readonly string[]
   /** The position of a later request that fails only after this trial. */
   readonly breaks: number | undefined
+  /** Whether it is minor only because an answer differs from the success. Noise in the answer may be the reason. */
+  readonly isDeclined?: boolean
 }
 
 function differing(a: Normal, b: Normal): NormalRow[] {
@@ -59,6 +62,8 @@ export function judgeRace(
   const kind = kindOfRace(trial, closest, alone, requests)
   if (kind === undefined) return undefined
   const difference = differenceOf(kind, trial, closest)
+  if (kind === 'data' && difference.breaks === undefined && hasStoodBack(trial, serial, alone, requests))
+    return { ...difference, kind: 'refused', isDeclined: true }
   const isHarmful = ['leftover', 'logged', 'overwritten'].includes(kind) && difference.breaks !== undefined
   return isHarmful ? { ...difference, kind: 'data' } : difference
 }
@@ -95,6 +100,7 @@ export function judgeInterruption(
   first: Normal,
   last: Normal,
   { none, once, twice }: Readonly<Record<'none' | 'once' | 'twice', Reference>>,
+  request: HttpRequest,
 ): Difference | undefined {
   if (last.outcome.death !== undefined) return differenceOf('died', last, [once, none])
   const hasSucceeded = last.outcome.answers.some(isSuccess)
@@ -105,6 +111,13 @@ export function judgeInterruption(
   if (last.state === twice.state) return differenceOf('repeated', last, [once, none])
   const difference = differenceOf('leftover', last, [once, none, twice])
   const isSerious = difference.breaks !== undefined || isMiscounted(last, once)
+  const successes = [once.replies[0], twice.replies[1]]
+  if (
+    isSerious &&
+    last.state === none.state &&
+    answersOtherwise(last.replies.findLast(Boolean), successes, request)
+  )
+    return { ...difference, references: [once, none], isDeclined: true }
   return { ...difference, references: [once, none], ...(isSerious && { kind: 'partial' }) }
 }
 

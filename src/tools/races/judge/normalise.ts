@@ -26,6 +26,12 @@ export interface NormalRow extends Change {
   readonly text: string
 }
 
+export interface Reply {
+  readonly status: number
+  readonly location: unknown
+  readonly body: unknown
+}
+
 export interface Normal {
   readonly outcome: Outcome
   readonly rows: readonly NormalRow[]
@@ -35,6 +41,8 @@ export interface Normal {
   readonly state: string
   readonly statuses: readonly (number | undefined)[]
   readonly answers: string
+  /** The status, the `Location` and the body of each answer. */
+  readonly replies: readonly (Reply | undefined)[]
   /** The values of rows and answers, by path. */
   readonly leaves: ReadonlyMap<string, readonly string[]>
 }
@@ -68,17 +76,21 @@ export function normalise(outcome: Outcome, context: Context): Normal {
   const places = (id: string): string => [...(plain.occurrences.get(id) ?? [])].sort().join()
   const linkOf = (id: string): string => (hashString(places(id)) >>> 0).toString(36).slice(0, 4)
   const linked = new Normaliser(context, keys, (id) => `${nameOf(id)} ${linkOf(id)}`).rowsOf(changes)
-  const answers = outcome.answers.map(
-    (answer, i) =>
-      answer && plain.valueOf(answer.json ?? answer.text, `${context.requests[i].route} ${answer.status}`),
-  )
+  const replies = outcome.answers.map((answer, i): Reply | undefined => {
+    if (answer === undefined) return undefined
+    const { status, headers, json, text } = answer
+    const path = `${context.requests[i].route} ${status}`
+    const location = headers.location && plain.valueOf(headers.location, `${path} location`)
+    return { status, location, body: plain.valueOf(json ?? text, path) }
+  })
   return {
     outcome,
     rows,
     linked,
     state: linked.map(({ text }) => text).join('\n'),
     statuses: outcome.answers.map((answer) => answer?.status),
-    answers: JSON.stringify(answers),
+    answers: JSON.stringify(replies.map((reply) => reply?.body)),
+    replies,
     leaves: plain.leaves,
   }
 }

@@ -42,15 +42,15 @@ pre mark { display: inline-block; min-width: 100% } pre i { color: var(--soft); 
 
 /** Returns the result of a search as one HTML page without scripts. */
 export function racesPage(result: RacesResult, commands: CommandsById = new Map()): string {
-  const { scenario, verdict, routes, counts, notes } = result
+  const { scenario, verdict, share, counts, notes } = result
   const findings = newFindings(result)
   const accepted = result.findings.filter(({ isAccepted }) => isAccepted)
   const notTested = untested(result)
   const list = findings.map(({ summary }, i) => `<li><a href="#finding-${i + 1}">${text(summary)}</a></li>`)
   const body = [
-    `<h1>Races in ${text(scenario)}${verdictBadge(verdict)}</h1><p class="sub">${headline(result)}</p>`,
+    `<h1>Races in ${text(scenario)}${verdictBadge(verdict)}</h1><p class="sub">${text(headline(result).join(' · '))}</p>`,
     '<div class="tiles">',
-    tile(routes.filter(({ state }) => state === 'raced').length, 'routes raced'),
+    tile(share.raced, `of ${counted(share.writing, 'writing route')} raced`),
     tile(notTested.length, 'routes not tested'),
     tile(counts.concurrent, 'concurrent trials'),
     tile(counts.interrupted, 'interrupted trials'),

@@ -15,7 +15,8 @@ interface TestCase {
 
 /** Returns the result of a search as JUnit XML: a test case for each route that was raced or not tested. A finding belongs to the routes of its requests. */
 export function racesJunit(result: RacesResult, commands: CommandsById = new Map()): string {
-  const { scenario, findings, routes, verdict } = result
+  const { scenario, findings, routes, verdict, undecided, share, servers } = result
+  const summary = headline(result).join(' · ')
   const text = new RacesText(commands)
   const routesOf = ({ requests }: RaceFinding): string[] => requests.map(({ route }) => route)
   const raced = new Set([
@@ -38,15 +39,27 @@ export function racesJunit(result: RacesResult, commands: CommandsById = new Map
     if (!raced.has(name)) cases.push({ name, outcome: { element: 'skipped', message: `not tested: ${why}` } })
   // Without this case, CI would show an undecided search as passed.
   if (verdict === 'undecided')
-    cases.push({ name: 'the search', outcome: { element: 'error', message: headline(result) } })
+    cases.push({
+      name: 'the search',
+      outcome: { element: 'error', message: undecided.join('. '), text: summary },
+    })
   const count = (element: string): number =>
     cases.filter(({ outcome }) => outcome?.element === element).length
   const counts = `tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}"`
   const suite = xml(`races in ${scenario}`)
+  const properties = [
+    ['verdict', `${verdict} · ${summary}`],
+    ['writing routes', String(share.writing)],
+    ['writing routes raced', String(share.raced)],
+    ...Object.entries(servers).map(([node, product]) => [`server ${node}`, product]),
+  ]
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="seedbed races" ${counts}>`,
     `  <testsuite name="${suite}" ${counts} skipped="${count('skipped')}">`,
+    '    <properties>',
+    ...properties.map(([name, value]) => `      <property name="${xml(name)}" value="${xml(value)}"/>`),
+    '    </properties>',
     ...cases.map((one) => `    ${caseXml(one, suite)}`),
     '  </testsuite>',
     '</testsuites>',

@@ -39,20 +39,23 @@ export function newFindings({ findings }: RacesResult): RaceFinding[] {
   return findings.filter(({ isAccepted }) => !isAccepted)
 }
 
-/** Returns the result in a few words. */
-export function headline(result: RacesResult): string {
+/** Returns the parts of the verdict line after the verdict: the findings, the share of routes, and the servers. */
+export function headline(result: RacesResult): string[] {
   const { length } = newFindings(result)
   const noun = length < result.findings.length ? 'new finding' : 'finding'
-  if (length > 0) return counted(length, noun)
-  if (result.verdict === 'pass') return `no ${noun}s`
-  return result.routes.some(({ state }) => state === 'raced')
-    ? 'the search is incomplete'
-    : 'no request that writes was tested'
+  const { raced, writing, notRaced, isSelection } = result.share
+  const accepted = notRaced.filter(({ isAccepted }) => isAccepted).length
+  const routes = counted(writing, isSelection ? 'selected writing route' : 'writing route')
+  return [
+    length > 0 ? counted(length, noun) : `no ${noun}s`,
+    `${raced} of ${routes} raced${accepted > 0 ? `, ${accepted} accepted as not raced` : ''}`,
+    ...new Set(Object.values(result.servers)),
+  ]
 }
 
 /** Returns the lines about the whole search, each with its heading. */
 export function overview(result: RacesResult): [heading: string, text: string][] {
-  const { findings, minor, unusedAccepted, sources, routes, counts } = result
+  const { findings, minor, unusedAccepted, sources, routes, counts, undecided, share } = result
   const having = (wanted: RouteResult['state']): number =>
     routes.filter(({ state }) => state === wanted).length
   const kinds = [...new Set(minor.map(({ kind }) => kind))].map(
@@ -63,10 +66,15 @@ export function overview(result: RacesResult): [heading: string, text: string][]
   const leftOut =
     counts.skippedPairs > 0 ? `; --pairs allows ${counted(counts.skippedPairs, 'more pair')}` : ''
   const lines: [string, string | false][] = [
+    ...undecided.map((reason): [string, string] => ['undecided', reason]),
     ['minor', minor.length > 0 && `${kinds.join(', ')}; --all confirms and shows them`],
     ['accepted', accepted.length > 0 && counted(accepted.length, 'finding')],
     ...unusedAccepted.map((id, i): [string, string] => [i === 0 ? 'not found' : '', `${id} (accepted)`]),
     ['routes', sources.length > 0 ? `${reached}; from ${sources.join(', ')}` : reached],
+    [
+      'logins',
+      share.signUpAndLogin.length > 0 && `not counted as writing routes: ${share.signUpAndLogin.join(', ')}`,
+    ],
     ['trials', `${counts.concurrent} concurrent, ${counts.interrupted} interrupted${leftOut}`],
   ]
   return lines.filter((line): line is [string, string] => line[1] !== false)

@@ -44,7 +44,7 @@ export function describeRaces(result: RacesResult): string {
   return new RacesText().of(result)
 }
 
-/** Formats results for a terminal of 100 columns. Only commands and ids are longer, so that they can be copied. */
+/** Formats results for a terminal of 100 columns. Only the verdict line, commands and ids are longer, so that they can be searched and copied. */
 export class RacesText {
   constructor(
     private readonly commands: CommandsById = new Map(),
@@ -60,7 +60,7 @@ export class RacesText {
     const more = routes.length - MOST_UNTESTED
     return this.joined([
       ...newFindings(result).flatMap((finding, i) => [...this.findingLines(finding, `${i + 1}. `), '']),
-      `${bold(fitted(result.scenario, 40, 1)[0])} · ${word} · ${headline(result)}`,
+      [bold(fitted(result.scenario, 40, 1)[0]), word, ...headline(result).map(visible)].join(' · '),
       '',
       ...overview(result).flatMap(([heading, text]) => this.paragraph(heading, text)),
       ...this.labelled('not tested', [

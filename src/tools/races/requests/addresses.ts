@@ -6,7 +6,7 @@ const USUAL = ['', '/api', '/api/v1', '/v1']
 
 const exists = ({ status }: HttpAnswer): boolean => status !== 0 && status !== 404 && status !== 405
 
-const prefixOf = (server: string): string =>
+export const prefixOf = (server: string): string =>
   server.replace(/^(\w*:)?\/\/[^/]*|^[^/]+/, '').replace(/\/+$/, '')
 
 /** Finds the origin and the prefix of routes by trying, because the hosts of a document are not those of the simulation. */

@@ -11,6 +11,11 @@ const COMMENT = /^\s*(#|\/\/)/
 /** Requests of other protocols. */
 const FOREIGN = /^(WEBSOCKET|GRPC|GRAPHQL|WS|MQTT|AMQP|SSE|curl|run|import)\s/
 
+const FOREIGN_WRITE =
+  /^(GRPC|GRAPHQL[^]*\bmutation\b|curl[^]*\s(-X *(?!GET)\w|--request (?!GET)|-[dF]\b|--(data|json|form)))/
+/** A request that has become part of the body of the one before it. */
+const SWALLOWED = /^(POST|PUT|PATCH|DELETE) +((?:https?:|\/|\{\{)\S*)/
+
 interface Line {
   readonly text: string
   readonly number: number
@@ -26,12 +31,13 @@ export function readHttpFile(
   file: string,
   folder: string,
   environment: ReadonlyMap<string, string>,
-): { steps: Step[]; notes: string[] } {
+): { steps: Step[]; notes: string[]; unsent: Map<string, string> } {
   const name = nameOf(file)
   const outer = new Map([...environmentNear(file), ...environment])
   const definitions = new Map<string, Line[]>()
   const steps: Step[] = []
   const notes: string[] = []
+  const unsent = new Map<string, string>()
   const included = ({ text, number }: Line, isMultipart: boolean): string => {
     const path = /^<@?\w*\s+(\S.*)$/.exec(text)?.[1].trim()
     if (path === undefined || path.endsWith('>')) return text
@@ -57,6 +63,16 @@ export function readHttpFile(
     const { text: first, number } = lines[at++]
     if (FOREIGN.test(first.trim())) {
       notes.push(`${name}, line ${number}: ${first.trim().split(/\s/)[0]} is not used`)
+      if (
+        FOREIGN_WRITE.test(
+          lines
+            .slice(at - 1)
+            .map(({ text }) => text)
+            .join('\n')
+            .trim(),
+        )
+      )
+        unsent.set(first.trim().slice(0, 100), 'only requests in the form of HTTP are sent')
       continue
     }
     const [, verb = 'GET', target, bare] = REQUEST.exec(first.trim()) ?? []
@@ -94,6 +110,11 @@ export function readHttpFile(
     const isMultipart = type.includes('multipart')
     const kept =
       isMultipart || type.startsWith('text/') ? rest : rest.filter(({ text }) => !COMMENT.test(text))
+    for (const line of isMultipart || /^text\/|http/.test(type) ? [] : kept) {
+      const [route] = SWALLOWED.exec(line.text) ?? []
+      if (route !== undefined)
+        unsent.set(route, `${name}, line ${line.number}: put a line with ### before it`)
+    }
     const texts = kept.map((line) => included(line, isMultipart))
     const body = (
       type.includes('urlencoded')
@@ -118,7 +139,7 @@ export function readHttpFile(
     })
   }
   if (steps.length === 0) throw new InputError(name, 'there is no request in it, such as "POST /orders"')
-  return { steps, notes }
+  return { steps, notes, unsent }
 }
 
 /** Splits a file at `###`, and takes the scripts out of each part. */

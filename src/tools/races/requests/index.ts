@@ -15,6 +15,7 @@ import {
   fetchDocuments,
   filesIn,
   isHttpFile,
+  textOrNothing,
 } from './search.js'
 import type { RequestOptions, Session, Source } from './source.js'
 import { visitorsSource } from './visitors.js'
@@ -70,13 +71,16 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
   const mayServe = written.length === 0 || code.some((text) => /swagger|openapi/i.test(text))
   const paths = documentPaths(code)
   const answers = mayServe ? await site.visit((session) => fetchDocuments(session, { paths }, options)) : []
-  const served = answers.flatMap((one) => reader.tried(() => reader.source(documentIn(one))))
+  const served = answers.flatMap((one) =>
+    reader.tried(
+      () => reader.source(documentIn(one)),
+      () => one.text,
+    ),
+  )
   // People write a `.http` file for the requests that matter, so it is never left out.
   const isHttp = (one: Source): boolean => reader.forms.get(one) === 'http'
-  const sources = [
-    ...distinct([...served, ...written.filter((one) => !isHttp(one))]),
-    ...written.filter(isHttp),
-  ]
+  const documents = [...served, ...written.filter((one) => !isHttp(one))]
+  const sources = [...distinct(documents), ...written.filter(isHttp)]
   // Visitors would hide that the document of the service is broken.
   if (sources.length === 0 && reader.errors.length > 0) throw reader.errors[0]
   const first = sources[0] ?? visitorsSource(site.inputs, options)
@@ -86,18 +90,30 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
       `found no OpenAPI document, Postman collection or .http file in ${nameOf(site.folder)} or at the service, and the scenario has no visitors. Name one, or write a .http file with a line such as "POST /orders"`,
     )
   const skipped = reader.errors.slice(0, 5).map(({ message }) => `not used: ${message}`)
-  return [{ ...first, notes: [...first.notes, ...skipped] }, ...sources.slice(1)]
+  const sent = new Set(sources.flatMap(({ routes }) => routes).map(routeKey))
+  const leftOut = documents.flatMap(({ name, routes }) =>
+    routes
+      .filter((route) => !sent.has(routeKey(route)))
+      .map((route) => [route, `${name} is not used; name all documents with --requests`] as const),
+  )
+  const unsent = new Map([...(first.unsent ?? []), ...leftOut])
+  return [
+    { ...first, notes: [...first.notes, ...skipped], unsent, unread: reader.unread },
+    ...sources.slice(1),
+  ]
 }
+
+/** Returns a text that is equal for the names that different documents give one route. */
+export const routeKey = (route: string): string =>
+  route.replace(/\{[^}]*\}/g, '{}').replace(/ (\/api)?(\/v\d+)?|\/$/g, '')
 
 /** Leaves out documents that mostly repeat the routes of earlier ones. */
 function distinct(sources: readonly Source[]): Source[] {
   const known = new Set<string>()
-  const keyOf = (route: string): string =>
-    route.replace(/\{[^}]*\}/g, '{}').replace(/ (\/api)?(\/v\d+)?|\/$/g, '')
   return sources
     .filter(({ routes }) => {
-      const isNew = routes.filter((route) => !known.has(keyOf(route))).length * 2 > routes.length
-      if (isNew) for (const route of routes) known.add(keyOf(route))
+      const isNew = routes.filter((route) => !known.has(routeKey(route))).length * 2 > routes.length
+      if (isNew) for (const route of routes) known.add(routeKey(route))
       return isNew
     })
     .slice(0, MOST_FOUND)
@@ -107,6 +123,8 @@ function distinct(sources: readonly Source[]): Source[] {
 class Reader {
   /** The errors of documents that were found, and not named. */
   readonly errors: InputError[] = []
+  /** The places of those errors that have lost writing requests. */
+  readonly unread: string[] = []
   readonly forms = new Map<Source, 'openapi' | 'http'>()
   private readonly environment = new Map<string, string>()
 
@@ -116,12 +134,14 @@ class Reader {
     private readonly isNamed: boolean,
   ) {}
 
-  tried<T>(read: () => T): T[] {
+  /** @param text - returns the text of the document */
+  tried<T>(read: () => T, text: () => string): T[] {
     try {
       return [read()]
     } catch (error) {
       if (this.isNamed || !(error instanceof InputError)) throw error
       this.errors.push(error)
+      if (/\b(post|put|patch|delete)\b/i.test(text())) this.unread.push(error.field)
       return []
     }
   }
@@ -130,7 +150,10 @@ class Reader {
     const documents = files
       .filter((file) => !isHttpFile(file))
       .flatMap((file) =>
-        this.tried(() => ({ name: nameOf(file), file, value: parsed(nameOf(file), textOf(file)) })),
+        this.tried(
+          () => ({ name: nameOf(file), file, value: parsed(nameOf(file), textOf(file)) }),
+          () => textOrNothing(file, Infinity),
+        ),
       )
       .filter(({ name, value }) => {
         const variables = isOpenApi(value) || isCollection(value) ? undefined : environmentIn(value)
@@ -140,12 +163,18 @@ class Reader {
         return variables === undefined
       })
       .sort((a, b) => Number(isOpenApi(b.value)) - Number(isOpenApi(a.value)))
-    const sources = documents.flatMap((document) => this.tried(() => this.source(document)))
-    const scripts = files
-      .filter(isHttpFile)
-      .flatMap((file) =>
-        this.tried(() => ({ name: nameOf(file), ...readHttpFile(file, this.folder, this.environment) })),
-      )
+    const sources = documents.flatMap((document) =>
+      this.tried(
+        () => this.source(document),
+        () => textOrNothing(document.file, Infinity),
+      ),
+    )
+    const scripts = files.filter(isHttpFile).flatMap((file) =>
+      this.tried(
+        () => ({ name: nameOf(file), ...readHttpFile(file, this.folder, this.environment) }),
+        () => textOrNothing(file, Infinity),
+      ),
+    )
     if (scripts.length === 0) return sources
     // One file often has the login that the others need.
     const name =
@@ -153,7 +182,11 @@ class Reader {
         ? `${scripts[0].name} and ${scripts.length - 1} more`
         : scripts.map((one) => one.name).join(', ')
     const [steps, notes] = [scripts.flatMap((one) => one.steps), scripts.flatMap((one) => one.notes)]
-    const script = this.tried(() => scriptSource(name, steps, notes, this.options))
+    const unsent = new Map(scripts.flatMap((one) => [...one.unsent]))
+    const script = this.tried(
+      () => scriptSource(name, steps, { notes, unsent }, this.options),
+      () => steps.map(({ method }) => method).join(),
+    )
     for (const one of script) this.forms.set(one, 'http')
     return [...sources, ...script]
   }
@@ -161,13 +194,13 @@ class Reader {
   source(document: Document): Source {
     const { name, value, file } = document
     if (isOpenApi(value)) {
-      const { operations, notes } = readOpenApi(document, this.folder, this.isNamed && file !== undefined)
+      const { operations, ...left } = readOpenApi(document, this.folder, this.isNamed && file !== undefined)
       const play = async (session: Session): Promise<void> => {
         const player = new Player(session, operations, this.options)
         await player.locate()
         await player.play()
       }
-      const source = { name, routes: operations.map(({ route }) => route), notes, play }
+      const source = { name, routes: operations.map(({ route }) => route), ...left, play }
       this.forms.set(source, 'openapi')
       return source
     }
@@ -177,6 +210,6 @@ class Reader {
         'expected an OpenAPI document with `openapi` or `swagger`, a Postman collection of version 2 with `item`, or a file whose name ends in .http',
       )
     const { steps, notes } = readCollection(document, this.environment)
-    return scriptSource(name, steps, notes, this.options)
+    return scriptSource(name, steps, { notes }, this.options)
   }
 }

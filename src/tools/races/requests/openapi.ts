@@ -32,7 +32,7 @@ export function readOpenApi(
   document: Document,
   folder: string,
   isStrict: boolean,
-): { operations: Operation[]; notes: string[] } {
+): { operations: Operation[]; notes: string[]; unsent: Map<string, string> } {
   const { name, file } = document
   const api = fieldsOf(document.value)
   const expected = (place: string, what: string, found: unknown): InputError =>
@@ -49,10 +49,18 @@ export function readOpenApi(
   if (references.broken.length > 3)
     notes.push(`${name}: ${references.broken.length - 3} more $ref are broken`)
 
+  const unsent = new Map<string, string>()
   const found = Object.entries(fieldsOf(api.paths)).flatMap(([path, item]) => {
     if (path.startsWith('x-') || item === null) return []
     if (!isRecord(item)) throw expected(`paths.${path}`, 'an object with methods', item)
-    return METHODS.filter((method) => method in item).map((method) => ({ path, item, method }))
+    if (
+      Object.keys(item).length === 0 &&
+      references.broken.some(({ error }) => error.field.endsWith(`paths.${path}`))
+    )
+      unsent.set(`* ${path}`, 'its $ref is broken')
+    const keysOf = (method: string): string[] =>
+      Object.keys(item).filter((key) => key.toLowerCase() === method)
+    return METHODS.flatMap(keysOf).map((method) => ({ path, item, method }))
   })
   refuseManyRoutes(name, found.length)
   if (found.length === 0) throw new InputError(`${name}, at paths`, 'there is no route')
@@ -71,15 +79,14 @@ export function readOpenApi(
       path: template,
       servers: serversOf(own.servers ?? item.servers ?? api.servers, api),
       parameters: parametersOf(template, declared),
-      body: method === 'get' ? undefined : bodyOf(own, declared, api),
+      body: method.toLowerCase() === 'get' ? undefined : bodyOf(own, declared, api),
       credentials: credentialsOf(own, api),
     }
   })
   const avoided = operations.filter(isMaintenance).map(({ route }) => route)
-  if (avoided.length > 0)
-    notes.push(`${name}: routes for maintenance are not sent: ${avoided.slice(0, 10).join(', ')}`)
+  for (const route of avoided) unsent.set(route, 'routes for maintenance are not sent')
   const sent = operations.filter((one) => !isMaintenance(one))
-  return { operations: [...new Map(sent.map((one) => [one.route, one])).values()], notes }
+  return { operations: [...new Map(sent.map((one) => [one.route, one])).values()], notes, unsent }
 }
 
 const described = (value: unknown): string =>

@@ -105,7 +105,8 @@ function urlOf(url: unknown): string {
       .join(separator)
   const query = pairsIn(url.query).map(([key, value]) => `${key}=${value}`)
   const origin = `${url.protocol ? `${textIn(url.protocol)}://` : ''}${joined(url.host, '.')}${url.port ? `:${textIn(url.port)}` : ''}`
-  return `${origin}/${joined(url.path, '/').replace(/^\//, '')}${query.length > 0 ? `?${query.join('&')}` : ''}`
+  const path = url.path === undefined ? '' : `/${joined(url.path, '/').replace(/^\//, '')}`
+  return `${origin}${path}${query.length > 0 ? `?${query.join('&')}` : ''}`
 }
 
 function bodyOf(body: Fields): { type?: string; body?: string | Fields } {

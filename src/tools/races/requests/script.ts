@@ -17,6 +17,7 @@ import {
 import { Player } from './player.js'
 import { roleOf } from './roles.js'
 import type { HttpAnswer, HttpRequest, RequestOptions, Session, Source } from './source.js'
+import { hostAndRest, toldApart, withPath } from './step-urls.js'
 import { User } from './user.js'
 import { FILE } from './values.js'
 import { expanded, generated, valueAt, VARIABLE, wordOf } from './variables.js'
@@ -58,15 +59,17 @@ interface Prepared extends Step {
 export function scriptSource(
   name: string,
   steps: readonly Step[],
-  notes: string[],
+  left: Pick<Source, 'notes' | 'unsent'>,
   options: RequestOptions,
 ): Source {
   refuseManyRoutes(name, steps.length)
-  const all = steps.map(prepared)
+  const all = toldApart(steps.map((step) => prepared({ ...step, url: withPath(step) })))
+  const names = all.map(({ operation }, i) => [operation.route, prepared(steps[i]).operation.route] as const)
   return {
     name,
     routes: [...new Set(all.map(({ operation }) => operation.route))],
-    notes,
+    ...left,
+    formerNames: new Map(names.filter(([now, before]) => now !== before)),
     play: (session) => new Script(session, all, options).play(),
   }
 }
@@ -75,7 +78,7 @@ function prepared(step: Step): Prepared {
   const { method, headers, place } = step
   const fixed = (text: string): string => expanded(text, (name) => step.declared(name) || undefined, place)
   for (const text of [step.url, ...Object.values(headers)]) fixed(text)
-  const [, host, rest] = /^((?:\w+:\/\/)?[^/?]*)(.*)$/s.exec(step.url.replace(/#.*/, ''))!
+  const [host, rest] = hostAndRest(step.url)
   const isHost = /\{\{|[.:]|^localhost$|^$/.test(host)
   const target = (isHost ? rest : `/${host}${rest}`).replace(/^\/?/, '/')
   const [written, query = ''] = target.split(/\?(.*)/s)

@@ -37,7 +37,7 @@ export function filesIn(folder: string): string[] {
   return files
 }
 
-function textOrNothing(file: string, largest: number): string {
+export function textOrNothing(file: string, largest: number): string {
   try {
     return (sizeOf(file) ?? Infinity) > largest ? '' : textOf(file)
   } catch {

@@ -51,6 +51,12 @@ export interface Source {
   readonly name: string
   /** All its routes, in the form of `HttpRequest.route`. */
   readonly routes: readonly string[]
+  /** Routes that may write and are not sent, each with the reason. Default: none. */
+  readonly unsent?: ReadonlyMap<string, string>
+  /** The names that routes had in earlier releases, where they differ. Accepted ids may contain them. Default: none. */
+  readonly formerNames?: ReadonlyMap<string, string>
+  /** The places of errors in other documents that were found, and that have writing requests. Default: none. */
+  readonly unread?: readonly string[]
   /** Sentences about parts of the document that are not used. */
   readonly notes: readonly string[]
   /**

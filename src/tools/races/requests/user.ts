@@ -1,3 +1,4 @@
+import { getSetCookies, Headers } from 'undici'
 import { type Credential, fieldsOf, isScalar, plain, type Scalar, textIn } from './operation.js'
 import { IDENTITY, PASSWORD } from './roles.js'
 import type { HttpAnswer } from './source.js'
@@ -13,17 +14,36 @@ function leavesOf(value: unknown, parent = '', depth = 0): { key: string; parent
   ]
 }
 
+/** Parses a `Set-Cookie` header. `Max-Age` takes precedence over `Expires` (RFC 6265, section 5.3). An empty value ends a cookie too. */
+function cookieIn(line: string): { name: string; value: string; end: number } | undefined {
+  // undici ignores a negative `Max-Age`, which means the same as 0. It returns null for an invalid cookie.
+  const header = line.replace(/(;\s*max-age\s*=\s*)-\d+/gi, (_, name: string) => `${name}0`)
+  const cookie = getSetCookies(new Headers({ 'set-cookie': header })).at(0)
+  if (!cookie) return undefined
+  const { name, value, maxAge, expires } = cookie
+  const end = maxAge === undefined ? Number(expires) : Date.now() + 1000 * maxAge
+  return { name, value, end: value === '' ? 0 : Number.isNaN(end) ? Infinity : end }
+}
+
 /** A user of the service, with the credentials that a browser or an app would keep. */
 export class User {
   /** Its id, address, password and the like, by plain names. */
   readonly fields = new Map<string, Scalar>()
-  readonly cookies = new Map<string, string>()
   /** The access tokens that it has received. */
   readonly tokens: string[] = []
   refreshToken: string | undefined
   private csrfToken: string | undefined
+  /** Its cookies by name, with the time at which they expire, ms since 1970. */
+  private readonly jar = new Map<string, { readonly value: string; readonly end: number }>()
 
   constructor(readonly label: string) {}
+
+  /** The cookies that have not expired. In a simulation, `Date` has the virtual time. */
+  get cookies(): ReadonlyMap<string, string> {
+    return new Map(
+      [...this.jar].flatMap(([name, { value, end }]) => (end > Date.now() ? [[name, value]] : [])),
+    )
+  }
 
   get token(): string | undefined {
     return this.tokens.at(-1)
@@ -61,9 +81,8 @@ export class User {
   /** Keeps the cookies of an answer, and with `hasTokens` also its tokens. */
   receive({ json, text, headers }: HttpAnswer, hasTokens: boolean): void {
     for (const line of [headers['set-cookie'] ?? []].flat()) {
-      const [, name, value] = /^\s*([^=;]*)=?([^;]*)/.exec(line)!
-      if (value === '' || /max-age=(0|-)|expires=[^;]*1970/i.test(line)) this.cookies.delete(name)
-      else this.cookies.set(name, value)
+      const cookie = cookieIn(line)
+      if (cookie !== undefined) this.jar.set(cookie.name, cookie)
     }
     const leaves = leavesOf(json).filter(({ value }) => typeof value === 'string' && value !== '')
     const find = (test: (key: string, parent: string) => boolean): string | undefined =>

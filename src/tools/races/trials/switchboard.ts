@@ -31,6 +31,8 @@ export class Switchboard implements Tap, Board {
   steps: Step[] = []
   executed: Step[] = []
   deaths: Death[] = []
+  /** The servers that were asked to commit a transaction in this trial. */
+  committers = new Set<string>()
   /** The numbers of statements and messages so far: all of them, and those that belong to a request or may change something. */
   traffic = 0
   work = 0
@@ -45,6 +47,7 @@ export class Switchboard implements Tap, Board {
     this.steps = []
     this.executed = []
     this.deaths = []
+    this.committers = new Set()
     this.causes.clear()
     this.longestGap = 0
     this.lastChange = Date.now()
@@ -67,6 +70,7 @@ export class Switchboard implements Tap, Board {
   sent({ connection }: Line, cause: Cause | undefined, statement: DataStatement | undefined): void {
     if (statement === undefined && !this.exchange.isBroker(connection.peer)) return
     this.traffic++
+    if (statement?.commits === true) this.committers.add(connection.peer)
     if (cause !== undefined || (statement?.writes.length ?? 0) > 0) this.work++
   }
 

@@ -1,0 +1,47 @@
+/** Finds the path in the URL of a written request, so that different routes get different names. */
+import { prefixOf } from './addresses.js'
+import type { Operation } from './operation.js'
+import { expanded, VARIABLE } from './variables.js'
+
+interface Written {
+  readonly url: string
+  readonly place: string
+  readonly declared: (name: string) => string | undefined
+}
+
+/** Splits a URL before its first `/` or `?` after the scheme. */
+export const hostAndRest = (url: string): string[] =>
+  /^((?:\w+:\/\/)?[^/?]*)(.*)$/s.exec(url.replace(/#.*/, ''))!.slice(1)
+
+/** Returns a URL whose path begins with a written slash. In `{{base}}orders` and `{{ordersUrl}}`, a variable hides that slash. */
+export function withPath({ url, declared, place }: Written): string {
+  const fixed = (text: string): string => expanded(text, (name) => declared(name) || undefined, place)
+  const [host, rest] = hostAndRest(url.replace(/^\{\{[^{}]*\}\}(?=:\/\/)/, 'http'))
+  const variables = [...host.matchAll(VARIABLE)]
+  for (const { 0: variable, index } of variables) {
+    const [base, after] = [host.slice(0, index + variable.length), host.slice(index + variable.length)]
+    const isBase = /[^/]\/$/.test(fixed(base)) || (fixed(base).endsWith('}}') && /^\p{L}/u.test(after))
+    if (isBase && after !== '') return `${base}/${after}${rest}`
+  }
+  const last = variables.findLast(([, name]) => declared(name))
+  if (last === undefined || rest.startsWith('/') || prefixOf(fixed(host)) === '') return host + rest
+  return withPath({ url: host.replace(last[0], () => declared(last[1])!) + rest, declared, place })
+}
+
+/** Adds the prefix, or else the whole address, to the names of routes that have one path at several addresses. */
+export function toldApart<T extends { readonly operation: Operation }>(steps: readonly T[]): T[] {
+  const addressOf = ({ servers: [server = ''] }: Operation): string =>
+    server.replace(/^\w+:\/\/|\/+$/g, '').replace(/^127\.0\.0\.1\b/, 'localhost')
+  const addresses = new Map<string, Set<string>>()
+  for (const { operation } of steps)
+    if (addressOf(operation) !== '')
+      addresses.set(operation.route, new Set(addresses.get(operation.route)).add(addressOf(operation)))
+  return steps.map((step) => {
+    const { route, method, path } = step.operation
+    const all = [...(addresses.get(route) ?? [])]
+    if (all.length < 2) return step
+    const address = addressOf(step.operation)
+    const part = new Set(all.map(prefixOf)).size === all.length ? prefixOf(address) : address
+    return { ...step, operation: { ...step.operation, route: `${method} ${part}${path}` } }
+  })
+}
