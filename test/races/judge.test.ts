@@ -43,7 +43,10 @@ const kindOf = (trial: ReturnType<typeof outcome>, ...serial: ReturnType<typeof 
   judgeRace(
     trial,
     serial,
-    [outcome([added('users', { id: 700_000_009 })], [200, undefined])],
+    [
+      [200, undefined],
+      [undefined, 200],
+    ].map((statuses) => outcome([added('users', { id: 700_000_009 })], statuses)),
     context.requests,
   )?.kind
 

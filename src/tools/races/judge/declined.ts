@@ -17,12 +17,11 @@ export function hasStoodBack(
   requests: readonly HttpRequest[],
 ): boolean {
   const declines = (by: number): boolean =>
-    !repeatsWrites(trial, by, alone[by]) &&
     answersOtherwise(
       trial.replies[by],
       serial.map(({ replies }) => replies[by]),
       requests[by],
-    )
+    ) && !repeatsWrites(trial, by, alone[by])
   if (trial.state === '') return [0, 1].every(declines)
   return [0, 1].some(
     (by) => alone[by].state === trial.state && isSuccess(trial.outcome.answers[by]) && declines(1 - by),
