@@ -1,4 +1,5 @@
 import { InputError, thrownAt, withPlace } from '../../engine/input/index.js'
+import { errorText } from './error-text.js'
 
 /**
  * Returns whether an error is an InputError of any copy of the class. It compares names, so that printing help does not load
@@ -17,8 +18,7 @@ export function isInputError(error: unknown): error is Error {
  */
 export function refused(error: unknown, doing: string, place = ''): InputError {
   if (isInputError(error)) return place === '' ? (error as InputError) : new InputError(place, error.message)
-  const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-  const sentence = new InputError('', withPlace(`${doing}: ${text}`, thrownAt(error)))
+  const sentence = new InputError('', withPlace(`${doing}: ${errorText(error)}`, thrownAt(error)))
   if (error instanceof Error && error.stack !== undefined) sentence.stack = error.stack
   return sentence
 }

@@ -1,8 +1,9 @@
 /** Runs one command: in a thread that `main.ts` supervises, or in the main thread for `list` and for a process that is debugged. */
 import { thrownAt, withPlace } from '../../engine/input/index.js'
+import { errorText } from './error-text.js'
 import type { Exit } from './exit-code.js'
 import { leftOpen } from './load/left-open.js'
-import { oneLine, safeText } from '../report/text/safe-text.js'
+import { safeText } from '../report/text/safe-text.js'
 import { sharePulse } from './supervised/pulse.js'
 import { supervision } from './supervised/supervision.js'
 import { writeAtOnce } from './supervised/output-streams.js'
@@ -26,6 +27,5 @@ async function run(): Promise<Exit> {
 
 /** Reports an uncaught error, such as a rejected promise of the scenario file. */
 function thrownText(error: unknown): string {
-  const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-  return safeText(oneLine(withPlace(`an error was thrown outside of all runs: ${text}`, thrownAt(error))))
+  return safeText(withPlace(`an error was thrown outside of all runs: ${errorText(error)}`, thrownAt(error)))
 }

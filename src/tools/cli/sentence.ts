@@ -1,11 +1,12 @@
 import { CommanderError } from 'commander'
 import { isInputError } from './bad-input.js'
+import { BLOCK, errorText } from './error-text.js'
 import { oneLine, safeText } from '../report/text/safe-text.js'
 
 /** Returns an error as one sentence on one line. `SEEDBED_STACK=1` adds the stack trace. */
 export function sentence(error: unknown): string {
   // The output of a program or a compiler keeps its lines.
-  const [first, ...output] = described(error).split(/(?=\n(?:last output|output of go):\n)/)
+  const [first, ...output] = described(error).split(BLOCK)
   const text = oneLine(first) + output.join('')
   return safeText(process.env.SEEDBED_STACK && error instanceof Error ? `${text}\n${error.stack}` : text)
 }
@@ -19,5 +20,5 @@ function described(error: unknown): string {
       )
   }
   if (isInputError(error)) return error.message
-  return error instanceof Error ? `${error.name}: ${error.message}` : String(error)
+  return errorText(error)
 }

@@ -5,6 +5,7 @@ import { realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, relative, resolve, sep } from 'node:path'
 import { compileFunction } from 'node:vm'
+import { errorText } from '../error-text.js'
 import { statOf } from '../files/write-whole.js'
 import { compile, sourceOf } from './compile.js'
 import { STEP, Steps } from './steps.js'
@@ -64,7 +65,7 @@ export class Solution {
       this.load()
     } catch (error) {
       if (error instanceof InputError) throw error
-      const what = `${this.nameOf(this.path)} cannot be loaded: ${String(error)}`
+      const what = `${this.nameOf(this.path)} cannot be loaded: ${errorText(error)}`
       throw new InputError('', withPlace(what, thrownAt(error)))
     }
   }

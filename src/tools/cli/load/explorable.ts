@@ -1,7 +1,7 @@
 import { buildModel, explorable, type BuiltModel, type Explorable, type Model } from 'seedbed/explore'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { isInputError } from '../bad-input.js'
-import { oneLine } from '../../report/text/safe-text.js'
+import { errorText } from '../error-text.js'
 import { exported, loadModule } from './module.js'
 import type { Reference } from './reference.js'
 
@@ -42,7 +42,7 @@ export function builtModel(
     if (!isInputError(error))
       throw new InputError(
         'model',
-        `the model "${of.name}" cannot be built: ${oneLine((error as Error).message)}`,
+        `the model "${of.name}" cannot be built: ${errorText(error).replace(/^Error: /, '')}`,
       )
     if ((error as InputError).field === 'variant')
       throw new InputError('--variant', error.message.replace(/^variant: /, ''))

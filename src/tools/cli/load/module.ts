@@ -6,6 +6,7 @@ import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { Jiti, JitiOptions, TransformOptions, TransformResult } from 'jiti'
+import { errorText } from '../error-text.js'
 import { statOf } from '../files/write-whole.js'
 import { withSteps } from '../../../hosting/node/graph/loops.js'
 import { builtFile, cacheFolder, entryNames, version } from '../../../hosting/node/own-package.js'
@@ -161,11 +162,12 @@ function assertFile(file: string, field: string): void {
 }
 
 function reason(error: unknown): string {
-  if (!(error instanceof Error)) return `it threw ${String(error)}`
+  if (!(error instanceof Error)) return `it threw ${errorText(error)}`
   const [what, where = ''] = error.message.split('\n')
   // The compiler writes the position of a syntax error on a separate line.
-  const place = /([^/\\]+:\d+):\d+$/.exec(where)?.[1]
-  return withPlace(oneLine(`${error.name}: ${what}`), place === undefined ? thrownAt(error) : { place })
+  const place = what.startsWith('ParseError') ? /([^/\\]+:\d+):\d+$/.exec(where)?.[1] : undefined
+  if (place !== undefined) return withPlace(oneLine(`${error.name}: ${what}`), { place })
+  return withPlace(errorText(error).replace(/^(.*)\.(?=\n|$)/, '$1'), thrownAt(error))
 }
 
 /** Describes the kind of export to find in a file. */

@@ -1,6 +1,7 @@
 import { configure, type Parameters, type Scenario } from 'seedbed'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { isInputError } from '../bad-input.js'
+import { errorText } from '../error-text.js'
 import { exported, loadModule } from './module.js'
 import type { Reference } from './reference.js'
 
@@ -62,7 +63,7 @@ export function settings(
     if (isInputError(error)) throw new InputError(place, error.message)
     throw new InputError(
       place,
-      `the scenario "${scenario.name}" cannot be built: ${(error as Error).message}`,
+      `the scenario "${scenario.name}" cannot be built: ${errorText(error).replace(/^Error: /, '')}`,
     )
   }
 }
