@@ -62,6 +62,19 @@ withServer('finds a race, replays it, and passes once it is accepted', async () 
   })
 })
 
+withServer('is undecided until the routes that were not raced are accepted', async () => {
+  const cwd = project()
+  writeFileSync(join(cwd, 'api.http'), 'POST /shows/hamlet/bookings\n###\nPOST /refunds\n###\nPUT /prices')
+  const races = (...more: string[]) =>
+    seedbed(['races', '--no-interrupt', '--set', 'safe=true', ...more], cwd)
+  const first = await races()
+  expect(first.stdout).toMatch(/undecided · no findings · 1 of 3 writing routes raced · PostgreSQL \d/)
+  expect([first.code, (await races('--accept')).code]).toEqual([3, 0])
+  expect(text(cwd, 'seats.accepted-races.txt')).toContain(
+    '\nnot raced: POST /refunds\nnot raced: PUT /prices\n',
+  )
+})
+
 withServer('names the request in which a service loops for ever', async () => {
   const cwd = project((code) => code.replace('const isBooked', 'eval("for (;;);")\nconst isBooked'))
   expect(await endless(['races'], cwd)).toMatch(/seedbed: .* has not ended/)
