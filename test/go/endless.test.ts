@@ -19,7 +19,7 @@ const of = (kind: string, steps = 5_000_000): Scenario =>
   })
 
 describe.skipIf(!hasGo)('the steps of a Go program', { timeout: COLD }, () => {
-  it.each(['empty', 'outer', 'calls', 'yields', 'ping-pong', 'recovers', 'library'])(
+  it.each(['empty', 'outer', 'calls', 'yields', 'ping-pong', 'recovers', 'library', 'retries', 'prints'])(
     'end an endless loop at the same point in each run: %s',
     async (kind) => {
       const line = lines.findIndex((text) => text.endsWith(`// ${kind}`)) + 1
@@ -30,6 +30,12 @@ describe.skipIf(!hasGo)('the steps of a Go program', { timeout: COLD }, () => {
       expect([again.digest, again.violations]).toEqual([first.digest, first.violations])
     },
   )
+
+  it('count an allocation as many steps, so a loop that retries ends after fewer rounds', async () => {
+    const { length } = linesOf(await run(of('retries', 20_000_000), { seed: 1, trace: true }))
+    expect(length).toBeGreaterThan(0)
+    expect(length).toBeLessThan(15)
+  })
 
   it('add up while virtual time passes for a loop that yields', async () => {
     const { violations } = await run(of('yields', 150_000_000), { seed: 1 })

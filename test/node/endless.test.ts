@@ -5,10 +5,10 @@ import { campaign } from 'seedbed/search'
 import { programs } from 'seedbed/node'
 import { inserted, stepsIn } from '../../src/hosting/node/graph/loops.js'
 
-const of = (kind: string, steps = 1_000_000): Scenario =>
+const of = (kind: string, steps = 1_000_000, act = ''): Scenario =>
   scenario({
     name: kind,
-    servers: programs({ app: './programs/endless.cjs' }, { env: { KIND: kind }, mayFail: true }),
+    servers: programs({ app: './programs/endless.cjs' }, { env: { KIND: kind, ACT: act }, mayFail: true }),
     duration: 500,
     limits: { steps },
     checks: [],
@@ -41,6 +41,18 @@ describe('a handler of a program that never returns', () => {
     },
   )
 
+  it.each(['throws', 'errors', 'formats', 'parses', 'writes', 'reads'])(
+    'reaches the limit within 1,000 rounds if each is slow: %s',
+    async (act) => {
+      const { violations } = await run(of('slow', 1_000_000, act), { seed: 1 })
+      expect(violations).toMatchObject([{ check: 'handlers-return', place: 'endless.cjs:45' }])
+    },
+  )
+
+  it('does not pay for a slow branch that it does not take', async () => {
+    expect((await run(of('rare'), { seed: 1 })).verdict).toBe('pass')
+  })
+
   it('does not end a campaign', async () => {
     const { runs, failed } = await campaign(of('sometimes'), { seeds: 8 })
     expect(runs).toBe(8)
@@ -69,6 +81,9 @@ describe('code that counts its steps', () => {
     'let f; for (const k in { a: 1 }) f = async () => ({ k })\nf.name',
     '(function () { "use strict"\n Promise.resolve().then(); return typeof this })()',
     'let n = 0; while (n < 3) {n++}n',
+    'let n = 1\nnew Error("x").message\ntry { throw new RangeError } catch (e) {n = e.name}n',
+    'const a = []; for (const n of [1]) a.push({ n }, [JSON.parse((0, "1"))])\nJSON.stringify(a).length',
+    'let a; for (const n of [1]) a?.b.push(new Date(n)).c; JSON.parse(...["2"])',
   ])('has the same result, also where the counter does not exist: %s', (code) => {
     const counted = inserted(code, stepsIn(code))
     expect(counted).not.toBe(code)

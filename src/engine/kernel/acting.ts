@@ -19,6 +19,14 @@ export const BATCH = 100_000
 class Counter {
   left = BATCH
 
+  /** Subtracts the steps of a slow operation, and those for the length of its text or buffer. Returns the value. The next loop asks for more. */
+  spend<T>(steps: number, value: T): T {
+    this.left -=
+      steps +
+      (typeof value === 'string' ? 2 * value.length : value instanceof Uint8Array ? value.length >>> 4 : 0)
+    return value
+  }
+
   refill(offset: number): void {
     const { turn } = present
     if (turn === null || turn.watched) this.left = BATCH
@@ -28,6 +36,7 @@ class Counter {
 
 if (!(COUNTER in globalThis)) Object.defineProperty(globalThis, COUNTER, { value: new Counter() })
 
+/** The counter of this thread. @internal */
 export const counter = Reflect.get(globalThis, COUNTER) as Counter
 
 /** Sets the current turn, or clears it with null. Returns the previous turn. */

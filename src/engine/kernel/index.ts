@@ -7,7 +7,7 @@ export {
   type Env,
   type NodeId,
 } from './env.js'
-export { actingHost, actingTurn, COUNTER } from './acting.js'
+export { actingHost, actingTurn, COUNTER, counter } from './acting.js'
 export { EndlessError } from './steps.js'
 export { isCallMessage } from './calls.js'
 export { CRASH_SIGNAL } from './host-env.js'

@@ -1,3 +1,4 @@
+import { counter } from '../../engine/kernel/index.js'
 import { nodeError, systemError } from './errors.js'
 import { EventEmitter } from 'node:events'
 import { constants } from 'node:os'
@@ -107,13 +108,17 @@ export function consoleOf({ stdout, stderr }: NodeJS.Process): Console {
   return Object.assign(new Console({ stdout, stderr, colorMode: false }), { Console })
 }
 
+/** The steps that a write to such a stream costs. */
+const WRITE = 2_000
+
 /** Returns a stream that passes on complete lines. */
 function lines(fd: number, callback: (text: string) => void): Writable {
   let rest = ''
   const stream = new Writable({
     decodeStrings: false,
     write(chunk: string | Buffer, _encoding, done) {
-      const all = (rest + chunk.toString()).split('\n')
+      const all = counter.spend(WRITE, chunk.toString()).split('\n')
+      all[0] = rest + all[0]
       rest = all.pop()!
       for (const text of all) callback(text)
       done()

@@ -40,6 +40,26 @@ const kinds = {
     for (const text of ['thrown']) console.log(new Error(text).stack.split('\n')[1])
   },
   sometimes: () => Math.random() < 0.4 && kinds.loop(),
+  slow() {
+    const act = slow[process.env.ACT]
+    for (let round = 0; round < 1000; round++) act()
+  },
+  rare() {
+    for (let round = 0; round < 40_000; round++) if (round < 0) throw new Error(JSON.stringify(round))
+  },
+}
+
+const slow = {
+  throws() {
+    try {
+      BigInt('x')
+    } catch {}
+  },
+  errors: () => new TypeError('again'),
+  formats: () => JSON.stringify({ text: 'x'.repeat(500) }),
+  parses: () => JSON.parse(`"${'x'.repeat(500)}"`),
+  writes: () => process.stdout.write('.'),
+  reads: () => require('node:fs').existsSync('/missing'),
 }
 
 setTimeout(() => kinds[process.env.KIND](), 10)

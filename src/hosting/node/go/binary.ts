@@ -87,11 +87,15 @@ export function functionNamed(binary: Binary, name: string): number | undefined 
   return undefined
 }
 
+/** Returns the position of a function among those with code, in a module that imports only functions. */
+export const positionOf = (binary: Binary, index: number): number =>
+  index - readerOf(binary, IMPORTS).number()
+
 /** Returns the code of a function in a module that imports only functions. */
 export function bodyOf(binary: Binary, index: number): Span {
   const reader = readerOf(binary, CODE)
   reader.number()
-  for (let i = readerOf(binary, IMPORTS).number(); i < index; i++) reader.span()
+  for (let left = positionOf(binary, index); left > 0; left--) reader.span()
   return reader.span()
 }
 
@@ -135,19 +139,21 @@ export function withMemoryLimit(binary: Binary, limit: number): Buffer {
 }
 
 /** Returns the encoding of a number for the instruction `i32.const`. */
-const signed = (n: number): number[] =>
+export const signed = (n: number): number[] =>
   n >= -64 && n < 64 ? [n & 127] : [(n & 127) | 128, ...signed(n >> 7)]
 
 /**
- * Returns the bytes of a module that counts down a new global variable at one point in each function. At 0 it calls an import with -1 minus the position of
+ * Returns the bytes of a module that counts down a new global variable at one point in each function. At 0 or below it calls an import with -1 minus the position of
  * the function in the module and with its first local variable, and counts down from the result.
  *
  * @param pointIn - returns the point, given the position of a function's first instruction; undefined if the function does not count
+ * @param costOf - returns the instructions that compute the amount, given the position of the function in the module
  */
 export function withCountdown(
   binary: Binary,
   called: number,
   pointIn: (code: number) => number | undefined,
+  costOf: (position: number) => readonly number[],
 ): Buffer {
   const { bytes, sections } = binary
   const [globals, code] = [sections.get(GLOBALS)!, sections.get(CODE)!]
@@ -161,9 +167,9 @@ export function withCountdown(
     [0x23, ...encoded(index)],
     [0x24, ...encoded(index)],
   ]
-  // get, i32.eqz, if, i32.const POSITION; then local.get 0, call, set, end, get, i32.const 1, i32.sub, set.
-  const before = [...get, 0x45, 0x04, 0x40, 0x41]
-  const after = [0x20, 0, 0x10, ...encoded(called), ...set, 0x0b, ...get, 0x41, 1, 0x6b, ...set]
+  // get, i32.const 0, i32.le_s, if, i32.const POSITION; then local.get 0, call, set, end, get; then COST, i32.sub, set.
+  const before = [...get, 0x41, 0, 0x4c, 0x04, 0x40, 0x41]
+  const after = [0x20, 0, 0x10, ...encoded(called), ...set, 0x0b, ...get]
   const reader = readerOf(binary, CODE)
   const count = reader.number()
   const bodies: Uint8Array[] = [Buffer.from(encoded(count))]
@@ -172,7 +178,9 @@ export function withCountdown(
     const locals = new Reader(bytes, start)
     for (let left = 2 * locals.number(); left > 0; left--) locals.number()
     const point = pointIn(locals.at)
-    const added = Buffer.from(point === undefined ? [] : before.concat(signed(-1 - position), after))
+    const added = Buffer.from(
+      point === undefined ? [] : before.concat(signed(-1 - position), after, costOf(position), 0x6b, set),
+    )
     const size = Buffer.from(encoded(end - start + added.length))
     bodies.push(size, bytes.subarray(start, point ?? end), added, bytes.subarray(point ?? end, end))
   }

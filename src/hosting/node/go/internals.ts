@@ -5,7 +5,17 @@
 import { existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { packedFile } from '../own-package.js'
-import { type Binary, bodyOf, exportOf, functionNamed, Reader, withCountdown, withExports } from './binary.js'
+import {
+  type Binary,
+  bodyOf,
+  exportOf,
+  functionNamed,
+  positionOf,
+  signed,
+  Reader,
+  withCountdown,
+  withExports,
+} from './binary.js'
 import type { Calls, Memory } from './memory.js'
 
 /** The versions of Go that pass the tests, without gaps. */
@@ -203,6 +213,10 @@ export interface Exports {
   dispatch(): void
 }
 
+/** Returns the return address of a function that has just been called. The stack pointer points to it. */
+export const returnAddress = ({ stackPointer }: Exports, { view }: Memory): number =>
+  view.getUint32(stackPointer.value >>> 0, true)
+
 /** The calls in which a program can wait, with the number of their arguments. The last argument is an address. */
 const ARGUMENTS = { sched_yield: 0, clock_time_get: 3, poll_oneoff: 4 } satisfies Partial<
   Record<keyof Calls, number>
@@ -233,6 +247,19 @@ export const STEP_CALL = 'args_sizes_get'
 /** The beginning of a function with jumps: it may copy the stack pointer and open a block, and then opens a loop. */
 const BEFORE_JUMPS = /^(?:\x23\0\x21\x01)?(?:\x02\x40)?\x03\x40(?=\x02\x40)/ // oxlint-disable-line no-control-regex -- it matches instructions
 
+const constant = (n: number): number[] => [0x41, ...signed(n)]
+/** Computes 1 for each 16 bytes of the first argument, which is 8 bytes above the stack pointer: global.get 0, i32.load 8, i32.const 4, i32.shr_u. */
+const SIZE = [0x23, 0, 0x28, 2, 8, 0x41, 4, 0x76]
+/**
+ * The instructions that compute the steps of a call of these functions. Code that allocates takes several times as long for a step as code that only
+ * computes. Failures cost more than their time: a loop that retries fails in each round, and correct work rarely does.
+ */
+const COSTLY: Readonly<Record<string, readonly number[]>> = {
+  'runtime.mallocgc': [...SIZE, ...constant(200), 0x6a],
+  'fmt.Errorf': constant(2_000),
+  'runtime.gopanic': constant(20_000),
+}
+
 /**
  * Returns a module that counts calls and jumps. Go compiles a function to one loop, at whose head a table selects the place in local variable 0. Each
  * call begins at place 0, and each jump returns to the head.
@@ -240,10 +267,17 @@ const BEFORE_JUMPS = /^(?:\x23\0\x21\x01)?(?:\x02\x40)?\x03\x40(?=\x02\x40)/ // 
  * @param call - the index of `STEP_CALL` among the imports
  */
 export function withSteps(binary: Binary, call: number): Buffer {
-  return withCountdown(binary, call, (code) => {
+  const pointIn = (code: number): number | undefined => {
     const head = BEFORE_JUMPS.exec(binary.bytes.toString('latin1', code, code + 10))
     return head === null ? undefined : code + head[0].length
-  })
+  }
+  const costs = new Map<number, number[]>()
+  for (const [name, cost] of binary.sections.has('name') ? Object.entries(COSTLY) : []) {
+    const index = functionNamed(binary, name)
+    // A jump still costs 1: local.get 0, select.
+    if (index !== undefined) costs.set(positionOf(binary, index), [...constant(1), ...cost, 0x20, 0, 0x1b])
+  }
+  return withCountdown(binary, call, pointIn, (position) => costs.get(position) ?? constant(1))
 }
 
 /** A code address is the number of a function from 4096 on, and 16 bits for the place in it. */

@@ -9,7 +9,7 @@ import { refusal } from '../stand-ins/route.js'
 import { Instance, RuntimeError } from './binary.js'
 import { delayCalls } from './delays.js'
 import { fileCalls, WORKING_DIRECTORY } from './files.js'
-import { beginsReport, EXIT_OF_PANIC, type Exports, resume } from './internals.js'
+import { beginsReport, EXIT_OF_PANIC, type Exports, resume, returnAddress } from './internals.js'
 import { type Calls, type Descriptor, Descriptors, ERRNO, errnoOf, Inbox, Memory, TYPE } from './memory.js'
 import { type GoModule, importsFor, NEEDS_OVERLAY } from './module.js'
 import { errorOfReport, errorWithoutPlace, placeIn } from './panics.js'
@@ -62,7 +62,7 @@ export class GoProcess {
   ) {
     const { memory, fds } = this
     this.process = host.globals.process as NodeJS.Process
-    this.steps = new GoSteps(module)
+    this.steps = new GoSteps(module, () => returnAddress(this.exports, memory))
     this.waiting = new Waiting(host, memory, fds, (call, last, wasIdle) => {
       if (wasIdle) this.steps.waited()
       this.run(() => resume(this.exports, memory, call, last))
@@ -79,7 +79,7 @@ export class GoProcess {
     }
     const imports = importsFor(
       module,
-      (name) => this.guarded(calls[name] ?? (() => ERRNO.ENOSYS)),
+      (name) => this.guarded(name, calls[name] ?? (() => ERRNO.ENOSYS)),
       this.steps.refill,
     )
     this.exports = new Instance(module.compiled, imports).exports as Exports
@@ -114,11 +114,12 @@ export class GoProcess {
     )
   }
 
-  private guarded(call: Calls[string]): Calls[string] {
+  private guarded(name: string, call: Calls[string]): Calls[string] {
+    const count = this.steps.counterOf(name)
     const { effects } = this.host
     return (...given: unknown[]) => {
       if (effects.over) throw CRASH_SIGNAL
-      this.steps.called()
+      count()
       try {
         return call(...given)
       } catch (error) {

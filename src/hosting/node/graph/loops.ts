@@ -11,6 +11,19 @@ export type Insertion = readonly [offset: number, text: string]
 /** The steps of one round of a loop, by the most expensive thing in it. They are about proportional to CPU time. */
 const COST = { plain: 1, call: 20, waiting: 400 }
 
+/** The steps of slow operations. They count only when they run, because a loop may have them in a rare branch. */
+const SLOW = { object: 2_500, conversion: 200, collected: 60 }
+
+/** Functions that take about as long as a new error with its stack, and classes that parse or read the clock. */
+const NATIVE_CALLS = /^(?:structuredClone|(?:crypto\.)?create(?:Hash|Hmac))$/
+const NATIVE_CLASSES = /^(?:Date|RegExp|URL)$/
+/** Functions whose time depends on the size of their result, and of their first argument. */
+const PRODUCERS = /^(?:JSON\.stringify|util\.(?:format|inspect)|Buffer\.(?:alloc|concat))$/
+const CONSUMERS = /^JSON\.parse$/
+/** Methods that keep their last argument. A loop that collects new objects must end before they fill the memory. */
+const COLLECTS = /\.(?:push|unshift|add|set)$/
+const NEW_VALUE = /^(?:ObjectExpression|ArrayExpression|NewExpression|TemplateLiteral)$/
+
 /** Functions that can continue a chain of callbacks within one event. */
 const CHAINS = new Set(['then', 'catch', 'finally', 'nextTick', 'queueMicrotask'])
 
@@ -31,7 +44,7 @@ export const withSteps = (file: string, code: string): string =>
   isCounted(file, code) ? inserted(code, stepsIn(code)) : code
 
 /**
- * Returns the insertions that count each round of a loop, and each call of a function that is async or uses promises or ticks. They are ordered
+ * Returns the insertions that count each round of a loop, each slow operation, and each call of a function that is async or uses promises or ticks. They are ordered
  * and contain no line breaks. Code that cannot be parsed gets none.
  */
 export function stepsIn(code: string): Insertion[] {
@@ -96,17 +109,62 @@ export function originalColumn(shifts: Shifts | undefined, line: number, column:
 const step = (cost: number, offset: number): string =>
   `typeof ${COUNTER}=="object"&&(${COUNTER}.left-=${cost})<0&&${COUNTER}.refill(${offset})`
 
-/** Matches such an expression. */
-export const STEP = /typeof \$seedbedSteps[^;,]*/
+/** The beginning of a call that counts steps, and returns the expression that follows. */
+const spending = (cost: number): string =>
+  `(typeof ${COUNTER}=="object"?${COUNTER}:{spend:(n,v)=>v}).spend(${cost},`
+
+/** Matches the expressions that count steps at the beginning of a block. */
+export const STEP = /0,\(typeof \$seedbedSteps[^;]*?\.spend\(\d+,0\)|typeof \$seedbedSteps[^;,]*/
 
 class Walk {
   readonly insertions: [offset: number, text: string][] = []
+
+  /** The steps of the arguments of slow calls. */
+  private readonly charged = new Map<Acorn.AnyNode, number>()
+  private statementStart = -1
 
   constructor(private readonly code: string) {}
 
   /** Returns the cost of a node, without the functions that it defines. */
   visit(node: Acorn.AnyNode): number {
+    const slow = this.slownessOf(node)
+    if (slow === undefined) return this.visitParts(node)
+    // A statement that begins with a parenthesis would continue the line before it.
+    this.insert(node.start, (node.start === this.statementStart ? '0,' : '') + spending(slow))
+    this.statementStart = -1
+    const cost = this.visitParts(node)
+    this.insert(node.end, ')')
+    return cost
+  }
+
+  /** Returns the steps of an expression that is slow. For a call, it also notes the argument that has such steps. */
+  private slownessOf(node: Acorn.AnyNode): number | undefined {
+    if (node.type !== 'CallExpression' && node.type !== 'NewExpression') return this.charged.get(node)
+    const { callee, arguments: given } = node
+    const name = this.code.slice(Math.max(callee.start, callee.end - 30), callee.end)
+    if (node.type === 'NewExpression')
+      return name.endsWith('Error')
+        ? SLOW.object
+        : NATIVE_CLASSES.test(name)
+          ? SLOW.conversion
+          : this.charged.get(node)
+    const [first, last] = [given.at(0), given.at(-1)]
+    if (CONSUMERS.test(name) && first && !/^(?:Spread|Sequence)/.test(first.type))
+      this.charged.set(first, SLOW.conversion)
+    if (COLLECTS.test(name) && last && NEW_VALUE.test(last.type)) this.charged.set(last, SLOW.collected)
+    if (node.optional) return undefined
+    if (NATIVE_CALLS.test(name)) return SLOW.object
+    return PRODUCERS.test(name) ? SLOW.conversion : this.charged.get(node)
+  }
+
+  private visitParts(node: Acorn.AnyNode): number {
     switch (node.type) {
+      case 'ExpressionStatement':
+        this.statementStart = node.start
+        return this.children(node)
+      case 'CatchClause':
+        this.insert(node.body.start + 1, `0,${spending(SLOW.object)}0);`)
+        return this.children(node)
       case 'ForStatement':
       case 'ForInStatement':
       case 'ForOfStatement':
@@ -168,10 +226,20 @@ class Walk {
 
 function costOf(node: Acorn.AnyNode): number {
   if (node.type === 'AwaitExpression') return COST.waiting
+  if (buildsText(node)) return COST.call
   if (node.type !== 'CallExpression' && node.type !== 'NewExpression') return COST.plain
   const { callee } = node
   const [owner, name] =
     callee.type === 'MemberExpression' ? [callee.object, callee.property] : [undefined, callee]
   if (name.type === 'Identifier' && CHAINS.has(name.name)) return COST.waiting
   return owner?.type === 'Identifier' && owner.name === 'Math' ? COST.plain : COST.call
+}
+
+function buildsText(node: Acorn.AnyNode): boolean {
+  if (node.type === 'TemplateLiteral') return node.expressions.length > 0
+  const isSum =
+    (node.type === 'BinaryExpression' || node.type === 'AssignmentExpression') && node.operator[0] === '+'
+  return (
+    isSum && [node.left, node.right].some((side) => side.type === 'Literal' && typeof side.value === 'string')
+  )
 }

@@ -1,4 +1,5 @@
 import fs from 'node:fs'
+import { counter } from '../../../engine/kernel/index.js'
 import { changes, unwatchFile, watch, watchFile } from '../files/watch.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { type Answer, type AnyFunction, route } from './route.js'
@@ -47,6 +48,9 @@ function routeStream(name: string): void {
   Object.defineProperty(fs, name, { value, writable: true, configurable: true, enumerable: true })
 }
 
+/** The further steps that a call of `fs` costs. */
+const FILE_CALL = 2_000
+
 function answersOf(
   names: readonly string[],
   functionsOf: (incarnation: Incarnation) => Readonly<Record<string, (...given: unknown[]) => unknown>>,
@@ -55,7 +59,7 @@ function answersOf(
   const answer =
     (name: string): Answer =>
     (incarnation: Incarnation, ...given: unknown[]) =>
-      functionsOf(incarnation)[name](...given)
+      counter.spend(FILE_CALL, functionsOf(incarnation))[name](...given)
   // `realpath` has a second function, `realpath.native`.
   const native = (name: string): Answer =>
     Object.assign(answer(name), {

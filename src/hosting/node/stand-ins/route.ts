@@ -1,10 +1,14 @@
 import { type Effects, inContext } from '../effects.js'
 import { current, currentEffects, type Incarnation } from '../incarnation.js'
 import { portable } from '../portable.js'
+import { counter } from '../../../engine/kernel/index.js'
 import { reportUnavailable } from '../../../engine/kernel/guard/context.js'
 import { atLine, programLine } from '../../../engine/kernel/guard/index.js'
 
 export type AnyFunction = (this: unknown, ...given: any[]) => unknown
+
+/** The steps that a call of a replaced function costs: one that reads the clock or a random number, and any other. */
+const COST = { reading: 30, call: 300 }
 
 export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
 
@@ -46,7 +50,9 @@ export function routeAlsoInServers(
   const value = new Proxy(original, {
     apply(target, self, given) {
       const effects = currentEffects()
-      return effects === undefined ? Reflect.apply(target, self, given) : answer(effects)
+      return effects === undefined
+        ? Reflect.apply(target, self, given)
+        : counter.spend(COST.reading, answer(effects))
     },
   })
   Object.defineProperty(holder, name, { value, writable: true, configurable: true })
@@ -75,7 +81,7 @@ function routed(original: AnyFunction, answer: Answer): AnyFunction {
       const incarnation = current()
       return incarnation === null
         ? Reflect.apply(target, self, given)
-        : answer.call(self, incarnation, ...(given as unknown[]))
+        : counter.spend(COST.call, answer.call(self, incarnation, ...(given as unknown[])))
     },
     construct(target, given, asked) {
       const incarnation = current()

@@ -74,6 +74,21 @@ var kinds = map[string]func(){
 			}
 		}
 	},
+	"retries": func() {
+		for { // retries
+			if _, err := json.Marshal(map[float64]int{1: 1}); err == nil {
+				return
+			}
+			if total++; total%100 == 0 {
+				fmt.Println("tried")
+			}
+		}
+	},
+	"prints": func() {
+		for i := 0; ; i++ { // prints
+			fmt.Fprintln(os.Stderr, "try", i)
+		}
+	},
 	"library": func() { io.Copy(io.Discard, zeros{}) },
 	// Each round takes a part of the limit, and all together take more.
 	"finite": func() {
