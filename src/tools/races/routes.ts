@@ -57,7 +57,7 @@ function onlyReads(visit: Visit): boolean {
 
 /** Returns the routes with a reading method that were seen to write. */
 function writingReaders({ visits, noise }: Search): Set<string> {
-  // What refused requests write too is bookkeeping, such as the counter of a rate limit or an access log.
+  // Tables that refused requests also write are bookkeeping, such as the counter of a rate limit or an access log.
   const refused = visits.filter(({ answer }) => answer.status >= 400 && answer.status < 500)
   const ignored = new Set([
     ...noise,

@@ -13,7 +13,7 @@ const NEAR = 4
 /** The part of the limit, after it, in which each step is examined to find the loop. */
 const EXAMINED = 0.005
 
-/** What has run after the limit. */
+/** The code that has run after the limit. */
 interface Examined {
   /** The places, by function. */
   readonly places: Map<number, Set<number>>
