@@ -1,3 +1,4 @@
+import { attempt } from './accounts.js'
 import type { Answer } from './answer.js'
 import type { Connection } from './connection.js'
 import { CONNECTIONS } from './functions.js'
@@ -34,6 +35,7 @@ export class Client {
   constructor(
     private readonly server: RealServer,
     readonly connection: Connection,
+    readonly account: string,
   ) {
     this.status = connection.welcome.status ?? 0
   }
@@ -52,7 +54,8 @@ export class Client {
     this.takeLimits()
     this.largestRequest = Number(this.variable('@@max_allowed_packet'))
     connection.rows(`SET pseudo_thread_id = ${id}, rand_seed1 = ${seed()}, rand_seed2 = ${seed()}`)
-    this.server.control.rows(`REPLACE INTO ${CONNECTIONS} VALUES (${connection.id}, ${id})`)
+    // With `super_read_only`, the server rejects this.
+    attempt(this.server.control, `REPLACE INTO ${CONNECTIONS} VALUES (${connection.id}, ${id})`)
   }
 
   /** Returns a time limit, ms. */

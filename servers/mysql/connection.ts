@@ -22,7 +22,7 @@ export const STATEMENT_MS = 300_000
 const REQUIRED = 0x8_8200
 const UTF8MB4 = 45
 /** The login of the gate's own connections. They may send several statements at once. */
-const OWN: Login = { flags: 0x7_2005, extended: 0, charset: UTF8MB4, database: undefined }
+const OWN: Login = { flags: 0x7_2005, extended: 0, charset: UTF8MB4, user: 'root', database: undefined }
 
 /** The server has rejected a statement of the gate or of a check. */
 export class SqlError extends Error {
@@ -34,7 +34,7 @@ export class SqlError extends Error {
   }
 }
 
-/** A connection to the real server, as its user `root`. */
+/** A connection to the real server. */
 export class Connection {
   /** The id that the server has given to it. */
   readonly id: number
@@ -48,7 +48,7 @@ export class Connection {
 
   private constructor(
     private readonly channel: ServerChannel,
-    { flags, extended, charset, database }: Login,
+    { flags, extended, charset, user, database }: Login,
   ) {
     let first: ReturnType<typeof payloadAt>
     while ((first = payloadAt(this.unread)) === undefined) this.append(channel.read())
@@ -61,7 +61,7 @@ export class Connection {
     const plugin = /mariadb/i.test(this.version) ? 'mysql_native_password' : 'caching_sha2_password'
     const own =
       (flags & CAPABILITIES & ~WITH_DATABASE) | REQUIRED | (database === undefined ? 0 : WITH_DATABASE)
-    const names = `root\0\0${database === undefined ? '' : `${database}\0`}${plugin}\0`
+    const names = `${user}\0\0${database === undefined ? '' : `${database}\0`}${plugin}\0`
     const head = bytesOf(
       uint32(own),
       uint32(1 << 30),

@@ -1,4 +1,5 @@
 import type { Queried, SqlRow } from '../common/sql-check.js'
+import { accountOf, ORDINARY, ROOT } from './accounts.js'
 import type { Answer } from './answer.js'
 import { Client } from './client.js'
 import { type Connection, SqlError } from './connection.js'
@@ -31,6 +32,8 @@ export class Database implements Queried {
     readonly server: RealServer,
     template: string,
     private readonly contents: Contents,
+    /** Whether set-up steps are running. A user that does not exist may then do everything. */
+    private readonly isSetUp: boolean,
   ) {
     server.restore(template)
     server.startWith(contents.settings)
@@ -64,18 +67,26 @@ export class Database implements Queried {
     return [...new Set([...this.used, ...others, ...all])].filter((name) => all.includes(name))
   }
 
-  /** Connects a client, or returns the error of the server. An unknown database is created, with the schema. */
-  connect(login: Login): Client | Answer {
+  /** Connects a client, or returns the error of the server. A database that no client has used is created, with the schema. */
+  connect(given: Login): Client | Answer {
     const { server, gate } = this
+    const user = accountOf(this.reader, given.user, this.isSetUp ? ROOT : ORDINARY, server.edition.isMariaDb)
+    const login = { ...given, user }
     const UNKNOWN_DATABASE = 1049
     let connection = server.connect(login)
-    if (connection.welcome.error?.code === UNKNOWN_DATABASE) {
+    if (connection.welcome.error?.code === UNKNOWN_DATABASE && !this.used.has(login.database!)) {
       server.disconnect(connection)
       try {
         createDatabase(
           server,
           login.database!,
-          this.contents.scripts.filter(({ sql }) => !/^\s*USE\s/im.test(sql)),
+          this.contents.scripts
+            .filter(({ sql }) => !/^\s*USE\s/im.test(sql))
+            // Accounts belong to the server, so they exist already.
+            .map((one) => ({
+              ...one,
+              sql: one.sql.replace(/\bCREATE\s+(USER|ROLE)\s+(?!\s|IF\b)/gi, '$&IF NOT EXISTS '),
+            })),
         )
       } catch (error) {
         // The name is invalid.
@@ -89,7 +100,7 @@ export class Database implements Queried {
       return connection.welcome
     }
     if (login.database !== undefined) this.select(login.database)
-    const client = new Client(server, connection)
+    const client = new Client(server, connection, user)
     gate!.clients.add(client)
     return client
   }

@@ -1,7 +1,8 @@
+import type { Edition } from './installation.js'
 import { replacedInCode } from './sql.js'
 
 /** The database that contains the replacements. Tools skip it, because it belongs to the server. */
-const OWN = 'sys'
+export const OWN = 'sys'
 /** The beginning of their names. A call gets it, and answers lose it again. */
 export const PREFIX = `${OWN}.seedbed_`
 export const CONNECTIONS = `${PREFIX}connections`
@@ -13,12 +14,12 @@ export const NEVER = 2_000_000
 const GREGORIAN = '122192928000000000'
 
 /** Returns the statements that replace the functions which use the real clock, real randomness or real ids. */
-export const functionsFor = (isMariaDb: boolean): string[] => [
+export const functionsFor = ({ isMariaDb, version }: Edition): string[] => [
   `CREATE DATABASE IF NOT EXISTS ${OWN}`,
   // For each real id of a connection, the one that programs see. A table in memory has neither row locks nor snapshots.
   `CREATE TABLE ${CONNECTIONS} (id bigint PRIMARY KEY, seen bigint) ENGINE = MEMORY`,
   ...[
-    `uuid() RETURNS varchar(36) CHARSET ascii NO SQL BEGIN
+    `uuid() RETURNS ${isMariaDb && !/^10\.[0-6]\./.test(version) ? 'uuid' : 'varchar(36) CHARSET ascii'} NO SQL BEGIN
       DECLARE t char(15) CHARSET ascii;
       SET @seedbed_uuid = GREATEST(CAST(IFNULL(@seedbed_uuid, 0) AS UNSIGNED) + 1, CAST(UNIX_TIMESTAMP(NOW(6)) * 10000000 AS UNSIGNED) + ${GREGORIAN});
       SET t = LPAD(HEX(CAST(@seedbed_uuid AS UNSIGNED)), 15, '0');
@@ -49,12 +50,22 @@ export const functionsFor = (isMariaDb: boolean): string[] => [
   ].map((text) => `CREATE FUNCTION ${PREFIX}${text}`),
 ]
 
-/** The default of a column cannot call a stored function. */
-const UUID = `(INSERT(INSERT(INSERT(INSERT(LEFT(SHA2(CONCAT(RAND(),RAND()),256),32),17,1,'-8'),13,1,'-1'),9,0,'-'),24,0,'-'))`
+/** The default of a column cannot call a stored function. MariaDB has the type `UUID` since 10.7. */
+const UUID = `(/*M!100700 CAST(*/INSERT(INSERT(INSERT(INSERT(LEFT(SHA2(CONCAT(RAND(),RAND()),256),32),17,1,'-8'),13,1,'-1'),9,0,'-'),24,0,'-')/*M!100700 AS UUID)*/)`
 
-/** Matches a call, the beginning of a table's definition, or the end of a statement. Tables and indexes may have the name of a function. */
-const CALLS =
-  /\b(?=[ursgi])(?<![.@$]|\b(?:into|table|exists|references|key|index|unique|function|procedure|call)\s+)(?:uuid(?:_short)?\s*\(\s*\)|(?:random_bytes|sleep|get_lock|is_used_lock)\s*\()|\b(?:create|alter)\s+(?:or\s+replace\s+)?(?:temporary\s+)?table\b|\bselect\b|;/
+/** Matches white space and comments, which may stand between a function and its parentheses. */
+const GAP = String.raw`(?:\s|/\*(?!M?!)(?:[^*]|\*(?!/))*\*/|\*/|(?:#|--\s)[^\n]*\n)*`
+/** Matches the names by which MariaDB qualifies its own functions. */
+const SCHEMA = '(?:`?(?:mariadb|oracle|maxdb)_schema`?\\s*\\.\\s*)?'
+const named = (names: string): string => `${SCHEMA}(?:\`(?:${names})\`|"(?:${names})"|(?:${names}))${GAP}\\(`
+/** Matches the words after which a name is that of a table, an index or a stored program. */
+const NO_CALL = String.raw`\b(?:into|table|exists|references|key|index|index\s+\S+\s+on|unique|view|function|procedure|call)\s+`
+
+/** Matches a call, the beginning of a table's definition, or the end of a statement. */
+const CALLS = new RegExp(
+  String.raw`(?=[ursgimo"\x60])(?<![\w.@$]|${NO_CALL})(?:${named('uuid|uuid_short')}${GAP}\)|${named('random_bytes|sleep|get_lock|is_used_lock')})` +
+    String.raw`|\b(?:create|alter)\s+(?:or\s+replace\s+)?(?:temporary\s+)?table\b|\bselect\b|;`,
+)
 
 /** Returns SQL that calls the replacements, their names, and the feature for which it must be refused. */
 export function translated(given: string): { sql: string; used: string[]; refused: string | undefined } {
@@ -66,9 +77,12 @@ export function translated(given: string): { sql: string; used: string[]; refuse
       isDefinition = /table$/i.test(found)
       return found
     }
-    const name = /\w+/.exec(found)![0].toLowerCase()
+    const call = found.replace(new RegExp(`^${SCHEMA}[\`"]?(\\w+)[\`"]?`, 'i'), '$1')
+    const name = /\w+/.exec(call)![0].toLowerCase()
+    // An index names the beginning of a column in this form.
+    if (isDefinition && call !== found && !name.startsWith('uuid')) return found
     used.push(name)
-    if (!isDefinition) return PREFIX + found
+    if (!isDefinition) return PREFIX + call
     if (name !== 'uuid') refused = `${name.toUpperCase()}() in the definition of a table`
     return UUID
   })

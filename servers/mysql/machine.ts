@@ -15,19 +15,36 @@ const OF_FILE = /^((table|constraint|trigger)_schema|(schema|table)_name|event_o
 /** Matches the name of a table during its ALTER, which contains the ids of the real process and connection. */
 const TEMPORARY = /#sql(?:-[a-z]+)?2?-[\da-f]+(?:[-_][\da-f]+)*/g
 
+/** The values that programs get for the variables that identify the real machine. */
+const IDENTITY: Readonly<Record<string, string>> = {
+  hostname: 'mysql',
+  server_uid: 'c2VlZGJlZHNlZWRiZWRzZWVkYmU=',
+  server_uuid: '00000000-0000-1000-8000-000000000001',
+}
+
 const withoutIds = (text: string): string => untranslated(text).replace(TEMPORARY, '#sql-alter')
 
 /** Removes the traces of the replacements and of the real machine from an answer. */
 export function withoutMachine(
   answer: Answer,
   { sql, code }: Statement,
-  { folder, edition }: RealServer,
+  { folder, edition, control }: RealServer,
 ): void {
   // The name of the server's folder is random.
   const name = path.basename(folder)
   if (answer.error !== undefined || /@@|^show\b|_variables\b/.test(code))
     for (const payload of answer.payloads)
       for (let at; (at = payload.indexOf(name)) >= 0;) payload.write('mysql'.padEnd(name.length, '_'), at)
+  if (/@@(global\.)?(hostname|server_uu?id)\b|^show (\w+ )?variables\b/.test(code)) {
+    const real = control.rows(
+      `SHOW VARIABLES WHERE variable_name IN ('${Object.keys(IDENTITY).join("','")}')`,
+    )
+    const fixed = (cell: Buffer | null): Buffer | null => {
+      const found = real.find(({ Value }) => cell?.equals(sized(bytesOf(Value!))))
+      return found === undefined ? cell : sized(bytesOf(IDENTITY[found.Variable_name!]))
+    }
+    answer.edit((rows) => rows.map((cells) => cells.map(fixed)))
+  }
   if (answer.error !== undefined || sql.includes(PREFIX)) answer.reword(withoutIds)
   if (/\binformation_schema\b|\bmysql\.|^(show|optimize|repair)\b/.test(code))
     answer.edit((rows, columns) => {

@@ -59,8 +59,8 @@ export class MysqlNode extends ServerProcess {
     const isNew = this.disk.recover(FILE).length === 0
     this.#template = outsideHandlers(() => this.#settings.templateFor(edition))
     if (isNew) {
-      const { saved = this.#template } = setUpOf(env)
-      databases.set(server, new Database(server, saved as string, this.#settings))
+      const { isRunning, saved = this.#template } = setUpOf(env)
+      databases.set(server, new Database(server, saved as string, this.#settings, isRunning))
       this.disk.replace(FILE, ['created'])
       this.disk.flush()
     }

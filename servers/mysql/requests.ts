@@ -7,12 +7,14 @@ export interface Login {
   /** The further flags of MariaDB. */
   readonly extended: number
   readonly charset: number
+  readonly user: string
   readonly database: string | undefined
 }
 
 export interface Request {
   /** Undefined for a login, and for a payload that cannot be read. */
   readonly command?: number
+  /** The first login, or the new one of a change of the user. */
   readonly login?: Login
   /** The number of the prepared statement that it concerns. */
   readonly statement?: number
@@ -31,8 +33,7 @@ interface Prepared {
 
 /** Reads the requests of one connection. The gate numbers prepared statements from 1, failed ones too, so the answers are not needed for this. */
 export class Requests {
-  /** The database that the last change of the user has named. */
-  database: string | undefined
+  private first: Login | undefined
   private count = 0
   private readonly prepared = new Map<number, Prepared>()
 
@@ -53,11 +54,10 @@ export class Requests {
     // The largest size of a packet, the character set, and unused bytes.
     const charset = fields.take(24)[4]
     const extended = fields.integer(4)
-    fields.text()
+    const user = fields.text()
     fields.sized()
-    return {
-      login: { flags, extended, charset, database: (flags & WITH_DATABASE && fields.text()) || undefined },
-    }
+    const database = (flags & WITH_DATABASE && fields.text()) || undefined
+    return { login: (this.first = { flags, extended, charset, user, database }) }
   }
 
   private request(fields: Fields): Request {
@@ -71,10 +71,11 @@ export class Requests {
       return { command, statement: this.count }
     }
     if (command === COMMAND.changeUser) {
-      // The user and the password.
-      fields.text()
+      const user = fields.text()
+      // The password.
       fields.sized()
-      this.database = fields.text() || undefined
+      const database = fields.text() || undefined
+      return { command, ...(this.first && { login: { ...this.first, user, database } }) }
     }
     if (command < COMMAND.execute || command > COMMAND.resetStatement) return { command }
     const statement = fields.integer(4)

@@ -1,4 +1,5 @@
 import type { Pauses, Peer, PeerHandler } from 'seedbed/server'
+import { ORDINARY } from './accounts.js'
 import { Answer } from './answer.js'
 import { Client } from './client.js'
 import type { Database } from './database.js'
@@ -103,12 +104,7 @@ export class Session implements PeerHandler {
       this.handle(this.requests.read(next.payload), Buffer.from(next.payload))
     }
     this.isReading = false
-    if (!this.hasLeft || this.isBusy || !this.host.sessions.delete(this.id)) return
-    this.idleTimer?.close()
-    if (this.client === undefined) return
-    this.host.gate.reset(this.client)
-    this.host.gate.clients.delete(this.client)
-    this.host.database.server.disconnect(this.client.connection)
+    if (this.hasLeft && !this.isBusy && this.host.sessions.delete(this.id)) this.logOut()
   }
 
   private write(payloads: readonly Buffer[]): void {
@@ -148,13 +144,18 @@ export class Session implements PeerHandler {
       return this.prepare(statement, request, number!)
     }
     if (number !== undefined) return this.usePrepared(number, payload, text)
-    if (command === COMMAND.reset || command === COMMAND.changeUser) return this.reset(client, payload)
+    if (command === COMMAND.reset) {
+      this.reset(client)
+      this.begin(client)
+      return this.answer(success(client.status))
+    }
     if (!(command in LIKE)) return this.answer(refusal(`the command ${command} of the protocol`))
     if (command === COMMAND.use) host.database.select(payload.toString('utf8', 1))
     this.submit(LIKE[command], [payload], (answer) => this.answer(answer.payloads))
   }
 
   private logIn(login: Login): void {
+    this.logOut()
     const result = this.host.database.connect(login)
     if (result instanceof Client) {
       this.begin((this.client = result))
@@ -178,15 +179,21 @@ export class Session implements PeerHandler {
     })
   }
 
-  /** Resets the connection. Since all users are the same, a change of the user also does this, and selects its database. */
-  private reset(client: Client, payload: Buffer): void {
+  private reset(client: Client): void {
     this.host.gate.reset(client)
     this.prepared.clear()
     this.hasWritten = false
-    this.begin(client)
-    const { database } = this.requests
-    if (payload[0] === COMMAND.reset || database === undefined) return this.answer(success(client.status))
-    this.answer(client.connection.ask(bytesOf([COMMAND.use], Buffer.from(database))).payloads)
+  }
+
+  /** Closes the real connection. */
+  private logOut(): void {
+    const { client, host } = this
+    this.idleTimer?.close()
+    if (client === undefined) return
+    this.reset(client)
+    host.gate.clients.delete(client)
+    host.database.server.disconnect(client.connection)
+    this.client = undefined
   }
 
   private prepare(statement: Statement, request: Buffer, number: number): void {
@@ -307,6 +314,8 @@ export class Session implements PeerHandler {
   private kill(id: number, onlyStatement: boolean): Buffer {
     const other = this.host.sessions.get(id)
     if (other === undefined) return failure(1094, 'HY000', `Unknown thread id: ${id}`)
+    if (this.client!.account === ORDINARY && other.client?.account !== ORDINARY)
+      return failure(1095, 'HY000', `You are not owner of thread ${id}`)
     if (!onlyStatement) other.close()
     other.interrupt(INTERRUPTED)
     return other === this ? INTERRUPTED : success(this.client!.status)

@@ -53,7 +53,8 @@ const REFUSED: readonly RegExp[] = [
   begins('explain analyze|analyze (?:format|select|update|delete)|set persist(?:_only)?|kill'),
   /^(?:create|alter) (?:or replace )?(?:definer ?= ?\S+ )?(event)\b/,
   /\b(into (?:out|dump)file|(?:data|index) directory(?= ?=? ?'')|insert delayed)\b/,
-  /\b(load_file|sys_guid|uuid_v[47]|encrypt|(?:master|source)_(?:pos|gtid)_wait|wait_for_executed_gtid_set) ?\(/,
+  /\b(load_file|sys_guid|uuid_v[47]|encrypt|(?:master|source)_(?:pos|gtid)_wait|wait_for_executed_gtid_set|ps_(?:current_)?thread_id|sys ?\. ?(?:ps|sys)_\w+) ?\(/,
+  /\b(by random password|password to random)\b/,
   /\b(performance_schema|information_schema ?\. ?(?:processlist|innodb_(?:trx|lock|metrics|buffer)\w*|\w+_status))\b/,
   /\b(?:from|join) (sys ?\. ?\w+)/,
   /\b(idle_\w*transaction_timeout)\b/,
@@ -63,7 +64,7 @@ const REFUSED: readonly RegExp[] = [
 
 /** Matches statements that run SQL from a string, and the functions that cannot be replaced there. */
 const DYNAMIC = /\b(?:prepare \S+ from|execute immediate)\b/
-const REPLACED = /\b(uuid\w*|sleep|random_bytes|get_lock)\s*\(/i
+const REPLACED = /\b(uuid(_short|_v[47])?|sys_guid|sleep|random_bytes|get_lock|is_used_lock)[`"]?\s*\(/i
 const IN_DYNAMIC = 'UUID(), SLEEP(), RANDOM_BYTES() or GET_LOCK() in the text of PREPARE or EXECUTE IMMEDIATE'
 
 /**

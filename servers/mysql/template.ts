@@ -1,6 +1,7 @@
 import { InputError } from 'seedbed'
 import { cachedTemplate } from 'seedbed/server'
 import type { Statements } from '../common/migrations.js'
+import { attempt, ordinaryAccount } from './accounts.js'
 import type { Connection } from './connection.js'
 import { functionsFor } from './functions.js'
 import type { Edition } from './installation.js'
@@ -31,9 +32,10 @@ export const ofPrograms = (column: string): string =>
 export function templateOf(edition: Edition, contents: Contents): string {
   const { lower_case_table_names: lowerCase } = contents.settings
   const first: Settings = lowerCase === undefined ? {} : { lower_case_table_names: lowerCase }
-  const functions = functionsFor(edition.isMariaDb)
+  const functions = functionsFor(edition)
+  const account = ordinaryAccount(edition.isMariaDb)
   const built = (key: unknown, build: (server: RealServer) => void): string =>
-    cachedTemplate(`mysql-${edition.version}`, [edition, ARGUMENTS, functions, key], (folder) => {
+    cachedTemplate(`mysql-${edition.version}`, [edition, ARGUMENTS, functions, account, key], (folder) => {
       const server = new RealServer(edition)
       try {
         build(server)
@@ -48,6 +50,7 @@ export function templateOf(edition: Edition, contents: Contents): string {
       server.create(first)
       server.startWith(first)
       for (const sql of functions) server.control.rows(sql)
+      for (const sql of account) attempt(server.control, sql)
     })
   return built(contents, (server) => {
     server.restore(empty())
