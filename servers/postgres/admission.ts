@@ -23,11 +23,11 @@ export class Admission {
   }
 
   /** Returns the error for a new connection. Returns undefined if it is accepted. */
-  refusalOf(user: string, open: number): Buffer | undefined {
+  refusalOf(open: number, isSuperuser: () => boolean): Buffer | undefined {
     const free = this.all - open
     if (this.isStarting) return failure('FATAL', '57P03', 'the database system is starting up')
     if (free <= 0) return failure('FATAL', '53300', 'sorry, too many clients already')
-    if (free > this.reserved || user === 'postgres') return undefined
+    if (free > this.reserved || isSuperuser()) return undefined
     return failure(
       'FATAL',
       '53300',

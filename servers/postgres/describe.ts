@@ -86,7 +86,7 @@ class Results extends Messages {
   private columns: string[] = []
   private rows: string[] = []
 
-  /** Skips the rejection of encryption, which is a single letter. */
+  /** Skips the answer to a request for encryption, which is a single letter. */
   protected override afterGreeting(): number {
     return /^[NS][RE]/.test(this.bytes) ? 1 : 0
   }

@@ -50,7 +50,7 @@ export function statementsIn(field: string, script: string): readonly Statement[
     }
     const token = tokenAt(script, at)
     at += token.length
-    if (/^(\s|--|\/\*)/.test(token)) continue
+    if (isBlank(token)) continue
     if (/^begin$/i.test(token) && /^\s+ATOMIC\b/i.test(script.slice(at, at + 100))) depth = 1
     else if (depth > 0 && /^case$/i.test(token)) depth++
     else if (depth > 0 && /^end$/i.test(token)) depth--
@@ -78,7 +78,16 @@ function endOfLine(script: string, at: number): number {
   return end < 0 ? script.length : end + 1
 }
 
-export function tokenAt(script: string, at: number): string {
+/** Splits SQL into tokens, with its white space and comments. */
+export function tokensIn(sql: string): string[] {
+  const tokens: string[] = []
+  for (let at = 0; at < sql.length; at += tokens.at(-1)!.length) tokens.push(tokenAt(sql, at))
+  return tokens
+}
+
+export const isBlank = (token: string): boolean => /^(\s|--|\/\*)/.test(token)
+
+function tokenAt(script: string, at: number): string {
   for (const pattern of [ESCAPED, TOKEN]) {
     pattern.lastIndex = at
     const found = pattern.exec(script)

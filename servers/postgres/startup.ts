@@ -3,21 +3,26 @@ export const REPLICATION = (1234 << 16) | 5700
 
 /** Codes of requests that a client can send instead of a startup message. */
 const REQUESTS: Readonly<Record<number, First['kind']>> = {
-  80_877_103: 'encryption',
-  80_877_104: 'encryption',
+  80_877_103: 'tls',
+  80_877_104: 'gss',
   80_877_102: 'cancel',
   [REPLICATION]: 'replication',
 }
 
 /** A message at the start of a connection. It has no type letter. */
 interface First {
-  readonly kind: 'encryption' | 'cancel' | 'replication' | 'startup'
+  readonly kind: 'tls' | 'gss' | 'handshake' | 'cancel' | 'replication' | 'startup'
   readonly bytes: Buffer
   readonly rest: Buffer
 }
 
+/** The answers to requests for encryption. In a simulation, the TLS connections of Node programs are plain. */
+export const ENCRYPTION: Readonly<Partial<Record<First['kind'], string>>> = { tls: 'S', gss: 'N' }
+
 /** Returns the first message of a connection. Returns undefined until it is complete. */
 export function firstIn(bytes: Buffer): First | undefined {
+  // A Go program really encrypts. This is the first byte of its handshake.
+  if (bytes[0] === 0x16) return { kind: 'handshake', bytes, rest: Buffer.alloc(0) }
   if (bytes.length < 8 || bytes.length < bytes.readInt32BE(0)) return undefined
   const size = bytes.readInt32BE(0)
   return {

@@ -31,14 +31,20 @@ export class Client {
   lockLimit: number | undefined
   /** When it learns of its deadlock. PostgreSQL finds one at once here, but in production only after `deadlock_timeout`. */
   reportsAt: number | undefined
-  /** The start of its transaction, ms since 1970. */
-  began = 0
 
   constructor(
     readonly connection: Connection,
     readonly limits: Limits,
     readonly database: string,
   ) {}
+
+  /** Returns this client, and all for which it waits directly or through others. */
+  awaited(clients: ReadonlyMap<number, Client>): Client[] {
+    const all = new Set<Client>([this])
+    for (const { blocked } of all)
+      for (const id of blocked?.by ?? []) if (clients.has(id)) all.add(clients.get(id)!)
+    return [...all]
+  }
 
   /** Returns the times of the monotonic clock at which its statement is cancelled, or its connection ends. */
   *deadlines(): Generator<Deadline> {

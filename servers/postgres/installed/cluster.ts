@@ -35,6 +35,8 @@ const fixed: Readonly<Record<string, string | number>> = {
   logging_collector: 'off',
   // Work in the background would depend on the real clock.
   autovacuum: 'off',
+  track_counts: 'off',
+  track_functions: 'none',
   max_worker_processes: 0,
   max_parallel_workers_per_gather: 0,
   max_logical_replication_workers: 0,

@@ -1,3 +1,4 @@
+import path from 'node:path'
 import { ServerChannel } from 'seedbed/server'
 import {
   answerOf,
@@ -10,7 +11,8 @@ import {
   tagged,
   type Answer,
 } from '../protocol.js'
-import { SIGNALS, SLEEPS } from './machine.js'
+import { SLEEPS } from './clock.js'
+import { SIGNALS } from './machine.js'
 
 /** The type of the last message with which PostgreSQL answers each type of request. */
 const LAST: Readonly<Record<string, string>> = {
@@ -34,6 +36,8 @@ const HIDDEN: Readonly<Record<string, readonly string[]>> = {
 
 const WAITS = /^process \d+ still waiting for (\w+) on (.+) after /
 const ACQUIRED = /^process \d+ acquired /
+/** Matches the line in the context of an error that names a replaced input function. */
+const OF_INPUT = /^SQL function "seedbed_\w+_in".*\n?/
 const PROCESS = /\b([Pp]rocess |PID )(\d+)/g
 
 /** The longest real time for an answer, ms. PostgreSQL cancels a statement half a minute earlier. */
@@ -85,6 +89,8 @@ export class Connection {
   /** Whether PostgreSQL skips all messages up to the next `Sync`. */
   private skips = false
   private isQuiet = false
+  /** The random name of the server's folder. Settings such as `data_directory` contain it. */
+  private folder = ''
 
   /** @param pids - the connections by real process id, for messages that name processes */
   constructor(
@@ -97,6 +103,7 @@ export class Connection {
   /** Connects with these parameters. Returns false if the server accepts no connection. */
   open(socket: string, parameters: Readonly<Record<string, string>>): boolean {
     this.channel = ServerChannel.open(socket, ANSWER_MS)
+    this.folder = path.basename(path.dirname(socket))
     const body = Buffer.from([...Object.entries(parameters).flat(), '', ''].join('\0'))
     const head = Buffer.alloc(8)
     head.writeInt32BE(body.length + 8, 0)
@@ -164,6 +171,9 @@ export class Connection {
 
   private handle(one: Message): void {
     if (one.type === 'N' && this.isForGate(one)) return
+    if (one.type === 'D')
+      for (let at; (at = one.bytes.indexOf(this.folder)) >= 0;)
+        one.bytes.write('postgres'.padEnd(this.folder.length, '_'), at)
     if (one.type === 'K') {
       this.pid = one.bytes.readInt32BE(HEAD)
       this.pids.set(this.pid, this)
@@ -225,6 +235,9 @@ export class Connection {
       for (const letter of 'DH') fields.delete(letter)
       for (const [letter, text] of Object.entries(this.insteadOfDeadlock)) fields.set(letter, text)
     }
+    const context = fields.get('W')?.replace(OF_INPUT, '')
+    if (context) fields.set('W', context)
+    else fields.delete('W')
     for (const letter of ['M', 'D']) {
       const text = fields.get(letter)
       if (text === undefined) continue
@@ -246,13 +259,13 @@ export class Connection {
     this.isQuiet = false
   }
 
-  /** Returns the values of settings of this connection. Its transaction must not have failed. */
-  settings(names: readonly string[]): readonly string[] {
+  /** Runs statements whose answers the client does not get, and returns the value of each row. The transaction must not have failed. */
+  quietly(statements: readonly string[]): readonly string[] {
     const earlier = this.answers.length
     this.isQuiet = true
-    // `SHOW` takes no snapshot. A statement and a portal with names leave those of the client alone.
-    const requests = names.flatMap((name) => [
-      tagged('P', `seedbed\0SHOW ${name}\0\0\0`),
+    // A statement and a portal with names leave those of the client alone.
+    const requests = statements.flatMap((sql) => [
+      tagged('P', `seedbed\0${sql}\0\0\0`),
       tagged('B', 'seedbed\0seedbed\0\0\0\0\0\0\0'),
       tagged('E', 'seedbed\0\0\0\0\0'),
       tagged('C', 'Pseedbed\0'),

@@ -22,6 +22,8 @@ export class Control {
     pids: Map<number, Connection>,
   ) {
     this.connection = connected(cluster, DATABASE, pids)
+    // The queries of checks may use random numbers.
+    this.rows('SELECT pg_catalog.seedbed_setseed(-1)')
     const [{ answer }] = this.rows('SELECT pg_catalog.pg_is_in_recovery() AS answer')
     this.isReplica = answer === 't'
     this.holdWriters()
@@ -38,7 +40,7 @@ export class Control {
         this.stopIf(`backend_type = '${type}' AND wait_event ~* 'writer(Main|Hibernate)$'`),
       )
     const helpers = this.rows(
-      `SELECT pid FROM pg_catalog.seedbed_pg_stat_activity WHERE backend_type <> 'client backend'`,
+      `SELECT pid FROM pg_catalog.seedbed_pg_stat_get_activity(NULL) WHERE backend_type <> 'client backend'`,
     )
     this.helpers = helpers.map(({ pid }) => Number(pid))
   }
@@ -53,9 +55,9 @@ export class Control {
    * which all other processes would wait forever.
    */
   private stopIf(condition: string): boolean {
-    // The view `pg_stat_activity` would need locks of catalogs, which a client may hold.
+    // A view would need locks of catalogs, which a client may hold.
     const find = (): string | null | undefined =>
-      this.rows(`SELECT pid FROM pg_catalog.pg_stat_get_activity(NULL) WHERE ${condition}`)[0]?.pid
+      this.rows(`SELECT pid FROM pg_catalog.seedbed_pg_stat_get_activity(NULL) WHERE ${condition}`)[0]?.pid
     const pid = find()
     if (pid === undefined) return false
     this.cluster.signal(Number(pid), 'SIGSTOP')

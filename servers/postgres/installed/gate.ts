@@ -2,16 +2,19 @@ import { waitUntil } from 'seedbed/server'
 import { type Answer, type Message, textIn } from '../protocol.js'
 import type { Startup } from '../startup.js'
 import { type Blocked, Client } from './client.js'
+import { REPLAYED } from './clock.js'
 import type { Cluster } from './cluster.js'
 import { Connection } from './connection.js'
 import { Control } from './control.js'
+import { Databases } from './databases.js'
 import { Limits, lockLimitIn } from './limits.js'
 import { type Machine, PIDS } from './machine.js'
-import type { Calendar } from './moments.js'
 import { OwnConnections } from './own-connections.js'
+import type { Statement } from './pauses.js'
 import { Sleepers } from './sleepers.js'
 import { settingOf } from './translate.js'
 import { connected, DATABASE, parametersOf, timesOf } from './template.js'
+import { Users } from './users.js'
 
 /** Messages for a client, and whether the server has closed its connection. */
 export interface Delivery {
@@ -45,6 +48,8 @@ export class Gate {
     database === DATABASE ? this.control.connection : connected(this.cluster, database, this.pids),
   )
   readonly own: OwnConnections
+  readonly users: Users
+  private readonly databases = new Databases((sql) => this.control.rows(sql))
   /** How often a backend of a client has worked. */
   activity = 0
   private waits = 0
@@ -56,14 +61,16 @@ export class Gate {
     private readonly machine: Machine,
     /** Whether commits are confirmed before they are flushed. */
     private isAsynchronous: boolean,
+    isSetUp: boolean,
   ) {
+    this.users = new Users((sql) => this.rows(sql, false), isSetUp)
     this.own = new OwnConnections(cluster, this.pids)
   }
 
   start(settings: Readonly<Record<string, string | number | boolean>>): void {
     this.cluster.startWith(settings)
     this.writeClock()
-    for (const file of ['0', 'start']) this.cluster.write(file, this.times)
+    for (const file of ['0', 'start', REPLAYED]) this.cluster.write(file, this.times)
     this.writePids()
     this.control = new Control(this.cluster, this.pids)
     this.sleepers.hold(DATABASE)
@@ -90,18 +97,18 @@ export class Gate {
     this.writeClock()
     this.cluster.write(String(id), this.times)
     const connection = new Connection(id, this.pids)
-    const own = this.present('pg_database', 'datname', database) ?? DATABASE
+    const own = this.databases.for(database)
     const parameters = {
       ...Object.fromEntries(settings.map(([name, value]) => [settingOf(name), value])),
       ...parametersOf(id, own),
-      user: this.present('pg_roles', 'rolname', user) ?? 'postgres',
+      user: this.users.logIn(connection, user, this.control.isReplica),
     }
     const client = new Client(connection, new Limits(), own)
     this.clients.set(id, client)
     if (!connection.open(this.cluster.socket, parameters)) connection.end()
     const greeting = connection.take()
     if (!connection.isClosed) {
-      connection.rows(`SELECT pg_catalog.setseed(${this.machine.random()})`)
+      connection.rows(`SELECT pg_catalog.seedbed_setseed(${this.machine.random()})`)
       client.limits.read(connection)
       this.writePids()
       this.sleepers.hold(own)
@@ -109,23 +116,18 @@ export class Gate {
     return [{ to: id, messages: greeting, isClosed: connection.isClosed }, ...this.settled()]
   }
 
-  /** Returns this name if the database knows it. */
-  private present(table: string, column: string, name: string): string | undefined {
-    const rows = this.control.rows(`SELECT ${column} AS name FROM pg_catalog.${table}`)
-    return rows.some((row) => row.name === name) ? name : undefined
-  }
-
   /** Sends messages of a client, the last of which PostgreSQL answers at once. Its backend must be idle. */
-  ask(id: number, messages: readonly Message[]): readonly Delivery[] {
+  ask(id: number, messages: readonly Message[], statement?: Statement): readonly Delivery[] {
     const client = this.clients.get(id)
     if (client === undefined || client.connection.isClosed) return []
     const { connection, limits } = client
     this.writeClock()
     if (connection.status === 'I') this.cluster.write(String(id), this.times)
-    if (connection.status === 'I') client.began = this.machine.now()
     client.askedAt = this.machine.uptime()
     const texts = messages.map(({ type, bytes }) => textIn(type, bytes).sql ?? '')
     for (const sql of texts) limits.expect(sql)
+    const all = [...new Set([...texts, statement?.sql])].filter(Boolean).join('\n;')
+    if (all !== '' && !this.control.isReplica) this.users.before(connection, all, statement?.values ?? [])
     connection.insteadOfDeadlock = limits.deadlock.error
     if (texts.some((sql) => /synchronous_commit/i.test(sql))) this.isAsynchronous = true
     if (texts.some((sql) => FOR_ALL.test(sql))) this.withAllRunning(() => connection.ask(messages))
@@ -138,6 +140,7 @@ export class Gate {
   /** Calls `act` while no process is stopped. Backends that wait for a lock continue to wait, unless `act` releases it. */
   private withAllRunning(act: () => void): void {
     this.own.close()
+    this.databases.look()
     const waiting = [...this.clients.values()].filter(({ connection }) => connection.wait !== undefined)
     for (const { connection } of waiting) this.cluster.signal(connection.pid, 'SIGCONT')
     this.control.releaseWriters()
@@ -172,27 +175,10 @@ export class Gate {
     return connection !== undefined && reportsAt === undefined && (connection.isIdle || connection.isCopying)
   }
 
-  /** Returns what the words for times in the statements of a client depend on. */
-  calendarOf(id: number): Calendar {
-    const began = (): number => {
-      const client = this.clients.get(id)
-      return client === undefined || client.connection.status === 'I' ? this.machine.now() : client.began
-    }
-    return { began, typesIn: (sql) => this.typesIn(sql) }
-  }
-
-  private typesIn(sql: string): string[] {
-    const statement = sql.trim().replace(/;$/, '')
-    if (!/^(select|insert|update|delete|with|values)\b[^;]*$/i.test(statement)) return []
-    const types = `SELECT unnest(parameter_types)::text AS type FROM pg_catalog.pg_prepared_statements WHERE name = 'seedbed_types'`
-    try {
-      const rows = this.rows(`PREPARE seedbed_types AS ${statement}\n; ${types}`, false)
-      if (rows.length > 0) this.control.rows('DEALLOCATE seedbed_types')
-      return rows.map(({ type }) => type!)
-    } catch {
-      // The client gets this error from its own statement.
-      return []
-    }
+  /** Replays a part of a primary's log. */
+  replay(from: number, bytes: Uint8Array): void {
+    this.control.replay(from, bytes)
+    this.cluster.write(REPLAYED, this.times)
   }
 
   /** Writes the commits that are not flushed yet, as a clean shutdown does. */
@@ -284,9 +270,18 @@ export class Gate {
       for (const { at, ends, error } of client.deadlines())
         yield {
           at,
-          act: () => (ends ? this.terminate(client, error) : this.interrupt(client, 'SIGINT', error)),
+          act: () => (ends ? this.terminate(client, error) : this.expire(client, error)),
         }
     }
+  }
+
+  /** Ends a statement at its time limit. A deadlock has only one victim: if the statement waits for one, that gets its error now instead. */
+  private expire(client: Client, reason?: Readonly<Record<string, string>>): void {
+    const cycle = client.awaited(this.clients)
+    const victim = cycle.find(({ reportsAt }) => reportsAt !== undefined)
+    if (victim === undefined) return this.interrupt(client, 'SIGINT', reason)
+    victim.reportsAt = undefined
+    for (const one of cycle) one.askedAt = one.restsSince = this.machine.uptime()
   }
 
   private interrupt(client: Client, signal: NodeJS.Signals, reason?: Readonly<Record<string, string>>): void {
@@ -354,7 +349,7 @@ export class Gate {
       if (waiting.length === 0) return
       const stuck = new Set(
         this.control
-          .rows('SELECT pid FROM pg_catalog.seedbed_pg_locks WHERE NOT granted')
+          .rows('SELECT pid FROM pg_catalog.seedbed_pg_lock_status() WHERE NOT granted')
           .map(({ pid }) => Number(pid)),
       )
       const free = waiting

@@ -80,7 +80,8 @@ export class Limits {
   /** Reads the settings that the gate applies itself. */
   read(connection: Connection): void {
     const names = Object.keys(ownSettings)
-    const values = connection.settings(names.map(settingOf))
+    // `SHOW` takes no snapshot.
+    const values = connection.quietly(names.map((name) => `SHOW ${settingOf(name)}`))
     this.values = new Map(names.map((name, i) => [name, values[i]]))
     connection.level = this.values.get('client_min_messages')
   }

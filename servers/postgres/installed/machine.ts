@@ -1,4 +1,8 @@
-import { ownSettings } from './translate.js'
+import { CONNECTION, keywords, ofClock, START, timeIn, TRANSACTION, words } from './clock.js'
+import { extensions } from './extensions.js'
+import { ofRandomness, ticks } from './randomness.js'
+import { created, type Replacement, type Replacements, replacing, tools } from './replacement.js'
+import { dynamicSql, ownSettings } from './translate.js'
 
 /** The clocks and the random numbers of the node. */
 export interface Machine {
@@ -9,47 +13,8 @@ export interface Machine {
   random(): number
 }
 
-/**
- * PostgreSQL functions that read the clock, the random source or the process id of the real machine, and their replacements. The gate writes the virtual
- * time into files of the data folder: `seedbed/clock` for now, and one file for each connection with the start of its transaction. Each contains the date
- * and the node's uptime in seconds.
- */
-const read = (file: string): string =>
-  `pg_catalog.split_part(pg_catalog.pg_read_file(${file}), ' ', 1)::timestamptz`
-const CLOCK = read(`'seedbed/clock'`)
-const CONNECTION = `pg_catalog.seedbed_current_setting('seedbed.connection')`
-const TRANSACTION = read(`'seedbed/' || ${CONNECTION}`)
-const UPTIME = `pg_catalog.split_part(pg_catalog.pg_read_file('seedbed/clock'), ' ', 2)::float8`
-
-/** The key of the advisory lock that the gate holds. A backend that sleeps waits for it. */
-export const SLEEP_LOCK = 1_397_050_692
-
-/** Messages by which a backend asks the gate for something. */
-export const SLEEPS = 'seedbed: sleeps '
+/** The message by which a backend asks the gate to send a signal. */
 export const SIGNALS = 'seedbed: signals '
-
-interface Replacement {
-  readonly returns: string
-  readonly body: string
-  /** Default: the types of the signature. */
-  readonly parameters?: string
-  readonly volatile?: true
-  readonly language?: 'sql' | 'plpgsql'
-}
-
-const uuid = (version: number, bytes: string): string => `
-  SELECT pg_catalog.encode(pg_catalog.set_byte(pg_catalog.set_byte(h, 6, pg_catalog.get_byte(h, 6) & 15 | ${version << 4}),
-    8, pg_catalog.get_byte(h, 8) & 63 | 128), 'hex')::uuid FROM (SELECT ${bytes} AS h) bytes`
-const CHANCE = `pg_catalog.decode(pg_catalog.md5(pg_catalog.random()::text || pg_catalog.random()::text), 'hex')`
-const MILLIS = `pg_catalog.int8send((extract(epoch FROM ${CLOCK}) * 1000)::int8)`
-
-const signal = (how: string): Replacement => ({
-  returns: 'boolean',
-  body: `BEGIN RAISE LOG '${SIGNALS}${how} %', $1; RETURN true; END`,
-  volatile: true,
-  language: 'plpgsql',
-})
-const random4: Replacement = { returns: 'uuid', body: uuid(4, CHANCE), volatile: true }
 
 /** SQL that returns the name under which PostgreSQL knows the setting `$1`. */
 const SETTING = `CASE WHEN pg_catalog.lower($1) IN (${Object.keys(ownSettings)
@@ -72,166 +37,98 @@ const LIMIT = `SELECT CASE WHEN ms = 0 THEN '0' ELSE ms / size || unit END
 
 /** The file of the folder `seedbed` with a JSON object: for the real process id of each client's backend, the id that programs see. */
 export const PIDS = 'pids'
-const BACKENDS = `(SELECT key::int AS real, value::int AS seen FROM pg_catalog.json_each_text(pg_catalog.pg_read_file('seedbed/${PIDS}')::json)) backends`
+const BACKENDS = `(SELECT key::int AS real, value::int AS seen FROM pg_catalog.json_each_text(pg_catalog.seedbed_pg_read_file('seedbed/${PIDS}')::json)) backends`
 
-/** Returns a statement that replaces a view of processes by one with only the backends of clients, their ids, and virtual times. */
-const ofBackends = (view: string): string => `DO $do$ BEGIN
-  ALTER VIEW pg_catalog.${view} RENAME TO seedbed_${view};
-  EXECUTE pg_catalog.format($view$CREATE VIEW pg_catalog.${view} AS
-    SELECT %s FROM pg_catalog.seedbed_${view} JOIN ${BACKENDS} ON real = pid ORDER BY seen$view$, (
-      SELECT pg_catalog.string_agg(CASE
-        WHEN attname = 'pid' THEN 'seen'
-        WHEN atttypid = 'timestamptz'::regtype THEN pg_catalog.format($time$CASE WHEN %I IS NOT NULL THEN ${read(`'seedbed/' || seen`)} END$time$, attname)
-        ELSE pg_catalog.quote_ident(attname) END || ' AS ' || pg_catalog.quote_ident(attname), ', ' ORDER BY attnum)
-      FROM pg_catalog.pg_attribute WHERE attrelid = 'pg_catalog.seedbed_${view}'::regclass AND attnum > 0));
-  GRANT SELECT ON pg_catalog.${view} TO PUBLIC;
-END $do$`
+/** Returns the replacement for a function that signals a backend. It checks the rights of the user as PostgreSQL does. */
+const signal = (how: string): Replacement => ({
+  language: 'plpgsql',
+  body: `DECLARE owner oid := (SELECT usesysid FROM pg_catalog.pg_stat_get_activity($1)); BEGIN
+    IF owner IS NULL THEN RAISE WARNING 'PID % is not a PostgreSQL backend process', $1; RETURN false; END IF;
+    IF NOT (SELECT rolsuper FROM pg_roles WHERE rolname = current_user)
+      AND ((SELECT rolsuper FROM pg_roles WHERE oid = owner) OR NOT (pg_has_role(owner, 'USAGE') OR pg_has_role('pg_signal_backend', 'USAGE')))
+    THEN RAISE insufficient_privilege USING MESSAGE = 'permission denied to ${how} ${how === 'cancel' ? 'query' : 'process'}'; END IF;
+    RAISE LOG '${SIGNALS}${how} %', $1;
+    RETURN true;
+  END`,
+})
 
-/** By signature. A replacement applies only if the version of PostgreSQL has the function. */
-const replacements: Readonly<Record<string, Replacement>> = {
-  'current_setting(text)': { returns: 'text', body: shown(`pg_catalog.seedbed_current_setting(${SETTING})`) },
-  'current_setting(text, bool)': {
-    returns: 'text',
-    body: shown(`pg_catalog.seedbed_current_setting(${SETTING}, $2)`),
-  },
-  'set_config(text, text, bool)': {
-    returns: 'text',
-    body: `SELECT pg_catalog.seedbed_set_config(${SETTING}, $2, $3)`,
-    volatile: true,
-  },
-  'now()': { returns: 'timestamptz', body: `SELECT ${TRANSACTION}` },
-  'transaction_timestamp()': { returns: 'timestamptz', body: `SELECT ${TRANSACTION}` },
-  'statement_timestamp()': { returns: 'timestamptz', body: `SELECT ${CLOCK}` },
-  'clock_timestamp()': { returns: 'timestamptz', body: `SELECT ${CLOCK}`, volatile: true },
-  'timeofday()': {
-    returns: 'text',
-    body: `SELECT pg_catalog.to_char(${CLOCK}, 'Dy Mon DD HH24:MI:SS.US YYYY TZ')`,
-    volatile: true,
-  },
-  'age(timestamptz)': {
-    returns: 'interval',
-    body: `SELECT pg_catalog.age((${TRANSACTION})::date::timestamptz, $1)`,
-  },
-  'age(timestamp)': {
-    returns: 'interval',
-    body: `SELECT pg_catalog.age((${TRANSACTION})::date::timestamp, $1)`,
-  },
-  'pg_postmaster_start_time()': { returns: 'timestamptz', body: `SELECT ${read(`'seedbed/start'`)}` },
-  'pg_conf_load_time()': { returns: 'timestamptz', body: `SELECT ${read(`'seedbed/start'`)}` },
-  'pg_backend_pid()': {
-    returns: 'int',
-    body: `SELECT ${CONNECTION}::int`,
-  },
+/** The functions that show the settings of the gate or real process ids. */
+const ofProcesses: Replacements = {
+  'current_setting(text)': { body: shown(`pg_catalog.seedbed_current_setting(${SETTING})`) },
+  'current_setting(text, bool)': { body: shown(`pg_catalog.seedbed_current_setting(${SETTING}, $2)`) },
+  'set_config(text, text, bool)': { body: `SELECT pg_catalog.seedbed_set_config(${SETTING}, $2, $3)` },
+  'pg_backend_pid()': { body: `SELECT ${CONNECTION}::int` },
   'pg_blocking_pids(int)': {
-    returns: 'int[]',
     body: `SELECT ARRAY(SELECT seen FROM ${BACKENDS}
       WHERE real = ANY (pg_catalog.seedbed_pg_blocking_pids((SELECT real FROM ${BACKENDS} WHERE seen = $1))) ORDER BY seen)`,
-    volatile: true,
   },
   'pg_cancel_backend(int)': signal('cancel'),
   'pg_terminate_backend(int)': signal('terminate'),
-  'pg_terminate_backend(int, int8)': { ...signal('terminate'), parameters: 'int, int8 DEFAULT 0' },
-  'gen_random_uuid()': random4,
-  'uuidv4()': random4,
-  'uuidv7()': {
-    returns: 'uuid',
-    body: uuid(7, `pg_catalog.substr(${MILLIS}, 3) || pg_catalog.substr(${CHANCE}, 7)`),
-    volatile: true,
-  },
-  // A backend that sleeps waits for a lock. At the right time the gate cancels the statement, and the function returns.
-  'pg_sleep(float8)': {
-    returns: 'void',
-    language: 'plpgsql',
-    volatile: true,
-    body: `DECLARE until float8 := ${UPTIME} + $1;
-      BEGIN
-        IF $1 <= 0 THEN RETURN; END IF;
-        RAISE LOG '${SLEEPS}%', $1;
-        PERFORM pg_catalog.pg_advisory_lock_shared(${SLEEP_LOCK});
-      EXCEPTION WHEN query_canceled THEN
-        IF ${UPTIME} < until - 0.0005 THEN RAISE; END IF;
-      END`,
-  },
-  'pg_sleep_for(interval)': {
-    returns: 'void',
-    body: 'SELECT pg_catalog.pg_sleep(extract(epoch FROM $1)::float8)',
-    volatile: true,
-  },
-  'pg_sleep_until(timestamptz)': {
-    returns: 'void',
-    body: `SELECT pg_catalog.pg_sleep(extract(epoch FROM $1 - ${CLOCK})::float8)`,
-    volatile: true,
-  },
+  'pg_terminate_backend(int, int8)': signal('terminate'),
 }
 
-/** The keywords that read the clock, with the type of their value. `translated` turns each into a call of a function with its name. */
-const keywords: Readonly<Record<string, string>> = {
-  current_timestamp: 'timestamptz',
-  localtimestamp: 'timestamp',
-  current_time: 'timetz',
-  localtime: 'time',
-  current_date: 'date',
-}
+/** Returns a statement that replaces a function by its own rows, with virtual times and ids. `rest` follows the call of the original. */
+const withVirtualRows = (name: string, time: string, rest = '()'): string => `
+  SELECT pg_catalog.seedbed_replace(f.oid, 'sql', format($rows$SELECT %s FROM pg_catalog.seedbed_${name}${rest}$rows$, (
+    SELECT string_agg(CASE
+      WHEN name = 'pid' THEN 'seen'
+      WHEN name = 'system_identifier' THEN '7000000000000000000'
+      WHEN type = 'timestamptz'::regtype THEN format($time$CASE WHEN %I IS NOT NULL THEN ${time} END$time$, name)
+      ELSE quote_ident(name) END, ', ' ORDER BY n)
+    FROM unnest(proargnames, proallargtypes, proargmodes) WITH ORDINALITY columns (name, type, mode, n) WHERE mode = 'o')))
+  FROM pg_proc f WHERE proname = '${name}'`
 
-/** Functions of extensions that use real randomness or the real clock. They are replaced if the schema has created the extension. */
-const ofExtensions: Readonly<Record<string, Replacement>> = {
-  'gen_random_bytes(int)': {
-    returns: 'bytea',
-    body: `SELECT pg_catalog.substr(pg_catalog.decode(pg_catalog.string_agg(pg_catalog.md5(pg_catalog.random()::text || n), ''), 'hex'), 1, $1)
-      FROM pg_catalog.generate_series(0, $1 / 16) n`,
-    volatile: true,
-  },
-  'gen_random_uuid()': random4,
-  'uuid_generate_v4()': random4,
-  'uuid_generate_v1()': random4,
-  'uuid_generate_v1mc()': random4,
-}
+const OF_BACKEND = timeIn(`'seedbed/' || seen`)
 
-const definition = (name: string, { returns, body, volatile, language = 'sql' }: Replacement): string =>
-  `FUNCTION ${name} RETURNS ${returns} LANGUAGE ${language} ${volatile ? 'VOLATILE' : 'STABLE'} AS $seedbed$${body}$seedbed$`
+/**
+ * The built-in functions that show the real machine: its files, its memory, the times of its commits, and the statistics of the whole server, which are
+ * updated by the real clock. Those of tables are 0, because `track_counts` is off.
+ */
+const REFUSED = new RegExp(
+  `^pg_(${[
+    'read_(binary_)?file|stat_file|ls_|config$|current_logfile|show_all_file_settings|hba_file_rules|ident_file_mappings',
+    'get_(backend_memory|shmem|aios|loaded_modules)|log_backend_memory|control_(checkpoint|recovery)',
+    'xact_commit_timestamp|last_committed_xact|isolation_test|safe_snapshot|available_wal_summ|wal_summary|get_wal_summarizer',
+    'stat_get_(db_(?!numbackends)|backend_|bgwriter|buf_|checkpoint|archiver|wal$|io$|slru|recovery_prefetch|snapshot_timestamp)',
+  ].join('|')})`,
+)
 
 /** Statements for a new server. They need the setting `allow_system_table_mods`. */
 export const machine: readonly string[] = [
-  `ALTER FUNCTION pg_catalog.pg_read_file(text) STABLE`,
-  `GRANT EXECUTE ON FUNCTION pg_catalog.pg_read_file(text) TO PUBLIC`,
-  `CREATE ${definition('pg_catalog.seedbed_limit(text)', { returns: 'text', body: LIMIT })}`,
-  ...['pg_locks', 'pg_stat_activity'].map(ofBackends),
-  ...Object.entries(replacements).map(([signature, replacement]) => {
-    const [, name, given] = /^(\w+)\((.*)\)$/.exec(signature)!
-    return `DO $do$ BEGIN
-      IF pg_catalog.to_regprocedure('pg_catalog.${signature}') IS NOT NULL THEN
-        ALTER FUNCTION pg_catalog.${name}(${given}) RENAME TO seedbed_${name};
-        CREATE ${definition(`pg_catalog.${name}(${replacement.parameters ?? given})`, replacement)};
-      END IF;
-    END $do$`
-  }),
-  ...Object.entries(keywords).flatMap(([name, type]) => {
-    const value = `(${TRANSACTION})::${type}`
-    const plain = `CREATE ${definition(`pg_catalog."${name}"()`, { returns: type, body: `SELECT ${value}` })}`
-    if (type === 'date') return [plain]
-    const rounded = `DECLARE result ${type}; BEGIN
-      EXECUTE pg_catalog.format('SELECT %L::${type}(%s)', ${value}, $1) INTO result; RETURN result; END`
-    return [
-      plain,
-      `CREATE ${definition(`pg_catalog."${name}"(int)`, { returns: type, body: rounded, language: 'plpgsql' })}`,
-    ]
-  }),
-]
-
-/** Statements that run after the schema. */
-export const extensions: readonly string[] = Object.entries(ofExtensions).map(
-  ([signature, replacement]) => `DO $do$ DECLARE own regproc; BEGIN
-    FOR own IN SELECT p.oid FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_depend d ON d.objid = p.oid AND d.deptype = 'e'
-      WHERE p.proname || '(' || pg_catalog.replace(pg_catalog.oidvectortypes(p.proargtypes), 'integer', 'int') || ')' = '${signature}'
-    LOOP
-      EXECUTE pg_catalog.replace($sql$CREATE OR REPLACE ${definition(`:own(${/\((.*)\)/.exec(signature)![1]})`, replacement)}$sql$, ':own', own::text);
+  // A function may call one that a later statement creates.
+  'SET check_function_bodies = off',
+  ...tools,
+  ticks,
+  dynamicSql,
+  created('seedbed_limit(text) RETURNS text STABLE', { body: LIMIT }),
+  `DO $do$ BEGIN ${replacing('SELECT * FROM pg_proc WHERE oid < 16384', { ...ofClock, ...ofRandomness, ...ofProcesses }, REFUSED)} END $do$`,
+  `ALTER FUNCTION pg_catalog.seedbed_pg_read_file(text) STABLE`,
+  `GRANT EXECUTE ON FUNCTION pg_catalog.seedbed_pg_read_file(text) TO PUBLIC`,
+  withVirtualRows('pg_lock_status', OF_BACKEND, `() JOIN ${BACKENDS} ON real = pid ORDER BY seen`),
+  withVirtualRows(
+    'pg_stat_get_activity',
+    OF_BACKEND,
+    `(NULL) JOIN ${BACKENDS} ON real = pid WHERE $1 IS NULL OR seen = $1 ORDER BY seen`,
+  ),
+  withVirtualRows(
+    'pg_stat_get_progress_info',
+    OF_BACKEND,
+    `($1) JOIN ${BACKENDS} ON real = pid ORDER BY seen`,
+  ),
+  ...['pg_cursor', 'pg_prepared_statement'].map((name) => withVirtualRows(name, TRANSACTION)),
+  ...['pg_prepared_xact', 'pg_control_system'].map((name) => withVirtualRows(name, START)),
+  // Views still call the originals.
+  `DO $do$ DECLARE view record; BEGIN
+    FOR view IN SELECT * FROM pg_views WHERE schemaname = 'pg_catalog' AND definition ~ 'seedbed_' ORDER BY viewname LOOP
+      EXECUTE format('CREATE OR REPLACE VIEW pg_catalog.%I AS %s', view.viewname, replace(view.definition, 'seedbed_', ''));
     END LOOP;
   END $do$`,
-)
-
-/** Statements that make the server replace the functions of an extension as soon as a set-up step creates it. */
-export const watchExtensions = `
-  CREATE FUNCTION pg_catalog.seedbed_extensions() RETURNS event_trigger LANGUAGE plpgsql SECURITY DEFINER
-    AS $watch$ BEGIN ${extensions.map((statement) => `EXECUTE $one$${statement}$one$;`).join('\n')} END $watch$;
-  CREATE EVENT TRIGGER seedbed_extensions ON ddl_command_end WHEN TAG IN ('CREATE EXTENSION')
-    EXECUTE FUNCTION pg_catalog.seedbed_extensions()`
+  ...keywords,
+  ...words,
+  ...extensions,
+  // Schemas name the locale of the usual container. A server without ICU has none of these.
+  `DO $do$ BEGIN
+    CREATE COLLATION IF NOT EXISTS pg_catalog."en_US.utf8" FROM "en-US-x-icu";
+    CREATE COLLATION IF NOT EXISTS pg_catalog."en_US" FROM "en-US-x-icu";
+  EXCEPTION WHEN undefined_object THEN NULL; END $do$`,
+]

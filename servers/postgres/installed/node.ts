@@ -5,7 +5,6 @@ import { type DatabaseOptions, type Edition, isAsynchronous } from '../edition.j
 import type { Answer } from '../protocol.js'
 import { Cluster, FILE } from './cluster.js'
 import { Gate } from './gate.js'
-import { watchExtensions } from './machine.js'
 import { LogReceiver } from './replication.js'
 import { Server } from './server.js'
 import { templateOf } from './template.js'
@@ -62,19 +61,18 @@ class InstalledDatabase extends Database {
     }
     const order = env.random('postgres order')
     const machine = { now: () => effects.now(), uptime: () => effects.uptime(), random: () => order.next() }
-    const gate = new Gate(cluster, machine, isAsynchronous(options))
+    const gate = new Gate(cluster, machine, isAsynchronous(options), isSetUp)
     host.leftovers.add({ disable: () => gate.crash() })
     const admission = new Admission(options)
     // The gate has connections of its own.
     gate.start({ ...settings, max_connections: admission.all + 5, superuser_reserved_connections: 0 })
-    if (isSetUp && isNew && primary === undefined) gate.control.rows(watchExtensions)
     const recovery = isNew ? 0 : env.random('postgres recovery').between(500, 2000)
     const server = new Server(host, gate, isAsynchronous(options), admission)
     server.listen(port, recovery)
     const receiver =
       primary && new LogReceiver(host, gate, primary, () => pool.serverOf(env, primary.node).log)
     receiver?.connect()
-    return new InstalledDatabase(gate, server, receiver, [env.id, template, settings, watchExtensions])
+    return new InstalledDatabase(gate, server, receiver, [env.id, template, settings])
   }
 
   override get isReplica(): boolean {

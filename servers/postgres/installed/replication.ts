@@ -80,7 +80,7 @@ export class LogReceiver {
 
   private replay(from: number, to: number): void {
     if (!this.gate.control.isReplica) return
-    this.gate.control.replay(from, this.logOfPrimary().read(from, to))
+    this.gate.replay(from, this.logOfPrimary().read(from, to))
   }
 
   /** Makes the replica a primary. */

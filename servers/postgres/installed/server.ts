@@ -13,11 +13,10 @@ import {
   tagged,
   textIn,
 } from '../protocol.js'
-import { firstIn, startupIn } from '../startup.js'
+import { ENCRYPTION, firstIn, startupIn } from '../startup.js'
 import type { Admission } from '../admission.js'
 import { FILE } from './cluster.js'
 import type { Delivery, Gate } from './gate.js'
-import { Moments } from './moments.js'
 import { pauseBefore, type Statement } from './pauses.js'
 import { LogSender } from './replication.js'
 import { translatedMessage } from './translate.js'
@@ -51,7 +50,6 @@ class Session {
     readonly socket: Socket,
     /** The node that has connected. */
     readonly by: string,
-    readonly moments: Moments,
   ) {}
 }
 
@@ -89,8 +87,7 @@ export class Server {
   private accept(socket: Socket): void {
     const address = (socket.remoteAddress ?? '').replace(/^::ffff:/, '')
     const id = ++this.count
-    const moments = new Moments(this.gate.calendarOf(id))
-    const session = new Session(id, socket, this.host.addresses.nodeAt(address) ?? 'a client', moments)
+    const session = new Session(id, socket, this.host.addresses.nodeAt(address) ?? 'a client')
     const leave = (): void => {
       if (this.sessions.delete(session.id)) this.deliver(this.gate.close(session.id))
     }
@@ -106,10 +103,10 @@ export class Server {
   private begin(session: Session): boolean {
     for (let first; (first = firstIn(session.bytes));) {
       session.bytes = first.rest
-      if (first.kind === 'encryption') session.socket.write('N')
-      else if (first.kind === 'cancel') {
+      if (first.kind in ENCRYPTION) session.socket.write(ENCRYPTION[first.kind]!)
+      else if (first.kind === 'cancel' || first.kind === 'handshake') {
         const CODE = 8
-        this.deliver(this.gate.cancel(first.bytes.readInt32BE(CODE)))
+        if (first.kind === 'cancel') this.deliver(this.gate.cancel(first.bytes.readInt32BE(CODE)))
         session.socket.end()
         return false
       } else if (first.kind === 'replication') {
@@ -117,7 +114,9 @@ export class Server {
         return false
       } else {
         const startup = startupIn(first.bytes)
-        const refusal = this.admission.refusalOf(startup.user, this.sessions.size)
+        const refusal = this.admission.refusalOf(this.sessions.size, () =>
+          this.gate.users.isSuperuser(startup.user),
+        )
         if (refusal !== undefined) {
           session.socket.end(refusal)
           return false
@@ -166,10 +165,7 @@ export class Server {
 
   private ask(session: Session, request: readonly Message[], statement: Statement | undefined): void {
     if (statement !== undefined) session.running = session.previous = statement
-    const deliveries = this.gate.ask(
-      session.id,
-      request.map((one) => session.moments.translated(translatedMessage(one))),
-    )
+    const deliveries = this.gate.ask(session.id, request.map(translatedMessage), statement)
     const blocked = this.gate.blockedOf(session.id)
     if (blocked !== undefined) this.note('waits', { connection: session.id, by: blocked.by })
     this.deliver(deliveries)

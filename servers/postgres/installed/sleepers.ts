@@ -1,5 +1,5 @@
 import type { Connection } from './connection.js'
-import { SLEEP_LOCK } from './machine.js'
+import { SLEEP_LOCK } from './clock.js'
 
 /** Holds the lock for which backends wait while they sleep. Each database has its own locks, so each needs a connection of the gate. */
 export class Sleepers {

@@ -5,7 +5,7 @@ import type { Statements } from '../../common/migrations.js'
 import { problemIn, type Statement, statementsIn } from '../script.js'
 import { Cluster, defaults } from './cluster.js'
 import { Connection } from './connection.js'
-import { extensions, machine, PIDS } from './machine.js'
+import { machine, PIDS } from './machine.js'
 import { translated } from './translate.js'
 
 /** The main database. Clients that name an unknown one get it as well. */
@@ -28,7 +28,7 @@ export const parametersOf = (id: number, database: string): Record<string, strin
  * @throws InputError when PostgreSQL rejects a statement
  */
 export function templateOf(installation: Installation, statements: readonly Statements[]): string {
-  const key = [installation, defaults, machine, extensions, statements]
+  const key = [installation, defaults, machine, statements]
   return cachedTemplate(`postgres-${installation.version}`, key, (folder) => {
     for (const { field, sql } of statements) statementsIn(field, sql)
     const cluster = new Cluster(installation)
@@ -76,15 +76,16 @@ function prepare(cluster: Cluster): void {
 }
 
 function runScripts(cluster: Cluster, scripts: readonly Statements[]): void {
-  for (const script of scripts) {
-    // Each script starts with default settings.
+  for (const [i, script] of scripts.entries()) {
+    // Each script starts with default settings, and has random numbers of its own.
     const connection = connected(cluster, DATABASE)
+    connection.rows(`SELECT pg_catalog.seedbed_setseed(${-1 / (i + 2)})`)
     const problem = problemIn(script, (statement) => attempt(connection, statement))
     if (problem !== undefined) throw new InputError(script.field, problem)
     connection.leave()
   }
   const connection = connected(cluster, DATABASE)
-  for (const statement of [...extensions, 'CHECKPOINT']) connection.rows(statement)
+  connection.rows('CHECKPOINT')
   connection.leave()
 }
 

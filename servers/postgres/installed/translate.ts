@@ -1,5 +1,7 @@
 import { HEAD, type Message, messagesIn, message, query, textIn } from '../protocol.js'
-import { tokenAt } from '../script.js'
+import { isBlank, tokensIn } from '../script.js'
+import { KEYWORDS } from './clock.js'
+import { created, refusal } from './replacement.js'
 
 /** Settings that PostgreSQL would apply by the real clock, or that would hide messages from the gate, with their defaults. It gets them under other names. */
 export const ownSettings = {
@@ -23,48 +25,82 @@ export const settingOf = (name: string): string =>
 const SHOW = new RegExp(`^\\s*show\\s+(${OWN_SETTINGS.join('|')})\\s*;?\\s*$`, 'i')
 /** Matches the rest of an assignment that PostgreSQL rejects. */
 const INVALID = /^\s*(=|to\b)\s*'?\s*(-|(?!default\b)[a-z])/i
-const CLOCKS = new Set(['current_timestamp', 'localtimestamp', 'current_date', 'current_time', 'localtime'])
-/** Strings that PostgreSQL would convert to a time of the real clock. */
-const MOMENTS: Readonly<Record<string, string>> = {
-  "'now'": 'pg_catalog.now()',
-  "'today'": 'pg_catalog."current_date"()',
-  "'tomorrow'": '(pg_catalog."current_date"() + 1)',
-  "'yesterday'": '(pg_catalog."current_date"() - 1)',
-}
-const IS_TIME = /^\s*(::\s*text\s*\)?\s*)?::\s*(date|time)/i
-/** Matches a constant such as `timestamp 'now'`. */
-const TYPED =
-  /(?<![\w"'.])(date|time(?:stamp)?(?:tz| with(?:out)? time zone)?)\s+('(?:now|today|tomorrow|yesterday)')/gi
+const CLOCKS = Object.keys(KEYWORDS)
 const RELEVANT = new RegExp(
-  [...OWN_SETTINGS, ...CLOCKS, ...Object.keys(MOMENTS), 'deferrable'].join('|'),
+  [...OWN_SETTINGS, ...CLOCKS, 'deferrable|tablesample|execute|explain|program'].join('|'),
   'i',
 )
 
+/** Statements that measure real times or start real programs, with their names. */
+const REFUSED: Readonly<Record<string, RegExp>> = {
+  'EXPLAIN ANALYZE without TIMING OFF and SUMMARY OFF':
+    /^\s*explain\s*(analy[sz]e\b|\((?!(?=[^)]*timing (off|false))[^)]*summary (off|false))[^)]*\banaly[sz]e\b(?! (off|false)))/i,
+  'COPY with a PROGRAM': /^\s*copy\b[^']*\b(from|to)\s+program\b/i,
+}
+
+/** Matches the tokens before a string that contains code: the body of a function, or the query for a function that runs it. */
+const BEFORE_CODE = /(^| )(as|do|do language \S+|(crosstab\d?|query_to_xml\w*|ts_stat) \()$/
+/** Matches the tokens that begin a statement of PL/pgSQL which runs SQL from a string. */
+const EXECUTES = /(^| )(;|begin|then|else|loop|in|for|query) execute$/
+
 /**
- * Replaces the parts of SQL that would depend on the real clock. Keywords such as `CURRENT_TIMESTAMP` become calls of the functions that `machine.ts` creates.
- * Strings, quoted names and comments stay as they are, except the bodies of functions and the names of settings.
+ * Replaces the parts of SQL that would depend on the real clock or on real randomness. Keywords such as `CURRENT_TIMESTAMP` become calls of the functions that
+ * `clock.ts` creates. Strings, quoted names and comments stay as they are, except the bodies of functions and the names of settings.
  */
-export function translated(given: string): string {
-  if (!RELEVANT.test(given)) return given
-  const sql = given.replace(TYPED, '$2::$1')
+export function translated(sql: string, isBody = false): string {
+  if (!RELEVANT.test(sql)) return sql
   const shown = SHOW.exec(sql)?.[1].toLowerCase()
   if (shown !== undefined) return `SELECT pg_catalog.current_setting('${shown}') AS ${shown}`
-  let result = ''
-  let before = ''
+  const refused = Object.keys(REFUSED).find((name) => REFUSED[name].test(sql))
+  if (refused !== undefined) return `SELECT ${refusal(refused)}`
+  const tokens = tokensIn(sql)
+  const places = tokens.flatMap((token, i) => (isBlank(token) ? [] : i))
+  const words = places.map((i) => tokens[i].toLowerCase())
+  const additions: [n: number, text: string][] = []
   let isUpdate = false
-  for (let at = 0; at < sql.length;) {
-    const token = tokenAt(sql, at)
-    at += token.length
+  for (const [n, i] of places.entries()) {
+    const before = words.slice(Math.max(0, n - 3), n).join(' ')
     // `UPDATE … SET` names a column.
-    if (/^(update|;)$/i.test(token)) isUpdate = token !== ';'
-    const isSetting = !isUpdate && /^(set|local|session|reset)$/i.test(before)
-    result += isSetting
-      ? settingIn(token, sql.slice(at, at + 40))
-      : wordOf(token, before, sql.slice(at, at + 20))
-    if (!/^(\s|--|\/\*)/.test(token)) before = token
+    if (/^(update|;)$/.test(words[n])) isUpdate = words[n] !== ';'
+    if (!isUpdate && /^(set|local|session|reset)$/.test(words[n - 1] ?? ''))
+      tokens[i] = settingIn(tokens[i], tokens.slice(i + 1, i + 12).join(''))
+    else if (/^(e?'|\$\w*\$)/.test(words[n]))
+      tokens[i] = BEFORE_CODE.test(before) ? codeIn(tokens[i]) : tokens[i]
+    else if (words[n - 1] === 'tablesample' && /^"?system_(rows|time)"?$/.test(words[n])) {
+      additions.push([n + 1, `${refusal(`TABLESAMPLE ${words[n].toUpperCase()}`)}::real + `])
+      tokens[i] = 'system'
+    } else tokens[i] = wordOf(tokens[i], words[n - 1], words[n + 1])
+    if (words[n - 1] === 'tablesample' && words[n + 1] === '(') {
+      const end = endOf(words, n + 2, /^\)$/)
+      if (words[end + 1] !== 'repeatable') additions.push([end, ' REPEATABLE (pg_catalog.random())'])
+    }
+    if (isBody && EXECUTES.test(`${before} ${words[n]}`) && words[n + 3] !== 'seedbed_sql') {
+      const end = endOf(words, n + 1, /^(;|into|using|loop)$/)
+      additions.push([n, ' pg_catalog.seedbed_sql((SELECT '], [end - 1, ')::text)'])
+    }
   }
-  return result
+  for (const [n, text] of additions) if (n < places.length) tokens[places[n]] += text
+  return tokens.join('')
 }
+
+/** Returns the position of the next word that matches a pattern outside of parentheses. */
+function endOf(words: readonly string[], from: number, end: RegExp): number {
+  let at = from
+  for (let depth = 0; at < words.length && (depth > 0 || !end.test(words[at])); at++)
+    depth += Number(words[at] === '(') - Number(words[at] === ')')
+  return at
+}
+
+/** Creates the function that translates the SQL of an `EXECUTE`, which is known only when it runs. */
+export const dynamicSql: string = created('seedbed_sql(text) RETURNS text STRICT', {
+  body: String.raw`SELECT coalesce(string_agg(CASE
+      WHEN t ~* '^(${CLOCKS.join('|')})\M' THEN 'pg_catalog.' || t || CASE WHEN t ~ '[(]' THEN '' ELSE '()' END
+      WHEN t ~* '^tablesample\s+(system|bernoulli)\M.*[)]$' THEN t || ' REPEATABLE (pg_catalog.random())'
+      WHEN t ~* '^tablesample\s+system_' THEN ${refusal('TABLESAMPLE SYSTEM_ROWS or SYSTEM_TIME')}
+      ELSE t END, '' ORDER BY n), '')
+    FROM regexp_matches($1, $tokens$'[^']*'|"[^"]*"|--[^\n]*|tablesample\s+\w+\s*\([^()]*\)(?:\s*repeatable)?|(?:[.]|as\s+)?\w+(?:\s*[(])?|.$tokens$, 'gi')
+      WITH ORDINALITY tokens (parts, n), concat(parts[1]) t`,
+})
 
 /** Translates the statement in a message. */
 export function translatedMessage(one: Message): Message {
@@ -84,17 +120,23 @@ function settingIn(token: string, after: string): string {
   return isOwn.has(name.toLowerCase()) && !isInvalid ? settingOf(name) : token
 }
 
-function wordOf(token: string, before: string, after: string): string {
-  const body = /^(\$\w*\$)([^]*)\1$/.exec(token)
-  if (body !== null) return `${body[1]}${translated(body[2])}${body[1]}`
-  // The body of a function can also be an ordinary string.
-  const string = /^as$/i.test(before) ? /^'([^]*)'$/.exec(token)?.[1].replaceAll("''", "'") : undefined
-  if (string !== undefined) return `'${translated(string).replaceAll("'", "''")}'`
+/** Translates the code in a string. */
+function codeIn(token: string): string {
+  const [, tag, body] = /^(\$\w*\$)([^]*)\1$/.exec(token) ?? []
+  if (tag !== undefined) return tag + translated(body, true) + tag
+  const [, escapes, text] = /^(e?)'([^]*)'$/i.exec(token) ?? []
+  if (text === undefined) return token
+  // Other escapes than those of quotes and white space stay, and cannot be a part of a keyword.
+  const SPACES: Readonly<Record<string, string>> = { "\\'": "''", '\\n': '\n', '\\r': '\r', '\\t': '\t' }
+  const plain = escapes === '' ? text : text.replace(/\\[^]/g, (found) => SPACES[found] ?? found)
+  return `${escapes}'${translated(plain.replaceAll("''", "'"), true).replaceAll("'", "''")}'`
+}
+
+function wordOf(token: string, before = '', after = ''): string {
   const word = token.toLowerCase()
-  if (Object.hasOwn(MOMENTS, word) && IS_TIME.test(after)) return `(${MOMENTS[word]}::text)`
   // A name after a dot or AS is that of a column.
-  const isName = before === '.' || /^as$/i.test(before)
-  if (CLOCKS.has(word) && !isName) return `pg_catalog.${word}${/^\s*\(/.test(after) ? '' : '()'}`
+  const isName = before === '.' || before === 'as'
+  if (CLOCKS.includes(word) && !isName) return `pg_catalog.${word}${after === '(' ? '' : '()'}`
   // A transaction that waits for a safe snapshot does not report it. It takes the current snapshot instead.
-  return word === 'deferrable' && /^(only|,|serializable|write)$/i.test(before) ? 'NOT DEFERRABLE' : token
+  return word === 'deferrable' && /^(only|,|serializable|write)$/.test(before) ? 'NOT DEFERRABLE' : token
 }

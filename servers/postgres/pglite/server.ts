@@ -95,7 +95,7 @@ export class Server {
 
   /** Accepts a new connection or sends the reason for the rejection. */
   private admit(session: Session, messages: Buffer): boolean {
-    const refusal = this.admission.refusalOf(session.startup!.user, this.sessions.size)
+    const refusal = this.admission.refusalOf(this.sessions.size, () => session.startup!.user === 'postgres')
     if (refusal === undefined) {
       this.sessions.add(session)
       this.waiting.push({ session, messages })

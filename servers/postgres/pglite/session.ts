@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import { LOCKED } from './catalog.js'
-import { firstIn, type Startup, startupIn } from '../startup.js'
+import { ENCRYPTION, firstIn, type Startup, startupIn } from '../startup.js'
 import { HEAD, message, type Message, messagesIn, query, tagged } from '../protocol.js'
 
 /** Finds the name of the prepared statement in `PREPARE`, `EXECUTE` and `DEALLOCATE`. */
@@ -40,12 +40,12 @@ export class Session {
     return [...begins, ...messages.flatMap((one) => this.add(one))]
   }
 
-  /** Reads the startup message and declines requests for encryption. */
+  /** Reads the startup message and answers requests for encryption. */
   private begin(): (Buffer | null)[] {
     for (let first; (first = firstIn(this.bytes));) {
       this.bytes = first.rest
-      if (first.kind === 'cancel') return [null]
-      if (first.kind === 'encryption') this.socket.write('N')
+      if (first.kind === 'cancel' || first.kind === 'handshake') return [null]
+      if (first.kind in ENCRYPTION) this.socket.write(ENCRYPTION[first.kind]!)
       else {
         this.begun = true
         this.startup = startupIn(first.bytes)
