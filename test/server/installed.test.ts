@@ -6,6 +6,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   symlinkSync,
   utimesSync,
   writeFileSync,
@@ -128,10 +129,44 @@ describe.skipIf(process.platform === 'win32')('the base for installed servers', 
     onTestFinished(() => all().forEach((one) => rmSync(join(folder, '..', one), { recursive: true })))
     expect(readFileSync(join(filled('a', 'later'), 'file'), 'utf8')).toBe('faster')
     expect(() => cachedTemplate(name, 'b', () => JSON.parse('{'))).toThrow(SyntaxError)
-    expect(all()).toHaveLength(1)
+    expect(all().filter((one) => statSync(join(folder, '..', one)).isDirectory())).toHaveLength(1)
     utimesSync(folder, 0, 0)
     filled('c', 'new')
     expect(existsSync(folder)).toBe(false)
+  })
+
+  it.each<[string, (folder: string) => void]>([
+    ['a shorter file', (folder) => writeFileSync(join(folder, 'base/table'), 'ro')],
+    ['other bytes', (folder) => writeFileSync(join(folder, 'base/table'), 'ROWS')],
+    ['a missing file', (folder) => rmSync(join(folder, 'base/table'))],
+    ['a missing empty folder', (folder) => rmSync(join(folder, 'log'), { recursive: true })],
+    ['a further file', (folder) => writeFileSync(join(folder, 'pid'), '1')],
+    [
+      'no files',
+      (folder) => ['base', 'log'].forEach((one) => rmSync(join(folder, one), { recursive: true })),
+    ],
+  ])('builds a template with %s again, and keeps that of a faster process', (what, damage) => {
+    const name = `damaged-${process.pid}`
+    let builds = 0
+    const template = (meanwhile?: () => void): string =>
+      cachedTemplate(name, what, (folder) => {
+        for (const one of ['base', 'log']) mkdirSync(join(folder, one))
+        writeFileSync(join(folder, 'base/table'), `row${++builds}`)
+        meanwhile?.()
+      })
+    const folder = template()
+    const server = new InstalledServer({ name: 'test' })
+    onTestFinished(() => {
+      server.delete()
+      for (const one of readdirSync(join(folder, '..')))
+        if (one.includes(`${name}-`)) rmSync(join(folder, '..', one), { recursive: true })
+    })
+    server.restore(template())
+    damage(folder)
+    template(template)
+    server.restore(template())
+    expect(readdirSync(server.data)).toEqual(['base', 'log'])
+    expect([builds, readFileSync(join(server.data, 'base/table'), 'utf8')]).toEqual([3, 'row3'])
   })
 
   it('finds installations by their variable and in folders, without duplicates and old versions', () => {

@@ -1,5 +1,5 @@
 import crypto from 'node:crypto'
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { catalog } from './catalog.js'
 import { DataFiles, packed, type TemplateFile, unpacked } from './data-files.js'
 import { Engine } from './engine.js'
@@ -10,9 +10,10 @@ import { problemIn } from '../script.js'
 
 /**
  * Creates a database file in a separate process, because it needs much memory. The clock stands still and random bytes come from a fixed generator, so the
- * file is the same on every machine. Arguments: the cached file of an empty database, and the file to write. The statements arrive on stdin as JSON.
+ * file is the same on every machine. Arguments: the file to write, and that of an empty database. The statements arrive on stdin as JSON. Without the
+ * second argument, it writes an empty database.
  */
-const [, , emptyFile, file] = process.argv
+const [, , file, emptyFile] = process.argv
 const NOON = Date.UTC(2030, 0, 1) - 12 * 3_600_000
 
 let state = 1
@@ -30,7 +31,6 @@ const oneDatabase = [
 ]
 
 async function emptyDatabase(): Promise<readonly TemplateFile[]> {
-  if (existsSync(emptyFile)) return unpacked(readFileSync(emptyFile))
   process.stderr.write('postgres: creating the first database of this project, which takes a few seconds\n')
   const files = new DataFiles()
   files.restore([], [])
@@ -38,14 +38,12 @@ async function emptyDatabase(): Promise<readonly TemplateFile[]> {
   // PostgreSQL writes each new WAL segment in full, so they are small.
   const db = await pglite().PGlite.create({ fs, initDbStartParams: ['--wal-segsize=1'] })
   for (const statement of [...catalog, ...oneDatabase]) await db.exec(statement)
-  const all = files.all()
-  write(emptyFile, all)
-  return all
+  return files.all()
 }
 
 async function create(): Promise<void> {
   const statements = JSON.parse(readFileSync(0, 'utf8')) as readonly Statements[]
-  const template = await emptyDatabase()
+  const template = unpacked(readFileSync(emptyFile))
   const engine = await Engine.create()
   const machine = { now: () => NOON, uptime: () => 0, fill, log: () => {} }
   engine.start({ machine, template, changes: [], safe: () => {}, settings: [] })
@@ -54,7 +52,7 @@ async function create(): Promise<void> {
     if (message !== undefined) return void process.stdout.write(JSON.stringify({ field: one.field, message }))
   }
   engine.ask(query('CHECKPOINT'))
-  write(file, engine.allFiles())
+  writeFileSync(file, packed(engine.allFiles()))
 }
 
 /** Runs a script. Returns the first error, or undefined. */
@@ -70,16 +68,10 @@ function runScript(engine: Engine, statements: Statements): string | undefined {
   return problem
 }
 
-/** Writes a database file. Other processes may write the same file, so each writes its own and renames it. */
-function write(to: string, files: readonly TemplateFile[]): void {
-  const own = `${to}.${process.pid}`
-  writeFileSync(own, packed(files))
-  renameSync(own, to)
-}
-
 Date.now = () => NOON
 performance.now = () => 0
 crypto.randomFillSync = fill
-await create()
+if (emptyFile === undefined) writeFileSync(file, packed(await emptyDatabase()))
+else await create()
 // PGlite keeps Node alive.
 process.exit()

@@ -10,11 +10,13 @@ import {
   rmSync,
   statSync,
   utimesSync,
+  writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { cacheFolder } from '../../node/own-package.js'
+import { digestOf } from './folder-digest.js'
 
 /** The beginning of the names of templates. */
 const PREFIX = 'server-'
@@ -24,7 +26,7 @@ const KEPT_MS = 7 * 24 * 3600 * 1000
 
 /**
  * Returns a folder with the files that a server begins with. It is built once, and kept in the project's cache folder until it has been unused for a week.
- * Processes that need it at the same time build one each, and never wait for each other.
+ * If one of its files has changed or is missing, it is built again. Processes that need it at the same time build one each, and never wait for each other.
  *
  * @param name - the beginning of the folder's name, such as `redis-7.0.15`
  * @param key - everything that the files depend on, as a JSON value
@@ -37,13 +39,11 @@ export function cachedTemplate(name: string, key: unknown, build: (folder: strin
     const hash = createHash('sha256').update(JSON.stringify([key, process.getuid?.()]))
     const all = templatesFolder()
     const folder = path.join(all, `${PREFIX}${name}-${hash.digest('hex').slice(0, 16)}`)
-    if (existsSync(folder)) {
-      utimesSync(folder, new Date(), new Date())
-      return folder
-    }
+    if (isIntact(folder)) return folder
     const own = mkdtempSync(`${folder}.`)
     try {
       build(own)
+      writeFileSync(sealOf(folder, digestOf(own)), '')
       renameUnlessPresent(own, folder)
     } finally {
       rmSync(own, { recursive: true, force: true })
@@ -51,6 +51,43 @@ export function cachedTemplate(name: string, key: unknown, build: (folder: strin
     deleteOld(all)
     return folder
   })
+}
+
+/** Returns the name of the empty file which states that a builder has finished a template with this digest. */
+const sealOf = (folder: string, digest: string): string => `${folder}.${digest}`
+
+/** Returns whether a template is as it was built, and notes its use. A damaged one is removed. */
+function isIntact(folder: string): boolean {
+  const found = statSync(folder, { throwIfNoEntry: false, bigint: true })
+  if (found === undefined) return false
+  try {
+    for (const file of [sealOf(folder, digestOf(folder)), folder]) utimesSync(file, new Date(), new Date())
+    return true
+  } catch {
+    if (found.isDirectory()) discard(folder, `${folder}.damaged-${found.ino}`)
+    else rmSync(folder, { force: true })
+    return false
+  }
+}
+
+/**
+ * Moves a damaged template aside. Another process may have replaced it meanwhile, and the new one must stay. So the grave is named after the damaged folder and
+ * is never empty: a second move to it fails.
+ */
+function discard(folder: string, grave: string): void {
+  const MARK = 'damaged'
+  try {
+    // An empty folder can stay: the new template is renamed over it.
+    if (readdirSync(folder).length === 0) return
+    if (`${folder}.damaged-${statSync(folder, { bigint: true }).ino}` !== grave) return
+    renameSync(folder, grave)
+  } catch (error) {
+    if (existsSync(grave) || !existsSync(folder)) return
+    throw error
+  }
+  writeFileSync(path.join(grave, MARK), '')
+  for (const name of readdirSync(grave))
+    if (name !== MARK) rmSync(path.join(grave, name), { recursive: true, force: true })
 }
 
 function renameUnlessPresent(from: string, to: string): void {

@@ -1,5 +1,14 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
-import { chownSync, closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chownSync,
+  closeSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import type { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
@@ -79,6 +88,8 @@ export class InstalledServer {
   #process: ChildProcess | undefined
   /** The template that the data folder was copied from. */
   #template: string | undefined
+  /** The inode of that folder. It changes when a damaged template is built again. */
+  #inode: bigint | undefined
 
   /** @throws Error when the path of the socket would be too long, or none of the users exists */
   constructor(options: InstalledServerOptions) {
@@ -208,10 +219,12 @@ export class InstalledServer {
   restore(template: string): void {
     this.stop()
     outsideHandlers(() => {
-      if (this.#template !== template) {
+      const { ino } = statSync(template, { bigint: true })
+      if (this.#template !== template || this.#inode !== ino) {
         rmSync(this.data, { recursive: true })
         createFolder(this.data, this.#user)
         this.#template = template
+        this.#inode = ino
       }
       try {
         restore(template, this.data, this.#user)
