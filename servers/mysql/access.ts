@@ -1,5 +1,5 @@
 import type { StatementReader } from 'seedbed/server'
-import { accessOf, type Functions, type SqlAccess } from '../common/sql-statement.js'
+import { accessOf, type Functions, type SqlAccess } from '../common/sql-access.js'
 import { Requests } from './requests.js'
 import { codeOf, standard } from './sql.js'
 import { payloadAt } from './wire.js'
@@ -10,19 +10,13 @@ const FUNCTIONS: Functions = {
   ordered: /^(get_lock|release_lock|release_all_locks|is_(free|used)_lock|nextval)$/,
 }
 
-/** Matches changes of several tables, and an INSERT without INTO. */
-const UNCLEAR =
-  /^update (?:(?! set ).)*(,| join )|^delete (?!from )|^delete from \S+( ?,| using )|^insert (?!(ignore )?into )/
+/** Matches changes of several tables. */
+const UNCLEAR = /^update (?:(?! set ).)*(,| join )|^delete (?!from )|^delete from \S+( ?,| using )/
 
 /** Returns the tables that SQL reads and writes, in lower case and without their database. */
 export function tablesOf(sql: string): SqlAccess | undefined {
   if (UNCLEAR.test(codeOf(sql))) return { reads: ['*'], writes: ['*'] }
-  const text = standard(sql)
-    .toLowerCase()
-    .replace(/^replace\s+into\b/, 'insert ignore into')
-    .replace(/\bon\s+duplicate\s+key\s+update\b/, 'on conflict do update set')
-    .replace(/\bfrom\s+dual\b/, '')
-  const access = accessOf(text, FUNCTIONS)
+  const access = accessOf(standard(sql).toLowerCase(), FUNCTIONS)
   const bare = (names: readonly string[]): string[] => names.map((name) => name.replace(/^.*\./, ''))
   return access && { ...access, reads: bare(access.reads), writes: bare(access.writes) }
 }

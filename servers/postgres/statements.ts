@@ -1,6 +1,6 @@
-import type { StatementReader } from 'seedbed/server'
+import { type StatementReader, withSqlValues } from 'seedbed/server'
 import { HEAD, type Message, messagesIn, parametersIn, textIn } from './protocol.js'
-import { accessOf, together, withValues } from '../common/sql-statement.js'
+import { accessOf, together } from '../common/sql-access.js'
 import { firstIn } from './startup.js'
 
 /** Types of the messages that end a request: the client then waits, sends the rows of a `COPY`, or leaves. */
@@ -48,7 +48,10 @@ export function statementReader(): StatementReader {
     if (access === undefined) return { size }
     return {
       size,
-      statement: { text: executed.map(({ sql, values }) => withValues(sql, values)).join('; '), ...access },
+      statement: {
+        text: executed.map(({ sql, values }) => withSqlValues(sql, values)).join('; '),
+        ...access,
+      },
     }
   }
 }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
+import { withSqlValues } from 'seedbed/server'
 import { message, query, tagged } from '../protocol.js'
-import { accessOf, withValues } from '../../common/sql-statement.js'
+import { accessOf } from '../../common/sql-access.js'
 import { statementReader } from '../statements.js'
 
 it.each([
@@ -60,7 +61,7 @@ it.each([
 })
 
 it('fills in parameters outside of strings', () => {
-  expect(withValues("SELECT '$1', $1, -- one\n $2, $3", ['$2', null])).toBe("SELECT '$1', '$2', NULL, $3")
+  expect(withSqlValues("SELECT '$1', $1, -- one\n $2, $3", ['$2', null])).toBe("SELECT '$1', '$2', NULL, $3")
 })
 
 it('frames a request for encryption, a description, a pipeline and a COPY', () => {

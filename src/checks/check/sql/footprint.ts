@@ -1,3 +1,6 @@
+import { type Analysis, analyseSql } from './analyse.js'
+import { unquoted, withSqlValues } from './tokens.js'
+
 /** A table that a statement reads or writes. */
 export interface Access {
   readonly table: string
@@ -7,16 +10,6 @@ export interface Access {
   /** Whether an update computes the new value from the current one, as in `SET n = n - 1`. */
   readonly isRelative?: boolean
 }
-
-const NAME = '(?:only\\s+)?((?:"[^"]+"|`[^`]+`|[\\w$]+)(?:\\s*\\.\\s*(?:"[^"]+"|`[^`]+`|[\\w$]+))?)'
-const READS = new RegExp(`\\b(?:from|join)\\s+${NAME}`, 'gi')
-const WRITES = new RegExp(`\\b(update|insert\\s+(?:ignore\\s+)?into|delete\\s+from)\\s+${NAME}`, 'gi')
-/** Parts that look like an access: row locks, `ON CONFLICT … DO UPDATE SET` and `ON DUPLICATE KEY UPDATE`. */
-const OTHERS = /\bfor\s+(?:no\s+key\s+)?update\b|\bdo\s+update\s+set\b|\bkey\s+update\b/gi
-const CONSTANTS = /'((?:[^']|'')*)'|\b\d+(?:\.\d+)?\b/g
-
-const plainName = (name: string): string =>
-  name.replace(/^.*\./, '').replace(/["`]/g, '').trim().toLowerCase()
 
 /** A statement that a database has answered, as it notes it. */
 export interface NotedStatement {
@@ -36,34 +29,32 @@ export interface NotedStatement {
 }
 
 /** Returns the SQL of a statement on one line, with the values of its parameters. */
-export const sqlOf = ({ sql, values }: NotedStatement): string =>
-  sql
-    .replace(/\s+/g, ' ')
-    .trim()
-    .replace(/\$(\d+)/g, (whole, n: string) => {
-      const value = values[Number(n) - 1]
-      return value === undefined ? whole : value === null ? 'NULL' : `'${value.replaceAll("'", "''")}'`
-    })
+export const sqlOf = ({ sql, values }: NotedStatement): string => withSqlValues(sql, values)
 
-/** Returns the tables that a statement reads and writes. Subqueries count as reads. */
-export function footprintOf(sql: string): readonly Access[] {
-  const condition = /\bwhere\b[^]*/i.exec(sql)?.[0] ?? ''
-  const telling = /^\s*insert\b/i.test(sql) ? sql : condition
-  const constants = new Set(Array.from(telling.matchAll(CONSTANTS), ([all, text]) => text ?? all))
-  const text = sql.replace(/'(?:[^']|'')*'/g, "''").replace(OTHERS, '')
-  const writes = Array.from(text.matchAll(WRITES), ([, verb, name]): Access => ({
-    table: plainName(name),
-    kind: verb.slice(0, 6).toLowerCase() as Access['kind'],
-    constants,
-    isRelative: /\bset\s[^]*?\b(\w+)`?\s*=\s*`?\1\b/i.test(text),
-  }))
-  const reads = Array.from(
-    text.replace(/\bdelete\s+from\b/gi, 'delete').matchAll(READS),
-    ([, name]): Access => ({
-      table: plainName(name),
-      kind: 'read',
-      constants,
-    }),
+/** Returns the tables that statements read and write, the reads of each statement first. Subqueries count as reads. */
+export const footprintOf = (sql: string): readonly Access[] => analyseSql(sql).flatMap(accessesOf)
+
+function accessesOf({ tokens, tables }: Analysis): Access[] {
+  const where = tokens.includes('where') ? tokens.indexOf('where') : tokens.length
+  const telling = tables.some(({ kind }) => kind === 'insert') ? tokens : tokens.slice(where)
+  const constants = new Set(
+    telling
+      .filter((token) => /^(e?'|[\d.]*\d$)/i.test(token))
+      .map((token) => unquoted(token.replace(/^e/i, ''))),
   )
-  return [...reads, ...writes]
+  const isRelative = tokens.some((token, i) => token === '=' && i < where && repeatsColumn(tokens, i))
+  const all = tables.flatMap(({ name, kind }): Access | [] => {
+    const table = name.at(-1)!.toLowerCase()
+    return kind === 'lock' ? [] : { table, kind, constants, ...(kind !== 'read' && { isRelative }) }
+  })
+  return [...all.filter(({ kind }) => kind === 'read'), ...all.filter(({ kind }) => kind !== 'read')]
+}
+
+/** Returns whether the `=` at a position is that of an assignment whose value begins with its column. */
+function repeatsColumn(tokens: readonly string[], at: number): boolean {
+  const start = tokens[at - 2] === '.' ? at - 4 : at - 2
+  let next = at + 1
+  while (tokens[next] === '(' || tokens[next + 1] === '.') next += tokens[next] === '(' ? 1 : 2
+  const isOwn = tokens[next - 2] !== 'excluded' && unquoted(tokens[next] ?? '') === unquoted(tokens[at - 1])
+  return /^(set|update|,)$/.test(tokens[start]) && isOwn
 }

@@ -1,4 +1,5 @@
-import { footprintOf, type NotedStatement, sqlOf } from '../../../checks/check/sql/footprint.js'
+import { footprintOf } from '../../../checks/check/sql/footprint.js'
+import { withSqlValues } from '../../../checks/check/sql/tokens.js'
 
 /** A table that an SQL statement reads or writes. @public */
 export interface TableAccess {
@@ -10,7 +11,7 @@ export interface TableAccess {
 }
 
 /**
- * Returns the tables that an SQL statement reads and writes. It matches patterns and knows no schema, so it does not see through views and triggers.
+ * Returns the tables that an SQL statement reads and writes. It knows no schema, so it does not see through views and triggers.
  *
  * @param values - the values of the parameters `$1`, `$2` and so on
  *
@@ -24,5 +25,5 @@ export interface TableAccess {
  * @public
  */
 export function tablesUsedBy(sql: string, values: readonly (string | null)[] = []): readonly TableAccess[] {
-  return footprintOf(sqlOf({ sql, values } as NotedStatement))
+  return footprintOf(withSqlValues(sql, values))
 }
