@@ -6,6 +6,9 @@ import { literal, message, messagesIn, query, textIn, type Answer } from '../pro
 /** Finds assignments of custom settings, whose names contain a dot. */
 const CUSTOM = /\bSET\s+(?:SESSION\s+)?(\w+\.\w+)|\bset_config\s*\(\s*'(\w+\.\w+)'/gi
 
+/** The setting with the user of a connection. */
+const USER = 'session_authorization'
+
 /** Returns the kinds of connection state that functions created by this script may change. */
 function hiddenIn(sql: string): readonly Effect[] {
   if (!/\bCREATE\b[^;]*\b(FUNCTION|PROCEDURE)\b/i.test(sql)) return []
@@ -51,13 +54,15 @@ export class Backend {
     return undefined
   }
 
-  /** Applies the settings of a new connection's startup message. Returns PostgreSQL's answer. */
-  begin(
-    { own }: Session,
-    settings: readonly (readonly [string, string])[],
-  ): Answer & { readonly bytes: Uint8Array } {
+  /** Applies the user and the settings of a new connection. A user that does not exist stands for `postgres`. Returns PostgreSQL's answer. */
+  begin({ own, startup }: Session): Answer & { readonly bytes: Uint8Array } {
     this.all.add(own)
     this.serve(own)
+    const { user } = startup!
+    const isOwn =
+      user !== 'postgres' &&
+      this.run(`SELECT 1 FROM pg_catalog.pg_roles WHERE rolname = ${literal(user)}`).length > 0
+    const settings = [...(isOwn ? [[USER, user] as const] : []), ...startup!.settings]
     const calls = settings.map(([name, value]) => setting(name, value))
     const answer = this.database.ask(query(`SELECT ${calls.join(', ')}`))
     if (answer.error === undefined)
@@ -86,6 +91,7 @@ export class Backend {
     own.sequences.clear()
     own.changed.clear()
     if (this.served !== own) return
+    this.becomeSuperuser()
     if (drawsNumbers) this.run('DISCARD SEQUENCES')
     this.apply(own)
   }
@@ -105,15 +111,14 @@ export class Backend {
     if (this.isDirty) this.run('RESET ALL')
     if (this.isDirty) this.settings = new Map()
     this.isDirty = false
-    this.apply(next)
     if (next.temporary.length > 0) this.rename(next.temporary, ({ name }) => name)
     next.temporary = []
+    this.apply(next)
   }
 
   /** Moves the state of a connection from the backend into `own`. */
   private put(own: OwnState): void {
-    if (this.settings.has('role') || this.settings.has('session_authorization'))
-      this.run('RESET SESSION AUTHORIZATION; RESET ROLE')
+    this.becomeSuperuser()
     if (own.changed.delete('sequences')) {
       const [{ seedbed_sequences: used }] = this.run(
         'SELECT pg_catalog.seedbed_sequences(); DISCARD SEQUENCES',
@@ -125,6 +130,13 @@ export class Backend {
     if (!own.changed.has('temporary')) return
     own.temporary = this.temporaryObjects()
     this.rename(own.temporary, ({ oid }) => `~${oid}`)
+  }
+
+  /** Ends the use of the connection's user and role. `RESET ALL` would keep them. */
+  private becomeSuperuser(): void {
+    if (!this.settings.has('role') && !this.settings.has(USER)) return
+    this.run('SET SESSION AUTHORIZATION postgres; RESET ROLE')
+    this.settings = new Map([...this.settings].filter(([name]) => name !== 'role' && name !== USER))
   }
 
   private temporaryObjects(): readonly Temporary[] {
@@ -214,7 +226,7 @@ export class Backend {
       const rows = this.run(
         `SELECT name, setting FROM pg_catalog.pg_settings WHERE source = 'session'
          ${[...own.custom].map((name) => `UNION ALL SELECT ${literal(name)}, coalesce(pg_catalog.current_setting(${literal(name)}, true), '')`).join(' ')}
-         UNION ALL SELECT 'session_authorization', session_user WHERE session_user <> 'postgres'
+         UNION ALL SELECT '${USER}', session_user WHERE session_user <> 'postgres'
          UNION ALL SELECT 'role', pg_catalog.current_setting('role') WHERE pg_catalog.current_setting('role') <> 'none'`,
       )
       this.settings = new Map(rows.map(({ name, setting: value }) => [name!, value!]))

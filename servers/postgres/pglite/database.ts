@@ -16,7 +16,7 @@ const FILE = 'postgres'
 const CHATTER = /^(LOG|pglitec):/
 
 /** Default settings for the queries of checks, instead of those of the last connection. */
-const PLAIN = `SET LOCAL ROLE NONE; SET LOCAL search_path TO "$user", public, pg_temp;
+const PLAIN = `SET LOCAL SESSION AUTHORIZATION DEFAULT; SET LOCAL ROLE NONE; SET LOCAL search_path TO "$user", public, pg_temp;
   SET LOCAL TimeZone TO DEFAULT; SET LOCAL DateStyle TO DEFAULT`
 
 /** The database in one incarnation of its node. */

@@ -1,6 +1,7 @@
 import { DATA_FOLDER, type Imports, Instance, type PostgresModule, type WasmInstance } from './module.js'
 import { DataFiles, type FileChange, type TemplateFile } from './data-files.js'
 import type { PGlite } from '@electric-sql/pglite'
+import { loadExtensions } from './extensions.js'
 import { largeFiles, mounted, pglite } from './package.js'
 import { query } from '../protocol.js'
 
@@ -83,7 +84,7 @@ export class Engine {
       },
     })
     surroundings.routeDevices(module)
-    loadLanguage(module)
+    loadExtensions(module)
     return new Engine(db, module, files, surroundings, new FirstMemory(module, instance))
   }
 
@@ -118,15 +119,6 @@ export class Engine {
   allFiles(): TemplateFile[] {
     return this.files.all()
   }
-}
-
-/** Loads PL/pgSQL before the memory is copied. If it were loaded later, emscripten would still list it after a restart, but the memory would lack it. */
-function loadLanguage(module: PostgresModule): void {
-  const stack = module.stackSave()
-  const NOW = 2
-  if (module._dlopen(module.stringToUTF8OnStack('/pglite/lib/postgresql/plpgsql.so'), NOW) === 0)
-    throw new Error('PGlite has no plpgsql')
-  module.stackRestore(stack)
 }
 
 /** A query that reads the clock more often than this is waiting. */

@@ -26,6 +26,7 @@ export interface EmscriptenFiles {
   }
   mount(type: object, options: object, path: string): void
   unmount(path: string): void
+  mkdirTree(path: string): void
   readdir(path: string): string[]
   unlink(path: string): void
   writeFile(path: string, content: Uint8Array): void

@@ -41,7 +41,7 @@ export function pgliteVersion(): string {
   return (JSON.parse(readFileSync(manifest, 'utf8')) as { readonly version: string }).version
 }
 
-function mainFile(): string {
+export function mainFile(): string {
   try {
     return require.resolve(NAME)
   } catch {

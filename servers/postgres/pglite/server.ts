@@ -135,8 +135,7 @@ export class Server {
 
   /** Answers the startup message of a connection. */
   private begin(session: Session, startup: Buffer): void {
-    const { settings } = session.startup!
-    const applied = this.backend.begin(session, settings)
+    const applied = this.backend.begin(session)
     const { error } = applied
     if (error !== undefined) return void session.socket.end(failure('FATAL', error.code, error.message))
     const greeting = messagesIn(Buffer.from(this.database.ask(startup).bytes)).messages
