@@ -41,7 +41,7 @@ const REFUSED: Readonly<Record<string, RegExp>> = {
 /** Matches the tokens before a string that contains code: the body of a function, or the query for a function that runs it. */
 const BEFORE_CODE = /(^| )(as|do|do language \S+|(crosstab\d?|query_to_xml\w*|ts_stat) \()$/
 /** Matches the tokens that begin a statement of PL/pgSQL which runs SQL from a string. */
-const EXECUTES = /(^| )(;|begin|then|else|loop|in|for|query) execute$/
+const EXECUTES = /(^| )(;|begin|then|else|loop|in|query|open \S+ for) execute$/
 
 /**
  * Replaces the parts of SQL that would depend on the real clock or on real randomness. Keywords such as `CURRENT_TIMESTAMP` become calls of the functions that
@@ -57,6 +57,7 @@ export function translated(sql: string, isBody = false): string {
   const places = tokens.flatMap((token, i) => (isBlank(token) ? [] : i))
   const words = places.map((i) => tokens[i].toLowerCase())
   const additions: [n: number, text: string][] = []
+  const isPlpgsql = isBody && words.includes('begin')
   let isUpdate = false
   for (const [n, i] of places.entries()) {
     const before = words.slice(Math.max(0, n - 3), n).join(' ')
@@ -74,9 +75,9 @@ export function translated(sql: string, isBody = false): string {
       const end = endOf(words, n + 2, /^\)$/)
       if (words[end + 1] !== 'repeatable') additions.push([end, ' REPEATABLE (pg_catalog.random())'])
     }
-    if (isBody && EXECUTES.test(`${before} ${words[n]}`) && words[n + 3] !== 'seedbed_sql') {
+    if (isPlpgsql && EXECUTES.test(`${before} ${words[n]}`) && words[n + 3] !== 'seedbed_sql') {
       const end = endOf(words, n + 1, /^(;|into|using|loop)$/)
-      additions.push([n, ' pg_catalog.seedbed_sql((SELECT '], [end - 1, ')::text)'])
+      additions.push([n, ' pg_catalog.seedbed_sql((SELECT'], [end - 1, ')::text)'])
     }
   }
   for (const [n, text] of additions) if (n < places.length) tokens[places[n]] += text

@@ -1,22 +1,31 @@
-import pg from 'pg'
+import { createRequire } from 'node:module'
 import { run, type RunResult, scenario } from 'seedbed'
 import { client, programs } from 'seedbed/node'
 import { postgres, type PostgresOptions } from 'seedbed/postgres'
 
+/** The parts of the client of `pg` that tests use. */
+interface Client {
+  connect(): Promise<void>
+  on(event: 'error', listener: () => void): Client
+  query(query: string | object): Promise<{ rows: string[][] } | { rows: string[][] }[]>
+}
+
+const pg = createRequire(import.meta.url)('pg') as { Client: new (options: object) => Client }
+
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
-export async function connect(options: pg.ClientConfig = {}): Promise<pg.Client> {
-  const types = { getTypeParser: () => String } as unknown as pg.CustomTypesConfig
+export async function connect(options: object = {}): Promise<Client> {
+  const types = { getTypeParser: () => String }
   const db = new pg.Client({ host: 'db', user: 'postgres', database: 'postgres', types, ...options })
   await db.on('error', () => {}).connect()
   return db
 }
 
 /** Returns the rows of the last statement as `1,10 2,20`, or the code and the message of an error. */
-export const outcomeOf = (db: pg.Client, text: string, values?: unknown[]): Promise<string> =>
-  db.query({ text, rowMode: 'array', ...(values && { values }) }).then(
+export const outcomeOf = (db: Client, text: string): Promise<string> =>
+  db.query({ text, rowMode: 'array' }).then(
     (result) => [result].flat().at(-1)!.rows.join(' '),
-    ({ code, message }: pg.DatabaseError) => `error ${code}: ${message}`,
+    ({ code, message }: { code: string; message: string }) => `error ${code}: ${message}`,
   )
 
 /** Runs a script as the only client of a simulation with the server `db`. Returns what the script returns, and throws its error. */
@@ -56,7 +65,7 @@ export async function simulated<T>(
 /** Plays lines such as `shop: SELECT 1 => 1`, each with the connection of that user. Returns them with their outcomes, of errors only the code. */
 export async function played(lines: readonly string[], options?: PostgresOptions): Promise<string[]> {
   const script = async (): Promise<string[]> => {
-    const connections = new Map<string, pg.Client>()
+    const connections = new Map<string, Client>()
     const seen: string[] = []
     for (const line of lines) {
       const [, name, user, sql] = /^(([a-z]+)\d?): ([^]*?)(?: => .*)?$/.exec(line)!

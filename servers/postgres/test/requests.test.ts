@@ -21,7 +21,6 @@ describe('the translation of SQL', () => {
     ['SET LOCAL "lock_timeout" TO 5', 'SET LOCAL seedbed.lock_timeout TO 5'],
     ["SET lock_timeout = 'soon'", "SET lock_timeout = 'soon'"],
     ['SHOW lock_timeout', "SELECT pg_catalog.current_setting('lock_timeout') AS lock_timeout"],
-    ["SELECT 'now', 'now'::timestamptz", "SELECT 'now', (pg_catalog.now()::text)::timestamptz"],
     ["LANGUAGE sql AS 'SELECT CURRENT_DATE'", "LANGUAGE sql AS 'SELECT pg_catalog.current_date()'"],
     ['BEGIN READ ONLY, DEFERRABLE', 'BEGIN READ ONLY, NOT DEFERRABLE'],
   ])('%s', (sql, expected) => {

@@ -55,9 +55,9 @@ probes(
     'deadlock: deadlock_timeout': async (context) =>
       (await deadlock(context, "SET deadlock_timeout = '2s'")).seconds,
     'deadlock: lock_timeout comes first': async (context) =>
-      (await deadlock(context, 'SET lock_timeout = 400')).codes[0],
+      (await deadlock(context, 'SET lock_timeout = 400')).codes.toSorted(),
     'deadlock: statement_timeout comes first': async (context) =>
-      (await deadlock(context, 'SET statement_timeout = 400')).codes[0],
+      (await deadlock(context, 'SET statement_timeout = 400')).codes.toSorted(),
     lock_timeout: (context) => behindLock(context, `SET lock_timeout = 100; DELETE FROM ${context.t}`),
     'lock_timeout as a setting of a function': async (context) => {
       const { b, t } = context
@@ -112,6 +112,18 @@ probes(
         "SELECT ARRAY['tomorrow'::date - current_date, $1::date - current_date, (current_date > 'yesterday')::int]",
         ['yesterday'],
       ),
+    "'now' in a batch, a temporary table, an array and a function": async ({ a }) => {
+      await a.query(`BEGIN; CREATE TEMP TABLE u (at timestamptz, days date[]); INSERT INTO u VALUES ('now()', '{today}');
+        DO $$ DECLARE word text := 'now'; BEGIN INSERT INTO u VALUES (word::timestamptz, ARRAY[current_date]); END $$`)
+      return valueOf(a, 'SELECT count(*) FROM u WHERE at = now() AND days[1] = current_date')
+    },
+    'an invalid time': ({ a }) =>
+      a
+        .query("SELECT 'nowhere'::timestamptz")
+        .catch(({ code, message, position, where }) => [code, message, position, where]),
+    'a keyword in a string': ({ a }) => valueOf(a, 'SELECT $$current_date$$'),
+    'pg_terminate_backend of an unknown process': ({ a }) =>
+      valueOf(a, 'SELECT pg_terminate_backend(1999999999)'),
     'now() stands still in a transaction': async ({ a }) => {
       await a.query('BEGIN')
       const first = await valueOf(a, 'SELECT now()::text')
