@@ -63,6 +63,10 @@ const modulesOf = {
     'fast-check': ['input', 'faults', 'scenario', 'run', 'search'],
     // Exercises for courses.
     lab: ['input', 'kernel', 'network', 'faults', 'check', 'scenario', 'run', 'search'],
+    // Reads OpenAPI documents, Postman collections and .http files, and makes requests from them.
+    requests: ['input', 'server'],
+    // Reads a project, and writes a scenario for it.
+    init: ['input', 'check', 'requests'],
     // Finds races in services without a check.
     races: [
       'input',
@@ -76,6 +80,7 @@ const modulesOf = {
       'node',
       'server',
       'report',
+      'requests',
     ],
     cli: null,
     test: null,
@@ -102,6 +107,8 @@ const shared = [
   '^protocols/[^/]+/scenarios/',
 ]
 const publicSources = entries().map(({ source }) => `^${source.replace('.', '\\.')}$`)
+/** What a module may import besides other modules. `init` runs scenarios and loads servers as a user would. @type {Record<string, string[]>} */
+const alsoImported = { init: [...publicSources, '^servers/by-word\\.ts$'] }
 
 /** @type {import('dependency-cruiser').IForbiddenRuleType[]} */
 const forbidden = [
@@ -120,9 +127,19 @@ const forbidden = [
           comment: `${name} imports ${mayImport.join(', ') || 'no other module'}`,
           severity: /** @type {const} */ ('error'),
           from: { path: `^src/${layer}/${name}/` },
-          to: { path: project, pathNot: `^src/[^/]+/(${[name, ...mayImport].join('|')})/` },
+          to: {
+            path: project,
+            pathNot: [`^src/[^/]+/(${[name, ...mayImport].join('|')})/`, ...(alsoImported[name] ?? [])],
+          },
         },
   ),
+  ...['init', 'requests'].map((name) => ({
+    name: `${name}-by-index`,
+    comment: `other modules import ${name} through its index.ts`,
+    severity: /** @type {const} */ ('error'),
+    from: { path: '^src/', pathNot: `^src/tools/${name}/` },
+    to: { path: `^src/tools/${name}/`, pathNot: `^src/tools/${name}/index\\.ts$` },
+  })),
   {
     name: 'trace-kernel-types-only',
     comment: 'trace observes: it takes types from the kernel, and values only from its vocabulary',

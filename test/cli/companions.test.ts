@@ -4,7 +4,8 @@ import { expect, it } from 'vitest'
 import type { Server } from 'seedbed/server'
 import { root } from '../../scripts/entries.mjs'
 import { entriesByWord } from '../../servers/by-word.js'
-import { companionsIn, forwardTo } from '../../src/tools/cli/node/companions.js'
+import { companionsIn } from '../../src/tools/cli/node/companions.js'
+import { forwardTo } from '../../src/tools/init/index.js'
 
 const companions = (...texts: string[]) => companionsIn(texts, (file) => `../${basename(file)}`)
 

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { runInNewContext } from 'node:vm'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { interpolated } from '../../src/tools/cli/init/env-files.js'
-import { projectIn } from '../../src/tools/cli/init/project.js'
-import { routesIn } from '../../src/tools/cli/init/routes.js'
-import { code, comment } from '../../src/tools/cli/node/code.js'
-import { scenarioText } from '../../src/tools/cli/node/scenario-text.js'
+import { interpolated } from '../../src/tools/init/env-files.js'
+import { projectIn } from '../../src/tools/init/project.js'
+import { routesIn } from '../../src/tools/init/routes.js'
+import { code, comment } from '../../src/tools/init/code.js'
+import { scenarioText } from '../../src/tools/init/scenario-text.js'
 
 type Files = Readonly<Record<string, string | Buffer | object>>
 

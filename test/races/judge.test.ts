@@ -3,7 +3,7 @@ import { judgeRace } from '../../src/tools/races/judge/judge.js'
 import { normalise } from '../../src/tools/races/judge/normalise.js'
 import { interruptionsOf, schedulesOf } from '../../src/tools/races/judge/schedules.js'
 import { filled, Generated } from '../../src/tools/races/links.js'
-import { Memory } from '../../src/tools/races/requests/memory.js'
+import { Memory } from '../../src/tools/requests/memory.js'
 import { type Change, changesBetween } from '../../src/tools/races/trials/changes.js'
 
 const request = {

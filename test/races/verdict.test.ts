@@ -9,7 +9,7 @@ import { describe, expect, test } from 'vitest'
 import { installation } from '../../servers/postgres/test/installation.js'
 import { racesJunit } from '../../src/tools/races/report/junit.js'
 import { routesToAccept, withAccepted } from '../../src/tools/races/verdict.js'
-import { folderWith } from './requests/fake-service.js'
+import { folderWith } from '../requests/fake-service.js'
 
 const schema =
   "CREATE TABLE jobs (id int PRIMARY KEY, status text, runs int); INSERT INTO jobs VALUES (1, 'idle', 0)"

@@ -1,6 +1,6 @@
 import { type Difference, isDead, judgeInterruption, judgeRace, type Reference } from './judge/judge.js'
 import { type Context, learnNoise, normalise } from './judge/normalise.js'
-import type { HttpRequest } from './requests/source.js'
+import type { HttpRequest } from '../requests/index.js'
 import { type Service, sleep, type Snapshot } from './trials/service.js'
 import { type Interruption, type Outcome, type Pace, Trial, type Turn } from './trials/trial.js'
 

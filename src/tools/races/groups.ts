@@ -1,6 +1,6 @@
 import { identifiersIn } from './judge/normalise.js'
 import { conflictsOf, meet } from './judge/schedules.js'
-import type { HttpRequest } from './requests/source.js'
+import type { HttpRequest } from '../requests/index.js'
 import { keyOf } from './trials/changes.js'
 import { isSuccess } from './trials/http.js'
 import { isWriter, type Visit, writesOf } from './walk.js'

@@ -1,4 +1,4 @@
-import type { HttpAnswer, HttpRequest } from './requests/source.js'
+import type { HttpAnswer, HttpRequest } from '../requests/index.js'
 import type { Outcome } from './trials/trial.js'
 
 /**

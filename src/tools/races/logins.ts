@@ -1,7 +1,14 @@
 /** Finds the routes for sign-up and login among the requests that were sent. */
-import { isReading, isScalar, jsonIn, plain } from './requests/operation.js'
-import { PASSWORD, roleOf } from './requests/roles.js'
-import type { HttpAnswer, HttpRequest } from './requests/source.js'
+import {
+  type HttpAnswer,
+  type HttpRequest,
+  isReading,
+  isScalar,
+  jsonIn,
+  PASSWORD,
+  plain,
+  roleOf,
+} from '../requests/index.js'
 import { isSuccess } from './trials/http.js'
 import type { Visit } from './walk.js'
 

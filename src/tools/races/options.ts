@@ -1,5 +1,5 @@
 import type { Parameters } from '../../runs/scenario/index.js'
-import type { RequestOptions } from './requests/source.js'
+import type { RequestOptions } from '../requests/index.js'
 import type { RacesProgress } from './result.js'
 
 /** Options of `findRaces`. @public */

@@ -1,5 +1,5 @@
 import type { Failure } from '../../runs/search/index.js'
-import type { HttpRequest } from './requests/source.js'
+import type { HttpRequest } from '../requests/index.js'
 
 /**
  * The kinds of findings, worst first.

@@ -1,6 +1,6 @@
 import { meet } from './judge/schedules.js'
 import { effectsOf, Generated, linksOf, renumbered } from './links.js'
-import type { HttpRequest } from './requests/source.js'
+import type { HttpRequest } from '../requests/index.js'
 import type { RaceFinding } from './result.js'
 import type { Suspect } from './search.js'
 import { isSuccess } from './trials/http.js'

@@ -1,5 +1,5 @@
 /** Decides whether a search has tested enough to pass. */
-import type { Source } from './requests/source.js'
+import type { Source } from '../requests/index.js'
 import type { RaceFinding, RacesResult, RouteShare } from './result.js'
 import type { Visit } from './walk.js'
 

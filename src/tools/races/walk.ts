@@ -1,7 +1,7 @@
 import type { DataStatement, DataTables } from '../../hosting/server/index.js'
 import { identifiersIn } from './judge/normalise.js'
 import { POLL } from './judge/schedules.js'
-import type { HttpAnswer, HttpRequest, Sending, Session } from './requests/source.js'
+import type { HttpAnswer, HttpRequest, Sending, Session } from '../requests/index.js'
 import { changesBetween, sentBetween } from './trials/changes.js'
 import { isSuccess, noAnswer } from './trials/http.js'
 import { type Service, sleep, type Snapshot } from './trials/service.js'

@@ -1,4 +1,4 @@
-import type { HttpRequest } from '../../../src/tools/races/requests/source.js'
+import type { HttpRequest } from '../../../src/tools/requests/source.js'
 import type { RaceFinding, RaceOutcome, RaceRow, RacesResult } from '../../../src/tools/races/result.js'
 
 export function request(route: string, more: Partial<HttpRequest> = {}): HttpRequest {

@@ -1,12 +1,23 @@
 import { lstatSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { InputError, shown } from '../../../engine/input/index.js'
+import {
+  nameOf,
+  type Project,
+  projectIn,
+  RequestFinder,
+  scenarioText,
+  serversOf,
+  type Survey,
+  survey,
+  type System,
+  unvisited,
+  type Visits,
+} from '../../init/index.js'
 import { isInputError } from '../bad-input.js'
 import { Exit } from '../exit-code.js'
 import { assertWritableFile, writeWhole } from '../files/write-whole.js'
 import { DURATION, fileFor, fromFolder, named } from '../node/run-programs.js'
-import { scenarioText, serversOf, type System, type Visits } from '../node/scenario-text.js'
-import { type Survey, survey, unvisited } from '../node/survey.js'
 import { FAILURES } from '../options.js'
 import { label } from '../output/layout.js'
 import { colour, print } from '../output/print.js'
@@ -14,9 +25,6 @@ import { quoted } from '../output/quoted.js'
 import { prepare } from '../run/prepare.js'
 import { keepSmokeTest, smokeFailureLines, smokeWarnings } from '../run/smoke-test.js'
 import { trafficLines } from '../run/traffic-output.js'
-import { nameOf } from './files.js'
-import { type Project, projectIn } from './project.js'
-import { RequestFinder } from './requests.js'
 
 /** The options of `seedbed init`. */
 export interface InitArguments {

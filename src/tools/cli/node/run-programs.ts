@@ -3,15 +3,14 @@ import type { SmokeTestOptions, VisitorRequest } from 'seedbed/node'
 import { InputError, shown } from '../../../engine/input/index.js'
 import { existsSync, lstatSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
+import { forwardTo, scenarioText, serversOf, survey, unvisited, type Visits } from '../../init/index.js'
 import type { Exit } from '../exit-code.js'
 import { assertWritableFolder, writeWhole } from '../files/write-whole.js'
 import { NODE_SEEDS, headerIn } from '../options.js'
 import { print, printNote } from '../output/print.js'
 import { runMany } from '../run/many.js'
 import { prepare } from '../run/prepare.js'
-import { companionsIn, forwardTo } from './companions.js'
-import { scenarioText, serversOf, type Visits } from './scenario-text.js'
-import { survey, unvisited } from './survey.js'
+import { companionsIn } from './companions.js'
 
 /** The time during which faults strike after the programs have started, s. */
 export const DURATION = 10

@@ -1,5 +1,5 @@
 /** Recognises a request that does nothing and says so with a status below 400, as after a try-lock. Statuses and words do not decide. */
-import type { HttpRequest } from '../requests/source.js'
+import type { HttpRequest } from '../../requests/index.js'
 import { isSuccess } from '../trials/http.js'
 import type { Step } from '../trials/line.js'
 import type { Normal, Reply } from './normalise.js'

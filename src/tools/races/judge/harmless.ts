@@ -1,4 +1,4 @@
-import type { HttpRequest } from '../requests/source.js'
+import type { HttpRequest } from '../../requests/index.js'
 import type { RaceKind } from '../result.js'
 import { keyOf } from '../trials/changes.js'
 import { canonical, compared, type Normal, type NormalRow } from './normalise.js'

@@ -1,4 +1,4 @@
-import type { HttpRequest } from '../requests/source.js'
+import type { HttpRequest } from '../../requests/index.js'
 import type { RaceKind } from '../result.js'
 import { isSuccess, NEVER_ANSWERED } from '../trials/http.js'
 import { answersOtherwise, hasStoodBack } from './declined.js'

@@ -1,6 +1,6 @@
 import { hashString } from '../../../engine/kernel/hash.js'
 import type { DataRow } from '../../../hosting/server/index.js'
-import type { HttpRequest } from '../requests/source.js'
+import type { HttpRequest } from '../../requests/index.js'
 import { type Change, keyOf, minus } from '../trials/changes.js'
 import type { Outcome } from '../trials/trial.js'
 

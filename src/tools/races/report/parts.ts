@@ -3,7 +3,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { isAbsolute, relative, resolve } from 'node:path'
 import { counted } from '../../report/html/page.js'
 import { brief } from '../../report/values.js'
-import type { HttpRequest } from '../requests/source.js'
+import type { HttpRequest } from '../../requests/index.js'
 import type { RaceFinding, RaceKind, RaceStep, RacesResult, RouteResult } from '../result.js'
 import { bodyText, nameOfRequest } from './compared.js'
 

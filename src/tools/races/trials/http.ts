@@ -1,5 +1,5 @@
 import http from 'node:http'
-import type { HttpAnswer, HttpRequest } from '../requests/source.js'
+import type { HttpAnswer, HttpRequest } from '../../requests/index.js'
 
 /** The time after which a request counts as never answered, ms. */
 export const FOR_EVER = 30_000

@@ -1,5 +1,5 @@
 import type { DataTables } from '../../../hosting/server/index.js'
-import type { HttpAnswer, HttpRequest } from '../requests/source.js'
+import type { HttpAnswer, HttpRequest } from '../../requests/index.js'
 import { type Change, changesBetween, sentBetween } from './changes.js'
 import { ask, FOR_EVER, isSuccess, NEVER_ANSWERED } from './http.js'
 import type { Step } from './line.js'

@@ -1,7 +1,7 @@
 import { dirname, join, resolve } from 'node:path'
 import { quote } from 'shell-quote'
 import { type Document, isNode, parseDocument, visit } from 'yaml'
-import { shown } from '../../../engine/input/index.js'
+import { shown } from '../../engine/input/index.js'
 import { interpolated, type Variables } from './env-files.js'
 import {
   fieldsOf,

@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, shown } from '../../engine/input/index.js'
 import { atLine, isInside, nameOf, parsed, sizeOf, textOf } from './documents.js'
 import { fieldsOf, textIn } from './operation.js'
 import { type Step, UPLOAD } from './script.js'

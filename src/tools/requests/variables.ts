@@ -1,5 +1,5 @@
 import { integer, uuid } from 'fast-check'
-import { InputError } from '../../../engine/input/index.js'
+import { InputError } from '../../engine/input/index.js'
 import { textIn } from './operation.js'
 import type { Values } from './values.js'
 

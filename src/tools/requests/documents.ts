@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { isAbsolute, relative, sep } from 'node:path'
 import { type Document, isAlias, LineCounter, parseDocument, visit } from 'yaml'
-import { InputError } from '../../../engine/input/index.js'
+import { InputError } from '../../engine/input/index.js'
 
 /** The sizes of the largest documents, in bytes. YAML is much slower to parse than JSON. */
 const LARGEST = 10_000_000

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, shown } from '../../engine/input/index.js'
 import { refuseManyRoutes } from './documents.js'
 import {
   type Credential,

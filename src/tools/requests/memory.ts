@@ -1,4 +1,4 @@
-import type { DataTables } from '../../../hosting/server/index.js'
+import type { DataTables } from '../../hosting/server/index.js'
 import { isRecord, isScalar, plain, type Scalar, singular } from './operation.js'
 
 /** Where a value comes from, the most reliable last. */

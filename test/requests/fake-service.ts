@@ -2,15 +2,15 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import type { DataTables } from '../../../src/hosting/server/index.js'
-import { type Site, sourcesOf } from '../../../src/tools/races/requests/index.js'
+import type { DataTables } from '../../src/hosting/server/index.js'
+import { type Site, sourcesOf } from '../../src/tools/requests/index.js'
 import type {
   HttpAnswer,
   HttpRequest,
   RequestOptions,
   Sending,
   Session,
-} from '../../../src/tools/races/requests/source.js'
+} from '../../src/tools/requests/source.js'
 
 export interface Call {
   readonly path: string

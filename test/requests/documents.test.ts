@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { InputError } from '../../../src/engine/input/index.js'
-import { sourcesOf } from '../../../src/tools/races/requests/index.js'
+import { InputError } from '../../src/engine/input/index.js'
+import { sourcesOf } from '../../src/tools/requests/index.js'
 import { FakeService, folderWith, siteOf } from './fake-service.js'
 
 const withBody = (schema: unknown, schemas: object = {}): object => ({

@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, shown } from '../../engine/input/index.js'
 import { isInside, nameOf, parsed, sizeOf, textOf } from './documents.js'
 import { type Fields, isRecord } from './operation.js'
 

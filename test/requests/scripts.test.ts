@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { sourcesOf } from '../../../src/tools/races/requests/index.js'
+import { sourcesOf } from '../../src/tools/requests/index.js'
 import { FakeService, folderWith, missed, shop, siteOf } from './fake-service.js'
 
 const HTTP = `@base = http://localhost:9999/v1

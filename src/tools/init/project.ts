@@ -1,8 +1,7 @@
 import { basename, dirname, join, posix, resolve } from 'node:path'
-import { InputError } from '../../../engine/input/index.js'
-import { type Companion, companionFor, forwardTo } from '../node/companions.js'
-import type { Files } from '../node/run-programs.js'
-import type { Declared, Step, System } from '../node/scenario-text.js'
+import { InputError } from '../../engine/input/index.js'
+import { type Companion, companionFor, forwardTo } from './companion.js'
+import type { Declared, Step, System } from './scenario-text.js'
 import type { Call } from './commands.js'
 import { composeFilesIn, servicesIn } from './compose.js'
 import { installedAt } from './entry.js'
@@ -23,7 +22,7 @@ import { Addresses, MONGODB_PASSWORD, urlsRead, variablesRead } from './variable
 
 /** The files that the user has named in place of those that would be found. */
 export interface Chosen {
-  readonly programs: Files
+  readonly programs: Readonly<Record<string, { readonly file: string; readonly args: readonly string[] }>>
   readonly compose?: readonly string[] | undefined
   readonly envFile?: string | undefined
 }

@@ -1,6 +1,6 @@
 import { type Dirent, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { InputError } from '../../../engine/input/index.js'
+import { InputError } from '../../engine/input/index.js'
 import { parsed, sizeOf, textOf } from './documents.js'
 import { fieldsOf, jsonIn } from './operation.js'
 import type { Document } from './references.js'

@@ -1,7 +1,7 @@
 import type { Servers } from 'seedbed'
 import { programs, type SmokeTestOptions, type VisitorRequest } from 'seedbed/node'
 import { code, comment, keyOf, Written } from './code.js'
-import { type Companion, filesFor } from './companions.js'
+import { type Companion, filesFor } from './companion.js'
 
 type Env = Readonly<Record<string, string>>
 

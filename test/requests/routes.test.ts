@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { sourcesOf } from '../../../src/tools/races/requests/index.js'
-import { User } from '../../../src/tools/races/requests/user.js'
+import { sourcesOf } from '../../src/tools/requests/index.js'
+import { User } from '../../src/tools/requests/user.js'
 import { FakeService, folderWith, missed, siteOf } from './fake-service.js'
 
 const read = (files: Record<string, unknown>) => sourcesOf({}, siteOf(folderWith(files)))

@@ -1,15 +1,21 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseDocument } from 'yaml'
-import { InputError } from '../../../engine/input/index.js'
-import { lineAt, nameOf, textOf as documentText } from '../../races/requests/documents.js'
-import { fieldsOf, isRecord } from '../../races/requests/operation.js'
-import { statOf } from '../files/write-whole.js'
+import { InputError } from '../../engine/input/index.js'
+import { fieldsOf, isRecord, lineAt, nameOf, textOf as documentText } from '../requests/index.js'
 
 export { fieldsOf, isRecord, lineAt, nameOf }
 
 /** The size of the largest file that is read, in bytes. */
 const LARGEST = 4_000_000
+
+function statOf(path: string): Stats | undefined {
+  try {
+    return statSync(path)
+  } catch {
+    return undefined
+  }
+}
 
 export const isFile = (path: string): boolean => statOf(path)?.isFile() === true
 export const isFolder = (path: string): boolean => statOf(path)?.isDirectory() === true

@@ -1,4 +1,4 @@
-import { InputError } from '../../../engine/input/index.js'
+import { InputError } from '../../engine/input/index.js'
 import { type Fields, fieldsOf, isRecord, itemsOf, textIn } from './operation.js'
 import type { Document } from './references.js'
 import type { Step } from './script.js'

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, shown } from '../../engine/input/index.js'
 import { nameOf, parsed, textOf } from './documents.js'
 import { readHttpFile } from './http-file.js'
 import { isOpenApi, readOpenApi } from './openapi.js'

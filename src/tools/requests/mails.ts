@@ -1,4 +1,4 @@
-import type { DataTables } from '../../../hosting/server/index.js'
+import type { DataTables } from '../../hosting/server/index.js'
 import { isScalar } from './operation.js'
 
 const textsIn = (value: unknown, depth = 0): string[] =>

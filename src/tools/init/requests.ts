@@ -1,6 +1,6 @@
 import type { VisitorRequest } from 'seedbed/node'
-import { documentIn, documentPaths, holdsDocument, type Served } from '../../races/requests/search.js'
-import type { Visit } from '../node/survey.js'
+import { documentIn, documentPaths, holdsDocument, type Served } from '../requests/index.js'
+import type { Visit } from './survey.js'
 import { fieldsOf } from './files.js'
 import type { Hints } from './project.js'
 import { type Route, routesIn, routesOf, schemaBodies } from './routes.js'

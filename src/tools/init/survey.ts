@@ -9,7 +9,7 @@ import {
   type Servers,
 } from 'seedbed'
 import { client } from 'seedbed/node'
-import type { ProgramRecord } from '../../../checks/check/smoke-test.js'
+import type { ProgramRecord } from '../../checks/check/smoke-test.js'
 
 /** The results of a start of the programs without faults and without clients. */
 export interface Survey {

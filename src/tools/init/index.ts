@@ -1,0 +1,14 @@
+export {
+  type Companion,
+  declared,
+  type ExportedServer,
+  forwardTo,
+  readyMade,
+  serversIn,
+  wordOf,
+} from './companion.js'
+export { nameOf } from './files.js'
+export { type Project, projectIn } from './project.js'
+export { RequestFinder } from './requests.js'
+export { scenarioText, serversOf, type System, type Visits } from './scenario-text.js'
+export { type Survey, survey, unvisited } from './survey.js'

@@ -1,0 +1,6 @@
+export { lineAt, nameOf, textOf } from './documents.js'
+export { fieldsOf, isReading, isRecord, isScalar, jsonIn, plain } from './operation.js'
+export { PASSWORD, roleOf } from './roles.js'
+export { documentIn, documentPaths, holdsDocument, type Served } from './search.js'
+export type { HttpAnswer, HttpRequest, RequestOptions, Sending, Session, Source } from './source.js'
+export { routeKey, type Site, sourcesOf } from './sources.js'
