@@ -13,7 +13,7 @@ import type { ProgramRecord } from '../../checks/check/smoke-test.js'
 
 /** The results of a start of the programs without faults and without clients. */
 export interface Survey {
-  /** The ports that get requests, by program. They are those of HTTP servers, or all ports if there is no HTTP server. */
+  /** The ports that get requests, by program. They are those of HTTP servers. If there is none, they are all ports at which no other protocol was seen. */
   readonly ports: ReadonlyMap<string, readonly number[]>
   /** The ports of servers that speak only HTTP/2, as `name:port`. Visitors speak HTTP/1.1. */
   readonly http2Ports: readonly string[]
@@ -45,6 +45,21 @@ interface Hosted {
   readonly isPrivate: boolean
 }
 
+/** The fields of a TCP segment that show its protocol. */
+interface Opening {
+  readonly id: string
+  readonly up: boolean
+  readonly n: number
+  readonly data: string
+}
+
+/** Returns the server's `name:port` if a segment has the first bytes of one side, and they cannot begin a request or a response of HTTP. */
+function portOfOtherProtocol({ id = '', up, n, data }: Partial<Opening>): string | undefined {
+  if (n !== 0 || data === undefined) return undefined
+  const mayBeHttp = up ? /^[A-Z]+( ?$| \/)/.test(data) : 'HTTP/'.startsWith(data.slice(0, 5))
+  return mayBeHttp ? undefined : />(.*) /.exec(id)?.[1]
+}
+
 /** The time that programs have to open their ports, ms. */
 const PATIENCE = seconds(60)
 /** The time that the visits may take in addition, ms. */
@@ -74,6 +89,7 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
   const isReady = (id: string): boolean =>
     names.includes(id) ? finished.has(id) || (records.get(id)?.ports.size ?? 0) > 0 : contacted.has(id)
   const calls = new Map<string, number>()
+  const notHttp = new Set<string | undefined>()
   let [hasStarted, hasVisited] = [false, visit === undefined]
   let visits: Promise<void> | undefined
   const visitAll = async (): Promise<void> => {
@@ -107,6 +123,7 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
         if (![from, to].every((id) => servers.names!.includes(id))) return undefined
         if (from !== to && (body as { readonly data?: string }).data)
           calls.set(from, (calls.get(from) ?? 0) + 1)
+        notHttp.add(portOfOtherProtocol(body as Partial<Opening>))
         if (from !== to) callers.add(from)
         if (from === to || contacted.has(to)) return undefined
         contacted.add(to)
@@ -138,7 +155,10 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
   const notHttp2 = (record: ProgramRecord): number[] =>
     [...record.ports].filter((port) => !record.http2Ports.has(port))
   const ports = new Map(
-    all.map(([name, record]) => [name, hasHttp ? [...record.httpPorts] : notHttp2(record)]),
+    all.map(([name, record]) => [
+      name,
+      hasHttp ? [...record.httpPorts] : notHttp2(record).filter((port) => !notHttp.has(`${name}:${port}`)),
+    ]),
   )
   const http2Ports = all.flatMap(([name, record]) => [...record.http2Ports].map((port) => `${name}:${port}`))
   const otherPorts = all.flatMap(([name, record]) =>

@@ -18,7 +18,7 @@ export const DURATION = 10
 /** Starts the programs once, and returns a request for each port. The smoke test reports programs that do not start. */
 async function visitsTo(names: readonly string[], servers: Servers): Promise<Visits> {
   const found = await survey(names, servers)
-  const { ports, http2Ports, atLocalhost, readyAt, hasActed, lastLines } = found
+  const { ports, http2Ports, otherPorts, atLocalhost, readyAt, hasActed, lastLines } = found
   const requests = [...ports].flatMap(([name, at]) => at.map((port) => ({ url: `http://${name}:${port}/` })))
   if (requests.length === 0 && !hasActed && http2Ports.length > 0)
     throw new InputError(
@@ -34,7 +34,7 @@ async function visitsTo(names: readonly string[], servers: Servers): Promise<Vis
   const notes = [
     ...(requests.length === 0
       ? [
-          `no program listens at a port${http2Ports.length > 0 ? ' for HTTP/1.1' : ''}, so there are no visitors, and no check of answers or of recovery`,
+          `no program listens at a port${http2Ports.length + otherPorts.length > 0 ? ' for HTTP/1.1' : ''}, so there are no visitors, and no check of answers or of recovery`,
         ]
       : []),
     ...unvisited(found),
