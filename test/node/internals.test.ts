@@ -2,6 +2,7 @@ import http from 'node:http'
 import net from 'node:net'
 import { describe, expect, it } from 'vitest'
 import {
+  PARSER,
   beginTracking,
   normalized,
   onReadOf,
@@ -61,6 +62,26 @@ describe('this version of Node still has', () => {
       expect(onReadOf(socket)).toEqual({ buffer, callback })
     }
     expect(onReadOf(new net.Socket())).toBeUndefined()
+  })
+
+  it('the callbacks of the parser of an HTTP server', () => {
+    const socket = new net.Socket() as SocketOfNode<object>
+    http.createServer().emit('connection', socket)
+    const { onHeaders, onHeadersComplete, onBody, onMessageComplete, upgradeArgument } = PARSER
+    const names = [onHeaders, onHeadersComplete, onBody, onMessageComplete].map(
+      (key) => socket.parser![key].name,
+    )
+    expect(names).toEqual([
+      'parserOnHeaders',
+      'parserOnHeadersComplete',
+      'parserOnBody',
+      'parserOnMessageComplete',
+    ])
+    expect(
+      /\((.*?)\)/s.exec(String(socket.parser![onHeadersComplete]))![1].split(',')[upgradeArgument].trim(),
+    ).toBe('upgrade')
+    expect(socket.listenerCount('data')).toBe(1)
+    socket.destroy()
   })
 
   it('one function with which all servers listen', () => {

@@ -3,6 +3,7 @@ import type { Addresses } from './addresses.js'
 import type { Effects } from './effects.js'
 import type { FilesApi } from './files/api.js'
 import type { WatchedVolume } from './files/watched-volume.js'
+import type { Loop } from './loop.js'
 import type { RecordOfProgram } from './record.js'
 import type { Tcp } from './tcp/tcp.js'
 import type { Threads } from './threads.js'
@@ -19,6 +20,7 @@ export interface Incarnation {
   readonly running: Incarnation
   readonly effects: Effects
   readonly timers: Timers
+  readonly loop: Loop
   readonly threads: Threads
   readonly addresses: Addresses
   readonly tcp: Tcp

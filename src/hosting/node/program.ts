@@ -19,6 +19,7 @@ import type { Graph } from './graph/graph.js'
 import { projectOf } from './graph/packages.js'
 import { nodeName } from './graph/resolve.js'
 import { begin, current, Idleness, type Incarnation } from './incarnation.js'
+import { Loop } from './loop.js'
 import { graphFor } from './native/add-ons.js'
 import { OwnBuiltIns } from './own-built-ins.js'
 import { modulesOfNode, OwnGlobals } from './own-globals.js'
@@ -27,6 +28,7 @@ import type { Running } from './options.js'
 import { consoleOf, processOf, unfinishedLines } from './process.js'
 import { RecordOfProgram } from './record.js'
 import { standIn } from './stand-ins/index.js'
+import { localhostOf } from './tcp/localhost.js'
 import { isSegment } from './tcp/segment.js'
 import { refusalOf, Tcp } from './tcp/tcp.js'
 import { Threads } from './threads.js'
@@ -48,6 +50,7 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
   // `#` fields are not part of the process state that checks and reports see.
   readonly #effects: Effects
   readonly #timers: Timers
+  readonly #loop: Loop
   readonly #threads: Threads
   readonly #addresses: Addresses
   readonly #tcp: Tcp
@@ -76,13 +79,10 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     this.#ownGlobals = new OwnGlobals(env)
     const effects = (this.#effects = new Effects(env))
     const timers = (this.#timers = new Timers(effects))
-    this.#threads = new Threads(effects, timers)
+    this.#loop = new Loop(timers)
+    this.#threads = new Threads(effects, timers, this.#loop)
     const addresses = (this.#addresses = new Addresses(env))
-    this.#tcp = new Tcp(effects, timers, {
-      isReachable: options.localhost === 'reachable',
-      forward: options.forward,
-      refused: (...given) => this.#refusedAtLocalhost(...given),
-    })
+    this.#tcp = new Tcp(effects, timers, localhostOf(effects, options))
     const process = processOf({
       file: options.file ?? 'client',
       args: options.args ?? [],
@@ -91,7 +91,7 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
       input: options.input ?? false,
       exit: (code) => this.exit(code),
       killed: (signal) => this.#terminate(`killed by ${signal}`),
-      later: (act) => void timers.after(0, act),
+      later: (act) => void this.#loop.add('poll', act),
       line: (stream, text) => this.line(stream, text),
     })
     this.#record = RecordOfProgram.of(env, options, () => unfinishedLines(process).map(portable))
@@ -148,6 +148,11 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
 
   get timers(): Timers {
     return this.#timers
+  }
+
+  /** @internal */
+  get loop(): Loop {
+    return this.#loop
   }
 
   get threads(): Threads {
@@ -237,6 +242,7 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     const { file, main, go } = this.options
     return this.act(() => {
       if (go) return go(this)
+      this.#loop.wake('timers')
       for (const one of this.options.preload ?? []) this.#graph.preload(one)
       const exports = file === undefined ? main?.() : this.#graph.start(path.resolve(file))
       const keep = (all: unknown): unknown => (this.#exports = all)
@@ -251,7 +257,7 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
   }
 
   timeout(name: string): Promise<void> {
-    return this.act(() => this.#workers.fire(name) || this.#timers.fire(name))
+    return this.act(() => this.#workers.fire(name) || this.#loop.fire(name))
   }
 
   invoke(input: unknown): Promise<void> {
@@ -278,7 +284,8 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
 
   atRest(): void {
     this.#workers.atRest()
-    this.#tcp.flush()
+    // The answers to one segment leave together.
+    if (!this.#loop.continues) this.#tcp.flush()
     if (!this.#effects.over && this.#endsWhenIdle) this.#attempt(() => this.#idleness.check())
     this.#ownBuiltIns?.uninstall()
     if (!this.options.go) this.#ownGlobals.uninstall()
@@ -334,6 +341,7 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     // Outside its own events, the program would use real sockets and files.
     if (current() !== this) throw new Error(`${this.node} was called outside of a turn of its world`)
     this.#acts = true
+    this.#loop.wake('poll')
     if (!this.options.go) this.#ownGlobals.install()
     this.#ownBuiltIns?.install()
     try {
@@ -388,15 +396,6 @@ export class Program implements Incarnation, HostHooks, ClientProcess {
     } catch (error) {
       this.uncaught(error, 'uncaughtException')
     }
-  }
-
-  #refusedAtLocalhost(from: NodeId, port: number, address: string): void {
-    if (this.options.localhost !== undefined) return
-    const { env } = this.#effects
-    const reason =
-      `${env.id} refused ${from} at port ${port}, because it listens at ${address} only: let it listen at 0.0.0.0, ` +
-      `or set the option localhost of programs to 'reachable', or to 'private' if this is intended`
-    this.#effects.attempt(() => env.note('seedbed/unreachable', { from, reason }), undefined)
   }
 
   /** Releases the resources that Node would otherwise keep for the whole process. */

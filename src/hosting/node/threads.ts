@@ -1,4 +1,5 @@
 import type { Effects } from './effects.js'
+import type { Loop } from './loop.js'
 import type { Timers } from './timers.js'
 
 /** The default size of Node's thread pool, which handles files, host names, compression and cryptography. */
@@ -15,18 +16,19 @@ interface Work {
 
 /** The thread pool of one program. Each piece of work ends in a separate event, in random order among those in progress. */
 export class Threads {
-  private readonly waiting: (Work & { readonly act: () => void })[] = []
+  private readonly waiting: (Work & { readonly act: () => void; readonly turn: number })[] = []
 
   constructor(
     private readonly effects: Effects,
     private readonly timers: Timers,
+    private readonly loop: Loop,
   ) {}
 
   /** Calls `act` when the work is done. */
   run(act: () => void, { takes = 0, ...work }: Work = {}): void {
     const begin = (): void => {
-      this.waiting.push({ act, ...work })
-      this.timers.after(0, () => this.end())
+      this.waiting.push({ act, turn: this.loop.turn, ...work })
+      this.loop.add('threads', () => this.end())
     }
     if (takes > 0) this.timers.after(takes, begin)
     else begin()
@@ -54,7 +56,11 @@ export class Threads {
       underWay.push(i)
     }
     const which = underWay.length === 1 ? underWay[0] : this.draw(underWay)
-    const [{ act }] = this.waiting.splice(which, 1)
+    const { act, turn } = this.waiting[which]
+    // Work cannot end in the turn of the event loop in which it began. That shows only if this turn has more to do.
+    if (turn === this.loop.turn && this.loop.hasLaterPhases)
+      return void this.loop.add('threads', () => this.end())
+    this.waiting.splice(which, 1)
     act()
   }
 

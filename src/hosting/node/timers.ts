@@ -147,6 +147,12 @@ export class Timers {
     return this.running.get(name)
   }
 
+  /** Returns a function that fires the timer with this name, unless it has been cleared or restarted by then. */
+  firing(name: string): () => void {
+    const [timer, setAt] = [this.running.get(name), this.setAt.get(name)]
+    return () => void (this.running.get(name) === timer && this.setAt.get(name) === setAt && this.fire(name))
+  }
+
   /** Calls the callback of the timer with this name, whose time has come. */
   fire(name: string): void {
     const timer = this.running.get(name)

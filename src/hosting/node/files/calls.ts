@@ -105,8 +105,9 @@ export class FileHandle extends EventEmitter {
     const { fd } = this
     if (fd === -1) return
     this.fd = -1
-    await (promisify(this.functions.close) as AnyFunction)(fd)
+    const closed: unknown = (promisify(this.functions.close) as AnyFunction)(fd)
     this.emit('close')
+    await closed
   };
 
   [asyncDispose](): Promise<void> {

@@ -27,15 +27,15 @@ class FSWatcher extends EventEmitter {
     const { shown, full } = pathOf(given)
     const inode = find(incarnation, full)
     if (typeof inode === 'string') throw Object.assign(fileError(inode, 'watch', shown), { filename: shown })
-    const deliver = inContext(() => {
-      for (const [kind, name] of this.#unread.splice(0))
-        if (this.#stop !== undefined) this.emit('change', kind, encoded(Buffer.from(name), { encoding }))
+    const emit = inContext(([kind, name]: readonly [Kind, string]) => {
+      if (this.#stop !== undefined) this.emit('change', kind, encoded(Buffer.from(name), { encoding }))
     })
+    const deliver = (): void => incarnation.loop.each(this.#unread.splice(0), emit)
     const report = (kind: Kind, name: string): void => {
       const last = this.#unread.at(-1)
       // Linux merges an event with the one before, if that is equal and unread.
       if (kind === 'change' && last?.[0] === kind && last[1] === name) return
-      if (this.#unread.push([kind, name]) === 1) incarnation.timers.after(0, deliver)
+      if (this.#unread.push([kind, name]) === 1) incarnation.loop.add('poll', deliver)
     }
     const name = path.basename(shown)
     this.#stop = incarnation.volume.watch({ inode, name, recursive: recursive === true, report })

@@ -49,9 +49,11 @@ export class Graph {
     return Object.keys(this.own.Module._cache).length
   }
 
-  /** Runs a program from its first file. Returns its exports, or a promise of them if a module has a top-level `await`. */
+  /** Runs a program from its first file. Returns its exports, or a promise of them if it is an ES module. */
   start(file: string): unknown {
-    return this.waits(file) ? this.importLater(file) : this.load(file)
+    if (!this.isEsm(file)) return this.load(file)
+    // Node runs an ES module in the callback of a promise, so its promises come before its ticks.
+    return Promise.resolve().then(() => (this.waits(file) ? this.importLater(file) : this.load(file)))
   }
 
   /** Runs a module before the program's first file, as `node --require` does. */

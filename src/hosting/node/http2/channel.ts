@@ -1,3 +1,4 @@
+import type { Loop } from '../loop.js'
 import { END_STREAM, fieldOf, type Frame, frame } from '../../../engine/trace/http2/frames.js'
 import type { Field } from '../../../engine/trace/http2/hpack.js'
 import { systemError } from '../errors.js'
@@ -26,7 +27,8 @@ export interface ChannelHost {
   reset(channel: Channel, code: number): void
   flushLater(): void
   /** Calls `act` in a separate event. */
-  later(act: () => void): void
+  readonly loop: Loop
+  readonly transport: { beforeNextFrame(act: () => void): void }
   forget(channel: Channel): void
 }
 
@@ -167,8 +169,8 @@ export class Channel {
   /** Tells the program about the end of the peer's side. It comes in a separate step after the last frame. */
   receivedEnd(): void {
     if (this.isClosed || !this.remoteEnded) return
+    if (this.localEnded) this.host.transport.beforeNextFrame(() => this.close(NO_ERROR))
     this.user.ended()
-    if (this.localEnded) this.close(NO_ERROR)
   }
 
   close(code: number): void {
@@ -181,7 +183,7 @@ export class Channel {
   }
 
   private cancel(done: WhenSent): void {
-    this.host.later(() => done(systemError('write', 'ECANCELED')))
+    this.host.loop.add('native', () => done(systemError('write', 'ECANCELED')))
   }
 
   private announcedIn(fields: readonly Field[]): number | undefined {

@@ -21,6 +21,7 @@ import {
 } from './errors.js'
 import { isRequest } from './headers.js'
 import { changed, FIRST_WINDOW, INITIAL, LARGEST_WINDOW, ReceiveWindow, type Settings } from './settings.js'
+import type { Loop } from '../loop.js'
 import { Transport, type TransportUser } from './transport.js'
 
 /** The session of a program, which gets the events of a connection. */
@@ -82,11 +83,11 @@ export class Connection implements ChannelHost, TransportUser {
     private readonly isClient: boolean,
     private readonly limits: Limits,
     private readonly user: ConnectionUser,
-    readonly later: (act: () => void) => void,
+    readonly loop: Loop,
   ) {
     this.remote = { ...INITIAL, maxConcurrentStreams: limits.peerMaxConcurrentStreams ?? 100 }
     this.nextStream = isClient ? 1 : 2
-    this.transport = new Transport(socket, !isClient, this, later)
+    this.transport = new Transport(socket, !isClient, this, loop)
     this.transport.reader.largest = INITIAL.maxFrameSize
     if (isClient) this.urgent.push({ bytes: PREFACE })
   }

@@ -266,13 +266,13 @@ export abstract class Http2Session extends EventEmitter {
   }
 
   #later(act: () => void): void {
-    this.#host.incarnation.timers.after(0, act)
+    this.#host.incarnation.loop.add('check', act)
   }
 
   #start(socket: Socket): void {
     if (!this.destroyed) {
-      const later = (act: () => void): void => this.#later(act)
-      this.#connection = new Connection(socket, this.type === 1, this.#options, this.#user(), later)
+      const { loop } = this.#host.incarnation
+      this.#connection = new Connection(socket, this.type === 1, this.#options, this.#user(), loop)
       this.encrypted = socket.encrypted === true
       this.alpnProtocol = this.encrypted ? socket.alpnProtocol : 'h2c'
       try {

@@ -179,11 +179,18 @@ export abstract class Http2Stream extends Duplex {
     this.#whenReady((channel) => {
       this.#touch()
       this.beforeBody()
+      let failure: Error | undefined
+      let waiting = 2
       // A server may close a stream without an error before it has the whole request. Its response must stay readable.
-      channel.write(bytes, (error) => done(this.destroyed ? error : undefined))
+      const advance = (): void => void (--waiting === 0 && done(this.destroyed ? failure : undefined))
+      channel.write(bytes, (error) => {
+        failure = error ?? undefined
+        advance()
+      })
       // `end(data)` calls this method before it marks the stream as ended. The last DATA frame then carries END_STREAM.
       process.nextTick(() => {
         if (this.writableEnded && this.writableLength === bytes.length) channel.end()
+        advance()
       })
     })
   }
@@ -226,7 +233,7 @@ export abstract class Http2Stream extends Duplex {
   }
 
   protected later(act: () => void): void {
-    this.#host.incarnation.timers.after(0, act)
+    this.#host.incarnation.loop.add('check', act)
   }
 
   /** Lets `end` be emitted for a stream that is closed. */

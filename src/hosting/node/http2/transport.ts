@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { type Frame, FrameReader } from '../../../engine/trace/http2/frames.js'
+import type { Loop } from '../loop.js'
 import { protocolError } from './errors.js'
 
 /** The connection that uses a transport. */
@@ -8,12 +9,6 @@ export interface TransportUser {
   failed(error: Error): void
   /** Passes all frames that can be sent now to `emit`. */
   produce(): void
-}
-
-/** Calls `act` after the callbacks of `process.nextTick` and of promises that are due, and after those that they add. */
-function afterCallbacks(act: () => void, rounds = 2): void {
-  const next = rounds === 1 ? act : (): void => afterCallbacks(act, rounds - 1)
-  process.nextTick(() => void Promise.resolve().then(() => process.nextTick(next)))
 }
 
 /**
@@ -36,7 +31,7 @@ export class Transport {
     private readonly socket: Duplex,
     fromClient: boolean,
     private readonly user: TransportUser,
-    readonly later: (act: () => void) => void,
+    private readonly loop: Loop,
   ) {
     this.reader = new FrameReader(fromClient)
     socket.on('data', (chunk: Buffer) => {
@@ -67,7 +62,7 @@ export class Transport {
   flushLater(): void {
     if (this.isScheduled || this.isReceiving || this.isProducing || this.isStopped) return
     this.isScheduled = true
-    this.later(() => {
+    this.loop.add('native', () => {
       this.isScheduled = false
       this.flush()
     })
@@ -95,10 +90,12 @@ export class Transport {
     const { bytes, whenWritten, socket } = this
     this.bytes = ''
     this.whenWritten = []
-    const written = (): void => whenWritten.forEach((act) => act())
+    const written = (): void => whenWritten.splice(0).forEach((act) => act())
     if (bytes === '') return
     if (socket.destroyed || socket.writableEnded) return process.nextTick(written)
     socket.write(Buffer.from(bytes, 'latin1'), written)
+    // Node writes to the operating system itself, and knows at once whether that has taken everything.
+    if (socket.writableLength === 0) written()
   }
 
   private step(): void {
@@ -109,7 +106,7 @@ export class Transport {
       act()
     } finally {
       // The program may survive an error of its listener.
-      afterCallbacks(() => this.step())
+      this.loop.continueWith(() => this.step())
     }
   }
 

@@ -46,7 +46,8 @@ export function routeNames(): void {
         if (options.all === true) callback(null, all)
         else callback(null, all[0]?.address ?? null, all[0]?.family ?? (isV6(options) ? 6 : 4))
       }
-      answerLater(incarnation, answer, () => lookup(incarnation, host, options))
+      if (needsThread(host)) answerLater(incarnation, answer, () => lookup(incarnation, host, options))
+      else process.nextTick(answer, null, lookup(incarnation, host, options))
       return {}
     },
     lookupService(incarnation, address: string, port: number, callback: (...given: unknown[]) => void) {
@@ -63,13 +64,17 @@ export function routeNames(): void {
     async lookup(incarnation, host: string, given?: unknown) {
       const options = optionsOf(given)
       if (isWrong(host, options)) return promising.lookup(host, given)
-      const found = await promiseLater(incarnation, () => lookup(incarnation, host, options))
+      const find = (): readonly Found[] => lookup(incarnation, host, options)
+      const found = needsThread(host) ? await promiseLater(incarnation, find) : find()
       return options.all === true ? found : (found[0] ?? { address: null, family: isV6(options) ? 6 : 4 })
     },
     lookupService: (incarnation, address: string, port: number) =>
       promiseLater(incarnation, () => lookupService(incarnation, address, port)),
   })
 }
+
+/** Returns whether Node asks the operating system. It answers for an address itself. */
+const needsThread = (host: string): boolean => Boolean(host) && net.isIP(host) === 0
 
 /** Returns whether Node rejects the arguments of `lookup`. */
 const isWrong = (host: unknown, { family = 0 }: LookupOptions): boolean =>

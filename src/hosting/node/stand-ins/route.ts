@@ -130,8 +130,8 @@ export function routeProperties(
 }
 
 /** Calls `act` in a separate event. */
-export function later({ timers }: Incarnation, act: () => void): void {
-  timers.after(0, inContext(act))
+export function later({ loop }: Incarnation, act: () => void): void {
+  loop.add('poll', inContext(act))
 }
 
 /** Calls `act` when a piece of work in the thread pool is done. Later work may finish before. */

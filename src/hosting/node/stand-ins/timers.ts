@@ -167,16 +167,22 @@ function timed(
   if (signal?.aborted === true) return Promise.reject(new AbortError(signal))
   let abort: (() => void) | undefined
   const done = new Promise((resolve, reject) => {
-    const timer = incarnation.timers.after(ms, () => resolve(value))
+    const act = (): void => resolve(value)
+    const timer = ms === 0 ? incarnation.loop.add('check', act) : incarnation.timers.after(ms, act)
     if (!ref) timer.unref()
     if (signal === undefined) return
     abort = () => {
-      timer.close()
+      if (ms === 0) timer.unref()
+      else timer.close()
       reject(new AbortError(signal))
     }
     signal.addEventListener('abort', abort)
   })
-  return abort === undefined ? done : done.finally(() => signal!.removeEventListener('abort', abort!))
+  if (abort === undefined) return done
+  // Node wraps the promise twice. The number of steps decides the order with other promises.
+  const wrapped = (inner: Promise<unknown>): Promise<unknown> =>
+    new Promise((...settle) => void inner.then(...settle))
+  return wrapped(wrapped(done).finally(() => signal!.removeEventListener('abort', abort!)))
 }
 
 /** Yields a value for each turn of an interval, including turns that passed while the program did something else. */
@@ -192,16 +198,17 @@ async function* ticks(
   const isOver = (): boolean => signal?.aborted === true
   if (isOver()) throw new AbortError(signal!)
   let missed = 0
-  let resume: (() => void) | undefined
+  let resume: ((outcome?: Promise<never>) => void) | undefined
   const turn = (): void => {
     missed++
     resume?.()
+    resume = undefined
   }
   const timer = incarnation.timers.after(delay(incarnation, ms), turn, true)
   if (!ref) timer.unref()
   const abort = (): void => {
     timer.close()
-    resume?.()
+    resume?.(Promise.reject(new AbortError(signal!)))
   }
   signal?.addEventListener('abort', abort, { once: true })
   try {
@@ -237,11 +244,12 @@ class Immediate {
 
   constructor(incarnation: Incarnation, act: AnyFunction, given: readonly unknown[]) {
     this._onImmediate = act
-    const run = (): unknown => {
+    const run = (): void => {
+      if (this._destroyed) return
       this._destroyed = true
-      return Reflect.apply(act, this, given)
+      Reflect.apply(act, this, given)
     }
-    this.#timer = incarnation.timers.after(0, inContext(run))
+    this.#timer = incarnation.loop.add('check', inContext(run))
   }
 
   ref(): this {
@@ -262,6 +270,6 @@ class Immediate {
     if (this._destroyed) return
     this._destroyed = true
     this._onImmediate = null
-    this.#timer.close()
+    this.#timer.unref()
   }
 }

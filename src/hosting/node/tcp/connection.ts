@@ -26,11 +26,11 @@ export interface ConnectionHost {
   random(): number
   /** Requests a call of `flush` at the end of the event. */
   flushLater(connection: Connection): void
-  /** Calls `act` within this event, after the program's current code. */
-  soon(act: () => void): void
+  /** Calls the program after its current code: in the next turn of its event loop, or with `isNext` before all other callbacks. */
+  soon(act: () => void, isNext?: boolean): void
   /** Whether the machine acts without the program, which is then informed in a separate event. */
   isAlone(): boolean
-  /** Calls the program: immediately, or in a separate event if it is paused. */
+  /** Calls the program: immediately, or in a separate event if it is paused or has other callbacks to run first. */
   callProgram(act: () => void): void
   /** Calls `act` after `ms` without an event of the program. */
   background(ms: number, act: () => void): void
@@ -64,6 +64,8 @@ export class Connection {
   private acknowledges = false
   private announced = WINDOW
   private reads = false
+  /** Whether a call of `handOver` waits. */
+  private isOffered = false
   private endRead = false
   private error: string | undefined
   /** Whether the program has closed its socket. */
@@ -144,8 +146,8 @@ export class Connection {
 
   /** Starts or stops passing received data to the program. */
   read(on: boolean): void {
-    if (on && !this.reads) this.host.soon(() => this.handOver())
     this.reads = on
+    this.offer((act) => this.host.soon(act))
   }
 
   /** Closes the socket. Written data is still sent. If there is unread data, the other side gets a reset. */
@@ -178,6 +180,8 @@ export class Connection {
   /** Sends the data that was written during the last event. */
   flush(): void {
     if (this.state !== 'open') return
+    // A program that is about to read may write more. All of it then leaves together.
+    if (this.isOffered && this.reads && !this.host.isAlone()) return
     this.outgoing.flush()
     if (this.acknowledges) this.send({ type: 'tcp ack' })
     if (this.closed && this.outgoing.isDone) this.forget()
@@ -246,31 +250,51 @@ export class Connection {
       this.host.callProgram(() => this.user?.drained())
     }
     this.host.flushLater(this)
-    this.handOver()
+    this.offer()
   }
 
-  /** Passes received data to the program, one piece at a time, as long as the program reads. */
+  /** Requests a call of `handOver` if the program reads and there is something to read. */
+  private offer(schedule = (act: () => void): void => this.host.callProgram(act)): void {
+    const hasNews = this.incoming.hasUnread || this.hasEnded || this.error !== undefined
+    if (!this.reads || !hasNews || this.isOffered) return
+    this.isOffered = true
+    schedule(() => this.handOver())
+  }
+
+  /** Whether a read finds the end of the data. As in Linux, it also does after a write has returned the error of a lost connection. */
+  private get hasEnded(): boolean {
+    return !this.endRead && (this.incoming.ended || (this.state === 'lost' && this.error === undefined))
+  }
+
+  /** Passes one piece of received data to the program, or its end, or an error. */
   private handOver(): void {
+    const { user } = this
+    this.isOffered = false
+    this.host.flushLater(this)
     if (!this.reads) return
-    if (this.host.isAlone()) return this.host.callProgram(() => this.handOver())
-    const data = this.incoming.read(this.user?.most)
+    const most = user?.most
+    const data = this.incoming.read(most)
     if (data !== undefined) {
       if (this.announced < WINDOW / 2) this.acknowledge()
-      this.user?.received(data)
-    } else if (this.incoming.ended && !this.endRead) {
+      try {
+        user?.received(data)
+      } finally {
+        // The program may survive an error of its listener. Like libuv, read again at once after a read that has filled the buffer.
+        this.offer((act) => this.host.soon(act, data.length === most))
+      }
+    } else if (this.hasEnded) {
       this.endRead = true
       this.reads = false
-      this.user?.ended()
+      user?.ended()
     } else if (this.error !== undefined) {
       this.reads = false
-      this.user?.failed(this.takeError()!)
-    } else if (this.state === 'lost' && !this.endRead) {
-      // A write has already returned the error. As in Linux, a read then finds the end of the data.
-      this.endRead = true
-      this.reads = false
-      this.user?.ended()
-    } else return
-    if (this.reads) this.host.soon(() => this.handOver())
+      this.reportError()
+    }
+  }
+
+  private reportError(): void {
+    const error = this.takeError()
+    if (error !== undefined) this.user?.failed(error)
   }
 
   private acknowledge(): void {
@@ -286,8 +310,8 @@ export class Connection {
     this.error = code
     this.stop()
     if (this.closed || !accepted) this.forget()
-    else if (this.reads) this.handOver()
-    else if (waits) this.host.callProgram(() => this.user?.failed(this.takeError()!))
+    else if (this.reads) this.offer()
+    else if (waits) this.host.callProgram(() => this.reportError())
   }
 
   /** Returns the error and clears it, so that it is reported only once. */

@@ -8,6 +8,7 @@ import { forgetTimeout } from './idle.js'
 import { onReadOf, owner, type SocketOfNode, type Written } from './internals.js'
 import type { Probing } from './retry.js'
 import { Reader } from './reader.js'
+import { pushToServer } from './request-parser.js'
 import type { TappedLine } from './tap.js'
 
 export type Socket = SocketOfNode<SocketHandle>
@@ -94,7 +95,7 @@ export class SocketHandle implements User {
       incarnation.timers.after(UNREACHABLE, () => this.failed('EHOSTUNREACH'))
       return 0
     }
-    const { connection, localPort } = incarnation.tcp.connect(to, port, this.boundTo)
+    const { connection, localPort } = incarnation.tcp.connect(to, port, this.boundTo, incarnation.loop)
     const family = net.isIPv6(address) ? 'IPv6' : 'IPv4'
     const here = to === incarnation.node ? address : incarnation.addresses.of(incarnation.node)
     this.use(connection, { address: here, family, port: localPort }, { address, family, port })
@@ -157,7 +158,10 @@ export class SocketHandle implements User {
   shutdown(request: Request): number {
     this.line?.closes()
     this.connection?.end()
-    process.nextTick(() => request.oncomplete(0))
+    this.incarnation.loop.add(
+      'pending',
+      inContext(() => request.oncomplete(0)),
+    )
     return 0
   }
 
@@ -228,7 +232,8 @@ export class SocketHandle implements User {
     this.bytesRead += data.length
     this.scope.runInAsyncScope(() => {
       socket._unrefTimer()
-      const goesOn = this.reader?.take(data) ?? socket.push(Buffer.from(data, 'latin1'))
+      const push = (): boolean => socket.push(Buffer.from(data, 'latin1'))
+      const goesOn = this.reader?.take(data) ?? pushToServer(this.incarnation.loop, socket, push)
       if (!goesOn) this.readStop()
     })
   }
@@ -280,10 +285,11 @@ export class SocketHandle implements User {
   private closed(callback?: () => void): void {
     forgetTimeout(this[owner])
     this.connecting = null
-    this.incarnation.timers.after(0, () => {
-      this.written('ECANCELED')
+    const { loop, tcp } = this.incarnation
+    if (this.whenWritten !== null) loop.add('closing', () => this.written('ECANCELED'))
+    loop.add('closing', () => {
+      tcp.sockets.delete(this)
       if (callback !== undefined) this.scope.runInAsyncScope(callback)
-      this.incarnation.tcp.sockets.delete(this)
     })
   }
 }

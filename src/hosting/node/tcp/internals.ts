@@ -12,7 +12,16 @@ export type SocketOfNode<Handle> = net.Socket & {
   _undestroy(): void
   _unrefTimer(): void
   _reset(): void
-  parser?: { close?(): void } | null
+  parser?: { close?(): void; [callback: number]: (...given: unknown[]) => unknown } | null
+}
+
+/** The properties in which an HTTP parser has its callbacks, and the argument of `onHeadersComplete` that tells whether a request asks for an upgrade. */
+export const PARSER = {
+  onHeaders: 1,
+  onHeadersComplete: 2,
+  onBody: 3,
+  onMessageComplete: 4,
+  upgradeArgument: 7,
 }
 
 /** The arguments of `_writeGeneric`: one chunk with its encoding, or a list of them. */

@@ -3,6 +3,7 @@ import net from 'node:net'
 import type { Incarnation } from '../incarnation.js'
 import { errnoOf } from '../errors.js'
 import { type Socket, SocketHandle } from './handle.js'
+import type { Accept } from './tcp.js'
 import { refusal } from '../stand-ins/route.js'
 
 /** The handle of a Node server. It listens at a port of a simulated node. */
@@ -26,7 +27,7 @@ class ServerHandle {
     const isV6 = net.isIPv6(address)
     const shown = (ip: string): string => (isV6 && net.isIPv4(ip) ? `::ffff:${ip}` : ip)
     const family = isV6 ? 'IPv6' : 'IPv4'
-    const port = incarnation.tcp.listen(this.port, address, (connection, from, remotePort) => {
+    const accept: Accept = (connection, from, remotePort) => {
       const [here, there] =
         from === incarnation.node
           ? ['127.0.0.1', '127.0.0.1']
@@ -35,7 +36,8 @@ class ServerHandle {
       const remote = { address: shown(there), family, port: remotePort }
       const client = SocketHandle.of(incarnation, connection, local, remote)
       this.scope.runInAsyncScope(() => this.onconnection(0, client))
-    })
+    }
+    const port = incarnation.tcp.listen(this.port, address, accept, incarnation.loop)
     if (port === undefined) return errnoOf('EADDRINUSE')
     this.port = port
     incarnation.tcp.servers.add(this)

@@ -1,5 +1,6 @@
 import type { Connection, User } from './connection.js'
 import type { Effects } from '../effects.js'
+import type { Loop } from '../loop.js'
 import type { RecordOfProgram } from '../record.js'
 
 /** The name of the `Tap` among the belongings of a node. */
@@ -8,6 +9,7 @@ export const TAP = 'seedbed/tap'
 /** The parts of a program that a tap uses. */
 export interface Tapped {
   readonly effects: Effects
+  readonly loop: Loop
   readonly record: RecordOfProgram
 }
 

@@ -1,7 +1,9 @@
 import type { HostHooks, NodeId } from '../../../engine/kernel/index.js'
 import type { Effects } from '../effects.js'
+import type { Loop } from '../loop.js'
 import type { Timers } from '../timers.js'
 import { Connection, type ConnectionHost } from './connection.js'
+import type { Localhost } from './localhost.js'
 import type { Clock } from './retry.js'
 import { isSegment, type Segment } from './segment.js'
 import { TAP, type Tap } from './tap.js'
@@ -19,20 +21,11 @@ interface Listener {
   readonly port: number
   readonly address: string
   readonly accept: Accept
+  readonly loop: Loop | undefined
 }
 
 /** Loopback addresses, which only programs of the same machine can reach. */
 const LOOPBACK = /^(127\.|::1$|::ffff:127\.)/
-
-/** How to handle connections to a port at `localhost`. */
-export interface Localhost {
-  /** Whether other nodes can connect. */
-  readonly isReachable: boolean
-  /** The nodes that receive the program's own connections, by port. */
-  readonly forward?: Readonly<Record<number, NodeId>> | undefined
-  /** Called when a connection of another node is refused. */
-  refused(from: NodeId, port: number, address: string): void
-}
 
 /** The connections and listening ports of one incarnation of a program. */
 export class Tcp {
@@ -50,6 +43,8 @@ export class Tcp {
   private readonly own = new WeakSet<object>()
   /** Whether the machine acts without the program, which may be paused. */
   private alone = false
+  /** Whether a segment is arriving, and has not called the program yet. */
+  private isArriving = false
   private readonly entropy
   private nextNumber: number
   private freePortsTried = 0
@@ -71,18 +66,23 @@ export class Tcp {
     this.nextNumber = Math.floor(this.entropy.next() * 2 ** 32)
   }
 
-  /** Opens a connection to a port of a node, from the given local port or a free one. */
+  /**
+   * Opens a connection to a port of a node, from the given local port or a free one.
+   *
+   * @param loop - the event loop that calls its user. Simulated servers and Go programs have none
+   */
   connect(
     node: NodeId,
     port: number,
     from?: number,
+    loop?: Loop,
   ): { readonly connection: Connection; readonly localPort: number } {
     const isVacant = node === this.effects.env.id && this.listenersAt(port).length === 0
     const to = (isVacant ? this.localhost.forward?.[port] : undefined) ?? node
     const number = this.nextNumber++
     const localPort = from ?? FIRST_PORT + (number % PORTS)
     const id = `${this.effects.env.id}:${localPort}>${to}:${port} ${number.toString(36)}`
-    return { connection: this.make(id, true, to), localPort }
+    return { connection: this.make(id, true, to, loop), localPort }
   }
 
   /**
@@ -90,10 +90,10 @@ export class Tcp {
    *
    * @param port - 0 gives another port each time, because programs find free ports by listening there and closing the listener
    */
-  listen(port: number, address: string, accept: Accept): number | undefined {
+  listen(port: number, address: string, accept: Accept, loop?: Loop): number | undefined {
     const free = port === 0 ? this.freePort(address) : port
     if (free === undefined || this.isTaken(free, address)) return undefined
-    this.listeners.add({ port: free, address, accept })
+    this.listeners.add({ port: free, address, accept, loop })
     return free
   }
 
@@ -130,6 +130,15 @@ export class Tcp {
   }
 
   receive(segment: Segment, from: NodeId): void {
+    this.isArriving = true
+    try {
+      this.route(segment, from)
+    } finally {
+      this.isArriving = false
+    }
+  }
+
+  private route(segment: Segment, from: NodeId): void {
     const { id, up, type } = segment
     const known = this.connections.get(keyOf(id, !up))
     if (known !== undefined) return known.receive(segment)
@@ -137,15 +146,16 @@ export class Tcp {
     if (type !== 'tcp syn') return this.refuse(segment, from)
     const { env } = this.effects
     if (env.suffers(env.id, 'refuse-connections') !== undefined) return this.refuse(segment, from)
-    if (this.listenerFor(port, from) === undefined) {
+    const asked = this.listenerFor(port, from)
+    if (asked === undefined) {
       const [hidden] = this.listenersAt(port)
       if (hidden !== undefined) this.localhost.refused(from, port, hidden.address)
       return this.refuse(segment, from)
     }
-    const connection = this.make(id, false, from)
+    const connection = this.make(id, false, from, asked.loop)
     connection.accept(() => {
       const listener = this.listenerFor(port, from)
-      if (listener === undefined) connection.reset()
+      if (listener === undefined || listener.loop !== asked.loop) connection.reset()
       else listener.accept(connection, from, remotePort)
     })
   }
@@ -203,7 +213,7 @@ export class Tcp {
     this.connections.clear()
   }
 
-  private make(id: string, up: boolean, peer: NodeId): Connection {
+  private make(id: string, up: boolean, peer: NodeId, loop: Loop | undefined): Connection {
     const { effects, clock } = this
     const key = keyOf(id, up)
     const host: ConnectionHost = {
@@ -212,9 +222,13 @@ export class Tcp {
       send: (segment) => effects.send(peer, segment),
       random: () => effects.attempt(() => this.entropy.next(), 0.5),
       flushLater: (connection) => this.toFlush.add(connection),
-      soon: (act) => (this.alone ? this.callProgram(act) : process.nextTick(act)),
+      soon: (act, isNext) => {
+        if (loop === undefined) process.nextTick(act)
+        else if (isNext === true) loop.continueWith(act)
+        else loop.add('poll', act)
+      },
       isAlone: () => this.alone,
-      callProgram: (act) => this.callProgram(act),
+      callProgram: (act) => this.callProgram(act, loop),
       background: (ms, act) => effects.background(ms, () => this.actAlone(act)),
       contact: () => effects.contact(peer),
       forget: () => void this.connections.delete(key),
@@ -224,9 +238,12 @@ export class Tcp {
     return connection
   }
 
-  private callProgram(act: () => void): void {
-    if (this.alone) this.timers.after(0, act)
-    else act()
+  private callProgram(act: () => void, loop: Loop | undefined): void {
+    const isFirst = this.isArriving && !this.alone
+    this.isArriving = false
+    if (loop === undefined) return this.alone ? void this.timers.after(0, act) : act()
+    if (isFirst) loop.input(act)
+    else loop.add('poll', act)
   }
 
   private refuse(segment: Segment, from: NodeId): void {

@@ -191,9 +191,11 @@ export class Port extends Receiver {
     return first && { message: first.message }
   }
 
-  /** Delivers all waiting messages now. */
-  drain(): void {
-    while (this.#started && this.#waiting.length > 0) this.#deliver()
+  /** Delivers all waiting messages, each in a callback of its own, and then calls `act`. */
+  drain(act: () => void): void {
+    if (!this.#started || this.#waiting.length === 0) return act()
+    this.#thread!.loop.continueWith(inContext(() => this.drain(act)))
+    this.#deliver()
   }
 
   #unpack(): Parcel | undefined {
@@ -213,16 +215,17 @@ export class Port extends Receiver {
     // Threads run side by side: the seed decides which of their messages comes first.
     const isLocal = this.#peer === undefined || this.#peer.#thread === thread
     const ms = isLocal ? 0 : effects.attempt(() => effects.env.random('workers').pick([0, 1]), 0)
-    thread.timers.after(ms, () => this.#inContext(() => this.#deliver()))
+    const deliver = (): void => this.#inContext(() => this.#deliver())
+    if (ms === 0) thread.loop.add('poll', deliver)
+    else thread.timers.after(ms, deliver)
   }
 
   #finish(): void {
     const finish = (): void => {
-      this.drain()
       this.end()
       this.dispatchEvent(new Event('close'))
     }
-    this.#thread?.timers.after(0, () => this.#inContext(finish))
+    this.#thread?.loop.add('closing', () => this.#inContext(() => this.drain(finish)))
   }
 
   /** Returns a new port that takes the place of this one in its channel. */

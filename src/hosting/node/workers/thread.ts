@@ -9,6 +9,7 @@ import { type FilesApi, filesApi } from '../files/api.js'
 import type { Graph } from '../graph/graph.js'
 import { nodeName, resolve } from '../graph/resolve.js'
 import { Idleness, type Incarnation } from '../incarnation.js'
+import { Loop } from '../loop.js'
 import { graphFor } from '../native/add-ons.js'
 import { modulesOfNode } from '../own-globals.js'
 import { consoleOf, processOf } from '../process.js'
@@ -78,6 +79,7 @@ export class Thread implements Incarnation {
   readonly main: Incarnation
   readonly effects: Effects
   readonly timers: Timers
+  readonly loop: Loop
   readonly threads: Threads
   readonly tcp: Tcp
   readonly globals: Record<string, unknown>
@@ -108,7 +110,8 @@ export class Thread implements Incarnation {
     this.prefix = `of worker ${id}, `
     this.effects = new ThreadEffects(this.envOf(main.effects), main.effects)
     this.timers = new Timers(this.effects)
-    this.threads = new Threads(this.effects, this.timers)
+    this.loop = new Loop(this.timers)
+    this.threads = new Threads(this.effects, this.timers, this.loop)
     this.tcp = this.tcpOf(main.tcp)
     const ofProgram = main.globals.process as NodeJS.Process
     const process = (this.process = processOf({
@@ -116,7 +119,7 @@ export class Thread implements Incarnation {
       pid: ofProgram.pid,
       exit: (code) => this.exit(code),
       killed: () => this.exit(1),
-      later: (act) => void this.timers.after(0, act),
+      later: (act) => void this.loop.add('poll', act),
       line: (stream, text) =>
         void (this.effects.over || start.takes(stream, text) || parts.line(stream, text)),
     }))
@@ -277,11 +280,13 @@ export class Thread implements Incarnation {
         this.connections.add(`client ${made.connection.id}`)
         return made
       },
-      listen: (port, address, accept) =>
-        tcp.listen(port, address, (connection, ...rest) => {
+      listen: (port, address, accept, loop) => {
+        const own: typeof accept = (connection, ...rest) => {
           this.connections.add(`server ${connection.id}`)
           accept(connection, ...rest)
-        }),
+        }
+        return tcp.listen(port, address, own, loop)
+      },
     })
   }
 }

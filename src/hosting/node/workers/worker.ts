@@ -69,7 +69,7 @@ export class Worker extends EventEmitter {
     port.postMessage(options.workerData, options.transferList)
     this.#port = port.on('message', (message) => this.emit('message', message)).unref()
     const inParent = inContext((act: () => void) => act())
-    const tell = (act: () => void): void => void parent.timers.after(0, () => inParent(act))
+    const tell = (act: () => void): void => void parent.loop.add('poll', () => inParent(act))
     const { env } = parent.globals.process as NodeJS.Process
     const thread = (this.#thread = Workers.of(parent).start({
       ...start,
@@ -86,8 +86,8 @@ export class Worker extends EventEmitter {
       online: () => tell(() => this.emit('online')),
       ended: (code, failure) => {
         const error = failure && copyOf(failure.error)
-        if (failure !== undefined) tell(() => (port.drain(), this.emit('error', error)))
-        tell(() => this.#exit(code))
+        if (failure !== undefined) tell(() => port.drain(() => this.emit('error', error)))
+        tell(() => port.drain(() => this.#exit(code)))
       },
     }))
     if (options.stdin === true) this.stdin = inputOf(thread)
@@ -120,7 +120,6 @@ export class Worker extends EventEmitter {
   }
 
   #exit(code: number): void {
-    this.#port.drain()
     this.#hasExited = true
     this.unref()
     this.stdout.end()
@@ -135,7 +134,7 @@ function inputOf(thread: Thread): Writable {
   const stdin = thread.process.stdin as unknown as PassThrough
   stdin.once('resume', () => thread.handles.add(stdin)).once('end', () => thread.handles.delete(stdin))
   const send = (act: () => unknown, done: () => void): void => {
-    thread.timers.after(0, act)
+    thread.loop.add('poll', act)
     done()
   }
   return new Writable({

@@ -69,7 +69,7 @@ export class Workers {
       if (!name.startsWith(thread.prefix)) continue
       const own = name.slice(thread.prefix.length)
       thread.due.delete(own)
-      this.within(thread, () => thread.timers.fire(own))
+      this.within(thread, () => thread.loop.fire(own))
       return true
     }
     return false

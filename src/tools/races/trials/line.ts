@@ -107,10 +107,9 @@ export class Line implements TappedLine {
 
   /** Gives the program the answers that are not held, and everything up to the answer of this step. */
   deliver(upTo?: Step): void {
-    for (const { bytes, step } of this.take(this.down, upTo)) {
-      if (step?.state === 'answered') this.set(step, 'delivered')
-      if (this.isOpen) this.enter(step).received(bytes)
-    }
+    const pieces = this.take(this.down, upTo)
+    for (const { step } of pieces) if (step?.state === 'answered') this.set(step, 'delivered')
+    this.program.loop.each(pieces, ({ bytes, step }) => this.isOpen && this.enter(step).received(bytes))
   }
 
   /** Resets the connection. Held statements and answers are lost. */
@@ -136,8 +135,9 @@ export class Line implements TappedLine {
   }
 
   ended(): void {
+    if (this.down.length === 0) return this.enter().ended()
     this.deliver(this.down.findLast(({ step }) => step)?.step)
-    this.enter().ended()
+    this.program.loop.continueWith(() => this.enter().ended())
   }
 
   failed(code: string): void {

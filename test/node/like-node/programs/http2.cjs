@@ -320,7 +320,7 @@ cases({
         async (session, port) => {
           console.log(await eventsOf(session.request()), session.alpnProtocol, session.encrypted)
           const [response] = await once(https.get({ ...trusting, port, agent: false }), 'response')
-          console.log(response.statusCode, String((await once(response, 'data'))[0]).slice(0, 21))
+          console.log(response.statusCode, String(Buffer.concat(await response.toArray())).slice(0, 21))
           for (const ALPNProtocols of [['http/1.1', 'h2'], ['http/1.1']]) {
             const socket = tls.connect({ ...trusting, port, ALPNProtocols })
             console.log(
