@@ -15,7 +15,7 @@ import type { FaultSource } from 'seedbed/faults'
 import { conversation, lab, type Part, type Property } from 'seedbed/lab'
 import { atTheEnd, Neighbour } from '../common/clients'
 import { allComeBack, storm } from '../common/faults'
-import { ever, PROMPT } from '../common/talk'
+import { ever, LONG, PROMPT } from '../common/talk'
 
 type Request = (n: number, client: string, random: RandomStream) => object
 
@@ -88,6 +88,55 @@ const crashesAfterARequest = (f: string, field: string, check: Check): Part[] =>
     })),
   )
 
+/** Sends no request after the faults, because any request could wake a server that has stopped sending. */
+class QuietNeighbour extends Neighbour {
+  override async invoke(request: object | null): Promise<void> {
+    return request === null ? this.env.ok() : super.invoke(request)
+  }
+}
+
+/** Cuts one server off while n1 gets requests: for long, for many requests, and across a restart of n1. */
+const catchesUp = (f: string, field: string, check: Check): Part[] =>
+  ['n1', 'n5'].flatMap((away) =>
+    [
+      { requests: 3, duration: LONG, faults: [] },
+      { requests: 120, duration: 3000, faults: [] },
+      { requests: 3, duration: 3000, faults: [at(2000).crash('n1', { restartAfter: 50 })] },
+    ].map(({ requests, duration, faults }) => ({
+      rule: 'A server that was cut off gets all that it has missed, however much that is and however long it was away. No further request is needed.',
+      seeds: 1,
+      publicSeeds: true,
+      test: (server: ProcessFactory) =>
+        scenario({
+          name: 'catching-up',
+          servers: five(server),
+          clients: {
+            count: 1,
+            process: QuietNeighbour,
+            workload: {
+              draw: () =>
+                Array.from({ length: requests }, (_, n) => ({
+                  at: 10 * n + 10,
+                  input: { f, [field]: n + 1 },
+                })),
+              probe: () => null,
+            },
+          },
+          network: { latency: constant(1) },
+          faults: [
+            at(0).partition(
+              [away],
+              ['n1', 'n2', 'n3', 'n4', 'n5'].filter((id) => id !== away),
+            ),
+            ...faults,
+          ],
+          duration,
+          checks: [check],
+          defaultChecks: false,
+        }),
+    })),
+  )
+
 const uniqueIds = atTheEnd('unique-ids', (history) => {
   const known = new Map<string, Operation>()
   for (const operation of history.filter(({ input, outcome }) => input.f === 'id' && outcome === 'ok')) {
@@ -153,7 +202,7 @@ function knownEverywhere<K>(
 
 const allValues = knownEverywhere<number[]>(
   'all-values',
-  ({ value }) => value,
+  (input) => input?.value,
   ({ values: known }) => [...(known ?? [])].sort((a, b) => a - b),
   (known, answeredValues, others) =>
     new Set(known).size === known.length &&
@@ -170,7 +219,7 @@ function isSumOfSome(sum: number, numbers: readonly number[]): boolean {
 
 const wholeSum = knownEverywhere<number>(
   'whole-sum',
-  ({ amount }) => amount,
+  (input) => input?.amount,
   ({ total }) => total,
   (total, amountsAnswered, others) =>
     isSumOfSome(total - amountsAnswered.reduce((sum, amount) => sum + amount, 0), others),
@@ -314,6 +363,7 @@ export default lab({
             { test: keeps('broadcast', 'value', 'values') },
             { test: cluster('values-restarted', values, allValues, restarts) },
             ...crashesAfterARequest('broadcast', 'value', allValues),
+            ...catchesUp('broadcast', 'value', allValues),
             storms(values, allValues),
           ],
           showsValues,
@@ -345,6 +395,7 @@ export default lab({
             { test: keeps('add', 'amount', 'total') },
             { test: cluster('sums-restarted', amounts, wholeSum, restarts) },
             ...crashesAfterARequest('add', 'amount', wholeSum),
+            ...catchesUp('add', 'amount', wholeSum),
             storms(amounts, wholeSum),
           ],
           showsTotal,

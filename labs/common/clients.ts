@@ -13,6 +13,7 @@ import {
 import { kv } from 'seedbed/check'
 import type { Part, Property } from 'seedbed/lab'
 import { mostComeBack, randomFaults, storm } from './faults'
+import { electionsGoOn, replicationGoesOn } from './raft-progress'
 import { electionRules, logRules } from './raft-rules'
 
 /** How the clients of a store talk to the servers of a lab. */
@@ -92,7 +93,7 @@ export const bursts: Clients = {
 
 /** The client c3 asks the server n3, once. */
 export class Neighbour {
-  constructor(private readonly env: ClientEnv) {}
+  constructor(protected readonly env: ClientEnv) {}
 
   async invoke(request: object): Promise<void> {
     try {
@@ -151,6 +152,8 @@ export const oneStore = (...more: readonly Part[]): Property => ({
   rule: LINEARIZABLE,
   test: [
     ...more,
+    ...electionsGoOn,
+    replicationGoesOn,
     ...raftStorms(`${LINEARIZABLE} Each message keeps the rules of Figure 2.`, [linearizable(kv())]),
     {
       seeds: 25,

@@ -93,3 +93,41 @@ export async function answerTo(talk: Talk, asked: Asked, within = PROMPT): Promi
   await until(talk, () => asked.answer !== undefined, within)
   return asked.answer
 }
+
+/** A time without answers that outlasts any sensible limit of attempts, ms. */
+export const LONG = 30_000
+
+/** The times for which a test loses all messages of n1, ms. */
+export const SILENCES = [1000, LONG]
+
+/** The options of a conversation with a long silence. */
+export const PATIENT = { longest: 4 * LONG }
+
+/**
+ * Answers the messages that n1 sends from now on, until a condition holds. Returns whether it holds within this time.
+ *
+ * @param answer - returns the answer of the receiver, or nothing if the message is lost
+ * @param within - by default, enough for a server that doubles its pauses during a long silence
+ */
+export async function answering(
+  talk: Talk,
+  answer: (sent: Sent) => object | false | undefined,
+  isDone: () => boolean,
+  within = LONG + 10_000,
+): Promise<boolean> {
+  for (let [listener, end] = [fromNow(talk), talk.now() + within]; !isDone();) {
+    if (talk.now() >= end) return false
+    await talk.sleep(20)
+    const news = listener.all(({ to }) => talk.others.includes(to))
+    listener = fromNow(talk)
+    for (const sent of news) {
+      const reply = answer(sent)
+      if (reply) await talk.send(sent.to, reply)
+    }
+  }
+  return true
+}
+
+/** Returns whether all these requests have an answer. */
+export const allAnswered = (asked: readonly Asked[]): boolean =>
+  asked.every(({ answer }) => answer !== undefined)

@@ -1,8 +1,21 @@
 import { callers, recovers, scenario, seconds, type ProcessFactory, type Workload } from 'seedbed'
-import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
+import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { atTheEnd, Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
-import { asking, ever, fromNow, PROMPT, reaction, SETTLED, type Sent } from '../common/talk'
+import {
+  allAnswered,
+  answering,
+  asking,
+  ever,
+  fromNow,
+  LONG,
+  PATIENT,
+  PROMPT,
+  reaction,
+  SETTLED,
+  SILENCES,
+  type Sent,
+} from '../common/talk'
 import { paxosRules } from './staff/rules'
 
 /** The longest time until a proposer tries again, ms. */
@@ -417,6 +430,28 @@ const acceptsMeanwhile = conversation(async (talk) => {
     )
 })
 
+/** Two clients wait while all messages of one type are lost. Then the acceptors answer everything. */
+const keepsTrying = (silence: number, lost: string): Part => ({
+  rule: 'A proposer tries again until a value is chosen, whichever phase has failed, and then answers all its clients.',
+  seeds: 1,
+  test: conversation(async (talk) => {
+    const asked = [1, 2].map(() => asking(talk, { value: anyValue(talk) }, 3 * LONG))
+    const answer = ({ type, ballot, value }: Sent) =>
+      type === 'prepare' ? promise(ballot) : type === 'accept' && accepted(ballot, value)
+    await answering(
+      talk,
+      (sent) => sent.type !== lost && answer(sent),
+      () => false,
+      silence,
+    )
+    if (!(await answering(talk, answer, () => allAnswered(asked))))
+      talk.broken(
+        `each ${lost} is lost for ${silence / 1000} s, then all acceptors answer, and n1 does not answer both of its clients`,
+        'retry',
+      )
+  }, PATIENT),
+})
+
 const sameAnswers = atTheEnd('one-answer', (history) => {
   const answers = new Set(
     history.flatMap(({ outcome, output }) => (outcome === 'ok' ? [output?.chosen] : [])),
@@ -441,6 +476,7 @@ const together: Property[] = [
     rule: 'Different servers use different ballots, and keep their promises, also as proposers. At most one of the proposed values is chosen, and all clients get it.',
     shows: ({ promised, accepted: last, chosen }) => JSON.stringify({ promised, accepted: last, chosen }),
     test: [
+      ...SILENCES.flatMap((silence) => ['prepare', 'accept'].map((lost) => keepsTrying(silence, lost))),
       ...[keepsItsOwnPromise, isOvertaken, acceptsMeanwhile].map((test) => ({ test })),
       ...[3, 4, 5].map((count) => ({
         seeds: 50,

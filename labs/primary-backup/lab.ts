@@ -4,14 +4,19 @@ import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/
 import { storeClients } from '../common/clients'
 import { storm } from '../common/faults'
 import {
+  allAnswered,
+  answering,
   answerTo,
   asking,
   ever,
   fromNow,
+  LONG,
   MANY,
+  PATIENT,
   PROMPT,
   reaction,
   SETTLED,
+  SILENCES,
   type Asked,
   type Sent,
 } from '../common/talk'
@@ -355,6 +360,34 @@ const oneAtATime: Part = {
   }),
 }
 
+/**
+ * Lets several requests wait while the backup is silent. Then it confirms everything.
+ *
+ * @param next - the backup of a view that begins meanwhile
+ */
+const answersAll = (silence: number, next?: string | null): Part => ({
+  rule: 'The primary answers each waiting request in the end. It sends copies and requests until they are confirmed, or until the view changes.',
+  seeds: 1,
+  test: conversation(async (talk) => {
+    const view = await leads(talk)
+    const asked = [...'abcd'].map((value) => asking(talk, append(talk, value), 3 * LONG))
+    await talk.sleep(PROMPT)
+    if (next !== undefined) await announce(talk, view + 1, 'n1', next)
+    await talk.sleep(silence)
+    const confirm = (sent: Sent) =>
+      ['copy', 'forward'].includes(sent.type) && confirmed(sent.view, sent.request?.id ?? null)
+    if (await answering(talk, confirm, () => allAnswered(asked))) return
+    const when =
+      next === null
+        ? 'a view without a backup begins'
+        : `the backup${next === undefined ? '' : ' of a new view'} is silent for ${silence / 1000} s and then confirms everything`
+    talk.broken(
+      `four requests wait, ${when}, and n1 does not answer all of them`,
+      next === undefined ? 'serve' : 'view',
+    )
+  }, PATIENT),
+})
+
 const between = { from: ['server'], to: ['server'] }
 
 const clients = storeClients({ servers: STORES, onlyAppends: true }, 25)
@@ -368,6 +401,8 @@ const together: Property = {
     newBackup('n3'),
     replacesItsData,
     oneAtATime,
+    ...SILENCES.flatMap((silence) => [answersAll(silence), answersAll(silence, 'n3')]),
+    answersAll(0, null),
     {
       seeds: 80,
       publicSeeds: true,

@@ -17,6 +17,7 @@ import {
   standsDuring,
   vote,
 } from '../common/raft'
+import { electionsGoOn } from '../common/raft-progress'
 import { electionRules, MESSAGES } from '../common/raft-rules'
 import { ever, fromNow, SETTLED, type Sent } from '../common/talk'
 
@@ -483,6 +484,7 @@ const together: Property[] = [
     rule: 'Election safety: at most one leader in each term (Figure 3). Therefore a server votes once in a term, leads only with a majority, and keeps its term in a crash.',
     shows,
     test: [
+      ...electionsGoOn,
       ...[3, 4, 5].map((count) => ({
         seeds: 15,
         publicSeeds: true,

@@ -32,6 +32,7 @@ import {
   rulesOf,
   standsDuring,
 } from '../common/raft'
+import { electionsGoOn, replicationGoesOn } from '../common/raft-progress'
 import { electionRules, logRules } from '../common/raft-rules'
 import { answerTo, ever, fromNow, PROMPT, SETTLED, until } from '../common/talk'
 
@@ -561,6 +562,8 @@ const together: Property[] = [
     shows: ({ state, currentTerm, log, commitIndex }) =>
       `${state} of term ${currentTerm} with ${log.length - 1} entries, ${commitIndex} committed`,
     test: [
+      ...electionsGoOn,
+      replicationGoesOn,
       ...replacedCommands,
       ...raftStorms(
         'Committed entries stay (Figure 3). Therefore a server confirms only what the leader has sent, keeps it in a crash, and votes for no log without it. A leader commits only with a majority.',

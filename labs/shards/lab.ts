@@ -12,7 +12,19 @@ import { createProcess } from 'seedbed/kernel'
 import { conversation, lab, type Part, type Property, type Said, type Talk } from 'seedbed/lab'
 import { storeClients } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
-import { ever, asking, fromNow, MANY, PROMPT, reaction, SETTLED } from '../common/talk'
+import {
+  answering,
+  asking,
+  ever,
+  fromNow,
+  MANY,
+  PATIENT,
+  PROMPT,
+  reaction,
+  SETTLED,
+  SILENCES,
+  type Sent,
+} from '../common/talk'
 
 /** The longest time until a handover is sent again, ms. */
 const RETRY = 2000
@@ -231,6 +243,26 @@ const keepsAShardThatReturns: Part = {
   }),
 }
 
+/** Both shards leave, and their handovers are lost for some time. */
+const handsBothOver = (silence: number, restarts: boolean): Part => ({
+  rule: 'The old owner sends each handover until it is confirmed, however long that takes.',
+  seeds: 1,
+  test: conversation(async (talk) => {
+    const open = new Set([0, 1])
+    for (const shard of open) await move(talk, 1, shard)
+    await talk.sleep(PROMPT)
+    if (restarts) await talk.crashDuring(() => talk.sleep(1))
+    await talk.sleep(silence)
+    const confirm = ({ type, shard, version }: Sent) =>
+      type === 'handover' && open.delete(shard) && { type: 'received', shard, version }
+    if (!(await answering(talk, confirm, () => open.size === 0)))
+      talk.broken(
+        `both shards move, ${restarts ? 'n1 restarts, ' : ''}n2 is silent for ${silence / 1000} s, and n1 no longer sends shard ${[...open][0]}`,
+        'move',
+      )
+  }, PATIENT),
+})
+
 const successors: Property[] = [
   {
     name: 'takes a shard over',
@@ -352,6 +384,7 @@ const together: Property = {
   points: 20,
   rule: 'Each request takes effect once, while shards move, messages are lost and servers crash.',
   test: [
+    ...SILENCES.flatMap((silence) => [handsBothOver(silence, false), handsBothOver(silence, true)]),
     {
       seeds: 60,
       publicSeeds: true,

@@ -3,16 +3,21 @@ import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/
 import { Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
 import {
+  allAnswered,
+  answering,
   answerTo,
   asking,
   ever,
   fromNow,
+  PATIENT,
   PROMPT,
   reaction,
   SETTLED,
+  SILENCES,
   until,
   type Asked,
   type Listener,
+  type Sent,
 } from '../common/talk'
 import { atomicity } from './staff/rules'
 
@@ -325,6 +330,67 @@ const lateVote: Part = {
   }),
 }
 
+/** Three transactions are open at once. Only the participants of the last one may vote. */
+const eachEnds = (isLastAnswered: boolean): Part => ({
+  rule: 'Each transaction ends, also while others are open: it needs a timer of its own.',
+  seeds: 1,
+  test: conversation(async (talk) => {
+    const ids = [newId(talk), newId(talk), newId(talk)]
+    const asked = ids.map((id) => asking(talk, { id, participants: ['n2', 'n3'] }, 4 * PATIENCE))
+    const answer = ({ type, id }: Sent) =>
+      type === 'decision'
+        ? { type: 'done', id }
+        : type === 'prepare' && isLastAnswered && id === ids[2] && vote(id)
+    if (await answering(talk, answer, () => allAnswered(asked), 3 * PATIENCE + PROMPT)) return
+    const open = ids[asked.findIndex((one) => one.answer === undefined)]
+    talk.broken(`n1 coordinates three transactions, gets no vote on ${open}, and does not abort it`, 'serve')
+  }, PATIENT),
+})
+
+/** All decisions of two transactions are lost for some time. */
+const eachIsTold = (silence: number): Part => ({
+  rule: 'The coordinator repeats the decision of each transaction until it is confirmed, however long that takes.',
+  seeds: 1,
+  test: conversation(async (talk) => {
+    const ids = [newId(talk), newId(talk)]
+    for (const id of ids) asking(talk, { id, participants: ['n2', 'n3'] })
+    await answering(
+      talk,
+      ({ type, id }) => type === 'prepare' && vote(id),
+      () => false,
+      silence,
+    )
+    const untold = new Set(ids)
+    const answer = ({ type, id }: Sent) => {
+      if (type === 'decision') untold.delete(id)
+      return type === 'decision' ? { type: 'done', id } : type === 'prepare' && vote(id)
+    }
+    if (!(await answering(talk, answer, () => untold.size === 0)))
+      talk.broken(
+        `two decisions are lost for ${silence / 1000} s, and n1 does not repeat that of ${[...untold][0]}`,
+        'vote',
+      )
+  }, PATIENT),
+})
+
+/** All inquiries about two transactions are lost for some time. */
+const eachIsAskedFor = (silence: number, restarts: boolean): Part => ({
+  rule: 'A participant asks for each missing decision until it gets it, however long that takes.',
+  seeds: 1,
+  test: conversation(async (talk) => {
+    const open = new Set([newId(talk), newId(talk)])
+    for (const id of open) await voteOf(talk, id)
+    if (restarts) await talk.crashDuring(() => talk.sleep(1))
+    await talk.sleep(silence)
+    const answer = ({ type, id }: Sent) => type === 'inquiry' && open.delete(id) && decision(id, true)
+    if (!(await answering(talk, answer, () => open.size === 0)))
+      talk.broken(
+        `n1 votes yes twice, ${restarts ? 'restarts, ' : ''}hears nothing for ${silence / 1000} s, and asks no more about ${[...open][0]}`,
+        'prepare',
+      )
+  }, PATIENT),
+})
+
 /** Each client asks the server beside it to coordinate the others, or some of them. */
 const transactions = (count: number, servers: number, requests: number) =>
   callers(Neighbour as never, {
@@ -382,6 +448,8 @@ const together: Property[] = [
       ...[false, true].flatMap((restarts) => [earlyInquiry(true, restarts), earlyInquiry(false, restarts)]),
       lateVote,
       longSilence,
+      ...[false, true].map(eachEnds),
+      ...SILENCES.flatMap((ms) => [eachIsTold(ms), eachIsAskedFor(ms, false), eachIsAskedFor(ms, true)]),
       ...[3, 4].map((count) => ({
         seeds: 25,
         publicSeeds: true,

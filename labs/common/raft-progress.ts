@@ -1,0 +1,104 @@
+import { conversation, type Part, type Said, type Talk } from 'seedbed/lab'
+import {
+  appended,
+  askForVote,
+  BEAT,
+  candidacy,
+  command,
+  confirmationOf,
+  election,
+  laterTerm,
+  lastOf,
+  leads,
+  requestVote,
+  vote,
+} from './raft'
+import { answering, asking, fromNow, LONG, PATIENT, type Sent } from './talk'
+
+const ELECTIONS =
+  'A server that hears no leader starts an election after each timeout, whatever happened before (§5.2).'
+
+const goesOn = (rule: string, script: (talk: Talk) => Promise<unknown>): Part => ({
+  rule,
+  seeds: 1,
+  test: conversation(async (talk) => void (await script(talk)), PATIENT),
+})
+
+/** Tests that a server never stops its elections and heartbeats. */
+export const electionsGoOn: Part[] = [
+  goesOn(ELECTIONS, async (talk) => {
+    await talk.sleep(LONG)
+    await candidacy(talk)
+  }),
+  goesOn(ELECTIONS, async (talk) => {
+    const refuse = ({ type, term }: Sent) => type === 'requestVote' && vote(term, false)
+    await answering(talk, refuse, () => false, 5000)
+    await candidacy(talk)
+  }),
+  goesOn(ELECTIONS, async (talk) => {
+    await talk.crashDuring(() => askForVote(talk, 'n2', requestVote(laterTerm(talk))))
+    await candidacy(talk)
+  }),
+  goesOn('A leader sends heartbeats for as long as it leads (§5.2).', async (talk) => {
+    await election(talk)
+    await answering(
+      talk,
+      (sent) => sent.type === 'appendEntries' && confirmationOf(sent),
+      () => false,
+      LONG,
+    )
+    if (!(await leads(fromNow(talk), BEAT)))
+      talk.broken(`n1 has led for ${LONG / 1000} s, and sends no more heartbeats`, 'heartbeat')
+  }),
+]
+
+/** Plays followers whose logs are empty at first. */
+class Followers {
+  readonly stored: Record<string, number> = { n2: 0, n3: 0 }
+
+  answer(sent: Sent): Said | undefined {
+    const { type, to, term, snapshot, prevLogIndex } = sent
+    if (type !== 'appendEntries' && type !== 'installSnapshot') return undefined
+    if (prevLogIndex > this.stored[to]) return appended(term, 0, false)
+    this.stored[to] = Math.max(this.stored[to], snapshot?.lastIncludedIndex ?? lastOf(sent))
+    return confirmationOf(sent)
+  }
+}
+
+/** More commands than a snapshot replaces. */
+const COMMANDS = 25
+
+/** Tests that each command gets its answer, and reaches a follower that was away for long. */
+export const replicationGoesOn: Part = goesOn(
+  'A leader answers each committed command, and sends each follower what it lacks, however long that follower was away (§5.3).',
+  async (talk) => {
+    await election(talk)
+    const followers = new Followers()
+    const asked = Array.from({ length: COMMANDS }, () => asking(talk, command(talk), LONG))
+    await answering(
+      talk,
+      (sent) => sent.to === 'n2' && followers.answer(sent),
+      () => false,
+      LONG,
+    )
+    const left = asked.filter(({ answer }) => !('result' in Object(answer))).length
+    if (left > 0)
+      talk.broken(
+        `n2 confirms ${COMMANDS} commands, and n1 gives ${left} of their clients no result`,
+        'appended',
+      )
+    const { stored } = followers
+    if (
+      !(await answering(
+        talk,
+        (sent) => followers.answer(sent),
+        () => stored.n3 >= stored.n2,
+        LONG,
+      ))
+    )
+      talk.broken(
+        `n3 answers again after ${LONG / 1000} s, and gets only ${stored.n3} of ${stored.n2} entries`,
+        'heartbeat',
+      )
+  },
+)
