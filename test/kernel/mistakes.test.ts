@@ -201,7 +201,7 @@ it('survives a thrown value that has no text', async () => {
 
 it('reports process.exit, and goes on', async () => {
   expect(await messagesOf(withHandlers(() => ({ start: () => process.exit(1) })))).toEqual([
-    expect.stringContaining('determinism: n1 called process.exit() (mistakes.test.ts:LINE)'),
+    expect.stringContaining('process.exit(1) was called, which would end seedbed at mistakes.test.ts:LINE'),
   ])
 })
 

@@ -56,8 +56,7 @@ const calls: Readonly<Record<string, (call: AnyFunction) => unknown>> = {
 }
 
 describe('the list of functions that handlers must not call', () => {
-  // These end a program, so they have no answer.
-  const places = forbidden().filter(({ call }) => !['process.exit', 'process.abort'].includes(call))
+  const places = forbidden()
 
   it('is complete', () => {
     expect(places.map(({ call }) => call).filter((call) => !(call in calls))).toEqual([])

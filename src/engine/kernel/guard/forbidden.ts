@@ -19,7 +19,6 @@ const table: readonly (readonly [path: string, keys: readonly string[], instead:
   ['Math', ['random'], random],
   ['performance', ['now'], clock],
   ['process', ['hrtime', 'uptime'], clock],
-  ['process', ['exit', 'abort'], 'throw an error to end the process of the node, or leave that to a crash'],
   ['process.hrtime', ['bigint'], clock],
   ['', ['setTimeout', 'setInterval', 'setImmediate', 'requestAnimationFrame', 'requestIdleCallback'], timer],
   ['crypto', ['getRandomValues', 'randomUUID'], random],

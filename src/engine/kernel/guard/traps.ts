@@ -1,4 +1,5 @@
-import { actingHost } from '../acting.js'
+import { shown } from '../../input/index.js'
+import { actingHost, actingTurn } from '../acting.js'
 import { currentSite, mayBePage, outsideHandlers, uncounted, watchedLightly } from './context.js'
 import { clock, forbidden, type Forbidden } from './forbidden.js'
 import { builtinModule, hostGlobals } from './host.js'
@@ -60,7 +61,21 @@ export function installTraps(): void {
   for (const place of places) install(place.holder, place.key, (found) => trapOf(found as AnyFunction, place))
   installInDate(hostGlobals.Date)
   for (const key of talking) install(hostGlobals.console, key, (found) => aside(found as AnyFunction))
+  const { process } = hostGlobals
+  if (process !== undefined)
+    for (const key of ['exit', 'reallyExit', 'abort'])
+      install(process, key, (found) => ending(found as AnyFunction, key))
   trapImports()
+}
+
+/** Wraps a function that ends the host's process. In a handler it throws an error instead. The host of a program ends only that program. */
+function ending(original: AnyFunction, name: string): unknown {
+  return new Proxy(original, {
+    apply(target, self, given: unknown[]) {
+      if (actingTurn() === null || actingHost() !== null) return Reflect.apply(target, self, given)
+      throw new Error(`process.${name}(${given.map(shown).join(', ')}) was called, which would end seedbed`)
+    },
+  })
 }
 
 /**
