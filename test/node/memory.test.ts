@@ -8,14 +8,17 @@ import { programs } from 'seedbed/node'
 setFlagsFromString('--expose-gc')
 const collect = runInNewContext('gc') as () => void
 
-it('resources that a program leaves open do not keep it in memory', async () => {
+it.each([
+  ['resources that a program leaves open', 'leaves-connections.cjs'],
+  ['subscriptions, listeners and optimised code of a program', 'leaves-references.cjs'],
+])('%s do not keep it in memory', async (_, file) => {
   const lives = new Map<number, WeakRef<object>>()
   const look = invariant<{ exports?: object }>('looks', () => ({ process, incarnation }) => {
     if (process?.exports !== undefined) lives.set(incarnation, new WeakRef(process.exports))
   })
   const leaving = scenario({
     name: 'leaving',
-    servers: programs({ leaving: './programs/leaves-connections.cjs' }),
+    servers: programs({ leaving: `./programs/${file}` }),
     duration: seconds(5),
     checks: [look],
   })

@@ -10,6 +10,7 @@ import type { HostEnv, NodeDefaults } from '../../engine/kernel/index.js'
 import { type GlobalName, GlobalNames } from './global-names.js'
 import { defaultsOf } from './node-defaults.js'
 import { portableStack, STACK_DEPTH } from './portable.js'
+import { isReviewed, propertiesOf, refusing } from './stand-ins/unreviewed.js'
 
 /** The global variables and process-wide settings of one program. They are in place only while its code runs. */
 export class OwnGlobals {
@@ -176,13 +177,16 @@ const randomValues = (into: ArrayBufferView): unknown => globalThis.crypto.getRa
 
 /** Copies a module. A module that is a function, such as `events`, is not copied. */
 function copyOf(name: string, module: unknown, load: (name: string) => unknown): unknown {
-  if (typeof module !== 'object' || module === null) return module
-  const properties: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(module)
+  if (typeof module !== 'object' || module === null) return isReviewed(name) ? module : refusing(name, module)
+  const properties = propertiesOf(name, module)
   for (const key of Object.keys(properties)) {
     // A module may be a property of another one, such as `fs/promises`.
     if (isBuiltin(`${name}/${key}`))
       properties[key] = { get: () => load(`${name}/${key}`), enumerable: true, configurable: true }
   }
+  // `cluster` would keep the listeners of all programs.
+  if (module instanceof EventEmitter)
+    properties._events = { value: Object.create(null) as object, writable: true }
   // This property of `crypto` is read-only in Node. The copy can have another value.
   if (module === crypto) properties.getRandomValues = { value: randomValues, enumerable: true }
   return Object.create(Object.getPrototypeOf(module) as object | null, properties)

@@ -5,6 +5,7 @@ import { constants } from 'node:os'
 import realProcess from 'node:process'
 import { Console } from 'node:console'
 import { PassThrough, Writable } from 'node:stream'
+import { refusing, unreviewedOf } from './stand-ins/unreviewed.js'
 
 /** The values from which the `process` of a program is made. */
 interface ProcessOptions {
@@ -44,6 +45,7 @@ export function processOf(options: ProcessOptions): NodeJS.Process {
     argv: [realProcess.execPath, file, ...args],
     argv0: 'node',
     execArgv: [],
+    mainModule: undefined,
     title: 'node',
     // The `emit` of the real process also informs the determinism guard.
     emit: (...given: Parameters<EventEmitter['emit']>) => EventEmitter.prototype.emit.apply(process, given),
@@ -71,9 +73,19 @@ export function processOf(options: ProcessOptions): NodeJS.Process {
     set: (code: unknown) => (exitCode = checkedCode(code)),
     enumerable: true,
   })
+  // Node, the parent process or a package of the host may have added these.
+  for (const key of unreviewedOf('process', realProcess))
+    if (!Object.hasOwn(process, key))
+      Object.defineProperty(process, key, { value: instead(key), writable: true, configurable: true })
   for (const key of Object.keys(realProcess)) if (!Object.hasOwn(process, key)) inherit(process, key)
   process.on('warning', (warning) => process.stderr.write(`${warningText(pid, warning)}\n`))
   return process
+}
+
+/** Returns what programs get for an unknown property of the real `process`: a function is refused, and any other value is hidden. */
+function instead(key: string): unknown {
+  const value: unknown = Reflect.get(realProcess, key)
+  return typeof value === 'function' ? refusing(`process.${key}`, value) : undefined
 }
 
 /** Makes an inherited property an own one, as it is in Node. Compiled code such as `import * as process` copies only these. */
@@ -105,7 +117,17 @@ function checkedCode(code: unknown): unknown {
 /** Returns the `console` of one incarnation, which writes to its `process`. */
 export function consoleOf({ stdout, stderr }: NodeJS.Process): Console {
   // By default, `FORCE_COLOR` in the shell of the simulation would decide.
-  return Object.assign(new Console({ stdout, stderr, colorMode: false }), { Console })
+  return Object.assign(new Console({ stdout, stderr, colorMode: false }), FOR_INSPECTOR, { Console })
+}
+
+const nothing = (): undefined => undefined
+
+/** The functions of the global `console` that only a debugger observes. */
+const FOR_INSPECTOR = {
+  profile: nothing,
+  profileEnd: nothing,
+  timeStamp: nothing,
+  createTask: () => ({ run: (task: () => unknown) => task() }),
 }
 
 /** The steps that a write to such a stream costs. */

@@ -36,7 +36,14 @@ const RESERVED = [
 ]
 
 /** The calls that work in a server. Libraries that it uses make them, such as an engine for queries. */
-const SIMULATED = ['Date.now()', 'new Date()', 'Date()', 'Math.random()']
+const SIMULATED = [
+  'Date.now()',
+  'new Date()',
+  'Date()',
+  'Math.random()',
+  'new Intl.DateTimeFormat().format()',
+  'new Intl.DateTimeFormat().formatToParts()',
+]
 
 /** The result of all event handlers. They finish synchronously. */
 const RESOLVED = Promise.resolve()

@@ -43,6 +43,8 @@ const calls: [string, string, () => unknown][] = [
   ['Date.now()', 'env.now()', () => Date.now()],
   ['new Date()', 'env.now()', () => new Date()],
   ['Date()', 'env.now()', () => Date()],
+  ['new Intl.DateTimeFormat().format()', 'env.now()', () => new Intl.DateTimeFormat().format()],
+  ['new Intl.DateTimeFormat().formatToParts()', 'env.now()', () => new Intl.DateTimeFormat().formatToParts()],
   ['performance.now()', 'env.now()', () => performance.now()],
   ['process.hrtime()', 'env.now()', () => process.hrtime()],
   ['process.hrtime.bigint()', 'env.now()', () => process.hrtime.bigint()],
@@ -145,6 +147,8 @@ describe('what the seed does not decide, called from a handler,', () => {
         if (!(date instanceof Date) || date.constructor !== Date) throw new Error('another Date')
         if (new Date(86_400_000).toISOString() !== '1970-01-02T00:00:00.000Z') throw new Error('another day')
         if (Date.UTC(1970, 0, 1) !== 0 || Math.max(1, 2) !== 2) throw new Error('another function')
+        if (new Intl.DateTimeFormat('en', { timeZone: 'UTC' }).format(0) !== '1/1/1970')
+          throw new Error('another format')
         console.log('a handler may talk')
         queueMicrotask(() => undefined)
       }),

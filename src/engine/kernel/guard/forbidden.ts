@@ -18,11 +18,17 @@ const network = 'use env.send or env.call'
 const table: readonly (readonly [path: string, keys: readonly string[], instead: string])[] = [
   ['Math', ['random'], random],
   ['performance', ['now'], clock],
+  [
+    'Temporal.Now',
+    ['instant', 'zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO'],
+    clock,
+  ],
   ['process', ['hrtime', 'uptime'], clock],
   ['process.hrtime', ['bigint'], clock],
   ['', ['setTimeout', 'setInterval', 'setImmediate', 'requestAnimationFrame', 'requestIdleCallback'], timer],
   ['crypto', ['getRandomValues', 'randomUUID'], random],
   ['node:crypto', ['randomBytes', 'randomInt', 'randomUUID', 'randomFillSync', 'getRandomValues'], random],
+  ['node:crypto', ['randomUUIDv7'], random],
   ['', ['fetch', 'XMLHttpRequest', 'WebSocket', 'EventSource'], network],
 ]
 

@@ -1,6 +1,7 @@
 /** The functions of a host whose results do not depend on the seed. Each of them may be missing. */
 export interface Host {
   Date?: DateConstructor
+  Intl?: { DateTimeFormat: { prototype: Record<string, unknown> } }
   performance: { now(): number }
   queueMicrotask: (callback: () => void) => void
   console: Record<string, unknown>

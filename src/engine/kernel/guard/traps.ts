@@ -60,6 +60,7 @@ export function installTraps(): void {
   places ??= forbidden()
   for (const place of places) install(place.holder, place.key, (found) => trapOf(found as AnyFunction, place))
   installInDate(hostGlobals.Date)
+  installInFormats()
   for (const key of talking) install(hostGlobals.console, key, (found) => aside(found as AnyFunction))
   const { process } = hostGlobals
   if (process !== undefined)
@@ -107,10 +108,40 @@ function installInDate(date: DateConstructor | undefined): void {
   install(globalThis, 'Date', trapFor)
 }
 
+/** Traps the functions of `Intl.DateTimeFormat`, which read the clock when they get no date. */
+function installInFormats(): void {
+  const holder = hostGlobals.Intl?.DateTimeFormat.prototype
+  if (holder === undefined) return
+  install(holder, 'formatToParts', (found) => trapOfFormat(found as AnyFunction, 'formatToParts'))
+  // `format` is a getter of a bound function.
+  const before: { get?: () => AnyFunction } | undefined = Object.getOwnPropertyDescriptor(holder, 'format')
+  const bound = before?.get
+  if (bound === undefined) return
+  function get(this: unknown): unknown {
+    const format = bound!.call(this)
+    if (!made.has(format)) made.set(format, trapOfFormat(format, 'format'))
+    return made.get(format)
+  }
+  Object.defineProperty(holder, 'format', { get })
+  installed.push({ holder, key: 'format', trap: get, before })
+}
+
+function trapOfFormat(original: AnyFunction, name: string): unknown {
+  return new Proxy(original, {
+    apply(target, self, given) {
+      if (given[0] === undefined) refuseInHandlers(`new Intl.DateTimeFormat().${name}()`, clock)
+      return Reflect.apply(target, self, given)
+    },
+  })
+}
+
 /** Restores all functions except those that other code has replaced meanwhile. */
 export function removeTraps(): void {
   for (const { holder, key, trap, before } of installed.reverse()) {
-    if (holder[key] !== trap) continue
+    // The getter of `format` throws for its prototype.
+    const now =
+      key === 'format' ? (Object.getOwnPropertyDescriptor(holder, key) as { get?: unknown }).get : holder[key]
+    if (now !== trap) continue
     if (before === undefined) delete holder[key]
     else if (before.writable) holder[key] = before.value
     else Object.defineProperty(holder, key, before)

@@ -1,10 +1,12 @@
 import fs from 'node:fs'
+import path from 'node:path'
 import { promisify } from 'node:util'
 import { inContext } from '../effects.js'
 import { AbortError } from '../errors.js'
 import { Calls, FileHandle, type Host, type Operation, type Steps } from './calls.js'
 import { copiesOf, withStreams } from './copies.js'
 import type { FileSystem } from './file-system.js'
+import { globOf } from './glob.js'
 import { operationsOf } from './operations.js'
 
 // The original, before the simulation replaces it.
@@ -25,7 +27,7 @@ export interface FilesApi {
 export function filesApi(files: FileSystem, host: Host): FilesApi {
   const calls = new Calls(files, host)
   const operations = operationsOf(calls)
-  Object.assign(operations, copiesOf(calls, operations))
+  Object.assign(operations, copiesOf(calls), { glob: globOf(calls) })
   const functions: Record<string, AnyFunction> = {}
   const promises: Record<string, AnyFunction> = {}
   const start = (name: string, given: readonly unknown[], done: Done): void => {
@@ -61,6 +63,15 @@ export function filesApi(files: FileSystem, host: Host): FilesApi {
     atOnce(operations['realpath of links'](...given))
   promises.open = async (...given) =>
     new FileHandle((await promised('open', given)) as number, functions, promises)
+  promises.glob = async function* (...given) {
+    yield* (await promised('glob', given)) as unknown[]
+  }
+  functions.mkdtempDisposableSync = (...given: unknown[]) =>
+    disposable(functions.mkdtempSync(...given), functions.rmSync, Symbol.dispose)
+  promises.mkdtempDisposable = async (...given: unknown[]) => {
+    const folder = disposable(await promises.mkdtemp(...given), promises.rm, Symbol.asyncDispose)
+    return Object.setPrototypeOf(folder, null) as object
+  }
   return {
     functions,
     promises,
@@ -73,6 +84,14 @@ export function filesApi(files: FileSystem, host: Host): FilesApi {
       return [file, { ...options, fd: handle.fd, fs: { ...functions, close } }]
     },
   }
+}
+
+/** Returns the result of `mkdtempDisposable` for a new folder. */
+function disposable(folder: unknown, rm: AnyFunction, dispose: symbol): object {
+  // The working directory may change before the folder is removed.
+  const full = path.resolve(String(folder))
+  const remove = (): unknown => rm(full, { recursive: true, force: true })
+  return { path: folder, remove, [dispose]: remove }
 }
 
 type Done = (error: Error | null, value?: unknown) => void

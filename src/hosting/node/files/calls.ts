@@ -69,6 +69,8 @@ const asyncDispose: typeof Symbol.asyncDispose = Symbol.asyncDispose ?? Symbol.f
 
 /** An open file, as `fs.promises.open` returns it. */
 export class FileHandle extends EventEmitter {
+  #isStreamed = false
+
   constructor(
     public fd: number,
     private readonly functions: Functions,
@@ -100,6 +102,27 @@ export class FileHandle extends EventEmitter {
       input: this.createReadStream(options) as NodeJS.ReadableStream,
       crlfDelay: Infinity,
     })
+
+  readonly readableWebStream = ({ autoClose = false } = {}): ReadableStream => {
+    if (this.fd === -1 || this.#isStreamed)
+      throw nodeError(
+        Error,
+        'ERR_INVALID_STATE',
+        `Invalid state: The FileHandle is ${this.fd === -1 ? 'closed' : 'locked'}`,
+      )
+    this.#isStreamed = true
+    const end = async (): Promise<void> => (autoClose ? this.close() : undefined)
+    const pull = async (controller: ReadableByteStreamController): Promise<void> => {
+      const request = controller.byobRequest!
+      const { bytesRead } = (await this.read(request.view)) as { bytesRead: number }
+      if (bytesRead === 0) {
+        controller.close()
+        await end()
+      }
+      request.respond(bytesRead)
+    }
+    return new ReadableStream({ type: 'bytes', autoAllocateChunkSize: 16_384, pull, cancel: end })
+  }
 
   readonly close = async (): Promise<void> => {
     const { fd } = this

@@ -14,17 +14,8 @@ interface CopyOptions {
   readonly [name: string]: unknown
 }
 
-interface GlobOptions {
-  readonly cwd?: string | URL
-  readonly exclude?: readonly string[] | ((entry: unknown) => boolean)
-  readonly withFileTypes?: boolean
-}
-
-/** Returns the functions of `fs` that copy, remove or find several files, by their names without `Sync`. */
-export function copiesOf(
-  calls: Calls,
-  { readdir }: Readonly<Record<string, Operation>>,
-): Record<string, Operation> {
+/** Returns the functions of `fs` that copy or remove several files, by their names without `Sync`. */
+export function copiesOf(calls: Calls): Record<string, Operation> {
   const copy = (file: Path, to: Path, mode: number): void =>
     calls.call(
       'copyfile',
@@ -165,24 +156,6 @@ export function copiesOf(
       } else if (inode instanceof Folder && recursive !== true)
         throw refused('ERR_FS_EISDIR', 'Path is a directory', 'rm', 'EISDIR', 'is a directory', file.shown)
       else removeAll(file, inode)
-    },
-    *glob(pattern: string | readonly string[], options) {
-      const { cwd = '.', exclude, withFileTypes = false } = (options ?? {}) as GlobOptions
-      const folder = pathOf(cwd)
-      const { matchesGlob } = path as unknown as { matchesGlob: (file: string, pattern: string) => boolean }
-      const matches = (file: string, patterns: string | readonly string[]): boolean =>
-        [patterns].flat().some((one) => matchesGlob(file, one))
-      yield
-      const entries = (yield* readdir(folder.full, {
-        recursive: true,
-        withFileTypes: true,
-      })) as (fs.Dirent & { readonly parentPath: string })[]
-      return entries.flatMap((entry) => {
-        const file = path.relative(folder.full, path.join(entry.parentPath, entry.name))
-        const isLeftOut =
-          typeof exclude === 'function' ? exclude(withFileTypes ? entry : file) : matches(file, exclude ?? [])
-        return matches(file, pattern) && !isLeftOut ? [withFileTypes ? entry : file] : []
-      })
     },
   }
 }

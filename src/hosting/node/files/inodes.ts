@@ -149,6 +149,8 @@ export class Folder extends Inode {
 const { Dirent, Stats, statSync, constants } = fs
 const BigIntStats = Object.getPrototypeOf(statSync('/', { bigint: true })) as object
 
+const HAS_FRAGMENT_SIZE = 'frsize' in fs.statfsSync('/')
+
 const DEVICE = 2049
 const BLOCK = 4096
 
@@ -191,7 +193,8 @@ export function entryOf(name: string, { mode }: Inode, folder: string): fs.Diren
 export function statfsOf({ bigint = false }: { readonly bigint?: unknown }): object {
   const blocks = 2 ** 21
   const half = blocks / 2
-  const all = { type: 61_267, bsize: BLOCK, blocks, bfree: half, bavail: half, files: blocks, ffree: half }
+  const sizes = { bsize: BLOCK, ...(HAS_FRAGMENT_SIZE && { frsize: BLOCK }) }
+  const all = { type: 61_267, ...sizes, blocks, bfree: half, bavail: half, files: blocks, ffree: half }
   return bigint === true
     ? Object.fromEntries(Object.entries(all).map(([name, value]) => [name, BigInt(value)]))
     : all

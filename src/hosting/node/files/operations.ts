@@ -308,6 +308,14 @@ class OpenFolder {
     }
   }
 
+  [Symbol.dispose](): void {
+    this.#closed = true
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (!this.#closed) await this.close()
+  }
+
   #answer<T extends Dirent | null | void>(act: () => T, callback?: Callback): Promise<T> | void {
     const done = new Promise<void>((resolve) => this.host.threads.run(inContext(resolve)))
     const answer = done.then(act)

@@ -9,6 +9,7 @@ import { isTypeScript, packageOf, sourceOf } from './packages.js'
 import { fromEngine } from './syntax-errors.js'
 import { compilerVersion, linked, transform, type Transformed } from './transform.js'
 import { type CompilerOptions, tsconfigOf } from './tsconfig.js'
+import { isWasm, wrapperOf } from './wasm-module.js'
 
 /** The name that compiled code calls in place of `import`. The function itself is `import()`. */
 export interface Importer {
@@ -17,6 +18,10 @@ export interface Importer {
   /** Returns the module of an `import` statement, by its index in `imports`. */
   now(index: number): object
   later(index: number): Promise<object>
+  /** Replaces `import.source()`. */
+  source(id: unknown): Promise<object>
+  /** Replaces the statement `import source`. */
+  sourceNow(id: string): object
 }
 
 /** The function that contains the code of a module. It has Node's parameters and one more. */
@@ -47,7 +52,8 @@ const shiftsByFile = new Map<string, Shifts>()
 /** @throws SyntaxError with the position in the file */
 export function compile(file: string): Compiled {
   let known = compiled.get(file)
-  if (known === undefined) compiled.set(file, (known = outsideHandlers(() => read(file, sourceOf(file)))))
+  const source = (): string => (isWasm(file) ? wrapperOf(file) : sourceOf(file))
+  if (known === undefined) compiled.set(file, (known = outsideHandlers(() => read(file, source()))))
   return known
 }
 
@@ -75,8 +81,13 @@ function read(file: string, source: string): Compiled {
     }
   } catch (error) {
     // Like Node, treat a file of unknown type as an ES module if it is not valid CommonJS.
-    if (!file.endsWith('.js') || !OF_MODULES.test(String(error))) throw error
-    return transformed(file, source, 'esm')
+    const isCertain = OF_MODULES.test(String(error))
+    if (!file.endsWith('.js') || !(isCertain || packageOf(path.dirname(file)).type === undefined)) throw error
+    try {
+      return transformed(file, source, 'esm')
+    } catch (ofModule) {
+      throw isCertain ? ofModule : error
+    }
   }
 }
 
@@ -127,7 +138,7 @@ function counted(file: string, key: string, code: string, start: number): string
 
 /** Returns what Node takes a file for. TypeScript is CommonJS if tsc would compile it to that. */
 function kindOf(file: string, options: CompilerOptions | undefined): Compiled['kind'] {
-  if (/\.(?:mjs|mts|jsx)$/.test(file)) return 'esm'
+  if (/\.(?:mjs|mts|jsx|wasm)$/.test(file)) return 'esm'
   if (/\.c[jt]s$/.test(file)) return 'commonjs'
   if (packageOf(path.dirname(file)).type === 'module') return 'esm'
   return !isTypeScript(file) || /^(?:commonjs|node)/.test(options?.module ?? '') ? 'commonjs' : 'esm'

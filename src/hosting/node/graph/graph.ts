@@ -6,6 +6,7 @@ import { type Body, compile, type Compiled, compileText, type Importer } from '.
 import { isTypeScript, textOf } from './packages.js'
 import { isOfNode, resolve } from './resolve.js'
 import { type Module, moduleClassFor, namespaceOf } from './module-class.js'
+import { wasmModuleOf } from './wasm-module.js'
 
 /** An ES module may export the result of `require` under this name. */
 const FOR_REQUIRE = 'module.exports'
@@ -111,6 +112,8 @@ export class Graph {
     const exports = module.exports as object
     if (kind === 'esm') Object.defineProperty(exports, '__esModule', { value: true })
     const importer = (async (id: unknown) => this.importLater(this.find(filename, String(id)))) as Importer
+    importer.sourceNow = (id) => wasmModuleOf(this.find(filename, id))
+    importer.source = async (id) => importer.sourceNow(String(id))
     let meta: ImportMeta | undefined
     if (kind === 'esm') {
       Object.defineProperty(importer, 'meta', {
@@ -212,6 +215,7 @@ export class Graph {
     if (this.main === undefined && !this.isPreloading) {
       this.main = module
       module.id = '.'
+      if (!this.isEsm(file)) Object.assign(this.builtin('node:process') as object, { mainModule: module })
     }
     Module._cache[file] = module
     if (this.isEsm(file)) this.esmExports.add(module.exports as object)

@@ -34,6 +34,21 @@ export function withImportVariable(code: string, allowsMeta: boolean): string {
   return result + code.slice(done)
 }
 
+/** Returns code in which each statement `import source` declares a constant. The compiler cannot translate it. */
+export function withoutSourceImports(code: string): string {
+  if (!/\bimport\s+source\b/.test(code)) return code
+  let result = code
+  for (const { phase, importStart, importEnd, start, end } of (importsOf(code) ?? [])
+    .filter(isStatic)
+    .reverse()) {
+    if (phase !== 'source') continue
+    const head = code.slice(importStart, start - 1).replace(/^import(\s+)source([^]*)from/, 'const$1$2=')
+    const call = `${IMPORT}.sourceNow(${code.slice(start - 1, end + 1)});`
+    result = result.slice(0, importStart) + head + call + result.slice(importEnd)
+  }
+  return result
+}
+
 /** Returns the names that an `import` or `export … from` statement takes from its module. */
 export function namesOf(code: string, { importStart, start }: Lexer.StaticImport): string[] {
   const clause = code.slice(importStart, start - 1).replace(/\/\*[^]*?\*\/|\/\/.*/g, ' ')

@@ -1,6 +1,7 @@
 import nodeModule from 'node:module'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { propertiesOf } from '../stand-ins/unreviewed.js'
 import { packageFolders, textOf } from './packages.js'
 
 /** A CommonJS `module` object of a program. */
@@ -127,7 +128,7 @@ export function moduleClassFor(loading: Loading): {
       return requireOf(new Module(file))
     },
   }
-  const inherited = Object.getOwnPropertyDescriptors(nodeModule) as PropertyDescriptorMap
+  const inherited = propertiesOf('node:module', nodeModule)
   for (const name of ['length', 'name', 'prototype']) delete inherited[name]
   Object.defineProperties(Module, { ...inherited, ...Object.getOwnPropertyDescriptors(own) })
   Object.defineProperty(Module, 'name', { value: 'Module' })
@@ -161,6 +162,7 @@ export function namespaceOf(exports: unknown): object {
     __esModule: { value: true },
     [Symbol.toStringTag]: { value: 'Module' },
     default: { value: exports, enumerable: true, configurable: true },
+    'module.exports': { value: exports },
   }) as object
   if ((typeof exports !== 'object' && typeof exports !== 'function') || exports === null) return namespace
   for (const name of Object.keys(exports)) {

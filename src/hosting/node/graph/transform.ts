@@ -5,7 +5,7 @@ import vm from 'node:vm'
 import type * as Swc from '@swc/core'
 import { withEnumTypes, withoutNullTypes } from './metadata.js'
 import { laidOut, type Moved } from './layout.js'
-import { IMPORT, importsOf, isStatic, namesOf, withImportVariable } from './lexer.js'
+import { IMPORT, importsOf, isStatic, namesOf, withImportVariable, withoutSourceImports } from './lexer.js'
 import { isTypeScript } from './packages.js'
 import { fromCompiler, syntaxError } from './syntax-errors.js'
 import type { CompilerOptions } from './tsconfig.js'
@@ -77,7 +77,7 @@ function _interop_require_wildcard(all) {
 }`
 
 function esm(file: string, text: string, options?: CompilerOptions): Transformed {
-  let source = text
+  let source = withoutSourceImports(text)
   let found = /\.[jt]sx$/.test(file) ? undefined : importsOf(source)
   if (found === undefined) {
     // The lexer cannot read JSX. If the code is invalid, the compiler says where.
@@ -188,7 +188,11 @@ function languageOf(file: string, options = DEFAULTS): Swc.JscConfig {
     ? { runtime: 'classic', pragma: options.jsxFactory, pragmaFrag: options.jsxFragmentFactory }
     : { runtime: 'automatic', importSource: options.jsxImportSource }
   if (!isTypeScript(file))
-    return { target: 'esnext', parser: { syntax: 'ecmascript', jsx: hasJsx }, transform: { react } }
+    return {
+      target: 'esnext',
+      parser: { syntax: 'ecmascript', jsx: hasJsx, explicitResourceManagement: true },
+      transform: { react },
+    }
   const isLegacy = options.experimentalDecorators === true
   return {
     // Newer syntax, such as `using`, is translated for Node 20.

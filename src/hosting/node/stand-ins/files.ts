@@ -2,25 +2,28 @@ import fs from 'node:fs'
 import { counter } from '../../../engine/kernel/index.js'
 import { changes, unwatchFile, watch, watchFile } from '../files/watch.js'
 import { current, type Incarnation } from '../incarnation.js'
-import { type Answer, type AnyFunction, route } from './route.js'
+import { type Answer, type AnyFunction, replace, route } from './route.js'
 import process from 'node:process'
 
-const watching = { watch, watchFile, unwatchFile }
+/** The functions of `fs`, without `Sync`. Node has only some forms of each. */
+const SIMULATED =
+  `access appendFile chmod chown close copyFile cp exists fchmod fchown fdatasync fstat fsync ftruncate futimes glob
+  lchmod lchown link lstat lutimes mkdir mkdtemp mkdtempDisposable open opendir read readFile readdir readlink readv realpath rename rm
+  rmdir stat statfs symlink truncate unlink utimes write writeFile writev`.split(/\s+/)
+
 const streams = ['ReadStream', 'WriteStream', 'FileReadStream', 'FileWriteStream']
 
 type Stream = new (file: unknown, options?: object) => object
 
 /** Replaces the functions of `node:fs`. Each node has its own files. */
 export function routeFiles(): void {
-  const names = Object.keys(fs).filter(
-    (name) =>
-      typeof (fs as unknown as Record<string, unknown>)[name] === 'function' &&
-      !/^[A-Z_]|^openAsBlob/.test(name),
-  )
+  const names = SIMULATED.flatMap((name) => [name, `${name}Sync`])
   const { ReadStream, WriteStream } = fs as unknown as Record<string, Stream>
   route(fs, {
     ...answersOf(names, (incarnation) => incarnation.files.functions),
-    ...watching,
+    watch,
+    watchFile,
+    unwatchFile,
     createReadStream: (incarnation, ...given: unknown[]) =>
       new ReadStream(...incarnation.files.streamed(given)),
     createWriteStream: (incarnation, ...given: unknown[]) =>
@@ -28,7 +31,7 @@ export function routeFiles(): void {
   })
   for (const name of streams) routeStream(name)
   route(fs.promises, {
-    ...answersOf(Object.keys(fs.promises), (incarnation) => incarnation.files.promises),
+    ...answersOf(SIMULATED, (incarnation) => incarnation.files.promises),
     watch: changes,
   })
 }
@@ -45,7 +48,7 @@ function routeStream(name: string): void {
     construct: (target, given: unknown[], asked) =>
       Reflect.construct(target, argumentsOf(given), asked) as object,
   })
-  Object.defineProperty(fs, name, { value, writable: true, configurable: true, enumerable: true })
+  replace(fs, name, { value, writable: true, enumerable: true })
 }
 
 /** The further steps that a call of `fs` costs. */
@@ -55,7 +58,6 @@ function answersOf(
   names: readonly string[],
   functionsOf: (incarnation: Incarnation) => Readonly<Record<string, (...given: unknown[]) => unknown>>,
 ): Record<string, Answer> {
-  const known = names.filter((name) => !(name in watching))
   const answer =
     (name: string): Answer =>
     (incarnation: Incarnation, ...given: unknown[]) =>
@@ -66,7 +68,7 @@ function answersOf(
       native: (...given: unknown[]) => functionsOf(current()!)[`${name}.native`](...given),
     })
   return Object.fromEntries(
-    known.map((name) => [name, name.startsWith('realpath') ? native(name) : answer(name)]),
+    names.map((name) => [name, name.startsWith('realpath') ? native(name) : answer(name)]),
   )
 }
 

@@ -2,12 +2,11 @@ import { classesOfFetch } from '../fetch-globals.js'
 import { globalDefined } from '../global-names.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { isBuiltIn } from '../own-built-ins.js'
-import { type AnyFunction, isObject, route } from './route.js'
+import { type AnyFunction, isObject, type Realm, replace, route, routeProperties } from './route.js'
 import { AsyncLocalStorage } from 'node:async_hooks'
-import util from 'node:util'
 import buffer from 'node:buffer'
 import crypto from 'node:crypto'
-import type { Realm } from './clocks.js'
+import http from 'node:http'
 
 /** The globals of Node of which each program has its own. */
 const names = ['process', 'console', ...classesOfFetch]
@@ -58,11 +57,16 @@ export function routeGlobals(): void {
     WebSocket: make('WebSocket'),
     EventSource: make('EventSource'),
   })
+  const ofHttp = ['WebSocket', 'MessageEvent', 'CloseEvent']
+  routeProperties(
+    http,
+    Object.fromEntries(ofHttp.map((name) => [name, () => Reflect.get(globalThis, name) as unknown])),
+  )
   for (const name of names) {
     const before = Object.getOwnPropertyDescriptor(globalThis, name)
     if (before === undefined) continue
     let value = (globalThis as Record<string, unknown>)[name]
-    Object.defineProperty(globalThis, name, {
+    replace(globalThis, name, {
       get: () => {
         const incarnation = current()
         return incarnation === null ? value : incarnation.globals[name]
@@ -72,7 +76,6 @@ export function routeGlobals(): void {
         if (incarnation === null) value = next
         else incarnation.globals[name] = next
       },
-      configurable: true,
       enumerable: before.enumerable,
     })
   }
@@ -90,55 +93,6 @@ export function routeContexts(): void {
   const originals: Record<'run' | 'enterWith', AnyFunction> = route(AsyncLocalStorage.prototype, {
     run: used('run'),
     enterWith: used('enterWith'),
-  })
-}
-
-/** Replaces functions of `node:util` whose output depends on the history of the process: printed promises and deprecation warnings. */
-export function routeUtil(): void {
-  hidePromiseNumbers()
-  const known = new WeakMap<Incarnation, Set<string>>()
-  const { styleText } = util as { styleText: AnyFunction }
-  route(util, {
-    // A program writes to no terminal. Node would look at the terminal and at `FORCE_COLOR` of the simulation.
-    styleText(_life, format: unknown, text: unknown, options?: { validateStream?: boolean }) {
-      const styled: unknown = Reflect.apply(styleText, util, [format, text, { validateStream: false }])
-      return options?.validateStream === false ? styled : text
-    },
-    // Node prints the warning for each code once per process.
-    deprecate(incarnation, act: AnyFunction, message: string, code?: string) {
-      const codes = known.get(incarnation) ?? new Set()
-      known.set(incarnation, codes)
-      let isFirst = true
-      const deprecated = function (this: unknown, ...given: unknown[]): unknown {
-        if (isFirst && !codes.has(code ?? '')) {
-          if (code !== undefined) codes.add(code)
-          ;(incarnation.globals.process as NodeJS.Process).emitWarning(message, 'DeprecationWarning', code)
-        }
-        isFirst = false
-        return new.target === undefined
-          ? Reflect.apply(act, this, given)
-          : (Reflect.construct(act, given, new.target) as unknown)
-      }
-      if (act.prototype !== undefined) deprecated.prototype = act.prototype as unknown
-      return Object.setPrototypeOf(deprecated, act) as unknown
-    },
-  })
-}
-
-/** Hides the async IDs in printed promises. Node shows them while async hooks are active, and they depend on the history of the process. */
-function hidePromiseNumbers(): void {
-  const value = function (this: object): object {
-    if (current() === null) return this
-    for (const symbol of Object.getOwnPropertySymbols(this))
-      if (/^(trigger_)?async_id_symbol$/.test(symbol.description!))
-        Object.defineProperty(this, symbol, { enumerable: false })
-    // Node then prints the object as usual.
-    return this
-  }
-  void Object.defineProperty(Promise.prototype, util.inspect.custom, {
-    value,
-    writable: true,
-    configurable: true,
   })
 }
 

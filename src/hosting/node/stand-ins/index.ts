@@ -1,7 +1,9 @@
 import { syncBuiltinESMExports } from 'node:module'
+import v8 from 'node:v8'
 import { InputError } from '../../../engine/input/index.js'
+import { routeChannels } from './channels.js'
 import { routeClocks } from './clocks.js'
-import { routeContexts, routeGlobals, routeObjectUrls, routeUtil } from './globals.js'
+import { routeContexts, routeGlobals, routeObjectUrls } from './globals.js'
 import { routeFiles, routeFolder } from './files.js'
 import { routeKeys } from './keys.js'
 import { routeLanguage } from './language.js'
@@ -15,6 +17,7 @@ import { routeRefusals } from './refusals.js'
 import { routeSignatures } from './signatures.js'
 import { routeThreads } from './threads.js'
 import { routeTimers } from './timers.js'
+import { routeUtil } from './util.js'
 import { routeWebCryptography } from './web-crypto.js'
 
 const installed = Symbol.for('seedbed.stand-ins')
@@ -63,7 +66,17 @@ export function standIn(): void {
   routeUtil()
   routeObjectUrls()
   routePorts()
+  routeChannels()
   routeRefusals()
   // Also updates named imports, such as `import { randomUUID } from 'node:crypto'`.
   syncBuiltinESMExports()
+  releaseShapes()
+}
+
+/**
+ * Stops V8 from keeping the hidden classes that optimised code has seen. It keeps that of a plain object for ever, with its getters. One getter among the
+ * exports of a module then keeps an ended program in memory.
+ */
+function releaseShapes(): void {
+  v8.setFlagsFromString('--retain-maps-for-n-gc=0')
 }

@@ -1,6 +1,7 @@
 import crypto, { type JsonWebKey, type KeyObject } from 'node:crypto'
 import type { Incarnation } from '../incarnation.js'
 import { type Curve, curves, inverse, pointOf, toBytes, toNumber } from './algorithms.js'
+import { routeEncryptedKeys } from './encrypted-keys.js'
 import { fill } from './randomness.js'
 import { answerLater, type AnyFunction, refusal, route } from './route.js'
 
@@ -54,6 +55,7 @@ export function routeKeys(): void {
     },
   })
   routeExchanges()
+  routeEncryptedKeys()
 }
 
 /** Replaces the functions for Diffie-Hellman key exchange. */
@@ -83,7 +85,18 @@ function routeExchanges(): void {
       return crypto.createDiffieHellman(known.getPrime(), known.getGenerator())
     },
   })
-  route(crypto, { createDiffieHellmanGroup: (_life, name: string) => crypto.getDiffieHellman(name) })
+  const ofGroup = (_life: Incarnation, name: string): unknown => crypto.getDiffieHellman(name)
+  const ofPrime = (incarnation: Incarnation, ...given: unknown[]): unknown => {
+    if (!Number.isInteger(given[0]) || Number(given[0]) < 2) return createDiffieHellman(...given)
+    const instead = 'it draws a real random prime, getDiffieHellman has fixed ones'
+    throw refusal(incarnation, 'createDiffieHellman of node:crypto with a length', instead)
+  }
+  const { createDiffieHellman }: Record<string, AnyFunction> = route(crypto, {
+    createDiffieHellmanGroup: ofGroup,
+    DiffieHellmanGroup: ofGroup,
+    createDiffieHellman: ofPrime,
+    DiffieHellman: ofPrime,
+  })
 }
 
 /** Returns a random number from 1 to `limit - 1`. */

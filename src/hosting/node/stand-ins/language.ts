@@ -1,8 +1,9 @@
 import vm from 'node:vm'
 import { routeAtomics } from '../workers/atomics.js'
-import { type Realm, routeDate, routeTemporal, routeTimeZone } from './clocks.js'
+import { routeDate, routeTimeZone } from './clocks.js'
 import { routeCollector } from './globals.js'
-import { type AnyFunction, route, routeAlsoInServers } from './route.js'
+import { type AnyFunction, type Realm, route, routeAlsoInServers } from './route.js'
+import { routeTemporal } from './temporal.js'
 import { routeWebAssembly } from './threads.js'
 
 /** The parts of JavaScript whose results must depend only on the seed. */

@@ -9,6 +9,7 @@ import v8 from 'node:v8'
 import workerThreads from 'node:worker_threads'
 import { nodeError } from '../errors.js'
 import type { Incarnation } from '../incarnation.js'
+import { localeOf } from './locales.js'
 import { route, routeProperties, type Answer, type AnyFunction } from './route.js'
 
 const GIB = 2 ** 30
@@ -34,12 +35,17 @@ export function routeMachine(): void {
   // Many programs print colours only to a terminal.
   route(tty, { isatty: () => false })
   // The simulation itself may run in a thread, or in a child process that has a channel to its parent.
-  routeProperties(workerThreads, constants({ threadName: '' }))
-  routeProperties(process, constants({ send: undefined, connected: undefined, channel: undefined }))
+  routeProperties(workerThreads, constants({ resourceLimits: {} }))
+  const channel = { send: undefined, disconnect: undefined, connected: undefined, channel: undefined }
+  routeProperties(process, constants(channel))
   const { Navigator } = globalThis as unknown as { readonly Navigator?: { readonly prototype: object } }
-  const navigator = { hardwareConcurrency: CORES, language: 'en-US', languages: ['en-US'] }
+  const navigator = {
+    hardwareConcurrency: () => CORES,
+    language: localeOf,
+    languages: (incarnation: Incarnation) => [localeOf(incarnation)],
+  }
   routeProperties(globalThis, constants({ localStorage: undefined, sessionStorage: undefined }))
-  if (Navigator !== undefined) routeProperties(Navigator.prototype, constants(navigator))
+  if (Navigator !== undefined) routeProperties(Navigator.prototype, navigator)
 }
 
 const constants = (values: Readonly<Record<string, unknown>>): Record<string, () => unknown> =>
@@ -106,6 +112,9 @@ function routeProcess(): void {
     _getActiveHandles: always([]),
     _getActiveRequests: always([]),
     setSourceMapsEnabled: () => undefined,
+    openStdin: ({ globals }) => (globals.process as NodeJS.Process).stdin.resume(),
+    _rawDebug: ({ globals }, ...given: unknown[]) =>
+      void (globals.process as NodeJS.Process).stderr.write(`${util.format(...given)}\n`),
     loadEnvFile(incarnation, file: string | URL = '.env') {
       const env = envOf(incarnation)
       for (const [name, value] of Object.entries(util.parseEnv(fs.readFileSync(file, 'utf8'))))
@@ -130,6 +139,7 @@ function routeProcess(): void {
     enableCompileCache: always({ status: 3, message: 'a simulation has no cache of compiled code' }),
     flushCompileCache: nothing,
     getCompileCacheDir: nothing,
+    setSourceMapsSupport: nothing,
   })
   // Packages with native code read the C library from this report.
   const header = {
@@ -190,6 +200,14 @@ function routeHeap(): void {
       external_memory: 0,
     }),
     getHeapSpaceStatistics: always([{ space_name: 'old_space', ...space, physical_space_size: HEAP.total }]),
+    getCppHeapStatistics: (_life, level = 'detailed') => ({
+      committed_size_bytes: 0,
+      resident_size_bytes: 0,
+      used_size_bytes: 0,
+      space_statistics: [],
+      type_names: [],
+      detail_level: level as unknown,
+    }),
     getHeapCodeStatistics: always({
       code_and_metadata_size: 0,
       bytecode_and_metadata_size: 0,

@@ -4,8 +4,8 @@ import perfHooks, {
   PerformanceMeasure,
   PerformanceObserver,
 } from 'node:perf_hooks'
-import type { Incarnation } from '../incarnation.js'
-import { later, refuse, route, routeProperties } from './route.js'
+import { current, type Incarnation } from '../incarnation.js'
+import { later, refuse, replace, route, routeProperties } from './route.js'
 
 type Given<K extends 'mark' | 'measure'> = Parameters<Timeline[K]>
 
@@ -15,7 +15,8 @@ export function routeMeasurements(): void {
     eventLoopUtilization: () => ({ idle: 0, active: 0, utilization: 0 }),
     timerify: (_life: Incarnation, timed: unknown) => timed,
   }
-  route(performance, {
+  const timeline = Object.getPrototypeOf(performance) as object
+  route(timeline, {
     ...idle,
     mark: (incarnation, ...given: Given<'mark'>) => Timeline.of(incarnation).mark(...given),
     measure: (incarnation, ...given: Given<'measure'>) => Timeline.of(incarnation).measure(...given),
@@ -31,22 +32,23 @@ export function routeMeasurements(): void {
       eventLoopUtilization: idle.eventLoopUtilization(),
     }),
   })
-  routeProperties(Object.getPrototypeOf(performance) as object, { timeOrigin, nodeTiming })
-  routeProperties(Event.prototype, { timeStamp: (incarnation) => incarnation.effects.uptime() })
+  routeProperties(timeline, { timeOrigin, nodeTiming })
+  routeEvents()
   route(Object.getPrototypeOf(perfHooks.createHistogram()) as object, {
     recordDelta: refuse(
       'recordDelta of a histogram',
       'it reads a real clock, record() takes what performance.now() tells',
     ),
   })
-  const observer = {
+  const classes = {
+    PerformanceMark: markOf,
     PerformanceObserver: (incarnation: Incarnation, callback: ConstructorParameters<typeof Observer>[1]) =>
       new Observer(incarnation, callback),
   }
-  route(globalThis, observer)
+  route(globalThis, classes)
   route(perfHooks, {
     ...idle,
-    ...observer,
+    ...classes,
     monitorEventLoopDelay() {
       let isEnabled = false
       const turn = (next: boolean): boolean => {
@@ -59,9 +61,32 @@ export function routeMeasurements(): void {
       return Object.assign(histogram, {
         enable: () => turn(true),
         disable: () => turn(false),
+        [Symbol.dispose]: () => void turn(false),
       })
     },
   })
+}
+
+/** Gives each event the time at which the program has created it. An event of Node itself gets the time at which the program first asks. */
+function routeEvents(): void {
+  const times = new WeakMap<object, number>()
+  function timeStamp(this: object, { effects }: Incarnation): number {
+    if (!times.has(this)) times.set(this, effects.uptime())
+    return times.get(this)!
+  }
+  routeProperties(Event.prototype, { timeStamp })
+  for (const Kind of [Event, CustomEvent]) {
+    const value = new Proxy(Kind, {
+      construct(target, given, asked) {
+        const event = Reflect.construct(target, given, asked) as object
+        const incarnation = current()
+        if (incarnation !== null) timeStamp.call(event, incarnation)
+        return event
+      },
+    })
+    replace(globalThis, Kind.name, { value, writable: true })
+    replace(Kind.prototype, 'constructor', { value, writable: true })
+  }
 }
 
 const timeOrigin = ({ effects }: Incarnation): number => effects.now() - effects.uptime()
@@ -84,7 +109,16 @@ const nodeTiming = ({ effects }: Incarnation): object => ({
 const RealObserver = PerformanceObserver
 
 /** The types do not declare the constructor. */
-const Mark = PerformanceMark as unknown as new (name: string, options: object) => PerformanceEntry
+const Mark = PerformanceMark as unknown as new (...given: MarkArguments) => PerformanceEntry
+
+type MarkArguments = [name?: string, options?: { readonly startTime?: number; readonly detail?: unknown }]
+
+function markOf({ effects }: Incarnation, ...given: MarkArguments): PerformanceEntry {
+  const [name, options] = given
+  // Node's own function throws the error.
+  if (given.length === 0) return new Mark()
+  return new Mark(name, { ...options, startTime: options?.startTime ?? effects.uptime() })
+}
 
 type Callback = (list: EntryList, observer: Observer) => void
 /** The name of a mark, or a time. */
@@ -131,13 +165,8 @@ class Timeline extends EntryList {
     super([])
   }
 
-  mark(
-    ...given: [name?: string, options?: { readonly startTime?: number; readonly detail?: unknown }]
-  ): PerformanceEntry {
-    const [name = 'undefined', options] = given
-    // Node's own function throws the error.
-    if (given.length === 0) return new (Mark as unknown as new () => PerformanceEntry)()
-    return this.add(new Mark(name, { startTime: this.incarnation.effects.uptime(), ...options }))
+  mark(...given: MarkArguments): PerformanceEntry {
+    return this.add(markOf(this.incarnation, ...given))
   }
 
   measure(name: string, from?: Moment | Span, to?: Moment): PerformanceEntry {

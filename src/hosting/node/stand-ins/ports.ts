@@ -15,6 +15,10 @@ export function routePorts(): void {
     BroadcastChannel: (thread: Incarnation, name: unknown) => new Broadcast(thread, String(name)).ref(),
   }
   route(globalThis, answers)
+  Object.defineProperty(MessagePort, Symbol.hasInstance, {
+    value: (port: object) =>
+      port instanceof Port || Object.prototype.isPrototypeOf.call(MessagePort.prototype, port),
+  })
   const originals: Record<string, AnyFunction> = route(workerThreads, {
     ...answers,
     Worker: (_thread, ...given: ConstructorParameters<typeof Worker>) => new Worker(...given),
@@ -28,6 +32,7 @@ export function routePorts(): void {
     Worker: () => Worker,
     isMainThread: (thread) => !(thread instanceof Thread),
     threadId: (thread) => (thread instanceof Thread ? thread.id : 0),
+    threadName: (thread) => (thread instanceof Thread ? thread.start.name : ''),
     parentPort: (thread) => (thread instanceof Thread ? thread.start.port : null),
     workerData: (thread) => (thread instanceof Thread ? thread.workerData : null),
   })

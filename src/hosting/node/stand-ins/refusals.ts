@@ -20,7 +20,7 @@ const refusedOfModules: Refused = [
   ['child_process', 'spawn exec execFile fork spawnSync execSync execFileSync _forkChild', whyNoProcess],
   [
     'cluster',
-    'fork',
+    'fork setupPrimary setupMaster',
     'a simulation has no other processes. Start the file of a worker, with the option replicas for several',
   ],
   [
@@ -28,7 +28,11 @@ const refusedOfModules: Refused = [
     'postMessageToThread moveMessagePortToContext',
     'simulated threads talk only through parentPort and channels',
   ],
-  ['net', 'BoundSocket', 'it would open a real socket, server.listen(port) does the same'],
+  [
+    'net',
+    'BoundSocket _createServerHandle',
+    'it would open a real socket, server.listen(port) does the same',
+  ],
   ['ffi', 'dlopen DynamicLibrary', 'native code cannot be simulated'],
   ['http', 'setGlobalProxyFromEnv', 'a simulation has no global proxy, pass its address to an agent'],
   ['dgram', 'createSocket Socket', 'a simulation has no datagrams, only connections'],
@@ -39,7 +43,7 @@ const refusedOfModules: Refused = [
   ],
   [
     'fs',
-    'openAsBlob',
+    'openAsBlob openAsBlobSync',
     'the files of a program are simulated, new Blob([await readFile(path)]) does the same',
   ],
   [
@@ -59,7 +63,16 @@ const refusedOfModules: Refused = [
     memory,
   ],
   ['vm', 'measureMemory', memory],
-  ['module', 'register registerHooks', whole],
+  ['module', 'register registerHooks runMain _preloadModules _initPaths', whole],
+  ['util', 'setTraceSigInt', whole],
+  ['util', 'debounce throttle', 'it uses real timers, packages such as lodash use simulated ones'],
+  ['timers', 'active _unrefActive enroll unenroll', 'it uses real timers, setTimeout uses simulated ones'],
+  ['perf_hooks', 'createSlidingWindowHistogram', 'it reads a real clock, createHistogram does not'],
+  [
+    'zlib',
+    'ZipEntry ZipFile ZipBuffer createZipArchive createZipArchiveSync zipFiles setMaxZipContentSize',
+    'it reads a real clock, packages such as fflate read the simulated one',
+  ],
   ['trace_events', 'createTracing', whole],
   ['tty', 'ReadStream WriteStream', 'a simulation has no terminal'],
   ['crypto', 'setEngine setFips', whole],

@@ -10,6 +10,9 @@ export type AnyFunction = (this: unknown, ...given: any[]) => unknown
 /** The steps that a call of a replaced function costs: one that reads the clock or a random number, and any other. */
 const COST = { reading: 30, call: 300 }
 
+/** The language of a realm: the global object, or that of a context of `node:vm`. */
+export type Realm = typeof globalThis
+
 export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
 
 /**
@@ -17,6 +20,17 @@ export const isObject = (value: unknown): value is object => typeof value === 'o
  * replacement, such as `util.promisify.custom`.
  */
 export type Answer = (this: any, incarnation: Incarnation, ...given: any[]) => unknown
+
+const replaced = new WeakMap<object, Set<string>>()
+
+/** Returns whether programs get a replacement for a property of one of Node's objects. */
+export const isReplaced = (holder: object, name: string): boolean => replaced.get(holder)?.has(name) === true
+
+/** Defines the replacement of a property of one of Node's objects. */
+export function replace(holder: object, name: string, property: PropertyDescriptor): void {
+  replaced.set(holder, (replaced.get(holder) ?? new Set<string>()).add(name))
+  Object.defineProperty(holder, name, { configurable: true, ...property })
+}
 
 /**
  * Replaces functions of an object. Code of a simulated program calls the replacement with its own incarnation. All other code calls the original function.
@@ -35,7 +49,7 @@ export function route<K extends string>(
     if (typeof original !== 'function' || !configurable) continue
     originals[name] = original
     const value = routed(original, answer)
-    Object.defineProperty(holder, name, { value, writable: true, configurable: true, enumerable })
+    replace(holder, name, { value, writable: true, enumerable })
   }
   return originals as Record<K, AnyFunction>
 }
@@ -55,7 +69,7 @@ export function routeAlsoInServers(
         : counter.spend(COST.reading, answer(effects))
     },
   })
-  Object.defineProperty(holder, name, { value, writable: true, configurable: true })
+  replace(holder, name, { value, writable: true })
 }
 
 /**
@@ -85,11 +99,11 @@ function routed(original: AnyFunction, answer: Answer): AnyFunction {
     },
     construct(target, given, asked) {
       const incarnation = current()
-      return (
-        incarnation === null
-          ? Reflect.construct(target, given, asked)
-          : answer(incarnation, ...(given as unknown[]))
-      ) as object
+      if (incarnation === null) return Reflect.construct(target, given, asked) as object
+      const made = answer(incarnation, ...(given as unknown[])) as object
+      const isOfSubclass =
+        asked.prototype !== original.prototype && Object.getPrototypeOf(made) === original.prototype
+      return isOfSubclass ? (Object.setPrototypeOf(made, asked.prototype as object) as object) : made
     },
     get(target, key) {
       if (current() === null) return Reflect.get(target, key) as unknown
@@ -113,7 +127,7 @@ export function routeProperties(
     const before = Object.getOwnPropertyDescriptor(holder, name)
     if (before?.configurable !== true) continue
     let { value } = before as { value?: unknown }
-    Object.defineProperty(holder, name, {
+    replace(holder, name, {
       get(this: unknown) {
         const incarnation = current()
         if (incarnation !== null) return answer.call(this, incarnation)
@@ -123,7 +137,6 @@ export function routeProperties(
         if (before.set !== undefined) before.set.call(this, next)
         else if (current() === null) value = next
       },
-      configurable: true,
       enumerable: before.enumerable,
     })
   }

@@ -1,8 +1,7 @@
 import crypto from 'node:crypto'
 import zlib from 'node:zlib'
 import type { Incarnation } from '../incarnation.js'
-import { answerLater, inThread, promiseLater, route, type AnyFunction } from './route.js'
-import type { Realm } from './clocks.js'
+import { answerLater, inThread, promiseLater, route, type AnyFunction, type Realm } from './route.js'
 
 /** Replaces functions that use Node's thread pool. The work is done immediately, and the callback runs in a separate event. */
 export function routeThreads(): void {

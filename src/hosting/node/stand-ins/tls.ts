@@ -90,6 +90,10 @@ export function routeTls(): void {
       return server
     },
     createSecureContext: () => ({ context: {} }),
+    // The machine has no certificates of its own.
+    getCACertificates: (_life, kind = 'default') =>
+      kind === 'system' || kind === 'extra' ? [] : tls.rootCertificates,
+    setDefaultCACertificates: () => undefined,
   })
   route(tls.Server.prototype, {
     setSecureContext: () => undefined,

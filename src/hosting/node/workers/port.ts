@@ -1,3 +1,4 @@
+import { getEventListeners, getMaxListeners, setMaxListeners } from 'node:events'
 import { types } from 'node:util'
 import { inContext } from '../effects.js'
 import type { Incarnation } from '../incarnation.js'
@@ -76,6 +77,18 @@ abstract class Receiver extends EventTarget {
   removeAllListeners(only?: string): this {
     for (const { name, act } of this.#plain) if (name === (only ?? name)) this.off(name, act)
     return this
+  }
+
+  listenerCount(name: string): number {
+    return getEventListeners(this, name).length
+  }
+
+  getMaxListeners(): number {
+    return getMaxListeners(this)
+  }
+
+  setMaxListeners(count: number): void {
+    setMaxListeners(count, this)
   }
 
   ref(): this {

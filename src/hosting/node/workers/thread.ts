@@ -30,6 +30,7 @@ export interface Parts {
 
 /** The options that a `Worker` passes to its thread. */
 export interface Start {
+  readonly name: string
   readonly file: string
   /** The code to run instead of the file. */
   readonly code: string | undefined

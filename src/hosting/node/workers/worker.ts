@@ -3,6 +3,7 @@ import path from 'node:path'
 import { PassThrough, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import { inspect, types } from 'node:util'
+import v8 from 'node:v8'
 import workerThreads, { type WorkerOptions } from 'node:worker_threads'
 import { inContext } from '../effects.js'
 import { nodeError } from '../errors.js'
@@ -49,12 +50,16 @@ function copyOf(error: unknown): unknown {
   }
 }
 
+const profile = (method: string): Promise<never> =>
+  Promise.reject(refusal(current()!, `${method} of a Worker`, 'a simulated thread has no engine of its own'))
+
 /** The `Worker` of `node:worker_threads`, as its parent sees it. */
 export class Worker extends EventEmitter {
   readonly stdin: Writable | null = null
   readonly stdout = new PassThrough()
   readonly stderr = new PassThrough()
   readonly resourceLimits = {}
+  readonly threadName: string
   readonly performance = { eventLoopUtilization: (): object => ({ idle: 0, active: 0, utilization: 0 }) }
   readonly #parent = current()!
   readonly #thread: Thread
@@ -64,6 +69,7 @@ export class Worker extends EventEmitter {
   constructor(source: unknown, options: WorkerOptions = {}) {
     super()
     const parent = this.#parent
+    this.threadName = options.name ?? ''
     const [port, inner] = Port.pair(parent, undefined)
     const start = sourceOf(source, options)
     port.postMessage(options.workerData, options.transferList)
@@ -73,6 +79,7 @@ export class Worker extends EventEmitter {
     const { env } = parent.globals.process as NodeJS.Process
     const thread = (this.#thread = Workers.of(parent).start({
       ...start,
+      name: this.threadName,
       args: options.argv?.map(String) ?? [],
       env: typeof options.env === 'object' ? (options.env ?? env) : env,
       sharesEnv: options.env === workerThreads.SHARE_ENV,
@@ -109,6 +116,30 @@ export class Worker extends EventEmitter {
     this.ref()
     this.#thread.end(1)
     return new Promise((resolve) => this.once('exit', resolve))
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.terminate()
+  }
+
+  cpuUsage(): Promise<NodeJS.CpuUsage> {
+    return Promise.resolve(this.#thread.process.cpuUsage())
+  }
+
+  getHeapStatistics(): Promise<v8.HeapInfo> {
+    return Promise.resolve(v8.getHeapStatistics())
+  }
+
+  getHeapSnapshot(): Promise<never> {
+    return profile('getHeapSnapshot')
+  }
+
+  startCpuProfile(): Promise<never> {
+    return profile('startCpuProfile')
+  }
+
+  startHeapProfile(): Promise<never> {
+    return profile('startHeapProfile')
   }
 
   ref(): void {
