@@ -9,8 +9,9 @@ channel('leaves').bindStore(new AsyncLocalStorage(), own)
 cluster.on('exit', own)
 Reflect.defineMetadata = own
 
-// Compiled modules have such getters. The engine keeps the shape of this object once it has optimised the loop.
-const compiled = Object.defineProperty({ step: 1 }, `export${Date.now()}`, { get: own })
+// Bundlers create such objects for modules. The engine keeps the shape of this object once it has optimised the loop.
+const compiled = Object.setPrototypeOf({ step: 1 }, null)
+Object.defineProperty(compiled, `export${Date.now()}`, { get: own })
 function count(object) {
   let sum = 0
   for (let i = 0; i < 10_000; i++) sum += object.step

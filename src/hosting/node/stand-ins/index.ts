@@ -74,8 +74,8 @@ export function standIn(): void {
 }
 
 /**
- * Stops V8 from keeping the hidden classes that optimised code has seen. It keeps that of a plain object for ever, with its getters. One getter among the
- * exports of a module then keeps an ended program in memory.
+ * Stops V8 from keeping the hidden classes that optimised code has seen. It keeps that of an object without a prototype for ever, with its
+ * getters. One such getter keeps a whole ended program in memory.
  */
 function releaseShapes(): void {
   v8.setFlagsFromString('--retain-maps-for-n-gc=0')
