@@ -53,8 +53,10 @@ const modulesOf = {
     explore: ['input', 'kernel', 'history', 'check'],
   },
   hosting: {
+    // The bytes of HTTP/2 and gRPC.
+    http2: ['trace'],
     // Ordinary Node programs as nodes.
-    node: ['input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario'],
+    node: ['http2', 'input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario'],
     // The interface on which servers are built.
     server: ['input', 'kernel', 'trace', 'history', 'check', 'scenario', 'node'],
   },

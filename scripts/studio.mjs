@@ -12,16 +12,6 @@ export const browserModules = () =>
   entries().flatMap(({ specifier, needsNode }) => (needsNode || forTests.test(specifier) ? [] : [specifier]))
 
 /**
- * Empty replacements of the modules that read HTTP/2. Runs in a browser have no hosted programs, and so no connections.
- *
- * @type {[RegExp, string][]}
- */
-const withoutPrograms = [
-  [/smoke[/\\]http2-calls\.ts$/, 'export class Http2Calls {}'],
-  [/wire[/\\]http2\.ts$/, 'export const readHttp2 = () => [], joined = (texts) => texts.join("; ")'],
-]
-
-/**
  * Provides the modules that `studio/modules.d.ts` declares.
  *
  * @type {import('esbuild').Plugin}
@@ -38,7 +28,6 @@ const modules = {
       contents: readFileSync(`${root}examples/stale-reads.ts`, 'utf8'),
       loader: 'text',
     }))
-    for (const [filter, contents] of withoutPrograms) bundler.onLoad({ filter }, () => ({ contents }))
     bundler.onLoad({ filter: /version/, namespace: 'studio' }, () => {
       const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'))
       return { contents: version, loader: 'text' }

@@ -9,12 +9,14 @@ import {
   frame,
   FrameReader,
   PREFACE,
-} from '../../src/engine/trace/http2/frames.js'
-import { headerBlock } from '../../src/engine/trace/http2/hpack.js'
-import { Http2Calls } from '../../src/runs/run/smoke/http2-calls.js'
+} from '../../src/hosting/http2/frames.js'
+import { headerBlock } from '../../src/hosting/http2/hpack.js'
+import { Http2Calls } from '../../src/hosting/http2/calls.js'
 import { readHttp } from '../../src/tools/report/wire/http.js'
-import { joined, readHttp2 } from '../../src/tools/report/wire/http2.js'
-import { protobufText } from '../../src/tools/report/wire/protobuf.js'
+import { readHttp2 } from '../../src/hosting/http2/describe.js'
+import { routeOf } from '../../src/runs/run/smoke/traffic.js'
+import { joined } from '../../src/tools/report/wire/wire.js'
+import { protobufText } from '../../src/hosting/http2/protobuf.js'
 
 const GRPC = { 'content-type': 'application/grpc' }
 const headers = (stream: number, all: Record<string, string>): string =>
@@ -76,6 +78,7 @@ describe('HTTP/2 in reports', () => {
   it('counts answers, also when they arrive byte by byte and in another order', () => {
     const ended: string[] = []
     const calls = new Http2Calls({
+      routeOf,
       asked() {},
       served() {},
       ended: (...given) => void ended.push(given.join(' ')),

@@ -49,3 +49,37 @@ export const withFormat = <F extends object>(factory: F, format: MessageFormat |
 
 export const formatOf = (factory: object): MessageFormat | undefined =>
   (factory as { readonly [mark]?: MessageFormat })[mark]
+
+/** Receives the requests and answers of a connection that has many calls at once. */
+export interface CallObserver {
+  /** Returns the route of a request such as `GET /orders/7`. */
+  routeOf(request: string): string
+  asked(): void
+  /** Called when the server has sent a gRPC message or a status below 500. */
+  served(): void
+  ended(route: string, status: string): void
+}
+
+/** Finds the calls in the data of one connection. */
+export interface CallCounter {
+  /** The calls without a final status. */
+  readonly open: ReadonlyMap<number, { readonly route: string; readonly status: string }>
+  read(fromClient: boolean, data: string): void
+}
+
+/** The format of HTTP/2, which any program may speak. */
+export interface Http2Format extends MessageFormat {
+  recognises(opening: string): boolean
+  counter(observer: CallObserver): CallCounter
+}
+
+/** The host of programs registers this format, so that runs without programs need no code for it. It is global for the same reason as the mark above. */
+const registered = ((globalThis as unknown as Record<symbol, { format?: Http2Format } | undefined>)[
+  Symbol.for('seedbed.http2-format')
+] ??= {})
+
+export function registerHttp2(format: Http2Format): void {
+  registered.format = format
+}
+
+export const http2Format = (): Http2Format | undefined => registered.format

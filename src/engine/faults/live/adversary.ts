@@ -4,7 +4,7 @@ import { rounded } from '../kinds/kind.js'
 import { type Moment, Moments } from './moments.js'
 import type { Pace } from './pace.js'
 import type { Scope } from './scope.js'
-import type { Effect, Stage, Trouble } from './stage.js'
+import type { Effect, RunContext, Generator } from './run-context.js'
 
 /** Something that a generator does again and again. */
 interface Series {
@@ -22,15 +22,15 @@ const TICK = 0.001
  * Draws faults while a run is in progress. It only watches the run and adds ordinary faults, each for a later time. The same faults in a plan
  * therefore give the same run.
  */
-export class Adversary implements Stage {
+export class Adversary implements RunContext {
   now = 0
   leader: NodeId | undefined
   readonly struck = new Map<NodeId, number>()
   private readonly series: Series[] = []
   /** The time at which the next series is due. */
   private due = Infinity
-  private readonly messageListeners: Parameters<Stage['onMessage']>[0][] = []
-  private readonly momentListeners: Parameters<Stage['onMoment']>[0][] = []
+  private readonly messageListeners: Parameters<RunContext['onMessage']>[0][] = []
+  private readonly momentListeners: Parameters<RunContext['onMoment']>[0][] = []
   /** By the index of the node, if faults may strike it and a generator needs its moments. */
   private moments: readonly (Moments | undefined)[] = []
   private readsFields = false
@@ -38,7 +38,7 @@ export class Adversary implements Stage {
 
   /** @param inject - adds a fault to the run */
   constructor(
-    private readonly trouble: Trouble,
+    private readonly generator: Generator,
     private readonly world: World,
     readonly random: RandomStream,
     readonly scope: Scope,
@@ -113,9 +113,9 @@ export class Adversary implements Stage {
     if (this.now === 0 || (!this.pace.isKnown && this.now < this.scope.end / 32)) return
     this.hasBegun = true
     const latestStart = this.scope.end - LONGEST_TROUBLE * this.timeout
-    if (latestStart <= 0) return this.trouble(this)
+    if (latestStart <= 0) return this.generator(this)
     this.repeat(latestStart * this.random.next(), () => {
-      this.trouble(this)
+      this.generator(this)
       return Infinity
     })
   }

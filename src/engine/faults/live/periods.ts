@@ -1,25 +1,25 @@
 import type { NodeId } from '../../kernel/index.js'
 import { constant, exponential } from '../../network/index.js'
 import { logUniform, rounded } from '../kinds/kind.js'
-import { around, type Effect, someOf, type Stage, type Trouble } from './stage.js'
+import { around, type Effect, someOf, type RunContext, type Generator } from './run-context.js'
 import { allowed, cut, type Strike, strikes } from './strikes.js'
 
 /** The number of links that get periods of their own, on average, in a large cluster. */
 const MOST_LINKS = 32
 
 /** Returns the nodes between which messages are disturbed: the servers, and in some runs the clients. */
-function endsOf({ random, scope }: Stage): readonly NodeId[] {
+function endsOf({ random, scope }: RunContext): readonly NodeId[] {
   const needsClients = scope.servers.length < 2 || scope.targets.some((id) => scope.clients.includes(id))
   return needsClients || random.chance(0.2) ? [...scope.servers, ...scope.clients] : scope.servers
 }
 
 /** Calls back when a directed link first carries a message, so that no fault is spent on links that the protocol does not use. */
-function onFirstUse(stage: Stage, begin: (from: NodeId, to: NodeId) => void): void {
-  const { random, scope } = stage
-  const ends = endsOf(stage)
+function onFirstUse(context: RunContext, begin: (from: NodeId, to: NodeId) => void): void {
+  const { random, scope } = context
+  const ends = endsOf(context)
   const unused = new Map(ends.map((from) => [from, new Set(ends)]))
   const share = MOST_LINKS / (Math.max(1, scope.servers.length) * ends.length)
-  stage.onMessage((from, to) => {
+  context.onMessage((from, to) => {
     if (unused.get(from)?.delete(to) === true && scope.allowsLink(from, to) && random.chance(share))
       begin(from, to)
   })
@@ -31,19 +31,24 @@ function onFirstUse(stage: Stage, begin: (from: NodeId, to: NodeId) => void): vo
  * @param length - the mean length of a period, in time-outs
  * @param share - the part of the time that periods take
  */
-function repeatPeriods(stage: Stage, length: number, share: number, strike: (ms: number) => void): void {
-  const { random } = stage
-  const gap = (): number => around(random, (length * stage.timeout * (1 - share)) / share)
-  stage.repeat(gap() * random.next(), () => {
-    const ms = around(random, length * stage.timeout)
+function repeatPeriods(
+  context: RunContext,
+  length: number,
+  share: number,
+  strike: (ms: number) => void,
+): void {
+  const { random } = context
+  const gap = (): number => around(random, (length * context.timeout * (1 - share)) / share)
+  context.repeat(gap() * random.next(), () => {
+    const ms = around(random, length * context.timeout)
     strike(ms)
     return ms + gap()
   })
 }
 
 /** Each directed link is whole, cut, clogged or slow in turn, independently of the others. */
-export const linkPeriods: Trouble = (stage) => {
-  const { random, scope } = stage
+export const linkPeriods: Generator = (context) => {
+  const { random, scope } = context
   const all = ['partition', 'partition', 'clog', 'latency'] as const
   const kinds = someOf(
     random,
@@ -55,12 +60,12 @@ export const linkPeriods: Trouble = (stage) => {
     const kind = random.pick(kinds)
     if (kind === 'partition') return cut(from, to, true)
     if (kind === 'clog') return [{ fault: kind, from, to }]
-    const late = Math.ceil(stage.timeout * logUniform(random, 0.5, 4))
+    const late = Math.ceil(context.timeout * logUniform(random, 0.5, 4))
     return [{ fault: kind, from, to, extra: random.pick([constant, exponential])(late) }]
   }
-  onFirstUse(stage, (from, to) =>
-    repeatPeriods(stage, length, share, (ms) =>
-      effectsOn([from], [to]).forEach((one) => stage.strike(one, ms)),
+  onFirstUse(context, (from, to) =>
+    repeatPeriods(context, length, share, (ms) =>
+      effectsOn([from], [to]).forEach((one) => context.strike(one, ms)),
     ),
   )
 }
@@ -70,18 +75,18 @@ export const linkPeriods: Trouble = (stage) => {
  *
  * @param strength - 1 for a storm, less for a background of other faults
  */
-export function badNetwork(strength: number): Trouble {
-  return (stage) => {
-    const { random, scope } = stage
-    const ends = endsOf(stage)
+export function badNetwork(strength: number): Generator {
+  return (context) => {
+    const { random, scope } = context
+    const ends = endsOf(context)
     const targets = ends.filter((id) => scope.targets.includes(id))
     const others = ends.filter((id) => !targets.includes(id))
     const rate = (least: number, most: number): number => rounded(strength * random.between(least, most))
     const ms = (least: number, most: number): number =>
-      Math.ceil(stage.timeout * logUniform(random, least, most))
+      Math.ceil(context.timeout * logUniform(random, least, most))
     const links = [{ from: targets, to: ends }, ...(others.length > 0 ? [{ from: others, to: targets }] : [])]
     const impose = (effect: Effect): void =>
-      links.forEach((between) => stage.strike({ ...effect, ...between } as Effect, Infinity))
+      links.forEach((between) => context.strike({ ...effect, ...between } as Effect, Infinity))
     if (random.chance(0.7)) impose({ fault: 'loss', rate: rate(0.1, 0.5) })
     if (random.chance(0.7)) impose({ fault: 'reorder', rate: rate(0.1, 0.6), by: ms(0.5, 8) })
     if (random.chance(0.3)) impose({ fault: 'duplicate', rate: rate(0.05, 0.3) })
@@ -90,31 +95,31 @@ export function badNetwork(strength: number): Trouble {
 }
 
 /** Strikes one node after the other with some of these strikes. */
-export function nodePeriods(among: readonly Strike[]): Trouble {
-  return (stage) => {
-    const { random, scope } = stage
-    const chosen = someOf(random, allowed(stage, among))
+export function nodePeriods(among: readonly Strike[]): Generator {
+  return (context) => {
+    const { random, scope } = context
+    const chosen = someOf(random, allowed(context, among))
     if (chosen.length === 0) return
     const [length, gap] = [logUniform(random, 1 / 8, 2), logUniform(random, 1, 8)]
     for (const node of random.shuffle(scope.targets).slice(0, 7))
-      repeatPeriods(stage, length, length / (length + gap), (ms) =>
-        random.pick(chosen).apply(stage, { node, length: ms }),
+      repeatPeriods(context, length, length / (length + gap), (ms) =>
+        random.pick(chosen).apply(context, { node, length: ms }),
       )
   }
 }
 
 /** One partition follows the other, each for about a time-out or a few. */
-export const partitionPeriods: Trouble = (stage) => {
-  const { random, scope } = stage
+export const partitionPeriods: Generator = (context) => {
+  const { random, scope } = context
   const chosen = someOf(
     random,
-    allowed(stage, [strikes.isolate, strikes.split, strikes.mute, strikes.deafen]),
+    allowed(context, [strikes.isolate, strikes.split, strikes.mute, strikes.deafen]),
   )
   if (chosen.length === 0) return
   const [length, rest] = [logUniform(random, 0.5, 4), random.pick([0, 0, 0.25, 1])]
-  stage.repeat(around(random, stage.timeout), () => {
-    const ms = length * stage.timeout * random.between(0.5, 1.5)
-    random.pick(chosen).apply(stage, { node: random.pick(scope.targets), length: ms })
+  context.repeat(around(random, context.timeout), () => {
+    const ms = length * context.timeout * random.between(0.5, 1.5)
+    random.pick(chosen).apply(context, { node: random.pick(scope.targets), length: ms })
     return ms + around(random, rest * ms)
   })
 }

@@ -1,6 +1,6 @@
 import { logUniform } from '../kinds/kind.js'
 import type { Moment } from './moments.js'
-import type { Stage, Trouble } from './stage.js'
+import type { RunContext, Generator } from './run-context.js'
 import { allowed, type Strike, strikes } from './strikes.js'
 
 /** Strikes the node of a moment. */
@@ -12,12 +12,17 @@ type Lengths = readonly [least: number, most: number]
 const LONG: Lengths = [1.2, 3.2]
 
 /** Draws one or two ways to strike. A run repeats them, because many flaws need the same thing to happen twice. */
-function drawReaction(stage: Stage, among: readonly Strike[], isPrompt: boolean, lengths = LONG): Reaction {
-  const { random } = stage
+function drawReaction(
+  context: RunContext,
+  among: readonly Strike[],
+  isPrompt: boolean,
+  lengths = LONG,
+): Reaction {
+  const { random } = context
   const lags = [
     () => 0,
-    () => random.between(0, 4 * stage.latency),
-    () => random.between(0, stage.timeout / 2),
+    () => random.between(0, 4 * context.latency),
+    () => random.between(0, context.timeout / 2),
   ]
   const ways = Array.from({ length: random.pick([1, 1, 2]) }, () => ({
     strike: random.pick(among),
@@ -26,16 +31,16 @@ function drawReaction(stage: Stage, among: readonly Strike[], isPrompt: boolean,
   const timeouts = random.between(...lengths)
   return ({ node, receivers }) => {
     const { strike, lag } = random.pick(ways)
-    const length = timeouts * stage.timeout * random.between(0.7, 1.3)
-    strike.apply(stage, { node, receivers, length, lag: lag() })
-    if (strike.isBrief !== true) stage.struck.set(node, stage.now + length)
+    const length = timeouts * context.timeout * random.between(0.7, 1.3)
+    strike.apply(context, { node, receivers, length, lag: lag() })
+    if (strike.isBrief !== true) context.struck.set(node, context.now + length)
   }
 }
 
-const isStruck = ({ struck, now }: Stage, { node }: Moment): boolean => now < (struck.get(node) ?? 0)
+const isStruck = ({ struck, now }: RunContext, { node }: Moment): boolean => now < (struck.get(node) ?? 0)
 
 /** Returns whether a node has sent the same kind of message to several others, as leaders, candidates and coordinators do. */
-function isBroadcast({ scope }: Stage, { receivers }: Moment): boolean {
+function isBroadcast({ scope }: RunContext, { receivers }: Moment): boolean {
   const enough = scope.servers.length > 2 ? 2 : 1
   return receivers.length >= enough && receivers.filter((id) => scope.servers.includes(id)).length >= enough
 }
@@ -52,23 +57,23 @@ interface Pattern {
 }
 
 /** Gives some kinds of moments a reaction, such as "isolate the new leader", and repeats it throughout the run. */
-function reactions(pattern: Pattern): Trouble {
-  return (stage) => {
-    const { random } = stage
-    const among = allowed(stage, pattern.strikes)
+function reactions(pattern: Pattern): Generator {
+  return (context) => {
+    const { random } = context
+    const among = allowed(context, pattern.strikes)
     if (among.length === 0) return
-    const common = pattern.isUniform ? drawReaction(stage, among, random.chance(0.9)) : undefined
+    const common = pattern.isUniform ? drawReaction(context, among, random.chance(0.9)) : undefined
     const probability = random.pick([0.7, 1, 1])
     const table = new Map<string, Reaction | undefined>()
-    stage.onMoment((moment) => {
+    context.onMoment((moment) => {
       if (!moment.isNew) return
       const key = `${moment.name} on ${moment.cause}`
       if (!table.has(key)) {
-        const isChosen = random.chance(pattern.share(moment, isBroadcast(stage, moment)))
-        table.set(key, isChosen ? (common ?? drawReaction(stage, among, random.chance(0.5))) : undefined)
+        const isChosen = random.chance(pattern.share(moment, isBroadcast(context, moment)))
+        table.set(key, isChosen ? (common ?? drawReaction(context, among, random.chance(0.5))) : undefined)
       }
       const react = table.get(key)
-      if (react !== undefined && !isStruck(stage, moment) && random.chance(probability)) react(moment)
+      if (react !== undefined && !isStruck(context, moment) && random.chance(probability)) react(moment)
     }, pattern.readsFields)
   }
 }
@@ -123,29 +128,29 @@ export const anyReactions = reactions({
 })
 
 /** Strikes the current leader at intervals. Without a steady leader, it strikes any node that sends. */
-function atLeaders(all: readonly Strike[], lengths: Lengths): Trouble {
-  return (stage) => {
-    const { random } = stage
-    const among = allowed(stage, all)
+function atLeaders(all: readonly Strike[], lengths: Lengths): Generator {
+  return (context) => {
+    const { random } = context
+    const among = allowed(context, all)
     if (among.length === 0) return
     const [react, patience] = [
-      drawReaction(stage, among, random.chance(0.5), lengths),
+      drawReaction(context, among, random.chance(0.5), lengths),
       logUniform(random, 1, 4),
     ]
-    let due = stage.now + stage.timeout * random.next()
-    stage.onMoment((moment) => {
-      if (stage.now < due || isStruck(stage, moment)) return
-      const leads = !moment.isNew && isBroadcast(stage, moment)
-      if (!leads && stage.now < due + 4 * stage.timeout) return
-      stage.leader = leads ? moment.node : undefined
+    let due = context.now + context.timeout * random.next()
+    context.onMoment((moment) => {
+      if (context.now < due || isStruck(context, moment)) return
+      const leads = !moment.isNew && isBroadcast(context, moment)
+      if (!leads && context.now < due + 4 * context.timeout) return
+      context.leader = leads ? moment.node : undefined
       react(moment)
-      due = stage.now + patience * stage.timeout * random.between(0.5, 1.5)
+      due = context.now + patience * context.timeout * random.between(0.5, 1.5)
     })
   }
 }
 
 /** The leader is away for so long that another takes its place. */
-export const coups = atLeaders(
+export const leaderOutages = atLeaders(
   [isolate, isolate, isolate, split, mute, mute, fade, fade, clog, late, crash, pause],
   LONG,
 )

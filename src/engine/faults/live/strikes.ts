@@ -2,16 +2,16 @@ import type { NodeId } from '../../kernel/index.js'
 import { constant } from '../../network/index.js'
 import { drawFault } from '../draw-fault.js'
 import type { FaultKind } from '../fault.js'
-import { type Effect, someOf, type Stage } from './stage.js'
+import { type Effect, someOf, type RunContext } from './run-context.js'
 
 /** The node that is struck, and the time for which it is. */
-export interface Blow {
+export interface Target {
   readonly node: NodeId
   /** The nodes to which it has just sent a message. Default: none. */
   readonly receivers?: readonly NodeId[]
   /** ms */
   readonly length: number
-  /** See `Stage.strike`. */
+  /** See `RunContext.strike`. */
   readonly lag?: number | undefined
 }
 
@@ -19,24 +19,25 @@ export interface Blow {
 export interface Strike {
   /** The kinds of faults that it needs. */
   readonly kinds: readonly FaultKind[]
-  readonly apply: (stage: Stage, blow: Blow) => void
+  readonly apply: (context: RunContext, target: Target) => void
   /** Whether the node is well again at once. Default: false. */
   readonly isBrief?: boolean
 }
 
-/** Returns a strike whose faults all last as long as the blow. */
+/** Returns a strike whose faults all have the length that the target states. */
 function strikeOf(
   kinds: readonly FaultKind[],
-  draw: (stage: Stage, blow: Blow) => readonly Effect[],
+  draw: (context: RunContext, target: Target) => readonly Effect[],
 ): Strike {
   return {
     kinds,
-    apply: (stage, blow) => draw(stage, blow).forEach((one) => stage.strike(one, blow.length, blow.lag)),
+    apply: (context, target) =>
+      draw(context, target).forEach((one) => context.strike(one, target.length, target.lag)),
   }
 }
 
 /** Returns the nodes at the other ends of a node's links: the other servers, or the clients of a single server. */
-function othersOf({ scope }: Stage, node: NodeId): NodeId[] {
+function othersOf({ scope }: RunContext, node: NodeId): NodeId[] {
   const servers = scope.servers.filter((id) => id !== node)
   return servers.length > 0 ? servers : scope.clients.filter((id) => id !== node)
 }
@@ -55,9 +56,9 @@ function onLinks(
   way: Way,
   effects: (ends: { from: NodeId[]; to: NodeId[] }, length: number) => readonly Effect[],
 ): Strike {
-  return strikeOf([kind], (stage, { node, length }) => {
-    const others = othersOf(stage, node)
-    const peers = stage.random.chance(0.6) ? others : someOf(stage.random, others)
+  return strikeOf([kind], (context, { node, length }) => {
+    const others = othersOf(context, node)
+    const peers = context.random.chance(0.6) ? others : someOf(context.random, others)
     if (peers.length === 0) return []
     return effects(way === 'out' ? { from: [node], to: peers } : { from: peers, to: [node] }, length)
   })
@@ -72,11 +73,11 @@ const late = (way: Way): Strike =>
   ])
 
 /** Cuts a node and this many others off from the remaining servers. Clients may have to stay on its side. */
-function minority(friends: (stage: Stage, others: number) => number): Strike {
-  return strikeOf(['partition'], (stage, { node }) => {
-    const { random, scope } = stage
-    const others = othersOf(stage, node)
-    const side = [node, ...random.shuffle(others).slice(0, friends(stage, others.length))]
+function minority(friends: (context: RunContext, others: number) => number): Strike {
+  return strikeOf(['partition'], (context, { node }) => {
+    const { random, scope } = context
+    const others = othersOf(context, node)
+    const side = [node, ...random.shuffle(others).slice(0, friends(context, others.length))]
     const rest = others.filter((id) => !side.includes(id))
     const clients = scope.clients.filter((id) => id !== node && !others.includes(id))
     if (clients.length > 1 && random.chance(0.25)) side.push(random.pick(clients))
@@ -94,14 +95,14 @@ const split = minority(({ random }, others) => random.int(1, Math.max(1, (others
 const straggle: Strike = {
   kinds: ['clog', 'reorder'],
   isBrief: true,
-  apply(stage, { node, receivers = [], length, lag }) {
-    const peers = [...new Set([...receivers, ...othersOf(stage, node)])].filter((id) =>
-      stage.scope.allowsLink(node, id),
+  apply(context, { node, receivers = [], length, lag }) {
+    const peers = [...new Set([...receivers, ...othersOf(context, node)])].filter((id) =>
+      context.scope.allowsLink(node, id),
     )
     for (const peer of peers.slice(0, 4)) {
-      const factor = peer === stage.leader ? 4 : stage.random.pick([0.5, 0.5, 0.5, 2])
-      const ms = factor * length * stage.random.between(0.1, 1)
-      stage.strike({ fault: 'clog', from: [node], to: [peer], underWay: true }, ms, lag)
+      const factor = peer === context.leader ? 4 : context.random.pick([0.5, 0.5, 0.5, 2])
+      const ms = factor * length * context.random.between(0.1, 1)
+      context.strike({ fault: 'clog', from: [node], to: [peer], underWay: true }, ms, lag)
     }
   },
 }
@@ -111,7 +112,7 @@ const crash = strikeOf(['crash'], (_stage, { node }) => [{ fault: 'crash', node 
 const restart: Strike = {
   ...crash,
   isBrief: true,
-  apply: (stage, blow) => crash.apply(stage, { ...blow, length: 0 }),
+  apply: (context, target) => crash.apply(context, { ...target, length: 0 }),
 }
 
 /** Crashes a node between two of its next effects, and restarts it at once. */
@@ -125,31 +126,34 @@ const interrupt: Strike = {
 /** Does the same to the nodes that are about to handle a node's messages. */
 const interruptReceivers: Strike = {
   ...interrupt,
-  apply(stage, { receivers = [], lag }) {
-    const targets = receivers.filter((id) => stage.scope.targets.includes(id))
-    for (const node of someOf(stage.random, targets))
-      interrupt.apply(stage, { node, length: 4 * stage.latency, lag })
+  apply(context, { receivers = [], lag }) {
+    const targets = receivers.filter((id) => context.scope.targets.includes(id))
+    for (const node of someOf(context.random, targets))
+      interrupt.apply(context, { node, length: 4 * context.latency, lag })
   },
 }
 
 const pause = strikeOf(['pause'], (_stage, { node }) => [{ fault: 'pause', node }])
 
 /** Applies one strike, and after `wait` ms another. */
-function both(first: Strike, second: Strike, wait: (stage: Stage, blow: Blow) => number): Strike {
+function both(first: Strike, second: Strike, wait: (context: RunContext, target: Target) => number): Strike {
   return {
     kinds: [...first.kinds, ...second.kinds],
     isBrief: first.isBrief === true && second.isBrief === true,
-    apply(stage, blow) {
-      const ms = wait(stage, blow)
-      first.apply(stage, { ...blow, length: blow.length + ms })
-      second.apply(stage, { ...blow, lag: (blow.lag ?? 0) + ms })
+    apply(context, target) {
+      const ms = wait(context, target)
+      first.apply(context, { ...target, length: target.length + ms })
+      second.apply(context, { ...target, lag: (target.lag ?? 0) + ms })
     },
   }
 }
 
 /** Applies a strike in three of four cases. */
 function mostly(strike: Strike): Strike {
-  return { ...strike, apply: (stage, blow) => void (stage.random.chance(0.75) && strike.apply(stage, blow)) }
+  return {
+    ...strike,
+    apply: (context, target) => void (context.random.chance(0.75) && strike.apply(context, target)),
+  }
 }
 
 /** Draws a fault of a node as a nemesis does. */
@@ -189,6 +193,6 @@ export const machineFaults: readonly Strike[] = (
 ).map(asUsual)
 
 /** Returns the strikes whose faults are allowed. */
-export function allowed({ scope }: Stage, among: readonly Strike[]): Strike[] {
+export function allowed({ scope }: RunContext, among: readonly Strike[]): Strike[] {
   return among.filter(({ kinds }) => kinds.every((kind) => scope.allows(kind)))
 }

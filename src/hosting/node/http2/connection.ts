@@ -9,8 +9,8 @@ import {
   numberAt,
   PREFACE,
   uint31At,
-} from '../../../engine/trace/http2/frames.js'
-import { type Field, headerBlock, sizeOfField } from '../../../engine/trace/http2/hpack.js'
+} from '../../http2/frames.js'
+import { type Field, headerBlock, sizeOfField } from '../../http2/hpack.js'
 import { Channel, type ChannelHost } from './channel.js'
 import {
   ENHANCE_YOUR_CALM,

@@ -1,4 +1,4 @@
-import { ERROR_NAMES } from '../../../engine/trace/http2/frames.js'
+import { ERROR_NAMES } from '../../http2/frames.js'
 import { nodeError } from '../errors.js'
 
 /** The error codes of HTTP/2 that sessions and streams send by themselves. */

@@ -1,6 +1,6 @@
 import http2 from 'node:http2'
-import { fieldOf } from '../../../engine/trace/http2/frames.js'
-import type { Field } from '../../../engine/trace/http2/hpack.js'
+import { fieldOf } from '../../http2/frames.js'
+import type { Field } from '../../http2/hpack.js'
 import { nodeError } from '../errors.js'
 import { http2Error, requireType } from './errors.js'
 

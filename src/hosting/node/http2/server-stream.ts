@@ -1,6 +1,6 @@
 import fs from 'node:fs'
-import { END_STREAM } from '../../../engine/trace/http2/frames.js'
-import type { Field } from '../../../engine/trace/http2/hpack.js'
+import { END_STREAM } from '../../http2/frames.js'
+import type { Field } from '../../http2/hpack.js'
 import { refusal } from '../stand-ins/route.js'
 import type { Channel } from './channel.js'
 import { http2Error, INTERNAL_ERROR } from './errors.js'

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events'
 import type http2 from 'node:http2'
 import type { Duplex } from 'node:stream'
-import { bytesOf } from '../../../engine/trace/http2/frames.js'
+import { bytesOf } from '../../http2/frames.js'
 import { inContext } from '../effects.js'
 import { nodeError } from '../errors.js'
 import type { Incarnation } from '../incarnation.js'

@@ -1,5 +1,5 @@
 import http2 from 'node:http2'
-import { bytesOf, numberAt } from '../../../engine/trace/http2/frames.js'
+import { bytesOf, numberAt } from '../../http2/frames.js'
 
 export type Settings = Required<Omit<http2.Settings, 'customSettings'>> & {
   readonly maxHeaderSize: number

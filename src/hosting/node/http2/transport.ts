@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream'
-import { type Frame, FrameReader } from '../../../engine/trace/http2/frames.js'
+import { type Frame, FrameReader } from '../../http2/frames.js'
 import type { Loop } from '../loop.js'
 import { protocolError } from './errors.js'
 

@@ -1,3 +1,5 @@
+import { registerHttp2 } from '../../../engine/trace/message-format.js'
+import { http2 } from '../../http2/format.js'
 import { syncBuiltinESMExports } from 'node:module'
 import v8 from 'node:v8'
 import { InputError } from '../../../engine/input/index.js'
@@ -47,6 +49,7 @@ export function standIn(): void {
   if (all[installed] === true) return
   Object.defineProperty(all, installed, { value: true })
   hasReplaced = true
+  registerHttp2(http2)
   routeGlobals()
   routeClocks()
   routeTimers()

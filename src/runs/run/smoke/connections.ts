@@ -1,7 +1,6 @@
 import { PROGRAM_RECORD, type ProgramRecord } from '../../../checks/check/smoke-test.js'
 import { type SimNode, toMillis, type World } from '../../../engine/kernel/index.js'
-import { opensHttp2 } from '../../../engine/trace/http2/frames.js'
-import { Http2Calls } from './http2-calls.js'
+import { type CallCounter, http2Format } from '../../../engine/trace/message-format.js'
 import { HttpStream } from './http-stream.js'
 import { AnswerCounts, routeOf, type Traffic } from './traffic.js'
 
@@ -172,7 +171,7 @@ class Exchange {
   /** Whether the client's first bytes were an HTTP request. */
   private isHttp = false
   /** The calls of the connection, if its client speaks HTTP/2. */
-  private http2: Http2Calls | undefined
+  private http2: CallCounter | undefined
   /** The last bytes of the client, because a request may be split between two segments. */
   private tail = ''
 
@@ -186,8 +185,9 @@ class Exchange {
     const direction = up ? 'up' : 'down'
     if (n < this.next[direction]) return
     this.next[direction] = n + 1
-    if (up && n === 0 && opensHttp2(data))
-      this.http2 = new Http2Calls({
+    if (up && n === 0 && http2Format()?.recognises(data) === true)
+      this.http2 = http2Format()!.counter({
+        routeOf,
         asked: () => void (this.link.askedAt ??= this.now()),
         served: () => void (this.link.isAnswered = true),
         ended: (route, status) => this.count(this.counts, route, status),

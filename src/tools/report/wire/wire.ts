@@ -1,10 +1,8 @@
 import { shown, thrownAt, withPlace } from '../../../engine/input/index.js'
-import { opensHttp2 } from '../../../engine/trace/http2/frames.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
-import type { DecodedMessage, MessageFormat } from '../../../engine/trace/message-format.js'
+import { type DecodedMessage, http2Format, type MessageFormat } from '../../../engine/trace/message-format.js'
 import { transferred } from '../messages.js'
 import { readHttp } from './http.js'
-import { joined, readHttp2 } from './http2.js'
 
 /** A numbered part of the data that is sent in one direction of a connection. */
 interface Segment {
@@ -199,10 +197,22 @@ export class Wire {
     }
     const own = server === undefined ? undefined : this.formats.get(server)
     if (own !== undefined && (own.recognises?.(asked) ?? true)) return own
-    if (opensHttp2(asked) && !bytes.startsWith('HTTP/1')) return { read: readHttp2 }
+    const http2 = http2Format()
+    if (http2?.recognises(asked) === true && !bytes.startsWith('HTTP/1')) return http2
     if (/^[A-Z]{3,} (?:[/*]|[\w.-]+:)/.test(asked) || /^HTTP\/1/.test(bytes)) return { read: readHttp }
     return [...this.formats.values()].find((format) => format.recognises?.(asked) === true)
   }
+}
+
+/** Joins the messages of one event. A message that continues the stream of the one before it does not repeat its number. */
+export function joined(texts: readonly string[]): string {
+  const streamOf = (text = ''): string | undefined => /^(?:[A-Za-z]+ \S+ )?(#\d+)(?: |$)/.exec(text)?.[1]
+  return texts.reduce((all, text, i) => {
+    const stream = streamOf(texts[i - 1])
+    return stream !== undefined && text.startsWith(`${stream} `)
+      ? all + text.slice(stream.length)
+      : `${all}; ${text}`
+  })
 }
 
 /** Checks a message of a format, because one in JavaScript has no types. */

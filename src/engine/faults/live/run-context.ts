@@ -9,7 +9,7 @@ type Untimed<F> = F extends Fault ? Omit<F, 'at' | 'until'> : never
 export type Effect = Untimed<Fault>
 
 /** A run in progress, as generators of faults see it. All times are in ms. */
-export interface Stage {
+export interface RunContext {
   readonly random: RandomStream
   readonly scope: Scope
   readonly now: number
@@ -40,8 +40,8 @@ export interface Stage {
   onMoment(react: (moment: Moment) => void, readsFields?: boolean): void
 }
 
-/** Starts one sort of trouble in a run. */
-export type Trouble = (stage: Stage) => void
+/** Starts one pattern of faults in a run. */
+export type Generator = (context: RunContext) => void
 
 /** Draws a time with this mean, from 0 to four times the mean. Short times are the most likely. */
 export function around(random: RandomStream, mean: number): number {

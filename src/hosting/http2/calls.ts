@@ -1,6 +1,6 @@
-import { END_STREAM, fieldOf, type Frame, FrameReader } from '../../../engine/trace/http2/frames.js'
-import { GRPC_STATUSES, isGrpc } from '../../../engine/trace/http2/grpc.js'
-import { routeOf } from './traffic.js'
+import { END_STREAM, fieldOf, type Frame, FrameReader } from './frames.js'
+import { GRPC_STATUSES, isGrpc } from './grpc.js'
+import type { CallCounter, CallObserver } from '../../engine/trace/message-format.js'
 
 interface Call {
   readonly route: string
@@ -9,21 +9,14 @@ interface Call {
   status: string
 }
 
-interface Observer {
-  asked(): void
-  /** Called when the server has sent a gRPC message or a status below 500. */
-  served(): void
-  ended(route: string, status: string): void
-}
-
 /** Finds the requests and answers of an HTTP/2 connection. The status of a gRPC call counts as the HTTP status with the same meaning. */
-export class Http2Calls {
+export class Http2Calls implements CallCounter {
   /** The calls without a final status, by stream. */
   readonly open = new Map<number, Call>()
   private readonly readers = { up: new FrameReader(true), down: new FrameReader(false) }
   private isBroken = false
 
-  constructor(private readonly observer: Observer) {}
+  constructor(private readonly observer: CallObserver) {}
 
   read(up: boolean, data: string): void {
     if (this.isBroken) return
@@ -44,7 +37,7 @@ export class Http2Calls {
     const [method, path = ''] = [fieldOf(fields, ':method'), fieldOf(fields, ':path')]
     if (type !== 'HEADERS' || method === undefined) return
     // The path of a gRPC call has no identifiers, but often a version: `/shop.v1.Orders/Place`.
-    const route = isGrpc(fields) ? `gRPC ${path}` : routeOf(`${method} ${path}`)
+    const route = isGrpc(fields) ? `gRPC ${path}` : this.observer.routeOf(`${method} ${path}`)
     this.open.set(stream, { route, isGrpc: isGrpc(fields), status: 'none' })
     this.observer.asked()
   }

@@ -1,15 +1,7 @@
-import {
-  ACK,
-  ERROR_NAMES,
-  fieldOf,
-  type Frame,
-  FrameReader,
-  numberAt,
-  uint31At,
-} from '../../../engine/trace/http2/frames.js'
-import { GRPC_STATUSES, isGrpc } from '../../../engine/trace/http2/grpc.js'
-import type { Field } from '../../../engine/trace/http2/hpack.js'
-import { asText, type DecodedMessage } from '../../../engine/trace/message-format.js'
+import { ACK, ERROR_NAMES, fieldOf, type Frame, FrameReader, numberAt, uint31At } from './frames.js'
+import { GRPC_STATUSES, isGrpc } from './grpc.js'
+import type { Field } from './hpack.js'
+import { asText, type DecodedMessage } from '../../engine/trace/message-format.js'
 import { protobufText } from './protobuf.js'
 
 /** The length of the head of a gRPC message: whether it is compressed, and its length. */
@@ -41,17 +33,6 @@ export function readHttp2(bytes: string, fromClient: boolean): DecodedMessage[] 
     })
   }
   return messages
-}
-
-/** Joins the messages of one event. A message that continues the stream of the one before it does not repeat its number. */
-export function joined(texts: readonly string[]): string {
-  const streamOf = (text = ''): string | undefined => /^(?:[A-Za-z]+ \S+ )?(#\d+)(?: |$)/.exec(text)?.[1]
-  return texts.reduce((all, text, i) => {
-    const stream = streamOf(texts[i - 1])
-    return stream !== undefined && text.startsWith(`${stream} `)
-      ? all + text.slice(stream.length)
-      : `${all}; ${text}`
-  })
 }
 
 function frameText({ type, stream, flags, fields, payload }: Frame): string {

@@ -1,4 +1,4 @@
-import { asText } from '../../../engine/trace/message-format.js'
+import { asText } from '../../engine/trace/message-format.js'
 
 /** The number of levels of nested messages that are shown. */
 const DEEPEST = 4
