@@ -39,7 +39,7 @@ const builtElsewhere: NonNullable<Options['esbuildPlugins']>[number] = {
 }
 
 // Set by scripts/build-if-stale.mjs.
-const { SEEDBED_BUILD_OUT: outDir = 'dist' } = process.env
+const { SEEDBED_BUILD_OUT: outDir = 'dist', SEEDBED_BUILD_CONTENTS: contents } = process.env
 
 const shared: Options = {
   target: 'node20',
@@ -88,6 +88,6 @@ export default defineConfig(
     { entry: files([...atRoot, byName]), ...mapped },
     { entry: files(atRoot), ...cjs },
   ]
-    .filter(({ entry }) => Object.keys(entry).length > 0)
+    .filter(({ entry, format }) => Object.keys(entry).length > 0 && (contents !== 'js' || format === 'esm'))
     .map((options) => ({ ...shared, ...options })),
 )

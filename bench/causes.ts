@@ -1,6 +1,6 @@
 /**
  * Mixes the failures of ten mutants of one scenario, and shows how well kinds and causes sort them. The grouping does not know the mutant of a run.
- * Usage: npm run bench:causes -- [scenario] [failures of each mutant]
+ * Usage: npm run bench -- causes [scenario] [failures of each mutant]
  */
 import { availableParallelism } from 'node:os'
 import { mutants } from 'seedbed/scenarios'

@@ -137,7 +137,7 @@ function round(value: number): number {
 // Measures time and memory of the checkers against the number of operations, of operations open at once, and of those that never
 // end. Prints a table, and writes a picture to build/bench/check-curve.svg. Each point is measured in a separate process. `--write`
 // also writes the picture to docs/.
-//   npm run bench:check:curve
+//   npm run bench -- check-curve
 
 const only = process.argv.indexOf('--case')
 if (only !== -1) console.log(JSON.stringify(measure(cases[Number(process.argv[only + 1])])))

@@ -1,7 +1,7 @@
 // Measures the checkers on the histories whose times for Porcupine 1.3.0 are in ../shared/histories/README.md: the median of five
 // warm runs without parsing, and the ratio to those times. The reference times come from an idle machine of the same class. To
 // compensate, this benchmark uses CPU times of the process.
-//   npm run bench:check
+//   npm run bench -- check
 import Table from 'cli-table3'
 import { checkLinearizability, checkListAppend, kv } from '../src/checks/check/index.js'
 import { serializable } from '../test/check/transactions/histories.js'

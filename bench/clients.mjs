@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util'
 
 /**
  * Runs PostgreSQL clients from npm against an installed server, each seed three times (`--verify`), and prints a table with their versions. It installs their
- * newest versions in `build/clients`. `npm run bench:clients -- [--seeds 10] [--installed] [client …]`
+ * newest versions in `build/clients`. `npm run bench -- clients [--seeds 10] [--installed] [client …]`
  */
 const { values, positionals } = parseArgs({
   allowPositionals: true,

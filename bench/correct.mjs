@@ -6,7 +6,7 @@ import { createJiti } from 'jiti'
 
 /**
  * Runs the correct systems of test/correct with the command: each under plain `nemesis()`, and each service also with the defaults of `seedbed node`.
- * Any run that does not pass is a false alarm. `npm run bench:correct -- [--seeds 300] [--from 0] [--workers 2] [SYSTEM…]`
+ * Any run that does not pass is a false alarm. `npm run bench -- correct [--seeds 300] [--from 0] [--workers 2] [SYSTEM…]`
  */
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -1,6 +1,6 @@
 // Measures exhaustive exploration: generated states per second of CPU time, and memory for each state, for the specifications of
 // the package. Also compares the table of keys with a Map of the same keys.
-//   npm run bench:explore
+//   npm run bench -- explore
 import Table from 'cli-table3'
 import { buildModel, explore, type ExploreOptions, type Model } from '../src/runs/explore/index.js'
 import { NumberTable } from '../src/runs/explore/state-tables.js'

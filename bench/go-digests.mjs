@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util'
 
 /**
  * Checks that a Go program has the same digests for the same seeds in two processes of each version of Node. Each process builds its own copy of the
- * program in another folder, and every second one runs the seeds in reverse order. `npm run bench:go-digests -- [--seeds 50] [--go PATH]… [--node PATH]…`
+ * program in another folder, and every second one runs the seeds in reverse order. `npm run bench -- go-digests [--seeds 50] [--go PATH]… [--node PATH]…`
  */
 const { values } = parseArgs({
   options: {

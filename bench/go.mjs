@@ -6,7 +6,7 @@ import { programs } from 'seedbed/node'
 
 const USAGE = `Measures the CPU time of a start, a message and a seed of Go programs, and the memory over many seeds.
 
-npm run bench:go -- [--seeds 200]
+npm run bench -- go [--seeds 200]
 
 It needs Go and hashicorp/raft: see examples/go-raft/README.md.`
 

@@ -1,5 +1,5 @@
 // Compares the order of events of generated programs in a simulation with that in the Node that runs this file.
-//   npm run bench:like-node -- --programs 20000 --seed 1 [--family sockets] [--shrink 3]
+//   npm run bench -- like-node --programs 20000 --seed 1 [--family sockets] [--shrink 3]
 import { Command, InvalidArgumentError, Option } from 'commander'
 import Table from 'cli-table3'
 import {
@@ -22,7 +22,7 @@ function whole(text: string): number {
   return Number(text)
 }
 
-const options = new Command('bench:like-node')
+const options = new Command('like-node')
   .option('--programs <count>', 'the number of programs', whole, 2000)
   .option('--seed <number>', 'decides the programs and their simulated runs', whole, 1)
   .option(

@@ -10,7 +10,7 @@ import { programs } from 'seedbed/node'
 /**
  * Measures the CPU time (user and system) of 1,000 messages. In a simulation it counts the client and the server. In plain Node it counts the process of the
  * client, and not the server, which you start yourself. Each run loads the client again.
- * `npm run bench:messages -- [--kafka 127.0.0.1:9092] [--rabbitmq amqp://127.0.0.1] [--mongodb mongodb://127.0.0.1]`
+ * `npm run bench -- messages [--kafka 127.0.0.1:9092] [--rabbitmq amqp://127.0.0.1] [--mongodb mongodb://127.0.0.1]`
  */
 const { values } = parseArgs({
   options: { kafka: { type: 'string' }, rabbitmq: { type: 'string' }, mongodb: { type: 'string' } },

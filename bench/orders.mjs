@@ -7,7 +7,7 @@ import { median } from 'simple-statistics'
 /**
  * Measures orders per second of CPU time: a client and three services with express, three HTTP requests for each order. They run hosted,
  * and in one process of plain Node on loopback. Each way has its own process, and the first half of its orders is a
- * warm-up. The ways take turns, and the median of each is printed. `npm run bench:orders`
+ * warm-up. The ways take turns, and the median of each is printed. `npm run bench -- orders`
  */
 const program = fileURLToPath(new URL('clients/orders.cjs', import.meta.url))
 const ORDERS = 900

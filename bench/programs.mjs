@@ -7,7 +7,7 @@ import { parseArgs, promisify } from 'node:util'
 
 /**
  * Checks that scenarios with hosted programs have the same digests for the same seeds: in new processes, after other seeds, in threads, under
- * vitest and on other versions of Node, each by its number or the path of its binary. `npm run bench:programs -- [--seeds 100] [--nodes 22,24] [scenario …]`
+ * vitest and on other versions of Node, each by its number or the path of its binary. `npm run bench -- programs [--seeds 100] [--nodes 22,24] [scenario …]`
  */
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -3,7 +3,7 @@ import { programs } from 'seedbed/node'
 import { postgres } from 'seedbed/postgres'
 import { findRaces } from 'seedbed/races'
 
-// Measures the CPU time of `findRaces` for 20 and for 200 routes, without that of PostgreSQL. `npm run bench:races`
+// Measures the CPU time of `findRaces` for 20 and for 200 routes, without that of PostgreSQL. `npm run bench -- races`
 
 /** @param {number} count - the number of resources, each with five routes */
 async function measure(count) {

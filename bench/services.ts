@@ -12,7 +12,7 @@ import { barePingPong } from './ping-pong.js'
 /**
  * Measures services that call each other with `await`, in events per second of CPU time. They run as in a campaign, with all
  * faults, checks and strategies, each scenario in a separate process. The speed of a machine changes from second to second, so
- * each round also measures the bare loop of `npm run bench`, and the ratio is comparable between machines. In addition, some
+ * each round also measures the bare loop of `npm run bench -- speed`, and the ratio is comparable between machines. In addition, some
  * seeds run repeatedly, to find their time without disturbance.
  */
 const ROUNDS = 15

@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util'
 
 const USAGE = `Measures the CPU time of starts of hosted services, relative to a boot in plain Node until it listens.
 
-npm run bench:starts -- [--postgres URL] [--redis URL] [--rounds 3] [--starts 100] SERVICE...
+npm run bench -- starts [--postgres URL] [--redis URL] [--rounds 3] [--starts 100] SERVICE...
 
 SERVICE is a folder, whose start script is used, or a command: 'FOLDER [NAME=VALUE]... FILE [ARGUMENT]...'.
 In a value, {postgres} and {redis} are the URLs of servers: simulated ones, and for plain Node those that you have started.

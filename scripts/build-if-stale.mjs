@@ -1,7 +1,7 @@
 // Builds dist/ when a source is newer than the last build. It prints nothing on stdout, so that it can run
 // before commands whose output is read by programs (`npm pack --json`).
 //   --force  always builds and reports the time on stderr
-//   --js     builds no declarations, which is enough to run the command
+//   --js     builds only the ES modules, without the studio. That is enough to run scenarios
 import { spawnSync } from 'node:child_process'
 import {
   existsSync,
@@ -64,7 +64,7 @@ if (force || !fresh) {
   const { status } = spawnSync(process.execPath, [tsup, '--silent'], {
     // Send the output of tsup to stderr.
     stdio: ['ignore', 2, 2],
-    env: { ...process.env, SEEDBED_BUILD_OUT: out },
+    env: { ...process.env, SEEDBED_BUILD_OUT: out, SEEDBED_BUILD_CONTENTS: contents },
   })
   if (status !== 0) {
     remove(out)
@@ -73,9 +73,9 @@ if (force || !fresh) {
   try {
     const { reduceSize } = await import('./reduce-size.mjs')
     await reduceSize(out)
-    const { writeStudioFile } = await import('./studio.mjs')
-    await writeStudioFile(`${out}/studio/studio.html`)
     if (contents === 'js and types') {
+      const { writeStudioFile } = await import('./studio.mjs')
+      await writeStudioFile(`${out}/studio/studio.html`)
       // Import the compiler only when declarations are built, because it loads slowly.
       const { writeDeclarations } = await import('./declarations.mjs')
       writeDeclarations(out)

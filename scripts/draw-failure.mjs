@@ -51,3 +51,4 @@ try {
 } finally {
   await browser.close()
 }
+execFileSync('npx', ['oxfmt', 'docs/failure.svg'], { cwd: root })

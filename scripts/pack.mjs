@@ -9,10 +9,11 @@ import { root } from './entries.mjs'
 const destination = resolve(process.argv[2] ?? `${root}build`)
 await import('./build-if-stale.mjs')
 
-/** @type {{ name: string, version: string, files: string[], scripts?: object, devDependencies?: object }} */
+/** @type {{ name: string, version: string, files: string[], scripts?: object, devDependencies?: object, workspaces?: string[] }} */
 const manifest = JSON.parse(readFileSync(`${root}package.json`, 'utf8'))
 delete manifest.scripts
 delete manifest.devDependencies
+delete manifest.workspaces
 
 const copy = mkdtempSync(join(tmpdir(), 'seedbed-pack-'))
 try {

@@ -25,7 +25,7 @@ const starterOf = (/** @type {string} */ name) => join(folderOf(name), 'real-ser
 
 /** @param {string} problem @returns {never} */
 function refuse(problem) {
-  console.error(`${problem}\nUsage: npm run record:servers -- NAME [TOPIC…] [--check] [--from FOLDER]`)
+  console.error(`${problem}\nUsage: npm run bench -- record-servers NAME [TOPIC…] [--check] [--from FOLDER]`)
   process.exit(2)
 }
 

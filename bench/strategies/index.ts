@@ -32,7 +32,7 @@ async function main(): Promise<void> {
   })
   const has = (list: readonly string[] | undefined, word: string): boolean => list?.includes(word) ?? true
   const chosen = mutants.filter(({ name, family }) => has(values.only, name) && has(values.family, family))
-  // `npm run bench:search` measures the generators.
+  // `npm run bench -- search` measures the generators.
   const names = ['portfolio-1', 'random', 'swarm', 'pct', 'pos', 'guided']
   const wanted: Wanted = {
     mutants: chosen,

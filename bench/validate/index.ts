@@ -68,7 +68,7 @@ const PAGE = 'bench/measured/validation.md'
 
 const head = `# Validation: all tables
 
-\`npm run validate\` runs the protocols of this package, compares the results with published figures and formulas, and writes this page. The seeds are
+\`npm run bench -- validate\` runs the protocols of this package, compares the results with published figures and formulas, and writes this page. The seeds are
 fixed, so the page is the same on every machine.
 `
 

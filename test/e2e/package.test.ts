@@ -173,6 +173,7 @@ describe('the packed library in an empty project', () => {
       ...sources,
       scripts: undefined,
       devDependencies: undefined,
+      workspaces: undefined,
     })
   })
 

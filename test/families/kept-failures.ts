@@ -10,7 +10,7 @@ export interface KeptFailure {
   readonly plan: Plan
 }
 
-/** Returns the file that stores one failure of each mutant of a family, one per line, sorted by name. `npm run hunt` writes it. */
+/** Returns the file that stores one failure of each mutant of a family, one per line, sorted by name. `npm run bench -- hunt` writes it. */
 export function fileOf(family: string): string {
   const folder = existsSync(`protocols/${family}`) ? 'protocols' : 'scenarios'
   return `${folder}/${family}/failures.jsonl`
@@ -26,7 +26,7 @@ export function keptFailures(family: string): readonly KeptFailure[] {
 
 /** Returns the command that finds and stores a failure of a mutant. */
 export const huntOf = ({ family, name }: Mutant): string =>
-  `npm run hunt -- --family ${family} --only ${name}`
+  `npm run bench -- hunt --family ${family} --only ${name}`
 
 /** The result of replaying a stored failure. */
 export interface Replayed {

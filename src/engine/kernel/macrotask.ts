@@ -36,7 +36,7 @@ export interface Batch {
 /**
  * Calls `work` again each time promises have settled, until it returns false. The host makes each call, so no promise is created in
  * between. Turns are requested in batches, because the host needs only one round of its event loop for a batch. This reduces the cost of a
- * turn to a tenth (`npm run bench:services`).
+ * turn to a tenth (`npm run bench -- services`).
  *
  * @throws (rejects) the error that `work` throws
  */

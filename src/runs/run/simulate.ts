@@ -148,7 +148,7 @@ const needsFullGuard = new WeakSet<Scenario>()
 
 /**
  * Runs a plan and checks that only the seed decides what happens. Recording the origin of each promise makes a run of services a quarter
- * longer (`npm run bench:services`). Each run therefore gets a light watch first, and a close watch only if the light one suspects
+ * longer (`npm run bench -- services`). Each run therefore gets a light watch first, and a close watch only if the light one suspects
  * something. The kind of watch changes only runs with ticks, which a light watch always suspects.
  */
 async function runWithErrorLines(

@@ -30,7 +30,7 @@ export class Ours extends Given {
 
 /**
  * Records which event started a promise or another resource of the host's event loop. Each promise of a closely watched run has this
- * private field, which other code cannot see. It costs a third of an entry in a WeakMap (`npm run bench:services`).
+ * private field, which other code cannot see. It costs a third of an entry in a WeakMap (`npm run bench -- services`).
  */
 export class Started extends Given {
   #site: Site

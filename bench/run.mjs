@@ -1,0 +1,107 @@
+// Runs one benchmark or tool of this folder: `npm run bench -- NAME [ARGUMENTS…]`. Without a name, it lists them.
+import { spawnSync } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+
+/**
+ * A TypeScript file is bundled with the sources that it measures. `built` marks those that also use dist/, as all JavaScript files do.
+ * With `external`, the bundle uses only dist/.
+ *
+ * @type {Record<string, { file: string, does: string, built?: true, external?: true }>}
+ */
+const benchmarks = {
+  speed: { file: 'bench/speed.ts', does: 'compares the speeds of the kernel and of Raft within one run' },
+  services: {
+    file: 'bench/services.ts',
+    does: 'measures events per second of services that call each other',
+  },
+  search: { file: 'bench/search/index.ts', does: 'measures how soon the search finds published flaws' },
+  strategies: {
+    file: 'bench/strategies/index.ts',
+    does: 'measures how soon each strategy finds each mutant',
+  },
+  shrink: { file: 'bench/shrink/index.ts', does: 'shrinks a failure of every mutant' },
+  causes: {
+    file: 'bench/causes.ts',
+    does: 'shows how kinds and causes sort the failures of ten mutants',
+    built: true,
+  },
+  explore: { file: 'bench/explore.ts', does: 'measures states per second and memory of explorations' },
+  check: {
+    file: 'bench/check-reference.ts',
+    does: 'compares the checkers with published times of Porcupine',
+  },
+  'check-curve': { file: 'bench/check-curve.ts', does: 'measures time and memory of the checkers by size' },
+  'check-differential': {
+    file: 'bench/check-differential.ts',
+    does: 'compares the checkers with a search of all orders',
+  },
+  validate: { file: 'bench/validate/index.ts', does: 'compares the protocols with figures from papers' },
+  correct: { file: 'bench/correct.mjs', does: 'looks for false alarms in twenty correct systems' },
+  'like-node': {
+    file: 'bench/like-node.ts',
+    does: 'compares generated programs with plain Node',
+    built: true,
+    external: true,
+  },
+  programs: {
+    file: 'bench/programs.mjs',
+    does: 'compares digests of programs across processes and versions of Node',
+  },
+  starts: { file: 'bench/starts.mjs', does: 'measures CPU time and memory of the starts of services' },
+  orders: { file: 'bench/orders.mjs', does: 'measures three HTTP services, hosted and in plain Node' },
+  messages: { file: 'bench/messages.mjs', does: 'measures 1,000 messages with Kafka, RabbitMQ and MongoDB' },
+  clients: {
+    file: 'bench/clients.mjs',
+    does: 'runs the newest clients of PostgreSQL against an installed server',
+  },
+  races: { file: 'bench/races.mjs', does: 'measures the search for races with 20 and 200 routes' },
+  go: { file: 'bench/go.mjs', does: 'measures a start, a message and a seed of Go programs' },
+  'go-digests': {
+    file: 'bench/go-digests.mjs',
+    does: 'compares digests of a Go program across folders and versions',
+  },
+  'executed-files': {
+    file: 'bench/executed-files.mjs',
+    does: 'counts the source files that one command uses',
+  },
+  hunt: { file: 'bench/hunt/index.ts', does: 'stores a small failure of each mutant for the tests' },
+  plant: {
+    file: 'bench/plant/index.ts',
+    does: 'plants mistakes in a protocol, and counts those that its checks find',
+  },
+  'record-servers': {
+    file: 'scripts/record-servers.mjs',
+    does: 'records the answers of real servers to the probes',
+  },
+  'draw-failure': { file: 'scripts/draw-failure.mjs', does: 'draws the picture of the README' },
+  'draw-retry-storm': { file: 'bench/retry-storm.ts', does: 'draws docs/retry-storm.svg' },
+}
+
+/**
+ * Runs Node in the root of the package, and exits if it fails.
+ *
+ * @param {string[]} args
+ */
+function node(...args) {
+  const { status } = spawnSync(process.execPath, args, { stdio: 'inherit' })
+  if (status !== 0) process.exit(status ?? 1)
+}
+
+process.chdir(fileURLToPath(new URL('..', import.meta.url)))
+const [name, ...args] = process.argv.slice(2)
+
+if (name === undefined || !Object.hasOwn(benchmarks, name)) {
+  const rows = Object.entries(benchmarks).map(([one, { does }]) => `  ${one.padEnd(20)}${does}`)
+  const head = name === undefined ? 'Usage: npm run bench -- NAME' : `NAME: found "${name}"; expected one of`
+  console.log([head, ...rows].join('\n'))
+  process.exit(name === undefined ? 0 : 2)
+}
+
+const { file, built, external } = benchmarks[name]
+const isBundled = file.endsWith('.ts')
+node('scripts/install-tools.mjs')
+if (built === true || !isBundled) node('scripts/build-if-stale.mjs', '--js')
+const tsup = ['node_modules/tsup/dist/cli-default.js', '--config', 'bench/tsup.config.ts', '--silent']
+if (external === true) process.env.SEEDBED_BENCH_EXTERNAL = '1'
+if (isBundled) node(...tsup, `--entry.${name}`, file)
+node('--expose-gc', isBundled ? `build/bench/${name}.js` : file, ...args)
