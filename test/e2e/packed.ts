@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { TestProject } from 'vitest/node'
@@ -32,9 +32,13 @@ export default function setup(tests: TestProject): () => void {
 
   const manifest = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')) as {
     dependencies: Record<string, string>
+    optionalDependencies: Record<string, string>
     bin: Record<string, string>
   }
-  for (const name of Object.keys(manifest.dependencies)) {
+  const optional = Object.keys(manifest.optionalDependencies).filter((name) =>
+    existsSync(join(root, 'node_modules', name)),
+  )
+  for (const name of [...Object.keys(manifest.dependencies), ...optional]) {
     mkdirSync(dirname(join(modules, name)), { recursive: true })
     symlinkSync(join(root, 'node_modules', name), join(modules, name))
   }

@@ -17,5 +17,9 @@ try {
 }
 saveCaches()
 console.log(
-  JSON.stringify({ exports, compiled: searched.includes('@swc/core'), searched: searched.includes('leaf') }),
+  JSON.stringify({
+    exports,
+    compiled: searched.some((id) => /^@swc\/core-[^/]+$/.test(id)),
+    searched: searched.includes('leaf'),
+  }),
 )

@@ -1,5 +1,6 @@
 /** Corrects the types that swc records for decorators where tsc records others. ORMs derive the types of columns from them. */
 import type * as Swc from '@swc/core'
+import { parseSync } from './swc.js'
 
 /** For the type of an enum from another file, swc records the enum itself, and tsc `String` or `Number`. */
 export function withEnumTypes(code: string): string {
@@ -22,12 +23,12 @@ const SPACE = 32
 const LINE_BREAK = 10
 
 /** Replaces `null` and `undefined` in union types by spaces. Without `strictNullChecks`, tsc records `String` for `string | null`. */
-export function withoutNullTypes(source: string, compiler: typeof Swc, { parser }: Swc.JscConfig): string {
+export function withoutNullTypes(source: string, { parser }: Swc.JscConfig): string {
   if (!source.includes('@') || !/[^|]\|\s*(?:null|undefined)\b|\b(?:null|undefined)\s*\|[^|]/.test(source))
     return source
   // Positions count bytes. The semicolon makes the module begin at a known one.
   const bytes = Buffer.from(`;${source}`)
-  const tree = compiler.parseSync(bytes.toString(), parser)
+  const tree = parseSync(bytes.toString(), parser)
   const blank = (start: number, end: number): void => {
     for (let i = start - tree.span.start; i < end - tree.span.start; i++)
       if (bytes[i] !== LINE_BREAK) bytes[i] = SPACE

@@ -1,5 +1,4 @@
 /** Turns ES modules and TypeScript into the body of a function, with swc. */
-import { createRequire } from 'node:module'
 import process from 'node:process'
 import vm from 'node:vm'
 import type * as Swc from '@swc/core'
@@ -7,6 +6,7 @@ import { withEnumTypes, withoutNullTypes } from './metadata.js'
 import { laidOut, type Moved } from './layout.js'
 import { IMPORT, importsOf, isStatic, namesOf, withImportVariable, withoutSourceImports } from './lexer.js'
 import { isTypeScript } from './packages.js'
+import { transformSync } from './swc.js'
 import { fromCompiler, syntaxError } from './syntax-errors.js'
 import type { CompilerOptions } from './tsconfig.js'
 
@@ -20,11 +20,6 @@ export interface Transformed {
   /** The modules that an ES module imports, in order, each with the names that it must export. */
   readonly imports: readonly (readonly [id: string, names: readonly string[]])[]
 }
-
-const require = createRequire(import.meta.url)
-
-export const compilerVersion = (): string =>
-  (require('@swc/core/package.json') as { version: string }).version
 
 /** Node 22 removed `import … assert { … }`. */
 const ACCEPTS_ASSERT = Number.parseInt(process.versions.node) < 22
@@ -146,12 +141,11 @@ function swc(
   module: Swc.ModuleConfig,
   shown = source,
 ): { code: string; moved: Moved } {
-  const compiler = require('@swc/core') as typeof Swc
   const language = languageOf(file, options)
   const ignoresNull = language.transform?.decoratorMetadata === true && options?.strictNullChecks !== true
   let output: Swc.Output
   try {
-    output = compiler.transformSync(ignoresNull ? withoutNullTypes(source, compiler, language) : source, {
+    output = transformSync(ignoresNull ? withoutNullTypes(source, language) : source, {
       swcrc: false,
       configFile: false,
       inputSourceMap: false,
