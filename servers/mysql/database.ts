@@ -52,6 +52,9 @@ export class Database implements Queried {
   /** Ends the connections of the node's last incarnation, and returns the gate for the next one. */
   restart(surroundings: Surroundings, now: () => number): Gate {
     this.gate?.crash()
+    // Other global variables survive a crash, but this one would block programs for good.
+    if (this.gate !== undefined && !this.contents.settings.read_only)
+      this.server.control.rows('SET GLOBAL read_only = 0')
     this.now = now
     return (this.gate = new Gate(this.server, surroundings))
   }

@@ -1,7 +1,8 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest'
+import { at } from 'seedbed'
 import { installation } from './installation.js'
-import { connect, outcomeOf, play, simulated } from './lab.js'
+import { connect, outcomeOf, play, simulated, sleep } from './lab.js'
 
 const schema = `CREATE TABLE t (id int PRIMARY KEY); CREATE VIEW v AS SELECT id FROM t; CREATE PROCEDURE p() SELECT 1;
   CREATE USER reader IDENTIFIED BY 'secret'; GRANT SELECT ON app.* TO reader`
@@ -62,6 +63,16 @@ describe.skipIf(installation === undefined)('a user of mysql', () => {
       ],
     ],
   ])('%s', async (_, users, lines) => expect(await played(users, lines)).toEqual(lines))
+
+  it('can write again after a crash of a read-only server', async () => {
+    const script = async (): Promise<string> => {
+      await (await connect({ user: 'root' })).query('SET GLOBAL read_only = 1')
+      await sleep(5000)
+      return outcomeOf(await connect(), 'INSERT INTO t VALUES (1)')
+    }
+    const { value } = await simulated(script, { schema, faults: [at(1000).crash('db').until(1100)] })
+    expect(value).toBe('1 changed')
+  })
 
   it('gets other rights after a change of the user, and no dropped database', async () => {
     const script = async (): Promise<unknown[]> => {

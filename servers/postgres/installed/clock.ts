@@ -38,6 +38,10 @@ export const ofClock: Replacements = {
   'pg_last_xact_replay_timestamp()': {
     body: `SELECT CASE WHEN pg_catalog.pg_is_in_recovery() THEN ${timeIn(`'seedbed/${REPLAYED}'`)} END`,
   },
+  // The offset of a zone depends on the date.
+  'timezone(text, timetz)': {
+    body: `SELECT timezone(timezone($1, ${TRANSACTION}) - timezone('UTC', ${TRANSACTION}), $2)`,
+  },
   'pg_timezone_names()': {
     language: 'plpgsql',
     body: `DECLARE own text := current_setting('timezone'); moment timestamptz := ${TRANSACTION}; BEGIN

@@ -1,8 +1,9 @@
 import { CONNECTION, keywords, ofClock, START, timeIn, TRANSACTION, words } from './clock.js'
+import { dynamicSql } from './dynamic-sql.js'
 import { extensions } from './extensions.js'
 import { ofRandomness, ticks } from './randomness.js'
 import { created, type Replacement, type Replacements, replacing, tools } from './replacement.js'
-import { dynamicSql, ownSettings } from './translate.js'
+import { ownSettings } from './translate.js'
 
 /** The clocks and the random numbers of the node. */
 export interface Machine {
@@ -88,7 +89,7 @@ const REFUSED = new RegExp(
   `^pg_(${[
     'read_(binary_)?file|stat_file|ls_|config$|current_logfile|show_all_file_settings|hba_file_rules|ident_file_mappings',
     'get_(backend_memory|shmem|aios|loaded_modules)|log_backend_memory|control_(checkpoint|recovery)',
-    'xact_commit_timestamp|last_committed_xact|isolation_test|safe_snapshot|available_wal_summ|wal_summary|get_wal_summarizer',
+    'xact_commit_timestamp|backup_start_time|last_committed_xact|isolation_test|safe_snapshot|available_wal_summ|wal_summary|get_wal_summarizer',
     'stat_get_(db_(?!numbackends)|backend_|bgwriter|buf_|checkpoint|archiver|wal$|io$|slru|recovery_prefetch|snapshot_timestamp)',
   ].join('|')})`,
 )

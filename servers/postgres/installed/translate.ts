@@ -1,7 +1,7 @@
 import { HEAD, type Message, messagesIn, message, query, textIn } from '../protocol.js'
 import { isBlank, tokensIn } from '../script.js'
 import { KEYWORDS } from './clock.js'
-import { created, refusal } from './replacement.js'
+import { refusal } from './replacement.js'
 
 /** Settings that PostgreSQL would apply by the real clock, or that would hide messages from the gate, with their defaults. It gets them under other names. */
 export const ownSettings = {
@@ -31,11 +31,11 @@ const RELEVANT = new RegExp(
   'i',
 )
 
-/** Statements that measure real times or start real programs, with their names. */
+/** The words of statements that measure real times or start real programs, by the name of the feature. */
 const REFUSED: Readonly<Record<string, RegExp>> = {
   'EXPLAIN ANALYZE without TIMING OFF and SUMMARY OFF':
-    /^\s*explain\s*(analy[sz]e\b|\((?!(?=[^)]*timing (off|false))[^)]*summary (off|false))[^)]*\banaly[sz]e\b(?! (off|false)))/i,
-  'COPY with a PROGRAM': /^\s*copy\b[^']*\b(from|to)\s+program\b/i,
+    /^explain (analy[sz]e\b|\((?!(?=[^)]*timing (off|false))[^)]*summary (off|false))[^)]* analy[sz]e (?!off|false))/,
+  'COPY with a PROGRAM': /^copy .* (from|to) program e?['$]/s,
 }
 
 /** Matches the tokens before a string that contains code: the body of a function, or the query for a function that runs it. */
@@ -51,9 +51,7 @@ export function translated(sql: string, isBody = false): string {
   if (!RELEVANT.test(sql)) return sql
   const shown = SHOW.exec(sql)?.[1].toLowerCase()
   if (shown !== undefined) return `SELECT pg_catalog.current_setting('${shown}') AS ${shown}`
-  const refused = Object.keys(REFUSED).find((name) => REFUSED[name].test(sql))
-  if (refused !== undefined) return `SELECT ${refusal(refused)}`
-  const tokens = tokensIn(sql)
+  const tokens = withRefusals(tokensIn(sql))
   const places = tokens.flatMap((token, i) => (isBlank(token) ? [] : i))
   const words = places.map((i) => tokens[i].toLowerCase())
   const additions: [n: number, text: string][] = []
@@ -84,6 +82,22 @@ export function translated(sql: string, isBody = false): string {
   return tokens.join('')
 }
 
+/** Replaces each refused statement by one that fails. */
+function withRefusals(tokens: readonly string[]): string[] {
+  const statements: string[][] = [[]]
+  for (const token of tokens)
+    if (token === ';') statements.push([token], [])
+    else statements.at(-1)!.push(token)
+  return statements.flatMap((statement) => {
+    const code = statement
+      .filter((token) => !isBlank(token))
+      .join(' ')
+      .toLowerCase()
+    const feature = Object.keys(REFUSED).find((name) => REFUSED[name].test(code))
+    return feature === undefined ? statement : tokensIn(`SELECT ${refusal(feature)}`)
+  })
+}
+
 /** Returns the position of the next word that matches a pattern outside of parentheses. */
 function endOf(words: readonly string[], from: number, end: RegExp): number {
   let at = from
@@ -91,17 +105,6 @@ function endOf(words: readonly string[], from: number, end: RegExp): number {
     depth += Number(words[at] === '(') - Number(words[at] === ')')
   return at
 }
-
-/** Creates the function that translates the SQL of an `EXECUTE`, which is known only when it runs. */
-export const dynamicSql: string = created('seedbed_sql(text) RETURNS text STRICT', {
-  body: String.raw`SELECT coalesce(string_agg(CASE
-      WHEN t ~* '^(${CLOCKS.join('|')})\M' THEN 'pg_catalog.' || t || CASE WHEN t ~ '[(]' THEN '' ELSE '()' END
-      WHEN t ~* '^tablesample\s+(system|bernoulli)\M.*[)]$' THEN t || ' REPEATABLE (pg_catalog.random())'
-      WHEN t ~* '^tablesample\s+system_' THEN ${refusal('TABLESAMPLE SYSTEM_ROWS or SYSTEM_TIME')}
-      ELSE t END, '' ORDER BY n), '')
-    FROM regexp_matches($1, $tokens$'[^']*'|"[^"]*"|--[^\n]*|tablesample\s+\w+\s*\([^()]*\)(?:\s*repeatable)?|(?:[.]|as\s+)?\w+(?:\s*[(])?|.$tokens$, 'gi')
-      WITH ORDINALITY tokens (parts, n), concat(parts[1]) t`,
-})
 
 /** Translates the statement in a message. */
 export function translatedMessage(one: Message): Message {

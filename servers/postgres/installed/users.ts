@@ -9,10 +9,10 @@ const MARK = 'created by seedbed at its first login'
 
 /** Matches the statements of migrations. The user of a container is a superuser, so they may create any extension or disable all triggers. */
 const MIGRATES =
-  /(^|; )(create(?! temp)|alter(?! system)|drop|truncate|grant|revoke|comment|reassign|refresh|reindex|cluster|do|(update|delete from) pg_\w+)\b|\b(re)?set (local |session )?(role|session_replication_role)\b/
-const MAY_MIGRATE = /\b(create|alter|drop|truncate|grant|revoke|comment|re\w+|cluster|do|set|pg_\w+)\b/i
-/** Matches a call that changes the role, together with its parameters. */
-const SETS_ROLE = /\bset_config\b[^]*\b(session_replication_)?role\b/i
+  /(^|; )(create(?! temp)|alter(?! system)|drop|truncate|grant|revoke|comment|reassign|refresh|reindex|cluster|do|(update|delete from) pg_\w+|(re)?set (local |session )?(session_replication_)?role)\b/
+/** Matches a call that changes the role, and a parameter that names this setting alone or in a list of pairs. */
+const SETS_ROLE = /\bset_config\s*\(\s*'(session_replication_)?role'/i
+const NAMES_ROLE = /^role$|\["role",/
 const OF_ROLES = /(^|; )(create|alter|drop) (role|user|group)\b/
 const CREATES_ROLE = /\bcreate\s+(?:role|user)\s+(?:"([^"]+)"|(\w+))/gi
 
@@ -79,8 +79,7 @@ export class Users {
     if (user === undefined) return
     const { migrating } = user
     for (const other of migrating) if (other.wait === undefined) migrating.delete(other)
-    if (this.isSetUp || migrates(user, sql) || SETS_ROLE.test([sql, ...values].join(' ')))
-      migrating.add(connection)
+    if (this.isSetUp || migrates(user, sql) || setsRole(sql, values)) migrating.add(connection)
     if (user.isSuperuser !== migrating.size > 0) {
       user.isSuperuser = migrating.size > 0
       const change = `ALTER ROLE ${quoted(user.name)} ${user.isSuperuser ? '' : 'NO'}SUPERUSER`
@@ -126,10 +125,12 @@ export class Users {
 }
 
 function migrates({ isOwner }: User, sql: string): boolean {
-  if (!MAY_MIGRATE.test(sql)) return false
   const code = tokensIn(sql)
     .filter((token) => !isBlank(token) && /^(\w+|;)$/.test(token))
     .join(' ')
     .toLowerCase()
   return MIGRATES.test(code) && (isOwner || !OF_ROLES.test(code))
 }
+
+const setsRole = (sql: string, values: readonly (string | null)[]): boolean =>
+  SETS_ROLE.test(sql) || (/\bset_config\b/i.test(sql) && values.some((value) => NAMES_ROLE.test(value ?? '')))

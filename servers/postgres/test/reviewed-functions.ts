@@ -3,7 +3,7 @@ export const REVIEWED: Readonly<Record<string, string>> = {
   'The gate seeds them in each connection.': 'random random_normal',
   'They are triggers, or read and change only the data of the database.': `RI_FKey_\\w+ suppress_redundant_updates_trigger tsvector_update_trigger(_column)?
     unique_key_recheck autoinc insert_username lo_manage check_(foreign|primary)_key triggered_change_notification
-    nextval currval lastval setval pg_sequence_last_value pg_get_sequence_data currtid2 pg_nextoid
+    nextval currval lastval setval pg_sequence_last_value pg_get_sequence_data currtid2? pg_nextoid
     lo_(close|creat|create|from_bytea|get|lseek|lseek64|open|put|tell|tell64|truncate|truncate64|unlink) loread lowrite
     (cursor|query)_to_xml\\w* ts_rewrite ts_stat xslt_process dblink_(build_sql_\\w+|get_pkey)
     pg_partition_(ancestors|tree) pg_extension_config_dump pg_(clear|restore)_(attribute|relation)_stats amvalidate plpgsql_validator`,

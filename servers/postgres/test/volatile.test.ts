@@ -73,6 +73,17 @@ const CASES: readonly (readonly [sql: string, outcome: string | RegExp, since?: 
   ["DO 'BEGIN INSERT INTO t (n, at) VALUES (5, LOCALTIMESTAMP); END'; SELECT at FROM t WHERE n = 5", TODAY],
   ["SELECT * FROM crosstab('SELECT 1, 1, current_date') AS (a int, b date)", '1,2030-01-01'],
   ['SELECT assigned()', TODAY],
+  ["SELECT timetz '10:00+00' AT TIME ZONE 'Australia/Sydney'", '21:00:00+11'],
+  [
+    `DO $$ BEGIN EXECUTE 'CREATE FUNCTION made() RETURNS date LANGUAGE sql AS ''SELECT current_date'''; END $$;
+      SELECT made(), dynamic('SELECT $a$it''s current_date $a$ || E''\\'''' || current_date -- it''s')`,
+    "2030-01-01,it's current_date '2030-01-01",
+  ],
+  ["SELECT dynamic('SELECT n FROM big TABLESAMPLE system_rows (3)')", REFUSED],
+  [
+    "DO $$ BEGIN EXECUTE 'SET LOCAL statement_timeout = 1'; END $$; SELECT count(*) FROM big, generate_series(1, 50)",
+    '250000',
+  ],
   [
     "CREATE TEMP TABLE u (at timestamptz, note text); INSERT INTO u VALUES (' NOW() ', 'now'); SELECT at = now(), note FROM u",
     't,now',
@@ -108,7 +119,7 @@ const CASES: readonly (readonly [sql: string, outcome: string | RegExp, since?: 
   ['SELECT xact_commit FROM pg_stat_database', REFUSED],
   ['SELECT pg_catalog."pg_read_file"(\'postmaster.pid\')', REFUSED],
   ["SELECT dblink_connect('dbname=postgres')", REFUSED],
-  ['EXPLAIN (ANALYZE, BUFFERS) SELECT 1', REFUSED],
+  ['SELECT 1; /* plan */ EXPLAIN (ANALYZE, BUFFERS) SELECT 1', REFUSED],
   ['EXPLAIN (ANALYZE, TIMING OFF, SUMMARY OFF) SELECT 1', /^Result/],
   ["COPY t FROM PROGRAM 'date'", REFUSED],
   [

@@ -2,7 +2,7 @@ import { isName, tokensOf, unquoted } from './tokens.js'
 
 type Kind = 'read' | 'update' | 'insert' | 'delete' | 'lock'
 
-/** The tables and functions that one statement names. */
+/** The tables and functions in a statement. */
 export interface Analysis {
   readonly tokens: readonly string[]
   /** Whether it does nothing but read, write or lock rows. */
