@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { programs } from 'seedbed/node'
-import { survey } from '../../src/tools/cli/node/survey.js'
+import { survey } from '../../src/tools/init/survey.js'
 
 it.each([
   ['answers in another protocol', '', 'hello', false],

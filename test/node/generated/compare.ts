@@ -18,8 +18,8 @@ export interface Compared {
  */
 const ATTEMPTS = [1, 4, 4, 1, 16, 4, 16, 1, 64, 64].map((pace, i) => ({ pace, atOnce: i === 0 ? 16 : 8 }))
 
-/** The most simulated runs of a program that differs while the network splits its writes. */
-const MOST_SPLIT = 20
+/** The most simulated runs of a program that differs while the network disturbs it. */
+const MOST_RUNS = 20
 
 interface Case {
   readonly program: Generated
@@ -41,18 +41,18 @@ export async function compare(all: readonly Generated[], seed: number, node: Pla
     const some = open()
     for (const [i, strands] of (await node.run(programsOf(some), pace, atOnce)).entries())
       some[i].plain.push(strands)
-    // Node does not define the boundaries of chunks, so only a run with those of loopback can be different.
-    for (let n = 1; attempt === 0 && n < MOST_SPLIT; n++) {
-      const split = open().filter(({ simulated }) => simulated.isSplit)
-      if (split.length === 0) break
-      for (const [i, again] of (await simulate(programsOf(split), seed + n)).entries())
-        split[i].simulated = again
+    // Node defines neither the boundaries of chunks nor the races of a reset, so only a run without them can be different.
+    for (let n = 1; attempt === 0 && n < MOST_RUNS; n++) {
+      const disturbed = open().filter(({ simulated }) => simulated.isDisturbed)
+      if (disturbed.length === 0) break
+      for (const [i, again] of (await simulate(programsOf(disturbed), seed + n)).entries())
+        disturbed[i].simulated = again
     }
   }
-  return cases.map(({ program, plain, simulated: { strands, isSplit } }) => {
+  return cases.map(({ program, plain, simulated: { strands, isDisturbed } }) => {
     const both = { program, plain, simulated: strands }
     if (isAmong(strands, plain)) return { ...both, verdict: 'equal' }
-    const reason = isSplit ? undefined : contradiction(strands, plain)
+    const reason = isDisturbed ? undefined : contradiction(strands, plain)
     return { ...both, reason, verdict: reason === undefined ? 'not defined by Node' : 'different' }
   })
 }

@@ -1,3 +1,9 @@
+import { readFileSync } from 'node:fs'
+
+const pem = (name: string): string =>
+  readFileSync(new URL(`../like-node/programs/lib/${name}.pem`, import.meta.url), 'utf8')
+const KEYS = JSON.stringify({ key: pem('ec'), cert: pem('ec-certificate') })
+
 const SIDES = `const client = strand('client'), server = strand('server', 'server')`
 
 /** Returns a program in which the client connects, and then does this with its `socket`. */
@@ -51,6 +57,22 @@ await step(client, server, 'io', () => { client.socket.destroy(); client.event('
   "HTTP/2: the promises of 'end' run before 'close'": http2(`it.respond(); it.end('x')`),
   "HTTP/2: a stream with several writes emits 'finish'": http2(`it.respond(); it.write('x'); it.end('y')`),
   'HTTP/2: a reset leaves before immediates': http2('it.close(8)'),
+  "TLS: the promises of 'connect' and 'connection' run before the handshake ends": `${SIDES}
+const address = await listen(server.watch(tls.createServer(${KEYS}, (socket) => socket.on('error', () => {})), 'server', 'connection secureConnection', { immediate: false }))
+await step(client, server, 'io', () => {
+  const socket = tls.connect({ ...address, rejectUnauthorized: false }).on('error', () => {})
+  atEnd(() => socket.destroy())
+  client.watch(socket, 'socket', 'connect secureConnect', { immediate: false })
+})`,
+  'data that was written before a reset arrives': `${connecting(
+    `net.createServer((socket) => (server.socket = socket))`,
+    `socket.on('data', client.log).on('error', () => {})`,
+  )}
+await step(server, client, 'io', () => { server.socket.write('x'); server.socket.resetAndDestroy() })`,
+  'a read of no bytes calls back in a tick': alone(
+    'io',
+    `const fd = fs.openSync(folder() + '/a', 'w+'); atEnd(() => fs.closeSync(fd)); fs.read(fd, Buffer.alloc(1), 0, 0, 0, me.callback('read')); me.event('returned')`,
+  ),
   'immediates run before the callback of a file': alone(
     'io',
     `await new Promise((resolve) => { fs.stat('/', () => resolve(me.event('stat'))); me.event('returned') })`,

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import path from 'node:path'
 import { run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
+import type { TraceEvent } from 'seedbed/trace'
 
 export interface Generated {
   readonly family: string
@@ -17,8 +18,8 @@ export type Strands = Readonly<Record<string, readonly string[]>>
 
 export interface Simulated {
   readonly strands: Strands
-  /** Whether the network has split a short write, which loopback never does. */
-  readonly isSplit: boolean
+  /** Whether the network has split a short write, or has let a reset overtake data. Real networks may do both, but loopback never does. */
+  readonly isDisturbed: boolean
 }
 
 /** The benchmark bundles this file, so its own place says nothing. */
@@ -62,16 +63,36 @@ export async function simulate(all: readonly Generated[], seed: number): Promise
   const of = scenario({ name: 'generated', servers, duration: all.length * SLOT, checks: [] })
   const { trace, violations } = await run(of, { seed, trace: true })
   if (violations.length > 0) throw new Error(violations[0].message)
-  const results = all.map(() => ({ strands: {}, isSplit: false }))
-  let lastShort: string | undefined
-  for (const { kind, at, cause, payload } of trace!) {
-    const result = results[Math.floor(at / SLOT)]
-    if (kind === 'log' && String(payload).startsWith('{'))
-      Object.assign(result.strands, JSON.parse(payload as string))
-    const { id, data } = (payload ?? {}) as { id?: string; data?: string }
-    if (kind !== 'send' || data === undefined) continue
-    if (lastShort === `${cause} ${id}`) result.isSplit = true
-    lastShort = data.length < SEGMENT ? `${cause} ${id}` : undefined
+  const results = all.map(() => ({ strands: {}, isDisturbed: false }))
+  const disturbs = disturbances()
+  for (const event of trace!) {
+    const result = results[Math.floor(event.at / SLOT)]
+    if (event.kind === 'log' && String(event.payload).startsWith('{'))
+      Object.assign(result.strands, JSON.parse(event.payload as string))
+    if (disturbs(event)) result.isDisturbed = true
   }
   return results
+}
+
+/** Returns a function that follows the events of a run, and tells whether one splits a short write, or delivers a reset before earlier segments. */
+function disturbances(): (event: TraceEvent) => boolean {
+  const underway = new Map<string, number>()
+  let lastShort: string | undefined
+  return ({ kind, cause, payload }) => {
+    const { type, id, up, n, data } = (payload ?? {}) as {
+      type?: string
+      id?: string
+      up?: boolean
+      n?: number
+      data?: string
+    }
+    const direction = `${id} ${up}`
+    const count = underway.get(direction) ?? 0
+    if (n !== undefined) underway.set(direction, count + (kind === 'send' ? 1 : -1))
+    if (kind === 'deliver') return type === 'tcp rst' && count > 0
+    if (data === undefined) return false
+    const isSplit = lastShort === `${cause} ${direction}`
+    lastShort = data.length < SEGMENT ? `${cause} ${direction}` : undefined
+    return isSplit
+  }
 }

@@ -146,6 +146,8 @@ function inThreads(host: Host, steps: Steps, { file, signal, done }: Work): void
   }
   const first = steps.next()
   if (signal?.aborted === true) done(new AbortError(signal))
+  // A call with nothing to do, such as a read of no bytes, needs no thread.
+  else if (first.done === true) process.nextTick(follow, first)
   else follow(first)
 }
 

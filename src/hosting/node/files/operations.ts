@@ -108,6 +108,7 @@ export function operationsOf(calls: Calls): Record<string, Operation> {
     *read(given, ...rest) {
       const fd = fdOf(given)
       const { bytes, position } = spanOf(rest)
+      if (bytes.length === 0) return 0
       yield
       return calls.call('read', (files) => files.read(fd, bytes, position))
     },
@@ -135,6 +136,7 @@ export function operationsOf(calls: Calls): Record<string, Operation> {
     *writev(given: unknown, parts: ArrayBufferView[], position?: number | null) {
       const fd = fdOf(given)
       const bytes = Buffer.concat(parts.map((part) => bytesOf(part)))
+      if (parts.length === 0) return 0
       yield
       return calls.write(fd, bytes, position ?? null)
     },

@@ -1,6 +1,7 @@
 import net from 'node:net'
 import tls from 'node:tls'
-import type { Incarnation } from '../incarnation.js'
+import { inContext } from '../effects.js'
+import { current, type Incarnation } from '../incarnation.js'
 import type { Socket } from '../tcp/handle.js'
 import { agreedWith, agreeOn, announce, protocolsOf } from '../tcp/alpn.js'
 import { normalized } from '../tcp/internals.js'
@@ -80,9 +81,10 @@ export function routeTls(): void {
       const listener = given.find((each) => typeof each === 'function') as (() => void) | undefined
       const accept = (socket: Socket): void => {
         // A client counts as authorized only if the server requested a certificate.
-        shakeHands(secure(socket, {}), options.requestCert === true)
+        shakeHands(secure(socket, {}), options.requestCert === true, () =>
+          server.emit('secureConnection', socket),
+        )
         Object.assign(socket, { alpnProtocol: agreedWith(incarnation, socket) })
-        server.emit('secureConnection', socket)
       }
       ;(net.Server as unknown as (...given: unknown[]) => void).call(server, options, accept)
       announce(incarnation, server, protocolsOf(options.ALPNProtocols))
@@ -143,14 +145,17 @@ function greet(
   Object.assign(socket, { authorizationError: code })
 }
 
-/** Completes the handshake, which exchanges no data. */
-function shakeHands(socket: Socket, authorized = true): void {
-  Object.assign(socket, { authorized, secureConnecting: false })
-  process.nextTick(() => {
+/** Completes the handshake in the next callback. It exchanges no data. */
+function shakeHands(socket: Socket, authorized = true, accepted?: () => void): void {
+  Object.assign(socket, { authorized })
+  const complete = (): void => {
     if (socket.destroyed) return
+    Object.assign(socket, { secureConnecting: false })
+    accepted?.()
     socket.emit('secure')
     socket.emit('secureConnect')
-  })
+  }
+  current()!.loop.continueWith(inContext(complete))
 }
 
 /** Returns a TLS socket over another stream. Packages create one to find out its class. Using it throws an error. */

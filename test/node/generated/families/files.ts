@@ -20,7 +20,10 @@ const call = oneOf(
   code`access(${file}`,
   code`readFile(${file}, { signal: AbortSignal.abort() }`,
   code`writeFile(${file}, ${text}, { signal: AbortSignal.abort() }`,
+  code`cp(${file}, \`\${dir}/c\``,
+  code`readlink(${file}`,
   'readdir(dir',
+  'mkdtemp(`${dir}/t`',
   'mkdir(`${dir}/d/e`, { recursive: true }',
 )
 
@@ -28,9 +31,28 @@ const inThreadPool = oneOf(
   `dns.lookup('localhost'`,
   `dns.lookup('127.0.0.1'`,
   `crypto.pbkdf2('a', 'b', 1, 8, 'sha1'`,
+  `crypto.scrypt('a', 'b', 8, { N: 2 }`,
+  `crypto.hkdf('sha1', 'a', 'b', 'c', 8`,
+  `crypto.generateKey('hmac', { length: 64 }`,
   'crypto.randomBytes(4',
+  'crypto.randomFill(Buffer.alloc(4)',
   `zlib.gzip('text'`,
   `zlib.gunzip('text'`,
+)
+
+const promised = oneOf(
+  `dns.promises.lookup('localhost')`,
+  `dns.promises.lookup('127.0.0.1')`,
+  `crypto.subtle.digest('SHA-1', Buffer.alloc(1))`,
+)
+
+const onDescriptor = oneOf(
+  'read(fd, Buffer.alloc(4), 0, 4, 0',
+  'read(fd, Buffer.alloc(4), 0, 0, 0',
+  `write(fd, 'x'`,
+  'writev(fd, []',
+  'fstat(fd',
+  'ftruncate(fd, 1',
 )
 
 const onHandle = oneOf(
@@ -48,10 +70,21 @@ const writeStream = code`me.watch(fs.createWriteStream(${file}, { highWaterMark:
 const closed = (stream: Source, use: Source): Source =>
   code`await new Promise((resolve) => { const s = ${stream}.on('close', resolve); ${use} })`
 
+const withCallback = (start: Source): Source =>
+  code`await new Promise((resolve) => { ${start}, (error) => resolve(me.callback('called #')(error))); me.event('returned #') })`
+const withPromise = (promise: Source): Source =>
+  code`{ const done = ${promise}${OUTCOME}; me.event('returned #'); await done }`
+
 const operation = oneOf(
-  code`await new Promise((resolve) => { fs.${call}, (error) => resolve(me.callback('called #')(error))); me.event('returned #') })`,
-  code`{ const done = fs.promises.${call})${OUTCOME}; me.event('returned #'); await done }`,
-  code`await new Promise((resolve) => { ${inThreadPool}, (error) => resolve(me.callback('called #')(error))); me.event('returned #') })`,
+  withCallback(code`fs.${call}`),
+  withPromise(code`fs.promises.${call})`),
+  withCallback(inThreadPool),
+  withPromise(promised),
+  code`{ const fd = fs.openSync(\`\${dir}/a\`, 'a+'); ${withCallback(code`fs.${onDescriptor}`)}; ${withCallback(code`fs.close(fd`)} }`,
+  closed(
+    code`me.watch(zlib.createGzip(), 'gzip #', 'finish end close')`,
+    code`s.resume(); ${some(code`s.write(${text}, me.callback('written #'))`, 2)}; s.end()`,
+  ),
   code`{ const handle = me.watch(await fs.promises.open(\`\${dir}/a\`, 'a+'), 'handle #', 'close'); ${some(code`await handle.${onHandle}${OUTCOME}`, 3)}; await handle.close()${OUTCOME} }`,
   closed(
     readStream,

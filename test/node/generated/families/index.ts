@@ -1,6 +1,7 @@
 import { files } from './files.js'
 import { fetches, http, http2, pipelining } from './http.js'
 import { promises, timers } from './loop.js'
+import { servers } from './servers.js'
 import { backPressure, sockets } from './sockets.js'
 import { code, numbered, oneOf, type Source } from './source.js'
 import { streams } from './streams.js'
@@ -11,6 +12,7 @@ const single = {
   streams,
   files,
   sockets,
+  servers,
   'back-pressure': backPressure,
   http,
   pipelining,

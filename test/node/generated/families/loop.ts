@@ -1,12 +1,21 @@
 import fc from 'fast-check'
 import { code, phase, type Source } from './source.js'
 
-/** The time at which a block would run if code took no time, and the time at which the timers for each later time were set, ms. */
+/** The time at which a block would run if code took no time, ms, and which block has set the timers for each later time. */
 interface Clock {
   readonly now: number
-  readonly setAt: Map<number, number>
+  readonly setBy: Map<number, string>
+  /** The path from the first block to this one. */
+  readonly block: string
 }
 type Block = (clock: Clock) => string
+type Statement = (clock: Clock, place: number) => string
+
+const inside = (clock: Clock, place: number, delay = 0): Clock => ({
+  ...clock,
+  now: clock.now + delay,
+  block: `${clock.block}.${place}`,
+})
 
 /** Statements that run a block, `$`, without a delay. */
 const PROMISES = [
@@ -54,12 +63,13 @@ const TIMERS = [
 const fill = (frame: string, body: string): string =>
   frame.replace('$ ', () => `${body} `).replace(/\$$/, () => body)
 
-/** Returns a delay whose timers are not due together with one that was set at another time. In plain Node, microseconds would decide between them. */
-function freeDelay({ now, setAt }: Clock, wanted: number, times: number): number {
+/** Returns a delay whose timers are not due together with those of another block. In plain Node, microseconds would decide between them. */
+function freeDelay({ now, setBy, block }: Clock, wanted: number, times: number): number {
   for (let delay = wanted; ; delay++) {
-    const starts = Array.from({ length: times }, (_, i) => now + i * delay)
-    if (starts.some((start) => (setAt.get(start + delay) ?? start) !== start)) continue
-    for (const start of starts) setAt.set(start + delay, start)
+    const owner = `${block}: ${delay}`
+    const due = Array.from({ length: times }, (_, i) => now + (i + 1) * delay)
+    if (due.some((at) => (setBy.get(at) ?? owner) !== owner)) continue
+    for (const at of due) setBy.set(at, owner)
     return delay
   }
 }
@@ -68,26 +78,26 @@ function blockOf(depth: number, frames: readonly string[], hasTimers: boolean): 
   if (depth === 0) return fc.constant(() => 'log(#)')
   const inner = blockOf(depth - 1, frames, hasTimers)
   const atOnce = fc.tuple(fc.constantFrom(...frames), inner).map(
-    ([frame, body]): Block =>
-      (clock) =>
-        fill(frame, body(clock)),
+    ([frame, body]): Statement =>
+      (clock, place) =>
+        fill(frame, body(inside(clock, place))),
   )
   const later = fc
     .tuple(fc.constantFrom(...TIMERS), fc.integer({ min: 1, max: 2 }), inner)
-    .map(([[times, frame], wanted, body]): Block => (clock) => {
+    .map(([[times, frame], wanted, body]): Statement => (clock, place) => {
       const delay = freeDelay(clock, wanted, times)
-      return fill(frame.replace('@', `ms(${delay})`), body({ ...clock, now: clock.now + times * delay }))
+      return fill(frame.replace('@', `ms(${delay})`), body(inside(clock, place, times * delay)))
     })
   return fc
     .array(hasTimers ? fc.oneof(atOnce, later) : atOnce, { maxLength: 3 })
-    .map((all) => (clock) => ['log(#)', ...all.map((one) => one(clock))].join('; '))
+    .map((all) => (clock) => ['log(#)', ...all.map((one, i) => one(clock, i))].join('; '))
 }
 
 function programOf(block: fc.Arbitrary<Block>): Source {
   const body = block.map((render) => {
-    const setAt = new Map<number, number>()
-    const text = render({ now: 0, setAt })
-    return `() => { ${text}; return timers.setTimeout(ms(${Math.max(0, ...setAt.keys()) + 1})) }`
+    const setBy = new Map<number, string>()
+    const text = render({ now: 0, setBy, block: '' })
+    return `() => { ${text}; return timers.setTimeout(ms(${Math.max(0, ...setBy.keys()) + 1})) }`
   })
   return code`const { log, event } = strand('loop #')
 let last, timer

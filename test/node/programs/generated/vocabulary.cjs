@@ -2,7 +2,7 @@
 const fs = require('node:fs')
 
 const modules = Object.fromEntries(
-  ['crypto', 'dns', 'fs', 'http', 'http2', 'net', 'stream', 'zlib'].map((name) => [
+  ['crypto', 'dns', 'fs', 'http', 'http2', 'net', 'stream', 'tls', 'zlib'].map((name) => [
     name,
     require(`node:${name}`),
   ]),
@@ -29,11 +29,12 @@ class Strand {
   bytes = 0
   /** Is called once, at the next input from the other side. */
   reaction = undefined
+  hasImmediates = true
 
   log = (text) => void this.lines.push(String(text))
 
   /** Logs an event, and later when its tick, its promises and its immediate run. */
-  event = (text, { immediate = true } = {}) => {
+  event = (text, { immediate = this.hasImmediates } = {}) => {
     this.log(text)
     process.nextTick(this.log, `  tick of ${text}`)
     void Promise.resolve().then(() => this.log(`  promise of ${text}`))
@@ -50,9 +51,13 @@ class Strand {
     return emitter
   }
 
-  /** Logs an event that the other side has caused, and reacts to it. */
-  input(text, options) {
-    this.event(text, options)
+  /** Logs an event that the other side has caused, and reacts to it. Without `immediate`, no event of this callback logs one. */
+  input(text, { immediate = true } = {}) {
+    if (!immediate) {
+      this.hasImmediates = false
+      afterRounds(() => (this.hasImmediates = true), 8)
+    }
+    this.event(text)
     const { reaction } = this
     this.reaction = undefined
     reaction?.()
