@@ -206,7 +206,7 @@ function report(points: readonly Point[]): void {
   console.log(table.toString())
   const files = [
     'build/bench/check-curve.svg',
-    ...(process.argv.includes('--write') ? ['docs/check-curve.svg'] : []),
+    ...(process.argv.includes('--write') ? ['docs/pictures/check-curve.svg'] : []),
   ]
   mkdirSync('build/bench', { recursive: true })
   for (const file of files) {

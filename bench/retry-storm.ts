@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { at, run, type Plan } from 'seedbed'
 import { retryStorm } from 'seedbed/scenarios'
 
-/** Draws docs/retry-storm.svg: the same outage and seed with each countermeasure. */
+/** Draws docs/pictures/retry-storm.svg: the same outage and seed with each countermeasure. */
 const SEED = 1
 const LENGTH = 40
 const TROUBLE = [8, 10.5] as const
@@ -91,7 +91,7 @@ const key = [
   )
   .join('')
 writeFileSync(
-  'docs/retry-storm.svg',
+  'docs/pictures/retry-storm.svg',
   [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${2 * PANEL.width} ${2 * PANEL.height + 50}" font-family="sans-serif" font-size="11" fill="#24292f">`,
     '<rect width="100%" height="100%" fill="#ffffff"/>',
@@ -100,4 +100,4 @@ writeFileSync(
     '</svg>\n',
   ].join('\n'),
 )
-process.stderr.write('written: docs/retry-storm.svg\n')
+process.stderr.write('written: docs/pictures/retry-storm.svg\n')

@@ -74,7 +74,7 @@ const benchmarks = {
     does: 'records the answers of real servers to the probes',
   },
   'draw-failure': { file: 'scripts/draw-failure.mjs', does: 'draws the picture of the README' },
-  'draw-retry-storm': { file: 'bench/retry-storm.ts', does: 'draws docs/retry-storm.svg' },
+  'draw-retry-storm': { file: 'bench/retry-storm.ts', does: 'draws docs/pictures/retry-storm.svg' },
 }
 
 /**

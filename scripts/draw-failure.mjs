@@ -1,4 +1,4 @@
-// Draws docs/failure.svg, the picture in the README: the failure of examples/orders.ts without its marked line.
+// Draws docs/pictures/failure.svg, the picture in the README: the failure of examples/orders.ts without its marked line.
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { chromium } from 'playwright-core'
@@ -45,10 +45,10 @@ try {
   )
   const escaped = title.replaceAll('&', '&amp;').replaceAll('<', '&lt;')
   writeFileSync(
-    `${root}docs/failure.svg`,
+    `${root}docs/pictures/failure.svg`,
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" role="img"><title>${escaped}</title><style>${style}</style><rect class="ground" width="100%" height="100%" rx="10"/>${svg}</svg>\n`,
   )
 } finally {
   await browser.close()
 }
-execFileSync('npx', ['oxfmt', 'docs/failure.svg'], { cwd: root })
+execFileSync('npx', ['oxfmt', 'docs/pictures/failure.svg'], { cwd: root })

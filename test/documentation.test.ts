@@ -63,10 +63,10 @@ it('the paragraphs of all pages end with a complete sentence', () => {
   expect(cut).toEqual([])
 })
 
-it('docs/strategies.md quotes rows of the table that was measured', () => {
+it('docs/explanations/strategies.md quotes rows of the table that was measured', () => {
   const rows = (file: string) =>
     readFileSync(join(root, file), 'utf8').match(/^\| [\w-]+ \| d\d \|.*$/gm) ?? []
-  const quoted = rows('docs/strategies.md')
+  const quoted = rows('docs/explanations/strategies.md')
   expect(quoted).toHaveLength(10)
   expect(rows('bench/measured/strategies.md')).toEqual(expect.arrayContaining(quoted))
 })

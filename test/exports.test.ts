@@ -94,11 +94,11 @@ describe('the public names of protocols and scenarios', () => {
     )
   })
 
-  it('seedbed/scenarios: are those in docs/protocols.md, and the scenarios of the command in camel case', () => {
+  it('seedbed/scenarios: are those in docs/reference/protocols.md, and the scenarios of the command in camel case', () => {
     const camelCase = (name: string): string =>
       name.replace('hotstuff', 'hot-stuff').replace(/-(.)/g, (_, first: string) => first.toUpperCase())
     const scenarios = Object.keys(JSON.parse(read('scenarios/names.json')) as object).map(camelCase)
-    const documented = documentedNames('docs/protocols.md', 'seedbed/scenarios')
+    const documented = documentedNames('docs/reference/protocols.md', 'seedbed/scenarios')
     expect(publicNames('seedbed/scenarios')).toEqual([...documented, ...scenarios].sort())
   })
 

@@ -141,7 +141,7 @@ const checksAt = (step: number) =>
   )
 
 /**
- * A shop that grows from one server to a replicated store, as described in `docs/from-one-server-to-many.md`. Each step has an
+ * A shop that grows from one server to a replicated store, as described in `docs/explanations/from-one-server-to-many.md`. Each step has an
  * accident, which the next one prevents.
  * @public
  */

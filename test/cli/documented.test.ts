@@ -18,7 +18,7 @@ import { runCommand } from '../../src/tools/cli/run/command.js'
 import { shrinkCommand } from '../../src/tools/cli/shrink/command.js'
 import { studioCommand } from '../../src/tools/cli/studio/command.js'
 
-const page = readFileSync(`${root}/docs/command.md`, 'utf8')
+const page = readFileSync(`${root}/docs/reference/command.md`, 'utf8')
 const commands = [
   campaignsCommand,
   checkCommand,
@@ -40,7 +40,7 @@ const commands = [
 ].map((command) => command(() => undefined))
 
 it.each(commands.map((command) => [command.name(), command] as const))(
-  'docs/command.md has every option of %s',
+  'docs/reference/command.md has every option of %s',
   (name, command) => {
     const section = page.split(/^## /m).find((part) => part.startsWith(`\`seedbed ${name}\``))
     for (const { long } of command.options.filter(({ hidden }) => !hidden)) expect(section).toContain(long)

@@ -7,7 +7,7 @@ import { folder, warm } from './command.js'
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-const page = readFileSync(`${root}docs/from-one-server-to-many.md`, 'utf8')
+const page = readFileSync(`${root}docs/explanations/from-one-server-to-many.md`, 'utf8')
 const steps = [...page.matchAll(/^`npx seedbed (run growing .+)`\n\n```\n([^]*?)^```/gm)]
 const spaced = (text: string): string => text.replace(/\s+/g, ' ').trim()
 

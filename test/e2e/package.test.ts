@@ -150,7 +150,9 @@ describe('the packed library in an empty project', () => {
 
   it('has every page and picture that its pages link to', () => {
     const pages = published.filter((file) => file.endsWith('.md'))
-    expect(pages).toEqual(expect.arrayContaining(['docs/in-your-tests.md', 'protocols/raft/README.md']))
+    expect(pages).toEqual(
+      expect.arrayContaining(['docs/guides/in-your-tests.md', 'protocols/raft/README.md']),
+    )
     const broken = pages.flatMap((page) =>
       [...text(page).matchAll(/\]\((?!\w+:|#)([^)\s#]+)|\bsrc="(?!\w+:)([^"]+)"/g)]
         .map(([, link, source]) => normalize(join(dirname(page), link ?? source)).replace(/\/$/, ''))

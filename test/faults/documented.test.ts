@@ -6,9 +6,9 @@ import { fieldsOf } from '../../src/engine/faults/validate.js'
 
 /** Fields that the page explains once for all faults, or for a family. */
 const shared = ['fault', 'at', 'until', 'from', 'to', 'node']
-const lines = readFileSync(`${root}/docs/faults.md`, 'utf8').split('\n')
+const lines = readFileSync(`${root}/docs/reference/faults.md`, 'utf8').split('\n')
 
-it.each(faultKinds)('docs/faults.md has the fault %s with all of its fields', (kind) => {
+it.each(faultKinds)('docs/reference/faults.md has the fault %s with all of its fields', (kind) => {
   const row = lines.find((line) => line.startsWith(`| \`${kind}\` |`)) ?? ''
   for (const field of fieldsOf(kind).filter((name) => !shared.includes(name)))
     expect(row).toContain(`\`${field}\``)

@@ -32,8 +32,8 @@ describe.skipIf(redis === undefined)('a gate around redis-server', () => {
   serverSuite(installedRedis, { module: gate, client, isInstalled: true })
 })
 
-it('docs/installed-servers.md quotes the gate as it is', () => {
-  const page = readFileSync(join(root, 'docs/installed-servers.md'), 'utf8')
+it('docs/explanations/installed-servers.md quotes the gate as it is', () => {
+  const page = readFileSync(join(root, 'docs/explanations/installed-servers.md'), 'utf8')
   const quoted = Array.from(page.matchAll(/^```js\n([^]*?)^```/gm), ([, code]) => code)
   expect(quoted).not.toEqual([])
   for (const code of quoted) expect(readFileSync(gate, 'utf8')).toContain(code)

@@ -34,8 +34,8 @@ it('loses an order in lame duck mode, and shows the messages of NATS; the mended
   expect(failures).toEqual([])
 })
 
-it('docs/write-a-server.md quotes the definition as it is', () => {
+it('docs/guides/write-a-server.md quotes the definition as it is', () => {
   const text = (file: string) => readFileSync(join(root, file), 'utf8')
-  const [quoted] = /^export const nats = [^]*?^\}\)$/m.exec(text('docs/write-a-server.md'))!
+  const [quoted] = /^export const nats = [^]*?^\}\)$/m.exec(text('docs/guides/write-a-server.md'))!
   expect(text('examples/nats/seedbed-nats/index.ts')).toContain(quoted)
 })

@@ -16,8 +16,8 @@ const rowsOf = (page: string): string[][] =>
     )
 
 describe('the circuit breakers of three libraries', () => {
-  it('behave as docs/circuit-breakers.md describes', () => {
-    expect(rowsOf(readFileSync(`${root}docs/circuit-breakers.md`, 'utf8'))).toEqual(comparison())
+  it('behave as docs/explanations/circuit-breakers.md describes', () => {
+    expect(rowsOf(readFileSync(`${root}docs/explanations/circuit-breakers.md`, 'utf8'))).toEqual(comparison())
   })
 
   it('have the defaults of their libraries', () => {

@@ -17,7 +17,10 @@ describe('a shop that grows', () => {
   })
 
   it('is described in the docs, with a section for each step, its command and its accident', () => {
-    const page = readFileSync(new URL('../../../docs/from-one-server-to-many.md', import.meta.url), 'utf8')
+    const page = readFileSync(
+      new URL('../../../docs/explanations/from-one-server-to-many.md', import.meta.url),
+      'utf8',
+    )
     const sections = page.split(/^## /m).filter((section) => /^\d/.test(section))
     expect(sections).toHaveLength(steps.length)
     for (const [step, accident] of accidents) {

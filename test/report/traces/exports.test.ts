@@ -66,7 +66,9 @@ const nothing = scenario({
 describe('toMermaid', () => {
   it('draws the part of a failure that explains it', async () => {
     const diagram = toMermaid(await raftFailure())
-    expect(readFileSync('docs/replay-and-shrink.md', 'utf8')).toContain(`\`\`\`mermaid\n${diagram}\`\`\`\n`)
+    expect(readFileSync('docs/guides/replay-and-shrink.md', 'utf8')).toContain(
+      `\`\`\`mermaid\n${diagram}\`\`\`\n`,
+    )
   })
 
   it('uses only characters that Mermaid does not interpret, whatever names and values contain', async () => {

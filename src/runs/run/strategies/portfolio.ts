@@ -24,12 +24,12 @@ function inTurn(name: string, table: readonly Strategy[]): Strategy {
   }
 }
 
-/** Strategies that draw a few separate faults before the run, weighted by how soon they find the mutants (docs/strategies.md). */
+/** Strategies that draw a few separate faults before the run, weighted by how soon they find the mutants (docs/explanations/strategies.md). */
 const sparse: readonly Strategy[] = [swarm, swarm, swarm, swarm, pct, pos, random, swarm, pos, learner]
 
 const [links, storm, reactive, outages] = (['links', 'storm', 'reactive', 'outages'] as const).map(live)
 
-/** Strategies that draw many faults during the run, weighted by how soon they find published flaws (docs/strategies.md). */
+/** Strategies that draw many faults during the run, weighted by how soon they find published flaws (docs/explanations/strategies.md). */
 const dense: readonly Strategy[] = [
   storm,
   reactive,
