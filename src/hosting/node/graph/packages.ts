@@ -1,13 +1,14 @@
 import fs from 'node:fs'
 import path from 'node:path'
+import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { withAnnouncedVersion } from './announced-version.js'
 
-// The original functions, because the loader reads real files.
+// The original functions, because the loader reads real files. They run outside the program: Yarn's Plug'n'Play replaces them by ones with timers.
 const { existsSync, readFileSync } = fs
 
 /** Reads the code of a file, without its byte order mark and its `#!` line. */
 export function sourceOf(file: string): string {
-  const text = withAnnouncedVersion(file, readFileSync(file, 'utf8'))
+  const text = withAnnouncedVersion(file, outsideHandlers(() => readFileSync(file, 'utf8')))
   const code = text.startsWith('\uFEFF') ? text.slice(1) : text
   return code.startsWith('#!') ? code.replace(/^.*/, '') : code
 }
@@ -43,7 +44,7 @@ export function packageOf(folder: string): Package {
   if (found !== undefined) return found
   const manifest = path.join(folder, 'package.json')
   const above = path.dirname(folder)
-  if (existsSync(manifest)) {
+  if (outsideHandlers(() => existsSync(manifest))) {
     const { name, type, main, exports, imports } = JSON.parse(sourceOf(manifest)) as Package
     found = { folder, name, type, main, exports, imports }
   } else found = above === folder ? { folder } : packageOf(above)
