@@ -146,7 +146,7 @@ async function hosted({ env, file, args }, starts) {
   for (let i = 0; i < runs; i++) {
     all += await measure(STARTS_IN_RUN)
     if (![0, Math.ceil(runs / 2) - 1, runs - 1].includes(i)) continue
-    // Buffers that one collection has freed count until the next one.
+    // The statistics include freed buffers until the next collection.
     for (let round = 0; round < 2; round++) globalThis.gc?.()
     heaps.push(Math.round((process.memoryUsage().heapUsed + process.memoryUsage().external) / 2 ** 20))
   }

@@ -7,6 +7,7 @@ import { runInThisContext } from 'node:vm'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { isReplaced } from '../../src/hosting/node/stand-ins/route.js'
 import { isReviewed, unreviewedOf } from '../../src/hosting/node/stand-ins/unreviewed.js'
+import { compared, differing } from './like-node/compare.js'
 import { exportsOf } from './modules-project.js'
 import { missing, reviewed, walked } from './reviewed-names.js'
 import { inProgram, written } from './stand-ins.lab.js'
@@ -141,6 +142,12 @@ it('each simulated function of fs exists', async () => {
     return errors
   })
   expect(output).toEqual([])
+})
+
+it('the newer functions of fs give the same results as in this Node', async () => {
+  const cases = await compared('fs-newer.cjs', true)
+  expect(cases.map(({ title }) => title)).toContain('end')
+  expect(differing(cases)).toEqual([])
 })
 
 describe('a name that a later version of Node adds', () => {

@@ -36,6 +36,12 @@ const failing = (Kind: new (url: string) => EventTarget, scheme: string): Promis
 const calls: Readonly<Record<string, (call: AnyFunction) => unknown>> = {
   'Math.random': (random) => random(),
   'performance.now': () => performance.now(),
+  ...Object.fromEntries(
+    ['instant', 'zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO'].map((name) => [
+      `Temporal.Now.${name}`,
+      (now: AnyFunction) => String(now()),
+    ]),
+  ),
   'process.hrtime': (hrtime) => hrtime(),
   'process.hrtime.bigint': (bigint) => String(bigint()),
   'process.uptime': () => process.uptime(),
@@ -47,6 +53,7 @@ const calls: Readonly<Record<string, (call: AnyFunction) => unknown>> = {
   setImmediate: (start) => after(start),
   'crypto.getRandomValues': () => [...crypto.getRandomValues(new Uint8Array(8))],
   'crypto.randomUUID': () => [crypto.randomUUID(), globalThis.crypto.randomUUID()],
+  'crypto.randomUUIDv7': (uuid) => uuid(),
   'crypto.randomBytes': (bytes) => bytes(8).toString('hex'),
   'crypto.randomInt': (int) => int(1e9),
   'crypto.randomFillSync': (fill) => [...fill(new Uint8Array(8))],
