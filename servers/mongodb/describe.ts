@@ -1,6 +1,6 @@
 import { type DecodedMessage, type MessageFormat } from 'seedbed/server'
-import type { Document } from './values.js'
-import { sectionsOf } from './wire.js'
+import { decode, type Document } from './values.js'
+import { readFrame } from './frames.js'
 
 /** The operations OP_MSG and OP_QUERY, as the first 16 bytes of a message contain them. */
 const OPERATIONS = ['\xdd\x07\0\0', '\xd4\x07\0\0']
@@ -30,7 +30,7 @@ function readMongodb(bytes: string, fromClient: boolean): DecodedMessage[] {
     const isMessage = OPERATIONS.indexOf(bytes.slice(from + 12, from + 16)) === 0
     const text = !isMessage
       ? ''
-      : (fromClient ? describeCommand : reply)(sectionsOf(buffer.subarray(from, to)))
+      : (fromClient ? describeCommand : reply)(readFrame(buffer.subarray(from, to), decode).body)
     messages.push({ text: text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text, from, to })
     from = to
   }
