@@ -126,7 +126,7 @@ function filesForUsers(): string[] {
 describe('what was released', () => {
   type Names = Record<string, Record<'values' | 'types', readonly string[]>>
 
-  it.each(['exports.json', 'exports-5c578f8.json', 'exports-5a2f816d.json'])(
+  it.each(['exports.json', 'exports-5c578f8.json', 'exports-5a2f816d.json', 'exports-86e310b9.json'])(
     'each name in %s is still exported',
     (file) => {
       const released = JSON.parse(read(`test/released/${file}`)) as Names
