@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import path from 'node:path'
 import { InputError } from 'seedbed'
-import { type Installation, Installations } from 'seedbed/server'
+import { type Installation, Installations, installCommand } from 'seedbed/server'
 
 /** An installed MariaDB or MySQL. */
 export interface Edition extends Installation {
@@ -58,9 +58,16 @@ export function missing(server: true | number | string): InputError {
       'mysql',
       `found the system ${process.platform}; expected Linux, whose /proc shows when the threads of the server wait. Run seedbed in a container`,
     )
-  const what = { mariadb: 'MariaDB', mysql: 'MySQL', true: 'MariaDB or MySQL' }[String(server)]
+  const [ofMariaDb, ofMySql] = ['MariaDB 10 or later', 'MySQL 8 or later']
+  const what = { mariadb: ofMariaDb, mysql: ofMySql, true: `${ofMariaDb}, and no ${ofMySql},` }[
+    String(server)
+  ]
+  const command = installCommand({
+    apt: server === true || server === 'mariadb' ? 'mariadb-server-core mariadb-client-core' : undefined,
+    conda: server === 'mariadb' ? undefined : `mysql-server${typeof server === 'number' ? `=${server}` : ''}`,
+  })
   return new InputError(
     'mysql.server',
-    `no ${what ?? `MariaDB or MySQL ${server}`} was found: install one (such as apt install mariadb-server-core mariadb-client-core, micromamba install -c conda-forge mysql-server) or set ${VARIABLE} to the folder that contains mariadbd or mysqld`,
+    `no ${what ?? `MariaDB or MySQL ${server}`} was found: ${command}. ${VARIABLE} can name the folder that contains mariadbd or mysqld`,
   )
 }

@@ -1,12 +1,25 @@
 import { InputError } from 'seedbed'
-import { type Installation, shown } from 'seedbed/server'
+import { type Installation, installCommand, shown } from 'seedbed/server'
 import type { Edition } from './edition.js'
 import { installations } from './installed/installation.js'
 import { installedEdition } from './installed/node.js'
 import { pgliteEdition } from './pglite/edition.js'
 
-const ADVICE =
-  'install PostgreSQL (such as apt install postgresql, brew install postgresql@17, micromamba install -c conda-forge postgresql) or set SEEDBED_POSTGRES to the folder that contains postgres and initdb'
+const PGLITE =
+  'Without a server, PGlite runs SQL, migrations and crashes: npm install --save-dev @electric-sql/pglite. It has no replicas, and its transactions never overlap, so it finds no lock waits, deadlocks or races between them'
+
+/** Returns the error for a machine without the server that the option `server` asks for. */
+function missing(server: unknown): InputError {
+  const version = typeof server === 'number' ? server : undefined
+  const command = installCommand({
+    // Debian and Ubuntu have only one version.
+    apt: version === undefined ? 'postgresql' : undefined,
+    brew: `postgresql@${version ?? 17}`,
+    conda: version === undefined ? 'postgresql' : `postgresql=${version}`,
+  })
+  const problem = `no PostgreSQL ${version ?? '12 or later'} was found: ${command}. SEEDBED_POSTGRES can name the folder that contains postgres and initdb`
+  return new InputError('postgres.server', server === undefined ? `${problem}. ${PGLITE}` : problem)
+}
 
 /**
  * Returns the editions of PostgreSQL that this machine has, the preferred one first.
@@ -23,8 +36,7 @@ export function editions(server: unknown): readonly Edition[] {
       'postgres',
       'requires a package that is not installed: npm install --save-dev @electric-sql/pglite',
     )
-  const what = typeof server === 'number' ? `PostgreSQL ${server}` : 'PostgreSQL server'
-  throw new InputError('postgres.server', `no ${what} was found: ${ADVICE}`)
+  throw missing(server)
 }
 
 function servers(server: unknown): Iterable<Installation> {

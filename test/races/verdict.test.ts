@@ -121,7 +121,7 @@ describe('the share of writing routes', { timeout: 60_000 }, () => {
   test('is undecided if PGlite has run a transaction', async () => {
     expect(await find('try-locks', 'pglite', ['POST /skip-locked'])).toMatchObject({
       verdict: 'undecided',
-      undecided: [expect.stringContaining('Install PostgreSQL')],
+      undecided: [expect.stringContaining('They need PostgreSQL 12 or later')],
       servers: { db: expect.stringMatching(/^PGlite \d/) },
     })
     expect((await find('try-locks', 'pglite', ['POST /single'])).verdict).toBe('pass')

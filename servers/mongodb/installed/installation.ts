@@ -1,5 +1,5 @@
 import { InputError } from 'seedbed'
-import { type Installation, Installations } from 'seedbed/server'
+import { type Installation, Installations, installCommand } from 'seedbed/server'
 
 /** The installed servers, best first: the folder in `SEEDBED_MONGODB`, then `PATH`. */
 export const installations = new Installations({
@@ -21,8 +21,13 @@ export function installationsFor(server: true | number | string | undefined): re
     ({ version }) => typeof server !== 'number' || Number.parseInt(version) === server,
   )
   if (found.length > 0 || server === undefined) return found
+  const version = server === true ? undefined : server
+  const command = installCommand({
+    brew: `mongodb/brew/mongodb-community@${version ?? 8}.0`,
+    conda: `mongodb=${version ?? 8}`,
+  })
   throw new InputError(
     'mongodb.server',
-    `no MongoDB ${server === true ? 'server' : server} was found: install version 8 or later (such as micromamba install -c conda-forge mongodb) or set SEEDBED_MONGODB to the folder that contains mongod`,
+    `no MongoDB ${version ?? '8 or later'} was found: ${command}. SEEDBED_MONGODB can name the folder that contains mongod. Without the option server, the built-in server runs`,
   )
 }

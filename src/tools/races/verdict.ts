@@ -1,7 +1,10 @@
+import { installCommand } from '../../hosting/server/installed/install-command.js'
 /** Decides whether a search has tested enough to pass. */
 import type { Source } from '../requests/index.js'
 import type { RaceFinding, RacesResult, RouteShare } from './result.js'
 import type { Visit } from './walk.js'
+
+const POSTGRESQL = { apt: 'postgresql', brew: 'postgresql@17', conda: 'postgresql' }
 
 const INCOMPLETE = 'the search has ended early'
 const NOTHING = 'no request that writes was tested'
@@ -25,7 +28,7 @@ export function doubtsOf({ isComplete, routes, share, servers, sources, visits }
     !isComplete && INCOMPLETE,
     isComplete && (isEmpty ? NOTHING : isTooSmall(share) && TOO_FEW),
     serial.length > 0 &&
-      `${serial.join(', ')} ran transactions on PGlite, where they cannot interleave. Install PostgreSQL, or set SEEDBED_POSTGRES to the folder of its programs`,
+      `${serial.join(', ')} ran transactions on PGlite, where they cannot interleave. They need PostgreSQL 12 or later: ${installCommand(POSTGRESQL)}. SEEDBED_POSTGRES can name the folder of its programs`,
     unread.length > 0 &&
       `a document with writing requests cannot be read (${unread[0]}). Correct it, or name the others with --requests`,
   ].filter((doubt) => doubt !== false)
