@@ -4,6 +4,9 @@ import { defineConfig } from 'oxlint'
 /** Rooms whose outcome the seed alone decides, and that also run in a browser. */
 const deterministic = ['src/{engine,checks,runs}/**/*.ts', 'protocols/**/*.ts', 'scenarios/**/*.ts']
 
+/** Folders whose functions have at most 15 branches. Add new and moved code. */
+const withFewBranches = ['src/tools/init', 'src/tools/cli/init']
+
 const clock = 'Virtual time comes from the environment or the world: nothing here reads the wall clock.'
 const timer = 'Time passes only in the event queue: use a named timer or env.sleep.'
 const stream = 'Draw from a named random stream derived from the seed.'
@@ -85,6 +88,10 @@ export default defineConfig({
       // Lists whose entries are read one at a time.
       files: ['protocols/*/{invariants,mutants,scenarios}.ts'],
       rules: { 'max-lines': ['error', { max: 400, skipBlankLines: true, skipComments: true }] },
+    },
+    {
+      files: withFewBranches.map((folder) => `${folder}/**`),
+      rules: { complexity: ['error', { max: 15 }] },
     },
     {
       files: deterministic,

@@ -56,4 +56,18 @@ export const rabbitmq: Server<RabbitmqOptions> = defineServer({
     CLOUDAMQP_URL: `amqp://${host}`,
     RABBITMQ_HOST: host,
   }),
+  init: {
+    images: ['rabbitmq', 'lavinmq'],
+    packages: [
+      'amqplib',
+      'amqp-connection-manager',
+      'rascal',
+      'rabbitmq-client',
+      '@cloudamqp/amqp-client',
+      '@golevelup/nestjs-rabbitmq',
+    ],
+    schemes: ['amqp', 'amqps'],
+    variables: ['RABBITMQ', 'RABBIT', 'AMQP', 'CLOUDAMQP', 'RMQ'],
+    calls: ['amqp.connect', 'amqplib.connect'],
+  },
 })

@@ -43,6 +43,12 @@ export const kafka: Server<KafkaOptions> = defineServer({
     KAFKA_BOOTSTRAP_SERVERS: `${host}:${port}`,
     KAFKA_HOST: host,
   }),
+  init: {
+    images: ['kafka', 'kafka-native', 'cp-kafka', 'cp-server', 'redpanda'],
+    packages: ['kafkajs', '@platformatic/kafka'],
+    schemes: ['kafka'],
+    url: (address) => address,
+  },
 })
 
 /** A broker or the controller of a cluster. */

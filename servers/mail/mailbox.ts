@@ -47,4 +47,27 @@ export const mailbox: Server<MailboxOptions> = defineServer({
   messages: smtpMessages,
   received: (node: MailboxNode) => node.received,
   env: (host) => ({ SMTP_URL: `smtp://${host}`, SMTP_HOST: host, SMTP_PORT: '587' }),
+  init: {
+    images: ['maildev', 'mailhog', 'mailpit', 'mailcatcher', 'smtp4dev', 'inbucket'],
+    packages: ['nodemailer', '@nestjs-modules/mailer'],
+    schemes: ['smtp', 'smtps'],
+    variables: [
+      'SMTP',
+      'MAIL',
+      'EMAIL',
+      'MAILER',
+      'NODEMAILER',
+      'GMAIL',
+      'MAILTRAP',
+      'MAILDEV',
+      'MAILHOG',
+      'MAILPIT',
+    ],
+    ports: [587, 1025],
+    // nodemailer refuses to log in with an empty user or password.
+    options: ({ variables }) =>
+      variables.some(([name, value]) => /(MAIL|SMTP)_(USER|PASS)/.test(name) && value === '')
+        ? { auth: false }
+        : {},
+  },
 })

@@ -51,6 +51,9 @@ const data: ServerData<MongodbNode | InstalledNode, unknown> = {
     node instanceof InstalledNode ? node.restore(saved as Saved) : mongodbData.restore(node, saved as never),
 }
 
+/** The password in the scenarios that `seedbed init` writes. */
+const INIT_PASSWORD = 'mongodb-password'
+
 /**
  * Returns a node that runs MongoDB in virtual time: an installed server, or the built-in one, which behaves like MongoDB 8 and can form replica sets. Programs
  * connect with the official driver or with mongoose. Both servers have transactions, change streams and retryable writes.
@@ -130,6 +133,32 @@ export const mongodb: Server<MongodbOptions> = defineServer({
     MONGODB_URL: `mongodb://${host}/app`,
     MONGODB_HOST: host,
   }),
+  init: {
+    images: ['mongo', 'mongodb', 'mongodb-community-server'],
+    packages: [
+      'mongodb',
+      'mongoose',
+      'monk',
+      'agenda',
+      'loopback-connector-mongodb',
+      '@fastify/mongodb',
+      '@mikro-orm/mongodb',
+      '@nestjs/mongoose',
+      '@typegoose/typegoose',
+    ],
+    schemes: ['mongodb', 'mongodb+srv'],
+    variables: ['MONGO', 'MONGODB', 'MONGOOSE', 'MONGOLAB', 'MONGOHQ'],
+    calls: ['mongoose.connect', 'mongoose.createConnection', 'MongoClient', 'MongoClient.connect'],
+    database: 'documents',
+    login: { user: 'root', database: 'app' },
+    // The server has one password for all users.
+    requiredLogin: () => ({ password: INIT_PASSWORD }),
+    // Programs may append the database to a URL that has none.
+    url: (address, { scheme, database = scheme === undefined ? 'app' : undefined }) =>
+      `mongodb://${address}${database === undefined ? '' : `/${database}`}`,
+    options: ({ variables }) =>
+      variables.some(([, value]) => value === INIT_PASSWORD) ? { password: INIT_PASSWORD } : {},
+  },
 })
 
 /**

@@ -23,6 +23,9 @@ export interface MysqlOptions {
   readonly server?: true | number | string
 }
 
+const isDatabaseName = (name: unknown): boolean =>
+  typeof name === 'string' && /^(?!(mysql|sys|(information|performance)_schema)$)[\w-]{1,64}$/i.test(name)
+
 /**
  * Returns a node that runs an installed MariaDB or MySQL, on Linux. Programs connect with their usual driver. The seed decides how their transactions race: lock
  * waits, deadlocks and lost updates.
@@ -51,9 +54,7 @@ export const mysql: Server<MysqlOptions> = defineServer({
     database: option.other(
       'app',
       'a name of up to 64 letters, digits, "_" and "-", other than those of the server\'s own databases',
-      (name) =>
-        typeof name === 'string' &&
-        /^(?!(mysql|sys|(information|performance)_schema)$)[\w-]{1,64}$/i.test(name),
+      isDatabaseName,
     ),
     port: option.port(3306),
     settings: option.other<NonNullable<MysqlOptions['settings']>>(
@@ -94,4 +95,30 @@ export const mysql: Server<MysqlOptions> = defineServer({
     MYSQL_USER: 'root',
     MYSQL_DATABASE: database,
   }),
+  init: {
+    images: ['mysql', 'mysql-server', 'mariadb', 'percona', 'percona-server'],
+    packages: [
+      'mysql2',
+      'mysql',
+      'mariadb',
+      'loopback-connector-mysql',
+      '@prisma/adapter-mariadb',
+      '@fastify/mysql',
+      '@mikro-orm/mysql',
+      '@mikro-orm/mariadb',
+    ],
+    schemes: ['mysql', 'mariadb'],
+    variables: ['MYSQL', 'MARIADB', 'MARIA'],
+    calls: ['mysql.createPool', 'mysql.createConnection', 'mysql2.createPool', 'mysql2.createConnection'],
+    database: 'sql',
+    login: { user: 'root', password: 'root', database: 'app' },
+    url: (address, { scheme = 'mysql', database = 'app' }) => `${scheme}://root:root@${address}/${database}`,
+    options({ databases, sql }) {
+      const database = databases.find(isDatabaseName) ?? 'app'
+      return {
+        ...(database !== 'app' && { database }),
+        ...(sql.length > 0 && { schema: sql.length === 1 ? sql[0] : sql }),
+      }
+    },
+  },
 })

@@ -98,6 +98,30 @@ export const postgres: Server<PostgresOptions> = defineServer({
     PGUSER: 'postgres',
     PGDATABASE: 'postgres',
   }),
+  init: {
+    images: ['postgres', 'postgresql', 'postgis', 'pgvector', 'timescaledb*'],
+    packages: [
+      'pg',
+      'postgres',
+      'pg-promise',
+      'slonik',
+      'pg-boss',
+      'graphile-worker',
+      'loopback-connector-postgresql',
+      '@prisma/adapter-pg',
+      '@fastify/postgres',
+      '@mikro-orm/postgresql',
+    ],
+    schemes: ['postgresql', 'postgres'],
+    variables: ['POSTGRES', 'POSTGRESQL', 'PG'],
+    shared: ['PG*'],
+    database: 'sql',
+    login: { user: 'postgres', password: 'postgres', database: 'postgres' },
+    // Prisma reads the schema from the query.
+    url: (address, { scheme = 'postgresql', database = 'postgres', query: { schema } }) =>
+      `${scheme}://postgres:postgres@${address}/${database}${schema ? `?schema=${encodeURIComponent(schema)}` : ''}`,
+    options: ({ sql }) => (sql.length === 0 ? {} : { schema: sql.length === 1 ? sql[0] : sql }),
+  },
 })
 
 interface Settings extends Pick<DatabaseOptions, 'port' | 'settings'> {

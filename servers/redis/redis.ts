@@ -110,4 +110,26 @@ export const redis: Server<RedisOptions> = defineServer({
   data: redisData,
   received: (node: RedisNode) => node.database.published.tables,
   env: (host, { port }) => ({ REDIS_URL: `redis://${host}:${port}`, REDIS_HOST: host }),
+  init: {
+    images: ['redis', 'redis-stack', 'redis-stack-server', 'valkey', 'keydb', 'dragonfly'],
+    packages: [
+      'redis',
+      'ioredis',
+      'iovalkey',
+      'bull',
+      'bullmq',
+      'bee-queue',
+      '@redis/client',
+      '@keyv/redis',
+      '@fastify/redis',
+      'cache-manager-redis*',
+      'cache-manager-ioredis*',
+    ],
+    schemes: ['redis', 'rediss'],
+    variables: ['REDIS', 'VALKEY', 'IOREDIS', 'REDISCLOUD', 'REDISTOGO'],
+    // The server has no password. ioredis accepts that, but node-redis throws.
+    requiredLogin: (packages) => (packages.includes('redis') ? { user: '', password: '' } : {}),
+    url: (address, { database }) => `redis://${address}${database === undefined ? '' : `/${database}`}`,
+    options: ({ command }) => (/--appendonly\W+yes/.test(command) ? { appendonly: true } : {}),
+  },
 })

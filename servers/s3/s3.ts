@@ -45,4 +45,20 @@ export const s3: Server<S3Options> = defineServer({
     AWS_ACCESS_KEY_ID: 'seedbed',
     AWS_SECRET_ACCESS_KEY: 'seedbed',
   }),
+  init: {
+    images: ['minio', 'localstack', 's3mock'],
+    packages: ['@aws-sdk/client-s3', 'minio'],
+    schemes: ['s3'],
+    variables: ['S3', 'MINIO'],
+    shared: ['AWS_*'],
+    // Projects often have the client for an optional feature.
+    mustBeNamed: true,
+    url: (address) => `http://${address}`,
+    options({ variables }) {
+      const buckets = variables
+        .filter(([name, value]) => /BUCKET(_NAME)?$/.test(name) && /^[a-z\d][a-z\d.-]{2,62}$/.test(value))
+        .map(([, value]) => value)
+      return buckets.length === 0 ? {} : { buckets: [...new Set(buckets)] }
+    },
+  },
 })

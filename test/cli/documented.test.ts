@@ -46,3 +46,9 @@ it.each(commands.map((command) => [command.name(), command] as const))(
     for (const { long } of command.options.filter(({ hidden }) => !hidden)) expect(section).toContain(long)
   },
 )
+
+it('every command has --json, except those that docs/command.md names', () => {
+  const exceptions = /All except (.*) have `--json`/.exec(page)![1].match(/(?<=`)\w+(?=`)/g)
+  const without = commands.filter(({ options }) => !options.some(({ long }) => long === '--json'))
+  expect(without.map((command) => command.name())).toEqual(exceptions)
+})

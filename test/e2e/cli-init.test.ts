@@ -1,5 +1,5 @@
 // @module-tag long
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { folder, seedbed } from './command.js'
@@ -71,4 +71,59 @@ it('writes nothing if a file is invalid', async () => {
   const { code, stderr } = await seedbed(['init'], cwd)
   expect([code, stderr]).toEqual([2, expect.stringContaining('.env.example, line 2: expected NAME=value')])
   expect(readdirSync(cwd)).toEqual(before)
+})
+
+it('prints one object with --json, and finds the requests of Swagger 2 and of the code', async () => {
+  const schema = { required: ['isbn'], properties: { isbn: { type: 'string' } } }
+  const cwd = project({
+    'compose.yaml': 'services: {}',
+    'swagger.json': JSON.stringify({
+      swagger: '2.0',
+      paths: { '/books': { post: { parameters: [{ in: 'body', name: 'book', schema }] } } },
+    }),
+    'server.cjs': `require('node:http').createServer(async (request, response) => {
+  const text = await require('node:stream/consumers').text(request)
+  response.writeHead(request.url === '/skills' || (request.url === '/books' && text.includes('isbn')) ? 200 : 404).end()
+}).listen(80)`,
+  })
+  const { code, stdout } = await seedbed(['init', '--json'], cwd)
+  expect([code, JSON.parse(stdout)]).toMatchObject([
+    0,
+    {
+      scenario: 'shop.scenario.mjs',
+      programs: [{ name: 'shop', file: 'server.cjs', setUp: [{ file: 'migrate.cjs' }] }],
+      requests: [
+        { url: 'http://shop:80/skills' },
+        { url: 'http://shop:80/books', body: { isbn: 'test-{id}' } },
+      ],
+      smokeTest: { verdict: 'pass' },
+    },
+  ])
+})
+
+it('adds the server of an installed package, and survives a package that cannot be loaded', async () => {
+  const cwd = project({
+    'package.json': JSON.stringify({
+      name: 'shop',
+      scripts: { start: 'node server.cjs' },
+      devDependencies: { broken: '1', 'seedbed-nats': '1' },
+    }),
+    'compose.yaml': 'services:\n  bus:\n    image: nats\n',
+    'server.cjs': `const { hostname, port } = new URL(process.env.NATS_URL)
+require('node:http').createServer((_, response) => {
+  const socket = require('node:net').connect(port, hostname)
+  socket.once('data', (info) => (socket.end('CONNECT {}\\r\\n'), response.end(info)))
+}).listen(80)`,
+  })
+  cpSync(
+    new URL('../../examples/nats/seedbed-nats', import.meta.url),
+    join(cwd, 'node_modules/seedbed-nats'),
+    { recursive: true },
+  )
+  mkdirSync(join(cwd, 'node_modules/broken'))
+  writeFileSync(join(cwd, 'node_modules/broken/package.json'), '{ "peerDependencies": { "seedbed": "1" } }')
+  writeFileSync(join(cwd, 'node_modules/broken/index.js'), 'throw new Error("no way")')
+  const { code, stdout } = await seedbed(['init'], cwd)
+  expect(stdout).toMatch(/bus: nats\(\)[^]*not used: broken.*no way[^]*works without faults/)
+  expect(code).toBe(0)
 })

@@ -15,6 +15,7 @@ export const nats = defineServer({
   },
   create: (env, options) => new NatsServer(env, options),
   env: (host, { port }) => ({ NATS_URL: `nats://${host}:${port}` }),
+  init: { packages: ['nats', '@nats-io/transport-node'] },
   messages: { read: readMessages },
 })
 

@@ -58,6 +58,51 @@ export interface ServerDefinition<Options = any, Settings = any> {
   env?(host: string, options: Options): Readonly<Record<string, string>>
   /** Returns files that programs need to find it, by path. `--with` puts them on their machines. */
   files?(host: string, options: Options): Readonly<Record<string, string>>
+  /** How `seedbed init` detects it in a project, and addresses it. In `images`, `packages` and `shared`, a name may end in `*`. */
+  readonly init?: {
+    /** Its images, without registry and tag. Default: `word`. */
+    readonly images?: readonly string[]
+    /** Its client packages, the usual one first. Default: `word`. */
+    readonly packages?: readonly string[]
+    /** The schemes of its URLs, the usual one first. Default: those in `env`, except HTTP. */
+    readonly schemes?: readonly string[]
+    /** The words in the names of its variables, such as `REDIS`. Default: `word`. */
+    readonly variables?: readonly string[]
+    /** The functions that take its URL, such as `mongoose.connect`. Their variable may have any name. */
+    readonly calls?: readonly string[]
+    /** Its usual port, and others that a container may use instead. Default: that of the option `port`. */
+    readonly ports?: readonly number[]
+    /** Its kind, if it is a database. Variables such as `DB_HOST` then describe it, and migrations run. */
+    readonly database?: 'sql' | 'documents'
+    /** Whether a project needs a variable or a URL for it, besides its client. Default: false. */
+    readonly mustBeNamed?: boolean
+    /** The variables of `env` that clients read themselves. All programs get them. Default: none, or all without `init`. */
+    readonly shared?: readonly string[]
+    /** The values for variables that a project leaves empty. */
+    readonly login?: { readonly user?: string; readonly password?: string; readonly database?: string }
+    /** Returns the values that replace those of a program with these dependencies. */
+    requiredLogin?(packages: readonly string[]): { readonly user?: string; readonly password?: string }
+    /** Returns its URL for `host:port`, given the parts of the URL that the project has. Default: `scheme://host:port`. */
+    url?(
+      address: string,
+      old: {
+        readonly scheme?: string
+        readonly database?: string
+        readonly query: Readonly<Record<string, string>>
+      },
+    ): string
+    /** Returns its options for a project. */
+    options?(project: {
+      /** The names and values of the programs' variables. */
+      readonly variables: readonly (readonly [string, string])[]
+      /** The names of databases in these variables, and in those of its container. */
+      readonly databases: readonly string[]
+      /** The files and folders with SQL that create the tables. */
+      readonly sql: readonly string[]
+      /** The command of its container. */
+      readonly command: string
+    }): Readonly<Record<string, unknown>>
+  }
 }
 
 /**
@@ -74,6 +119,25 @@ export interface Server<Options> {
 const FIELDS: Record<keyof ServerDefinition, true> = {
   ...{ name: true, product: true, options: true, prepare: true, join: true, create: true },
   ...{ messages: true, data: true, received: true, word: true, argument: true, env: true, files: true },
+  init: true,
+}
+
+type Expectation = readonly [expected: string, holds: (found: unknown) => boolean]
+const NAMES: Expectation = [
+  'a list of names',
+  (found) => Array.isArray(found) && found.every((one) => typeof one === 'string'),
+]
+const FUNCTION: Expectation = ['a function', (found) => typeof found === 'function']
+const INIT_FIELDS: Record<keyof NonNullable<ServerDefinition['init']>, Expectation> = {
+  ...{ images: NAMES, packages: NAMES, schemes: NAMES, variables: NAMES, calls: NAMES, shared: NAMES },
+  ...{ requiredLogin: FUNCTION, url: FUNCTION, options: FUNCTION },
+  ports: ['a list of ports', (found) => Array.isArray(found) && found.every(Number.isInteger)],
+  database: ['"sql" or "documents"', (found) => found === 'sql' || found === 'documents'],
+  mustBeNamed: ['true or false', (found) => typeof found === 'boolean'],
+  login: [
+    'an object such as { user: "root" }',
+    (found) => typeof found === 'object' && found !== null && NAMES[1](Object.values(found)),
+  ],
 }
 
 /** A property of the factory instead of a WeakMap, because a process may load this module twice. */
@@ -172,6 +236,22 @@ function check(definition: ServerDefinition): void {
     )
   if (argument !== undefined)
     expect('argument', argument, 'an object with a function options', hasFunction(argument, 'options'))
+  const { init = {} } = definition
+  expect(
+    'init',
+    init,
+    'an object such as { packages: ["nats"] }',
+    typeof init === 'object' && init !== null && !Array.isArray(init),
+  )
+  refuseUnknownFields(
+    'defineServer.init',
+    init,
+    Object.fromEntries(Object.keys(INIT_FIELDS).map((field) => [field, true])),
+  )
+  for (const [field, [expected, holds]] of Object.entries(INIT_FIELDS)) {
+    const { [field]: found } = init as Readonly<Record<string, unknown>>
+    expect(`init.${field}`, found, expected, found === undefined || holds(found))
+  }
 }
 
 const hasFunction = (object: unknown, name: string): boolean =>

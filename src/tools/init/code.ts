@@ -15,7 +15,7 @@ const escaped = (text: string): string =>
 export const comment = (text: string): string => `// ${escaped(text)}`
 
 /** Returns a name as the key of an object. */
-export function keyOf(name: string): string {
+export function propertyKey(name: string): string {
   if (name === '__proto__') return `['${name}']`
   return /^([a-z_]\w*|[1-9]\d{0,8})$/i.test(name) ? name : code(name)
 }
@@ -33,7 +33,7 @@ export function code(value: unknown, indent = 0, width = 90): string {
   const inner = Math.max(width, 90)
   const items = Array.isArray(value)
     ? value.map((one) => code(one, indent + 2, inner))
-    : Object.entries(value).map(([key, one]) => `${keyOf(key)}: ${code(one, indent + 2, inner)}`)
+    : Object.entries(value).map(([key, one]) => `${propertyKey(key)}: ${code(one, indent + 2, inner)}`)
   const [open, close, space] = Array.isArray(value) ? ['[', ']', ''] : ['{', '}', ' ']
   if (items.length === 0) return open + close
   const line = `${open}${space}${items.join(', ')}${space}${close}`

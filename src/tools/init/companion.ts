@@ -1,5 +1,5 @@
 import type { ProcessFactory } from 'seedbed'
-import type { Server } from 'seedbed/server'
+import type { Server, ServerDefinition } from 'seedbed/server'
 import { entriesByWord } from '../../../servers/by-word.js'
 import { code } from './code.js'
 
@@ -52,18 +52,18 @@ export const serversIn = (exports: object, specifier: string): ExportedServer[] 
 export const wordOf = ({ definition }: Server<object>): string => definition.word ?? definition.name
 
 /** Returns the options of a server. `path` converts the absolute paths among them. */
-type OptionsFor = (path: (file: string) => string) => object
+export type OptionsFor = (path: (file: string) => string) => object
 
-/** Returns a ready-made server with this host name. */
-export async function companionFor(
-  word: string,
-  name: string,
-  optionsFor: OptionsFor,
-  fromScenario: (file: string) => string,
-): Promise<Companion> {
-  return declared(await readyMade(word), name, optionsFor, fromScenario)
+/** A server that `--with` names. */
+export interface Requested {
+  readonly source: ExportedServer
+  readonly optionsFor: OptionsFor
 }
 
+export const defaultsOf = ({ options }: ServerDefinition): { readonly port?: number } =>
+  Object.fromEntries(Object.entries(options).map(([field, one]) => [field, one.default as unknown]))
+
+/** Returns a server with this host name. */
 export function declared(
   { server, exported, specifier }: ExportedServer,
   name: string,
@@ -72,8 +72,7 @@ export function declared(
 ): Companion {
   const { definition } = server
   const given = optionsFor((file) => file)
-  const defaults = Object.entries(definition.options).map(([field, one]) => [field, one.default as unknown])
-  const options = { ...Object.fromEntries(defaults), ...given } as { readonly port?: number }
+  const options = { ...defaultsOf(definition), ...given }
   const fields = optionsFor(fromScenario)
   const local = exported === 'default' ? `${name.replaceAll('-', '_')}Server` : exported
   const { port = 0 } = options

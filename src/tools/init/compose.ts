@@ -12,8 +12,9 @@ import {
   lineAt,
   namesIn,
   stringsIn,
-  textOf,
+  readText,
 } from './files.js'
+import { hasWord, wordsIn } from './rules.js'
 
 /** A service of a compose file. Paths are absolute. */
 export interface Service {
@@ -44,7 +45,7 @@ export function composeFilesIn(root: string): string[] {
     const standard = firstFile(folder, STANDARD)
     if (standard !== undefined) return [standard, standard.replace(/\.\w+$/, '.override$&')].filter(isFile)
     const others = namesIn(folder).filter((name) => /^(docker-)?compose[.-].*\.ya?ml$/.test(name))
-    const other = others.find((name) => /dev|local/.test(name)) ?? others[0]
+    const other = others.find((name) => hasWord(wordsIn(name), 'dev develop development local')) ?? others[0]
     if (other !== undefined) return [join(folder, other)]
   }
   return []
@@ -95,7 +96,7 @@ class ComposeFile {
     private readonly variables: Variables,
     private readonly above: readonly string[],
   ) {
-    const text = (this.text = textOf(file))
+    const text = (this.text = readText(file))
     for (const [pattern, cause] of PASTED)
       if (pattern.test(text)) throw invalid(file, lineAt(text, text.search(pattern)), cause)
     const document = (this.document = parseDocument(text, {

@@ -1,6 +1,7 @@
 import { parse, quote } from 'shell-quote'
 import { interpolated, type Variables } from './env-files.js'
-import { isFile, stringsIn, textOf } from './files.js'
+import { isFile, stringsIn, readText } from './files.js'
+import { isAmong, type Listing, listOf } from './rules.js'
 
 /** The settings of one stage of a Dockerfile. */
 export interface Image {
@@ -12,9 +13,13 @@ export interface Image {
   readonly healthCheck?: string
 }
 
-/** Variables that describe the container, not the service. */
-const OF_CONTAINER =
-  /^(PATH|HOME|.*_HOME|NODE_(OPTIONS|PATH|VERSION)|(NPM|YARN|PNPM|COREPACK)_.*|DEBIAN_FRONTEND|CI)$/i
+export const OF_CONTAINER: readonly Listing[] = [
+  {
+    name: 'variable-of-container',
+    reason: 'These variables describe the container, not the service.',
+    list: 'PATH HOME NODE_OPTIONS NODE_PATH NODE_VERSION NPM_* YARN_* PNPM_* COREPACK_* DEBIAN_FRONTEND CI',
+  },
+]
 
 /** Reads a Dockerfile up to the end of the stage `target`. Without the file, the image is empty. */
 export function imageIn(file: string, target?: string): Image {
@@ -23,7 +28,7 @@ export function imageIn(file: string, target?: string): Image {
   const stages = new Map<string, Image>()
   const known = new Map<string, string>()
   let stage = ''
-  const text = textOf(file)
+  const text = readText(file)
     .replace(/^[ \t]*#.*\n/gm, '')
     .replace(/\\[ \t]*\n/g, ' ')
   for (const [, word, rest] of text.matchAll(/^[ \t]*(\w+)[ \t]+(.*)/gm)) {
@@ -40,7 +45,11 @@ export function imageIn(file: string, target?: string): Image {
       const pairs = pairsIn(rest, known)
       for (const [name, value] of pairs) known.set(name, value)
       const own =
-        instruction === 'ARG' ? [] : pairs.filter(([name, value]) => value !== '' && !OF_CONTAINER.test(name))
+        instruction === 'ARG'
+          ? []
+          : pairs.filter(
+              ([name, value]) => value !== '' && !isAmong(name.toUpperCase(), listOf(OF_CONTAINER)),
+            )
       image = { ...image, environment: new Map([...image.environment, ...own]) }
     }
     stages.set(stage, image)

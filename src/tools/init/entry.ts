@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
-import { fieldsOf, isFile, packageIn, settingsIn, stringsIn, textOf } from './files.js'
+import { fieldsOf, isFile, packageIn, settingsIn, stringsIn, readText } from './files.js'
 
 const ENDINGS = ['', '.js', '.ts', '.mjs', '.cjs', '.mts', '.cts', '/index.js', '/index.ts']
 
@@ -18,7 +18,7 @@ export function fileAt(folder: string, written: string): string | undefined {
 
 function sourcesOf(folder: string, path: string): string[] {
   const tsconfig = join(folder, 'tsconfig.json')
-  const text = isFile(tsconfig) ? textOf(tsconfig) : ''
+  const text = isFile(tsconfig) ? readText(tsconfig) : ''
   const option = (name: string): string[] =>
     new RegExp(`^[^/\\n]*"${name}"\\s*:\\s*"([^"]*)"`, 'm').exec(text)?.slice(1) ?? []
   const inside = [...option('outDir'), 'dist', 'build', 'lib', 'out']
@@ -73,6 +73,6 @@ export function nestFile(folder: string, app: string | undefined): string | unde
 
 /** Returns the first program of a configuration of PM2. The file is not run. */
 export function pm2File(folder: string, file: string): string | undefined {
-  const script = /\bscript["']?\s*:\s*["']?([^\s"',]+)/.exec(textOf(file))?.[1]
+  const script = /\bscript["']?\s*:\s*["']?([^\s"',]+)/.exec(readText(file))?.[1]
   return script === undefined ? undefined : fileAt(folder, script)
 }

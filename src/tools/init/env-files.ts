@@ -1,13 +1,27 @@
-import { basename, join } from 'node:path'
+import { basename, extname, join } from 'node:path'
 import { parse } from 'dotenv'
-import { invalid, isFile, lineAt, namesIn, textOf } from './files.js'
+import { invalid, isFile, lineAt, namesIn, readText } from './files.js'
+import { hasWord, isAmong, type Listing, listOf, wordsIn } from './rules.js'
+import { isSecret } from './variable-names.js'
 
 /** Environment variables by name. */
 export type Variables = ReadonlyMap<string, string>
 
-/** Matches the names of files that projects publish as examples. All other files may contain secrets. */
-const EXAMPLE = /(^|[._-])(example|sample|template|tmpl|tpl|dist|defaults?)($|[._-])/i
-const ENV_FILE = /(^|[._-])env($|[._-])/i
+/** Words in the names of files that are published. All other files may contain secrets. */
+export const PUBLISHED: readonly Listing[] = [
+  {
+    name: 'example-file',
+    reason: 'Projects publish their variables in a file to copy.',
+    list: 'example sample template tmpl tpl dist default defaults',
+  },
+]
+export const NOT_FOR_DEVELOPMENT: readonly Listing[] = [
+  {
+    name: 'example-of-other-stage',
+    reason: 'The files for tests and production name servers that a developer lacks.',
+    list: 'test tests testing prod production stage staging ci',
+  },
+]
 /** The files that a developer's machine has, in the order in which they are preferred. */
 const PRIVATE = [
   '.env',
@@ -18,10 +32,7 @@ const PRIVATE = [
   '.env.docker',
 ]
 
-export const isExample = (file: string): boolean => EXAMPLE.test(basename(file))
-
-/** Matches the names of variables whose values are secrets. */
-export const SECRET = /SECRET|PASS(WORD|WD|PHRASE)?$|PWD?$|KEY(_ID)?$|TOKEN$|SALT$|CREDENTIALS?$|PIN$/i
+export const isExample = (file: string): boolean => hasWord(wordsIn(basename(file)), listOf(PUBLISHED))
 
 /** The value of a secret that is unknown or must not be copied. Some services require 32 characters. */
 export const PLACEHOLDER = 'seedbed-placeholder-0123456789ab'
@@ -32,13 +43,16 @@ export const PLACEHOLDER = 'seedbed-placeholder-0123456789ab'
 export function exampleIn(folder: string, hosts: readonly string[]): string | undefined {
   const files = namesIn(folder)
     .filter(
-      (name) => ENV_FILE.test(name) && isExample(name) && !/\.([cm]?[jt]s|json|ya?ml|md|sh)$/.test(name),
+      (name) =>
+        hasWord(wordsIn(name), 'env') &&
+        isExample(name) &&
+        !isAmong(extname(name), '.js .cjs .mjs .ts .cts .mts .json .yml .yaml .md .sh'),
     )
     .map((name) => join(folder, name))
     .filter(isFile)
   const rank = (file: string): number => {
-    const words = new Set(textOf(file).split(/[^\w-]+/))
-    const isOther = /test|prod|stag|\bci\b/i.test(basename(file))
+    const words = new Set(readText(file).split(/[^\w-]+/))
+    const isOther = hasWord(wordsIn(basename(file)), listOf(NOT_FOR_DEVELOPMENT))
     return (isOther ? -100 : 0) + hosts.filter((host) => words.has(host)).length - file.length / 1000
   }
   return files.sort((a, b) => rank(b) - rank(a))[0]
@@ -57,7 +71,7 @@ const ENTRY =
  * @throws InputError for a line that dotenv would skip or misread. The message contains no value
  */
 export function variablesIn(file: string, outer: Variables = new Map()): Variables {
-  const text = textOf(file)
+  const text = readText(file)
   const variables = new Map<string, string>()
   for (let at = 0; at < text.length;) {
     const refuse = (cause: string): never => {
@@ -98,24 +112,28 @@ export function interpolated(text: string, lookUp: (name: string) => string | un
     while (at < text.length && !(depth > 0 && text[at] === '}')) {
       const pattern = /\$(?:(\$)|([a-z_]\w*)|\{(?:([a-z_]\w*)(:?[-+?]|(?=\})))?)/iy
       pattern.lastIndex = at
-      const [whole, dollar, plain, name, operator] = pattern.exec(text) ?? [text[at]]
+      const [whole, dollar, bare, name, operator] = pattern.exec(text) ?? [text[at]]
       at += whole.length
       if (whole === '${' || depth > 20) isValid = false
       if (name === undefined || !isValid)
-        result += plain === undefined ? (dollar ?? whole) : (lookUp(plain) ?? '')
+        result += bare === undefined ? (dollar ?? whole) : (lookUp(bare) ?? '')
       else {
         const other = read(depth + 1)
         if (text[at++] !== '}') isValid = false
-        const value = lookUp(name)
-        const isSet = operator.startsWith(':') ? Boolean(value) : value !== undefined
-        if (operator.endsWith('+')) result += isSet ? other : ''
-        else result += !isSet && operator.endsWith('-') ? other : (value ?? '')
+        result += substituted(operator, lookUp(name), other)
       }
     }
     return result
   }
   const result = read(0)
   return isValid ? result : undefined
+}
+
+/** Returns the text for a reference such as `${NAME:-other}`, given the value of its variable. */
+function substituted(operator: string, value: string | undefined, other: string): string {
+  const isSet = operator.startsWith(':') ? Boolean(value) : value !== undefined
+  if (operator.endsWith('+')) return isSet ? other : ''
+  return !isSet && operator.endsWith('-') ? other : (value ?? '')
 }
 
 /** Returns the variables of a private file without anything that may be secret. Ports, flags, and the kinds of servers remain. */
@@ -125,10 +143,8 @@ export function withoutSecrets(variables: Variables): Variables {
     const port = /^[^@]*\/\/(?:localhost|127\.0\.0\.1)(:\d{1,5})?(?:\/|$)/.exec(value)
     if (scheme !== undefined) return `${scheme}${port === null ? 'example.com' : `localhost${port[1] ?? ''}`}`
     if (value === '' || (name.endsWith('PORT') && /^\d{1,5}$/.test(value))) return value
-    const isCommon = /^(true|false|localhost|127\.0\.0\.1|0\.0\.0\.0|development|production|test)$/.test(
-      value,
-    )
-    return isCommon && !SECRET.test(name) ? value : PLACEHOLDER
+    const isCommon = isAmong(value, 'true false localhost 127.0.0.1 0.0.0.0 development production test')
+    return isCommon && !isSecret(name) ? value : PLACEHOLDER
   }
   return new Map([...variables].map(([name, value]) => [name, masked(name, value)]))
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { parseDocument } from 'yaml'
 import { InputError } from '../../engine/input/index.js'
 import { fieldsOf, isRecord, lineAt, nameOf, textOf as documentText } from '../requests/index.js'
+import { isAmong, type Listing, listOf } from './rules.js'
 
 export { fieldsOf, isRecord, lineAt, nameOf }
 
@@ -42,7 +43,7 @@ export const invalid = (file: string, line: number, cause: string): InputError =
  *
  * @throws InputError when it is missing, too large or no text
  */
-export function textOf(file: string): string {
+export function readText(file: string): string {
   if (isFile(file) && statOf(file)!.size > LARGEST)
     throw new InputError(nameOf(file), 'the file is larger than 4 MB')
   return documentText(file)
@@ -54,7 +55,7 @@ export const stringsIn = (value: unknown): string[] => [value].flat().filter((on
 /** Returns the fields of an optional file in JSON or YAML; none if it is missing or invalid. */
 export function settingsIn(file: string | undefined): Readonly<Record<string, unknown>> {
   try {
-    const text = textOf(file ?? '')
+    const text = readText(file ?? '')
     return fieldsOf(/^\s*\{/.test(text) ? JSON.parse(text) : parseDocument(text, { merge: true }).toJS())
   } catch {
     return {}
@@ -103,7 +104,7 @@ export function packageIn(folder: string): Package {
 }
 
 function objectIn(file: string): Readonly<Record<string, unknown>> {
-  const text = textOf(file)
+  const text = readText(file)
   let json: unknown
   try {
     json = JSON.parse(text)
@@ -119,9 +120,19 @@ function objectIn(file: string): Readonly<Record<string, unknown>> {
   return json
 }
 
-/** Folders without sources of a service. */
-const SKIPPED =
-  /^(\..*|node_modules|dist|build|out|coverage|public|static|vendor|tests?|__\w+__|spec|e2e|fixtures|examples?|seedbed-failures)$/
+/** Folders that are not read. */
+export const SKIPPED: readonly Listing[] = [
+  {
+    name: 'folder-of-copies',
+    reason: 'These folders hold builds, or the code of others.',
+    list: '.* node_modules dist build out coverage public static vendor seedbed-failures',
+  },
+  {
+    name: 'folder-of-tests',
+    reason: 'Tests and examples have their own routes and variables.',
+    list: 'test tests __* spec e2e fixtures example examples',
+  },
+]
 /** The largest number of files that are listed for one folder. */
 const MOST_FILES = 5000
 
@@ -134,7 +145,7 @@ export function filesBelow(folder: string): string[] {
     depth++
   ) {
     const paths = level.flatMap((one) =>
-      namesIn(one).flatMap((name) => (SKIPPED.test(name) ? [] : [join(one, name)])),
+      namesIn(one).flatMap((name) => (isAmong(name, listOf(SKIPPED)) ? [] : [join(one, name)])),
     )
     files.push(...paths.filter(isFile))
     level = paths.filter(isFolder).slice(0, MOST_FILES)
@@ -144,6 +155,7 @@ export function filesBelow(folder: string): string[] {
 
 /** The files of a package, from which variables, addresses and routes are guessed. */
 export interface Sources {
+  readonly folder: string
   readonly files: readonly string[]
   /** The text of each JavaScript and TypeScript file. */
   readonly code: ReadonlyMap<string, string>
@@ -159,8 +171,9 @@ export function sourcesIn(folder: string): Sources {
     statOf(file)!.size < 200_000
   const prisma = files
     .filter((file) => file.endsWith('.prisma'))
-    .flatMap((file) => textOf(file).match(/provider\s*=.*/g) ?? [])
+    .flatMap((file) => readText(file).match(/provider\s*=.*/g) ?? [])
   return {
+    folder,
     files,
     prisma: prisma.join(),
     code: new Map(files.filter(isCode).map((file) => [file, readFileSync(file, 'utf8')])),

@@ -4,11 +4,13 @@ export {
   type ExportedServer,
   forwardTo,
   readyMade,
+  type Requested,
   serversIn,
   wordOf,
 } from './companion.js'
 export { nameOf } from './files.js'
+export { extensionsIn } from './kinds.js'
 export { type Project, projectIn } from './project.js'
 export { RequestFinder } from './requests.js'
-export { scenarioText, serversOf, type System, type Visits } from './scenario-text.js'
+export { scenarioText, serversOf, type Step, type System, type Visits } from './scenario-text.js'
 export { type Survey, survey, unvisited } from './survey.js'

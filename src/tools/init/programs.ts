@@ -1,12 +1,15 @@
 import { basename, dirname, join } from 'node:path'
-import { type Call, callsOf, type Shell } from './commands.js'
+import type { Call, Shell } from './call.js'
+import { callsOf } from './commands.js'
 import type { Service } from './compose.js'
 import { type Image, imageIn } from './dockerfile.js'
 import { fileAt } from './entry.js'
 import type { Variables } from './env-files.js'
-import { isFile, isFolder, nameOf, namesIn, type Package, packageIn, textOf } from './files.js'
-import { hostName, imageName, kindOf, KINDS, UNSUPPORTED } from './servers.js'
-import { isStep } from './set-up.js'
+import { isFile, isFolder, nameOf, namesIn, type Package, packageIn, readText } from './files.js'
+import { hasClient, type Kind } from './kinds.js'
+import { collected, type Decision, hasWord, isAmong, type Listing, listOf, wordsIn } from './rules.js'
+import { hostName, imageName, kindOfService } from './servers.js'
+import { isNative, isStep } from './set-up.js'
 
 /** A program of the project, and how it is started. */
 export interface Start {
@@ -32,12 +35,71 @@ const SCRIPTS = [
 const USUAL_FILES = ['.', 'src'].flatMap((folder) =>
   ['server', 'main', 'index', 'app'].map((name) => `${folder}/${name}`),
 )
-/** Matches the commands of programs that run in a browser or on a phone, and of tools that start other packages. */
-const NO_SERVICE =
-  /^(react-scripts|craco|ng|vue-cli-service|webpack(-dev-server)?|parcel|expo|react-native|gatsby|docusaurus|storybook|turbo|lerna|nx|serve|http-server|jest|mocha|vitest)\b/
-/** Matches libraries with which a package serves requests or takes jobs. */
-const OF_SERVICE =
-  /^(express|fastify|koa|hono|restify|polka|@hapi\/hapi|@nestjs\/core|@grpc\/grpc-js|socket\.io|ws|amqplib|kafkajs|bull|bullmq|@apollo\/server)$/
+
+/** The lines that may start a package, the most reliable first. */
+export const START_LINES: readonly Decision<Package & { readonly image: Image }, string[]>[] = [
+  {
+    name: 'start-of-dockerfile',
+    reason: 'The Dockerfile starts the program as production does.',
+    decide: ({ image }) => [[image.entrypoint, image.command].join(' ')],
+  },
+  {
+    name: 'start-script',
+    reason: 'Most packages have a script with a usual name.',
+    decide: ({ scripts }) =>
+      SCRIPTS.filter((script) => scripts.has(script)).map((script) => `npm run ${script}`),
+  },
+  {
+    name: 'start-of-procfile',
+    reason: 'Heroku starts the line `web` of the Procfile.',
+    decide: ({ folder }) =>
+      isFile(join(folder, 'Procfile'))
+        ? /^web:(.*)/m.exec(readText(join(folder, 'Procfile')))?.slice(1)
+        : undefined,
+  },
+]
+
+/** Commands that are not the program of a package. */
+export const NO_SERVICE: readonly Listing[] = [
+  {
+    name: 'tool-for-pages',
+    reason: 'These tools serve code that runs in a browser or on a phone.',
+    list: 'react-scripts craco ng vue-cli-service webpack-dev-server parcel expo react-native gatsby docusaurus storybook serve http-server',
+  },
+  {
+    name: 'tool-for-packages',
+    reason: 'These tools start other packages, or tests.',
+    list: 'turbo lerna nx jest mocha vitest',
+  },
+]
+
+export const OF_SERVICE: readonly Listing[] = [
+  {
+    name: 'library-of-service',
+    reason: 'A package that serves requests or takes jobs is a program, even without a script.',
+    list: 'express fastify koa hono restify polka @hapi/hapi @nestjs/core @grpc/grpc-js socket.io ws amqplib kafkajs bull bullmq @apollo/server',
+  },
+]
+
+export const OF_PAGE: readonly Listing[] = [
+  {
+    name: 'library-of-page',
+    reason: 'A web page would need a build and a browser.',
+    list: 'react-dom react-native vue svelte @angular/core',
+  },
+]
+
+export const UNSUPPORTED: readonly Listing[] = [
+  {
+    name: 'missing-server',
+    reason: 'A stub cannot replace these servers, unlike a proxy or a page for administrators.',
+    list: 'mssql* elasticsearch opensearch nats nats-streaming cassandra memcached neo4j clickhouse clickhouse-server keycloak',
+  },
+]
+
+const isNoService = ({ text }: Call): boolean => isAmong(text.split(' ')[0], listOf(NO_SERVICE))
+const serves = ({ dependencies }: Package): boolean =>
+  dependencies.some((name) => isAmong(name, listOf(OF_SERVICE)))
 
 /** Returns the root package, and its workspaces. Without workspaces, these are the packages up to two folders below. */
 export function packagesIn(root: string): Package[] {
@@ -45,7 +107,9 @@ export function packagesIn(root: string): Package[] {
   const below = (folder: string): string[] =>
     namesIn(folder)
       .flatMap((name) =>
-        /^(\.|node_modules$|(dist|build|tests?|e2e|examples?|docs?)$)/.test(name) ? [] : [join(folder, name)],
+        isAmong(name, '.* node_modules dist build test tests e2e example examples doc docs')
+          ? []
+          : [join(folder, name)],
       )
       .filter(isFolder)
   const matching = (pattern: string): string[] =>
@@ -71,6 +135,7 @@ export class Starts {
   constructor(
     private readonly packages: readonly Package[],
     private readonly variables: Variables,
+    private readonly kinds: readonly Kind[],
   ) {}
 
   shellIn(folder: string): Shell {
@@ -85,20 +150,20 @@ export class Starts {
   }
 
   all(services: readonly Service[]): Start[] {
-    const others = services.filter((service) => kindOf(service) === undefined)
+    const others = services.filter((service) => kindOfService(this.kinds, service) === undefined)
     const found = others.map((service) => (service.isOptional ? undefined : this.ofService(service)))
     const jobs = found.flatMap((start) =>
       start !== undefined && isStep(start.call) ? [...start.before, start.call] : [],
     )
     const starts = found.filter((start) => start !== undefined).filter(({ call }) => !jobs.includes(call))
     const every = starts.length > 0 ? starts : this.ofPackages()
-    const backEnds = every.filter(({ call }) => !isFrontEnd(packageIn(call.folder)))
+    const backEnds = every.filter(({ call }) => !isFrontEnd(packageIn(call.folder), this.kinds))
     const all = backEnds.length > 0 ? backEnds : every
     for (const service of others.filter(
       (one, i) => !one.isOptional && !jobs.includes(found[i]?.call as Call) && !all.includes(found[i]!),
     ))
       this.notes.push(
-        UNSUPPORTED.test(imageName(service))
+        isAmong(imageName(service), listOf(UNSUPPORTED))
           ? `seedbed has no server for ${service.name} (${imageName(service)}): programs that need it will fail`
           : `${service.name} of the compose file is left out. If a program needs it, add a stub() with its name`,
       )
@@ -108,39 +173,44 @@ export class Starts {
     }))
   }
 
-  private ofService(service: Service): Start | undefined {
+  /** Returns the folders of the packages that a service may run. */
+  private foldersOf(service: Service): string[] {
     const { build, volumes, workingDir } = service
-    const mounted = volumes
-      .filter(({ target }) => workingDir === undefined || target === workingDir)
-      .map(({ source }) => source)
-    const isNode = /^(node|bun)/.test(imageName(service))
-    const folders = build === undefined ? (isNode ? mounted : []) : [dirname(build.dockerfile), build.context]
+    if (build !== undefined) return [dirname(build.dockerfile), build.context]
+    const image = imageName(service)
+    const mounted = volumes.filter(({ target }) => workingDir === undefined || target === workingDir)
     // A service may use the published image of a package.
-    const named = this.packages
-      .filter(
-        ({ folder, name }) => build === undefined && [name, basename(folder)].includes(imageName(service)),
-      )
-      .map(({ folder }) => folder)
-    const own = [...folders, ...named].filter((folder) => isFile(join(folder, 'package.json')))
+    const named = this.packages.filter(({ folder, name }) => [name, basename(folder)].includes(image))
+    const isNode = hasWord(wordsIn(image), 'node nodejs bun')
+    return [...(isNode ? mounted.map(({ source }) => source) : []), ...named.map(({ folder }) => folder)]
+  }
+
+  private ofService(service: Service): Start | undefined {
+    const { build } = service
+    const own = this.foldersOf(service).filter((folder) => isFile(join(folder, 'package.json')))
     if (own.length === 0) return undefined
     const image = imageIn(build?.dockerfile ?? '', build?.target)
     const command = [service.entrypoint ?? image.entrypoint, service.command ?? image.command].join(' ')
     const outer = new Map([...this.variables, ...image.environment, ...service.environment])
     for (const folder of own) {
-      const calls = callsOf(command, { ...this.shellIn(folder), outer })
-      const last = calls.at(-1)
-      const start =
-        last !== undefined && isStep(last) ? { call: last, before: calls.slice(0, -1) } : startIn(calls)
-      if (start === undefined) continue
-      // The container of a workspace may start it from the root.
-      const nearest = start.call.file === undefined ? folder : this.folderOf(start.call.file)
-      const call = nearest.startsWith(join(start.call.folder, '/'))
-        ? { ...start.call, folder: nearest }
-        : start.call
-      return { name: hostName(service.name), ...start, call, service, image }
+      const start = this.ofContainer(callsOf(command, { ...this.shellIn(folder), outer }), folder)
+      if (start !== undefined) return { name: hostName(service.name), ...start, service, image }
     }
     const start = this.ofPackage(packageIn(own[0]), true)
     return start && { ...start, name: hostName(service.name), service, image }
+  }
+
+  /** Returns the program or the job among the commands of a container. */
+  private ofContainer(calls: readonly Call[], folder: string): Pick<Start, 'call' | 'before'> | undefined {
+    const last = calls.at(-1)
+    const start =
+      last !== undefined && isStep(last) ? { call: last, before: calls.slice(0, -1) } : startIn(calls)
+    if (start === undefined) return undefined
+    // The container of a workspace may start it from the root.
+    const nearest = start.call.file === undefined ? folder : this.folderOf(start.call.file)
+    return nearest.startsWith(join(start.call.folder, '/'))
+      ? { ...start, call: { ...start.call, folder: nearest } }
+      : start
   }
 
   private ofPackages(): Start[] {
@@ -153,17 +223,10 @@ export class Starts {
   }
 
   /** @param isProgram - whether the package is known to be a program. Otherwise its main file may be that of a library */
-  private ofPackage(
-    { folder, name, main, scripts, dependencies }: Package,
-    isProgram: boolean,
-  ): Start | undefined {
+  private ofPackage(given: Package, isProgram: boolean): Start | undefined {
+    const { folder, name, main, scripts } = given
     const image = imageIn(join(folder, 'Dockerfile'))
-    const procfile = join(folder, 'Procfile')
-    const commands = [
-      [image.entrypoint, image.command].join(' '),
-      ...SCRIPTS.filter((script) => scripts.has(script)).map((script) => `npm run ${script}`),
-      (isFile(procfile) && /^web:(.*)/m.exec(textOf(procfile))?.[1]) || '',
-    ]
+    const commands = collected(START_LINES, { ...given, image })
     const shell = this.shellIn(folder)
     const isTop = folder === this.packages[0].folder
     const own = { name: hostName((isTop ? name : undefined) ?? basename(folder)), image }
@@ -172,18 +235,16 @@ export class Starts {
       const start = startIn(calls)
       if (start !== undefined) return { ...own, ...start }
     }
-    const [unknown] = lists.flat().filter((call) => !NO_SERVICE.test(call.text) && !isStep(call))
+    const [unknown] = lists.flat().filter((call) => !isNoService(call) && !isStep(call))
     if (unknown !== undefined)
       this.notes.push(
         `the command "${unknown.text}" in the folder "${nameOf(folder)}" names no existing Node program`,
       )
-    const serves =
-      dependencies.some((one) => OF_SERVICE.test(one)) &&
-      (isTop || scripts.has('start') || scripts.has('dev'))
+    const isService = serves(given) && (isTop || scripts.has('start') || scripts.has('dev'))
     const file = [main ?? '', ...USUAL_FILES]
       .map((one) => (one === '' ? undefined : fileAt(folder, one)))
       .find(Boolean)
-    return file !== undefined && (isProgram || serves)
+    return file !== undefined && (isProgram || isService)
       ? { ...own, ...this.ofFile(own.name, file, [], folder) }
       : undefined
   }
@@ -200,17 +261,16 @@ export class Starts {
   }
 }
 
-/** Returns whether a package is a web page, which would need a build and a browser. */
-const isFrontEnd = ({ dependencies, installed }: Package): boolean =>
-  installed.some((name) => /^(react-dom|react-native|vue|svelte|@angular\/core)$/.test(name)) &&
-  !dependencies.some((name) => OF_SERVICE.test(name) || KINDS.some(({ client }) => client.test(name)))
+const isFrontEnd = (own: Package, kinds: readonly Kind[]): boolean =>
+  own.installed.some((name) => isAmong(name, listOf(OF_PAGE))) &&
+  !serves(own) &&
+  !kinds.some((kind) => hasClient(kind, own.dependencies))
 
 /** Returns the last program among the commands of a line. */
 function startIn(calls: readonly Call[]): Pick<Start, 'call' | 'before'> | undefined {
-  const isProgram = (call: Call): boolean =>
-    call.file !== undefined && !NO_SERVICE.test(call.text) && !/^prisma/.test(call.text)
+  const isProgram = (call: Call): boolean => call.file !== undefined && !isNoService(call) && !isNative(call)
   const at = calls.findLastIndex(isProgram)
-  return at === -1 || calls.slice(at + 1).some((call) => !NO_SERVICE.test(call.text) && isStep(calls[at]))
+  return at === -1 || calls.slice(at + 1).some((call) => !isNoService(call) && isStep(calls[at]))
     ? undefined
     : { call: calls[at], before: calls.slice(0, at) }
 }

@@ -1,30 +1,32 @@
-import { basename, dirname, join, posix, resolve } from 'node:path'
+import { basename, join, posix, resolve } from 'node:path'
 import { InputError } from '../../engine/input/index.js'
-import { type Companion, companionFor, forwardTo } from './companion.js'
-import type { Declared, Step, System } from './scenario-text.js'
-import type { Call } from './commands.js'
+import type { Call } from './call.js'
+import { type ExportedServer, forwardTo, type Requested } from './companion.js'
 import { composeFilesIn, servicesIn } from './compose.js'
 import { installedAt } from './entry.js'
-import {
-  exampleIn,
-  isExample,
-  PLACEHOLDER,
-  privateFileIn,
-  type Variables,
-  variablesIn,
-  withoutSecrets,
-} from './env-files.js'
-import { isFile, matchesIn, nameOf, packageIn, type Sources, sourcesIn, textOf } from './files.js'
+import { PLACEHOLDER, type Variables } from './env-files.js'
+import { isFile, nameOf, packageIn, type Sources, sourcesIn } from './files.js'
+import { kindsWith } from './kinds.js'
 import { packagesIn, type Start, Starts } from './programs.js'
-import { databaseOf, type Found, isSql, hostName, nodeFor, serversFor, type User } from './servers.js'
-import { firstSqlOf, preparationOf } from './set-up.js'
-import { Addresses, MONGODB_PASSWORD, urlsRead, variablesRead } from './variables.js'
+import { collected, type Decision, isAmong } from './rules.js'
+import type { Declared, Step, System } from './scenario-text.js'
+import { companionOf } from './server-options.js'
+import { hostName, nodeFor, serversFor, type User } from './servers.js'
+import { preparationOf } from './set-up.js'
+import { type Given, VariableFiles } from './variable-files.js'
+import type { Setting } from './variable-owners.js'
+import { variablesRead } from './variables-read.js'
+import { rewritten } from './variables.js'
 
-/** The files that the user has named in place of those that would be found. */
+/** The user's choices. Files replace those that would be found. */
 export interface Chosen {
   readonly programs: Readonly<Record<string, { readonly file: string; readonly args: readonly string[] }>>
   readonly compose?: readonly string[] | undefined
   readonly envFile?: string | undefined
+  /** The servers that the scenario gets in any case. */
+  readonly requested?: readonly Requested[]
+  /** Servers of other packages, which the project may use. */
+  readonly offered?: readonly ExportedServer[]
 }
 
 /** The system that the files of a project describe. */
@@ -46,12 +48,7 @@ export interface Hints {
   readonly unset: readonly string[]
 }
 
-interface Program extends Start, User {
-  /** The private file from which it gets further variables when it runs. */
-  readonly envFile: string | undefined
-  /** The variables of that file, without their secrets. */
-  readonly hidden: Variables
-}
+interface Program extends Start, User, Given {}
 
 /**
  * Reads a project. It runs none of its code.
@@ -65,11 +62,12 @@ export async function projectIn(
   fromScenario: (file: string) => string,
 ): Promise<Project> {
   const composeFiles = chosen.compose?.map((file) => resolve(file)) ?? composeFilesIn(root)
-  const envFiles = new EnvFiles(root, chosen.envFile, composeFiles)
+  const envFiles = new VariableFiles(root, chosen.envFile, composeFiles)
   const outer = envFiles.forCompose()
   const services = servicesIn(composeFiles, outer)
   const packages = packagesIn(root)
-  const finder = new Starts(packages, outer)
+  const kinds = await kindsWith(chosen.requested ?? [], chosen.offered ?? [])
+  const finder = new Starts(packages, outer, kinds)
   const named = Object.entries(chosen.programs).map(([name, { file, args }]) =>
     finder.ofFile(name, file, args),
   )
@@ -92,7 +90,7 @@ export async function projectIn(
     dependencies: packageIn(start.call.folder).installed,
     sources: sources.get(start.call.folder)!,
   }))
-  const servers = serversFor(services, found)
+  const servers = serversFor(kinds, services, found)
   const taken = new Set(servers.map(({ name }) => name))
   const all = found.map((one): Program => {
     let name = one.service === undefined ? one.name : nodeFor(one.service, found)
@@ -108,11 +106,14 @@ export async function projectIn(
     const { call, before, sources: own } = program
     const isFirst = all.findIndex((other) => other.call.folder === call.folder) === i
     const preparation = isFirst
-      ? preparationOf(packageIn(call.folder), own, finder.shellIn(call.folder), before, servers)
+      ? preparationOf(
+          { own: packageIn(call.folder), sources: own, shell: finder.shellIn(call.folder), kinds, servers },
+          before,
+        )
       : undefined
     notes.push(...(preparation?.notes ?? []))
     sql.push(...(preparation?.sql ?? []))
-    const env = environmentOf(program, all, servers)
+    const env = environmentOf(program, all, { kinds, servers })
     const read = [...variablesRead(own)].filter(
       ([name, hasDefault]) => !hasDefault && !env.get(name) && !program.hidden.has(name),
     )
@@ -126,7 +127,9 @@ export async function projectIn(
       ...commandOf(step),
       ...(step.folder !== call.folder && { cwd: step.folder }),
       ...(step.env.size > 0 && {
-        env: Object.fromEntries(new Addresses(step.env, servers, []).rewritten()),
+        env: Object.fromEntries(
+          rewritten({ given: step.env, kinds, servers, neighbours: [], dependencies: program.dependencies }),
+        ),
       }),
     }))
     const { envFile } = program
@@ -142,24 +145,20 @@ export async function projectIn(
       },
     ]
   })
-  const companions = await Promise.all(
-    servers.map((server) =>
-      companionOf(
-        server,
-        servers,
-        programs.map(([, { env }]) => env!),
-        sql,
-        fromScenario,
-      ),
-    ),
-  )
+  const variables = programs.flatMap(([, { env }]) => Object.entries(env!))
+  const companions = servers.map((server) => {
+    const isFirst = servers.find(({ kind }) => kind === server.kind) === server
+    return companionOf(server, variables, isFirst ? sql : [], fromScenario)
+  })
   return {
     name: hostName(packages[0].name ?? basename(root)),
     programs: Object.fromEntries(programs),
     companions,
     // Libraries read some variables themselves, such as PGHOST. Others would override the defaults in the code.
     env: Object.fromEntries(
-      companions.flatMap(({ env }) => Object.entries(env).filter(([name]) => /^(PG|AWS_)/.test(name))),
+      companions.flatMap(({ env }, i) =>
+        Object.entries(env).filter(([name]) => isAmong(name, servers[i].kind.shared)),
+      ),
     ),
     forward: forwardTo(companions.toReversed()),
     files: [...composeFiles, ...envFiles.read].map(nameOf),
@@ -184,46 +183,66 @@ const commandOf = ({ file, args, preload }: Call): Step => ({
   ...(preload.length > 0 && { preload }),
 })
 
-function environmentOf(program: Program, all: readonly Program[], servers: readonly Found[]): Variables {
-  const { variables, hidden, sources, call } = program
+function environmentOf(
+  program: Program,
+  all: readonly Program[],
+  { kinds, servers }: Pick<Setting, 'kinds' | 'servers'>,
+): Variables {
+  const { variables: given, hidden, sources, call, dependencies } = program
   const neighbours = all
     .filter((other) => other !== program)
-    .map(({ name, service, variables: own }) => ({
+    .map(({ name, service, variables }) => ({
       name,
       service,
-      port: Number(own.get('PORT')) || undefined,
+      port: Number(variables.get('PORT')) || undefined,
     }))
-  const rewritten = new Addresses(variables, servers, neighbours).rewritten(
-    variablesRead(sources),
-    urlsRead(sources),
-  )
   // The program gets the other values of a private file from that file.
-  const own = [...rewritten].filter(([name, value]) => hidden.get(name) !== value)
+  const own = [...rewritten({ given, kinds, servers, neighbours, dependencies }, sources)].filter(
+    ([name, value]) => hidden.get(name) !== value,
+  )
   // A developer's shell has no NODE_ENV, which most programs take as development.
-  const mode =
-    hidden.has('NODE_ENV') || call.text.startsWith('next') ? [] : [['NODE_ENV', 'development'] as const]
-  // The simulated Redis has no password. ioredis accepts that, but node-redis throws.
-  const passwords = program.dependencies.includes('redis')
-    ? [...rewritten.keys()].filter((name) => /REDIS_(PASS|USER)/.test(name))
-    : []
-  return new Map([...mode, ...own, ...passwords.map((name) => [name, ''] as const)])
+  const mode = hidden.has('NODE_ENV') || isNext(call) ? [] : [['NODE_ENV', 'development'] as const]
+  return new Map([...mode, ...own])
 }
 
-/** Returns empty files that the machine of a program would have: its `.env`, and one in each folder for its data. */
-function filesFor({ call, service, dependencies, sources }: Program, env: Variables): Record<string, string> {
-  const loadsEnv =
-    dependencies.some((name) => name.startsWith('dotenv')) || matchesIn(sources, /loadEnvFile/g).length > 0
+const isNext = ({ text }: Pick<Call, 'text'>): boolean => text.split(' ')[0] === 'next'
+
+/** The empty files that the machine of a program would have. `paths` are the absolute paths among its variables. */
+export const EMPTY_FILES: readonly Decision<Program & { readonly paths: readonly string[] }, string[]>[] = [
+  {
+    name: 'empty-env-file',
+    reason: 'Some programs stop if they find no .env file.',
+    decide({ call, dependencies, sources }) {
+      const loads =
+        dependencies.some((name) => isAmong(name, 'dotenv dotenv-*')) ||
+        [...sources.code.values()].some((text) => text.includes('loadEnvFile'))
+      return loads && !isFile(join(call.folder, '.env')) ? ['.env'] : []
+    },
+  },
+  {
+    name: 'folder-of-volume',
+    reason: 'Docker creates the folders of volumes, so programs do not.',
+    decide: ({ service, paths }) =>
+      service?.volumes
+        .filter(
+          ({ target }) =>
+            posix.extname(target) === '' && paths.some((path) => `${path}/`.startsWith(`${target}/`)),
+        )
+        .map(({ target }) => posix.join(target, '.keep')),
+  },
+  {
+    name: 'folder-of-sqlite',
+    reason: 'SQLite creates its file, but not the folder.',
+    decide: ({ paths }) =>
+      paths
+        .filter((path) => isAmong(posix.extname(path), '.sqlite .sqlite3 .db'))
+        .map((path) => posix.join(posix.dirname(path), '.keep')),
+  },
+]
+
+function filesFor(program: Program, env: Variables): Record<string, string> {
   const paths = [...env.values()].filter((value) => /^\/[\w./-]+$/.test(value))
-  const folders = [
-    ...(service?.volumes ?? [])
-      .map(({ target }) => target)
-      .filter((target) => paths.some((path) => `${path}/`.startsWith(`${target}/`))),
-    ...paths.filter((path) => /\.(sqlite3?|db)$/.test(path)).map((path) => posix.dirname(path)),
-  ].filter((folder) => !/\.\w+$/.test(folder))
-  return Object.fromEntries([
-    ...(loadsEnv && !isFile(join(call.folder, '.env')) ? [['.env', ''] as const] : []),
-    ...folders.map((folder) => [posix.join(folder, '.keep'), ''] as const),
-  ])
+  return Object.fromEntries(collected(EMPTY_FILES, { ...program, paths }).map((file) => [file, '']))
 }
 
 /** Returns what the user has to install or build before a program can start. */
@@ -232,101 +251,11 @@ function missingFor({ name, call: { folder, text } }: Program): string[] {
   const listed = `${missing.slice(0, 3).join(', ')}${missing.length > 3 ? ' and others' : ''}`
   return [
     ...(missing.length > 0 ? [`${name} needs packages that are not installed: ${listed}`] : []),
-    ...(text.startsWith('next') && !isFile(join(folder, '.next/BUILD_ID'))
+    ...(isNext({ text }) && !isFile(join(folder, '.next/BUILD_ID'))
       ? [`${name} needs a build: run npx next build`]
       : []),
-    ...(text.startsWith('next') && isFile(join(folder, 'next.config.ts'))
+    ...(isNext({ text }) && isFile(join(folder, 'next.config.ts'))
       ? ['Next.js compiles next.config.ts with native code: convert it to next.config.mjs']
       : []),
   ]
-}
-
-function companionOf(
-  server: Found,
-  servers: readonly Found[],
-  environments: readonly Readonly<Record<string, string>>[],
-  sql: readonly string[],
-  fromScenario: (file: string) => string,
-): Promise<Companion> {
-  const { kind, name, port, service } = server
-  const given = environments.flatMap((env) => Object.entries(env))
-  const isFirst = servers.find((other) => other.kind === kind) === server
-  const first = firstSqlOf(server)
-  const schema = [
-    ...first,
-    ...(isFirst ? sql : []).filter((path) => !first.some((file) => file === path || dirname(file) === path)),
-  ]
-  const buckets = given.flatMap(([key, value]) =>
-    /BUCKET(_NAME)?$/.test(key) && /^[a-z\d][a-z\d.-]{2,62}$/.test(value) ? [value] : [],
-  )
-  const database = databaseOf(server, given)
-  const optionsFor = (path: (file: string) => string): object => ({
-    ...(port !== kind.port && { port }),
-    ...(kind.word === 'mysql' && database !== undefined && database !== 'app' && { database }),
-    ...(isSql(kind) &&
-      schema.length > 0 && { schema: schema.length === 1 ? path(schema[0]) : schema.map(path) }),
-    ...(kind.word === 'mongodb' &&
-      given.some(([, value]) => value === MONGODB_PASSWORD) && { password: MONGODB_PASSWORD }),
-    ...(kind.word === 'redis' && /--appendonly\W+yes/.test(service?.command ?? '') && { appendonly: true }),
-    ...(kind.word === 's3' && buckets.length > 0 && { buckets: [...new Set(buckets)] }),
-    ...(kind.word === 'mail' &&
-      given.some(([key, value]) => /(MAIL|SMTP)_(USER|PASS)/.test(key) && value === '') && { auth: false }),
-  })
-  return companionFor(kind.word, name, optionsFor, fromScenario)
-}
-
-/** Finds and reads the files with variables. */
-class EnvFiles {
-  readonly read = new Set<string>()
-  private readonly hosts: readonly string[]
-
-  constructor(
-    private readonly root: string,
-    private readonly chosen: string | undefined,
-    private readonly composeFiles: readonly string[],
-  ) {
-    this.hosts = composeFiles.flatMap((file) =>
-      [...textOf(file).matchAll(/^\s+([\w-]+):\s*$/gm)].map(([, name]) => name),
-    )
-  }
-
-  /** Returns the values for references in the compose file. */
-  forCompose(): Variables {
-    const folders = new Set([this.root, ...this.composeFiles.map((file) => dirname(file))])
-    return this.merged([...folders].flatMap((folder) => this.filesIn(folder)))
-  }
-
-  /** Returns the variables of a program, as its files give them. */
-  of({ call, service, image }: Start): Pick<Program, 'variables' | 'envFile' | 'hidden'> {
-    const own = this.filesIn(call.folder)
-    const named = [...(service?.envFiles ?? []), ...call.envFiles].flatMap((file) =>
-      [file, `${file}.example`, ...this.filesIn(dirname(file))].filter(isFile),
-    )
-    const files = [...new Set([...(own.length > 0 ? own : this.filesIn(this.root)), ...named])]
-    const open = new Map([
-      ...this.merged(files.filter(isExample)),
-      ...(service?.environment ?? []),
-      ...call.env,
-    ])
-    const envFile = [...named, ...files].find((file) => !isExample(file))
-    const hidden = new Map(
-      [...this.merged(envFile === undefined ? [] : [envFile])].filter(([name]) => !open.has(name)),
-    )
-    const variables = new Map([...(image?.environment ?? []), ...hidden, ...open])
-    return { variables, hidden, envFile: hidden.size > 0 ? envFile : undefined }
-  }
-
-  private filesIn(folder: string): string[] {
-    if (this.chosen !== undefined) return [resolve(this.chosen)]
-    return [privateFileIn(folder), exampleIn(folder, this.hosts)].filter((file) => file !== undefined)
-  }
-
-  private merged(files: readonly string[]): Variables {
-    return new Map(
-      files.flatMap((file) => {
-        this.read.add(file)
-        return [...(isExample(file) ? variablesIn(file) : withoutSecrets(variablesIn(file)))]
-      }),
-    )
-  }
 }

@@ -1,9 +1,17 @@
 import type { VisitorRequest } from 'seedbed/node'
 import { documentIn, documentPaths, holdsDocument, type Served } from '../requests/index.js'
-import type { Visit } from './survey.js'
-import { fieldsOf } from './files.js'
+import { BODIES } from './bodies.js'
+import { describedRoutes, routesIn } from './described-routes.js'
 import type { Hints } from './project.js'
-import { type Route, routesIn, routesOf, schemaBodies } from './routes.js'
+import type { Route } from './route.js'
+import { guessedRoutes } from './routes.js'
+import { collected, hasWord, wordsIn } from './rules.js'
+import type { Visit } from './survey.js'
+
+/** A route with one of its bodies. */
+interface Request extends Route {
+  readonly body?: unknown
+}
 
 interface Answer {
   /** 0 if there was no answer. */
@@ -11,6 +19,18 @@ interface Answer {
   readonly text: string
   /** Whether the program has called another node meanwhile. */
   readonly works: boolean
+}
+
+type Ask = (request: Request) => Promise<Answer>
+type Tried = Request & Answer
+
+/** What the files of a program say about its requests. */
+interface Known {
+  readonly routes: readonly Route[]
+  /** The paths at which it may serve an OpenAPI document. */
+  readonly documents: readonly string[]
+  /** The bodies that its code suggests. */
+  readonly bodies: readonly unknown[]
 }
 
 /** The largest numbers of requests for one port that are tried, and that the scenario gets of each method. */
@@ -21,6 +41,8 @@ const MOST_UNANSWERED = 3
 /** The time that a request may take, ms. */
 const PATIENCE = 3000
 const UNKNOWN = 'no-such-route'
+/** Words of routes that refuse wrong values, not a missing login. */
+const OF_LOGIN = 'login log-in signin sign-in refresh reset verify verification'
 
 /** Finds the requests that succeed, by trying them in a simulation. */
 export class RequestFinder {
@@ -29,107 +51,62 @@ export class RequestFinder {
   /** Requests that get a server error or no answer. */
   readonly failing: VisitorRequest[] = []
   readonly notes: string[] = []
-  private readonly routes: ReadonlyMap<
-    string,
-    { readonly guessed: Route[]; readonly described: string[]; readonly bodies: unknown[] }
-  >
+  private readonly known = new Map<string, Known>()
   private count = 0
 
   constructor(hints: ReadonlyMap<string, Hints>) {
     // Code in the simulation cannot read the real files.
-    this.routes = new Map(
-      [...hints].map(([name, own]) => [
-        name,
-        {
-          guessed: routesOf(own),
-          described: documentPaths([...own.sources.code.values()]),
-          bodies: schemaBodies(own),
-        },
-      ]),
-    )
+    for (const [name, own] of hints) {
+      const { routes, notes } = describedRoutes(own.sources)
+      this.notes.push(...notes.filter((note) => !this.notes.includes(note)).slice(0, 3))
+      this.known.set(name, {
+        routes: [...routes, ...guessedRoutes(own)],
+        documents: documentPaths([...own.sources.code.values()]),
+        bodies: collected(BODIES, own.sources),
+      })
+    }
   }
 
   /** Runs in a client of the simulation. */
   readonly visit: Visit = async (name, port, callsOf) => {
     const origin = `http://${name}:${port}`
-    const ask = (route: Route): Promise<Answer> => this.ask(origin, route, () => callsOf(name))
-    const { guessed, described, bodies } = this.routes.get(name)!
-    const served: Route[] = []
-    let unanswered = 0
-    for (const path of described) {
-      if (served.length > 0 || unanswered > 0) break
-      const { status, text } = await ask({ path })
-      served.push(...routesServed({ url: path, status, text }))
-      if (status === 0) unanswered++
-    }
-    const unknown = new Map<string, Answer>()
-    // A route with a parameter, or one for all paths, also answers paths that do not exist.
-    const isInvented = async ({ path, body }: Route, { status, text }: Answer): Promise<boolean> => {
-      if (path === '/' || status === 0 || status === 404) return false
-      const other = path.replace(/[^/]*$/, UNKNOWN)
-      const key = `${body === undefined} ${other}`
-      const answer = unknown.get(key) ?? (await ask({ path: other, body }))
-      unknown.set(key, answer)
-      return answer.status === status && answer.text.replaceAll(UNKNOWN, path.split('/').at(-1)!) === text
-    }
-    const all = [...served, ...guessed]
-    const keys = all.map(({ path, body }) => `${body === undefined} ${path}`)
-    const routes = all.filter((_, i) => keys.indexOf(keys[i]) === i)
-    const good: (Route & Answer)[] = []
-    const refused: string[] = []
-    const broken: string[] = []
-    // The root is tried even if there are too many routes.
-    for (let route of routes.filter(({ path }, i) => i < MOST_TRIED || path === '/')) {
-      const alike = good.filter(
-        ({ works, body }) => works && (body === undefined) === (route.body === undefined),
-      )
-      if (unanswered >= MOST_UNANSWERED || alike.length >= MOST_KEPT) continue
-      let first = await ask(route)
-      for (const body of route.body === undefined ? [] : bodies)
-        if (first.status === 400 || first.status === 422) first = await ask((route = { ...route, body }))
-      // The second answer shows whether the request can be repeated.
-      const answer = isSuccess(first) ? await ask(route) : first
-
-      if (answer.status === 0) unanswered++
-      if (await isInvented(route, answer)) continue
-      if (isSuccess(answer)) good.push({ ...route, ...answer, works: first.works && answer.works })
-      else if (answer.status === 401 || answer.status === 403) refused.push(route.path)
-      else if (route.body === undefined && (answer.status === 0 || answer.status >= 500))
-        broken.push(route.path)
-    }
-    const working = good.filter(({ works }) => works)
-    const reading = good.filter(({ body }) => body === undefined)
-    // Some servers ignore the method.
-    const writing = good.filter(
-      ({ path, text }) => !reading.some((one) => one.path === path && one.text === text),
+    const all = await tryRoutes(this.known.get(name)!, (request) =>
+      this.ask(origin, request, () => callsOf(name)),
     )
-    const kept = working.length > 0 ? working : [...reading.slice(0, MOST_KEPT), ...writing.slice(0, 1)]
-    const requests = kept.map(({ path, body }) => ({
-      url: origin + path,
-      ...(body !== undefined && { body }),
-    }))
-    this.found.set(name, [...(this.found.get(name) ?? []), ...requests])
-    this.failing.push(...broken.slice(0, 1).map((path) => ({ url: origin + path })))
+    const kept = bestOf(all.filter(isSuccess))
+    const guarded = all.filter(
+      ({ status, path }) => [401, 403].includes(status) && !hasWord(wordsIn(path), OF_LOGIN),
+    )
+    const broken = all.filter(({ status, body }) => body === undefined && (status === 0 || status >= 500))
+    const forms = all.filter(({ isForm, status }) => isForm === true && [400, 415, 422].includes(status))
+    this.found.set(name, [...(this.found.get(name) ?? []), ...kept.map((one) => forVisitors(origin, one))])
+    this.failing.push(...broken.slice(0, 1).map((one) => forVisitors(origin, one)))
     if (kept.length === 0)
       this.notes.push(`no request to ${origin} was found that succeeds: add one to \`visitors\``)
-    // These routes refuse wrong values, not a missing login.
-    const guarded = refused.filter((path) => !/log-?in|sign-?in|refresh|reset|verif/i.test(path))
     if (guarded.length > 0)
       this.notes.push(
         `${name} needs a login for ${some(guarded)}: add requests with \`headers\` to \`visitors\``,
       )
+    if (forms.length > 0)
+      this.notes.push(
+        `${name} takes a form at ${some(forms)}, and visitors send only JSON: add \`clients\` that send it`,
+      )
     if (broken.length > 0) this.notes.push(`${name} fails without faults at ${some(broken)}`)
   }
 
-  private async ask(origin: string, { path, body }: Route, calls: () => number): Promise<Answer> {
+  private async ask(origin: string, request: Request, calls: () => number): Promise<Answer> {
     const before = calls()
+    const id = request.body === undefined && request.headers === undefined ? '' : `c1-${++this.count}`
+    const { url, headers, body } = JSON.parse(
+      JSON.stringify(forVisitors(origin, request)).replaceAll('{id}', id),
+    ) as VisitorRequest
     const post = body !== undefined && {
       method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify(body).replaceAll('{id}', `c1-${++this.count}`),
+      headers: { 'content-type': 'application/json', ...headers },
+      body: JSON.stringify(body),
     }
     try {
-      const reply = await fetch(origin + path, { ...post, signal: AbortSignal.timeout(PATIENCE) })
+      const reply = await fetch(url, { headers, ...post, signal: AbortSignal.timeout(PATIENCE) })
       const text = await reply.text()
       return { status: reply.status, text, works: calls() > before }
     } catch {
@@ -140,16 +117,95 @@ export class RequestFinder {
   }
 }
 
-const isSuccess = ({ status }: Answer): boolean => status >= 200 && status < 400
+const forVisitors = (origin: string, { path, query = '', headers, body }: Request): VisitorRequest => ({
+  url: origin + path + query,
+  ...(headers && { headers }),
+  ...(body !== undefined && { body }),
+})
 
-function some(all: readonly string[]): string {
-  const paths = [...new Set(all)]
+const isSuccess = ({ status }: Answer): boolean => status >= 200 && status < 400
+const methodOf = ({ bodies }: Route): string => (bodies === undefined ? 'GET' : 'POST')
+const routeKey = (route: Route): string => `${methodOf(route)} ${route.path}`
+
+/** Returns the routes that exist, each with its last answer. */
+async function tryRoutes({ routes, documents, bodies }: Known, ask: Ask): Promise<Tried[]> {
+  const served = await servedRoutes(documents, ask)
+  let unanswered = served === undefined ? 1 : 0
+  const distinct = new Map<string, Route>()
+  for (const route of [...(served ?? []), ...routes])
+    if (!distinct.has(routeKey(route))) distinct.set(routeKey(route), route)
+  const unknown = new Map<string, Answer>()
+  const all: Tried[] = []
+  // The root is tried even if there are too many routes.
+  for (const route of [...distinct.values()].filter(({ path }, i) => i < MOST_TRIED || path === '/')) {
+    const alike = all.filter((one) => isSuccess(one) && one.works && methodOf(one) === methodOf(route))
+    if (unanswered >= MOST_UNANSWERED || alike.length >= MOST_KEPT) continue
+    const tried = await tryBodies(route, bodies, ask)
+    if (tried.status === 0) unanswered++
+    if (!(await isInvented(tried, unknown, ask))) all.push(tried)
+  }
+  return all
+}
+
+/** Sends a route with one body after the other, while the program refuses them. */
+async function tryBodies(route: Route, further: readonly unknown[], ask: Ask): Promise<Tried> {
+  let last: Tried | undefined
+  for (const body of route.bodies === undefined ? [undefined] : new Set([...route.bodies, ...further])) {
+    const request = { ...route, body }
+    const first = await ask(request)
+    // The second answer shows whether the request can be repeated.
+    const answer = isSuccess(first) ? await ask(request) : first
+    last = { ...request, ...answer, works: first.works && answer.works }
+    if (![400, 409, 422].includes(answer.status)) break
+  }
+  return last!
+}
+
+/**
+ * Returns whether a path that does not exist gets the same answer, from a route with a parameter or one for all paths.
+ *
+ * @param unknown - the answers to such paths so far
+ */
+async function isInvented(tried: Tried, unknown: Map<string, Answer>, ask: Ask): Promise<boolean> {
+  const { path, status, text } = tried
+  if (path === '/' || status === 0 || status === 404) return false
+  const end = path.lastIndexOf('/') + 1
+  const other = { ...tried, path: path.slice(0, end) + UNKNOWN }
+  const answer = unknown.get(routeKey(other)) ?? (await ask(other))
+  unknown.set(routeKey(other), answer)
+  return answer.status === status && answer.text.replaceAll(UNKNOWN, path.slice(end)) === text
+}
+
+/** Returns the requests that make the program call another node, or else a few of each method. */
+function bestOf(good: readonly Tried[]): Tried[] {
+  const working = good.filter(({ works }) => works)
+  const reading = good.filter(({ body }) => body === undefined)
+  // Some servers ignore the method.
+  const writing = good.filter(
+    ({ path, text }) => !reading.some((one) => one.path === path && one.text === text),
+  )
+  return working.length > 0 ? working : [...reading.slice(0, MOST_KEPT), ...writing.slice(0, 1)]
+}
+
+function some(all: readonly Route[]): string {
+  const paths = [...new Set(all.map(({ path }) => path))]
   return paths.slice(0, 3).join(', ') + (paths.length > 3 ? ` and ${paths.length - 3} more` : '')
 }
 
-function routesServed(served: Served): Route[] {
+/** Returns the routes of the first document that a program serves; undefined if it stops answering. */
+async function servedRoutes(paths: readonly string[], ask: Ask): Promise<Route[] | undefined> {
+  for (const path of paths) {
+    const { status, text } = await ask({ path })
+    if (status === 0) return undefined
+    const routes = routesOfAnswer({ url: path, status, text })
+    if (routes.length > 0) return routes
+  }
+  return []
+}
+
+function routesOfAnswer(served: Served): Route[] {
   try {
-    return holdsDocument(served) ? routesIn(fieldsOf(documentIn(served).value)) : []
+    return holdsDocument(served) ? routesIn(documentIn(served), '') : []
   } catch {
     return []
   }

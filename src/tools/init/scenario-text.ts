@@ -1,6 +1,6 @@
 import type { Servers } from 'seedbed'
 import { programs, type SmokeTestOptions, type VisitorRequest } from 'seedbed/node'
-import { code, comment, keyOf, Written } from './code.js'
+import { code, comment, propertyKey, Written } from './code.js'
 import { type Companion, filesFor } from './companion.js'
 
 type Env = Readonly<Record<string, string>>
@@ -94,9 +94,9 @@ export function scenarioText(parts: Parts, fromScenario: (file: string) => strin
   }
   const servers = [
     ...Object.entries(parts.programs).map(
-      ([host, program]) => `    ${keyOf(host)}: ${code(written(program), 4)},`,
+      ([host, program]) => `    ${propertyKey(host)}: ${code(written(program), 4)},`,
     ),
-    ...companions.map((one) => `    ${keyOf(one.name)}: ${one.text},`),
+    ...companions.map((one) => `    ${propertyKey(one.name)}: ${one.text},`),
   ]
   const given = withoutEmpty({
     env,

@@ -3,111 +3,16 @@ import type { Service } from './compose.js'
 import { imageIn } from './dockerfile.js'
 import type { Variables } from './env-files.js'
 import { matchesIn, type Sources } from './files.js'
-
-/** The signs by which a project shows that it uses a kind of server. */
-export interface Kind {
-  /** Its word for `seedbed node --with`. */
-  readonly word: string
-  readonly port: number
-  readonly image: RegExp
-  /** Its client libraries. */
-  readonly client: RegExp
-  /** The scheme of its URLs, and other schemes that mean the same server. */
-  readonly scheme: string
-  readonly schemes: RegExp
-  /** The names of its variables. */
-  readonly variable: RegExp
-}
-
-export const KINDS: readonly Kind[] = [
-  {
-    word: 'postgres',
-    port: 5432,
-    image: /^(postgres(ql)?|postgis|pgvector|timescaledb.*)$/,
-    client:
-      /^(pg|postgres|pg-promise|slonik|pg-boss|graphile-worker|loopback-connector-postgresql|@(prisma\/adapter-pg|fastify\/postgres|mikro-orm\/postgresql))$/,
-    scheme: 'postgres',
-    schemes: /^postgres(ql)?$/,
-    variable: /POSTGRES|(^|_)PG/,
-  },
-  {
-    word: 'mysql',
-    port: 3306,
-    image: /^(mysql(-server)?|mariadb|percona(-server)?)$/,
-    client:
-      /^(mysql2?|mariadb|loopback-connector-mysql|@(prisma\/adapter-mariadb|fastify\/mysql|mikro-orm\/(mysql|mariadb)))$/,
-    scheme: 'mysql',
-    schemes: /^(mysql|mariadb)$/,
-    variable: /MYSQL|MARIA/,
-  },
-  {
-    word: 'mongodb',
-    port: 27_017,
-    image: /^mongo(db(-community-server)?)?$/,
-    client:
-      /^(mongodb|mongoose|monk|agenda|loopback-connector-mongodb|@(fastify|mikro-orm)\/mongodb|@(nestjs\/mongoose|typegoose\/typegoose))$/,
-    scheme: 'mongodb',
-    schemes: /^mongodb(\+srv)?$/,
-    variable: /MONGO/,
-  },
-  {
-    word: 'redis',
-    port: 6379,
-    image: /^(redis(-stack(-server)?)?|valkey|keydb|dragonfly)$/,
-    client:
-      /^(redis|ioredis|iovalkey|bull|bullmq|bee-queue|@(redis\/client|keyv\/redis|fastify\/redis)|cache-manager-(io)?redis.*)$/,
-    scheme: 'redis',
-    schemes: /^rediss?$/,
-    variable: /REDIS|VALKEY/,
-  },
-  {
-    word: 'rabbitmq',
-    port: 5672,
-    image: /^(rabbitmq|lavinmq)$/,
-    client:
-      /^(amqplib|amqp-connection-manager|rascal|rabbitmq-client|@cloudamqp\/amqp-client|@golevelup\/nestjs-rabbitmq)$/,
-    scheme: 'amqp',
-    schemes: /^amqps?$/,
-    variable: /RABBIT|AMQP|RMQ/,
-  },
-  {
-    word: 'kafka',
-    port: 9092,
-    image: /^((cp-)?kafka(-native)?|cp-server|redpanda)$/,
-    client: /^(kafkajs|@platformatic\/kafka)$/,
-    scheme: '',
-    schemes: /^kafka$/,
-    variable: /KAFKA/,
-  },
-  {
-    word: 'mail',
-    port: 587,
-    image: /^(maildev|mailhog|mailpit|mailcatcher|smtp4dev|inbucket)$/,
-    client: /^(nodemailer|@nestjs-modules\/mailer)$/,
-    scheme: 'smtp',
-    schemes: /^smtps?$/,
-    variable: /SMTP|MAIL/,
-  },
-  {
-    word: 's3',
-    port: 80,
-    image: /^(minio|localstack|s3mock)$/,
-    client: /^(@aws-sdk\/client-s3|minio)$/,
-    scheme: 'http',
-    schemes: /^s3$/,
-    variable: /(^|_)S3|MINIO/,
-  },
-]
-
-/** Matches the images of servers that a service needs, and that seedbed does not have. */
-export const UNSUPPORTED =
-  /^(mssql|elasticsearch|opensearch|nats|cassandra|memcached|neo4j|clickhouse|keycloak)/
+import { hasClient, isSql, type Kind, kindOfDialect, kindOfUrl } from './kinds.js'
+import { decided, type Decision, hasWord, isAmong } from './rules.js'
+import { isDialect, wordsOfVariable } from './variable-names.js'
 
 /** A server of the scenario. */
 export interface Found {
   readonly kind: Kind
   readonly name: string
-  readonly port: number
+  /** Undefined if its definition names none. */
+  readonly port: number | undefined
   /** The service that it stands for. */
   readonly service?: Service
 }
@@ -129,30 +34,28 @@ export const hostName = (name: string): string =>
 /** Returns the name of a service's image, without its registry and its version. */
 export function imageName({ image, build }: Service): string {
   const from = build === undefined ? image : imageIn(build.dockerfile, build.target).from
-  return basename(from).replace(/[:@].*/, '')
+  return basename(from).split('@')[0].split(':')[0]
 }
 
-/** Returns the kind of server that a service is. A project may build the image of a mail server, and name only its Dockerfile after it. */
-export function kindOf(service: Service): Kind | undefined {
-  const names = [
-    imageName(service),
-    basename(service.build?.dockerfile ?? '').replace(/\.?Dockerfile\.?/, ''),
-  ]
-  return KINDS.find(({ image }) => names.some((name) => image.test(name)))
+/** The names that show which server a service is. */
+export const IMAGE_NAMES: readonly Decision<Service, string[]>[] = [
+  {
+    name: 'image',
+    reason: 'A service runs the image of a server, or one that is built on it.',
+    decide: (service) => [imageName(service)],
+  },
+  {
+    name: 'named-dockerfile',
+    reason: 'A project may build a mail server from npm, and name only its Dockerfile after it.',
+    decide: ({ build }) => basename(build?.dockerfile ?? '').split('.'),
+  },
+]
+
+/** Returns the kind of server that a service is. */
+export function kindOfService(kinds: readonly Kind[], service: Service): Kind | undefined {
+  const names = IMAGE_NAMES.flatMap((rule) => rule.decide(service) ?? [])
+  return kinds.find(({ images }) => names.some((name) => isAmong(name, images)))
 }
-
-export const kindOfScheme = (url: string): Kind | undefined =>
-  KINDS.find(({ schemes }) => schemes.test(/^([a-z+]+):\/\//.exec(url)?.[1] ?? ''))
-
-export const isSql = ({ word }: Kind): boolean => word === 'postgres' || word === 'mysql'
-
-/** Matches the names of variables that select the kind of SQL server, such as `DB_DIALECT`. */
-export const DIALECT_NAME =
-  /(^|_)(DB|DATABASE|TYPEORM|SQL)_(DIALECT|TYPE|CLIENT|DRIVER|ENGINE|CONNECTION)$|^DIALECT$/
-
-/** Returns the server that the value of such a variable means. */
-export const kindOfDialect = (value: string): Kind | undefined =>
-  KINDS.filter(isSql).find(({ schemes, client }) => schemes.test(value) || client.test(value))
 
 /** Returns the name of a service's node: the one of its host names that the code contains. */
 export function nodeFor({ name, aliases }: Service, users: readonly User[]): string {
@@ -164,61 +67,105 @@ export function nodeFor({ name, aliases }: Service, users: readonly User[]): str
   return hostName([name, ...aliases].find((one) => hosts.has(one)) ?? name)
 }
 
+/** What a program shows about a kind of server that the compose file lacks. */
+interface Signs {
+  readonly kind: Kind
+  readonly user: User
+  /** The kinds whose clients the program has. */
+  readonly clients: readonly Kind[]
+  /** Returns whether a URL or a dialect among the variables means this kind. */
+  readonly isChosen: (kind: Kind) => boolean
+  /** Whether a variable has its URL. */
+  readonly hasUrl: boolean
+  /** Whether the code has its URL, or a variable has its name. */
+  readonly isNamed: boolean
+  /** Whether the compose file has other servers. */
+  readonly hasOthers: boolean
+}
+
+/** Whether a program uses a server that the compose file lacks. By default it does not. */
+export const USES: readonly Decision<Signs, boolean>[] = [
+  {
+    name: 'prisma-provider',
+    reason: 'Prisma has its own clients, and its schema names the server.',
+    decide: ({ kind, user: { dependencies, sources }, hasUrl }) =>
+      (dependencies.includes('@prisma/client') &&
+        (hasUrl || kind.schemes.some((one) => sources.prisma.includes(`"${one}"`)))) ||
+      undefined,
+  },
+  {
+    name: 'url-without-driver',
+    reason:
+      'A package may bring the SQL driver along. Beside a driver or a compose file, such a URL is only an alternative.',
+    decide: ({ kind, clients, hasUrl, hasOthers }) =>
+      (hasUrl && isSql(kind) && !hasOthers && !clients.some(isSql)) || undefined,
+  },
+  {
+    name: 'one-sql-server',
+    reason: 'A project with several SQL drivers uses the one that it names, or else the first.',
+    decide({ kind, clients, isChosen }) {
+      const drivers = clients.filter(isSql)
+      return isSql(kind) && !isChosen(kind) && (drivers[0] !== kind || drivers.some(isChosen))
+        ? false
+        : undefined
+    },
+  },
+  {
+    name: 'client-and-name',
+    reason: 'A client with a URL or a variable is in use.',
+    decide: ({ kind, clients, hasUrl, isNamed }) =>
+      (clients.includes(kind) && (hasUrl || isNamed)) || undefined,
+  },
+  {
+    name: 'client-alone',
+    reason:
+      'A client may use its default address. But a compose file with servers usually has all that are needed.',
+    decide: ({ kind, clients, hasOthers }) =>
+      (clients.includes(kind) && !hasOthers && kind.mustBeNamed !== true) || undefined,
+  },
+]
+
 /** Returns the servers of the compose file, and those that the programs need in addition. */
-export function serversFor(services: readonly Service[], users: readonly User[]): Found[] {
+export function serversFor(
+  kinds: readonly Kind[],
+  services: readonly Service[],
+  users: readonly User[],
+): Found[] {
   const declared = services.flatMap((service): Found[] => {
-    const kind = kindOf(service)
+    const kind = kindOfService(kinds, service)
     if (kind === undefined) return []
-    const isAt1025 = kind.word === 'mail' && service.ports.some(({ target }) => target === 1025)
-    return [{ kind, name: nodeFor(service, users), port: isAt1025 ? 1025 : kind.port, service }]
+    const port = kind.ports.findLast((one) => service.ports.some(({ target }) => target === one))
+    return [{ kind, name: nodeFor(service, users), port: port ?? kind.ports[0], service }]
   })
-  const others = KINDS.filter((kind) => !declared.some((server) => server.kind === kind))
+  const inCode = users.flatMap(({ sources }) =>
+    matchesIn(sources, /['"`]([a-z\d+]+:\/\/)(?:[^\s'"`@]*@)?([\w.-]*)/g),
+  )
+  const others = kinds.filter((kind) => !declared.some((server) => server.kind === kind))
   return [
     ...declared,
     ...others.flatMap((kind): Found[] => {
-      const urls = users
-        .flatMap(({ sources }) => matchesIn(sources, /['"`]([a-z+]+:\/\/)(?:[^\s'"`@]*@)?([\w.-]*)/g))
-        .filter(([, scheme]) => kindOfScheme(scheme) === kind)
-      const isUsed = ({ dependencies, variables, sources }: User): boolean => {
-        const given = [...variables].filter(([, value]) => value !== '')
-        const hasUrl = given.some(([, value]) => kindOfScheme(value) === kind)
-        // Prisma has its own clients.
-        if (dependencies.includes('@prisma/client') && (hasUrl || usesPrismaWith(kind, sources))) return true
-        const hasClient = ({ client }: Kind): boolean => dependencies.some((name) => client.test(name))
-        // A package may bring the client along. But example files often list the URLs of databases that a project could use instead.
-        if (!hasClient(kind))
-          return hasUrl && isSql(kind) && declared.length === 0 && !KINDS.filter(isSql).some(hasClient)
-        // A project with drivers for both SQL servers uses one of them: the one that it names, or else PostgreSQL.
-        const rival = KINDS.find((one) => one !== kind && isSql(kind) && isSql(one) && hasClient(one))
-        const isChosen = (one: Kind): boolean =>
-          given.some(
-            ([name, value]) =>
-              kindOfScheme(value) === one || (DIALECT_NAME.test(name) && kindOfDialect(value) === one),
-          )
-        if (rival !== undefined && !isChosen(kind) && (kind.word === 'mysql' || isChosen(rival))) return false
-        const isNamed = hasUrl || urls.length > 0 || given.some(([name]) => kind.variable.test(name))
-        // A compose file with servers usually has all that are needed.
-        return isNamed || (declared.length === 0 && kind.word !== 's3')
+      const hosts = inCode.filter(([, scheme]) => kindOfUrl(kinds, scheme) === kind).map(([, , host]) => host)
+      const isUsed = (user: User): boolean => {
+        const given = [...user.variables].filter(([, value]) => value !== '')
+        const hasUrl = (one: Kind): boolean => given.some(([, value]) => kindOfUrl(kinds, value) === one)
+        const signs: Signs = {
+          ...{ kind, user, hasUrl: hasUrl(kind), hasOthers: declared.length > 0 },
+          clients: kinds.filter((one) => hasClient(one, user.dependencies)),
+          isChosen: (one) =>
+            hasUrl(one) ||
+            given.some(([name, value]) => isDialect(name) && kindOfDialect(kinds, value) === one),
+          isNamed: hosts.length > 0 || given.some(([name]) => isNamedIn(name, kind)),
+        }
+        return decided(USES, signs) === true
       }
-      const host = urls
-        .map(([, , one]) => one)
-        .find((one) => /^(?!localhost$|host(name)?$)[a-z][\w-]*$/i.test(one))
-      return users.some(isUsed) ? [{ kind, name: host ?? kind.word, port: kind.port }] : []
+      const host = hosts.find((one) => /^(?!localhost$|host(name)?$)[a-z][\w-]*$/i.test(one))
+      return kind.requested !== undefined || users.some(isUsed)
+        ? [{ kind, name: host ?? kind.word, port: kind.ports[0] }]
+        : []
     }),
   ]
 }
 
-const usesPrismaWith = ({ word }: Kind, { prisma }: Sources): boolean => prisma.includes(`"${word}`)
-
-/** Returns the name of the database that programs use in a MySQL server: by their variables, or by those of its container. */
-export function databaseOf(
-  { service }: Found,
-  given: readonly (readonly [string, string])[],
-): string | undefined {
-  const names = [...given, ...(service?.environment ?? [])].map(([name, value]) =>
-    /^(MYSQL|MARIADB|DB|DATABASE|TYPEORM)_(DATABASE|DB|NAME)$/.test(name)
-      ? value
-      : /^(?:mysql|mariadb):\/\/.*\/(.*)/.exec(value)?.[1],
-  )
-  return names.find((name) => name !== undefined && /^(?!(mysql|sys)$)[\w-]{1,64}$/.test(name))
-}
+/** Returns whether the name of a variable has a word of a server. */
+export const isNamedIn = (name: string, { variables }: Kind): boolean =>
+  hasWord(wordsOfVariable(name, variables), variables.join(' '))

@@ -1,209 +1,233 @@
-import type { Service } from './compose.js'
-import { PLACEHOLDER, SECRET, type Variables } from './env-files.js'
-import { matchesIn, type Sources } from './files.js'
-import { DIALECT_NAME, type Found, isSql, kindOfDialect, kindOfScheme } from './servers.js'
+import { addressIn, addressOf, hostsOf, isAt, speaksHttp, toNeighbour, urlOf } from './addresses.js'
+import { defaultsOf } from './companion.js'
+import { PLACEHOLDER, type Variables } from './env-files.js'
+import type { Sources } from './files.js'
+import { isHttp, isSql, kindOfDialect, kindOfUrl, schemeOf } from './kinds.js'
+import { decided, type Decision, endsWithWord, hasWord, isAmong } from './rules.js'
+import type { Found } from './servers.js'
+import { isDialect, isSecret, partOf, wordsOfVariable } from './variable-names.js'
+import { OWNERS, type Setting, type Variable } from './variable-owners.js'
+import { urlsRead, variablesRead } from './variables-read.js'
 
-/** Another program of the scenario. */
-export interface Neighbour {
-  readonly name: string
-  readonly service: Service | undefined
-  /** The value of its variable `PORT`. */
-  readonly port: number | undefined
+interface Facts extends Variable {
+  /** The server that it describes. */
+  readonly server: Found | undefined
+  /** Whether its value is empty, or asks the reader for one. */
+  readonly isBlank: boolean
+  /** Whether the code has a default for it. */
+  readonly hasDefault: boolean
 }
 
-export const MONGODB_PASSWORD = 'mongodb-password'
+type ValueRule<Input = Facts> = Decision<Input, string>
 
-const URL_NAME = /(URL|URI|DSN|ENDPOINT(_URL_S3)?|CONNECTION(_?STRING)?|CONN_?STR(ING)?)$/
-const HOST_NAME = /HOST(NAME)?$|(SERVER|ADDR|ADDRESS|_IP)$/
-const BROKERS_NAME = /(BROKERS?|SERVERS)(_LIST)?$/
-const DATABASE_NAME = /(^|_)(DB|DATABASE|TYPEORM|SQL)(_|$)|^DB/
-/** Variables of a server that are not its address, such as the sender of mails or the address of a web page for it. */
-const NO_ADDRESS =
-  /(^|_)(FROM|SENDER|UI|WEB|MANAGEMENT|ADMIN|PUBLIC|VERIF\w*|CONFIRM\w*|REGISTRY|CALLBACK|SERVICE|RESET\w*)_?(HOST|URL|ADDRESS)|MAIL_ADDRESS/
-/** Values for variables that examples often leave empty, and without which programs fail. */
-const USUAL: readonly (readonly [RegExp, string])[] = [
-  [/^NODE_ENV$/, 'development'],
-  [/(JWT|TOKEN)_.*(EXPIR|LIFETIME)/, '3600000'],
-  [/SALT_ROUNDS$/, '4'],
+/** Values that stand for none. */
+export const BLANKS: readonly Decision<string, boolean>[] = [
+  {
+    name: 'value-to-fill-in',
+    reason: 'Examples write <password>, xxx or your-key for the reader to replace.',
+    decide: (value) => /^(<.*>|\*+|\.{3}|x{3,}|your[-_ ].*)$/i.test(value),
+  },
 ]
-const LOCAL = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|host\.docker\.internal)$/
 
-/** Returns the variables that the code reads, and whether each has a default there. */
-export function variablesRead(sources: Sources): ReadonlyMap<string, boolean> {
-  const read = new Map<string, boolean>()
-  const add = (name: string, hasDefault: boolean): unknown =>
-    read.set(name, hasDefault && read.get(name) !== false)
-  const direct =
-    /(?:\benv(?:\.|\[['"])|(?:\bget\w*(?:<\w+>)?|\benv)\(\s*['"])([A-Z][A-Z\d_]+)\b(?:['"][\])]?)?(\s*(?:\|\||\?\?)|(?<=['"]),)?/g
-  for (const [, name, other] of matchesIn(sources, direct)) add(name, other !== undefined)
-  for (const [, list] of matchesIn(sources, /\{([^{}]{1,2000})\}\s*=\s*process\.env\b/g))
-    for (const [, name, other] of list.matchAll(/\b([A-Z][A-Z\d_]+)\b[^,=]*(=)?/g))
-      add(name, other !== undefined)
-  // Schemas of zod, Joi, envalid and others.
-  for (const [, name, rest] of matchesIn(
-    sources,
-    /^[ \t]*([A-Z][A-Z\d_]+): *((?:\w+\s*\.|str\(|url\(|host\(|port\(|\{\s*type:).*)/gm,
-  ))
-    add(name, /default|optional/i.test(rest))
-  return read
+/** Rules that look at the value first. */
+export const BY_VALUE: readonly ValueRule[] = [
+  {
+    name: 'url-of-server',
+    reason: 'The scheme of a URL names its server, whatever the variable is called.',
+    decide({ value, kinds, servers }) {
+      const kind = kindOfUrl(kinds, value)
+      if (kind === undefined) return undefined
+      const ofKind = servers.filter((one) => one.kind === kind)
+      const server = ofKind.find((one) => isAt(one, addressIn(value))) ?? ofKind.at(0)
+      return server === undefined ? value : urlOf(server, value)
+    },
+  },
+  {
+    name: 'dialect',
+    reason: 'DB_DIALECT must name the SQL server of the scenario. For knex, DB_CLIENT names its driver.',
+    decide({ name, words, value, hasDefault, kinds, servers }) {
+      const stated = kindOfDialect(kinds, value)
+      if (!isDialect(name) || (stated === undefined && (value !== '' || hasDefault))) return undefined
+      const present = servers.map(({ kind }) => kind).filter(isSql)
+      if (present.length === 0 || present.includes(stated!)) return value
+      return endsWithWord(words, 'client') ? present[0].packages[0] : present[0].word
+    },
+  },
+  {
+    name: 'url-of-program',
+    reason: 'An HTTP URL leads to another program or to the outside, unless its server speaks HTTP.',
+    decide: ({ value, server, neighbours }) =>
+      isHttp(value) && !speaksHttp(server) ? (toNeighbour(value, neighbours) ?? value) : undefined,
+  },
+  {
+    name: 'url-of-other-product',
+    reason: 'DATABASE_URL=file:./dev.db does not lead to a server of the scenario.',
+    decide: ({ value }) =>
+      value.startsWith('file:') || (schemeOf(value) !== undefined && !isHttp(value)) ? value : undefined,
+  },
+]
+
+/** Rules for the variables that describe a server. */
+export const OF_SERVER: readonly ValueRule<Facts & { readonly server: Found }>[] = [
+  {
+    name: 'host-as-url',
+    reason: 'Some variables for URLs contain only a host.',
+    decide: ({ part, value, isBlank, server }) =>
+      part === 'url' && !isBlank && /^[a-z\d.-]+(:\d+)?$/.test(value) ? hostLike(value, server) : undefined,
+  },
+  {
+    name: 'server-url',
+    reason: 'A URL that is empty or incomplete must lead to the node.',
+    decide: ({ part, server }) => (part === 'url' ? urlOf(server) : undefined),
+  },
+  {
+    name: 'server-list',
+    reason: 'A list of brokers is separated by commas, or is JSON.',
+    decide: ({ part, value, server }) =>
+      part !== 'brokers' ? undefined : value.startsWith('[') ? `["${addressOf(server)}"]` : addressOf(server),
+  },
+  {
+    name: 'server-host',
+    reason: 'A host must be the node.',
+    decide: ({ part, value, server }) => (part === 'host' ? hostLike(value, server) : undefined),
+  },
+  {
+    name: 'server-port',
+    reason: 'A port must be that of the node, not a published one.',
+    decide: ({ part, server }) => (part === 'port' ? server.port?.toString() : undefined),
+  },
+  {
+    name: 'required-login',
+    reason: 'Some simulated servers accept only one password, or none.',
+    decide: ({ part, server, dependencies }) =>
+      part === 'user' || part === 'password' ? server.kind.requiredLogin?.(dependencies)[part] : undefined,
+  },
+  {
+    name: 'user-for-required-password',
+    reason: 'A password needs a user, and the default in the code may be empty.',
+    decide: ({ part, isBlank, server: { kind }, dependencies }) =>
+      part === 'user' && isBlank && kind.requiredLogin?.(dependencies).password
+        ? kind.login?.user
+        : undefined,
+  },
+  {
+    name: 'usual-login',
+    reason: 'Clients of databases fail without a user, a password or a database.',
+    decide: ({ part, isBlank, hasDefault, server }) =>
+      isBlank && !hasDefault && (part === 'user' || part === 'password' || part === 'database')
+        ? server.kind.login?.[part]
+        : undefined,
+  },
+  {
+    name: 'no-invented-login',
+    reason:
+      'A placeholder would make a client log in or encrypt. Only clients of HTTP services need some key.',
+    decide: ({ value, hasDefault, server }) => (hasDefault || !speaksHttp(server) ? value : undefined),
+  },
+]
+
+/** Returns the host of a server, with its port if the old value has one. */
+const hostLike = (value: string, server: Found): string =>
+  /:\d+$/.test(value) ? addressOf(server) : server.name
+
+/** Rules for the remaining variables. */
+export const OF_PROGRAM: readonly ValueRule[] = [
+  {
+    name: 'host-of-program',
+    reason: 'The node of a service has only one of its host names.',
+    decide: ({ part, value, neighbours }) =>
+      part === 'host' ? neighbours.find((one) => hostsOf(one).includes(value))?.name : undefined,
+  },
+  {
+    name: 'value-stays',
+    reason: 'A value is kept, and so is a default in the code. An empty value would hide that default.',
+    decide: ({ name, value, isBlank, hasDefault, given }) =>
+      !isBlank || (hasDefault && !given.has(name)) ? value : undefined,
+  },
+  {
+    name: 'own-port',
+    reason: 'Without a port, a program listens at a random one.',
+    decide: ({ name }) =>
+      isAmong(name, 'PORT APP_PORT HTTP_PORT SERVER_PORT API_PORT') ? '3000' : undefined,
+  },
+  {
+    name: 'private-value',
+    reason: 'The program gets the real value from its private file.',
+    decide: ({ value }) => (value === PLACEHOLDER ? value : undefined),
+  },
+  {
+    name: 'node-env',
+    reason: 'Schemas of variables refuse an empty NODE_ENV.',
+    decide: ({ name }) => (name === 'NODE_ENV' ? 'development' : undefined),
+  },
+  {
+    name: 'token-lifetime',
+    reason: 'jsonwebtoken throws for an empty lifetime. This one is long enough in seconds and in ms.',
+    decide: ({ words }) =>
+      hasWord(words, 'jwt token') &&
+      hasWord(words, 'expire expires expired expiry expiration expiresin lifetime')
+        ? '3600000'
+        : undefined,
+  },
+  {
+    name: 'salt-rounds',
+    reason: 'bcrypt needs a number of rounds, and 4 is the fastest.',
+    decide: ({ words }) => (endsWithWord(words, 'salt-rounds') ? '4' : undefined),
+  },
+  {
+    name: 'secret',
+    reason:
+      'Programs fail without a secret for their tokens. A key that no example lists usually enables an outside service.',
+    decide: ({ name, words, given }) =>
+      isSecret(name) && (given.has(name) || hasWord(words, 'secret jwt session cookie token-key'))
+        ? PLACEHOLDER
+        : undefined,
+  },
+  {
+    name: 'variable-of-definition',
+    reason: 'The definition of a server lists the variables by which programs usually find it.',
+    decide: ({ name, servers }) =>
+      servers
+        .map(({ kind, name: host, port }) => {
+          const { definition } = kind.source.server
+          return new Map(
+            Object.entries(definition.env?.(host, { ...defaultsOf(definition), port }) ?? {}),
+          ).get(name)
+        })
+        .find((value) => value !== undefined),
+  },
+]
+
+/**
+ * Returns the variables of one program, rewritten so that they lead to the nodes of the scenario.
+ *
+ * @param sources - its code. The variables that it reads are added if a rule has a value for them
+ */
+export function rewritten(setting: Setting, sources?: Sources): Variables {
+  const { given, kinds, servers } = setting
+  const read = sources === undefined ? new Map<string, boolean>() : variablesRead(sources)
+  const ofServers = kinds.flatMap(({ variables }) => variables)
+  const all = new Map(given)
+  for (const name of new Set([...given.keys(), ...read.keys()])) {
+    const words = wordsOfVariable(name, ofServers)
+    const variable = { ...setting, name, words, part: partOf(words), value: given.get(name) ?? '' }
+    const value = valueFor(variable, read.get(name) === true)
+    if (value !== variable.value) all.set(name, value)
+  }
+  for (const [name, server] of sources === undefined ? [] : urlsRead(sources, servers))
+    if (!all.get(name)?.includes('://')) all.set(name, urlOf(server))
+  return all
 }
 
-/** Returns the variables that the code gives to a client as its URL. They may have any name. Each has the word of its server, or `sql`. */
-export function urlsRead(sources: Sources): ReadonlyMap<string, string> {
-  const pattern =
-    /(mongoose\s*\.(?:connect|createConnection)\(|MongoClient(?:\.connect)?\(|connectionString:|new Sequelize\(|amqp\w*\.connect\(|mysql\w*\.create(?:Pool|Connection)\()\s*(?:`\$\{)?process\.env\.(\w+)(?:\}`)?!?\s*(?:[,)}|?]|as\b)(?!\s*process\.env)/g
-  const wordOf = (call: string): string =>
-    /mongo/i.test(call) ? 'mongodb' : call.startsWith('amqp') ? 'rabbitmq' : 'sql'
-  return new Map(matchesIn(sources, pattern).map(([, call, name]) => [name, wordOf(call)]))
-}
-
-/** Rewrites the variables of one program, so that they lead to the nodes of the scenario. */
-export class Addresses {
-  constructor(
-    private readonly given: Variables,
-    private readonly servers: readonly Found[],
-    private readonly neighbours: readonly Neighbour[],
-  ) {}
-
-  /**
-   * @param read - the result of `variablesRead`
-   * @param urls - the result of `urlsRead`
-   */
-  rewritten(
-    read: ReadonlyMap<string, boolean> = new Map(),
-    urls: ReadonlyMap<string, string> = new Map(),
-  ): Variables {
-    const all = new Map(this.given)
-    for (const name of [...this.given.keys(), ...read.keys()]) {
-      const value = this.valueOf(name, this.given.get(name) ?? '', read.get(name) === true)
-      if (value !== undefined) all.set(name, value)
-    }
-    for (const [name, word] of urls) {
-      const server = this.servers.find(({ kind }) => (word === 'sql' ? isSql(kind) : kind.word === word))
-      if (server !== undefined && !all.get(name)?.includes('://')) all.set(name, urlOf(server, ''))
-    }
-    return all
-  }
-
-  /** Returns the new value of a variable, or undefined if it stays as it is. */
-  private valueOf(name: string, value: string, hasDefault: boolean): string | undefined {
-    const byScheme = kindOfScheme(value)
-    if (byScheme !== undefined) {
-      const ofKind = this.servers.filter(({ kind }) => kind === byScheme)
-      const server = ofKind.find((one) => isAt(one, ...addressIn(value))) ?? ofKind[0]
-      return server && urlOf(server, value)
-    }
-    if (DIALECT_NAME.test(name) && (kindOfDialect(value) !== undefined || (value === '' && !hasDefault)))
-      return this.dialectFor(name, value)
-    const server = this.serverOf(name, value)
-    if (/^https?:\/\//.test(value) && server?.kind.word !== 's3') return this.toNeighbour(value)
-    const isUnknown =
-      value === '' || value === PLACEHOLDER || /^(<.*>|\*+|\.{3}|x{3,}|your[-_ ].*)$/i.test(value)
-    if (server !== undefined && !NO_ADDRESS.test(name) && !/^(?!https?:)\w+:\/\/|^file:/.test(value)) {
-      const { kind, name: host, port } = server
-      // Some variables for URLs contain only a host.
-      const isHost = !isUnknown && /^[\w.-]+(:\d+)?$/.test(value) && !/[_A-Z]/.test(value)
-      if (URL_NAME.test(name) && !isHost) return urlOf(server, '')
-      if (BROKERS_NAME.test(name)) return value.startsWith('[') ? `["${host}:${port}"]` : `${host}:${port}`
-      if (HOST_NAME.test(name) || URL_NAME.test(name)) return /:\d+$/.test(value) ? `${host}:${port}` : host
-      if (/(^|_|PG|DB)PORT$/.test(name))
-        return /CLIENT|UI|WEB|HTTP|MANAGEMENT|CONSOLE/.test(name) ? undefined : String(port)
-      // The simulated MongoDB has one password for all users.
-      if (kind.word === 'mongodb' && /(PASS(WORD)?|PWD?)$/.test(name)) return MONGODB_PASSWORD
-      if (kind.word === 'mongodb' && /USER(NAME)?$/.test(name) && isUnknown) return 'root'
-      if (!isUnknown || hasDefault) return undefined
-      if (kind.word === 'postgres' && /(USER(NAME)?|PASS(WORD)?|NAME|DB|DATABASE)$/.test(name))
-        return 'postgres'
-      if (kind.word === 'mysql' && /(USER(NAME)?|PASS(WORD)?)$/.test(name)) return 'root'
-      if (/mongodb|mysql/.test(kind.word) && /(_NAME|_DB|DATABASE)$/.test(name)) return 'app'
-      if (kind.word !== 's3') return undefined
-    }
-    const neighbour = this.neighbours.find(
-      ({ service }) => service?.aliases.includes(value) || service?.name === value,
-    )
-    if (neighbour !== undefined && HOST_NAME.test(name)) return neighbour.name
-    // Programs that share a secret need the same value, even if one has a default.
-    if (!isUnknown || (hasDefault && !this.given.has(name))) return undefined
-    if (/^((APP|HTTP|SERVER|API)_)?PORT$/.test(name)) return '3000'
-    const usual = USUAL.find(([pattern]) => pattern.test(name))?.[1]
-    if (usual !== undefined) return value === PLACEHOLDER ? undefined : usual
-    const isNeeded = this.given.has(name) || /SECRET|JWT|SESSION|COOKIE|TOKEN_KEY$/.test(name)
-    return isNeeded && SECRET.test(name) ? PLACEHOLDER : undefined
-  }
-
-  /** Returns the dialect of the scenario's SQL server, if the given one is that of a server which it lacks. */
-  private dialectFor(name: string, value: string): string | undefined {
-    const kinds = this.servers.map(({ kind }) => kind).filter(isSql)
-    if (kinds.length === 0 || kinds.includes(kindOfDialect(value)!)) return undefined
-    // knex calls it a client, and names the driver.
-    return name.endsWith('CLIENT') && kinds[0].word === 'mysql' ? 'mysql2' : kinds[0].word
-  }
-
-  /** Returns the server that a variable describes: by the host among its related variables, by its name, or by its port. */
-  private serverOf(name: string, value: string): Found | undefined {
-    const { servers, given } = this
-    const related = (ending: string): string => given.get(name.replace(/(HOST(NAME)?|PORT)$/, ending)) ?? ''
-    const [host, ownPort] = addressIn(name.endsWith('PORT') ? related('HOST') : value)
-    const port = ownPort ?? (/(HOST(NAME)?|PORT)$/.test(name) ? Number(related('PORT')) : undefined)
-    const named = servers.filter(({ kind }) => kind.variable.test(name))
-    const databases = servers.filter(({ kind }) => isSql(kind) || kind.word === 'mongodb')
-    const isOther = /MYSQL|MARIA|SQLITE|MSSQL|ELASTIC|DYNAMO|INFLUX/.test(name)
-    const likely =
-      named.length > 0 || isOther || !DATABASE_NAME.test(name) || /MONGO|REDIS|POSTGRES/.test(name)
-        ? named
-        : databases
-    const isAddress =
-      name.endsWith('PORT') || HOST_NAME.test(name) || URL_NAME.test(name) || BROKERS_NAME.test(name)
-    return (
-      (likely.length > 0 || !isAddress ? likely : servers).find((one) => isAt(one, host, port)) ?? likely[0]
-    )
-  }
-
-  /** Rewrites the URL of another program. */
-  private toNeighbour(url: string): string | undefined {
-    const [host, port] = addressIn(url)
-    for (const { name, service, port: own } of this.neighbours) {
-      const published = service?.ports.find((one) => one.published === port)?.target
-      const isNamed = [name, service?.name, ...(service?.aliases ?? [])].includes(host)
-      const target = isNamed
-        ? port
-        : LOCAL.test(host)
-          ? (published ?? (own === port ? own : undefined))
-          : undefined
-      if (isNamed || target !== undefined)
-        return url.replace(/\/\/[^/?#]*/, `//${name}${target === undefined ? '' : `:${target}`}`)
-    }
-    return undefined
-  }
-}
-
-/** Returns the first host in a URL or in `host:port`, and its port. */
-function addressIn(text: string): [host: string, port: number | undefined] {
-  const [, host, port] = /^(?:[a-z+]+:\/\/)?(?:.*@)?([\w.-]*)(?::(\d+))?/s.exec(text)!
-  return [host, port === undefined ? undefined : Number(port)]
-}
-
-function isAt({ name, service, port: own }: Found, host: string, port: number | undefined): boolean {
-  if (!LOCAL.test(host)) return [name, service?.name, ...(service?.aliases ?? [])].includes(host)
-  return service?.ports.length ? service.ports.some(({ published }) => published === port) : own === port
-}
-
-/** Returns the URL of a server. It keeps the database of the old URL. Simulated servers need no passwords and no encryption. */
-function urlOf({ kind, name, port }: Found, old: string): string {
-  if (kind.scheme === '') return `${name}:${port}`
-  const [, path] = /^[a-z+]+:\/\/(?:.*@)?[^/]*\/([\w-]+)(?:\?|$)/.exec(old) ?? []
-  if (kind.word === 'postgres') {
-    const schema = /[?&](schema=\w+)/.exec(old)?.[1]
-    const scheme = old.startsWith('postgres:') ? 'postgres' : 'postgresql'
-    return `${scheme}://postgres:postgres@${name}:${port}/${path ?? 'postgres'}${schema === undefined ? '' : `?${schema}`}`
-  }
-  if (kind.word === 'mysql')
-    return `${old.startsWith('mariadb:') ? 'mariadb' : 'mysql'}://root:root@${name}:${port}/${path ?? 'app'}`
-  const database =
-    kind.word === 'mongodb'
-      ? (path ?? (old === '' ? 'app' : undefined))
-      : kind.word === 'redis'
-        ? path
-        : undefined
-  return `${kind.scheme}://${name}:${port}${database === undefined ? '' : `/${database}`}`
+function valueFor(variable: Variable, hasDefault: boolean): string {
+  const { value } = variable
+  const server = decided(OWNERS, variable) ?? undefined
+  const isBlank = value === '' || value === PLACEHOLDER || decided(BLANKS, value) === true
+  const facts = { ...variable, server, isBlank, hasDefault }
+  return (
+    decided(BY_VALUE, facts) ??
+    (server && decided(OF_SERVER, { ...facts, server })) ??
+    decided(OF_PROGRAM, facts) ??
+    value
+  )
 }

@@ -1,6 +1,27 @@
-export { lineAt, nameOf, textOf } from './documents.js'
-export { fieldsOf, isReading, isRecord, isScalar, jsonIn, plain } from './operation.js'
+export { prefixOf } from './addresses.js'
+export { lineAt, nameOf, parsed, textOf } from './documents.js'
+export { escaped, queryOf } from './encoding.js'
+export { isOpenApi, readOpenApi } from './openapi.js'
+export {
+  fieldsOf,
+  isReading,
+  isRecord,
+  isScalar,
+  jsonIn,
+  type Operation,
+  plain,
+  type Schema,
+} from './operation.js'
+export type { Document } from './references.js'
 export { PASSWORD, roleOf } from './roles.js'
-export { documentIn, documentPaths, holdsDocument, type Served } from './search.js'
+export {
+  documentIn,
+  documentPaths,
+  documentsAmong,
+  holdsDocument,
+  isHttpFile,
+  type Served,
+} from './search.js'
 export type { HttpAnswer, HttpRequest, RequestOptions, Sending, Session, Source } from './source.js'
 export { routeKey, type Site, sourcesOf } from './sources.js'
+export { type Field, flattened, Values } from './values.js'

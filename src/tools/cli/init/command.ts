@@ -19,8 +19,10 @@ export function initCommand(done: (exit: Exit) => void): Command {
     .argument('[programs...]', 'files to run in place of those that are found, as file or name=file')
     .option('--compose <file>', 'the compose file; may be given several times', collect)
     .option('--env-file <file>', 'the file with the variables')
+    .option('--with <servers>', 'servers that the scenario gets in any case, as for seedbed node', collect)
     .option('--out <file>', 'the file for the scenario (default: <name of the package>.scenario.mjs)')
     .option('--no-run', 'only write the scenario; its requests are then guesses')
+    .option('--json', 'print one JSON object')
     .addHelpText('after', help)
     .action(async (programs: string[], options: InitArguments) => {
       const { init } = await import('./init.js')

@@ -2,12 +2,15 @@ import { lstatSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { InputError, shown } from '../../../engine/input/index.js'
 import {
+  type ExportedServer,
+  extensionsIn,
   nameOf,
   type Project,
   projectIn,
   RequestFinder,
   scenarioText,
   serversOf,
+  type Step,
   type Survey,
   survey,
   type System,
@@ -17,13 +20,14 @@ import {
 import { isInputError } from '../bad-input.js'
 import { Exit } from '../exit-code.js'
 import { assertWritableFile, writeWhole } from '../files/write-whole.js'
+import { requestedIn, serversOfPackage } from '../node/companions.js'
 import { DURATION, fileFor, fromFolder, named } from '../node/run-programs.js'
 import { FAILURES } from '../options.js'
 import { label } from '../output/layout.js'
-import { colour, print } from '../output/print.js'
+import { colour, print, printJson } from '../output/print.js'
 import { quoted } from '../output/quoted.js'
 import { prepare } from '../run/prepare.js'
-import { keepSmokeTest, smokeFailureLines, smokeWarnings } from '../run/smoke-test.js'
+import { keepSmokeTest, smokeFailureLines, smokeJson, smokeWarnings } from '../run/smoke-test.js'
 import { trafficLines } from '../run/traffic-output.js'
 
 /** The options of `seedbed init`. */
@@ -31,37 +35,71 @@ export interface InitArguments {
   readonly compose?: readonly string[]
   readonly envFile?: string
   readonly out?: string
+  readonly with?: readonly string[]
   readonly run: boolean
+  readonly json?: boolean
 }
 
 /** A scenario before it is written. */
 interface Draft extends System, Visits {}
 
 /** Writes a scenario for the project in the working directory, and runs its smoke test. */
-export async function init(
-  given: readonly string[],
-  { compose, envFile, out, run }: InitArguments,
-): Promise<Exit> {
+export async function init(given: readonly string[], options: InitArguments): Promise<Exit> {
+  const { out, run, json = false } = options
   if (out !== undefined) checkOut(out)
   assertWritableFile(out ?? 'scenario.mjs', '--out')
   const fromScenario = (file: string): string => fromFolder(dirname(out ?? '.'), file)
-  const project = await projectIn(process.cwd(), { programs: named(given), compose, envFile }, fromScenario)
-  print(describe(project).join('\n'))
+  const show = (lines: readonly string[]): void => (json ? undefined : print(lines.join('\n')))
+  const project = await readProject(given, options, fromScenario)
+  show(describe(project))
   const draft = run ? await tried(project) : { ...project, ...guessedVisits(project), notes: project.notes }
   const text = scenarioText({ ...draft, command: 'init', name: project.name, expected: {} }, fromScenario)
   if (out !== undefined) checkOut(out)
   const file = out ?? fileFor(project.name, text)
   writeWhole(file, text)
-  print(
-    [
-      `${label('scenario')}${file}`,
-      ...draft.notes.flatMap((note) => labelled('note', note.split('\n'))),
-    ].join('\n'),
+  show([`${label('scenario')}${file}`, ...draft.notes.flatMap((note) => labelled('note', note.split('\n')))])
+  const tested = run ? await smokeTest(file, draft) : undefined
+  if (tested !== undefined) show(tested.lines)
+  if (json) printJson({ scenario: file, ...asJson(project, draft), ...tested?.json })
+  return tested?.exit ?? Exit.passed
+}
+
+/** Reads the project with the servers of `--with` and of its packages. A package that cannot be loaded gives a note. */
+async function readProject(
+  given: readonly string[],
+  { compose, envFile, with: servers = [] }: InitArguments,
+  fromScenario: (file: string) => string,
+): Promise<Project> {
+  const programs = named(given)
+  const requested = await requestedIn(servers, fromScenario)
+  const offered: ExportedServer[] = []
+  const notes: string[] = []
+  for (const name of extensionsIn(process.cwd()))
+    try {
+      offered.push(...(await serversOfPackage(name)))
+    } catch (error) {
+      if (!isInputError(error)) throw error
+      notes.push(
+        `the servers of a package are not used: ${error.message.replaceAll(`${process.cwd()}/`, '')}`,
+      )
+    }
+  const project = await projectIn(
+    process.cwd(),
+    { programs, compose, envFile, requested, offered },
+    fromScenario,
   )
-  const lacksStep = Object.values(draft.programs).some(({ setUp }) =>
-    setUp?.some(({ isDisabled }) => isDisabled),
-  )
-  return run ? smokeTest(file, lacksStep) : Exit.passed
+  return { ...project, notes: [...notes, ...project.notes] }
+}
+
+function asJson({ name, files }: Project, { programs, companions, requests, notes }: Draft): object {
+  const command = ({ file, args = [] }: Step): object => ({ file: nameOf(file), args })
+  const own = Object.entries(programs).map(([host, { setUp = [], ...program }]) => ({
+    name: host,
+    ...command(program),
+    setUp: setUp.map((step) => ({ ...command(step), isDisabled: step.isDisabled === true })),
+  }))
+  const servers = companions.map(({ name: host, text }) => ({ name: host, code: text }))
+  return { name, read: files, programs: own, servers, requests, notes }
 }
 
 function checkOut(out: string): void {
@@ -114,18 +152,11 @@ async function tried(project: Project): Promise<Draft> {
     found = await survey(Object.keys(project.programs), serversOf(project, true), finder.visit)
   } catch (error) {
     if (!isInputError(error)) throw error
-    const [, name, index] = /^programs\.(.*)\.setUp\[(\d+)\]$/.exec((error as InputError).field) ?? []
-    // The smoke test shows the error again, and the user can correct the scenario.
-    if (name === undefined) return { ...project, ...guessedVisits(project), notes: project.notes }
-    const setUp = project.programs[name].setUp!.map((step, i) =>
-      i >= Number(index) ? { ...step, isDisabled: true } : step,
-    )
-    const note = `a step of \`setUp\` is commented out: ${error.message.replace(/^\S+ /, '').replaceAll(`${process.cwd()}/`, '')}`
-    return tried({
-      ...project,
-      programs: { ...project.programs, [name]: { ...project.programs[name], setUp } },
-      notes: [...project.notes, note],
-    })
+    const shorter = withoutFailedStep(project, error as InputError)
+    // The smoke test shows any other error again, and the user can correct the scenario.
+    return shorter === undefined
+      ? { ...project, ...guessedVisits(project), notes: project.notes }
+      : tried(shorter)
   }
   const linked = withForwards(project, found)
   if (linked !== undefined) return tried(linked)
@@ -160,6 +191,21 @@ async function tried(project: Project): Promise<Draft> {
   }
 }
 
+/** Comments out the set-up step that an error names, and those after it. Returns undefined for other errors. */
+function withoutFailedStep(project: Project, { field, message }: InputError): Project | undefined {
+  const [, name, index] = /^programs\.(.*)\.setUp\[(\d+)\]$/.exec(field) ?? []
+  if (name === undefined) return undefined
+  const setUp = project.programs[name].setUp!.map((step, i) =>
+    i >= Number(index) ? { ...step, isDisabled: true } : step,
+  )
+  const note = `a step of \`setUp\` is commented out: ${message.replace(/^\S+ /, '').replaceAll(`${process.cwd()}/`, '')}`
+  return {
+    ...project,
+    programs: { ...project.programs, [name]: { ...project.programs[name], setUp } },
+    notes: [...project.notes, note],
+  }
+}
+
 /** Lets programs reach each other at the addresses of `localhost` that their code or variables contain. Returns undefined if nothing changes. */
 function withForwards(project: Project, { allPorts }: Survey): Project | undefined {
   const changed = Object.entries(project.programs).flatMap(([name, program]) => {
@@ -180,7 +226,11 @@ function withForwards(project: Project, { allPorts }: Survey): Project | undefin
     : { ...project, programs: { ...project.programs, ...Object.fromEntries(changed) } }
 }
 
-async function smokeTest(file: string, lacksStep: boolean): Promise<Exit> {
+async function smokeTest(
+  file: string,
+  { programs }: System,
+): Promise<{ lines: string[]; json: object; exit: Exit }> {
+  const lacksStep = Object.values(programs).some(({ setUp }) => setUp?.some(({ isDisabled }) => isDisabled))
   const job = await prepare(resolve(file), { strategy: 'portfolio', out: FAILURES, shrink: false })
   const result = (await keepSmokeTest(job))!
   const next = `npx seedbed run ${quoted(file)}`
@@ -197,6 +247,6 @@ async function smokeTest(file: string, lacksStep: boolean): Promise<Exit> {
     '',
     `${colour.bold(job.scenario.name)} · ${verdict}`,
   ]
-  print(lines.join('\n'))
-  return isPass && !lacksStep ? Exit.passed : result.verdict === 'fail' ? Exit.failed : Exit.undecided
+  const exit = isPass && !lacksStep ? Exit.passed : result.verdict === 'fail' ? Exit.failed : Exit.undecided
+  return { lines, json: { smokeTest: smokeJson(result), traffic: result.traffic }, exit }
 }

@@ -8,6 +8,7 @@ import {
   declared,
   type ExportedServer,
   readyMade,
+  type Requested,
   serversIn,
   wordOf,
 } from '../../init/index.js'
@@ -19,24 +20,39 @@ import { loadModule } from '../load/module.js'
  * @param fromScenario - returns the path of a file, relative to the folder of the scenario
  * @throws InputError for an unknown server, and for a value that it does not take
  */
-export async function companionsIn(
+export async function requestedIn(
   texts: readonly string[],
   fromScenario: (file: string) => string,
-): Promise<readonly Companion[]> {
-  const companions: Companion[] = []
+): Promise<Requested[]> {
+  const all = new Map<string, Requested>()
   for (const text of texts.flatMap((list) => list.split(','))) {
     const [, word, value] = /^([^=]*)(?:=(.*))?$/s.exec(text)!
-    const found = Object.hasOwn(entriesByWord, word)
+    const source = Object.hasOwn(entriesByWord, word)
       ? await readyMade(word)
       : await ofUser(word, fromScenario)
-    const one = companion(found, word, value, fromScenario)
-    const earlier = companions.findIndex(({ name }) => name === one.name)
-    if (earlier !== -1 && companions[earlier].imported !== one.imported)
-      throw new InputError('--with', `two different servers are named ${one.name}; give only one of them`)
+    const optionsFor = optionsOf(source, word, value)
+    const name = wordOf(source.server)
+    if ((all.get(name)?.source ?? source).specifier !== source.specifier)
+      throw new InputError('--with', `two different servers are named ${name}; give only one of them`)
     // The last value of a server applies, as for other options.
-    companions[earlier === -1 ? companions.length : earlier] = one
+    all.set(name, { source, optionsFor })
   }
-  return companions
+  return [...all.values()]
+}
+
+/** Returns the servers of `--with`, with their words as host names. */
+export const companionsIn = async (
+  texts: readonly string[],
+  fromScenario: (file: string) => string,
+): Promise<readonly Companion[]> =>
+  (await requestedIn(texts, fromScenario)).map(({ source, optionsFor }) =>
+    declared(source, wordOf(source.server), optionsFor, fromScenario),
+  )
+
+/** Returns the servers that an installed package exports. */
+export async function serversOfPackage(name: string): Promise<ExportedServer[]> {
+  const file = installed(name)
+  return file === undefined ? [] : serversIn(await loadModule(file, name), name)
 }
 
 /** Loads a file or a package that exports one server. */
@@ -76,19 +92,17 @@ function installed(name: string): string | undefined {
   return url?.startsWith('file:') === true ? fileURLToPath(url) : undefined
 }
 
-function companion(
+function optionsOf(
   found: ExportedServer,
   written: string,
   value: string | undefined,
-  fromScenario: (file: string) => string,
-): Companion {
+): Requested['optionsFor'] {
   const { argument } = found.server.definition
   if (value !== undefined && (argument === undefined || value === ''))
     throw new InputError(
       '--with',
       `found ${shown(`${written}=${value}`)}; expected ${written}${argument === undefined ? ' without a value' : ` or ${written}=${argument.example}`}`,
     )
-  const optionsFor = (path: (file: string) => string): object =>
+  return (path) =>
     value === undefined ? {} : argument!.options(argument!.isPath === true ? path(resolve(value)) : value)
-  return declared(found, wordOf(found.server), optionsFor, fromScenario)
 }

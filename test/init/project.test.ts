@@ -1,53 +1,8 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join, relative } from 'node:path'
 import { runInNewContext } from 'node:vm'
-import { describe, expect, it, onTestFinished } from 'vitest'
-import { interpolated } from '../../src/tools/init/env-files.js'
-import { projectIn } from '../../src/tools/init/project.js'
-import { routesIn } from '../../src/tools/init/routes.js'
+import { describe, expect, it } from 'vitest'
 import { code, comment } from '../../src/tools/init/code.js'
-import { scenarioText } from '../../src/tools/init/scenario-text.js'
-
-type Files = Readonly<Record<string, string | Buffer | object>>
-
-/** Returns the scenario for a project with these files, with single spaces. */
-async function written(files: Files): Promise<string> {
-  const root = realpathSync(mkdtempSync(join(tmpdir(), 'init-')))
-  onTestFinished(() => rmSync(root, { recursive: true }))
-  const all = {
-    'package.json': { name: 'shop', scripts: { start: 'node server.js' } },
-    'server.js': '',
-    ...files,
-  }
-  for (const [name, content] of Object.entries(all)) {
-    mkdirSync(dirname(join(root, name)), { recursive: true })
-    writeFileSync(
-      join(root, name),
-      typeof content === 'string' || Buffer.isBuffer(content) ? content : JSON.stringify(content),
-    )
-  }
-  const local = (file: string): string => relative(root, file) || '.'
-  const project = await projectIn(root, { programs: {} }, local)
-  const visits = { requests: [], atLocalhost: false, duration: 10, expected: {}, command: 'init' }
-  return scenarioText({ ...project, ...visits }, local)
-    .replace(/\s+/g, ' ')
-    .replace(/,( [}\]])/g, '$1')
-}
-
-const shop = (scripts: object, ...dependencies: string[]): Files => ({
-  'package.json': {
-    name: 'shop',
-    scripts,
-    dependencies: Object.fromEntries(dependencies.map((name) => [name, '1'])),
-  },
-  ...Object.fromEntries(
-    dependencies.flatMap((name) => [
-      [`node_modules/${name}/package.json`, { bin: 'cli.js' }],
-      [`node_modules/${name}/cli.js`, ''],
-    ]),
-  ),
-})
+import { interpolated } from '../../src/tools/init/env-files.js'
+import { shop, written } from './written.js'
 
 describe('programs', () => {
   it.each([
@@ -287,24 +242,4 @@ it('keeps text as text in code', () => {
     ['__proto__', text],
   ]) as object
   expect(runInNewContext(`${comment(text)}\nJSON.stringify(${code(value)})`)).toBe(JSON.stringify(value))
-})
-
-it('makes requests from an OpenAPI description', () => {
-  const schema = {
-    required: ['email', 'age'],
-    properties: { email: { type: 'string' }, age: { type: 'integer', example: 7 }, note: {} },
-  }
-  const post = { requestBody: { content: { 'application/json': { schema: { $ref: '#/components/user' } } } } }
-  const paths = { '/users/{id}': { get: {}, delete: {} }, '/users': { post }, '/logout': { get: {} } }
-  expect(
-    routesIn({ servers: [{ url: 'https://example.com/v1' }], paths, components: { user: schema } }),
-  ).toEqual([{ path: '/v1/users/1' }, { path: '/v1/users', body: { email: '{id}@example.com', age: 7 } }])
-})
-
-it('makes the address in the example of a whole body unique', () => {
-  const example = { email: 'ann@example.com', password: 'secret1', tags: ['a'] }
-  const paths = {
-    '/users': { post: { requestBody: { content: { 'application/json': { schema: { example } } } } } },
-  }
-  expect(routesIn({ paths })).toEqual([{ path: '/users', body: { ...example, email: '{id}@example.com' } }])
 })

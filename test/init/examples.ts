@@ -1,0 +1,257 @@
+import { type Files, shop, START, withEnv } from './written.js'
+
+/** A project, and a text that its scenario or its requests have only with the rule. After `not`, they have it only without the rule. */
+type Example = readonly [files: Files, text: string] | readonly [files: Files, not: 'not', text: string]
+
+const PLACEHOLDER = "'seedbed-placeholder-0123456789ab'"
+const compose = (...services: string[]): Files => ({
+  'compose.yaml': `services:\n${services.map((one) => `  ${one}\n`).join('')}`,
+})
+const code = (text: string, ...dependencies: string[]): Files => ({
+  ...shop(START, ...dependencies),
+  'server.js': text,
+})
+/** A package whose start should lead to run.js. */
+const starting = (start: string, ...dependencies: string[]): Files => ({
+  ...shop({ start, go: 'node run.js' }, ...dependencies),
+  'run.js': '',
+})
+const RUNS = "file: 'run.js', cwd"
+/** A package with PostgreSQL, in which only a.js should be a set-up step. */
+const scripts = (own: object, ...dependencies: string[]): Files => ({
+  ...shop({ ...START, ...own }, 'pg', ...dependencies),
+  'a.js': '',
+  'b.js': '',
+})
+const STEP = "setUp: ['a.js']"
+const posting = (schema: object): Files => ({
+  'api.json': {
+    openapi: '3.0.0',
+    paths: { '/a': { post: { requestBody: { content: { 'application/json': { schema } } } } } },
+  },
+})
+const field = (name: string, own: object = {}): Files =>
+  posting({ required: [name], properties: { [name]: { type: 'string', ...own } } })
+const reading = (name: string): Files => code(`app.post('/a', (request) => request.body.${name})`)
+const OPTIONAL = posting({
+  required: ['a'],
+  properties: { a: { type: 'integer', example: 7 }, b: { type: 'integer', example: 8 } },
+})
+const TWO_PROGRAMS = (environment: string): Files =>
+  compose(
+    `api: { build: ., environment: [${environment}] }`,
+    "stock: { build: ., container_name: store, ports: ['81:80'] }",
+  )
+
+/** One example for each rule, by its name. */
+export const EXAMPLES: Readonly<Record<string, Example>> = {
+  // Files
+  'folder-of-copies': [{ 'vendor/a.js': "app.get('/theirs')" }, 'not', '/theirs'],
+  'folder-of-tests': [{ 'test/a.js': "app.get('/fake')" }, 'not', '/fake'],
+  'example-file': [{ 'env.sample': 'A=b' }, "A: 'b'"],
+  'example-of-other-stage': [{ '.env.ci.example': 'A=ci', '.env.latest.example': 'A=b' }, "A: 'b'"],
+  'variable-of-container': [{ Dockerfile: 'FROM node\nENV NPM_CONFIG_LOGLEVEL=warn' }, 'not', 'NPM_'],
+  'empty-env-file': [shop(START, 'dotenv'), "files: { '.env': '' }"],
+  'folder-of-volume': [
+    compose('api: { build: ., volumes: [data:/var/shop], environment: [A=/var/shop/a] }'),
+    '/var/shop/.keep',
+  ],
+  'folder-of-sqlite': [withEnv('A=/data/shop.sqlite'), '/data/.keep'],
+
+  // Programs
+  'start-of-dockerfile': [{ Dockerfile: 'FROM node\nCMD ["node", "run.js"]', 'run.js': '' }, RUNS],
+  'start-script': [starting('node run.js'), RUNS],
+  'start-of-procfile': [{ ...shop({}), Procfile: 'web: node run.js', 'run.js': '' }, RUNS],
+  'tool-for-pages': [starting('node run.js & serve public', 'serve'), RUNS],
+  'tool-for-packages': [starting('node run.js & jest', 'jest'), RUNS],
+  'library-of-service': [
+    {
+      'package.json': { workspaces: ['a', 'b'] },
+      'a/package.json': { scripts: START },
+      'a/server.js': '',
+      'b/package.json': { scripts: { dev: 'unknown' }, dependencies: { koa: '1' } },
+      'b/app.js': '',
+    },
+    'b/app.js',
+  ],
+  'library-of-page': [
+    {
+      ...compose('api: { build: . }', 'web: { build: web }'),
+      'web/package.json': { dependencies: { vue: '1' } },
+      'web/index.js': '',
+    },
+    'not',
+    'web/index.js',
+  ],
+  'missing-server': [compose('search: { image: elasticsearch }'), 'seedbed has no server for search'],
+  'shell-keyword': [starting('if true; then node run.js; fi'), RUNS],
+  'needless-command': [starting('node run.js & eslint .', 'eslint'), RUNS],
+  wrapper: [starting('cross-env A=1 node run.js'), RUNS],
+  'package-manager': [{ ...starting('yarn go'), Dockerfile: 'FROM node\nCMD pnpm go' }, RUNS],
+  bun: [starting('bun run go'), RUNS],
+  'waits-for-server': [starting('./wait-for-it.sh db:5432 -- node run.js'), RUNS],
+  shell: [starting('bash -c "node run.js"'), RUNS],
+  'several-commands': [starting('concurrently "tsc -w" npm:go'), RUNS],
+  runner: [starting('tsx watch run.js'), RUNS],
+  'nest-start': [{ ...starting('nest start'), 'nest-cli.json': { sourceRoot: '.', entryFile: 'run' } }, RUNS],
+  'typeorm-variant': [
+    scripts({ migrate: 'typeorm-ts-node-commonjs migration:run' }, 'typeorm'),
+    "typeorm/cli.js', args: ['migration:run']",
+  ],
+  'next-start': [starting('next dev', 'next'), "args: ['start']"],
+  'fastify-without-watch': [starting('fastify start -w run.js', 'fastify'), "args: ['start', 'run.js']"],
+  'preloaded-compiler': [
+    { ...starting('node -r dotenv/config run.js'), 'node_modules/dotenv/config.js': '' },
+    RUNS,
+  ],
+  'node-run': [starting('node --run go'), RUNS],
+  'nodemon-exec': [{ ...starting('nodemon'), 'nodemon.json': { exec: 'node run.js' } }, RUNS],
+  'runner-of-command': [
+    scripts({ migrate: 'node node_modules/.bin/knex migrate:up' }, 'knex'),
+    'knex/cli.js',
+  ],
+
+  // Set-up
+  migrates: [scripts({ 'db:migrate': 'node a.js', emigrate: 'node b.js' }), STEP],
+  'creates-tables': [scripts({ 'db:init': 'node a.js' }), STEP],
+  seeds: [scripts({ 'db:seed': 'node a.js', seedbed: 'node b.js' }), STEP],
+  'writes-migrations': [scripts({ 'migrate:new': 'node b.js', 'migrate:apply': 'node a.js' }), STEP],
+  'undoes-migrations': [scripts({ 'migrate:undo': 'node b.js', 'migrate:apply': 'node a.js' }), STEP],
+  'leaves-database': [scripts({ 'migrate:test': 'node b.js', 'migrate:apply': 'node a.js' }), STEP],
+  'native-migrator': [scripts({ migrate: 'prisma migrate deploy' }, 'prisma'), 'starts a native program'],
+  'knex-without-script': [{ ...scripts({}, 'knex'), 'knexfile.js': '' }, "args: ['migrate:latest']"],
+  'sequelize-without-script': [
+    { ...scripts({}, 'sequelize-cli', 'sequelize'), 'migrations/1.js': '' },
+    "args: ['db:migrate']",
+  ],
+  'pg-migrate-without-script': [{ ...scripts({}, 'node-pg-migrate'), 'migrations/1.js': '' }, "args: ['up']"],
+  'migrate-mongo-without-script': [
+    { ...shop(START, 'mongodb', 'migrate-mongo'), 'migrate-mongo-config.js': '' },
+    "args: ['up']",
+  ],
+  'script-of-other-script': [scripts({ 'pre:seed': 'node b.js', 'seed:rows': 'node a.js' }), STEP],
+  'script-of-other-database': [
+    scripts({ 'seed:document': 'node b.js', 'seed:relational': 'node a.js' }),
+    STEP,
+  ],
+  'script-that-applies': [scripts({ migrate: 'node b.js', 'migrate:up': 'node a.js' }), STEP],
+  'direction-up': [scripts({ migrate: 'db-migrate' }, 'db-migrate'), "args: ['up']"],
+  'migrates-at-start': [
+    { ...code("import 'drizzle-orm/node-postgres/migrator'", 'pg'), 'drizzle/1.sql': '' },
+    'postgres()',
+  ],
+  'folder-of-migrations': [{ ...scripts({}), 'db/migrations/1/up.sql': '' }, "schema: 'db/migrations'"],
+  'file-with-schema': [{ ...scripts({}), 'definitions.sql': '', 'tables.sql': '' }, "schema: 'tables.sql'"],
+
+  // Servers
+  image: [compose("cache: { image: 'docker.io/bitnami/valkey:8' }"), 'cache: redis()'],
+  'named-dockerfile': [
+    compose('post: { build: { context: mail, dockerfile: maildev.Dockerfile } }'),
+    'post: mailbox()',
+  ],
+  'prisma-provider': [
+    { ...shop(START, '@prisma/client'), 'schema.prisma': 'provider = "mysql"' },
+    'mysql: mysql()',
+  ],
+  'url-without-driver': [withEnv('A=mysql://localhost/app'), 'mysql: mysql()'],
+  'one-sql-server': [shop(START, 'mysql2', 'pg'), 'not', 'mysql()'],
+  'client-and-name': [
+    { ...withEnv('REDIS_HOST=localhost', 'ioredis'), ...compose('db: { image: postgres }') },
+    'redis: redis()',
+  ],
+  'client-alone': [shop(START, 'kafkajs'), 'kafka: kafka()'],
+
+  // Variables
+  'read-by-name': [code("config.get('REDIS_HOST')", 'ioredis'), "REDIS_HOST: 'redis'"],
+  'read-by-destructuring': [code('const { REDIS_HOST } = process.env', 'ioredis'), "REDIS_HOST: 'redis'"],
+  'read-by-schema': [code('z.object({\n  REDIS_HOST: z.string()\n})', 'ioredis'), "REDIS_HOST: 'redis'"],
+  'call-of-client': [code('amqp.connect(process.env.BUS)', 'amqplib'), "BUS: 'amqp://rabbitmq:5672'"],
+  'call-of-any-sql': [
+    code('new Sequelize(process.env.STORE)', 'mysql2'),
+    "STORE: 'mysql://root:root@mysql:3306/app'",
+  ],
+  'url-name': [withEnv('REDIS_DSN=', 'ioredis'), "REDIS_DSN: 'redis://redis:6379'"],
+  'brokers-name': [withEnv('KAFKA_BROKERS=a:1,b:2', 'kafkajs'), "KAFKA_BROKERS: 'kafka:9092'"],
+  'host-name': [withEnv('SMTP_SERVER=a', 'nodemailer'), "SMTP_SERVER: 'mail'"],
+  'port-name': [withEnv('DB_PORT=1', 'pg'), "DB_PORT: '5432'"],
+  'user-name': [withEnv('DB_USER=', 'mysql2'), "DB_USER: 'root'"],
+  'password-name': [withEnv('DB_PASS=', 'mysql2'), "DB_PASS: 'root'"],
+  'database-name': [withEnv('DB_NAME=', 'mysql2'), "DB_NAME: 'app'"],
+  'joined-words': [withEnv('DBHOST=a', 'pg'), "DBHOST: 'postgres'"],
+  'other-address': [withEnv('MAIL_FROM_ADDRESS=a@b.c', 'nodemailer'), "'a@b.c'"],
+  'other-port': [withEnv('MAIL_CLIENT_PORT=1080', 'nodemailer'), "'1080'"],
+  'server-in-name': [withEnv('VALKEY_HOST=a', 'ioredis'), "VALKEY_HOST: 'redis'"],
+  'database-in-name': [
+    withEnv('DB_HOST=a\nDYNAMO_DB_HOST=a', 'pg'),
+    "DB_HOST: 'postgres', DYNAMO_DB_HOST: 'a'",
+  ],
+  'server-at-address': [withEnv('CACHE_HOST=localhost\nCACHE_PORT=6379', 'ioredis'), "CACHE_HOST: 'redis'"],
+  'value-to-fill-in': [withEnv('DB_USER=<user>', 'mysql2'), "DB_USER: 'root'"],
+  'url-of-server': [withEnv('CACHE=rediss://:a@b/2', 'ioredis'), "CACHE: 'redis://redis:6379/2'"],
+  dialect: [withEnv('DB_CLIENT=pg', 'mysql2'), "DB_CLIENT: 'mysql2'"],
+  'url-of-program': [TWO_PROGRAMS('STOCK=http://localhost:81/a'), "STOCK: 'http://stock:80/a'"],
+  'url-of-other-product': [withEnv('DATABASE_URL=file:./dev.db', 'pg'), "'file:./dev.db'"],
+  'host-as-url': [withEnv('REDIS_URL=cache:1', 'ioredis'), "REDIS_URL: 'redis:6379'"],
+  'server-url': [withEnv('DATABASE_URL=', 'mongoose'), "'mongodb://mongodb:27017/app'"],
+  'server-list': [withEnv('KAFKA_BROKERS=["a:1"]', 'kafkajs'), '["kafka:9092"]'],
+  'server-host': [withEnv('PGHOST=a', 'pg'), "NODE_ENV: 'development', PGHOST: 'postgres'"],
+  'server-port': [withEnv('MYSQLPORT=1', 'mysql2'), "MYSQLPORT: '3306'"],
+  'required-login': [withEnv('REDIS_PASSWORD=a', 'redis'), "REDIS_PASSWORD: ''"],
+  'user-for-required-password': [code("process.env.MONGO_USER || ''", 'mongodb'), "MONGO_USER: 'root'"],
+  'usual-login': [withEnv('DB_PASSWORD=', 'pg'), "DB_PASSWORD: 'postgres'"],
+  'no-invented-login': [withEnv('REDIS_PASSWORD=', 'ioredis'), "REDIS_PASSWORD: ''"],
+  'host-of-program': [TWO_PROGRAMS('STOCK_HOST=store'), "STOCK_HOST: 'stock'"],
+  'value-stays': [withEnv('PORT=80'), "PORT: '80'"],
+  'own-port': [withEnv('PORT='), "PORT: '3000'"],
+  'private-value': [{ '.env': 'SALT_ROUNDS=12' }, 'not', 'SALT_ROUNDS'],
+  'node-env': [withEnv('NODE_ENV='), "NODE_ENV: 'development'"],
+  'token-lifetime': [withEnv('JWT_EXPIRES_IN='), "'3600000'"],
+  'salt-rounds': [withEnv('SALT_ROUNDS='), "SALT_ROUNDS: '4'"],
+  secret: [code('process.env.JWT_SECRET'), `JWT_SECRET: ${PLACEHOLDER}`],
+  'variable-of-definition': [
+    withEnv('S3_BUCKET=photos\nAWS_REGION=', 'minio'),
+    "S3_BUCKET: 'photos', AWS_REGION: 'us-east-1'",
+  ],
+
+  // Routes
+  'route-that-ends': [code("app.get('/auth/logOut')"), 'not', 'logOut'],
+  'route-that-deletes': [code("app.get('/cache/clear')"), 'not', '/clear'],
+  'route-about-service': [code("app.get('/metrics')"), 'not', '/metrics'],
+  'verb-with-object': [code("app.get('/flushall')"), 'not', '/flushall'],
+  'path-of-controller': [code("@Controller('cats') class A { @Get('all') a() {} }"), 'GET /cats/all '],
+  'path-of-handler': [code("request.url === '/items'"), 'GET /items '],
+  'path-of-router': [code("app.use('/items', items)"), 'GET /items '],
+  'path-of-file': [{ 'app/api/items/route.ts': '' }, 'GET /api/items '],
+  'prefix-of-variable': [
+    { ...code("app.get('/items')"), '.env.example': 'API_PREFIX=rest' },
+    'GET /rest/items ',
+  ],
+  'prefix-of-version': [code("app.use('/v2', all); all.use('/items', items)"), 'GET /v2/items '],
+  'usual-prefix': [code("app.get('/items')"), 'GET /api/v1/items '],
+  'path-of-health-check': [
+    { Dockerfile: 'FROM node\nHEALTHCHECK CMD curl localhost:80/alive' },
+    'GET /alive ',
+  ],
+  'paths-combined': [code("app.use('/items', items); items.get('/new')"), 'GET /items/new '],
+  'usual-path': [{}, 'GET /health '],
+
+  // Bodies
+  'number-field': [reading('unitPrice'), '"unitPrice":1'],
+  'flag-field': [reading('isOpen'), '"isOpen":true'],
+  'address-field': [reading('userEmail'), '"userEmail":"{id}@example.com"'],
+  'password-field': [reading('password'), '"password":"Password-123!"'],
+  'fields-read': [code("app.post('/a'); const { paid, userId } = request.body"), '[{"paid":"test-{id}"}]'],
+  'usual-fields': [code("app.post('/a')"), '"title"'],
+  'login-fields': [code("app.post('/a'); verify(username)"), '"username"'],
+  'body-of-all-fields': [reading('colour'), '"colour"'],
+  'body-of-schema': [
+    code("app.post('/a'); Joi.object({\n  colour: Joi.string()\n})"),
+    '{"colour":"test-{id}"}',
+  ],
+  'unique-address': [field('contact', { format: 'email' }), '"contact":"{id}@example.com"'],
+  'unique-name': [field('user_name', { example: 'ann' }), '[{"user_name":"test-{id}"}]'],
+  'unique-text': [field('isbn'), '"isbn":"test-{id}"'],
+  'required-fields': [OPTIONAL, '{"a":7}'],
+  'all-fields': [OPTIONAL, '{"a":7,"b":8}'],
+  'without-examples': [field('isbn', { example: '1' }), '"isbn":"test-{id}"'],
+}
