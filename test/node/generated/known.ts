@@ -14,6 +14,14 @@ const KNOWN: readonly { readonly reason: string; applies(compared: Compared): bo
       return at >= 0 && isAlikeBefore && !failsInNode && program.source.includes(`'connection', 'close'`)
     },
   },
+  {
+    reason:
+      "fetch is seedbed's undici on every version of Node. That of Node 24 opens another connection after an abort",
+    applies: ({ program, reason = '' }) =>
+      process.versions.node.startsWith('24.') &&
+      reason.endsWith('only plain Node logs "socket close" (2)') &&
+      program.source.includes('abort.abort()'),
+  },
 ]
 
 /** Returns the reason for a difference, if it is known. */

@@ -73,6 +73,10 @@ await step(server, client, 'io', () => { server.socket.write('x'); server.socket
     'io',
     `const fd = fs.openSync(folder() + '/a', 'w+'); atEnd(() => fs.closeSync(fd)); fs.read(fd, Buffer.alloc(1), 0, 0, 0, me.callback('read')); me.event('returned')`,
   ),
+  'a file that is copied onto itself keeps its content': alone(
+    'io',
+    `const file = folder() + '/a'; fs.writeFileSync(file, 'text'); await fs.promises.copyFile(file, file); me.log(fs.readFileSync(file))`,
+  ),
   'immediates run before the callback of a file': alone(
     'io',
     `await new Promise((resolve) => { fs.stat('/', () => resolve(me.event('stat'))); me.event('returned') })`,

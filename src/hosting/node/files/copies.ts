@@ -22,8 +22,10 @@ export function copiesOf(calls: Calls): Record<string, Operation> {
       (files) => {
         const inode = files.inodeAt(file.full)
         if (inode instanceof Folder) throw new Failure('EISDIR')
-        const from = files.openFile(file.full, O_RDONLY, 0)
         const isNew = (mode & COPYFILE_EXCL) !== 0 ? O_EXCL : 0
+        // A copy onto itself changes nothing.
+        if (isNew === 0 && calls.find(to, true) === inode) return
+        const from = files.openFile(file.full, O_RDONLY, 0)
         let into: number | undefined
         try {
           into = files.openFile(to.full, O_WRONLY | O_CREAT | O_TRUNC | isNew, inode.mode & 0o777)
