@@ -69,6 +69,11 @@ await step(client, server, 'io', () => {
     `socket.on('data', client.log).on('error', () => {})`,
   )}
 await step(server, client, 'io', () => { server.socket.write('x'); server.socket.resetAndDestroy() })`,
+  'a reset replaces an end of the same callback': `${connecting(
+    `net.createServer({ pauseOnConnect: true }, (socket) => (server.socket = socket))`,
+    `client.watch(socket, 'socket', 'end error').resume().write('x')`,
+  )}
+await step(server, client, 'io', () => { server.socket.end(); process.nextTick(() => server.socket.destroy()) })`,
   'a read of no bytes calls back in a tick': alone(
     'io',
     `const fd = fs.openSync(folder() + '/a', 'w+'); atEnd(() => fs.closeSync(fd)); fs.read(fd, Buffer.alloc(1), 0, 0, 0, me.callback('read')); me.event('returned')`,

@@ -165,7 +165,7 @@ export class Connection {
 
   /** Closes the connection immediately and sends a reset. What was written in this event leaves before it, as an operating system has sent that already. */
   reset(): void {
-    if (this.state === 'open') this.outgoing.flush()
+    if (this.state === 'open') this.outgoing.abort()
     if (this.state !== 'lost') this.refuse()
     this.closed = true
     this.forget()

@@ -87,6 +87,12 @@ export class Outgoing {
     this.retries = RETRIES_WHEN_CLOSED
   }
 
+  /** Sends the last data before a reset. The end of the stream stays unsent, as Node passes it on only in a later callback. */
+  abort(): void {
+    this.ending = false
+    this.flush()
+  }
+
   stop(): void {
     this.retry.stop()
   }
