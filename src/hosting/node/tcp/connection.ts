@@ -163,7 +163,7 @@ export class Connection {
     }
   }
 
-  /** Closes the connection immediately and sends a reset. What was written in this event leaves before it, as an operating system has sent that already. */
+  /** Closes the connection immediately and sends a reset. The data of this event is sent first, as an operating system does. */
   reset(): void {
     if (this.state === 'open') this.outgoing.abort()
     if (this.state !== 'lost') this.refuse()
