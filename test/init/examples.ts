@@ -239,7 +239,7 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
   'number-field': [reading('unitPrice'), '"unitPrice":1'],
   'flag-field': [reading('isOpen'), '"isOpen":true'],
   'address-field': [reading('userEmail'), '"userEmail":"{id}@example.com"'],
-  'password-field': [reading('password'), '"password":"Password-123!"'],
+  'password-field': [reading('newpassword'), '"newpassword":"Password-123!"'],
   'fields-read': [code("app.post('/a'); const { paid, userId } = request.body"), '[{"paid":"test-{id}"}]'],
   'usual-fields': [code("app.post('/a')"), '"title"'],
   'login-fields': [code("app.post('/a'); verify(username)"), '"username"'],

@@ -62,6 +62,13 @@ it.each([
   expect(await written(withEnv(`${name}=${value}`, client))).toContain(`${name}: '${value}'`)
 })
 
+it.each(['CLIENTSECRET', 'ADMINPASSWORD', 'APIKEY', 'SECRET_FOR_LINKS'])(
+  'takes %s for a secret',
+  async (name) => {
+    expect(await written(withEnv(`${name}=`))).toContain(`${name}: 'seedbed-placeholder`)
+  },
+)
+
 describe('a server of another package', () => {
   const offered = serversIn({ nats }, 'seedbed-nats')
   const server = (fields: Partial<ServerDefinition>) =>

@@ -22,12 +22,14 @@ export const FIELD_VALUES: readonly Decision<readonly string[], unknown>[] = [
   {
     name: 'address-field',
     reason: 'Each sign-up needs its own valid address.',
-    decide: (words) => (endsWithWord(words, 'email e-mail email-address') ? UNIQUE_ADDRESS : undefined),
+    decide: (words) =>
+      endsWithWord(words, 'email e-mail email-address useremail emailaddress') ? UNIQUE_ADDRESS : undefined,
   },
   {
     name: 'password-field',
-    reason: 'Policies ask for both cases, a digit and a sign. A repeated password must be equal.',
-    decide: (words) => (hasWord(words, 'password password2') ? 'Password-123!' : undefined),
+    reason:
+      'Policies ask for both cases, a digit and a sign. No other word contains this one, so newpassword counts too.',
+    decide: (words) => (words.some((word) => word.includes('password')) ? 'Password-123!' : undefined),
   },
 ]
 

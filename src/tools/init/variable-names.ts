@@ -92,5 +92,7 @@ export function isDialect(name: string): boolean {
 export function isSecret(name: string): boolean {
   const words = wordsOfVariable(name, ['pg'])
   const ends = 'pass password passwd passphrase pw pwd key key-id token salt credential credentials pin'
-  return hasWord(words, 'secret secrets') || endsWithWord(words, ends)
+  // No other word ends like these two, so they count in CLIENTSECRET too.
+  const isJoined = ['secret', 'password'].some((end) => words.at(-1)?.endsWith(end))
+  return isJoined || hasWord(words, 'secret secrets') || endsWithWord(words, ends)
 }
