@@ -127,3 +127,11 @@ require('node:http').createServer((_, response) => {
   expect(stdout).toMatch(/bus: nats\(\)[^]*not used: broken.*no way[^]*works without faults/)
   expect(code).toBe(0)
 })
+
+it('adds the servers of --with, and refuses a file that does not exist', async () => {
+  const cwd = project()
+  const added = await seedbed(['init', '--no-run', '--with', 's3=photos'], cwd)
+  expect(added.stdout).toContain("s3: s3({ buckets: ['photos'] })")
+  const { code, stderr } = await seedbed(['init', '--no-run', '--with', 'postgres=none.sql'], cwd)
+  expect([code, stderr]).toEqual([2, 'seedbed: --with: none.sql does not exist\n'])
+})

@@ -100,13 +100,14 @@ describe('an OpenAPI document', () => {
     const parameters = [
       { in: 'path', name: 'shelf', schema: { enum: ['top'] } },
       { in: 'query', name: 'page', required: true, schema: { type: 'integer' } },
+      { in: 'query', name: 'email', required: true, schema: { type: 'string' } },
       { in: 'header', name: 'x-tenant', required: true, example: 'a' },
     ]
     const paths = { '/{shelf}/books': { parameters, ...posting(book, 'application/vnd.api+json') } }
     expect(routes({ openapi: '3.0.0', paths })).toMatchObject([
       {
         path: '/top/books',
-        query: '?page=1',
+        query: '?page=1&email=1%40example.com',
         headers: { 'x-tenant': 'a', 'content-type': 'application/vnd.api+json' },
       },
     ])

@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { InputError, isObject, refuseUnknownFields, shown } from '../../engine/input/index.js'
 import { hosting, type HostEnv, type Process, type ProcessFactory } from '../../engine/kernel/index.js'
 import { type MessageFormat, withFormat } from '../../engine/trace/message-format.js'
 import { amongNeighbours } from '../node/addresses.js'
@@ -134,10 +134,7 @@ const INIT_FIELDS: Record<keyof NonNullable<ServerDefinition['init']>, Expectati
   ports: ['a list of ports', (found) => Array.isArray(found) && found.every(Number.isInteger)],
   database: ['"sql" or "documents"', (found) => found === 'sql' || found === 'documents'],
   mustBeNamed: ['true or false', (found) => typeof found === 'boolean'],
-  login: [
-    'an object such as { user: "root" }',
-    (found) => typeof found === 'object' && found !== null && NAMES[1](Object.values(found)),
-  ],
+  login: ['an object such as { user: "root" }', (found) => isObject(found) && NAMES[1](Object.values(found))],
 }
 
 /** A property of the factory instead of a WeakMap, because a process may load this module twice. */
@@ -210,8 +207,7 @@ function check(definition: ServerDefinition): void {
   expect('product', product, 'a text such as "NATS 2.11"', typeof product === 'string' && product !== '')
   const wordField = definition.word === undefined ? 'name' : 'word'
   expect(wordField, word, 'a host name: letters, digits and "-"', /^[a-zA-Z][a-zA-Z\d-]*$/.test(word))
-  const isObject = typeof options === 'object' && options !== null
-  expect('options', options, 'an object such as { port: option.port(4222) }', isObject)
+  expect('options', options, 'an object such as { port: option.port(4222) }', isObject(options))
   for (const [field, one] of Object.entries(options!))
     expect(`options.${field}`, one, 'an option such as option.port(4222)', hasFunction(one, 'accepts'))
   for (const field of ['create', 'prepare', 'join', 'received', 'env', 'files'] as const) {
@@ -237,12 +233,7 @@ function check(definition: ServerDefinition): void {
   if (argument !== undefined)
     expect('argument', argument, 'an object with a function options', hasFunction(argument, 'options'))
   const { init = {} } = definition
-  expect(
-    'init',
-    init,
-    'an object such as { packages: ["nats"] }',
-    typeof init === 'object' && init !== null && !Array.isArray(init),
-  )
+  expect('init', init, 'an object such as { packages: ["nats"] }', isObject(init))
   refuseUnknownFields(
     'defineServer.init',
     init,

@@ -1,19 +1,9 @@
 import { dirname, join, resolve } from 'node:path'
 import { quote } from 'shell-quote'
 import { type Document, isNode, parseDocument, visit } from 'yaml'
-import { shown } from '../../engine/input/index.js'
+import { isObject, shown } from '../../engine/input/index.js'
 import { interpolated, type Variables } from './env-files.js'
-import {
-  fieldsOf,
-  firstFile,
-  invalid,
-  isFile,
-  isRecord,
-  lineAt,
-  namesIn,
-  stringsIn,
-  readText,
-} from './files.js'
+import { fieldsOf, firstFile, invalid, isFile, lineAt, namesIn, stringsIn, readText } from './files.js'
 import { hasWord, wordsIn } from './rules.js'
 
 /** A service of a compose file. Paths are absolute. */
@@ -135,7 +125,7 @@ class ComposeFile {
     } catch (problem) {
       this.refuse([], (problem as Error).message)
     }
-    if (!isRecord(top)) this.refuse([], 'expected a map with the key "services"')
+    if (!isObject(top)) this.refuse([], 'expected a map with the key "services"')
     this.top = top
   }
 
@@ -145,7 +135,7 @@ class ComposeFile {
     const included = [top.include ?? []].flat().flatMap((one) => stringsIn(fieldsOf(one).path ?? one))
     if (top.services === undefined && included.length === 0)
       this.refuse([], 'expected a map with the key "services"')
-    if (!isRecord(top.services ?? {})) this.refuse(['services'], 'expected a map of services by name')
+    if (!isObject(top.services ?? {})) this.refuse(['services'], 'expected a map of services by name')
     return [
       ...included.flatMap((one) =>
         new ComposeFile(this.path(one), this.variables, [...above, file]).services(),
@@ -158,7 +148,7 @@ class ComposeFile {
   private service(name: string, extending: readonly string[]): Service {
     const fields = fieldsOf(this.top.services)[name]
     const id = `${this.file} ${name}`
-    if (!isRecord(fields))
+    if (!isObject(fields))
       this.refuse(['services', name], `expected the service ${shown(name)} with an image or a build`)
     if (extending.includes(id)) this.refuse(['services', name, 'extends'], `${shown(name)} extends itself`)
     const own = this.ownService(name, fields)

@@ -1,4 +1,4 @@
-import { InputError } from '../../engine/input/index.js'
+import { InputError, isObject } from '../../engine/input/index.js'
 import {
   type Document,
   documentsAmong,
@@ -16,7 +16,7 @@ import {
   Values,
 } from '../requests/index.js'
 import { UNIQUE, UNIQUE_ADDRESS, valueForField } from './bodies.js'
-import { fieldsOf, isRecord, nameOf, readText, type Sources, stringsIn } from './files.js'
+import { fieldsOf, nameOf, readText, type Sources, stringsIn } from './files.js'
 import { isAvoided, pathOf, type Route } from './route.js'
 import { decided, type Decision, isAmong, wordsIn } from './rules.js'
 
@@ -53,7 +53,7 @@ export const DESCRIBED_BODIES: readonly Decision<Schema, unknown>[] = [
         valueOf('', schema, { isUnique: true }),
         stringsIn(flattened(schema).required),
       ]
-      return isRecord(body) && required.length > 0
+      return isObject(body) && required.length > 0
         ? Object.fromEntries(Object.entries(body).filter(([name]) => required.includes(name)))
         : body
     },
@@ -80,7 +80,7 @@ function valueOf(name: string, given: Schema, { isUnique = false, isMinimal = fa
   return new Values(NOW).of(name, given, { known, corrections: new Map(), isMinimal, isFresh: false })
 }
 
-/** Returns the value of a parameter: the one that the document states, or else 1 for a path. */
+/** Returns the value of a parameter: the one that the document states, or else 1 for a path. Only a header differs in each request. */
 function parameterValue({ name, place, schema }: Operation['parameters'][number]): string {
   const stated = flattened(schema)
   const isStated = ['example', 'default', 'enum', 'format', 'pattern'].some((key) => key in stated)
@@ -89,6 +89,7 @@ function parameterValue({ name, place, schema }: Operation['parameters'][number]
     .flat()
     .map((one) => (typeof one === 'string' ? one : JSON.stringify(one)))
     .join()
+    .replaceAll('{id}', place === 'header' ? '{id}' : '1')
 }
 
 function routeOf({ method, path: template, servers, parameters, body }: Operation): Route[] {

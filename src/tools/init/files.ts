@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseDocument } from 'yaml'
-import { InputError } from '../../engine/input/index.js'
-import { fieldsOf, isRecord, lineAt, nameOf, textOf as documentText } from '../requests/index.js'
+import { InputError, isObject } from '../../engine/input/index.js'
+import { fieldsOf, lineAt, nameOf, textOf as documentText } from '../requests/index.js'
 import { isAmong, type Listing, listOf } from './rules.js'
 
-export { fieldsOf, isRecord, lineAt, nameOf }
+export { fieldsOf, lineAt, nameOf }
 
 /** The size of the largest file that is read, in bytes. */
 const LARGEST = 4_000_000
@@ -116,7 +116,7 @@ function objectIn(file: string): Readonly<Record<string, unknown>> {
     const cause = message.replace(/ in JSON at .*|, (\.\.\.)?".*/s, '')
     throw invalid(file, lineAt(text, Number(position ?? text.length)), `this is not JSON: ${cause}`)
   }
-  if (!isRecord(json)) throw invalid(file, 1, 'expected an object')
+  if (!isObject(json)) throw invalid(file, 1, 'expected an object')
   return json
 }
 

@@ -1,4 +1,4 @@
-import { lstatSync } from 'node:fs'
+import { existsSync, lstatSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { InputError, shown } from '../../../engine/input/index.js'
 import {
@@ -72,6 +72,7 @@ async function readProject(
 ): Promise<Project> {
   const programs = named(given)
   const requested = await requestedIn(servers, fromScenario)
+  for (const { optionsFor } of requested) optionsFor(existing)
   const offered: ExportedServer[] = []
   const notes: string[] = []
   for (const name of extensionsIn(process.cwd()))
@@ -89,6 +90,11 @@ async function readProject(
     fromScenario,
   )
   return { ...project, notes: [...notes, ...project.notes] }
+}
+
+function existing(path: string): string {
+  if (!existsSync(path)) throw new InputError('--with', `${nameOf(path)} does not exist`)
+  return path
 }
 
 function asJson({ name, files }: Project, { programs, companions, requests, notes }: Draft): object {
