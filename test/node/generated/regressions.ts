@@ -56,7 +56,7 @@ await step(client, server, 'io', () => { client.socket.destroy(); client.event('
   ),
   "HTTP/2: the promises of 'end' run before 'close'": http2(`it.respond(); it.end('x')`),
   "HTTP/2: a stream with several writes emits 'finish'": http2(`it.respond(); it.write('x'); it.end('y')`),
-  'HTTP/2: a reset leaves before immediates': http2('it.close(8)'),
+  'HTTP/2: a reset leaves before immediates': http2(`server.event('acts'); it.close(8)`),
   "TLS: the promises of 'connect' and 'connection' run before the handshake ends": `${SIDES}
 const address = await listen(server.watch(tls.createServer(${KEYS}, (socket) => socket.on('error', () => {})), 'server', 'connection secureConnection', { immediate: false }))
 await step(client, server, 'io', () => {
@@ -104,7 +104,7 @@ await step(server, client, 'io', () => { server.socket.end(); process.nextTick((
   ),
   'promises run between the last messages of a closed port': alone(
     'io',
-    `const { port1, port2 } = new MessageChannel(); me.watch(port1, 'port', 'message close', { immediate: false }); port2.postMessage(1); port2.postMessage(2); port2.close()`,
+    `const { port1, port2 } = new MessageChannel(); port2.postMessage(1); port2.postMessage(2); port2.close(); me.watch(port1, 'port', 'message close', { immediate: false })`,
   ),
   'an aborted timer rejects after as many promises as in Node': alone(
     'io',
