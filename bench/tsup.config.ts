@@ -9,7 +9,7 @@ export default defineConfig({
   outDir: 'build/bench',
   format: 'esm',
   target: 'node20',
-  external: ['oxfmt', 'tsup', 'typescript', ...(usesBuild ? [/^seedbed($|\/)/] : [])],
+  external: ['cli-table3', 'oxfmt', 'tsup', 'typescript', ...(usesBuild ? [/^seedbed($|\/)/] : [])],
   noExternal: [...(usesBuild ? [] : [/^seedbed($|\/)/]), /^mnemonist\//, /^@stdlib\//],
   esbuildPlugins: [mnemonistPlugin],
   define: pictureScript,
