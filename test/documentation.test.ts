@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { transformSync } from 'esbuild'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -71,9 +71,39 @@ it('docs/explanations/strategies.md quotes rows of the table that was measured',
   expect(rows('bench/measured/strategies.md')).toEqual(expect.arrayContaining(quoted))
 })
 
-it('each figure of the README stands on the page that it links to', () => {
-  const text = (file: string) => readFileSync(join(root, file), 'utf8')
-  const figures = [...text('README.md').matchAll(/^- .*\*\*(.+)\*\*.*\]\(([^)#]+)/gm)]
-  expect(figures).not.toEqual([])
-  for (const [, figure, page] of figures) expect(text(page), page).toContain(figure)
+const textOf = (file: string): string => readFileSync(join(root, file), 'utf8')
+
+it('the README has at most 130 lines', () => {
+  expect(textOf('README.md').trimEnd().split('\n').length).toBeLessThanOrEqual(130)
+})
+
+it('docs/README.md lists each page of docs/ and servers/', () => {
+  const listed = Array.from(textOf('docs/README.md').matchAll(/\]\(([^)#]+)/g), ([, link]) =>
+    join('docs', link),
+  )
+  const pages = files().filter((file) => /^(docs\/\w+|servers(\/\w+)?)\/[\w-]+\.md$/.test(file))
+  expect(pages.length).toBeGreaterThan(40)
+  expect(pages.filter((page) => !listed.includes(page))).toEqual([])
+})
+
+describe('instructions to install seedbed', () => {
+  const inFolder = (folder: string): string[] =>
+    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+      .filter((file) => /\.(md|[cm]?[jt]s|ya?ml)$/.test(file) && !file.includes('node_modules'))
+      .map((file) => join(folder, file))
+  const found = (pattern: RegExp): string[] =>
+    [...files(), ...inFolder('examples'), ...inFolder('labs')].flatMap(
+      (file) => textOf(file).match(pattern) ?? [],
+    )
+
+  it('never name the registry, where the name is not ours', () => {
+    const byName = /\b(?:npm|pnpm|yarn|bun) (?:install|add|i)(?: [\w@/.-]+)* seedbed(?![\w/-])/g
+    expect('npm install --save-dev express seedbed@1').toMatch(byName)
+    expect(found(byName)).toEqual([])
+  })
+
+  it('name the tarball of this version', () => {
+    const { version } = JSON.parse(textOf('package.json')) as { version: string }
+    expect(new Set(found(/seedbed-\d[\d.]*\.tgz/g))).toEqual(new Set([`seedbed-${version}.tgz`]))
+  })
 })

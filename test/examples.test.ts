@@ -86,8 +86,8 @@ describe('the examples', () => {
     )
   })
 
-  it('find the double charge of the shop with the scenario of the README', async () => {
-    const code = /```typescript\n([^]*?)```/.exec(text('README.md'))![1]
+  it('find the double charge of the shop with the scenario of the guide', async () => {
+    const code = /```typescript\n([^]*?)```/.exec(text('docs/guides/bring-your-own-service.md'))![1]
     const path = join(folder, 'shop.scenario.ts')
     mkdirSync(folder, { recursive: true })
     writeFileSync(path, code.replaceAll("'./", `'${root}examples/shop/`))

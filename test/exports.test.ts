@@ -119,7 +119,17 @@ describe('the public names of protocols and scenarios', () => {
 
 /** Returns the pages, and the sources of examples and labs. */
 function filesForUsers(): string[] {
-  const include = ['README.md', 'docs/*.md', '*/*/README.md', 'examples/**/*', 'labs/**/*']
+  const include = [
+    'README.md',
+    'docs/*.md',
+    'docs/tutorials',
+    'docs/guides',
+    'docs/explanations',
+    'docs/reference',
+    '*/*/README.md',
+    'examples/**/*',
+    'labs/**/*',
+  ]
   return ts.sys.readDirectory(root, ['.md', '.ts', '.js'], [], include).map((file) => file.slice(root.length))
 }
 

@@ -30,7 +30,7 @@ class Router extends KindRouter {
 }
 
 class Theme extends DefaultTheme {
-  /** Lists the pages in the order of the README, then all others by folder. */
+  /** Lists the pages in the order of docs/README.md, then all others by folder. */
   override buildNavigation(project: ProjectReflection): NavigationElement[] {
     const pages = (project.documents ?? []).map((page) => ({ page, source: sourceOf(page)! }))
     const element = (page: Reflection): NavigationElement => ({
@@ -44,7 +44,7 @@ class Theme extends DefaultTheme {
         .map(({ page }) => element(page))
         .sort((a, b) => (a.text < b.text ? -1 : 1)),
     })
-    const parts = partsOfReadme().map(({ title, files }) => ({
+    const parts = partsOfIndex().map(({ title, files }) => ({
       text: title,
       children: files.flatMap((file) =>
         pages.flatMap(({ page, source }) => (source === file ? [element(page)] : [])),
@@ -60,19 +60,14 @@ class Theme extends DefaultTheme {
   }
 }
 
-/** Returns the tables of the last section of the README, "Documentation", with the files that they link to. */
-function partsOfReadme(): { title: string; files: string[] }[] {
-  const section = /^## Documentation\n([^]*)/m.exec(readFileSync(`${root}README.md`, 'utf8'))![1]
-  const parts: { title: string; files: string[] }[] = []
-  for (const line of section.split('\n')) {
-    const title = /^\| (to .+?) \| \|$/.exec(line)?.[1]
-    if (title !== undefined) parts.push({ title: capitalised(title), files: [] })
-    else parts.at(-1)?.files.push(...[...line.matchAll(/\]\(([^)#]+\.md)\)/g)].map(([, file]) => file))
-  }
-  return parts
+/** Returns the sections of docs/README.md that are lists of pages, with the files that they link to. */
+function partsOfIndex(): { title: string; files: string[] }[] {
+  const lists = readFileSync(`${root}docs/README.md`, 'utf8').matchAll(/^## (.+)\n\n((?:- .*\n)+)/gm)
+  return Array.from(lists, ([, title, list]) => ({
+    title,
+    files: Array.from(list.matchAll(/\]\(([^)#]+\.md)\)/g), ([, file]) => join('docs', file)),
+  }))
 }
-
-const capitalised = (text: string): string => text[0].toUpperCase() + text.slice(1)
 
 /** Shows the files of a program that the documentation links to, and those that it names. */
 function addSources(project: ProjectReflection): void {
