@@ -6,7 +6,7 @@ import { firstFile, isFolder, packageIn, readText } from './files.js'
 import { isAmong, type Listing } from './rules.js'
 import { callsOfRunner, RUNNERS } from './runners.js'
 
-/** What the programs of a list start. Any other command is taken for a Node program. */
+/** Commands that start something other than their own file. Any other command is taken for a Node program. */
 export const COMMANDS: readonly (Listing & { readonly calls: (command: Command) => Call[] })[] = [
   {
     name: 'shell-keyword',

@@ -24,7 +24,7 @@ interface Answer {
 type Ask = (request: Request) => Promise<Answer>
 type Tried = Request & Answer
 
-/** What the files of a program say about its requests. */
+/** The requests that the files of a program suggest. */
 interface Known {
   readonly routes: readonly Route[]
   /** The paths at which it may serve an OpenAPI document. */

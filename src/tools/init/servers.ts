@@ -67,7 +67,7 @@ export function nodeFor({ name, aliases }: Service, users: readonly User[]): str
   return hostName([name, ...aliases].find((one) => hosts.has(one)) ?? name)
 }
 
-/** What a program shows about a kind of server that the compose file lacks. */
+/** The signs that a program uses a kind of server which the compose file lacks. */
 interface Signs {
   readonly kind: Kind
   readonly user: User

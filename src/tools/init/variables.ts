@@ -33,7 +33,7 @@ export const BLANKS: readonly Decision<string, boolean>[] = [
 export const BY_VALUE: readonly ValueRule[] = [
   {
     name: 'url-of-server',
-    reason: 'The scheme of a URL names its server, whatever the variable is called.',
+    reason: 'The scheme of a URL names its server, so the variable may have any name.',
     decide({ value, kinds, servers }) {
       const kind = kindOfUrl(kinds, value)
       if (kind === undefined) return undefined
