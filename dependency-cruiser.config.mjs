@@ -55,10 +55,29 @@ const modulesOf = {
   hosting: {
     // The bytes of HTTP/2 and gRPC.
     http2: ['trace'],
-    // Ordinary Node programs as nodes.
-    node: ['http2', 'input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario'],
+    // What all programs share: files, sockets, timers, and the interface of a runtime.
+    machine: ['input', 'kernel', 'check'],
+    // The two runtimes. Neither knows the other.
+    node: ['input', 'kernel', 'trace', 'http2', 'machine'],
+    go: ['input', 'kernel', 'faults', 'machine'],
+    // Programs as the servers and clients of a scenario.
+    programs: ['input', 'kernel', 'faults', 'history', 'check', 'scenario', 'machine', 'node', 'go'],
+    // Programs that speak Maelstrom's protocol, and its workloads.
+    maelstrom: [
+      'input',
+      'kernel',
+      'network',
+      'faults',
+      'history',
+      'check',
+      'scenario',
+      'machine',
+      'programs',
+      'go',
+      'programs',
+    ],
     // The interface on which servers are built.
-    server: ['input', 'kernel', 'trace', 'history', 'check', 'scenario', 'node'],
+    server: ['input', 'kernel', 'trace', 'history', 'check', 'scenario', 'machine', 'node'],
   },
   tools: {
     report: ['input', 'network', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
@@ -79,6 +98,8 @@ const modulesOf = {
       'scenario',
       'run',
       'search',
+      'machine',
+      'programs',
       'node',
       'server',
       'report',
@@ -157,7 +178,13 @@ const forbidden = [
     name: 'unknown-module',
     comment: 'a new folder in src/ states its imports in dependency-cruiser.config.mjs',
     severity: 'error',
-    from: { path: '^src/[^/]+/', pathNot: modules.map(({ name, layer }) => `^src/${layer}/${name}/`) },
+    from: {
+      path: '^src/[^/]+/',
+      pathNot: [
+        '^src/hosting/node-entry\\.ts$',
+        ...modules.map(({ name, layer }) => `^src/${layer}/${name}/`),
+      ],
+    },
     to: {},
   },
   {

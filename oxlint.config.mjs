@@ -138,7 +138,7 @@ export default defineConfig({
     },
     {
       // `whole &&= …` reads a member, and a constructor may take what its class will need.
-      files: ['src/tools/cli/run/journal.ts', 'src/hosting/node/tcp/tcp.ts'],
+      files: ['src/tools/cli/run/journal.ts', 'src/hosting/machine/tcp/tcp.ts'],
       rules: { 'no-unused-private-class-members': 'off' },
     },
     {

@@ -24,17 +24,15 @@ const createDatabase = {
 
 /** By which the command loads what it runs: no entry of the package, but built with the scenarios, so that each of them is one object. */
 const byName = { name: 'scenarios/by-name', source: 'scenarios/by-name.ts' }
-/** The scenario of `seedbed maelstrom`. It is built with the library, so that the command needs no second copy of the host of programs. */
-const maelstrom = { name: 'node/maelstrom-scenario', source: 'src/tools/cli/maelstrom/scenario.ts' }
 
-/** Lets the command import these two files from where they are built. */
+/** Lets the command import that file from where it is built. */
 const builtElsewhere: NonNullable<Options['esbuildPlugins']>[number] = {
   name: 'built-elsewhere',
   setup(bundler) {
-    const importsOf = (filter: RegExp, { name }: { name: string }): void =>
-      bundler.onResolve({ filter }, () => ({ path: `../${name}.js`, external: true }))
-    importsOf(/\/scenarios\/by-name\.js$/, byName)
-    importsOf(/\/maelstrom\/scenario\.js$/, maelstrom)
+    bundler.onResolve({ filter: /\/scenarios\/by-name\.js$/ }, () => ({
+      path: `../${byName.name}.js`,
+      external: true,
+    }))
   },
 }
 
@@ -72,7 +70,7 @@ const files = (list: { name: string; source: string }[]) =>
 
 export default defineConfig(
   [
-    { entry: files([...inSrc, maelstrom]), ...esm },
+    { entry: files(inSrc), ...esm },
     { entry: files([...servers, createDatabase]), ...esm },
     // Apart, so that its chunks, which use Node's built-ins, stay in its folder. It imports the library by its public names.
     {

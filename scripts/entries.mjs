@@ -19,6 +19,9 @@ export const layers = ['engine', 'checks', 'runs', 'hosting', 'tools']
 /** The folders whose contents are built into `dist/`. */
 const places = [...layers.map((layer) => `src/${layer}/`), 'src/', 'servers/', '']
 
+/** The sources of entries whose folder has another name. @type {Record<string, string | undefined>} */
+const ELSEWHERE = { 'node/index': 'src/hosting/node-entry.ts' }
+
 /** Returns the path of a source in `dist/`: `check/index` for `src/checks/check/index`. @param {string} source */
 export const builtPath = (source) => source.slice(places.find((place) => source.startsWith(place))?.length)
 
@@ -44,7 +47,8 @@ export function entries() {
       const key = pattern.replace('*', folder)
       if (exports[key] === null) return []
       const name = target.import.default.replace('*', folder).replace(/^\.\/dist\/(.*)\.js$/, '$1')
-      const source = places.map((place) => `${place}${name}.ts`).find((file) => existsSync(root + file))
+      const source =
+        ELSEWHERE[name] ?? places.map((place) => `${place}${name}.ts`).find((file) => existsSync(root + file))
       if (source === undefined)
         throw new Error(`package.json exports ${key}, but it has no source ${name}.ts`)
       const needsNode = target.require.default.endsWith('.js')

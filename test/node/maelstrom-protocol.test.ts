@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { at, onlyFaults, run, scenario, seconds } from 'seedbed'
 import { maelstrom, type MaelstromOptions } from 'seedbed/node'
-import { type MaelstromTopology, neighbours } from '../../src/hosting/node/maelstrom/maelstrom.js'
+import { type MaelstromTopology, neighbours } from '../../src/hosting/maelstrom/maelstrom.js'
 
 const wrong = (way: string) =>
   scenario({

@@ -215,7 +215,7 @@ describe('positions', () => {
         export class Service {
           @Note({ ${options} })
           static method(): Error {
-            return new Error()
+            return Error()
           }
         }
         Error.prepareStackTrace = (_, [top]) => [top.getLineNumber(), top.getColumnNumber()]

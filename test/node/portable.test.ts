@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { at, run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
-import { portable } from '../../src/hosting/node/portable.js'
+import { portable } from '../../src/hosting/machine/portable.js'
 import { written } from './stand-ins.lab.js'
 
 /** Makes a folder the working directory until the test ends. */

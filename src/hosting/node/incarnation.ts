@@ -1,53 +1,47 @@
-import { actingHost, type NodeId } from '../../engine/kernel/index.js'
-import type { Addresses } from './addresses.js'
-import type { Effects } from './effects.js'
+import { actingHost } from '../../engine/kernel/index.js'
+import type { Effects } from '../machine/effects.js'
+import type { Machine } from '../machine/runtime.js'
 import type { FilesApi } from './files/api.js'
-import type { WatchedVolume } from './files/watched-volume.js'
-import type { Loop } from './loop.js'
-import type { RecordOfProgram } from './record.js'
-import type { Tcp } from './tcp/tcp.js'
-import type { Threads } from './threads.js'
-import type { Timers } from './timers.js'
 
-/** One incarnation of a program: from its start to its exit, its crash or the end of the run. The replacements of Node's functions use it. */
-export interface Incarnation {
-  readonly node: NodeId
-  /** The working directory in which it begins. Undefined for that of the simulation. */
-  readonly cwd: string | undefined
-  /** The main thread of the program. Each worker thread has this interface too. */
+/** One thread of a Node program, from its start to its exit, its crash or the end of the run. The replacements of Node's functions use it. */
+export interface Incarnation extends Pick<
+  Machine,
+  | 'node'
+  | 'cwd'
+  | 'effects'
+  | 'timers'
+  | 'loop'
+  | 'threads'
+  | 'addresses'
+  | 'tcp'
+  | 'volume'
+  | 'record'
+  | 'exit'
+> {
+  /** The main thread of the program. */
   readonly main: Incarnation
   /** The thread whose code is running. */
   readonly running: Incarnation
-  readonly effects: Effects
-  readonly timers: Timers
-  readonly loop: Loop
-  readonly threads: Threads
-  readonly addresses: Addresses
-  readonly tcp: Tcp
   readonly files: FilesApi
-  readonly volume: WatchedVolume
   /** Watchers, ports and workers that keep the program running. */
   readonly handles: Set<object>
-  readonly record: RecordOfProgram
   /** The program's own `process`, `console`, `fetch` and other globals of Node. */
   readonly globals: Record<string, unknown>
   /** Resources that Node keeps until they are disabled. They are disabled when this incarnation ends. */
   readonly leftovers: Set<{ disable(): void }>
-  /** Ends the program with this code. */
-  exit(code: number): never
 }
 
-const incarnations = new WeakSet<object>()
+const incarnations = new WeakMap<object, Incarnation>()
 
-/** Registers an incarnation, so that `current` returns it during its events. */
-export function begin(incarnation: Incarnation): void {
-  incarnations.add(incarnation)
+/** Registers the incarnation on a machine, so that `current` returns it during its events. */
+export function begin(machine: Machine, incarnation: Incarnation): void {
+  incarnations.set(machine, incarnation)
 }
 
 /** Returns the program, or its worker thread, whose code is running. Returns null outside simulations and in processes that use `Env`. */
 export function current(): Incarnation | null {
   const host = actingHost()
-  return host !== null && incarnations.has(host) ? (host as unknown as Incarnation).running : null
+  return host === null ? null : (incarnations.get(host)?.running ?? null)
 }
 
 const servers = new WeakMap<object, Effects>()
@@ -61,7 +55,7 @@ export function beginServer(process: object, effects: Effects): void {
 export function currentEffects(): Effects | undefined {
   const host = actingHost()
   if (host === null) return undefined
-  return incarnations.has(host) ? (host as unknown as Incarnation).effects : servers.get(host)
+  return incarnations.get(host)?.effects ?? servers.get(host)
 }
 
 /** Node's exit code for an unsettled top-level `await`. */

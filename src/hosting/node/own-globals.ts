@@ -9,7 +9,7 @@ import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import type { HostEnv, NodeDefaults } from '../../engine/kernel/index.js'
 import { type GlobalName, GlobalNames } from './global-names.js'
 import { defaultsOf } from './node-defaults.js'
-import { portableStack, STACK_DEPTH } from './portable.js'
+import { portableStack, STACK_DEPTH } from './portable-stack.js'
 import { isReviewed, propertiesOf, refusing } from './stand-ins/unreviewed.js'
 
 /** The global variables and process-wide settings of one program. They are in place only while its code runs. */

@@ -1,7 +1,7 @@
-import { counter } from '../../engine/kernel/index.js'
-import { nodeError, systemError } from './errors.js'
+import type { Output } from '../machine/output.js'
+import { IGNORED_SIGNALS, SIGNAL_NUMBERS, signalNamed } from '../machine/signals.js'
+import { nodeError, systemError } from '../machine/errors.js'
 import { EventEmitter } from 'node:events'
-import { constants } from 'node:os'
 import realProcess from 'node:process'
 import { Console } from 'node:console'
 import { PassThrough, Writable } from 'node:stream'
@@ -20,8 +20,7 @@ interface ProcessOptions {
   readonly killed: (signal: string) => never
   /** Calls `act` in a separate event. */
   readonly later: (act: () => void) => void
-  /** Receives each line that the program writes. */
-  readonly line: (stream: 'stdout' | 'stderr', text: string) => void
+  readonly output: Readonly<Record<'stdout' | 'stderr', Output>>
 }
 
 const MEMORY = { rss: 5e7, heapTotal: 2e7, heapUsed: 1e7, external: 1e6, arrayBuffers: 1e4 }
@@ -33,14 +32,14 @@ const RESOURCES = {
 
 /** Returns the `process` of one incarnation. It inherits other properties, such as `version` and `cwd()`, from the real `process`. */
 export function processOf(options: ProcessOptions): NodeJS.Process {
-  const { file, args, env, pid, input, exit, killed, later, line } = options
+  const { file, args, env, pid, input, exit, killed, later, output } = options
   const process = Object.create(realProcess) as NodeJS.Process
   const stdin = Object.assign(new PassThrough(), { fd: 0 })
   if (!input) stdin.end()
   const own = {
     stdin,
-    stdout: lines(1, (text) => line('stdout', text)),
-    stderr: lines(2, (text) => line('stderr', text)),
+    stdout: streamTo(1, output.stdout),
+    stderr: streamTo(2, output.stderr),
     env: environmentOf({ NODE_ENV: 'production', ...env }),
     argv: [realProcess.execPath, file, ...args],
     argv0: 'node',
@@ -130,32 +129,15 @@ const FOR_INSPECTOR = {
   createTask: () => ({ run: (task: () => unknown) => task() }),
 }
 
-/** The steps that a write to such a stream costs. */
-const WRITE = 2_000
-
-/** Returns a stream that passes on complete lines. */
-function lines(fd: number, callback: (text: string) => void): Writable {
-  let rest = ''
+function streamTo(fd: number, output: Output): Writable {
   const stream = new Writable({
     decodeStrings: false,
     write(chunk: string | Buffer, _encoding, done) {
-      const all = counter.spend(WRITE, chunk.toString()).split('\n')
-      all[0] = rest + all[0]
-      rest = all.pop()!
-      for (const text of all) callback(text)
+      output.write(chunk.toString())
       done()
     },
   })
-  rests.set(stream, () => rest)
   return Object.assign(stream, { fd })
-}
-
-/** Returns the text that was written to a stream after its last line break. */
-const rests = new WeakMap<object, () => string>()
-
-/** Returns the text that a program has written to standard output and standard error without a line break after it. */
-export function unfinishedLines({ stdout, stderr }: NodeJS.Process): string[] {
-  return [stdout, stderr].flatMap((stream) => rests.get(stream)?.() || [])
 }
 
 /** Returns the `process.env` of one program. As in Node, each value is converted to a string. */
@@ -183,11 +165,6 @@ function defineProperty(env: object, name: string | symbol, property: PropertyDe
 const refused = (message: string): Error =>
   nodeError(TypeError, 'ERR_INVALID_OBJECT_DEFINE_PROPERTY', message)
 
-const numbers = constants.signals as Readonly<Record<string, number>>
-
-/** Signals without effect on a process that does not listen to them. Node ignores SIGPIPE. */
-const ignored = new Set(['SIGCHLD', 'SIGCONT', 'SIGURG', 'SIGWINCH', 'SIGPIPE', 'SIGUSR1'])
-
 // The original, before the simulation replaces it.
 const kill = realProcess.kill.bind(realProcess) as (pid: unknown, signal: unknown) => true
 
@@ -204,7 +181,7 @@ function killOf(
 ): NodeJS.Process['kill'] {
   return (pid: unknown, signal: unknown = 'SIGTERM') => {
     const number = typeof pid === 'number' || typeof pid === 'string' ? Number(pid) : NaN
-    const name = Object.keys(numbers).find((each) => each === signal || numbers[each] === signal)
+    const name = signalNamed(signal)
     // Node's own function throws the error before it sends any signal.
     if (number !== (number | 0)) return kill(pid, 0)
     if (name === undefined && typeof signal !== 'number') return kill(realProcess.pid, signal)
@@ -212,8 +189,8 @@ function killOf(
     if (number !== process.pid) throw systemError('kill', 'ESRCH')
     if (name === undefined) return true
     if (process.listenerCount(name) > 0)
-      later(() => void (process as EventEmitter).emit(name, name, numbers[name]))
-    else if (!ignored.has(name)) killed(name)
+      later(() => void (process as EventEmitter).emit(name, name, SIGNAL_NUMBERS[name]))
+    else if (!IGNORED_SIGNALS.has(name)) killed(name)
     return true
   }
 }

@@ -1,8 +1,8 @@
 import { InputError, isObject, refuseUnknownFields, shown } from '../../engine/input/index.js'
 import { hosting, type HostEnv, type Process, type ProcessFactory } from '../../engine/kernel/index.js'
 import { type MessageFormat, withFormat } from '../../engine/trace/message-format.js'
-import { amongNeighbours } from '../node/addresses.js'
-import { callersFolder, located } from '../node/callers-folder.js'
+import { amongNeighbours } from '../machine/addresses.js'
+import { callersFolder, located } from '../machine/callers-folder.js'
 import { checkedOptions, type ServerOption, type ServerOptions } from './option.js'
 import type { DataTables, ServerData } from './server-data.js'
 

@@ -12,7 +12,7 @@ export {
 export { type ServerHost, type ServerProgram, serverProgram, setUpOf } from './server-program.js'
 export type { SetUpState } from '../../runs/scenario/set-up.js'
 export type { HostEnv } from '../../engine/kernel/index.js'
-export type { Effects } from '../node/effects.js'
+export type { Effects } from '../machine/effects.js'
 export { asText, type DecodedMessage, type MessageFormat } from '../../engine/trace/message-format.js'
 export {
   /** @public */

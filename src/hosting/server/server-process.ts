@@ -9,12 +9,12 @@ import {
   type NodeId,
   type Process,
 } from '../../engine/kernel/index.js'
-import { Addresses } from '../node/addresses.js'
-import { Effects } from '../node/effects.js'
+import { Addresses } from '../machine/addresses.js'
+import { Effects } from '../machine/effects.js'
 import { beginServer } from '../node/incarnation.js'
-import { isSegment } from '../node/tcp/segment.js'
-import { refusalOf, Tcp } from '../node/tcp/tcp.js'
-import { Timers } from '../node/timers.js'
+import { isSegment } from '../machine/tcp/segment.js'
+import { refusalOf, Tcp } from '../machine/tcp/tcp.js'
+import { Timers } from '../machine/timers.js'
 
 /** A supervisor restarts the server one second after it exits. */
 const EXIT: ExitOptions = {

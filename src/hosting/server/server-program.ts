@@ -1,9 +1,10 @@
 import { InputError } from '../../engine/input/index.js'
 import type { HostEnv, NodeId, Process } from '../../engine/kernel/index.js'
 import { type SetUpState, setUpStateIn } from '../../runs/scenario/set-up.js'
-import type { Effects } from '../node/effects.js'
+import type { Effects } from '../machine/effects.js'
+import { inNode } from '../node/runtime.js'
 import { current } from '../node/incarnation.js'
-import { Program } from '../node/program.js'
+import { Program } from '../machine/program.js'
 
 /** The machine of a server that runs as a Node program, from one start to the next crash. @public */
 export interface ServerHost {
@@ -59,16 +60,15 @@ class Served<T> extends Program {
   readonly #code: ServerProgram<T>
 
   constructor(env: HostEnv, main: () => unknown, code: ServerProgram<T>) {
-    super(env, { main })
+    super(env, inNode({ main }))
     this.#code = code
   }
 
   override sigterm(): Promise<void> {
     const { exports } = this
-    const process = this.globals.process as NodeJS.Process
     return this.act(() => {
       if (exports !== undefined) this.#code.stop?.(exports as T)
-      process.kill(process.pid, 'SIGTERM')
+      this.signal('SIGTERM')
     })
   }
 

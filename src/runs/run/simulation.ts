@@ -255,8 +255,10 @@ export class Simulation implements WorldListener {
       if (this.smokeTest === undefined) judgeReliance(this.monitors, this.network.unsent)
     } catch (error) {
       await guard.rest()
-      if (!(error instanceof LimitError)) throw error
-      this.monitors.undecided.push(error.message)
+      if (error instanceof LimitError) return void this.monitors.undecided.push(error.message)
+      // Otherwise the changes of programs to built-in objects would reach later runs.
+      this.world.end()
+      throw error
     }
   }
 

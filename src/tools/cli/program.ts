@@ -22,7 +22,7 @@ import { forgetStarted } from './load/left-open.js'
 import { printRaw } from './output/print.js'
 import { sentence } from './sentence.js'
 import { forgetKnown, unprintedFailure } from './supervised/known.js'
-import { version } from '../../hosting/node/own-package.js'
+import { version } from '../../hosting/machine/own-package.js'
 
 const exitCodes = `
 Exit codes:

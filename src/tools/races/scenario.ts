@@ -3,7 +3,8 @@ import { type Check, PASS } from '../../checks/check/index.js'
 import { InputError, schemaError } from '../../engine/input/index.js'
 import { type ClientEnv, createProcess, type HostEnv, hosting } from '../../engine/kernel/index.js'
 import { constant } from '../../engine/network/index.js'
-import { Program } from '../../hosting/node/program.js'
+import { Program } from '../../hosting/machine/program.js'
+import { inNode } from '../../hosting/node/runtime.js'
 import type { Scenario, ScenarioOptions } from '../../runs/scenario/index.js'
 import type { Services } from '../../runs/scenario/services.js'
 import { Confirmation, type Judged, setUpSchema, testSchema } from './confirm.js'
@@ -95,20 +96,23 @@ function driverOf(
       env.note(DIFFERS, summaryOf(judged.difference, judged.requests, test.how))
     return null
   }
-  return new Program(env, {
-    main: endWhenIdle,
-    async operation(input) {
-      clearTimeout(idle)
-      try {
-        env.ok(await carryOut(input))
-        endWhenIdle()
-      } catch (error) {
-        link.error = error
-        decide(error instanceof Error ? error.message : String(error))
-        env.endRun()
-      }
-    },
-  })
+  return new Program(
+    env,
+    inNode({
+      main: endWhenIdle,
+      async operation(input) {
+        clearTimeout(idle)
+        try {
+          env.ok(await carryOut(input))
+          endWhenIdle()
+        } catch (error) {
+          link.error = error
+          decide(error instanceof Error ? error.message : String(error))
+          env.endRun()
+        }
+      },
+    }),
+  )
 }
 
 function parsed<S extends typeof setUpSchema | typeof testSchema>(

@@ -8,6 +8,9 @@ import { Ours } from './foreign.js'
 
 type Emit = (event: string, ...details: unknown[]) => boolean
 
+/** The real `process`. During the events of a program, the global variable is the program's own. */
+const { process: realProcess } = hostGlobals
+
 let before: Emit | undefined
 let queueBefore = hostGlobals.queueMicrotask
 let inPlace = false
@@ -52,10 +55,10 @@ export function finishInterrupted(): void {
   while (round.interrupted) {
     round.interrupted = false
     try {
-      hostGlobals.process?._tickCallback?.()
+      realProcess?._tickCallback?.()
     } catch (error) {
       // Only Node can repair its stack of asynchronous calls. It then emits `uncaughtException`.
-      if (hostGlobals.process?._fatalException?.(error) !== true) throw error
+      if (realProcess?._fatalException?.(error) !== true) throw error
     }
   }
 }

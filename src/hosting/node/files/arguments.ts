@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { nodeError } from '../errors.js'
+import { nodeError } from '../../machine/errors.js'
 
 // The original functions. They are called with invalid arguments only, to throw Node's own errors.
 const { accessSync, chmodSync, fstatSync, writeFileSync, writeSync } = fs

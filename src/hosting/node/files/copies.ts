@@ -2,9 +2,9 @@ import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { bytesOf, encoded, fdOf, flagsOf, modeOf, optionsOf, type Path, pathOf } from './arguments.js'
-import { Failure, nodeError } from '../errors.js'
+import { Failure, nodeError } from '../../machine/errors.js'
 import type { Calls, Operation, Steps } from './calls.js'
-import { Folder, type Inode, Link } from './inodes.js'
+import { Folder, type Inode, Link } from '../../machine/files/inodes.js'
 
 const { COPYFILE_EXCL, O_CREAT, O_EXCL, O_RDONLY, O_TRUNC, O_WRONLY } = fs.constants
 const PIECE = 512 * 1024

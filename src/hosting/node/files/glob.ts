@@ -2,7 +2,7 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { pathOf } from './arguments.js'
 import type { Calls, Operation } from './calls.js'
-import { entryOf, Folder, type Inode } from './inodes.js'
+import { entryOf, Folder, type Inode } from '../../machine/files/inodes.js'
 
 interface GlobOptions {
   readonly cwd?: string | URL

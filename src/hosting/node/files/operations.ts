@@ -1,10 +1,10 @@
 import fs, { type Dirent } from 'node:fs'
-import { inContext } from '../effects.js'
-import { fileError, nodeError } from '../errors.js'
+import { inContext } from '../../machine/effects.js'
+import { fileError, nodeError } from '../../machine/errors.js'
 import type { Calls, Host, Operation } from './calls.js'
 import path from 'node:path'
 import { bytesOf, encoded, fdOf, flagsOf, modeOf, optionsOf, type Path, pathOf, spanOf } from './arguments.js'
-import { entryOf, Folder, type Inode, statfsOf, statsOf } from './inodes.js'
+import { entryOf, Folder, type Inode, statfsOf, statsOf } from '../../machine/files/inodes.js'
 import { wholeFilesOf } from './copies.js'
 
 const { F_OK, O_RDWR } = fs.constants

@@ -1,13 +1,13 @@
 import { EventEmitter, on } from 'node:events'
 import type fs from 'node:fs'
 import path from 'node:path'
-import { inContext } from '../effects.js'
-import { AbortError, Failure, fileError, nodeError } from '../errors.js'
+import { inContext } from '../../machine/effects.js'
+import { AbortError, Failure, fileError, nodeError } from '../../machine/errors.js'
 import type { Incarnation } from '../incarnation.js'
-import type { Timeout } from '../timers.js'
+import type { Timeout } from '../../machine/timers.js'
 import { encoded, optionsOf, pathOf } from './arguments.js'
-import { File, type Inode, statsOf } from './inodes.js'
-import type { Kind } from './watched-volume.js'
+import { File, type Inode, statsOf } from '../../machine/files/inodes.js'
+import type { Kind } from '../../machine/files/watched-volume.js'
 
 type Listener = (...given: unknown[]) => void
 

@@ -8,7 +8,10 @@ const { existsSync, readFileSync } = fs
 
 /** Reads the code of a file, without its byte order mark and its `#!` line. */
 export function sourceOf(file: string): string {
-  const text = withAnnouncedVersion(file, outsideHandlers(() => readFileSync(file, 'utf8')))
+  const text = withAnnouncedVersion(
+    file,
+    outsideHandlers(() => readFileSync(file, 'utf8')),
+  )
   const code = text.startsWith('\uFEFF') ? text.slice(1) : text
   return code.startsWith('#!') ? code.replace(/^.*/, '') : code
 }

@@ -4,7 +4,7 @@ import { createRequire, isBuiltin } from 'node:module'
 import path from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { type PathConditionsMap, resolveExports, resolveImports } from 'resolve-pkg-maps'
-import { nodeError } from '../errors.js'
+import { nodeError } from '../../machine/errors.js'
 import { isTypeScript, type Package, packageFolders, packageOf } from './packages.js'
 import { tsconfigOf } from './tsconfig.js'
 

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module'
 import path from 'node:path'
 import type * as Reader from 'get-tsconfig'
-import { reportUse } from '../used-files.js'
+import { reportUse } from '../../machine/used-files.js'
 import { isInstalled } from './packages.js'
 
 export type CompilerOptions = Reader.TsConfigJson.CompilerOptions

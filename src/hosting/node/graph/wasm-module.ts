@@ -1,8 +1,8 @@
 /** Imports of `.wasm` files, as newer versions of Node have them. */
 import fs from 'node:fs'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
-import { nodeError } from '../errors.js'
-import { reportUse } from '../used-files.js'
+import { nodeError } from '../../machine/errors.js'
+import { reportUse } from '../../machine/used-files.js'
 import { IMPORT } from './lexer.js'
 
 // The original function, because the loader reads real files.

@@ -1,7 +1,7 @@
-import type { Loop } from '../loop.js'
+import type { Loop } from '../../machine/loop.js'
 import { END_STREAM, fieldOf, type Frame, frame } from '../../http2/frames.js'
 import type { Field } from '../../http2/hpack.js'
-import { systemError } from '../errors.js'
+import { systemError } from '../../machine/errors.js'
 import { NO_ERROR, PROTOCOL_ERROR, STREAM_CLOSED } from './errors.js'
 import { ReceiveWindow } from './settings.js'
 

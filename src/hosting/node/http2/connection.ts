@@ -21,7 +21,7 @@ import {
 } from './errors.js'
 import { isRequest } from './headers.js'
 import { changed, FIRST_WINDOW, INITIAL, LARGEST_WINDOW, ReceiveWindow, type Settings } from './settings.js'
-import type { Loop } from '../loop.js'
+import type { Loop } from '../../machine/loop.js'
 import { Transport, type TransportUser } from './transport.js'
 
 /** The session of a program, which gets the events of a connection. */

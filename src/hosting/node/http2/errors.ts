@@ -1,5 +1,5 @@
 import { ERROR_NAMES } from '../../http2/frames.js'
-import { nodeError } from '../errors.js'
+import { nodeError } from '../../machine/errors.js'
 
 /** The error codes of HTTP/2 that sessions and streams send by themselves. */
 export const [NO_ERROR, PROTOCOL_ERROR, INTERNAL_ERROR, FLOW_CONTROL_ERROR] = [0, 1, 2, 3]

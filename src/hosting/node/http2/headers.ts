@@ -1,7 +1,7 @@
 import http2 from 'node:http2'
 import { fieldOf } from '../../http2/frames.js'
 import type { Field } from '../../http2/hpack.js'
-import { nodeError } from '../errors.js'
+import { nodeError } from '../../machine/errors.js'
 import { http2Error, requireType } from './errors.js'
 
 /** Headers as programs write and read them. */

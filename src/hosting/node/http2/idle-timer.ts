@@ -1,6 +1,6 @@
 import type { EventEmitter } from 'node:events'
-import { inContext } from '../effects.js'
-import type { Timeout, Timers } from '../timers.js'
+import { inContext } from '../../machine/effects.js'
+import type { Timeout, Timers } from '../../machine/timers.js'
 import { requireRange } from './errors.js'
 
 /** Emits `timeout` when a session or a stream has had no activity for some time. */

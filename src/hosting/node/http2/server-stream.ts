@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import { END_STREAM } from '../../http2/frames.js'
 import type { Field } from '../../http2/hpack.js'
-import { refusal } from '../stand-ins/route.js'
+import { refusal } from '../../machine/refusal.js'
 import type { Channel } from './channel.js'
 import { http2Error, INTERNAL_ERROR } from './errors.js'
 import { copyOf, fieldsOf, type Headers, OF_RESPONSE, received } from './headers.js'

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { type Frame, FrameReader } from '../../http2/frames.js'
-import type { Loop } from '../loop.js'
+import type { Loop } from '../../machine/loop.js'
 import { protocolError } from './errors.js'
 
 /** The connection that uses a transport. */

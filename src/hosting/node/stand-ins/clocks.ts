@@ -1,4 +1,4 @@
-import type { Effects } from '../effects.js'
+import type { Effects } from '../../machine/effects.js'
 import { current, currentEffects, type Incarnation } from '../incarnation.js'
 import { localeOf, routeLocales } from './locales.js'
 import { type Answer, type AnyFunction, type Realm, replace, route, routeAlsoInServers } from './route.js'

@@ -1,7 +1,8 @@
 import crypto, { type KeyObject } from 'node:crypto'
 import type { Incarnation } from '../incarnation.js'
-import { fill } from './randomness.js'
-import { type AnyFunction, refusal, route } from './route.js'
+import { fill } from '../../machine/effects.js'
+import { refusal } from '../../machine/refusal.js'
+import { type AnyFunction, route } from './route.js'
 
 interface ExportOptions {
   readonly type: string

@@ -2,8 +2,9 @@ import crypto, { type JsonWebKey, type KeyObject } from 'node:crypto'
 import type { Incarnation } from '../incarnation.js'
 import { type Curve, curves, inverse, pointOf, toBytes, toNumber } from './algorithms.js'
 import { routeEncryptedKeys } from './encrypted-keys.js'
-import { fill } from './randomness.js'
-import { answerLater, type AnyFunction, refusal, route } from './route.js'
+import { fill } from '../../machine/effects.js'
+import { refusal } from '../../machine/refusal.js'
+import { answerLater, type AnyFunction, route } from './route.js'
 
 interface PairOptions {
   readonly modulusLength?: number

@@ -1,5 +1,5 @@
 import net from 'node:net'
-import { nodeError } from '../errors.js'
+import { nodeError } from '../../machine/errors.js'
 import type { Incarnation } from '../incarnation.js'
 import { type Answer, answerLater, type AnyFunction, promiseLater, route } from './route.js'
 import dns from 'node:dns'

@@ -1,3 +1,4 @@
+import { fill } from '../../machine/effects.js'
 import crypto from 'node:crypto'
 import { wholeStack } from '../../../engine/kernel/guard/calling-line.js'
 import type { Incarnation } from '../incarnation.js'
@@ -77,18 +78,6 @@ function masksOfWs({ effects, node }: Incarnation, into: ArrayBufferView): Buffe
   return isClient && wholeStack().some((frame) => /[/\\]ws[/\\]lib[/\\]sender\.js/.test(frame))
     ? into.fill(1)
     : undefined
-}
-
-/** Draws bytes into a buffer. */
-export function fill<T extends ArrayBufferView>(
-  incarnation: Pick<Incarnation, 'effects'>,
-  into: T,
-  from = 0,
-  size = into.byteLength - from,
-): T {
-  const bytes = new Uint8Array(into.buffer, into.byteOffset + from, size)
-  for (let i = 0; i < bytes.length; i++) bytes[i] = incarnation.effects.random() * 256
-  return into
 }
 
 function uuid(incarnation: Incarnation): string {

@@ -4,7 +4,8 @@ import v8 from 'node:v8'
 import { builtinModule } from '../../../engine/kernel/guard/index.js'
 import { current } from '../incarnation.js'
 import { whyNoProcess, whyNotNative } from '../native/remedies.js'
-import { type Answer, refusal, route, routeProperties } from './route.js'
+import { refusal } from '../../machine/refusal.js'
+import { type Answer, route, routeProperties } from './route.js'
 
 /** A text, or a function that makes one from the arguments of the call. */
 type Reason = string | ((...given: unknown[]) => string)

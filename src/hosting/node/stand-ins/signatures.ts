@@ -2,8 +2,9 @@ import crypto, { KeyObject } from 'node:crypto'
 import type { Incarnation } from '../incarnation.js'
 import { curves, inverse, oaep, pkcs1, pointOf, pss, toBytes, toNumber } from './algorithms.js'
 import { drawBelow } from './keys.js'
-import { fill } from './randomness.js'
-import { answerLater, type AnyFunction, refusal, route } from './route.js'
+import { fill } from '../../machine/effects.js'
+import { refusal } from '../../machine/refusal.js'
+import { answerLater, type AnyFunction, route } from './route.js'
 
 interface SignOptions {
   readonly key?: unknown

@@ -3,9 +3,9 @@ import timersPromises from 'node:timers/promises'
 import util from 'node:util'
 import { thrownAt } from '../../../engine/input/index.js'
 import { current, type Incarnation } from '../incarnation.js'
-import { dispose, Timeout } from '../timers.js'
-import { AbortError } from '../errors.js'
-import { inContext } from '../effects.js'
+import { dispose, Timeout } from '../../machine/timers.js'
+import { AbortError } from '../../machine/errors.js'
+import { inContext } from '../../machine/effects.js'
 import { route, type Answer, type AnyFunction } from './route.js'
 
 interface WaitOptions {

@@ -1,11 +1,12 @@
 import net from 'node:net'
 import tls from 'node:tls'
-import { inContext } from '../effects.js'
+import { inContext } from '../../machine/effects.js'
 import { current, type Incarnation } from '../incarnation.js'
 import type { Socket } from '../tcp/handle.js'
 import { agreedWith, agreeOn, announce, protocolsOf } from '../tcp/alpn.js'
 import { normalized } from '../tcp/internals.js'
-import { isObject, refusal, route } from './route.js'
+import { refusal } from '../../machine/refusal.js'
+import { isObject, route } from './route.js'
 
 type Known = 'ALPNProtocols' | 'host' | 'servername' | 'timeout'
 

@@ -1,7 +1,8 @@
 /** Refuses the names of Node's modules that are neither simulated nor reviewed, such as those that a later version adds. */
 import { current } from '../incarnation.js'
 import { reviewedOf, WITHOUT_EFFECTS } from './reviewed.js'
-import { isObject, isReplaced, refusal } from './route.js'
+import { refusal } from '../../machine/refusal.js'
+import { isObject, isReplaced } from './route.js'
 
 const bare = (module: string): string => module.replace(/^node:/, '')
 

@@ -1,7 +1,8 @@
 import crypto, { KeyObject, type webcrypto } from 'node:crypto'
 import type { Incarnation } from '../incarnation.js'
 import { aes, type Algorithm, bytesOf, decrypt, derive, encrypt, hashOf } from './algorithms.js'
-import { type Answer, type AnyFunction, promiseLater, refusal, refuseLater, route } from './route.js'
+import { refusal } from '../../machine/refusal.js'
+import { type Answer, type AnyFunction, promiseLater, refuseLater, route } from './route.js'
 
 type CryptoKey = webcrypto.CryptoKey
 

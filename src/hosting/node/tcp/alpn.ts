@@ -1,6 +1,6 @@
 import type net from 'node:net'
 import type { NodeId } from '../../../engine/kernel/index.js'
-import { nodeError } from '../errors.js'
+import { nodeError } from '../../machine/errors.js'
 import type { Incarnation } from '../incarnation.js'
 
 /**

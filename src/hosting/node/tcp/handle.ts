@@ -1,15 +1,15 @@
 import { AsyncResource } from 'node:async_hooks'
 import net from 'node:net'
 import type { Incarnation } from '../incarnation.js'
-import { inContext } from '../effects.js'
-import type { Connection, User } from './connection.js'
-import { errnoOf, systemError } from '../errors.js'
+import { inContext } from '../../machine/effects.js'
+import type { Connection, User } from '../../machine/tcp/connection.js'
+import { errnoOf, systemError } from '../../machine/errors.js'
 import { forgetTimeout } from './idle.js'
 import { onReadOf, owner, type SocketOfNode, type Written } from './internals.js'
-import type { Probing } from './retry.js'
+import type { Probing } from '../../machine/tcp/retry.js'
 import { Reader } from './reader.js'
 import { pushToServer } from './request-parser.js'
-import type { TappedLine } from './tap.js'
+import type { TappedLine } from '../../machine/tcp/tap.js'
 
 export type Socket = SocketOfNode<SocketHandle>
 

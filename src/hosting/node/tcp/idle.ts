@@ -1,7 +1,7 @@
 import type net from 'node:net'
 import type { Incarnation } from '../incarnation.js'
-import { inContext } from '../effects.js'
-import type { Timeout } from '../timers.js'
+import { inContext } from '../../machine/effects.js'
+import type { Timeout } from '../../machine/timers.js'
 import type { SocketOfNode } from './internals.js'
 
 type Socket = SocketOfNode<{ progresses(): boolean }>

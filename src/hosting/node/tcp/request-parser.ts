@@ -1,5 +1,5 @@
-import { inContext } from '../effects.js'
-import type { Loop } from '../loop.js'
+import { inContext } from '../../machine/effects.js'
+import type { Loop } from '../../machine/loop.js'
 import { PARSER, type SocketOfNode } from './internals.js'
 
 const { onHeaders, onHeadersComplete, onBody, onMessageComplete, upgradeArgument } = PARSER

@@ -1,10 +1,10 @@
 import { AsyncResource } from 'node:async_hooks'
 import net from 'node:net'
 import type { Incarnation } from '../incarnation.js'
-import { errnoOf } from '../errors.js'
+import { errnoOf } from '../../machine/errors.js'
 import { type Socket, SocketHandle } from './handle.js'
-import type { Accept } from './tcp.js'
-import { refusal } from '../stand-ins/route.js'
+import type { Accept } from '../../machine/tcp/tcp.js'
+import { refusal } from '../../machine/refusal.js'
 
 /** The handle of a Node server. It listens at a port of a simulated node. */
 class ServerHandle {

@@ -1,6 +1,7 @@
-import { inContext } from '../effects.js'
+import { inContext } from '../../machine/effects.js'
 import type { Incarnation } from '../incarnation.js'
-import { type AnyFunction, refusal, route } from '../stand-ins/route.js'
+import { refusal } from '../../machine/refusal.js'
+import { type AnyFunction, route } from '../stand-ins/route.js'
 import { SharedMemory, type Waiter } from './shared-memory.js'
 import { Workers } from './workers.js'
 

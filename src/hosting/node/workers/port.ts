@@ -1,6 +1,6 @@
 import { getEventListeners, getMaxListeners, setMaxListeners } from 'node:events'
 import { types } from 'node:util'
-import { inContext } from '../effects.js'
+import { inContext } from '../../machine/effects.js'
 import type { Incarnation } from '../incarnation.js'
 import { type AnyFunction, isObject, later } from '../stand-ins/route.js'
 import { SharedMemory } from './shared-memory.js'

@@ -2,21 +2,22 @@ import type { EventEmitter } from 'node:events'
 import { isBuiltin } from 'node:module'
 import vm from 'node:vm'
 import { CRASH_SIGNAL, type HostEnv } from '../../../engine/kernel/index.js'
-import { Effects } from '../effects.js'
-import { errorOfRejection } from '../errors.js'
+import { Effects } from '../../machine/effects.js'
+import { errorOfRejection } from '../../machine/errors.js'
 import { fetchGlobals } from '../fetch-globals.js'
 import { type FilesApi, filesApi } from '../files/api.js'
 import type { Graph } from '../graph/graph.js'
 import { nodeName, resolve } from '../graph/resolve.js'
 import { Idleness, type Incarnation } from '../incarnation.js'
-import { Loop } from '../loop.js'
+import { Loop } from '../../machine/loop.js'
 import { graphFor } from '../native/add-ons.js'
 import { modulesOfNode } from '../own-globals.js'
+import { Output } from '../../machine/output.js'
 import { consoleOf, processOf } from '../process.js'
-import type { FileSystem } from '../files/file-system.js'
-import type { Tcp } from '../tcp/tcp.js'
-import { Threads } from '../threads.js'
-import { Timers } from '../timers.js'
+import type { FileSystem } from '../../machine/files/file-system.js'
+import type { Tcp } from '../../machine/tcp/tcp.js'
+import { Threads } from '../../machine/threads.js'
+import { Timers } from '../../machine/timers.js'
 import type { Port } from './port.js'
 
 /** The parts of a program that its workers use. */
@@ -115,14 +116,15 @@ export class Thread implements Incarnation {
     this.threads = new Threads(this.effects, this.timers, this.loop)
     this.tcp = this.tcpOf(main.tcp)
     const ofProgram = main.globals.process as NodeJS.Process
+    const outputTo = (stream: 'stdout' | 'stderr'): Output =>
+      new Output((text) => void (this.effects.over || start.takes(stream, text) || parts.line(stream, text)))
     const process = (this.process = processOf({
       ...start,
       pid: ofProgram.pid,
       exit: (code) => this.exit(code),
       killed: () => this.exit(1),
       later: (act) => void this.loop.add('poll', act),
-      line: (stream, text) =>
-        void (this.effects.over || start.takes(stream, text) || parts.line(stream, text)),
+      output: { stdout: outputTo('stdout'), stderr: outputTo('stderr') },
     }))
     const own = { process, console: consoleOf(process) }
     const builtin = modulesOfNode(own)

@@ -1,9 +1,9 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import realProcess from 'node:process'
-import { inContext } from '../effects.js'
+import { inContext } from '../../machine/effects.js'
 import type { Incarnation } from '../incarnation.js'
 import { OwnGlobals } from '../own-globals.js'
-import type { Segment } from '../tcp/segment.js'
+import type { Segment } from '../../machine/tcp/segment.js'
 import { EXITED, type Parts, type Start, Thread } from './thread.js'
 
 /** The most callbacks that workers run during one blocking wait of the main thread. */

@@ -15,7 +15,7 @@ import {
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
-import { cacheFolder } from '../../node/own-package.js'
+import { cacheFolder } from '../../machine/own-package.js'
 import { digestOf } from './folder-digest.js'
 
 /** The beginning of the names of templates. */

@@ -3,7 +3,7 @@ import { SourceMap, type SourceMapPayload } from 'node:module'
 import { basename, isAbsolute } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { STEP } from '../../../hosting/node/graph/loops.js'
-import { builtFile } from '../../../hosting/node/own-package.js'
+import { builtFile } from '../../../hosting/machine/own-package.js'
 
 /** The sources of this package that are under test, as its source maps name them. */
 const PROTOCOL = /^(?:\.\.\/)+((?:protocols|scenarios)\/.+)/

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
 import { createJiti } from '../../../hosting/node/jiti.js'
-import { cacheFolder, version } from '../../../hosting/node/own-package.js'
+import { cacheFolder, version } from '../../../hosting/machine/own-package.js'
 import { countSteps } from './steps.js'
 
 // The cache is separate, because other commands compile the same files without steps.

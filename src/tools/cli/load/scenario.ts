@@ -23,7 +23,7 @@ export async function loadScenario({ isRaces, ...reference }: Reference, field: 
     return (await import('seedbed/races')).racesOf(scenario)
   }
   const { name, file, member, program } = reference
-  if (program !== undefined) return (await import('../maelstrom/scenario.js')).maelstromScenario(program)
+  if (program !== undefined) return (await import('seedbed/node')).maelstromScenario(program)
   if (file !== undefined) return scenarioIn(await loadModule(file, field), file, member, field)
   const { scenarioNamed } = await import('../../../../scenarios/by-name.js')
   const found = await scenarioNamed(name!)

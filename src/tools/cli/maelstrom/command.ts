@@ -3,7 +3,7 @@ import { Command, Option } from 'commander'
 import { InputError, shown } from '../../../engine/input/index.js'
 import type { Exit } from '../exit-code.js'
 import { type GivenToRun, runCommand, runScenario } from '../run/command.js'
-import { DEFAULTS, FAULTS, type Given } from './parameters.js'
+import { DEFAULTS, FAULTS, type Given } from '../../../hosting/maelstrom/parameters.js'
 
 const help = `
 The program is a JavaScript or TypeScript file, the folder of a Go package, or a .wasm file. The services lin-kv, seq-kv,

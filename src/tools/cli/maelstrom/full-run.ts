@@ -1,7 +1,7 @@
 /** Runs one seed with all requests, and measures what Maelstrom reports about its cost. */
 import { type Check, run, type RunResult, type Scenario } from 'seedbed'
 import type { Operation } from '../../../checks/history/index.js'
-import type { Asked } from '../../../hosting/node/maelstrom/client.js'
+import type { Asked } from '../../../hosting/maelstrom/client.js'
 import type { Exit } from '../exit-code.js'
 import { label } from '../output/layout.js'
 import { Progress } from '../output/progress.js'
@@ -10,7 +10,7 @@ import type { Addition } from '../run/campaign-output.js'
 import { runOne } from '../run/one.js'
 import type { Job } from '../run/prepare.js'
 import { cannotRun } from '../threads/tasks.js'
-import { allRequests, type Given, SETTLE } from './parameters.js'
+import { allRequests, type Given, SETTLE } from '../../../hosting/maelstrom/parameters.js'
 
 /** Returns the figures of the run. If it does not pass, prints it and returns the exit code. */
 export async function fullRun(job: Job, seed: number): Promise<Addition | Exit> {

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
-import { builtFile, version } from '../../../hosting/node/own-package.js'
+import { builtFile, version } from '../../../hosting/machine/own-package.js'
 import { parseReference, writeReference } from '../load/reference.js'
 import { probeOf } from '../threads/pool.js'
 import type { Subject } from '../threads/tasks.js'

@@ -1,5 +1,5 @@
 import { writeReference } from '../load/reference.js'
-import { commandFor } from '../maelstrom/parameters.js'
+import { commandFor } from '../maelstrom/command-line.js'
 import { quoted, quotedPath } from '../output/quoted.js'
 import type { Kept } from '../files/failure-files.js'
 import type { Job } from './prepare.js'

@@ -1,4 +1,4 @@
-import { commandFor } from '../maelstrom/parameters.js'
+import { commandFor } from '../maelstrom/command-line.js'
 import { wholeNumber } from '../options.js'
 import { overdue, supervision } from '../supervised/supervision.js'
 import { printCostly } from './costly-package.js'

@@ -1,5 +1,5 @@
-import type { Connection, User } from '../../../hosting/node/tcp/connection.js'
-import type { Tapped, TappedLine } from '../../../hosting/node/tcp/tap.js'
+import type { Connection, User } from '../../../hosting/machine/tcp/connection.js'
+import type { Tapped, TappedLine } from '../../../hosting/machine/tcp/tap.js'
 import type { DataStatement, StatementReader } from '../../../hosting/server/index.js'
 import type { Cause, Owners } from './owners.js'
 

@@ -2,9 +2,9 @@ import { AsyncResource, createHook, executionAsyncResource } from 'node:async_ho
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
-import { isOwnFile } from '../../../hosting/node/callers-folder.js'
+import { isOwnFile } from '../../../hosting/machine/callers-folder.js'
 import { positionInSource } from '../../../hosting/node/graph/compile.js'
-import { realCwd } from '../../../hosting/node/portable.js'
+import { realCwd } from '../../../hosting/machine/portable.js'
 
 /** A request of a trial, as the cause of work in the programs. */
 export interface Owner {

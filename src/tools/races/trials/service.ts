@@ -2,10 +2,10 @@ import { PROGRAM_RECORD } from '../../../checks/check/smoke-test.js'
 import { InputError } from '../../../engine/input/index.js'
 import type { HostEnv, Process, ProcessFactory } from '../../../engine/kernel/index.js'
 import { current } from '../../../hosting/node/incarnation.js'
-import type { Program } from '../../../hosting/node/program.js'
-import type { RecordOfProgram } from '../../../hosting/node/record.js'
-import type { StubRequest } from '../../../hosting/node/stub.js'
-import { TAP, type Tapped } from '../../../hosting/node/tcp/tap.js'
+import type { Program } from '../../../hosting/machine/program.js'
+import type { RecordOfProgram } from '../../../hosting/machine/record.js'
+import type { StubRequest } from '../../../hosting/programs/stub.js'
+import { TAP, type Tapped } from '../../../hosting/machine/tcp/tap.js'
 import { definitionOf, type ServerDefinition } from '../../../hosting/server/define-server.js'
 import type { DataRow, DataTables, StatementReader } from '../../../hosting/server/index.js'
 import { WITHOUT_PAUSES } from '../../../hosting/server/installed/pauses.js'
@@ -71,7 +71,8 @@ export class Service {
   /** @throws InputError when no program opens a port for HTTP, or one is written in Go */
   async start(): Promise<void> {
     const failed = (): boolean => this.board.deaths.length >= 5 * this.files.length
-    const inGo = (): string | undefined => this.files.find((node) => this.programs.get(node)!.isGo)
+    const inGo = (): string | undefined =>
+      this.files.find((node) => this.programs.get(node)!.language === 'Go')
     await this.poll(() => this.origins.length > 0 || failed() || inGo() !== undefined, START)
     // The statements of a Go program cannot be held back or assigned to requests, so the search would find nothing.
     if (inGo() !== undefined)

@@ -1,5 +1,5 @@
-import type { Connection, User } from '../../../hosting/node/tcp/connection.js'
-import type { Tap, Tapped } from '../../../hosting/node/tcp/tap.js'
+import type { Connection, User } from '../../../hosting/machine/tcp/connection.js'
+import type { Tap, Tapped } from '../../../hosting/machine/tcp/tap.js'
 import type { DataStatement, StatementReader } from '../../../hosting/server/index.js'
 import { type Board, Line, type Step } from './line.js'
 import { type Cause, Owners } from './owners.js'

@@ -1,6 +1,6 @@
 import fs from 'node:fs'
 import type { Incarnation } from '../../incarnation.js'
-import { refusal } from '../../stand-ins/route.js'
+import { refusal } from '../../../machine/refusal.js'
 import {
   BUSY,
   checkReady,

@@ -1,8 +1,8 @@
 import type { EventEmitter } from 'node:events'
 import { types } from 'node:util'
-import { inContext } from '../../effects.js'
+import { inContext } from '../../../machine/effects.js'
 import type { Incarnation } from '../../incarnation.js'
-import { refusal } from '../../stand-ins/route.js'
+import { refusal } from '../../../machine/refusal.js'
 import { Connection, type Prepared, type Value } from './connection.js'
 
 type Callback = (this: unknown, ...given: unknown[]) => void

@@ -1,0 +1,272 @@
+import { StringDecoder } from 'node:string_decoder'
+import { CRASH_SIGNAL } from '../../engine/kernel/index.js'
+import { Failure } from '../machine/errors.js'
+import type { Running } from '../machine/program.js'
+import type { Machine, Runtime } from '../machine/runtime.js'
+import { IGNORED_SIGNALS, signalNamed } from '../machine/signals.js'
+import { realCwd } from '../machine/portable.js'
+import { fill } from '../machine/effects.js'
+import { refusal } from '../machine/refusal.js'
+import { Instance, RuntimeError } from './binary.js'
+import { delayCalls } from './delays.js'
+import { fileCalls, WORKING_DIRECTORY } from './files.js'
+import { beginsReport, EXIT_OF_PANIC, type Exports, resume, returnAddress } from './internals.js'
+import { loadGo } from './load.js'
+import { type Calls, type Descriptor, Descriptors, ERRNO, errnoOf, Inbox, Memory, TYPE } from './memory.js'
+import { type GoModule, importsFor, NEEDS_OVERLAY } from './module.js'
+import { errorOfReport, errorWithoutPlace, placeIn } from './panics.js'
+import { socketCalls } from './sockets.js'
+import { projectOfGo } from './sources.js'
+import { GoSteps } from './steps.js'
+import { Waiting, WAITS } from './waiting.js'
+
+/** The most characters that are kept of the report of a panic. */
+const LONGEST_REPORT = 100_000
+/** The reactions of a program to a signal, by the numbers of the overlay. */
+const [BY_DEFAULT, DELIVERED] = [0, 1]
+/** The signals that programs can handle, by their numbers in WASI. */
+const SIGNALS: Readonly<Record<number, NodeJS.Signals>> = {
+  1: 'SIGHUP',
+  2: 'SIGINT',
+  3: 'SIGQUIT',
+  10: 'SIGUSR1',
+  12: 'SIGUSR2',
+  14: 'SIGALRM',
+  15: 'SIGTERM',
+}
+
+/**
+ * Builds a Go program, and returns its options with its runtime.
+ *
+ * @throws InputError when it cannot be built or run
+ */
+export function inGo<T extends Omit<Running, 'runtime'> & { readonly file: string }>(
+  field: string,
+  program: T,
+): T & Running {
+  const module = loadGo(field, program.file)
+  return {
+    ...program,
+    project: projectOfGo(program.file),
+    runtime: (machine, options) => new GoRuntime(machine, module, options),
+  }
+}
+
+/** One incarnation of a Go program: an instance of its module, and the system calls that connect it to its node. */
+class GoRuntime implements Runtime {
+  readonly language = 'Go'
+  private readonly memory = new Memory()
+  private readonly fds = new Descriptors()
+  private readonly waiting: Waiting
+  private readonly stdin: Inbox
+  private readonly signals: Inbox
+  /** The signals whose default action the program has replaced, each with its number if it is delivered. */
+  private readonly handled = new Map<string, number | undefined>()
+  private readonly steps: GoSteps
+  private instance!: Exports
+  /** The text on standard error since a panic or a fatal error began. */
+  private report: string | undefined
+
+  constructor(
+    private readonly machine: Machine,
+    private readonly module: GoModule,
+    private readonly options: Running,
+  ) {
+    const { memory, fds } = this
+    this.steps = new GoSteps(module, () => returnAddress(this.instance, memory))
+    this.waiting = new Waiting(machine, memory, fds, (call, last, wasIdle) => {
+      if (wasIdle) this.steps.waited()
+      this.run(() => resume(this.instance, memory, call, last))
+    })
+    this.stdin = new Inbox(this.waiting.wake)
+    this.signals = new Inbox(this.waiting.wake)
+  }
+
+  start(): void {
+    const { machine, module, memory, fds } = this
+    this.openStreams()
+    const calls: Calls = {
+      ...this.startCalls(this.options),
+      ...this.descriptorCalls(),
+      ...this.processCalls(),
+      ...this.waiting.calls,
+      ...delayCalls(machine.effects, module, memory),
+      ...fileCalls(() => machine.fileSystem, machine.cwd ?? realCwd(), memory, fds, randomDevice(machine)),
+      ...socketCalls(machine, memory, fds, this.waiting.wake),
+    }
+    const imports = importsFor(
+      module,
+      (name) => this.guarded(name, calls[name] ?? (() => ERRNO.ENOSYS)),
+      this.steps.refill,
+    )
+    this.instance = new Instance(module.compiled, imports).exports as Exports
+    memory.use(this.instance.memory)
+    machine.effects.env.choose([module.name])
+    this.run(() => this.instance._start())
+    if (this.options.input !== true) this.stdin.ended()
+  }
+
+  input(text: string): void {
+    this.stdin.received(Buffer.from(text).toString('latin1'))
+  }
+
+  signal(name: string): void {
+    if (!this.handled.has(name)) {
+      if (!IGNORED_SIGNALS.has(name)) this.machine.terminate(`killed by ${name}`)
+      return
+    }
+    this.machine.loop.add('poll', () => {
+      const number = this.handled.get(name)
+      if (number !== undefined) this.signals.received(String.fromCharCode(number))
+    })
+  }
+
+  /** Runs code of the program until it waits or ends. */
+  private run(enter: () => void): void {
+    try {
+      enter()
+    } catch (thrown) {
+      if (thrown !== WAITS && thrown !== CRASH_SIGNAL)
+        this.machine.uncaught(this.errorOf(thrown), 'uncaughtException')
+    }
+  }
+
+  private errorOf(thrown: unknown): unknown {
+    const { module, report } = this
+    if (thrown instanceof RangeError && thrown.message.includes('call stack'))
+      return errorWithoutPlace(
+        'fatal error: stack overflow. A module that seedbed has not built has a small stack: give the folder of the Go package instead of the .wasm file',
+      )
+    if (!(thrown instanceof RuntimeError)) return thrown
+    if (report !== undefined) return errorOfReport(module, report)
+    return errorWithoutPlace(
+      module.hasOverlay ? `fatal error: ${thrown.message}` : `the program ${NEEDS_OVERLAY}`,
+    )
+  }
+
+  private guarded(name: string, call: Calls[string]): Calls[string] {
+    const count = this.steps.counterOf(name)
+    const { effects } = this.machine
+    return (...given: unknown[]) => {
+      if (effects.over) throw CRASH_SIGNAL
+      count()
+      try {
+        return call(...given)
+      } catch (error) {
+        if (error instanceof Failure) return errnoOf(error.code)
+        throw error
+      }
+    }
+  }
+
+  private openStreams(): void {
+    const { stdout, stderr } = this.machine.output
+    this.fds.add(this.stdin)
+    this.fds.add(outputTo((text) => stdout.write(text)))
+    this.fds.add(
+      outputTo((text) => {
+        if (beginsReport(text)) this.report ??= ''
+        if (this.report !== undefined && this.report.length < LONGEST_REPORT) this.report += text
+        stderr.write(text)
+      }),
+    )
+  }
+
+  private startCalls({ args = [], env = {} }: Running): Calls {
+    const { memory } = this
+    const variables = Object.entries({ HOME: '/data', USER: 'app', ...env, PWD: WORKING_DIRECTORY })
+    const lists = {
+      args: ['main', ...args],
+      environ: variables.flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`])),
+    }
+    const calls = Object.entries(lists).flatMap(([name, list]) => {
+      const texts = list.map((text) => Buffer.from(`${text}\0`))
+      const sizes = (count: number, size: number): number =>
+        memory.setU32(count, texts.length) + memory.setU32(size, Buffer.concat(texts).length)
+      const get = (addresses: number, first: number): number => {
+        let at = first
+        for (const [i, text] of texts.entries()) {
+          memory.setU32(addresses + 4 * i, at)
+          at += text.copy(memory.bytes(at, text.length))
+        }
+        return 0
+      }
+      return [[`${name}_sizes_get`, sizes] as const, [`${name}_get`, get] as const]
+    })
+    return { ...Object.fromEntries(calls), asked_address: () => 0 }
+  }
+
+  private descriptorCalls(): Calls {
+    const { memory, fds } = this
+    const result = (out: number, count: number = -ERRNO.EBADF): number =>
+      count < 0 ? -count : memory.setU32(out, count)
+    return {
+      fd_read: (fd: number, vector: number, _count: number, out: number) =>
+        result(out, fds.get(fd).read?.(memory.vector(vector))),
+      fd_write: (fd: number, vector: number, _count: number, out: number) =>
+        result(out, fds.get(fd).write?.(memory.vector(vector))),
+      fd_close: (fd: number) => (fds.close(fd), 0),
+      fd_fdstat_get(fd: number, out: number) {
+        const { type, flags } = fds.get(fd)
+        // Every descriptor has all rights.
+        memory.bytes(out, 24).fill(255).set([type, 0, flags, 0])
+        return 0
+      },
+      fd_fdstat_set_flags: (fd: number, flags: number) => ((fds.get(fd).flags = flags), 0),
+    }
+  }
+
+  private processCalls(): Calls {
+    const { machine, memory } = this
+    return {
+      random_get: (at: number, length: number) => (fill(machine, memory.bytes(at, length)), 0),
+      host_name: (at: number, room: number) => memory.bytes(at, room).write(machine.node),
+      proc_exit: (code: number) => {
+        if (code === EXIT_OF_PANIC && this.report !== undefined) throw errorOfReport(this.module, this.report)
+        return machine.exit(code)
+      },
+      signal_open: () => this.fds.add(this.signals),
+      signal_action: (number: number, action: number) => {
+        if (!(number in SIGNALS)) return 0
+        if (action === BY_DEFAULT) this.handled.delete(SIGNALS[number])
+        else this.handled.set(SIGNALS[number], action === DELIVERED ? number : undefined)
+        return 0
+      },
+      raise: (number: number) => {
+        const name = SIGNALS[number] ?? signalNamed(number)
+        if (name !== undefined) this.signal(name)
+        return name === undefined && number !== 0 ? ERRNO.EINVAL : 0
+      },
+      handler_panicked: (at: number, length: number) => {
+        if (machine.record.mayFail) return 0
+        throw errorOfReport(this.module, memory.text(at, length))
+      },
+      process_id: () => machine.pid,
+      refuse: (at: number, length: number) => {
+        const [call, reason, traceback] = memory.text(at, length).split('\0').slice(-3)
+        refusal(machine, call + placeIn(this.module, traceback), reason)
+        return 0
+      },
+    }
+  }
+}
+
+const randomDevice = (machine: Machine): Descriptor => ({
+  type: TYPE.device,
+  flags: 0,
+  isReadable: true,
+  isWritable: false,
+  read: (into) => (fill(machine, into), into.length),
+})
+
+function outputTo(write: (text: string) => unknown): Descriptor {
+  const decoder = new StringDecoder()
+  return {
+    // WASI has no type for pipes. Programs take a device for a terminal.
+    type: TYPE.unknown,
+    flags: 0,
+    isReadable: false,
+    isWritable: true,
+    write: (bytes) => (write(decoder.write(bytes)), bytes.length),
+  }
+}

@@ -1,0 +1,38 @@
+/** Options of a program. @public */
+export interface ProgramOptions {
+  /** Its command-line arguments, from `process.argv[2]` on. Default: none. */
+  readonly args?: readonly string[]
+  /** Its working directory, relative to the file that calls `programs`. Default: that of the process that runs the simulation. */
+  readonly cwd?: string | URL
+  /** Files that are loaded before its own, as with `node --require`, relative to the file that calls `programs`. Default: none. */
+  readonly preload?: readonly string[]
+  /** Its environment, `process.env`. Default: only `NODE_ENV`, which is `production`. */
+  readonly env?: Readonly<Record<string, string | undefined>>
+  /** A file in the format of dotenv with further variables, relative to the file that calls `programs`. Those of `env` take precedence. Default: none. */
+  readonly envFile?: string | URL
+  /** Additional files on its machine, by path. The program always sees the files of its project. Default: none. */
+  readonly files?: Readonly<Record<string, string | Uint8Array>>
+  /** The time after which a supervisor restarts the program when it has ended with any exit code, ms; Infinity for a job that runs once. Default: 1000. */
+  readonly restartAfter?: number
+  /**
+   * Whether an uncaught error may end the program, provided that it is restarted. Default: false, such an error violates
+   * `no-uncaught-errors`.
+   */
+  readonly mayFail?: boolean
+  /**
+   * Whether other nodes can connect to a server that listens only at `localhost` or 127.0.0.1: `private` refuses them, as real machines do; `reachable` is
+   * for services that listen at another address in production. Default: refused, which violates `reachable-servers` if a client connected, and leaves the
+   * run undecided if a server connected.
+   */
+  readonly localhost?: 'private' | 'reachable'
+  /**
+   * Ports of `localhost` that lead to the same port of another server, like published ports of a container: `{ 9092: 'kafka' }`. Use it for programs with a
+   * fixed address in their code. Default: none.
+   */
+  readonly forward?: Readonly<Record<number, string>>
+  /**
+   * Modules to load instead of others, by the name that the program imports: `{ sharp: './stub.js', './mailer.js': './fake-mailer.js' }`. Use it for native
+   * add-ons, which a simulation cannot run. Relative values are paths relative to the file that calls `programs`. Default: none.
+   */
+  readonly replace?: Readonly<Record<string, string>>
+}

@@ -1,0 +1,102 @@
+import { readFileSync, realpathSync, statSync } from 'node:fs'
+import path from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { parse as parseEnv } from 'dotenv'
+import { InputError, shown } from '../../engine/input/index.js'
+import { located } from '../machine/callers-folder.js'
+import { isGo } from '../go/load.js'
+import { inGo } from '../go/runtime.js'
+import type { ProgramOptions } from '../machine/options.js'
+import type { Running } from '../machine/program.js'
+import { inNode } from '../node/runtime.js'
+
+export const optionsOfPrograms: Record<keyof ProgramOptions, true> = {
+  args: true,
+  cwd: true,
+  preload: true,
+  env: true,
+  envFile: true,
+  files: true,
+  restartAfter: true,
+  mayFail: true,
+  localhost: true,
+  forward: true,
+  replace: true,
+}
+
+/** Throws an InputError unless `forward` assigns ports to some of these servers. */
+export function checkForward(
+  field: string,
+  { forward = {} }: ProgramOptions,
+  servers: readonly string[],
+): void {
+  if (typeof forward !== 'object' || forward === null)
+    throw new InputError(`${field}.forward`, `${shown(forward)} is not an object such as { 9092: 'kafka' }`)
+  for (const [port, name] of Object.entries(forward)) {
+    if (!/^[1-9]\d*$/.test(port) || Number(port) > 65_535)
+      throw new InputError(`${field}.forward`, `${shown(port)} is not a port from 1 to 65535`)
+    if (!servers.includes(name))
+      throw new InputError(
+        `${field}.forward.${port}`,
+        `found ${shown(name)}; expected one of ${servers.join(', ')}`,
+      )
+  }
+}
+
+/**
+ * Combines the options of a program. Later ones replace earlier ones; the variables of all `env` and the modules of all `replace` apply.
+ *
+ * @param field - the option that contains the path, for errors
+ * @param folder - the folder to which paths are relative
+ * @throws InputError when a file does not exist
+ */
+export function prepared(
+  field: string,
+  file: string | URL,
+  folder: string,
+  ...options: readonly ProgramOptions[]
+): Running & { readonly file: string } {
+  const all = Object.assign({}, ...options) as ProgramOptions
+  const ofFile =
+    all.envFile === undefined
+      ? {}
+      : parseEnv(
+          readFileSync(located(`${field}.envFile`, all.envFile, folder), 'utf8').replace(/^\uFEFF/, ''),
+        )
+  const env = Object.assign(ofFile, ...options.map((one) => one.env)) as NonNullable<ProgramOptions['env']>
+  const replaced = Object.assign({}, ...options.map((one) => one.replace)) as Record<string, string>
+  for (const [name, by] of Object.entries(replaced))
+    if (/^\.{0,2}\//.test(by)) replaced[name] = located(`${field}.replace.${name}`, by, folder)
+  const { cwd, preload = [] } = all
+  if (!Array.isArray(preload))
+    throw new InputError(`${field}.preload`, `found ${shown(preload)}; expected a list of files`)
+  return withRuntime(field, {
+    ...all,
+    env,
+    replace: replaced,
+    file: located(field, file, folder),
+    preload: preload.map((one: string) => located(`${field}.preload`, one, folder)),
+    ...(cwd !== undefined && { cwd: workingDirectory(`${field}.cwd`, cwd, folder) }),
+  })
+}
+
+/**
+ * Adds the runtime that the file of a program needs. A Go program is built here.
+ *
+ * @throws InputError when it cannot be built or run
+ */
+export function withRuntime<T extends ProgramOptions & { readonly file: string }>(
+  field: string,
+  program: T,
+): T & Running {
+  return isGo(program.file) ? inGo(field, program) : inNode(program)
+}
+
+/** Returns the absolute path of a folder without symbolic links, as `process.cwd()` does. */
+function workingDirectory(field: string, cwd: unknown, folder: string): string {
+  const isUrl = cwd instanceof URL
+  const found = isUrl ? fileURLToPath(cwd) : typeof cwd === 'string' ? path.resolve(folder, cwd) : undefined
+  if (found === undefined || statSync(found, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new InputError(field, `found ${shown(found ?? cwd)}; expected the path of a folder that exists`)
+  return realpathSync(found)
+}
