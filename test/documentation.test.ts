@@ -63,14 +63,6 @@ it('the paragraphs of all pages end with a complete sentence', () => {
   expect(cut).toEqual([])
 })
 
-it('docs/explanations/strategies.md quotes rows of the table that was measured', () => {
-  const rows = (file: string) =>
-    readFileSync(join(root, file), 'utf8').match(/^\| [\w-]+ \| d\d \|.*$/gm) ?? []
-  const quoted = rows('docs/explanations/strategies.md')
-  expect(quoted).toHaveLength(10)
-  expect(rows('bench/measured/strategies.md')).toEqual(expect.arrayContaining(quoted))
-})
-
 const textOf = (file: string): string => readFileSync(join(root, file), 'utf8')
 
 it('the README has at most 130 lines', () => {
@@ -106,4 +98,13 @@ describe('instructions to install seedbed', () => {
     const { version } = JSON.parse(textOf('package.json')) as { version: string }
     expect(new Set(found(/seedbed-\d[\d.]*\.tgz/g))).toEqual(new Set([`seedbed-${version}.tgz`]))
   })
+})
+
+it('docs/guides/troubleshooting.md has each SEEDBED_ variable of the sources, and no other', () => {
+  const sources = files().filter(
+    (file) => file.endsWith('.ts') && (file.startsWith('src/') || !file.includes('/test/')),
+  )
+  const used = sources.flatMap((file) => textOf(file).match(/\bSEEDBED_[A-Z_]+/g) ?? [])
+  const listed = textOf('docs/guides/troubleshooting.md').match(/(?<=^\| `)SEEDBED_[A-Z_]+/gm)
+  expect(listed?.sort()).toEqual([...new Set(used)].sort())
 })

@@ -57,8 +57,6 @@ describe('the examples', () => {
   it('show what a payment service without its check of old charges comes to', async () => {
     const careless = await without('orders', 'without this line')
     const { message, plan, story } = await toldOf(careless, 0)
-    for (const line of [message, ...plan, ...story].map((part) => part.trim().replace(/\s+/g, ' ')))
-      expect(words('docs/guides/write-a-scenario.md')).toContain(line)
     for (const line of [message, plan[0], ...story].map((part) => part.trim().replace(/\s+/g, ' ')))
       expect(words('README.md')).toContain(line)
   })
@@ -80,7 +78,6 @@ describe('the examples', () => {
   it('stand in the pages as they are', () => {
     const payment = /class Payment [^]*?\n}\n/.exec(text('README.md'))![0]
     expect(text('examples/orders.ts')).toContain(payment)
-    expect(text('docs/guides/write-a-scenario.md')).toContain(text('examples/orders.ts').trim())
     expect(text('examples/stale-reads.ts')).toContain(
       /class StaleReads [^]*?\n}\n/.exec(text('protocols/raft/README.md'))![0],
     )

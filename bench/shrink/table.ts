@@ -3,7 +3,7 @@ import type { PlanSize } from 'seedbed/search'
 import { writeWhole } from '../../src/tools/cli/files/write-whole.js'
 import type { Row } from './row.js'
 
-const DOCS = 'docs/guides/replay-and-shrink.md'
+const DOCS = 'docs/explanations/shrinking.md'
 
 /** Writes the table of all rows into the docs. */
 export function writePage(rows: readonly Row[]): void {

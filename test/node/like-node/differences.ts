@@ -1,5 +1,5 @@
 /**
- * What programs see otherwise than in plain Node, by program and case, with the reason. The page docs/guides/bring-your-own-service.md has a short form of
+ * What programs see otherwise than in plain Node, by program and case, with the reason. The page docs/explanations/hosting.md has a short form of
  * this list.
  *
  * A case of this list that no longer differs fails the test: then its row has to go.

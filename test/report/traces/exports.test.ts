@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { at, run, scenario, services, type ClientEnv, type Env, type Process, type RunResult } from 'seedbed'
 import { atMostOnce } from 'seedbed/check'
@@ -66,9 +65,7 @@ const nothing = scenario({
 describe('toMermaid', () => {
   it('draws the part of a failure that explains it', async () => {
     const diagram = toMermaid(await raftFailure())
-    expect(readFileSync('docs/guides/replay-and-shrink.md', 'utf8')).toContain(
-      `\`\`\`mermaid\n${diagram}\`\`\`\n`,
-    )
+    await expect(diagram).toMatchFileSnapshot('raft-failure.mmd')
   })
 
   it('uses only characters that Mermaid does not interpret, whatever names and values contain', async () => {
