@@ -4,6 +4,7 @@ import { bundledLibraries } from './scripts/bundled.mjs'
 import { entries } from './scripts/entries.mjs'
 import { mnemonistPlugin } from './scripts/mnemonist.mjs'
 import { pictureScript } from './scripts/picture-script.js'
+import { raceProgram } from './scripts/race-program.js'
 
 const inSrc = entries().filter(({ source }) => source.startsWith('src/'))
 const servers = entries().filter(({ source }) => source.startsWith('servers/'))
@@ -51,7 +52,7 @@ const shared: Options = {
   external: [/^seedbed($|\/)/],
   noExternal: bundledLibraries.map((name) => new RegExp(`^${name}($|/)`)),
   esbuildPlugins: [mnemonistPlugin],
-  define: pictureScript,
+  define: { ...pictureScript, ...raceProgram },
   // The configurations below run side by side into one folder, which scripts/build-if-stale.mjs empties.
   clean: false,
 }

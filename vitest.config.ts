@@ -3,6 +3,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { entries, root } from './scripts/entries.mjs'
 import { mnemonistAlias } from './scripts/mnemonist.mjs'
 import { pictureScript } from './scripts/picture-script.js'
+import { raceProgram } from './scripts/race-program.js'
 import { BlockedFilesReporter } from './test/blocked-files-reporter.js'
 
 // Public names mean the sources here; exact matches only, so that a name missing from package.json fails.
@@ -32,12 +33,15 @@ class SlowOnesFirst extends BaseSequencer {
 }
 
 /** Does what `define` does in a build. Here, `define` would add a global variable that hosted programs see. */
-const pictureOfReports = {
-  name: 'picture-of-reports',
-  transform: (code: string, id: string) =>
-    id.endsWith('/src/tools/report/html/page.ts')
-      ? code.replace('= PICTURE_SCRIPT', () => `= ${pictureScript.PICTURE_SCRIPT}`)
-      : undefined,
+const embeddedScripts = {
+  name: 'embedded-scripts',
+  transform(code: string, id: string) {
+    if (id.endsWith('/src/tools/report/html/page.ts'))
+      return code.replace('= PICTURE_SCRIPT', () => `= ${pictureScript.PICTURE_SCRIPT}`)
+    if (id.endsWith('/src/tools/races/report/script.ts'))
+      return code.replace('return RACE_PROGRAM', () => `return ${raceProgram.RACE_PROGRAM}`)
+    return undefined
+  },
 }
 
 /** `npm test` leaves out the tests with this tag, and `npm run test:long` runs them. */
@@ -57,7 +61,7 @@ export default defineConfig({
     projects: [
       {
         resolve: { alias },
-        plugins: [pictureOfReports],
+        plugins: [embeddedScripts],
         test: {
           name: 'unit',
           tags,
@@ -81,7 +85,7 @@ export default defineConfig({
       },
       {
         resolve: { alias },
-        plugins: [pictureOfReports],
+        plugins: [embeddedScripts],
         test: { name: 'browser', tags, setupFiles, include: [inBrowser], ...patience },
       },
       {

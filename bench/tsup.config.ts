@@ -1,6 +1,7 @@
 import { defineConfig } from 'tsup'
 import { mnemonistPlugin } from '../scripts/mnemonist.mjs'
 import { pictureScript } from '../scripts/picture-script.js'
+import { raceProgram } from '../scripts/race-program.js'
 
 const usesBuild = process.env.SEEDBED_BENCH_EXTERNAL !== undefined
 
@@ -12,5 +13,5 @@ export default defineConfig({
   external: ['cli-table3', 'oxfmt', 'tsup', 'typescript', ...(usesBuild ? [/^seedbed($|\/)/] : [])],
   noExternal: [...(usesBuild ? [] : [/^seedbed($|\/)/]), /^mnemonist\//, /^@stdlib\//],
   esbuildPlugins: [mnemonistPlugin],
-  define: pictureScript,
+  define: { ...pictureScript, ...raceProgram },
 })

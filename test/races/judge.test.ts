@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { judgeRace } from '../../src/tools/races/judge/judge.js'
+import { judgeInterruption, judgeRace } from '../../src/tools/races/judge/judge.js'
 import { normalise } from '../../src/tools/races/judge/normalise.js'
 import { interruptionsOf, schedulesOf } from '../../src/tools/races/judge/schedules.js'
 import { filled, Generated } from '../../src/tools/races/links.js'
@@ -110,6 +110,42 @@ describe('judging a race', () => {
     expect(kindOf(car('red', 'small'), car('red', 'big'), car('blue', 'small'))).toBe('overwritten')
     expect(kindOf(car('red', 'old'), car('red', 'big'))).toBe('data')
   })
+})
+
+it('a declined retry after an interruption is at most minor, and one that claims success is not', () => {
+  const paid = (balance: number) => [changed('accounts', { id: 1, balance: 100 }, { id: 1, balance })]
+  const answered = (changes: Change[], ...replies: [number, unknown][]) => {
+    const answers = replies.map(([status, json]) => ({ status, headers: {}, text: '', json }))
+    return { label: '', ...normalise({ answers, changes, steps: [], death: undefined }, context) }
+  }
+  const done: [number, unknown] = [200, { done: true }]
+  const references = {
+    none: answered([]),
+    once: answered(paid(90), done),
+    twice: answered(paid(80), done, done),
+  }
+  const judged = (changes: Change[], retry: [number, unknown]) =>
+    judgeInterruption(answered(changes, [500, {}]), answered(changes, [500, {}], retry), references, request)
+  for (const declined of [
+    [200, { done: false }],
+    [202, { done: true }],
+  ] as [number, unknown][]) {
+    expect(judged([], declined)).toMatchObject({ kind: 'leftover', isDeclined: true })
+    expect(judged(paid(95), declined)?.kind).toBe('partial')
+  }
+  expect(judged([], done)?.kind).toBe('partial')
+  expect(judged([], [409, {}])).toBeUndefined()
+})
+
+it('keeps a deadline of usual length on one day, and sees its extension by a day', () => {
+  const until = (hours: number, seconds = 0) =>
+    outcome([
+      added('holds', { id: 1, until: new Date(context.now + (hours * 3600 + seconds) * 1000).toISOString() }),
+    ])
+  for (const hours of [0, 8, 9, 12, 24, 36]) {
+    expect(kindOf(until(hours, -60), until(hours, 60))).toBeUndefined()
+    expect(kindOf(until(hours), until(hours + 24))).toBe('data')
+  }
 })
 
 it('finds changed rows by their key, and counts equal rows', () => {

@@ -1,7 +1,7 @@
 import { identifiersIn } from './judge/normalise.js'
 import { conflictsOf, meet } from './judge/schedules.js'
 import type { HttpRequest } from '../requests/index.js'
-import { keyOf } from './trials/changes.js'
+import { rowIdOf } from './trials/changes.js'
 import { isSuccess } from './trials/http.js'
 import { isWriter, type Visit, writesOf } from './walk.js'
 
@@ -84,8 +84,8 @@ function factsOf(visit: Visit): Facts {
   const old = visit.outcome.changes.filter(({ change }) => change !== 'added')
   return {
     visit,
-    rows: old.map(({ table, row }) => `${table} ${keyOf(row)}`),
-    changed: old.flatMap(({ row }) => identifiersIn(keyOf(row))),
+    rows: old.map(({ table, row }) => `${table} ${rowIdOf(row)}`),
+    changed: old.flatMap(({ row }) => identifiersIn(rowIdOf(row))),
     named: new Set(identifiersIn(visit.statements.map(({ text }) => text))),
   }
 }

@@ -269,9 +269,7 @@ export class Search {
         difference = course && experiment.judge(how, course)
       }
       if (difference === undefined) continue
-      const { death } = difference.trial.outcome
-      if (death !== undefined && 'interruption' in how)
-        this.deaths.set(death.reason, (this.deaths.get(death.reason) ?? 0) + 1)
+      if ('interruption' in how) this.countDeath(difference)
       const isDeath = difference.kind === 'died'
       const worst = found.get(isDeath)?.difference
       if (worst === undefined || rankOf(difference) < rankOf(worst))
@@ -279,6 +277,14 @@ export class Search {
       if (isDeath && 'schedule' in how) break
     }
     this.suspects.push(...found.values())
+  }
+
+  private countDeath({
+    trial: {
+      outcome: { death },
+    },
+  }: Difference): void {
+    if (death !== undefined) this.deaths.set(death.reason, (this.deaths.get(death.reason) ?? 0) + 1)
   }
 
   /** Returns whether noise may explain a difference, or later requests may show that it is harmful. */

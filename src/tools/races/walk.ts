@@ -34,7 +34,6 @@ export const isWriter = ({ answer, outcome }: Visit): boolean =>
 
 /** The time without work after which a service without pollers has finished a request, ms. */
 const SHORT = 30
-export const UNHURRIED: Pace = { patience: SHORT, linger: POLL }
 
 /** Sends requests one after the other, and remembers the data before each. */
 export class Walk implements Session {

@@ -1,6 +1,6 @@
 import type { HttpRequest } from '../../requests/index.js'
 import type { RaceKind } from '../result.js'
-import { keyOf } from '../trials/changes.js'
+import { rowIdOf } from '../trials/changes.js'
 import { canonical, compared, type Normal, type NormalRow } from './normalise.js'
 
 /**
@@ -29,7 +29,7 @@ const isLog = (table: string): boolean =>
   /_(events?|logs?|audits?|history|histories|activity|activities|revisions?)$/.test(wordsOf(table))
 
 /** Returns whether a row only records what has happened in other tables. */
-export const isRecord = ({ table, change, isSent }: NormalRow): boolean =>
+export const isLogEntry = ({ table, change, isSent }: NormalRow): boolean =>
   isSent !== true && (isStatistic(table) || (change === 'added' && isLog(table)))
 
 /** Returns whether only logs and statistics differ, and no request succeeds that should be refused. A second deletion does no harm. */
@@ -39,7 +39,7 @@ function differsOnlyInLogs(trial: Normal, serial: Normal, requests: readonly Htt
   const isAllowed = trial.statuses.every(
     (status, by) => status === serial.statuses[by] || requests[by].method === 'DELETE',
   )
-  return isAllowed && writesOthers && [...extra, ...missing].every(isRecord)
+  return isAllowed && writesOthers && [...extra, ...missing].every(isLogEntry)
 }
 
 /** Returns whether a trial differs only by new rows that belong to a row which it has removed. */
@@ -47,7 +47,7 @@ function hasOnlyOrphans(trial: Normal, serial: Normal): boolean {
   const { extra, missing } = compared(trial, serial)
   const removed = trial.rows
     .filter(({ change }) => change === 'removed')
-    .map(({ row }) => keyOf(row).replaceAll('"', ''))
+    .map(({ row }) => rowIdOf(row).replaceAll('"', ''))
     .filter((id) => id.length >= 9)
   const isOrphan = ({ change, isSent, text }: NormalRow): boolean =>
     change === 'added' && isSent !== true && removed.some((id) => text.includes(id))
@@ -84,7 +84,7 @@ function isOverwritten(trial: Normal, serial: readonly Normal[], requests: reado
   const given = requests.map(({ body }) => body).join()
   const servers = new Set(trial.rows.map(({ table }) => table.split('/')[0]))
   const versionsOf = ({ table, row }: NormalRow, rows: readonly NormalRow[]): NormalRow[] =>
-    rows.filter((other) => other.table === table && keyOf(other.row) === keyOf(row))
+    rows.filter((other) => other.table === table && rowIdOf(other.row) === rowIdOf(row))
   const isMixed = (one: NormalRow): boolean => {
     const [closest] = versionsOf(one, missing)
     const versions = serial.flatMap(({ rows }) => versionsOf(one, rows))

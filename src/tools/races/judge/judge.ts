@@ -2,7 +2,7 @@ import type { HttpRequest } from '../../requests/index.js'
 import type { RaceKind } from '../result.js'
 import { isSuccess, NEVER_ANSWERED } from '../trials/http.js'
 import { answersOtherwise, hasStoodBack } from './declined.js'
-import { harmlessKindOf, isRecord } from './harmless.js'
+import { harmlessKindOf, isLogEntry } from './harmless.js'
 import { canonical, compared, type Normal, type NormalRow } from './normalise.js'
 
 /** An outcome that would have been correct. */
@@ -131,5 +131,5 @@ function isMiscounted(last: Normal, once: Normal): boolean {
     Object.entries(row).some(
       ([field, value]) => /^"?-?\d{1,8}(\.\d+)?"?$/.test(canonical(value)) && value !== before[field],
     )
-  return [...extra, ...missing].some((row) => !isRecord(row) && changesNumber(row))
+  return [...extra, ...missing].some((row) => !isLogEntry(row) && changesNumber(row))
 }

@@ -1,10 +1,15 @@
 import { hashString } from '../../../engine/kernel/hash.js'
 import type { DataRow } from '../../../hosting/server/index.js'
 import type { HttpRequest } from '../../requests/index.js'
-import { type Change, keyOf, minus } from '../trials/changes.js'
+import { type Change, rowIdOf, minus } from '../trials/changes.js'
 import type { Outcome } from '../trials/trial.js'
 
 const DAY = 86_400_000
+/**
+ * The time after now at which the next day begins: 8 h 52 min 48 s. The same deadline differs by some seconds between trials, so a border at a
+ * usual period, such as 8, 9 or 12 hours, would put it on two days.
+ */
+const DAY_BORDER = ((8 * 60 + 52) * 60 + 48) * 1000
 /** Marks the path of a field that programs change in the background. Whether it is null does not count either. */
 const SOMETIMES = '?'
 const DATE = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?`
@@ -65,23 +70,25 @@ export function normalise(outcome: Outcome, context: Context): Normal {
     changes
       .filter(({ change, isSent }) => change === 'added' && !isSent)
       .flatMap(({ table, row }) =>
-        'id' in row || '_id' in row ? [[keyOf(row).replaceAll('"', ''), table.replace(/^[^/]*\//, '')]] : [],
+        'id' in row || '_id' in row
+          ? [[rowIdOf(row).replaceAll('"', ''), table.replace(/^[^/]*\//, '')]]
+          : [],
       ),
   )
   const nameOf = (id: string): string => `new ${homes.get(id) ?? 'id'}`
   const given = JSON.stringify(context.requests)
   const keys = [...homes.keys()].filter((key) => /^[\w-]{12,}$/.test(key) && !given.includes(key))
-  const plain = new Normaliser(context, keys, nameOf)
-  const rows = plain.rowsOf(changes)
-  const places = (id: string): string => [...(plain.occurrences.get(id) ?? [])].sort().join()
+  const normaliser = new Normaliser(context, keys, nameOf)
+  const rows = normaliser.rowsOf(changes)
+  const places = (id: string): string => [...(normaliser.occurrences.get(id) ?? [])].sort().join()
   const linkOf = (id: string): string => (hashString(places(id)) >>> 0).toString(36).slice(0, 4)
   const linked = new Normaliser(context, keys, (id) => `${nameOf(id)} ${linkOf(id)}`).rowsOf(changes)
   const replies = outcome.answers.map((answer, i): Reply | undefined => {
     if (answer === undefined) return undefined
     const { status, headers, json, text } = answer
     const path = `${context.requests[i].route} ${status}`
-    const location = headers.location && plain.valueOf(headers.location, `${path} location`)
-    return { status, location, body: plain.valueOf(json ?? text, path) }
+    const location = headers.location && normaliser.valueOf(headers.location, `${path} location`)
+    return { status, location, body: normaliser.valueOf(json ?? text, path) }
   })
   return {
     outcome,
@@ -91,20 +98,25 @@ export function normalise(outcome: Outcome, context: Context): Normal {
     statuses: outcome.answers.map((answer) => answer?.status),
     answers: JSON.stringify(replies.map((reply) => reply?.body)),
     replies,
-    leaves: plain.leaves,
+    leaves: normaliser.leaves,
   }
 }
 
-const textOf = ({ text }: NormalRow): string => text
+const normalTextOf = ({ text }: NormalRow): string => text
 
 /** Returns the rows of two outcomes, and those among them that the other lacks. Links between new rows count only if nothing else differs. */
 export function compared(
   a: Normal,
   b: Normal,
 ): Record<'a' | 'b' | 'extra' | 'missing', readonly NormalRow[]> {
-  const differ = a.state === b.state || a.rows.map(textOf).join() !== b.rows.map(textOf).join()
+  const differ = a.state === b.state || a.rows.map(normalTextOf).join() !== b.rows.map(normalTextOf).join()
   const [own, other] = differ ? [a.rows, b.rows] : [a.linked, b.linked]
-  return { a: own, b: other, extra: minus(own, other, textOf), missing: minus(other, own, textOf) }
+  return {
+    a: own,
+    b: other,
+    extra: minus(own, other, normalTextOf),
+    missing: minus(other, own, normalTextOf),
+  }
 }
 
 const byText = (a: { readonly text: string }, b: { readonly text: string }): number =>
@@ -138,7 +150,7 @@ class Normaliser {
         .map(({ item }) => item)
     if (typeof value === 'object' && value !== null) return this.fieldsOf(value, path, true)
     const text = typeof value === 'string' || typeof value === 'number' ? String(value) : undefined
-    const replaced = text && this.textOf(text, path)
+    const replaced = text && this.masked(text, path)
     const leaf = replaced === text ? value : replaced
     append(this.leaves, path, JSON.stringify(leaf))
     return leaf
@@ -162,13 +174,13 @@ class Normaliser {
     const entries = Object.entries(fields).filter(([key]) => key !== '__v' && !(isEmbedded && key === '_id'))
     return Object.fromEntries(
       entries.map(([key, value]) => {
-        const name = this.textOf(key, path)
+        const name = this.masked(key, path)
         return [name, this.valueOf(value, `${path}.${name}`)]
       }),
     )
   }
 
-  private textOf(text: string, path: string): string {
+  private masked(text: string, path: string): string {
     if (text.length < 9) return text
     const { isKnown } = this.context
     const asNew = (id: string): string => {
@@ -189,8 +201,7 @@ class Normaliser {
     const ms = isNumber
       ? Number(text) * (Number(text) < 1e10 ? 1000 : 1)
       : Date.parse(text.replace(' ', 'T').replace(/(?<=:[\d.]+[+-]\d\d)$/, ':00') + zone)
-    // Usual periods, such as 12 hours, must not end at the border between two days.
-    const days = Math.round((ms - this.context.now) / DAY + 0.13)
+    const days = Math.floor((ms - this.context.now - DAY_BORDER) / DAY) + 1
     if (isNumber && Math.abs(days) > 400) return text
     return days === 0 ? '<now>' : `<now ${days > 0 ? '+' : '-'} ${Math.abs(days)} d>`
   }

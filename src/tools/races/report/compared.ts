@@ -94,7 +94,7 @@ function answerLine(outcomes: readonly RaceOutcome[], by: number, isInterrupted:
 
 const tableOf = (versions: Versions): string => versions.find((row) => row !== undefined)!.table
 const isDifferent = ([own, closest]: Versions): boolean => own?.differs === true || closest?.differs === true
-const keyOf = ({ table, change, row }: RaceRow): string => textOf([table, change, row])
+const fingerprintOf = ({ table, change, row }: RaceRow): string => jsonOf([table, change, row])
 
 /** Finds the versions of each row: equal rows first, then the most similar ones. */
 function aligned(outcomes: readonly RaceOutcome[]): Versions[] {
@@ -102,12 +102,12 @@ function aligned(outcomes: readonly RaceOutcome[]): Versions[] {
   for (const [column, { rows }] of outcomes.entries()) {
     const byKey = new Map<string, Versions[]>()
     for (const versions of all.toReversed()) {
-      const key = keyOf(versions.findLast((row) => row !== undefined)!)
+      const key = fingerprintOf(versions.findLast((row) => row !== undefined)!)
       if (!byKey.has(key)) byKey.set(key, [])
       byKey.get(key)!.push(versions)
     }
     const unmatched = rows.filter((row) => {
-      const versions = byKey.get(keyOf(row))?.pop()
+      const versions = byKey.get(fingerprintOf(row))?.pop()
       if (versions !== undefined) versions[column] = row
       return versions === undefined
     })
@@ -131,7 +131,7 @@ function aligned(outcomes: readonly RaceOutcome[]): Versions[] {
 
 /** Returns 0 if these cannot be versions of one row. Otherwise the result grows with the number of equal fields. */
 function similarity(a: RaceRow, b: RaceRow): number {
-  const isEqual = (name: string): boolean => textOf(a.row[name]) === textOf(b.row[name])
+  const isEqual = (name: string): boolean => jsonOf(a.row[name]) === jsonOf(b.row[name])
   if (a.table !== b.table || (a.change === 'added') !== (b.change === 'added')) return 0
   if (a.change !== 'added' && !(isEqual('id') && isEqual('_id'))) return 0
   return 1 + Object.keys(a.row).filter(isEqual).length
@@ -203,10 +203,10 @@ function leavesOf(value: unknown, path: string, depth = 0): [path: string, text:
   const isNested = typeof value === 'object' && value !== null && !ArrayBuffer.isView(value) && depth < 4
   const parts = isNested ? Object.entries(value) : []
   if (parts.length > 0) return parts.flatMap(([name, part]) => leavesOf(part, `${path}.${name}`, depth + 1))
-  return [[path, typeof value === 'string' && value !== '' ? value : textOf(value)]]
+  return [[path, typeof value === 'string' && value !== '' ? value : jsonOf(value)]]
 }
 
-function textOf(value: unknown): string {
+function jsonOf(value: unknown): string {
   return (
     JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? String(part) : part)) ?? 'null'
   )

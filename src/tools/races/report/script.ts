@@ -4,6 +4,34 @@ import type { LinkedRequest, RaceFinding, RaceOutcome } from '../result.js'
 import { compared } from './compared.js'
 import { ORIGIN } from './parts.js'
 
+/** The text of race-program.mjs. scripts/race-program.ts puts it here. */
+declare const RACE_PROGRAM: string
+/** Matches the lines of that text that only tsc needs, and those that stand for the constants of a finding. */
+const TYPES = /^ *\/\*\* @.*\n/gm
+const CONSTANTS = /^import \{ LINK \}[^]*?^const race = .*\n/m
+
+interface Statuses {
+  readonly label: string
+  readonly statuses: readonly number[]
+}
+
+/** A finding, as its script has it. */
+export interface Race {
+  readonly summary: string
+  readonly origins: readonly string[]
+  /** null in place of the requests whose routes are in `leftOut`. */
+  readonly setUp: readonly (LinkedRequest | null)[]
+  readonly leftOut: readonly string[]
+  readonly requests: readonly LinkedRequest[]
+  readonly reads: readonly LinkedRequest[]
+  readonly outcome: Statuses
+  readonly serial: readonly Statuses[]
+  /** The route that fails after the race. */
+  readonly breaks: string | null
+  readonly dies: boolean
+  readonly differences: readonly string[]
+}
+
 /** Returns the services to which the script of a finding sends requests, such as `http://api:3000`. It needs an address for each. */
 export function originsOf({ script: { setUp, requests, reads } }: RaceFinding): string[] {
   return [...new Set([...requests, ...setUp, ...reads].flatMap(({ url }) => ORIGIN.exec(url) ?? []))]
@@ -23,11 +51,11 @@ export function raceScript(finding: RaceFinding): string | undefined {
     )
   for (const request of script.setUp) setUp.push(canSend(request) ? request : null)
   if (isInterrupted || !script.requests.every(canSend)) return undefined
-  const statusesOf = ({ label, answers }: RaceOutcome): object => ({
+  const statusesOf = ({ label, answers }: RaceOutcome): Statuses => ({
     label,
     statuses: answers.map((answer) => answer?.status ?? 0),
   })
-  const race = {
+  const race: Race = {
     summary,
     origins: originsOf(finding),
     setUp,
@@ -42,7 +70,8 @@ export function raceScript(finding: RaceFinding): string | undefined {
   }
   // Text of the service occurs only within this JSON, which is also valid JavaScript.
   const data = JSON.stringify(race, null, 2).split('\n').map(visible).join('\n')
-  return `${HEAD}\nconst race = ${data}\n\nconst LINK = ${String(LINK)}\nconst ORIGIN = ${String(ORIGIN)}\n${PROGRAM}`
+  const constants = `const race = ${data}\n\nconst LINK = ${String(LINK)}\nconst ORIGIN = ${String(ORIGIN)}\n`
+  return RACE_PROGRAM.replace(TYPES, '').replace(CONSTANTS, () => `\n${constants}`)
 }
 
 /** Returns sentences about the data that shows the race. */
@@ -56,215 +85,3 @@ function differencesOf(finding: RaceFinding): string[] {
     return [`${table}: a row is ${own}, but should ${/^\w/.test(correct) ? `be ${correct}` : 'not be'}`]
   })
 }
-
-const HEAD = `// Written by \`seedbed races\`. Tries a race against a running instance of the service:
-//
-//   node THIS-FILE http://localhost:3000
-//
-// It WRITES DATA, so use an instance whose data you can lose.
-// Exit codes: 0 the race did not occur, 1 it occurred, 2 wrong usage or no connection, 3 the answers cannot tell.
-import { randomBytes } from 'node:crypto'
-import { once } from 'node:events'
-import http from 'node:http'
-import net from 'node:net'
-import { setTimeout as sleep } from 'node:timers/promises'
-import tls from 'node:tls'
-`
-
-const PROGRAM = String.raw`/** The time by which B follows A in each attempt, ms. */
-const OFFSETS = [0, 0, 0, 1, -1, 2, -2, 0, 4, -4, 8, -8, 0, 16, -16, 32, -32, 64, -64, 0]
-const TIMEOUT = 15000
-
-function say(text = '') {
-  const escaped = (character) => '\\u' + character.charCodeAt(0).toString(16).padStart(4, '0')
-  console.log(text.replace(/[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu, escaped))
-}
-
-function end(code, ...lines) {
-  for (const line of ['', ...lines]) say(line)
-  process.exit(code)
-}
-
-const given = process.argv.slice(2)
-if (given.length !== race.origins.length || !given.every((text) => ORIGIN.test(text) && URL.canParse(text)))
-  end(2, 'Give the address of your instance of ' + race.origins.join(', then of ') + ', such as http://localhost:3000.', 'This script writes data there.')
-const addresses = given.map((text) => new URL(text))
-
-/** Returns the given address for a request. No request goes anywhere else. */
-const addressOf = ({ url }) => addresses[Math.max(0, race.origins.indexOf(ORIGIN.exec(url)?.[0]))]
-
-async function connect({ protocol, hostname, port }) {
-  const host = hostname.replace(/^\[|\]$/g, '')
-  const isSecure = protocol === 'https:'
-  const socket = (isSecure ? tls : net).connect({ host, port: Number(port) || (isSecure ? 443 : 80) })
-  socket.setTimeout(TIMEOUT, () => socket.destroy(new Error('timeout')))
-  await once(socket, isSecure ? 'secureConnect' : 'connect')
-  return socket.setNoDelay().on('error', () => {})
-}
-
-/** Opens a connection, and returns a function that sends the request over it. Status 0 means no answer. */
-async function prepare(request) {
-  const address = addressOf(request)
-  const socket = await connect(address).catch(() => undefined)
-  const target = request.url.replace(ORIGIN, '').replace(/[^!-~]+/g, (text) => encodeURI(text.toWellFormed()))
-  const body = request.body === undefined ? undefined : Buffer.from(request.body, request.isBinary ? 'latin1' : 'utf8')
-  const headers = { ...request.headers, host: address.host, 'content-length': body?.length ?? 0 }
-  const path = address.pathname.replace(/\/$/, '') + (target.startsWith('/') ? target : '/' + target)
-  return async () => {
-    try {
-      if (socket === undefined) throw new Error('no connection')
-      const sent = http.request({ method: request.method, path, headers, createConnection: () => socket })
-      const [response] = await once(sent.on('error', () => {}).end(body), 'response')
-      const text = Buffer.concat(await response.toArray()).toString()
-      return { status: response.statusCode, headers: response.headers, text }
-    } catch (error) {
-      return { status: 0, headers: {}, text: error.message }
-    } finally {
-      socket?.destroy()
-    }
-  }
-}
-
-const send = async (request) => (await prepare(request))()
-const isSuccess = ({ status }) => status > 0 && status < 400
-const shown = ({ route }, { status, text }) => route + ' → ' + (status || 'no answer:') + ' ' + text.replace(/\s+/g, ' ').slice(0, 400)
-
-function mapped(request, change) {
-  const headers = Object.fromEntries(Object.entries(request.headers).map(([name, value]) => [name, change(value)]))
-  return { ...request, url: change(request.url), headers, body: request.body && change(request.body) }
-}
-
-function valueIn({ headers, text }, part, place) {
-  if (part === 'header') return headers[place]
-  if (part === 'cookie') {
-    const cookies = (headers['set-cookie'] ?? []).map((line) => /^([^=]*)=?([^;]*)/.exec(line))
-    return cookies.findLast(([, name]) => name === place)?.[2]
-  }
-  const keys = place.split('/').slice(1).map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'))
-  try {
-    return keys.reduce((at, key) => at?.[key], JSON.parse(text))
-  } catch {
-    return undefined
-  }
-}
-
-class SetUpError extends Error {}
-
-/** Puts values of earlier answers, such as ids and tokens, into a request. */
-function filled(request, answers) {
-  return mapped(request, (text) =>
-    text.replace(LINK, (_, n, part, place, encoding) => {
-      const value = answers[n] && valueIn(answers[n], part, place)
-      if (value === undefined) throw new SetUpError(answers[n] ? shown(race.setUp[n], answers[n]) + ' (' + place + ' is missing)' : place + ' is missing')
-      return encoding === undefined ? String(value) : encodeURIComponent(value)
-    }),
-  )
-}
-
-/** Returns the addresses and names that the requests introduce. Those that first occur in a login exist already. */
-function introducedNames() {
-  const isNew = new Map()
-  const fields = /"(?:\w*(?:e-?mail|name)|login|title|slug)"\s*:\s*"([\w .@+-]{3,})"|(?:^|&)(?:\w*(?:e-?mail|name)|login)=([\w.%@-]{3,})/gi
-  for (const { route, body = '', isBinary } of [...race.setUp, ...race.requests].filter(Boolean))
-    for (const [, json, form] of isBinary ? [] : body.matchAll(fields)) {
-      const name = json ?? form.replace('%40', '@')
-      if (!isNew.has(name)) isNew.set(name, !/log-?in|sign-?in|session|token|authenticat|auth\/?$/i.test(route))
-    }
-  return [...isNew.keys()].filter((name) => isNew.get(name))
-}
-
-/** Returns a function that gives these names a new ending in a request, so that an attempt does not collide with earlier ones. */
-function renamer(names) {
-  if (names.length === 0) return (request) => request
-  const ending = Array.from(randomBytes(5), (byte) => String.fromCharCode(97 + (byte % 26))).join('')
-  const forms = names.flatMap((name) => [name, encodeURIComponent(name)]).sort((a, b) => b.length - a.length)
-  const any = forms.map((form) => form.replace(/[.+]/g, '\\$&')).join('|')
-  const pattern = new RegExp(LINK.source + '|(?<=["=/])(?:' + any + ')(?=$|[&/?]|"(?!\\s*:))', 'g')
-  const rename = (text) => text.replace(pattern, (found) => (found.startsWith('{{') ? found : found.replace(/@|%40|$/, ending + '$&')))
-  return (request) => {
-    // The fixed parts of a path stay, even if they equal a name.
-    const [, path, query] = /^([^?]*)(.*)$/s.exec(request.url)
-    const url = (/[{:]/.test(request.route) ? rename(path) : path) + rename(query)
-    return { ...request, url, body: request.isBinary ? request.body : request.body && rename(request.body) }
-  }
-}
-
-async function attempt(offset, names) {
-  const renamed = renamer(names)
-  const earlier = []
-  for (const request of race.setUp) earlier.push(request && await send(filled(renamed(request), earlier)))
-  const [requests, reads] = [race.requests, race.reads].map((all) => all.map((request) => filled(renamed(request), earlier)))
-  // Concurrent reads make the service open several connections to its database.
-  const before = await Promise.all([...reads, ...reads].map(send))
-  const senders = await Promise.all(requests.map(prepare))
-  const answers = await Promise.all(
-    senders.map(async (sendNow, i) => {
-      const delay = i === 0 ? -offset : offset
-      if (delay > 0) await sleep(delay)
-      return sendNow()
-    }),
-  )
-  await sleep(50)
-  const after = []
-  for (const request of reads) after.push(await send(request))
-  const isBroken = reads.some(({ route }, i) => route === race.breaks && after[i].status >= 500 && before[i].status < 500)
-  return { answers, isBroken, reads: reads.map((request, i) => '  ' + shown(request, after[i])) }
-}
-
-/** Returns the first address that accepts no connection. */
-async function unreachable() {
-  for (const address of addresses)
-    if (!(await connect(address).then((socket) => socket.destroy(), () => false))) return address.origin
-}
-
-const textOf = (statuses) => statuses.map((status, i) => 'AB'[i] + ' ' + (status || 'no answer')).join(', ')
-const sorted = (statuses) => statuses.toSorted().join()
-// For the same request twice, one serial order stands for both.
-const keyOf = race.serial.length === 1 ? sorted : textOf
-const isSerial = (statuses) => race.serial.some((order) => keyOf(order.statuses) === keyOf(statuses))
-const isLikeRace = (statuses) => sorted(statuses) === sorted(race.outcome.statuses)
-const canTell = race.dies || race.breaks !== null || !isSerial(race.outcome.statuses)
-const whereToLook = race.differences.length === 0 ? ['Compare the answers with those in the report.'] : ['In the data, the race looks like this:', ...race.differences.map((line) => '  ' + line)]
-
-say(race.summary)
-say('This script writes data to ' + addresses.map(({ origin }) => origin).join(' and ') + '.')
-for (const route of race.leftOut) say('It leaves out ' + route + ', which needs a token from a mail or a row.')
-const closed = await unreachable()
-if (closed !== undefined) end(2, 'There is no connection to ' + closed + '. Start the service first.')
-say()
-for (const { label, statuses } of race.serial) say(('correct: ' + label).padEnd(32) + textOf(statuses))
-say('the simulated race'.padEnd(32) + textOf(race.outcome.statuses))
-
-let names = introducedNames()
-// Without new data for each attempt, a second one would hide what the first has written.
-const offsets = canTell ? OFFSETS : OFFSETS.slice(0, race.setUp.length + names.length > 0 ? 3 : 1)
-let reads = []
-for (let n = 0; n < offsets.length; n++) {
-  const result = await attempt(offsets[n], names).catch((error) => {
-    if (error instanceof SetUpError) return { answers: [], problem: error.message }
-    throw error
-  })
-  const { answers, isBroken, problem } = result
-  const statuses = answers.map(({ status }) => status)
-  const isRace = !isSerial(statuses) && isLikeRace(statuses)
-  const isDead = race.dies && (await unreachable()) !== undefined
-  const isUsable = isDead || isRace || answers.some(isSuccess)
-  if (!isUsable && n === 0 && names.length > 0) {
-    // The service may need the very names of the simulation.
-    names = []
-    n--
-    continue
-  }
-  if (problem !== undefined) end(3, 'The race could not be prepared: ' + problem, 'Reset the data of the service, and try again.')
-  say(('attempt ' + (n + 1)).padEnd(32) + textOf(statuses))
-  reads = result.reads
-  if (!canTell) for (const line of reads) say(line)
-  if (isDead) end(1, 'The race occurred: the service accepts no more connections.')
-  if (isBroken) end(1, ...reads, 'The race occurred: ' + race.breaks + ' now fails.')
-  if (isRace) end(1, ...reads, 'The race occurred: no serial order gives these statuses.', ...(race.differences.length > 0 ? whereToLook : []))
-  if (!isUsable)
-    end(3, ...answers.map((answer, i) => '  ' + shown(race.requests[i], answer)), (n === 0 ? 'No request has succeeded.' : 'The race has not occurred so far, and the requests no longer succeed.') + ' Reset the data of the service, and try again.')
-}
-if (!canTell) end(3, 'The statuses cannot show this race, because a serial order has the same.', ...whereToLook)
-end(0, ...reads, 'The race did not occur in ' + offsets.length + ' attempts. It may be fixed, or need timing that is rare on this machine.')
-`

@@ -12,11 +12,11 @@ export interface Change {
 }
 
 /** Returns the items of a list that the other list lacks. Equal items count as often as they occur. */
-export function minus<T>(items: readonly T[], others: readonly T[], keyOf: (item: T) => unknown): T[] {
+export function minus<T>(items: readonly T[], others: readonly T[], rowIdOf: (item: T) => unknown): T[] {
   const counts = new Map<unknown, number>()
-  for (const key of others.map(keyOf)) counts.set(key, (counts.get(key) ?? 0) + 1)
+  for (const key of others.map(rowIdOf)) counts.set(key, (counts.get(key) ?? 0) + 1)
   return items.filter((item) => {
-    const key = keyOf(item)
+    const key = rowIdOf(item)
     const left = counts.get(key) ?? 0
     counts.set(key, left - 1)
     return left <= 0
@@ -24,7 +24,7 @@ export function minus<T>(items: readonly T[], others: readonly T[], keyOf: (item
 }
 
 /** Returns the value that identifies a row: its id, or else its first column. */
-export const keyOf = (row: DataRow): string =>
+export const rowIdOf = (row: DataRow): string =>
   JSON.stringify(row._id ?? row.id ?? row.uuid ?? Object.values(row)[0])
 
 export function changesBetween(before: DataTables, after: DataTables): Change[] {
@@ -34,9 +34,9 @@ export function changesBetween(before: DataTables, after: DataTables): Change[] 
 
 function changesOf(table: string, before: readonly DataRow[], after: readonly DataRow[]): Change[] {
   const [old, fresh] = [minus(before, after, (row) => row), minus(after, before, (row) => row)]
-  const [removed, added] = [minus(old, fresh, textOf), minus(fresh, old, textOf)]
+  const [removed, added] = [minus(old, fresh, serialised), minus(fresh, old, serialised)]
   const [was, is] = [byUniqueKey(removed), byUniqueKey(added)]
-  const earlier = (row: DataRow): DataRow | undefined => is.get(keyOf(row)) && was.get(keyOf(row))
+  const earlier = (row: DataRow): DataRow | undefined => is.get(rowIdOf(row)) && was.get(rowIdOf(row))
   return [
     ...added.map((row): Change => {
       const found = earlier(row)
@@ -46,11 +46,11 @@ function changesOf(table: string, before: readonly DataRow[], after: readonly Da
   ]
 }
 
-const textOf = (row: DataRow): string => JSON.stringify(row)
+const serialised = (row: DataRow): string => JSON.stringify(row)
 
 function byUniqueKey(rows: readonly DataRow[]): Map<string, DataRow | undefined> {
   const found = new Map<string, DataRow | undefined>()
-  for (const row of rows) found.set(keyOf(row), found.has(keyOf(row)) ? undefined : row)
+  for (const row of rows) found.set(rowIdOf(row), found.has(rowIdOf(row)) ? undefined : row)
   return found
 }
 
