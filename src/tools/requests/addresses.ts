@@ -1,13 +1,16 @@
 import type { Operation } from './operation.js'
 import { roleOf } from './roles.js'
 import type { HttpAnswer, HttpRequest, RequestOptions, Sending, Session } from './source.js'
+import { HEALTH } from './words/routes.js'
 
 const USUAL = ['', '/api', '/api/v1', '/v1']
 
+/** Matches the scheme and the host of an address, if it has them. */
+const HOST = /^(\w*:)?\/\/[^/]*|^[^/]+/
+
 const exists = ({ status }: HttpAnswer): boolean => status !== 0 && status !== 404 && status !== 405
 
-export const prefixOf = (server: string): string =>
-  server.replace(/^(\w*:)?\/\/[^/]*|^[^/]+/, '').replace(/\/+$/, '')
+export const prefixOf = (server: string): string => server.replace(HOST, '').replace(/\/+$/, '')
 
 /** Finds the origin and the prefix of routes by trying, because the hosts of a document are not those of the simulation. */
 export class Addresses {
@@ -66,17 +69,16 @@ export class Addresses {
     )
     if (named.length > 0) return [bases[0]]
     // A route with a parameter may answer 404 although it exists. Logins are often limited, and health checks often stand outside the prefix.
-    const rank = (one: Operation): number =>
-      /health|status|ping|metrics|docs/.test(one.path) ? 2 : roleOf(one) === 'login' ? 1 : 0
+    const rank = (one: Operation): number => (HEALTH.isIn(one.path) ? 2 : roleOf(one) === 'login' ? 1 : 0)
     const probes = group
-      .filter((one) => !one.path.includes('{') && one.path !== '/' && /^(login|read)$/.test(roleOf(one)))
+      .filter((one) => !one.path.includes('{') && one.path !== '/' && ['login', 'read'].includes(roleOf(one)))
       .sort((a, b) => rank(a) - rank(b))
       .slice(0, 3)
 
     let guarded: string | undefined
     for (const { route, method, path } of probes) {
       for (const base of bases) {
-        const url = joined(base, path.replace(/\{[^}]*\}/g, '1'))
+        const url = joined(base, path)
         const request = { route, method, url, headers: { ...this.options.headers } }
         const answer = await this.session.send(request, { isUndone: true })
         const { status, headers } = answer

@@ -1,21 +1,27 @@
+import { isObject } from '../../engine/input/index.js'
 import type { Addresses } from './addresses.js'
-import { encoded, escaped, queryOf, written } from './encoding.js'
+import { type Body, encoded, escaped, queryOf, written } from './encoding.js'
 import { linksFor } from './links.js'
 import type { Memory } from './memory.js'
 import {
   type Credential,
   fieldsOf,
+  isNumeric,
   isScalar,
+  isUpdating,
   type Operation,
+  type Parameter,
+  PARAMETER,
   plain,
   type Scalar,
   type Schema,
-  textIn,
 } from './operation.js'
-import { IDENTITY, PASSWORD, type Role } from './roles.js'
+import type { Role } from './roles.js'
+import { when } from './rules.js'
 import type { HttpRequest, RequestOptions } from './source.js'
 import type { User } from './user.js'
 import type { Field, Values } from './values.js'
+import { IDENTITY, PASSWORD, REPETITION, TOKEN } from './words/fields.js'
 
 /** How the next request of a route is built. Each refusal changes it. */
 export interface Attempt {
@@ -36,21 +42,29 @@ export interface Attempt {
   mailed: readonly string[]
 }
 
-export interface Built {
+/** What the references of a request have found. */
+interface Links {
+  /** The required references for which no value is known. */
+  readonly missing: string[]
+  /** Whether optional references are left out because no value is known. */
+  isIncomplete: boolean
+  /** Whether it refers to known things, and whether it does so in optional fields. */
+  isLinked: boolean
+  hasOptionalLinks: boolean
+  /** Whether it has a field for a token. */
+  hasToken: boolean
+  readonly alternatives: Alternative[]
+}
+
+export interface Built extends Readonly<Links> {
   readonly request: HttpRequest
   /** The value of the body. */
   readonly data: unknown
   /** The values of the parameters in the path. */
   readonly inPath: Readonly<Record<string, unknown>>
-  /** The required references for which no value is known. */
-  readonly missing: readonly string[]
-  /** Whether optional references are left out because no value is known. */
-  readonly isIncomplete: boolean
-  /** Whether it refers to known things, and whether it does so in optional fields. */
-  readonly isLinked: boolean
-  readonly hasOptionalLinks: boolean
-  readonly alternatives: readonly Alternative[]
 }
+
+type Parts = Record<Parameter['place'], Record<string, unknown>>
 
 /** A less likely value for a reference, by its position among the known values. */
 interface Alternative {
@@ -82,67 +96,21 @@ export class Builder {
   }
 
   build(attempt: Attempt): Built {
-    const { operation, role, user } = attempt
-    const { route, method, path, body } = operation
-    const missing: string[] = []
-    const alternatives: Alternative[] = []
-    const situation = { ...attempt, users: this.users, memory: this.memory }
-    let [hasToken, isIncomplete, isLinked, hasOptionalLinks] = [false, false, false, false]
-    const known = (field: Field, place: string): unknown => {
-      const key = plain(field.name)
-      hasToken ||= /token/.test(key)
-      if (field.schema.type === 'array') return undefined
-      if (this.given.has(key)) return this.given.get(key)
-      const { name, isRequired } = field
-      if (attempt.isLiteral) return isScalar(field.example) ? field.example : undefined
-      // Hashing takes long, and an update of an account races with many requests.
-      const isCostly = /^(PUT|PATCH)$/.test(method) && PASSWORD.test(key) && !/pass/i.test(path)
-      if (isCostly && !isRequired && !attempt.isMinimal) return null
-      const found = linksFor(field, place, situation)
-      if (found === undefined) return undefined
-      alternatives.push(...found.slice(1).map((_, i) => ({ name, index: i + 1 })))
-      const index = attempt.pick?.name === name ? Math.min(attempt.pick.index, found.length - 1) : 0
-      isLinked ||= found.length > 0 && (isRequired || place === 'path')
-      hasOptionalLinks ||= !isRequired && found.length > 0
-      if (found.length > 0) return typed(found[index], field.schema)
-      if (isRequired) missing.push(name)
-      else isIncomplete = true
-      return isRequired ? undefined : null
+    const { operation, user } = attempt
+    const { route, method, path } = operation
+    const links: Links = {
+      missing: [],
+      alternatives: [],
+      hasToken: false,
+      isIncomplete: false,
+      isLinked: false,
+      hasOptionalLinks: false,
     }
-    const valueOf = (name: string, schema: Schema, place: string): unknown =>
-      this.values.of(name, schema, {
-        ...attempt,
-        isUpdate: /^(PUT|PATCH)$/.test(method),
-        known: (field) => known(field, place),
-      })
-    const parts = { path: {}, query: {}, header: {}, cookie: {} } as Record<
-      'path' | 'query' | 'header' | 'cookie',
-      Record<string, unknown>
-    >
-    for (const { name, place, schema } of operation.parameters) {
-      const value = valueOf(name, schema, place) ?? (place === 'path' ? this.values.word() : undefined)
-      if (value !== undefined) parts[place][place === 'header' ? name.toLowerCase() : name] = value
-    }
-    const isInQuery = body === undefined && /^(GET|DELETE)$/.test(method)
-    if (isInQuery && attempt.added) Object.assign(parts.query, fieldsOf(valueOf('', attempt.added, 'query')))
-    const schemas = [body?.schema, isInQuery ? undefined : attempt.added].filter((one) => one !== undefined)
-    const data = schemas.length === 0 ? undefined : repeated(valueOf('', { allOf: schemas }, 'body'))
-    const content = schemas.length === 0 ? undefined : encoded(body?.type ?? 'application/json', data)
-    const credentials = (operation.credentials.length > 0 ? operation.credentials : [BEARER]).map((one) =>
-      one.place === 'header' && one.name === 'authorization'
-        ? { ...one, prefix: this.prefix ?? one.prefix }
-        : one,
-    )
-    // A route that has no field for the refresh token expects it in place of the access token.
-    const isRefreshing = role === 'refresh' && !hasToken && attempt.pick === undefined
-    if (role === 'refresh' && !hasToken) alternatives.push({ name: 'authorization', index: 1 })
-    user.sign(parts, credentials, isRefreshing ? (user.refreshToken ?? user.token) : user.token)
-    for (const { place, name, prefix } of credentials)
-      if (place !== 'basic' && this.given.has(plain(name)))
-        parts[place][name] = prefix + String(this.given.get(plain(name)))
+    const { parts, data, content } = this.valuesOf(attempt, links)
+    this.sign(attempt, parts, links)
     const cookie = Object.entries(parts.cookie).map(([name, value]) => `${name}=${written(value)}`)
     const query = queryOf(parts.query)
-    const filled = path.replace(/\{([^{}]+)\}/g, (_, name: string) => escaped(written(parts.path[name])))
+    const filled = path.replace(PARAMETER, (_, name: string) => escaped(written(parts.path[name])))
     const request = {
       route,
       method,
@@ -157,34 +125,105 @@ export class Builder {
       ...(content?.isBinary && { isBinary: true }),
       ...(user.isLoggedIn && { user: user.label }),
     }
-    alternatives.reverse().sort((a, b) => a.index - b.index)
-    return {
-      request,
-      data,
-      inPath: parts.path,
-      missing,
-      isIncomplete,
-      isLinked,
-      hasOptionalLinks,
-      alternatives,
+    links.alternatives.reverse().sort((a, b) => a.index - b.index)
+    return { ...links, request, data, inPath: parts.path }
+  }
+
+  /** Returns the values of the parameters and of the body. */
+  private valuesOf(attempt: Attempt, links: Links): { parts: Parts; data?: unknown; content?: Body } {
+    const { operation, added } = attempt
+    const { method, body } = operation
+    const valueOf = (name: string, schema: Schema, place: string): unknown =>
+      this.values.of(name, schema, {
+        ...attempt,
+        isUpdate: isUpdating(operation),
+        known: (field) => this.known(field, place, attempt, links),
+      })
+    const parts: Parts = { path: {}, query: {}, header: {}, cookie: {} }
+    for (const { name, place, schema } of operation.parameters) {
+      const value = valueOf(name, schema, place) ?? (place === 'path' ? this.values.word() : undefined)
+      if (value !== undefined) parts[place][place === 'header' ? name.toLowerCase() : name] = value
     }
+    const schemas = [body?.schema, added].filter((one) => one !== undefined)
+    if (schemas.length === 0) return { parts }
+    if (body === undefined && ['GET', 'DELETE'].includes(method)) {
+      Object.assign(parts.query, fieldsOf(valueOf('', schemas[0], 'query')))
+      return { parts }
+    }
+    const data = repeated(valueOf('', { allOf: schemas }, 'body'))
+    return { parts, data, content: encoded(body?.type ?? 'application/json', data) }
+  }
+
+  /** Returns the value of a field, null to omit it, or undefined to generate it. */
+  private known(field: Field, place: string, attempt: Attempt, links: Links): unknown {
+    const { operation } = attempt
+    const key = plain(field.name)
+    links.hasToken ||= TOKEN.isIn(field.name)
+    if (field.schema.type === 'array') return undefined
+    if (this.given.has(key)) return this.given.get(key)
+    if (attempt.isLiteral) return when(isScalar(field.example), field.example)
+    // Hashing takes long, and an update of an account races with many requests.
+    const isCostly = isUpdating(operation) && PASSWORD.test(key) && !plain(operation.path).includes('pass')
+    if (isCostly && !field.isRequired && !attempt.isMinimal) return null
+    const found = linksFor(field, place, { ...attempt, users: this.users, memory: this.memory })
+    return found && chosen(found, field, place, attempt.pick, links)
+  }
+
+  /** Adds the credentials of the user, or those of the options. */
+  private sign({ operation, role, user, pick }: Attempt, parts: Parts, links: Links): void {
+    const credentials = (operation.credentials.length > 0 ? operation.credentials : [BEARER]).map((one) =>
+      one.place === 'header' && one.name === 'authorization'
+        ? { ...one, prefix: this.prefix ?? one.prefix }
+        : one,
+    )
+    // A route that has no field for the refresh token expects it in place of the access token.
+    const isRefreshing = role === 'refresh' && !links.hasToken
+    if (isRefreshing) links.alternatives.push({ name: 'authorization', index: 1 })
+    user.sign(
+      parts,
+      credentials,
+      isRefreshing && pick === undefined ? (user.refreshToken ?? user.token) : user.token,
+    )
+    for (const { place, name, prefix } of credentials)
+      if (place !== 'basic' && this.given.has(plain(name)))
+        parts[place][name] = prefix + String(this.given.get(plain(name)))
   }
 }
 
-const typed = (value: Scalar, { type }: Schema): Scalar =>
-  type === 'string' && typeof value === 'number'
+/** Returns one of the known values of a reference, and notes the others in `links`. */
+function chosen(
+  found: readonly Scalar[],
+  field: Field,
+  place: string,
+  pick: Alternative | undefined,
+  links: Links,
+): unknown {
+  const { name, isRequired, schema } = field
+  if (found.length === 0) {
+    if (isRequired) links.missing.push(name)
+    else links.isIncomplete = true
+    return isRequired ? undefined : null
+  }
+  links.alternatives.push(...found.slice(1).map((_, i) => ({ name, index: i + 1 })))
+  links.isLinked ||= isRequired || place === 'path'
+  links.hasOptionalLinks ||= !isRequired
+  return typed(found[pick?.name === name ? Math.min(pick.index, found.length - 1) : 0], schema)
+}
+
+const typed = (value: Scalar, schema: Schema): Scalar =>
+  schema.type === 'string' && typeof value === 'number'
     ? String(value)
-    : /integer|number/.test(textIn(type))
+    : isNumeric(schema)
       ? Number(value) || value
       : value
 
 /** Gives fields such as `confirmPassword` the value of the field that they repeat. */
 function repeated(data: unknown): unknown {
-  if (typeof data !== 'object' || data === null || Array.isArray(data) || Object.isFrozen(data)) return data
+  if (!isObject(data) || Object.isFrozen(data)) return data
   const made = new Map<string, unknown>(Object.entries(data).map(([name, value]) => [plain(name), value]))
   return Object.fromEntries(
     Object.entries(data).map(([name, value]) => {
-      const first = plain(name).replace(/confirm(ation|ed)?|repeat(ed)?|again|retype|(?<=password)2/, '')
+      const first = plain(name).replace(REPETITION, '')
       const original = first === plain(name) ? undefined : (made.get(`new${first}`) ?? made.get(first))
       return [name, original ?? repeated(value)]
     }),

@@ -1,7 +1,9 @@
 import type { Attempt } from './builder.js'
 import { type Operation, type Scalar, textIn } from './operation.js'
-import { fieldNames, PASSWORD, type Role } from './roles.js'
+import { asksForPassword, type Role } from './roles.js'
+import type { Words } from './rules.js'
 import { User } from './user.js'
+import { ADMIN, CSRF_ROUTE, LOGIN, RESEND, SIGN_UP } from './words/routes.js'
 
 /** The routes and the operations that `enrol` uses. */
 export interface Desk<Route extends Attempt> {
@@ -16,17 +18,18 @@ export interface Desk<Route extends Attempt> {
   hasMail(address: string): Promise<boolean>
 }
 
+/** Orders the routes of one role: those with a password first, those for administrators last. */
 const rank = (operation: Operation): number =>
-  Number(!fieldNames(operation).some((name) => PASSWORD.test(name))) * 4 +
-  Number(/admin/i.test(operation.path)) * 2 +
-  Number(!/regist|sign|log/i.test(operation.path))
+  Number(!asksForPassword(operation)) * 4 +
+  Number(ADMIN.isIn(operation.path)) * 2 +
+  Number(![SIGN_UP, LOGIN].some((words) => words.isIn(operation.path)))
 
 /** Signs up two users, confirms their addresses and logs them in. Then it logs in with the account of the options or of the examples. */
 export async function enrol<Route extends Attempt>(desk: Desk<Route>): Promise<void> {
   const { routes, users, account } = desk
-  const having = (role: Role, path = /./): Route[] =>
+  const having = (role: Role, words?: Words): Route[] =>
     routes
-      .filter((one) => one.role === role && path.test(one.operation.path))
+      .filter((one) => one.role === role && (words?.isIn(one.operation.path) ?? true))
       .sort((a, b) => rank(a.operation) - rank(b.operation))
       .slice(0, 2)
   const [signUps, logins] = [having('sign-up'), having('login')]
@@ -36,7 +39,7 @@ export async function enrol<Route extends Attempt>(desk: Desk<Route>): Promise<v
   }
   const newUser = async (label: string): Promise<User> => {
     const user = new User(label)
-    await as(user, having('read', /[cx]srf/i))
+    await as(user, having('read', CSRF_ROUTE))
     return user
   }
   const join = async (sponsor?: User): Promise<boolean> => {
@@ -48,7 +51,7 @@ export async function enrol<Route extends Attempt>(desk: Desk<Route>): Promise<v
     // A service refuses to send the mail again once the address is confirmed.
     await as(
       user,
-      having('update', /resend|send-?(verif|confirm|activat)/i).filter(() => users.length === 0),
+      having('update', RESEND).filter(() => users.length === 0),
     )
     const isDue = !isIn || (await desk.hasMail(textIn(user.valueFor('email'))))
     const isConfirmed = isDue && (await as(user, having('confirm')))

@@ -2,8 +2,9 @@ import { dirname, resolve } from 'node:path'
 import { InputError, shown } from '../../engine/input/index.js'
 import { atLine, isInside, nameOf, parsed, sizeOf, textOf } from './documents.js'
 import { fieldsOf, textIn } from './operation.js'
-import { type Step, UPLOAD } from './script.js'
+import { type Step, TRANSPORT_HEADERS, UPLOAD } from './steps.js'
 import { hintsIn } from './variables.js'
+import { LOCAL } from './words/files.js'
 
 const REQUEST =
   /^(?:(GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS|[A-Z]{3,12}(?=\s+(?:https?:|\/|\{\{)))\s+(\S.*)|((?:https?:\/\/|\{\{|\/)\S*(?:\s+HTTP\/[\d.]+)?))$/i
@@ -15,6 +16,20 @@ const FOREIGN_WRITE =
   /^(GRPC|GRAPHQL[^]*\bmutation\b|curl[^]*\s(-X *(?!GET)\w|--request (?!GET)|-[dF]\b|--(data|json|form)))/
 /** A request that has become part of the body of the one before it. */
 const SWALLOWED = /^(POST|PUT|PATCH|DELETE) +((?:https?:|\/|\{\{)\S*)/
+
+const DEFINITION = /^\s*@([^\s=]+)\s*=(.*)$/
+const LABEL = /@name[\s=]+(\S+)/
+/** A line that continues the URL. */
+const MORE_URL = /^\s*[?&]|^\s+\/(?!\/)/
+const HEADER = /^\s*([\w.-]+)\s*:(.*)$/
+/** An empty line, or the beginning of JSON. */
+const END_OF_HEADERS = /^\s*([[{](?!\{)|$)/
+const INCLUSION = /^<@?\w*\s+(\S.*)$/
+const TEXT_FILE = /\.(json|txt|csv|xml)$/i
+/** A line that names a file for the answer, or a script that handles it. */
+const REDIRECTION = /^(>>!?|<>|>) +\S/
+const VERSION = /\sHTTP\/[\d.]+/
+const SCRIPT_START = /^[<>]\s*\{%/
 
 interface Line {
   readonly text: string
@@ -32,114 +47,144 @@ export function readHttpFile(
   folder: string,
   environment: ReadonlyMap<string, string>,
 ): { steps: Step[]; notes: string[]; unsent: Map<string, string> } {
-  const name = nameOf(file)
-  const outer = new Map([...environmentNear(file), ...environment])
-  const definitions = new Map<string, Line[]>()
-  const steps: Step[] = []
-  const notes: string[] = []
-  const unsent = new Map<string, string>()
-  const included = ({ text, number }: Line, isMultipart: boolean): string => {
-    const path = /^<@?\w*\s+(\S.*)$/.exec(text)?.[1].trim()
-    if (path === undefined || path.endsWith('>')) return text
-    const source = resolve(dirname(file), path)
-    const isReadable = isInside(source, [dirname(file), folder]) && sizeOf(source) !== undefined
-    if (isMultipart && (!isReadable || !/\.(json|txt|csv|xml)$/i.test(path))) return UPLOAD
-    if (isReadable) return textOf(source)
-    throw atLine(name, number, `there is no file ${shown(path)} in the folder of this file or of the service`)
+  const reader = new HttpFile(file, folder, new Map([...environmentNear(file), ...environment]))
+  for (const { lines, script } of blocksOf(reader.name, textOf(file))) reader.read(lines, script)
+  const { name, steps, notes, unsent } = reader
+  if (steps.length === 0) throw new InputError(name, 'there is no request in it, such as "POST /orders"')
+  return { steps, notes, unsent }
+}
+
+/** Reads the parts of a file. Its methods take the lines that they have read from the list. */
+class HttpFile {
+  readonly name: string
+  readonly steps: Step[] = []
+  readonly notes: string[] = []
+  readonly unsent = new Map<string, string>()
+  private readonly definitions = new Map<string, Line[]>()
+
+  constructor(
+    private readonly file: string,
+    private readonly folder: string,
+    private readonly environment: ReadonlyMap<string, string>,
+  ) {
+    this.name = nameOf(file)
   }
-  for (const { lines, script } of blocksOf(name, textOf(file))) {
-    let at = 0
-    let label: string | undefined
-    for (; at < lines.length; at++) {
-      const { text, number } = lines[at]
-      const [, variable, value] = /^\s*@([^\s=]+)\s*=(.*)$/.exec(text) ?? []
-      if (variable !== undefined) {
-        if (!definitions.has(variable)) definitions.set(variable, [])
-        definitions.get(variable)!.push({ text: value.trim(), number })
-      } else if (COMMENT.test(text)) label = /@name[\s=]+(\S+)/.exec(text)?.[1] ?? label
-      else if (text.trim() !== '') break
-    }
-    if (at === lines.length) continue
-    const { text: first, number } = lines[at++]
-    if (FOREIGN.test(first.trim())) {
-      notes.push(`${name}, line ${number}: ${first.trim().split(/\s/)[0]} is not used`)
-      if (
-        FOREIGN_WRITE.test(
-          lines
-            .slice(at - 1)
-            .map(({ text }) => text)
-            .join('\n')
-            .trim(),
-        )
-      )
-        unsent.set(first.trim().slice(0, 100), 'only requests in the form of HTTP are sent')
-      continue
-    }
-    const [, verb = 'GET', target, bare] = REQUEST.exec(first.trim()) ?? []
-    if ((target ?? bare) === undefined)
-      throw atLine(
-        name,
-        number,
-        `expected a request such as "POST /orders", found ${shown(first.slice(0, 60))}`,
-      )
-    let url = target ?? bare
-    while (/^\s*[?&]|^\s+\/(?!\/)/.test(lines[at]?.text ?? '')) url += lines[at++].text.trim()
-    const headers = new Map<string, string>()
-    for (; at < lines.length && !/^\s*([[{](?!\{)|$)/.test(lines[at].text); at++) {
-      const { text } = lines[at]
-      const [, key, value] = /^\s*([\w.-]+)\s*:(.*)$/.exec(text) ?? []
-      if (key !== undefined) headers.set(key.toLowerCase(), value.trim())
-      else if (!COMMENT.test(text))
-        throw atLine(
-          name,
-          lines[at].number,
-          `expected a header, or an empty line before the body, found ${shown(text.slice(0, 60))}`,
-        )
-    }
+
+  read(lines: Line[], script: string): void {
+    const label = this.preamble(lines)
+    if (lines.length === 0) return
+    const [{ text, number }] = lines
+    if (FOREIGN.test(text.trim())) return this.skip(lines)
+    const { method, url } = this.request(lines)
+    const headers = this.headers(lines)
     const host = headers.get('host') ?? ''
-    for (const key of ['host', 'content-length', 'accept-encoding', 'connection']) headers.delete(key)
-    const type = headers.get('content-type') ?? ''
-    const rest = lines.slice(at).filter(({ text }) => !/^(>>!?|<>|>) +\S/.test(text))
-    // People define variables after the request whose answer they use.
-    while (rest.length > 0 && /^\s*(#|\/\/|@[^\s=]+\s*=|$)/.test(rest.at(-1)!.text)) {
-      const line = rest.pop()!
-      const [, variable, value] = /^\s*@([^\s=]+)\s*=(.*)$/.exec(line.text) ?? []
-      if (variable !== undefined)
-        definitions.set(variable, [...(definitions.get(variable) ?? []), { ...line, text: value.trim() }])
-    }
-    const isMultipart = type.includes('multipart')
-    const kept =
-      isMultipart || type.startsWith('text/') ? rest : rest.filter(({ text }) => !COMMENT.test(text))
-    for (const line of isMultipart || /^text\/|http/.test(type) ? [] : kept) {
-      const [route] = SWALLOWED.exec(line.text) ?? []
-      if (route !== undefined)
-        unsent.set(route, `${name}, line ${line.number}: put a line with ### before it`)
-    }
-    const texts = kept.map((line) => included(line, isMultipart))
-    const body = (
-      type.includes('urlencoded')
-        ? texts.map((text) => text.trim().replace(/ = /, '=').replace(/ &$/, '&')).join('')
-        : texts.join('\n')
-    ).trim()
-    const method = verb.toUpperCase()
-    steps.push({
-      place: `${name}, line ${number}`,
+    for (const key of TRANSPORT_HEADERS) headers.delete(key)
+    const body = this.body(lines, headers.get('content-type') ?? '')
+    this.steps.push({
+      place: `${this.name}, line ${number}`,
       name: label,
       method,
-      url:
-        (url.startsWith('/') && host !== '' ? `http://${host}` : '') +
-        url.replace(/\sHTTP\/[\d.]+/, '').trim(),
+      url: (url.startsWith('/') && host !== '' ? `http://${host}` : '') + url.replace(VERSION, '').trim(),
       headers: Object.fromEntries(headers),
-      body: body === '' || /^(GET|HEAD)$/.test(method) ? undefined : body,
-      declared(key) {
-        const all = definitions.get(key) ?? []
-        return (all.findLast((one) => one.number < number) ?? all[0])?.text ?? outer.get(key)
+      body: body === '' || ['GET', 'HEAD'].includes(method) ? undefined : body,
+      declared: (key) => {
+        const all = this.definitions.get(key) ?? []
+        return (all.findLast((one) => one.number < number) ?? all[0])?.text ?? this.environment.get(key)
       },
       hints: hintsIn(script),
     })
   }
-  if (steps.length === 0) throw new InputError(name, 'there is no request in it, such as "POST /orders"')
-  return { steps, notes, unsent }
+
+  /** Keeps the variable that a line defines. Returns false if the line is neither a definition, nor a comment, nor empty. */
+  private define({ text, number }: Line): boolean {
+    const [, variable, value] = DEFINITION.exec(text) ?? []
+    if (variable === undefined) return COMMENT.test(text) || text.trim() === ''
+    if (!this.definitions.has(variable)) this.definitions.set(variable, [])
+    this.definitions.get(variable)!.push({ text: value.trim(), number })
+    return true
+  }
+
+  /** Reads the lines before a request, and returns its name. */
+  private preamble(lines: Line[]): string | undefined {
+    return takeWhile(lines, (line) => this.define(line))
+      .filter(({ text }) => COMMENT.test(text))
+      .map(({ text }) => LABEL.exec(text)?.[1])
+      .findLast(Boolean)
+  }
+
+  private skip(lines: readonly Line[]): void {
+    const first = lines[0].text.trim()
+    this.notes.push(`${this.name}, line ${lines[0].number}: ${first.split(/\s/)[0]} is not used`)
+    const whole = lines.map(({ text }) => text).join('\n')
+    if (FOREIGN_WRITE.test(whole.trim()))
+      this.unsent.set(first.slice(0, 100), 'only requests in the form of HTTP are sent')
+  }
+
+  private request(lines: Line[]): { method: string; url: string } {
+    const { text, number } = lines.shift()!
+    const [, verb = 'GET', target, bare] = REQUEST.exec(text.trim()) ?? []
+    if ((target ?? bare) === undefined)
+      throw atLine(
+        this.name,
+        number,
+        `expected a request such as "POST /orders", found ${shown(text.slice(0, 60))}`,
+      )
+    const more = takeWhile(lines, (line) => MORE_URL.test(line.text)).map((line) => line.text.trim())
+    return { method: verb.toUpperCase(), url: (target ?? bare) + more.join('') }
+  }
+
+  private headers(lines: Line[]): Map<string, string> {
+    const headers = new Map<string, string>()
+    for (const { text, number } of takeWhile(lines, (line) => !END_OF_HEADERS.test(line.text))) {
+      const [, key, value] = HEADER.exec(text) ?? []
+      if (key !== undefined) headers.set(key.toLowerCase(), value.trim())
+      else if (!COMMENT.test(text))
+        throw atLine(
+          this.name,
+          number,
+          `expected a header, or an empty line before the body, found ${shown(text.slice(0, 60))}`,
+        )
+    }
+    return headers
+  }
+
+  private body(lines: readonly Line[], type: string): string {
+    const rest = lines.filter(({ text }) => !REDIRECTION.test(text))
+    // People define variables after the request whose answer they use.
+    while (rest.length > 0 && this.define(rest.at(-1)!)) rest.pop()
+    const isMultipart = type.includes('multipart')
+    const isFree = isMultipart || type.startsWith('text/')
+    const kept = isFree ? rest : rest.filter(({ text }) => !COMMENT.test(text))
+    for (const { text, number } of isFree || type.includes('http') ? [] : kept) {
+      const [route] = SWALLOWED.exec(text) ?? []
+      if (route !== undefined)
+        this.unsent.set(route, `${this.name}, line ${number}: put a line with ### before it`)
+    }
+    const texts = kept.map((line) => this.included(line, isMultipart))
+    if (!type.includes('urlencoded')) return texts.join('\n').trim()
+    return texts.map((text) => text.trim().replace(' = ', '=').replace(/ &$/, '&')).join('')
+  }
+
+  /** Returns a line, or the content of the file that it names. */
+  private included({ text, number }: Line, isMultipart: boolean): string {
+    const path = INCLUSION.exec(text)?.[1].trim()
+    if (path === undefined || path.endsWith('>')) return text
+    const source = resolve(dirname(this.file), path)
+    const isReadable = isInside(source, [dirname(this.file), this.folder]) && sizeOf(source) !== undefined
+    if (isMultipart && (!isReadable || !TEXT_FILE.test(path))) return UPLOAD
+    if (isReadable) return textOf(source)
+    throw atLine(
+      this.name,
+      number,
+      `there is no file ${shown(path)} in the folder of this file or of the service`,
+    )
+  }
+}
+
+/** Removes the first lines that pass a test, and returns them. */
+function takeWhile(lines: Line[], test: (line: Line) => boolean): Line[] {
+  const end = lines.findIndex((line) => !test(line))
+  return lines.splice(0, end === -1 ? lines.length : end)
 }
 
 /** Splits a file at `###`, and takes the scripts out of each part. */
@@ -148,9 +193,9 @@ function blocksOf(name: string, whole: string): { lines: Line[]; script: string 
   let opened: number | undefined
   for (const [i, text] of whole.split('\n').entries()) {
     const block = blocks.at(-1)!
-    if (/^[<>]\s*\{%/.test(text)) opened ??= i + 1
+    if (SCRIPT_START.test(text)) opened ??= i + 1
     if (opened !== undefined) block.script += `${text}\n`
-    else if (/^\s*###/.test(text)) blocks.push({ lines: [], script: '' })
+    else if (text.trimStart().startsWith('###')) blocks.push({ lines: [], script: '' })
     else block.lines.push({ text, number: i + 1 })
     if (text.includes('%}')) opened = undefined
   }
@@ -164,7 +209,7 @@ function environmentNear(file: string): [string, string][] {
   if (sizeOf(path) === undefined) return []
   const all = fieldsOf(parsed(nameOf(path), textOf(path)))
   const names = Object.keys(all).filter((key) => key !== '$shared')
-  const chosen = all[names.find((key) => /local|dev|test/i.test(key)) ?? names[0]]
+  const chosen = all[names.find((key) => LOCAL.isIn(key)) ?? names[0]]
   return Object.entries({ ...fieldsOf(all.$shared), ...fieldsOf(chosen) }).map(([key, value]) => [
     key,
     textIn(value),

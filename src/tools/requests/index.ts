@@ -2,18 +2,9 @@ export { prefixOf } from './addresses.js'
 export { lineAt, nameOf, parsed, textOf } from './documents.js'
 export { escaped, queryOf } from './encoding.js'
 export { isOpenApi, readOpenApi } from './openapi.js'
-export {
-  fieldsOf,
-  isReading,
-  isRecord,
-  isScalar,
-  jsonIn,
-  type Operation,
-  plain,
-  type Schema,
-} from './operation.js'
+export { fieldsOf, isReading, isScalar, jsonIn, type Operation, plain, type Schema } from './operation.js'
 export type { Document } from './references.js'
-export { PASSWORD, roleOf } from './roles.js'
+export { roleOf } from './roles.js'
 export {
   documentIn,
   documentPaths,
@@ -25,3 +16,4 @@ export {
 export type { HttpAnswer, HttpRequest, RequestOptions, Sending, Session, Source } from './source.js'
 export { routeKey, type Site, sourcesOf } from './sources.js'
 export { type Field, flattened, Values } from './values.js'
+export { PASSWORD } from './words/fields.js'

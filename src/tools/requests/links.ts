@@ -1,8 +1,30 @@
 import { contextOf, kindsOf, type Memory } from './memory.js'
-import { type Operation, plain, type Scalar, singular, textIn } from './operation.js'
-import { IDENTITY, PASSWORD, type Role } from './roles.js'
+import { isNumeric, isUpdating, type Operation, plain, type Scalar, singular, textIn } from './operation.js'
+import { isMailed, type Role, usesMail } from './roles.js'
+import { decided, type Decision, when } from './rules.js'
 import type { User } from './user.js'
 import type { Field } from './values.js'
+import {
+  ACCOUNT_NUMBER,
+  CHOSEN,
+  CODE,
+  CURRENT,
+  DESTINATION,
+  ID,
+  IDENTITY,
+  LOOKS_LIKE_ID,
+  MENTIONS_ID,
+  PASSWORD,
+  PERSON,
+  PUBLIC_CODE,
+  REFRESH_TOKEN,
+  REQUEST_KEY,
+  SENDER,
+  START,
+  TOKEN,
+  UPLOADED,
+} from './words/fields.js'
+import { ABOUT_ANOTHER, ABOUT_ONESELF, LOGOUT, NEEDS_PROOF, PERIOD, REFRESH, USING } from './words/routes.js'
 
 /** A request that is being built, and all that its values may come from. */
 export interface Situation {
@@ -17,149 +39,199 @@ export interface Situation {
   readonly corrections: ReadonlyMap<string, unknown>
 }
 
-const ID = /(^_?|[a-z\d]_|-)(id|uuid|ID)s?$|[a-z\d](Id|ID|Uuid|UUID)s?$|[a-z]_?[sS]lug$/
-const BARE_ID = /^_?(uu)?id$/
-const LOOKS_LIKE_ID = /^([\da-f]{24}|[\da-f]{8}-[\da-f-]{27}|c[a-z\d]{24}|\{\{.*\}\})$/i
-const FORMS = [/^[\da-f]{24}$/i, /^[\da-f]{8}-[\da-f-]{27}$/i]
-const PERSON =
-  /(user|author|owner|member|customer|profile|friend|assignee|recipient|receiver|sender|participant|follow(ee|er|ing)?)$/
-/** Matches routes and fields that are about another user. */
-const OTHER =
-  /follow|friend|block|invit|member|share|chat|message|recipient|receiver|assignee|participant|target|collaborator/i
-const DESTINATION = /^(to|dest|destination|target|recipient|receiver|other|second)(?=[A-Z_]|$)/
-/** Matches routes for things that are of use only after their start. Other things, such as bookings, must start in the future. */
-const PERIOD =
-  /coupon|promo|discount|offer|voucher|campaign|auction|poll|election|sale|subscription|quiz|exam/i
+/** A field that needs a value. */
+interface Need extends Field, Situation {
+  /** Its plain name. */
+  readonly key: string
+  /** The part of the request that has it. */
+  readonly place: string
+}
+
+const isBareId = (name: string): boolean => /^_?(uu)?id$/.test(name)
 
 const defined = (...all: (Scalar | undefined)[]): Scalar[] => [
   ...new Set(all.filter((one) => one !== undefined)),
 ]
 
-/** Returns the known values for a field, the most likely first; undefined if it refers to nothing, and gets a new value. */
-export function linksFor(field: Field, place: string, situation: Situation): Scalar[] | undefined {
-  const { operation, role, user, memory } = situation
-  const { name, schema, example } = field
-  const key = plain(name)
-  if (
-    schema.enum !== undefined ||
-    schema.type === 'boolean' ||
-    /idempotency|^x?(request|correlation)id/.test(key)
-  )
-    return undefined
-  if (PASSWORD.test(key) && !/token|code/.test(key)) {
-    const isProof =
-      !/new|confirm/.test(key) &&
-      (operation.method === 'DELETE' || /mail|2fa|mfa|delete/i.test(operation.path))
-    const isOwn =
-      role === 'login' ||
-      /old|current|existing/.test(key) ||
-      (isProof && role !== 'sign-up' && role !== 'reset')
-    return isOwn && user.fields.has('password') ? defined(user.valueFor(key)) : undefined
-  }
-  if (/refresh/.test(key) || (key === 'token' && /refresh|log-?out|revoke/i.test(operation.path)))
-    return defined(
-      user.refreshToken ?? [...user.cookies].find(([one]) => /refresh/i.test(one))?.[1] ?? user.token,
-    )
-  if ((role === 'confirm' || role === 'reset') && /token$|^(hash|otp|key)$|code$/.test(key)) {
-    const names = [
-      name,
-      ...(role === 'reset'
-        ? ['resetToken', 'passwordResetToken', 'resetPasswordToken']
-        : ['verificationToken', 'emailVerificationToken']),
-    ]
-    const stored = names
-      .flatMap((one) => memory.find(one, [], user.label))
-      .filter((one) => !user.tokens.includes(String(one)))
-    return defined(...situation.mailed.slice(0, 2), ...stored.slice(0, 2))
-  }
-  if (
-    /^(start|valid|active)s?(date|at|time|from)$/.test(key) &&
-    schema.type === 'string' &&
-    PERIOD.test(operation.path)
-  )
-    return [new Date().toISOString().slice(0, schema.format === 'date' ? 10 : undefined)]
-  if (IDENTITY.test(key) && role !== 'sign-up') {
-    const isOwn = role === 'login' || /pass|verif|confirm|otp|resend|forgot|magic/i.test(operation.path)
-    if (isOwn) return user.valueFor(key) === undefined ? undefined : defined(user.valueFor(key))
-    if (place !== 'body' || (OTHER.test(operation.path) && situation.users.length > 1))
+/** Each rule returns the known values for a field, or null if the field gets a new value. */
+export const LINKS: readonly Decision<Need, Scalar[] | null>[] = [
+  {
+    name: 'no reference',
+    reason: 'A choice, a flag and the key of a request refer to nothing, whatever their names.',
+    decide: ({ schema, name }) =>
+      when(schema.enum !== undefined || schema.type === 'boolean' || REQUEST_KEY.begins(name), null),
+  },
+  {
+    name: 'password',
+    reason: 'A login and a proof need the password of the user. Other routes set a new one.',
+    decide(need) {
+      const { key, name, user } = need
+      if (!PASSWORD.test(key) || TOKEN.isIn(name) || key.includes('code')) return undefined
+      return isOwnPassword(need) && user.fields.has('password') ? defined(user.valueFor(key)) : null
+    },
+  },
+  {
+    name: 'refresh token',
+    reason: 'A refresh and a logout take the token that the login has brought, in its answer or in a cookie.',
+    decide({ name, key, user, operation: { path } }) {
+      if (!REFRESH_TOKEN.isIn(name) && !(key === 'token' && (REFRESH.isIn(path) || LOGOUT.isIn(path))))
+        return undefined
       return defined(
-        ...peopleFor(name, situation).map((one) => one.valueFor(key)),
-        ...memory.find(name, contextOf(operation.path, name)).slice(0, 1),
-        place === 'body' ? undefined : (example as Scalar | undefined),
+        user.refreshToken ?? [...user.cookies].find(([one]) => REFRESH_TOKEN.isIn(one))?.[1] ?? user.token,
       )
-  }
-  // A new thing gets a new id, even if the client chooses it.
-  if (place === 'body' && field.parent === '' && BARE_ID.test(name) && /^(create|sign-up)$/.test(role))
-    return field.isRequired ? undefined : []
-  if (
-    place === 'path' ||
-    ID.test(name) ||
-    /[aA]ccount_?[nN]umber$/.test(DESTINATION.test(name) || /^(from|source|sender)/.test(name) ? name : '') ||
-    schema.format === 'uuid' ||
-    LOOKS_LIKE_ID.test(textIn(example))
-  )
-    return idsFor(field, place, situation)
-  // `couponCode` refers to a coupon, except in the request that creates one.
-  const [kind = ''] = kindsOf(operation.path)
-  const isNew =
-    /^(post|put|patch)$/i.test(operation.method) &&
-    !/apply|redeem|use|validate|check|join|accept|claim/.test(kind)
-  const isOwnKind = isNew && (key.startsWith(kind) || /^(code|sku|key|number)$/.test(key))
-  if (
-    /(code|token|sku|key)$/.test(key) &&
-    !isOwnKind &&
-    !/zip|post|pin|country|currency|phone|area|lang/.test(key)
-  ) {
-    const found = [
-      ...(/token/.test(key) ? situation.mailed.slice(0, 1) : []),
-      ...memory.find(name, [], user.label),
-    ]
-    if (found.length > 0) return found.slice(0, 2)
-  }
-  // A field with the name of a resource, such as `category`, may hold its id.
-  const isSuspect = situation.corrections.has(key) || /\b(id|objectid)s?\b/i.test(textIn(schema.description))
-  if (!isSuspect || schema.format !== undefined) return undefined
-  const ids = idsFor({ ...field, name: `${singular(name)}Id` }, 'other', situation).filter(
-    (one) => !/[\s/]/.test(String(one)),
-  )
-  return ids.length > 0 ? ids.slice(0, 2) : undefined
+    },
+  },
+  {
+    name: 'mailed token',
+    reason:
+      'A confirmation and a reset take the token of a mail. Without a mail server, it is still in a row.',
+    decide({ name, role, user, memory, mailed }) {
+      if (!usesMail(role) || !isMailed(name)) return undefined
+      const columns =
+        role === 'reset'
+          ? ['resetToken', 'passwordResetToken', 'resetPasswordToken']
+          : ['verificationToken', 'emailVerificationToken']
+      const stored = [name, ...columns]
+        .flatMap((one) => memory.find(one, [], user.label))
+        .filter((one) => !user.tokens.includes(String(one)))
+      return defined(...mailed.slice(0, 2), ...stored.slice(0, 2))
+    },
+  },
+  {
+    name: 'start of a period',
+    reason: 'A coupon that starts tomorrow cannot be used.',
+    decide: ({ key, schema, operation }) =>
+      START.test(key) && schema.type === 'string' && PERIOD.isIn(operation.path)
+        ? [new Date().toISOString().slice(0, schema.format === 'date' ? 10 : undefined)]
+        : undefined,
+  },
+  {
+    name: 'own address',
+    reason: 'A login and a request for a mail name the user who has signed up.',
+    decide({ key, role, user, operation }) {
+      const isOwn = role === 'login' || (role !== 'sign-up' && ABOUT_ONESELF.isIn(operation.path))
+      if (!IDENTITY.test(key) || !isOwn) return undefined
+      return user.valueFor(key) === undefined ? null : defined(user.valueFor(key))
+    },
+  },
+  {
+    name: 'address of a user',
+    reason: 'A parameter and an invitation name a user who exists.',
+    decide(need) {
+      const { key, name, role, place, operation, users, memory, example } = need
+      const isKnown = place !== 'body' || (ABOUT_ANOTHER.isIn(operation.path) && users.length > 1)
+      if (!IDENTITY.test(key) || role === 'sign-up' || !isKnown) return undefined
+      return defined(
+        ...peopleFor(need).map((one) => one.valueFor(key)),
+        ...memory.find(name, contextOf(operation.path, name)).slice(0, 1),
+        when(place !== 'body', example as Scalar),
+      )
+    },
+  },
+  {
+    name: 'id of a new thing',
+    reason: 'A new thing gets a new id, even if the client chooses it.',
+    decide: ({ place, parent, name, role, isRequired }) =>
+      when(
+        place === 'body' && parent === '' && isBareId(name) && (role === 'create' || role === 'sign-up'),
+        isRequired ? null : [],
+      ),
+  },
+  {
+    name: 'id',
+    reason: 'A made-up id gives status 404.',
+    decide(need) {
+      const { place, name, schema, example } = need
+      const isAccount = ACCOUNT_NUMBER.ends(name) && (DESTINATION.begins(name) || SENDER.begins(name))
+      const isId = ID.test(name) || schema.format === 'uuid' || LOOKS_LIKE_ID.test(textIn(example))
+      return place === 'path' || isId || isAccount ? idsFor(need) : undefined
+    },
+  },
+  {
+    name: 'code',
+    reason: '`couponCode` refers to a coupon, except in the request that creates one.',
+    decide(need) {
+      const { name, mailed, memory, user } = need
+      if (!CODE.ends(name) || PUBLIC_CODE.isIn(name) || namesNewThing(need)) return undefined
+      const found = [...(TOKEN.isIn(name) ? mailed.slice(0, 1) : []), ...memory.find(name, [], user.label)]
+      return when(found.length > 0, found.slice(0, 2))
+    },
+  },
+  {
+    name: 'name of a resource',
+    reason:
+      'A field such as `category` holds an id if its description says so, or if the service refuses a word.',
+    decide(need) {
+      const { name, key, schema, corrections } = need
+      const isSuspect = corrections.has(key) || MENTIONS_ID.test(textIn(schema.description))
+      if (!isSuspect || schema.format !== undefined) return undefined
+      const ids = idsFor({ ...need, name: `${singular(name)}Id`, place: 'other' }).filter(
+        (one) => !/[\s/]/.test(String(one)),
+      )
+      return when(ids.length > 0, ids.slice(0, 2))
+    },
+  },
+]
+
+/** Returns the known values for a field, the most likely first; undefined if it refers to nothing, and gets a new value. */
+export const linksFor = (field: Field, place: string, situation: Situation): Scalar[] | undefined =>
+  decided(LINKS, { ...situation, ...field, place, key: plain(field.name) }) ?? undefined
+
+function isOwnPassword({ name, role, operation }: Need): boolean {
+  if (role === 'login' || CURRENT.isIn(name)) return true
+  if (role === 'sign-up' || role === 'reset' || CHOSEN.isIn(name)) return false
+  return operation.method === 'DELETE' || NEEDS_PROOF.isIn(operation.path)
 }
 
-function peopleFor(name: string, { operation, user, users }: Situation): User[] {
+/** Returns whether a code belongs to the thing that its request writes. */
+function namesNewThing({ key, operation }: Need): boolean {
+  const [kind = ''] = kindsOf(operation.path)
+  const isNew = (operation.method === 'POST' || isUpdating(operation)) && !USING.isIn(kind)
+  return isNew && (key.startsWith(kind) || ['code', 'sku', 'key'].includes(key))
+}
+
+function peopleFor({ name, operation, user, users }: Need): User[] {
   const others = users.filter((one) => one !== user)
   const isOther =
-    !/sender|author|owner|^from/i.test(name) && (OTHER.test(operation.path + name) || DESTINATION.test(name))
+    !SENDER.isIn(name) && (ABOUT_ANOTHER.isIn(`${operation.path}/${name}`) || DESTINATION.begins(name))
   return isOther ? [...others, user] : [user, ...others]
 }
 
-function idsFor({ name, parent, schema, example }: Field, place: string, situation: Situation): Scalar[] {
-  const { operation, user, memory } = situation
-  const isNested = place === 'body' && parent !== '' && parent !== name && BARE_ID.test(name)
-  const context = isNested ? ['', singular(parent)] : place === 'other' ? [] : contextOf(operation.path, name)
+/** Returns what an id may be about if its name does not say so. */
+function contextFor({ name, parent, place, operation }: Need): string[] {
+  if (place === 'body' && parent !== '' && parent !== name && isBareId(name)) return ['', singular(parent)]
+  return place === 'other' ? [] : contextOf(operation.path, name)
+}
+
+function idsFor(need: Need): Scalar[] {
+  const { name, place, example, role, user, memory } = need
+  const context = contextFor(need)
   const about = singular(plain(name).replace(/(uuid|id)s?$/, '')) || (context[1] ?? '')
-  const isPerson = PERSON.test(about) || situation.role === 'confirm' || situation.role === 'reset'
-  const people = isPerson ? peopleFor(name, situation).map((one) => one.fields.get('id')) : []
-  const isFile = /photo|image|avatar|picture|attachment|cover|media|document/.test(about)
-  // `methodId` in `delivery` may be the id of a delivery method.
-  const longer = place === 'body' && parent !== '' && !isNested ? [`${singular(parent)}_${name}`] : []
-  const known = [
-    ...longer.filter((one) => memory.knowsKindOf(one)),
-    name,
-    ...(isFile ? ['fileId', 'uploadId'] : []),
-  ].flatMap((one) => memory.find(one, context, user.label))
+  const people =
+    PERSON.test(about) || usesMail(role) ? peopleFor(need).map((one) => one.fields.get('id')) : []
+  const known = [name, ...(UPLOADED.isIn(about) ? ['fileId', 'uploadId'] : [])].flatMap((one) =>
+    memory.find(one, context, user.label),
+  )
   // A customer or an author is a user only if the service has no such things of their own.
-  const isUser = /user$/.test(about) || known.length === 0
+  const isUser = about.endsWith('user') || known.length === 0
   const found = isUser ? defined(...people.slice(0, 2), ...known) : defined(...known.slice(0, 2), ...people)
-  const fitting = found.length === 0 && PERSON.test(about) ? memory.find('userId', []) : found
-  // An id of a payment provider has another form than those of the service.
-  const form = /integer|number/.test(textIn(schema.type))
-    ? /^\d+$/
-    : schema.format === 'uuid'
-      ? FORMS[1]
-      : FORMS.find((one) => one.test(textIn(example)))
-  fitting.sort((a, b) => Number(form?.test(String(b)) ?? 0) - Number(form?.test(String(a)) ?? 0))
+  const ids = byForm(found.length === 0 && PERSON.test(about) ? memory.find('userId', []) : found, need)
   // The two ends of a transfer differ.
-  if (DESTINATION.test(name) && people.length === 0 && !/^target/.test(name)) fitting.shift()
-  const isPlausible = fitting.length > 0 && place === 'path' && !LOOKS_LIKE_ID.test(textIn(example))
-  return defined(...fitting.slice(0, 3), isPlausible ? (example as Scalar | undefined) : undefined)
+  if (DESTINATION.begins(name) && people.length === 0 && !name.startsWith('target')) ids.shift()
+  const isPlausible = ids.length > 0 && place === 'path' && !LOOKS_LIKE_ID.test(textIn(example))
+  return defined(...ids.slice(0, 3), when(isPlausible, example as Scalar))
+}
+
+const [INTEGER, OBJECT_ID, UUID] = [/^\d+$/, /^[\da-f]{24}$/i, /^[\da-f]{8}-[\da-f-]{27}$/i]
+
+/** Puts the ids first that have the form of the field. An id of a payment provider has another form than those of the service. */
+function byForm(ids: Scalar[], { schema, example }: Field): Scalar[] {
+  const form = isNumeric(schema)
+    ? INTEGER
+    : schema.format === 'uuid'
+      ? UUID
+      : [OBJECT_ID, UUID].find((one) => one.test(textIn(example)))
+  return form === undefined
+    ? ids
+    : ids.sort((a, b) => Number(form.test(String(b))) - Number(form.test(String(a))))
 }

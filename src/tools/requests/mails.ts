@@ -1,23 +1,26 @@
 import type { DataTables } from '../../hosting/server/index.js'
 import { isScalar } from './operation.js'
+import { ENVELOPE, RESET_MAIL, TOKEN_IN_PATH, TOKEN_IN_QUERY, TOKEN_IN_TEXT } from './words/answers.js'
 
 const textsIn = (value: unknown, depth = 0): string[] =>
   isScalar(value)
     ? [String(value)]
     : typeof value === 'object' && value !== null && depth < 6
       ? Object.entries(value).flatMap(([key, one]) =>
-          /^(message-?id|date|id|headers)$/i.test(key)
-            ? []
-            : textsIn(one, depth + 1).map((text) => `${key}: ${text}`),
+          ENVELOPE.is(key) ? [] : textsIn(one, depth + 1).map((text) => `${key}: ${text}`),
         )
       : []
 
-/** The forms of tokens, the most reliable first: in the query of a link, at the end of its path, and after a word that announces them. */
-const TOKENS = [
-  /[?&](?:amp;)?\w*(?:token|hash|code|key|otp)\w*=([\w.~%+-]{4,})/gi,
-  /https?:\/\/[^\s"'<>]{1,300}\/((?=[\w.~-]*\d)[\w.~-]{16,})(?=[\s"'<>?\\)\]]|$)/g,
-  /(?:code|otp|pin|token)\b(?:<[^<>]{0,300}>|[^\d<]){0,80}?\b(\d{4,8}|(?=[\w.-]*\d)[\w.-]{16,}|(?=[A-Z]*\d)[A-Z\d]{6,10})\b/gi,
-]
+/** The forms of tokens, the most reliable first. */
+const TOKENS = [TOKEN_IN_QUERY, TOKEN_IN_PATH, TOKEN_IN_TEXT]
+
+/** Undoes quoted-printable, and the entities that templates write for the signs of a link. */
+const decoded = (raw: string): string =>
+  (raw.includes('=3D') ? raw.replace(/=\r?\n/g, '').replaceAll('=3D', '=') : raw)
+    .replace(/&#x3D;|&#61;/gi, '=')
+    .replace(/&#x2F;/gi, '/')
+
+const ESCAPED_ASCII = /%([0-7][\da-f])/gi
 
 /**
  * Returns the tokens in mails, messages and calls to stubs. The latest that is for this address and has this purpose comes first.
@@ -30,20 +33,17 @@ export function tokensIn(sent: DataTables, address: string, isReset: boolean): s
     .map((row) => textsIn(row).join('\n').slice(0, 200_000))
     .reverse()
   const score = (text: string): number =>
-    Number(/reset|forgot|recover|password-?change/i.test(text) === isReset) * 2 +
-    Number(text.includes(address))
+    Number(RESET_MAIL.test(text) === isReset) * 2 + Number(text.includes(address))
   const tokens = mails
     .sort((a, b) => score(b) - score(a))
-    .flatMap((raw) => {
-      const text = (raw.includes('=3D') ? raw.replace(/=\r?\n/g, '').replaceAll('=3D', '=') : raw)
-        .replace(/&#x3D;|&#61;/gi, '=')
-        .replace(/&#x2F;/gi, '/')
+    .map(decoded)
+    .flatMap((text) => {
       const found =
         TOKENS.map((pattern) => [...text.matchAll(pattern)]).find(({ length }) => length > 0) ?? []
       return found.map(([, token]) =>
         token
           .replace(/\.$/, '')
-          .replace(/%([0-7][\da-f])/gi, (_, code: string) => String.fromCharCode(parseInt(code, 16))),
+          .replace(ESCAPED_ASCII, (_, code: string) => String.fromCharCode(parseInt(code, 16))),
       )
     })
   return [...new Set(tokens)]

@@ -1,26 +1,35 @@
 import { dirname } from 'node:path'
-import { InputError, shown } from '../../engine/input/index.js'
+import { InputError, isObject, shown } from '../../engine/input/index.js'
 import { refuseManyRoutes } from './documents.js'
 import {
   type Credential,
   type Fields,
   fieldsOf,
-  isRecord,
+  HEADER_NAME,
   itemsOf,
   type Operation,
   type Parameter,
+  PARAMETER,
   type Schema,
   textIn,
 } from './operation.js'
 import { type Document, References } from './references.js'
 import { isMaintenance } from './roles.js'
+import { SECRET_PARAMETER } from './words/fields.js'
+import { DESCRIBED_PREFIX } from './words/files.js'
 
 const METHODS = ['post', 'get', 'put', 'patch', 'delete']
 /** The types of bodies, the best first. */
 const TYPES = [/json|\*\/\*/, /urlencoded/, /multipart/, /./]
 
+/** The headers that come from the body and the credentials, not from parameters. */
+const OWN_HEADERS = ['authorization', 'content-type', 'accept', 'cookie']
+/** Matches the name of a header that holds a key without a prefix. */
+const KEY_HEADER = /^(?!authorization$|bearer$)[\w-]+$/i
+const SERVER_VARIABLE = /\$?\{+(\w+)\}+/g
+
 export const isOpenApi = (value: unknown): boolean =>
-  isRecord(value) && ('openapi' in value || 'swagger' in value)
+  isObject(value) && ('openapi' in value || 'swagger' in value)
 
 /**
  * Returns the operations of an OpenAPI document of version 2, 3.0 or 3.1.
@@ -40,7 +49,7 @@ export function readOpenApi(
   const version = api.openapi ?? api.swagger
   if (!/^[23](\.|$)/.test(textIn(version)))
     throw expected('openapi' in api ? 'openapi' : 'swagger', 'version 2.0, 3.0 or 3.1', version)
-  if (!isRecord(api.paths)) throw expected('paths', 'an object with the routes', api.paths)
+  if (!isObject(api.paths)) throw expected('paths', 'an object with the routes', api.paths)
   const references = new References(document, file === undefined ? [] : [dirname(file), folder])
   references.resolve()
   const fatal = references.broken.find(({ isNeeded }) => isNeeded && isStrict)
@@ -52,7 +61,7 @@ export function readOpenApi(
   const unsent = new Map<string, string>()
   const found = Object.entries(fieldsOf(api.paths)).flatMap(([path, item]) => {
     if (path.startsWith('x-') || item === null) return []
-    if (!isRecord(item)) throw expected(`paths.${path}`, 'an object with methods', item)
+    if (!isObject(item)) throw expected(`paths.${path}`, 'an object with methods', item)
     if (
       Object.keys(item).length === 0 &&
       references.broken.some(({ error }) => error.field.endsWith(`paths.${path}`))
@@ -66,7 +75,7 @@ export function readOpenApi(
   if (found.length === 0) throw new InputError(`${name}, at paths`, 'there is no route')
   const operations = found.map(({ path, item, method }) => {
     const own = item[method] ?? {}
-    if (!isRecord(own)) throw expected(`paths.${path}.${method}`, 'an object', own)
+    if (!isObject(own)) throw expected(`paths.${path}.${method}`, 'an object', own)
     const lists = [item.parameters ?? [], own.parameters ?? []]
     const wrong = lists.find((list) => !Array.isArray(list))
     if (wrong !== undefined && isStrict) throw expected(`paths.${path}.${method}.parameters`, 'a list', wrong)
@@ -94,7 +103,7 @@ const described = (value: unknown): string =>
     ? 'nothing'
     : Array.isArray(value)
       ? 'a list'
-      : isRecord(value)
+      : isObject(value)
         ? 'an object'
         : shown(value)
 
@@ -103,7 +112,7 @@ function serversOf(servers: unknown, api: Fields): string[] {
     .slice(0, 5)
     .map(fieldsOf)
     .map(({ url, variables }) =>
-      textIn(url).replace(/\$?\{+(\w+)\}+/g, (_, key: string) =>
+      textIn(url).replace(SERVER_VARIABLE, (_, key: string) =>
         textIn(fieldsOf(fieldsOf(variables)[key]).default),
       ),
     )
@@ -112,7 +121,7 @@ function serversOf(servers: unknown, api: Fields): string[] {
 
 /** Returns the schema of a parameter or a body, with the example that stands beside it. */
 function schemaOf(holder: Fields): Schema {
-  const [first] = isRecord(holder.examples) ? Object.values(holder.examples) : []
+  const [first] = isObject(holder.examples) ? Object.values(holder.examples) : []
   const example = holder.example ?? fieldsOf(first).value ?? holder['x-example']
   // In version 2, a parameter is its own schema.
   const schema = holder.schema ?? ('in' in holder ? holder : {})
@@ -121,16 +130,16 @@ function schemaOf(holder: Fields): Schema {
 
 function parametersOf(path: string, declared: readonly Fields[]): Parameter[] {
   const all = new Map<string, Parameter>()
-  const inPath = [...path.matchAll(/\{([^{}]+)\}/g)].map(([, name]) => name)
+  const inPath = [...path.matchAll(PARAMETER)].map(([, name]) => name)
   for (const name of inPath) all.set(`path ${name}`, { name, place: 'path', schema: {} })
   for (const one of declared) {
     const [name, place] = [textIn(one.name), textIn(one.in) as Parameter['place']]
     const isSent =
       place === 'path'
         ? inPath.includes(name)
-        : /^(query|header|cookie)$/.test(place) &&
-          (one.required === true || (place === 'query' && /token|^(code|hash)$/i.test(name))) &&
-          (place === 'query' || /^(?!(authorization|content-type|accept|cookie)$)[\w.-]+$/i.test(name))
+        : ['query', 'header', 'cookie'].includes(place) &&
+          (one.required === true || (place === 'query' && SECRET_PARAMETER.test(name))) &&
+          (place === 'query' || (HEADER_NAME.test(name) && !OWN_HEADERS.includes(name.toLowerCase())))
     if (isSent) all.set(`${place} ${name}`, { name, place, schema: schemaOf(one) })
   }
   return [...all.values()]
@@ -164,13 +173,13 @@ function credentialsOf(own: Fields, api: Fields): Credential[] {
   // Many documents do not mark the routes that need a login.
   return (named.length > 0 ? named : Object.keys(schemes).slice(0, 1)).map((key): Credential => {
     const { type, scheme, name, in: place, description } = fieldsOf(schemes[key])
-    if (/^basic$/i.test(textIn(scheme ?? type)))
+    if (textIn(scheme ?? type).toLowerCase() === 'basic')
       return { place: 'basic', name: 'authorization', prefix: 'Basic ' }
     if (type === 'apiKey' && (place === 'query' || place === 'cookie'))
       return { place, name: textIn(name), prefix: '' }
-    if (type === 'apiKey' && /^(?!authorization$|bearer$)[\w-]+$/i.test(textIn(name)))
+    if (type === 'apiKey' && KEY_HEADER.test(textIn(name)))
       return { place: 'header', name: textIn(name).toLowerCase(), prefix: '' }
-    const word = /(?:Authorization: *|["'`])(Token|JWT) /.exec(textIn(description))?.[1] ?? 'Bearer'
+    const word = DESCRIBED_PREFIX.exec(textIn(description))?.[1] ?? 'Bearer'
     return { place: 'header', name: 'authorization', prefix: `${word} ` }
   })
 }

@@ -1,3 +1,5 @@
+import { isObject } from '../../engine/input/index.js'
+
 export type Fields = Readonly<Record<string, unknown>>
 export type Scalar = string | number | boolean
 
@@ -9,6 +11,11 @@ export interface Parameter {
   readonly place: 'path' | 'query' | 'header' | 'cookie'
   readonly schema: Schema
 }
+
+/** Matches a parameter in a path. */
+export const PARAMETER = /\{([^{}]+)\}/g
+
+export const HEADER_NAME = /^[\w.-]+$/
 
 /** How a request carries a token. */
 export interface Credential {
@@ -32,14 +39,11 @@ export interface Operation {
   readonly credentials: readonly Credential[]
 }
 
-export const isRecord = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
-
 export const isScalar = (value: unknown): value is Scalar =>
   typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
 
 /** Returns the fields of an object; none for other values. */
-export const fieldsOf = (value: unknown): Fields => (isRecord(value) ? value : {})
+export const fieldsOf = (value: unknown): Fields => (isObject(value) ? value : {})
 
 /** Returns the items of a list; none for other values. */
 export const itemsOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : [])
@@ -67,4 +71,12 @@ export const singular = (word: string): string =>
 export const isSuccess = ({ status }: { readonly status: number }): boolean => status >= 200 && status < 400
 
 export const isReading = ({ method }: { readonly method: string }): boolean =>
-  /^(GET|HEAD|OPTIONS)$/.test(method)
+  ['GET', 'HEAD', 'OPTIONS'].includes(method)
+
+export const isUpdating = ({ method }: { readonly method: string }): boolean =>
+  method === 'PUT' || method === 'PATCH'
+
+export const isNumeric = ({ type }: Schema): boolean => type === 'integer' || type === 'number'
+
+/** Returns the word before the token in the value of a header, with its space; an empty text if there is none. */
+export const schemeOf = (value: string): string => /^\w+ /.exec(value)?.[0] ?? ''

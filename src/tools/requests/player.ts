@@ -1,24 +1,30 @@
 import { Addresses } from './addresses.js'
-import { adjust } from './attempts.js'
+import { adjust, isDenied, NEXT_USERS } from './attempts.js'
 import { type Attempt, Builder, type Built } from './builder.js'
-
 import { enrol } from './enrol.js'
 import { tokensIn } from './mails.js'
 import { kindOfPath, kindsOf, Memory } from './memory.js'
 import {
   isReading,
-  isScalar,
   isSuccess,
+  isUpdating,
   jsonIn,
   type Operation,
   plain,
   type Schema,
+  schemeOf,
   textIn,
 } from './operation.js'
-import { fieldNames, PASSWORD, type Role, roleOf } from './roles.js'
+import { RESULTS } from './results.js'
+import { fieldNames, isEntry, isShared, type Role, roleOf, usesMail } from './roles.js'
+import { collected, decided } from './rules.js'
 import type { HttpAnswer, HttpRequest, RequestOptions, Session } from './source.js'
 import { User } from './user.js'
-import { SCARCE, USUAL_PASSWORD, Values } from './values.js'
+import { USUAL_PASSWORD } from './value-rules.js'
+import { Values } from './values.js'
+import { SOLD_OUT } from './words/answers.js'
+import { DESTINATION_KIND, PASSWORD, SCARCE } from './words/fields.js'
+import { CART, ENDS_LOGIN, INVITATION, LOGOUT, WHO_AM_I } from './words/routes.js'
 
 /** The largest numbers of requests for one route: in a row, and in all. */
 const [MOST_IN_A_ROW, MOST_TRIES] = [5, 8]
@@ -29,7 +35,6 @@ const USUAL_FIELDS: Partial<Record<Role, Schema>> = {
   'sign-up': { required: ['name', 'username', 'email', 'password'] },
   login: { required: ['email', 'password'] },
 }
-const SOLD_OUT = /stock|sold.?out|insufficient|not enough|(no|not|un).{0,20}available|is full|fully|capacity/i
 const PREFIXES = ['Bearer ', 'Token ', '', 'JWT ']
 
 /** A route, and how far it has come. */
@@ -44,7 +49,17 @@ interface Progress extends Attempt {
   isRestocked?: boolean
 }
 
-const isCart = ({ operation }: Progress): boolean => /cart|basket/i.test(operation.path)
+/** The requests that are sent in a row for one route. */
+interface Series {
+  readonly route: Progress
+  readonly isUserFixed: boolean
+  /** The prefix of the token at the start, and those that may still be tried. */
+  readonly prefix: string | undefined
+  readonly prefixes: string[]
+  readonly refused: Set<User>
+}
+
+const isCart = ({ operation }: Progress): boolean => CART.isIn(operation.path)
 
 /** Sends each route until it succeeds: it signs up and logs in, creates things before it uses them, and learns from refusals. */
 export class Player {
@@ -113,7 +128,7 @@ export class Player {
   /** Returns a variant of a written request that creates something with other unique values. */
   freshFor(operation: Operation, request: HttpRequest, user: User): HttpRequest[] {
     const route = this.progressOf(operation, user)
-    if (!/^(sign-up|create)$/.test(route.role) || !operation.body?.type.includes('json')) return []
+    if (!['sign-up', 'create'].includes(route.role) || !operation.body?.type.includes('json')) return []
     const { body } = this.builder.build({ ...route, isFresh: true }).request
     const isSame = JSON.stringify(jsonIn(request.body ?? '')) === body
     return isSame ? [] : [{ ...request, body, ...(user.isLoggedIn && { user: user.label }) }]
@@ -130,9 +145,7 @@ export class Player {
         if (this.isWorthRetrying(route, round)) await this.send(Object.assign(route, { isMinimal: false }), 2)
     // A service may keep logins in its memory, which is not restored.
     const rank = ({ operation: { path } }: Progress): number =>
-      /log-?o|sign-?o|revoke|password|\/(me|users?|accounts?)(\/\{[^}]*\})?$/i.test(path)
-        ? 1
-        : -path.split('/').length
+      LOGOUT.isIn(path) || ENDS_LOGIN.test(path) ? 1 : -path.split('/').length
     const spoiling = this.open('spoil').sort((a, b) => rank(a) - rank(b))
     for (const route of [...this.open('login', 'confirm', 'refresh', 'reset'), ...spoiling])
       await this.send(route)
@@ -162,10 +175,7 @@ export class Player {
     const waiting = (...roles: Role[]): Progress[] => this.open(...roles).filter(({ tries }) => tries === 0)
     const destinations = new Set(
       this.routes.flatMap(({ operation }) =>
-        fieldNames(operation).flatMap(
-          (name) =>
-            /^(?:to|dest|destination|target|recipient|receiver)(.+?)(?:id|number)$/.exec(name)?.[1] ?? [],
-        ),
+        fieldNames(operation).flatMap((name) => DESTINATION_KIND.exec(plain(name))?.[1] ?? []),
       ),
     )
     const sendAll = async (routes: Progress[], isReady: (built: Built) => boolean): Promise<boolean> => {
@@ -204,7 +214,9 @@ export class Player {
   /** Creates the things again that an earlier request has used up, because supplies are only 1. Returns false if it does not. */
   private async restock(needy: Progress): Promise<boolean> {
     const done = this.routes.filter(({ isDone, role }) => isDone && role === 'create')
-    const supplies = done.filter(({ operation }) => fieldNames(operation).some((name) => SCARCE.test(name)))
+    const supplies = done.filter(({ operation }) =>
+      fieldNames(operation).some((name) => SCARCE.test(plain(name))),
+    )
     if (needy.isRestocked || supplies.length === 0 || this.restocks++ >= MOST_RESTOCKS) return false
     needy.isRestocked = true
     const carts = done.filter((one) => !supplies.includes(one) && isCart(one))
@@ -252,72 +264,91 @@ export class Player {
 
   /** Sends a route, and changes the request after each refusal. Returns whether it has succeeded. */
   private async send(route: Progress, most = MOST_IN_A_ROW, isUserFixed = false): Promise<boolean> {
-    const { operation, role } = route
     if (!isUserFixed && route.tries === 0) route.user = this.actor
-    if (role === 'confirm' || role === 'reset' || /invit/i.test(operation.path))
-      route.mailed = tokensIn(
-        await this.session.sent(),
-        textIn(route.user.valueFor('email')),
-        role === 'reset',
-      )
-    const refused = new Set<User>()
+    await this.readMails(route)
     const prefixes = this.doubts > 0 && !isUserFixed ? [...PREFIXES] : []
-    const { prefix } = this.builder
+    const series = { route, isUserFixed, prefixes, prefix: this.builder.prefix, refused: new Set<User>() }
     route.pick = undefined
     route.tried.clear()
     for (let n = 0; n < most && route.tries < MOST_TRIES; n++) {
-      let built = this.builder.build(route)
-      if (built.missing.length > 0 && (await this.readTables())) built = this.builder.build(route)
-      if (n === 0) route.last = built.request.url
-      const isUndone = this.isUndone(route, isUserFixed)
-      const variants =
-        isReading(operation) || (isUserFixed && role !== 'sign-up') ? [] : this.variantsOf(route, built)
-      const answer = await this.addresses.send(operation, built.request, { isUndone, variants })
-      Object.assign(route, { tries: route.tries + 1, writes: this.writes, status: answer.status })
-      if (isSuccess(answer)) {
-        if (this.builder.prefix !== prefix) this.doubts = 0
-        route.isDone = true
-        if (!isUndone) this.learn(operation, built, answer, route.user, isUserFixed)
-        return true
-      }
-      const used = /^(\w+ )?/.exec(built.request.headers.authorization ?? '')![0]
-      const isUnknown = answer.status === 401 && /^(create|update|read|finish)$/.test(role)
-      if (isUnknown && prefixes.length > 0 && route.user.token !== undefined && route.user === this.actor) {
-        if (prefixes.length === PREFIXES.length) this.doubts--
-        prefixes.splice(prefixes.indexOf(used), 1)
-        this.builder.prefix = prefixes[0] ?? prefix
-        if (prefixes.length > 0) continue
-      }
-      // A seeded user is most likely an administrator. The second user has the rights of the first.
-      const isRefused = !isUserFixed && (answer.status === 401 || answer.status === 403)
-      refused.add(route.user)
-      const others = isUserFixed ? [] : this.users.filter((one) => !refused.has(one))
-      // Nobody may buy or rate their own things.
-      const isOwn =
-        /\b(own|yourself)\b/i.test(answer.text) ||
-        (answer.status === 403 && operation.method === 'POST' && built.isLinked)
-      const next =
-        others.findLast((one) => isRefused && !one.label.startsWith('user')) ??
-        (isOwn ? others[0] : undefined)
-      if (next !== undefined) route.user = next
-      else if (!isUserFixed && SOLD_OUT.test(answer.text.slice(0, 300)) && (await this.restock(route)))
-        continue
-      else if (!adjust(route, built, answer)) {
-        // The tables may have the id that no answer has named.
-        const mayHelp = built.isLinked && !isRefused && !isUserFixed && (await this.readTables())
-        if (!mayHelp || this.preview(route).request.url === route.last) break
-        route.pick = undefined
-      }
+      const { built, answer } = await this.sendOnce(series, n === 0)
+      if (isSuccess(answer)) return true
+      if (!this.tryOtherPrefix(series, built, answer) && !(await this.remedy(series, built, answer))) break
     }
-    this.builder.prefix = prefix
+    this.builder.prefix = series.prefix
     return false
+  }
+
+  private async readMails(route: Progress): Promise<void> {
+    const { role, operation, user } = route
+    if (usesMail(role) || INVITATION.isIn(operation.path))
+      route.mailed = tokensIn(await this.session.sent(), textIn(user.valueFor('email')), role === 'reset')
+  }
+
+  private async sendOnce(
+    { route, isUserFixed, prefix }: Series,
+    isFirst: boolean,
+  ): Promise<{ built: Built; answer: HttpAnswer }> {
+    const { operation, role } = route
+    let built = this.builder.build(route)
+    if (built.missing.length > 0 && (await this.readTables())) built = this.builder.build(route)
+    if (isFirst) route.last = built.request.url
+    const isUndone = this.isUndone(route, isUserFixed)
+    const variants =
+      isReading(operation) || (isUserFixed && role !== 'sign-up') ? [] : this.variantsOf(route, built)
+    const answer = await this.addresses.send(operation, built.request, { isUndone, variants })
+    Object.assign(route, { tries: route.tries + 1, writes: this.writes, status: answer.status })
+    if (isSuccess(answer)) {
+      if (this.builder.prefix !== prefix) this.doubts = 0
+      route.isDone = true
+      if (!isUndone) this.learn(operation, built, answer, route.user, isUserFixed)
+    }
+    return { built, answer }
+  }
+
+  /** Changes the word before the token after status 401, because documents often name none. Returns whether one is left to try. */
+  private tryOtherPrefix(
+    { route, prefixes, prefix }: Series,
+    { request }: Built,
+    { status }: HttpAnswer,
+  ): boolean {
+    const isUnknown = status === 401 && ['create', 'update', 'read', 'finish'].includes(route.role)
+    if (!isUnknown || prefixes.length === 0 || route.user.token === undefined || route.user !== this.actor)
+      return false
+    if (prefixes.length === PREFIXES.length) this.doubts--
+    prefixes.splice(prefixes.indexOf(schemeOf(request.headers.authorization ?? '')), 1)
+    this.builder.prefix = prefixes[0] ?? prefix
+    return prefixes.length > 0
+  }
+
+  /** Changes the user, the supplies or the request after a refusal. Returns false if there is nothing left to change. */
+  private async remedy(
+    { route, isUserFixed, refused }: Series,
+    built: Built,
+    answer: HttpAnswer,
+  ): Promise<boolean> {
+    if (isUserFixed) return adjust(route, built, answer)
+    refused.add(route.user)
+    const others = this.users.filter((one) => !refused.has(one))
+    const next = decided(NEXT_USERS, { others, built, answer })
+    if (next !== undefined) {
+      route.user = next
+      return true
+    }
+    if (SOLD_OUT.test(answer.text.slice(0, 300)) && (await this.restock(route))) return true
+    if (adjust(route, built, answer)) return true
+    // The tables may have the id that no answer has named.
+    const mayHelp = built.isLinked && !isDenied(answer) && (await this.readTables())
+    if (!mayHelp || this.preview(route).request.url === route.last) return false
+    route.pick = undefined
+    return true
   }
 
   private isUndone({ role, operation }: Progress, isEnrolling: boolean): boolean {
     if (isEnrolling) return false
-    if (/^(spoil|refresh|reset|login|confirm)$/.test(role)) return true
+    if (['spoil', 'refresh', 'reset', 'login', 'confirm'].includes(role)) return true
     // An update may rename or switch off what later requests need.
-    const isUpdate = /^(PUT|PATCH)$/.test(operation.method) && operation.path.endsWith('}')
+    const isUpdate = isUpdating(operation) && operation.path.endsWith('}')
     return (
       isUpdate &&
       this.routes.some(
@@ -331,14 +362,12 @@ export class Player {
     const { role, operation, user } = route
     const other = this.users.find((one) => one !== user && one.isLoggedIn)
     const fresh =
-      /^(sign-up|create|finish)$/.test(role) &&
+      ['sign-up', 'create', 'finish'].includes(role) &&
       operation.body !== undefined &&
       this.builder.build({ ...route, isFresh: true }).request
     // The other user acts on the same things.
     const signed =
-      other !== undefined &&
-      /^(create|update|finish|spoil)$/.test(role) &&
-      this.builder.build({ ...route, user: other }).request
+      other !== undefined && isShared(role) && this.builder.build({ ...route, user: other }).request
     return [
       ...(signed ? [{ ...request, headers: signed.headers, user: other.label }] : []),
       ...(fresh && fresh.body !== request.body ? [fresh] : []),
@@ -354,26 +383,19 @@ export class Player {
     isOwn: boolean,
   ): void {
     const route = this.byRoute.get(operation.route)!
-    const isAccount = route.role === 'sign-up' || route.role === 'login'
+    const isAccount = isEntry(route.role)
     const kinds = [kindOfPath(operation.path), ...(isAccount ? ['user'] : []), ...kindsOf(operation.path)]
     const origin = isReading(operation) ? 'read' : 'written'
     route.isDone = true
     if (origin === 'written') this.writes++
     if (isAccount && isOwn) user.identify(sent.data, answer)
     if (!isAccount || isOwn) user.receive(answer, isOwn || route.role === 'refresh')
-    if (/\/(me|profile|current-?user|user|whoami)$/.test(operation.path)) user.identify({}, answer)
-    const location = /([^/?#]+)\/?(?:[?#].*)?$/.exec(
-      answer.status === 201 ? textIn(answer.headers.location) : '',
-    )?.[1]
-    const bare =
-      answer.json === undefined && origin === 'written' && /^(?=.*\d)[\w-]{1,40}$/.test(answer.text)
-        ? answer.text
-        : undefined
-    const chosen = operation.method === 'PUT' ? sent.inPath : undefined
-    const json = isScalar(answer.json) && origin === 'read' ? undefined : answer.json
-    for (const value of [json, location, bare, chosen, sent.data]
-      .filter((one) => one !== undefined)
-      .reverse())
+    if (WHO_AM_I.is(operation.path.split('/').at(-1)!) && !operation.path.endsWith('}'))
+      user.identify({}, answer)
+    for (const value of [
+      ...collected(RESULTS, { operation, inPath: sent.inPath, answer }),
+      sent.data,
+    ].reverse())
       this.memory.learn(value, kinds, value === sent.data ? 'read' : origin, user.label)
   }
 }

@@ -1,9 +1,13 @@
-import { InputError } from '../../engine/input/index.js'
-import { type Fields, fieldsOf, isRecord, itemsOf, textIn } from './operation.js'
+import { InputError, isObject } from '../../engine/input/index.js'
+import { type Fields, fieldsOf, HEADER_NAME, itemsOf, textIn } from './operation.js'
 import type { Document } from './references.js'
-import type { Step } from './script.js'
+import { type Step, TRANSPORT_HEADERS } from './steps.js'
 import { FILE } from './values.js'
 import { hintsIn } from './variables.js'
+
+const STRING_OR_COMMENT = /("(?:[^"\\\n]|\\.)*")|\/\/.*|\/\*[^]{0,5000}?\*\//g
+/** A collection that is generated from OpenAPI has `<string>` in place of a value. */
+const TYPE_AS_VALUE = /^<\w+>$/
 
 /** The API of Postman wraps what its app exports. */
 const unwrapped = (value: unknown): Fields =>
@@ -45,12 +49,12 @@ export function readCollection(
     outer: (key: string) => string | undefined,
   ): void => {
     const place = `${name}, at ${keys || 'item'}`
-    if (!isRecord(item)) throw new InputError(place, 'expected a request or a folder')
+    if (!isObject(item)) throw new InputError(place, 'expected a request or a folder')
     const own = new Map(pairsIn(item.variable))
     const declared = (key: string): string | undefined => environment.get(key) || (own.get(key) ?? outer(key))
     const request = typeof item.request === 'string' ? { url: item.request } : fieldsOf(item.request)
     const stated = request.auth ?? item.auth
-    const auth = isRecord(stated) && stated.type !== 'inherit' ? stated : inherited
+    const auth = isObject(stated) && stated.type !== 'inherit' ? stated : inherited
     const scripts = itemsOf(item.event).map((event) =>
       [fieldsOf(fieldsOf(event).script).exec].flat().map(textIn).join('\n'),
     )
@@ -59,32 +63,10 @@ export function readCollection(
       if (!Array.isArray(item.item)) throw new InputError(place, 'expected `request`, or a list in `item`')
       return item.item.forEach((one, i) => walk(one, `${keys && `${keys}.`}item[${i}]`, auth, declared))
     }
-    const url = urlOf(request.url)
     // The app saves a new request without a URL.
-    if (url === '') return void unsupported.add('requests without a URL')
-    const method = textIn(request.method ?? 'GET').toUpperCase()
-    if (!/^[A-Z]+$/.test(method))
-      throw new InputError(`${place}.request.method`, 'expected a method such as GET')
-    const { type, body } = /^(GET|HEAD)$/.test(method) ? {} : bodyOf(fieldsOf(request.body))
-    const { query, ...credentials } = credentialsOf(fieldsOf(auth), unsupported)
-    const headers = pairsIn(request.header)
-      .map(([key, one]) => [key.trim().toLowerCase(), one] as const)
-      .filter(([key]) => /^(?!(host|content-length|accept-encoding|connection)$)[\w.-]+$/.test(key))
-    steps.push({
-      place,
-      method,
-      url: query === undefined ? url : `${url}${url.includes('?') ? '&' : '?'}${query}`,
-      headers: {
-        ...(type && { 'content-type': type }),
-        ...credentials,
-        ...Object.fromEntries(headers),
-        ...(typeof body === 'object' && { 'content-type': type! }),
-      },
-      body,
-      inPath: new Map(pairsIn(fieldsOf(request.url).variable).filter(([, one]) => !/^<\w+>$/.test(one))),
-      declared,
-      hints: hintsIn(scripts.join('\n')),
-    })
+    if (urlOf(request.url) === '') return void unsupported.add('requests without a URL')
+    const credentials = credentialsOf(fieldsOf(auth), unsupported)
+    steps.push({ ...requestOf(request, credentials, place), declared, hints: hintsIn(scripts.join('\n')) })
   }
   walk(unwrapped(value), '', undefined, () => undefined)
   if (steps.length === 0) throw new InputError(`${name}, at item`, 'there is no request')
@@ -95,8 +77,36 @@ export function readCollection(
   return { steps, notes }
 }
 
+function requestOf(
+  request: Fields,
+  { query, ...credentials }: Record<string, string>,
+  place: string,
+): Omit<Step, 'declared' | 'hints'> {
+  const url = urlOf(request.url)
+  const method = textIn(request.method ?? 'GET').toUpperCase()
+  if (!/^[A-Z]+$/.test(method))
+    throw new InputError(`${place}.request.method`, 'expected a method such as GET')
+  const { type, body } = ['GET', 'HEAD'].includes(method) ? {} : bodyOf(fieldsOf(request.body))
+  const headers = pairsIn(request.header)
+    .map(([key, one]) => [key.trim().toLowerCase(), one] as const)
+    .filter(([key]) => HEADER_NAME.test(key) && !TRANSPORT_HEADERS.includes(key))
+  return {
+    place,
+    method,
+    url: query === undefined ? url : `${url}${url.includes('?') ? '&' : '?'}${query}`,
+    headers: {
+      ...(type && { 'content-type': type }),
+      ...credentials,
+      ...Object.fromEntries(headers),
+      ...(typeof body === 'object' && { 'content-type': type! }),
+    },
+    body,
+    inPath: new Map(pairsIn(fieldsOf(request.url).variable).filter(([, one]) => !TYPE_AS_VALUE.test(one))),
+  }
+}
+
 function urlOf(url: unknown): string {
-  if (!isRecord(url)) return textIn(url).trim()
+  if (!isObject(url)) return textIn(url).trim()
   if (url.host === undefined && url.path === undefined) return textIn(url.raw).trim()
   const joined = (parts: unknown, separator: string): string =>
     [parts]
@@ -134,7 +144,7 @@ function bodyOf(body: Fields): { type?: string; body?: string | Fields } {
   // The app removes comments from JSON.
   return {
     type: 'application/json',
-    body: raw.replace(/("(?:[^"\\\n]|\\.)*")|\/\/.*|\/\*[^]{0,5000}?\*\//g, '$1'),
+    body: raw.replace(STRING_OR_COMMENT, '$1'),
   }
 }
 

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path'
-import { InputError, shown } from '../../engine/input/index.js'
+import { InputError, isObject, shown } from '../../engine/input/index.js'
 import { isInside, nameOf, parsed, sizeOf, textOf } from './documents.js'
-import { type Fields, isRecord } from './operation.js'
+import { type Fields } from './operation.js'
 
 /** A parsed document. */
 export interface Document {
@@ -69,7 +69,7 @@ export class References {
   private follow(start: Place): Place {
     const chain = new Map<unknown, string>()
     let at = start
-    while (isRecord(at.value) && typeof at.value.$ref === 'string') {
+    while (isObject(at.value) && typeof at.value.$ref === 'string') {
       if (chain.has(at.value)) {
         const loop = [...chain.values()].slice(0, 5).map((one) => shown(one))
         throw errorAt(start, `$ref leads in a circle and never to a value: ${loop.join(' → ')}`)
@@ -128,7 +128,7 @@ const errorAt = ({ document, keys }: Place, cause: string): InputError =>
 /** OpenAPI 3.1 allows keywords beside `$ref`. */
 function withSiblings({ $ref: _, ...siblings }: Fields, target: unknown): unknown {
   const matters = ['example', 'examples', 'default', 'readOnly'].some((key) => key in siblings)
-  return matters && isRecord(target) && !('in' in target) ? { ...siblings, allOf: [target] } : target
+  return matters && isObject(target) && !('in' in target) ? { ...siblings, allOf: [target] } : target
 }
 
 function unescaped(text: string): string {

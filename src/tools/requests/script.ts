@@ -1,55 +1,25 @@
 import { refuseManyRoutes } from './documents.js'
-import { asBytes, encoded, escaped, IMAGE } from './encoding.js'
+import { asBytes, type Body, encoded, escaped, IMAGE } from './encoding.js'
 import { tokensIn } from './mails.js'
 import { contextOf } from './memory.js'
-import {
-  type Credential,
-  type Fields,
-  isReading,
-  isSuccess,
-  jsonIn,
-  type Operation,
-  type Parameter,
-  plain,
-  singular,
-  textIn,
-} from './operation.js'
+import { isReading, isSuccess, jsonIn, type Operation, plain, textIn } from './operation.js'
 import { Player } from './player.js'
-import { roleOf } from './roles.js'
+import { isEntry, isShared, roleOf, usesMail } from './roles.js'
+import { when } from './rules.js'
 import type { HttpAnswer, HttpRequest, RequestOptions, Session, Source } from './source.js'
-import { hostAndRest, toldApart, withPath } from './step-urls.js'
+import { toldApart, withPath } from './step-urls.js'
+import { mapped, type Prepared, prepared, type Step, UPLOAD } from './steps.js'
 import { User } from './user.js'
-import { FILE } from './values.js'
 import { expanded, generated, valueAt, VARIABLE, wordOf } from './variables.js'
+import { LINK_VARIABLE, MAILED, REFRESH_TOKEN, TOKEN, TOKEN_VARIABLE } from './words/fields.js'
 
-/** A request of a Postman collection or a `.http` file. Its texts may contain variables. */
-export interface Step {
-  /** Its place in messages. */
-  readonly place: string
-  /** The name by which later steps refer to its answer. */
-  readonly name?: string
-  readonly method: string
-  readonly url: string
-  /** Names are in lower case. */
-  readonly headers: Readonly<Record<string, string>>
-  /** A text, or the fields of a form. */
-  readonly body?: string | Fields
-  /** The values of parameters such as `:id`. */
-  readonly inPath?: ReadonlyMap<string, string>
-  /** Returns the value that the document gives a variable at this step. */
-  readonly declared: (name: string) => string | undefined
-  /** The variables that it sets, with the paths of their values in its answer. */
-  readonly hints: ReadonlyMap<string, readonly string[]>
-}
-
-/** Stands for an image in a multipart body that is written as text. */
-export const UPLOAD = '\0image\0'
-
-interface Prepared extends Step {
-  readonly operation: Operation
-  /** The path and the query. */
-  readonly target: string
-}
+const COLON_PARAMETER = /(?<=\/):(\w+)(?=[/?]|$)/g
+/** Matches a name and a password after `Basic`, which both clients encode. */
+const BASIC_PAIR = /^Basic +(\S*[ :].*)$/
+/** Matches a variable such as `$guid`, but none that reads the environment. */
+const GENERATED = /^\$(?!processEnv|dotenv|env\.)/
+/** Matches a variable such as `login.response.body.$.token`. */
+const FROM_ANSWER = /^([^.]+)\.response\.(body|headers)\.?(.*)$/
 
 /**
  * Returns a source that sends the steps as they are written. Routes that fail are then treated like those of an OpenAPI document.
@@ -73,103 +43,6 @@ export function scriptSource(
     play: (session) => new Script(session, all, options).play(),
   }
 }
-
-function prepared(step: Step): Prepared {
-  const { method, headers, place } = step
-  const fixed = (text: string): string => expanded(text, (name) => step.declared(name) || undefined, place)
-  for (const text of [step.url, ...Object.values(headers)]) fixed(text)
-  const [host, rest] = hostAndRest(step.url)
-  const isHost = /\{\{|[.:]|^localhost$|^$/.test(host)
-  const target = (isHost ? rest : `/${host}${rest}`).replace(/^\/?/, '/')
-  const [written, query = ''] = target.split(/\?(.*)/s)
-  const parameters: Parameter[] = []
-  const parts = written.split('/').map((part, i, all) => {
-    const [variable] = [...part.matchAll(VARIABLE)].map(([, name]) => name)
-    const value = fixed(step.inPath?.get(part.slice(1)) ?? part)
-    if (/^(api)?(prefix|version|base(path|url)?|path)$/.test(plain(variable ?? '')) && !value.includes('{{'))
-      return value
-    const isId = /^(\d+|[\da-f]{24}|[\da-f]{8}-[\da-f-]{27})$/i.test(part)
-    if (!isId && variable === undefined && !/^:\w+$/.test(part)) return part.replace(/[{}]/g, escaped)
-    const word = isId ? 'id' : wordOf(variable ?? part)
-    const name = parameters.some((one) => one.name === word)
-      ? `${singular(all[i - 1])}${word.replace(/^./, (c) => c.toUpperCase())}`
-      : word
-    parameters.push({ name, place: 'path', schema: /\{\{|^:/.test(value) ? {} : { example: value } })
-    return `{${name}}`
-  })
-  const isCredential = (name: string): boolean => /^authorization$|^(x-)?(auth|access)?-?token$/.test(name)
-  const examples = (from: Iterable<[string, string]>, where: 'query' | 'header'): Parameter[] =>
-    [...from].map(([name, value]) => ({
-      name,
-      place: where,
-      schema: value.includes('{{') ? {} : { example: value },
-    }))
-  const others = Object.entries(headers).filter(
-    ([name]) => !isCredential(name) && !/^(content-type|cookie)$/.test(name),
-  )
-  parameters.push(
-    ...examples(new URLSearchParams(fixed(query)), 'query'),
-    ...examples(
-      others.map(([name, value]) => [name, fixed(value)]),
-      'header',
-    ),
-  )
-  const credentials = Object.keys(headers)
-    .filter(isCredential)
-    .map((name): Credential => {
-      const prefix = /^(\w+ )?/.exec(fixed(headers[name]))![0]
-      return { place: prefix === 'Basic ' ? 'basic' : 'header', name, prefix }
-    })
-  const path = parts.join('/')
-  const servers = isHost ? [fixed(host).replace(VARIABLE, '')] : []
-  const operation = {
-    route: `${method} ${path}`,
-    method,
-    path,
-    servers,
-    parameters,
-    credentials,
-    body: bodyOf(step, fixed),
-  }
-  return { ...step, operation, target }
-}
-
-/** Returns a body as an example. A value with an unknown variable becomes null, unless it is an id. */
-function bodyOf({ body, headers }: Step, fixed: (text: string) => string): Operation['body'] {
-  if (body === undefined) return undefined
-  const type = fixed(headers['content-type'] ?? 'application/json')
-  const text = typeof body === 'string' ? fixed(body) : ''
-  if (typeof body === 'string' && type.includes('multipart')) return undefined
-  const form =
-    typeof body !== 'string'
-      ? body
-      : type.includes('urlencoded')
-        ? Object.fromEntries(new URLSearchParams(text))
-        : undefined
-  const json = (form === undefined ? text : JSON.stringify(mapped(form, fixed))).replace(
-    /"(?:[^"\\]|\\.)*"|\{\{[^{}]*\}\}/g,
-    (part) => (part.includes('{{') && !/^"\{\{[^{}]*id\}\}"$/i.test(part) ? 'null' : part),
-  )
-  const files = Object.entries(form ?? {}).flatMap(([name, one]) =>
-    one === FILE ? [[name, { type: 'file' }] as const] : [],
-  )
-  const example = jsonIn(json) ?? text
-  return { type, schema: { example, ...(files.length > 0 && { properties: Object.fromEntries(files) }) } }
-}
-
-const mapped = (form: Fields, change: (text: string) => string): Fields =>
-  Object.fromEntries(
-    Object.entries(form).map(([name, one]) => [
-      name,
-      one === FILE
-        ? one
-        : [one]
-            .flat()
-            .map(textIn)
-            .map(change)
-            .reduce<unknown>((all, item) => (all === undefined ? item : [all, item].flat()), undefined),
-    ]),
-  )
 
 /** One run through the steps. */
 class Script {
@@ -200,27 +73,15 @@ class Script {
   }
 
   private async send(step: Prepared): Promise<void> {
-    const { operation, name, hints } = step
-    const { users } = this.player
+    const { operation, name } = step
     const role = roleOf(operation)
-    const isAccount = role === 'sign-up' || role === 'login'
-    this.mailed =
-      role === 'confirm' || role === 'reset'
-        ? tokensIn(await this.session.sent(), textIn(this.user.valueFor('email')), role === 'reset')
-        : []
+    this.mailed = usesMail(role)
+      ? tokensIn(await this.session.sent(), textIn(this.user.valueFor('email')), role === 'reset')
+      : []
     const { request, data } = this.requestOf(step)
-    const texts = Object.values(request.headers).join('\n')
-    const sender =
-      users.find((one) => one.tokens.some((token) => texts.includes(token))) ??
-      (this.user.cookies.size > 0 ? this.user : undefined)
-    const isShared = sender?.isLoggedIn === true && /^(create|update|finish|spoil)$/.test(role)
-    if (isShared && users.length < 2) await this.player.enrol()
-    const other = isShared ? users.find((one) => one !== sender && one.isLoggedIn) : undefined
-    const variants = [
-      ...(sender && other ? [asOther(request, sender, other)] : []),
-      ...(isReading(request) ? [] : this.player.freshFor(operation, request, sender ?? this.user)),
-    ]
-    const isUndone = /^(spoil|refresh|reset)$/.test(role)
+    const sender = this.senderOf(request)
+    const variants = await this.variantsOf(operation, request, sender)
+    const isUndone = ['spoil', 'refresh', 'reset'].includes(role)
     const answer = await this.player.addresses.send(
       operation,
       { ...request, ...(sender && { user: sender.label }) },
@@ -230,16 +91,37 @@ class Script {
     if (!isSuccess(answer)) return
     this.player.skip(operation)
     if (isUndone) return
-    if (isAccount) this.user = this.accountOf(data, answer)
-    this.player.learn(
-      operation,
-      { data, inPath: {} },
-      answer,
-      isAccount ? this.user : (sender ?? this.user),
-      isAccount,
-    )
+    if (isEntry(role)) this.user = this.accountOf(data, answer)
+    const user = isEntry(role) ? this.user : (sender ?? this.user)
+    this.player.learn(operation, { data, inPath: {} }, answer, user, isEntry(role))
+    this.follow(step.hints, answer)
+  }
+
+  /** Returns the user whose credentials a request has. */
+  private senderOf({ headers }: HttpRequest): User | undefined {
+    const texts = Object.values(headers).join('\n')
+    const owner = this.player.users.find((one) => one.tokens.some((token) => texts.includes(token)))
+    return owner ?? (this.user.cookies.size > 0 ? this.user : undefined)
+  }
+
+  private async variantsOf(
+    operation: Operation,
+    request: HttpRequest,
+    sender: User | undefined,
+  ): Promise<HttpRequest[]> {
+    const { users } = this.player
+    const needsOther = sender?.isLoggedIn === true && isShared(roleOf(operation))
+    if (needsOther && users.length < 2) await this.player.enrol()
+    const other = needsOther ? users.find((one) => one !== sender && one.isLoggedIn) : undefined
+    return [
+      ...(sender && other ? [asOther(request, sender, other)] : []),
+      ...(isReading(request) ? [] : this.player.freshFor(operation, request, sender ?? this.user)),
+    ]
+  }
+
+  private follow(hints: Step['hints'], { json }: HttpAnswer): void {
     for (const [variable, path] of hints) {
-      const value = valueAt(answer.json, path)
+      const value = valueAt(json, path)
       if (value !== undefined) this.variables.set(variable, value)
     }
   }
@@ -261,31 +143,18 @@ class Script {
     const fill = (text: string): string =>
       expanded(text, (name) => this.valueOf(name, step), step.place).replaceAll(BRACES, '{{')
     const target = step.target.replace(
-      /(?<=\/):(\w+)(?=[/?]|$)/g,
+      COLON_PARAMETER,
       (_, name: string) => step.inPath?.get(name) || `{{${name}}}`,
     )
     const headers = Object.fromEntries(
       Object.entries(step.headers).map(([name, value]) => [name, fill(value)]),
     )
-    // Both clients encode a name and a password that follow `Basic`.
-    const [, pair] = /^Basic +(\S*[ :].*)$/.exec(headers.authorization ?? '') ?? []
+    const [, pair] = BASIC_PAIR.exec(headers.authorization ?? '') ?? []
     if (pair !== undefined)
       headers.authorization = `Basic ${btoa(asBytes(pair.includes(':') ? pair : pair.replace(/ +/, ':')))}`
     const parts = { header: {}, query: {}, cookie: {} }
     this.user.sign(parts, [])
-    const type = headers['content-type'] ?? 'application/json'
-    const data = typeof body === 'object' ? mapped(body, fill) : undefined
-    const text = typeof body === 'string' ? fill(body) : undefined
-    const content =
-      text === undefined
-        ? data && encoded(type, data)
-        : type.includes('multipart')
-          ? {
-              type,
-              body: `${asBytes(text).replace(/\r?\n/g, '\r\n').replaceAll(UPLOAD, IMAGE)}\r\n`,
-              isBinary: true,
-            }
-          : { type, body: text }
+    const { content, data } = contentOf(body, headers['content-type'] ?? 'application/json', fill)
     const request = {
       route: operation.route,
       method,
@@ -300,51 +169,47 @@ class Script {
       ...(content && { body: content.body }),
       ...(content?.isBinary && { isBinary: true }),
     }
-    const form = type.includes('urlencoded') ? Object.fromEntries(new URLSearchParams(text)) : undefined
-    return { request, data: data ?? form ?? jsonIn(text ?? '') }
+    return { request, data }
   }
 
   private valueOf(name: string, step: Prepared): string {
+    const key = plain(name.startsWith('$') ? wordOf(name) : name)
+    const given = Object.entries(this.options.values ?? {}).find(([one]) => plain(one) === key)
+    const taken = given?.[1] ?? this.variables.get(name) ?? this.answered(name)
+    if (taken !== undefined) return inert(String(taken))
+    if (GENERATED.test(name)) return generated(name, this.player.values)
+    const declared = step.declared(name) || undefined
+    const token = this.tokenFor(name, step)
+    if (token !== undefined && !declared?.includes('{{')) return inert(token)
+    return declared === undefined ? this.guessed(name, step) : this.fixed(declared, step)
+  }
+
+  /** Returns the token of this run for a variable. A token in a document has expired. */
+  private tokenFor(name: string, { target, body }: Prepared): string | undefined {
+    const word = wordOf(name)
+    const isSent = target.concat(JSON.stringify(body)).includes(name)
+    if ((TOKEN.isIn(word) || MAILED.isIn(word)) && this.mailed.length > 0 && isSent) return this.mailed[0]
+    return REFRESH_TOKEN.isIn(word) ? this.user.refreshToken : when(TOKEN_VARIABLE.is(word), this.user.token)
+  }
+
+  /** Returns a declared value. It keeps its random part, so that a login finds the user who has signed up. */
+  private fixed(declared: string, step: Prepared): string {
+    const kept =
+      this.kept.get(declared) ??
+      declared.replace(VARIABLE, (whole, inner: string) =>
+        inner.startsWith('$') ? this.valueOf(inner, step) : whole,
+      )
+    this.kept.set(declared, kept)
+    return kept
+  }
+
+  /** Returns a value for a variable that has none: from an answer, or a new one. */
+  private guessed(name: string, { operation: { path } }: Prepared): string {
     const { values, memory } = this.player
     const word = wordOf(name)
-    const key = plain(word)
-    const given = Object.entries(this.options.values ?? {}).find(
-      ([one]) => plain(one) === (name.startsWith('$') ? key : plain(name)),
-    )
-    const taken = this.variables.get(name) ?? this.answered(name)
-    if (given !== undefined || taken !== undefined)
-      return inert(given === undefined ? taken! : String(given[1]))
-    if (/^\$(?!processEnv|dotenv|env\.)/.test(name)) return generated(name, values)
-    const declared = step.declared(name) || undefined
-    // A token in a document has expired.
-    const token = /refresh/.test(key)
-      ? this.user.refreshToken
-      : /^(access|auth|bearer|jwt|user)?token$|^jwt$/.test(key)
-        ? this.user.token
-        : undefined
-    const fresh =
-      /token|hash|code|otp/.test(key) &&
-      this.mailed.length > 0 &&
-      step.target.concat(JSON.stringify(step.body)).includes(name)
-        ? this.mailed[0]
-        : token
-    if (fresh !== undefined && !declared?.includes('{{')) return inert(fresh)
-    if (declared !== undefined) {
-      // A variable keeps its random part, so that a login finds the user who has signed up.
-      const kept =
-        this.kept.get(declared) ??
-        declared.replace(VARIABLE, (whole, inner: string) =>
-          inner.startsWith('$') ? this.valueOf(inner, step) : whole,
-        )
-      this.kept.set(declared, kept)
-      return kept
-    }
-
-    const isLink = /(id|slug|code|token|key|number)$/.test(key) || step.operation.path.includes(`{${word}}`)
+    const isLink = LINK_VARIABLE.test(plain(word)) || path.includes(`{${word}}`)
     const [linked] =
-      isLink && !this.kept.has(name)
-        ? memory.find(word, contextOf(step.operation.path, word), this.user.label)
-        : []
+      isLink && !this.kept.has(name) ? memory.find(word, contextOf(path, word), this.user.label) : []
     if (linked !== undefined) return inert(String(linked))
     const value = this.kept.get(name) ?? generated(name, values)
     if (!isLink) this.kept.set(name, value)
@@ -353,13 +218,33 @@ class Script {
 
   /** Returns the value of a variable such as `login.response.body.$.token`. */
   private answered(name: string): string | undefined {
-    const [, request, part, path] = /^([^.]+)\.response\.(body|headers)\.?(.*)$/.exec(name) ?? []
+    const [, request, part, path] = FROM_ANSWER.exec(name) ?? []
     const answer = this.answers.get(request)
     if (answer === undefined) return undefined
     if (part === 'headers') return [answer.headers[path.toLowerCase()]].flat()[0]
     const keys = path.match(/[^$.[\]'"*]+/g) ?? []
     return keys.length === 0 ? answer.text : valueAt(answer.json, keys)
   }
+}
+
+/** Returns a body with the values of its variables, and its fields. */
+function contentOf(
+  body: Step['body'],
+  type: string,
+  fill: (text: string) => string,
+): { content?: Body; data: unknown } {
+  if (typeof body === 'object') {
+    const data = mapped(body, fill)
+    return { content: encoded(type, data), data }
+  }
+  const text = body && fill(body)
+  const data = type.includes('urlencoded')
+    ? Object.fromEntries(new URLSearchParams(text))
+    : jsonIn(text ?? '')
+  if (text === undefined) return { data }
+  if (!type.includes('multipart')) return { content: { type, body: text }, data }
+  const bytes = asBytes(text).replace(/\r?\n/g, '\r\n').replaceAll(UPLOAD, IMAGE)
+  return { content: { type, body: `${bytes}\r\n`, isBinary: true }, data }
 }
 
 /** Text from a service is not searched for variables. */

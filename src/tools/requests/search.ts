@@ -4,9 +4,18 @@ import { InputError } from '../../engine/input/index.js'
 import { parsed, sizeOf, textOf } from './documents.js'
 import { fieldsOf, jsonIn } from './operation.js'
 import type { Document } from './references.js'
+import { collected, type Decision, when } from './rules.js'
 import type { RequestOptions, Session } from './source.js'
+import {
+  DOCUMENT_MARK,
+  DOCUMENT_PATH,
+  DOCUMENT_TOOL,
+  EXPRESS_PAGE,
+  NEST_PAGE,
+  RELATIVE_DOCUMENT_PATH,
+  SKIPPED,
+} from './words/files.js'
 
-const SKIPPED = /^(\.(?!postman).*|node_modules|dist|build|out|coverage|vendor|fixtures|seedbed-failures)$/
 /** The largest numbers of files that are listed, of files of each kind that are read, and of paths that are tried at one origin. */
 const [MOST_LISTED, MOST_READ, MOST_PATHS] = [20_000, 2000, 40]
 const USUAL = [
@@ -20,6 +29,14 @@ const USUAL = [
 ]
 /** swagger-ui-express serves its document in this script. */
 const SCRIPT = '/swagger-ui-init.js'
+const SCRIPT_OPTIONS = /\b(?:var|let|const) options = (\{\n[^]*?\n\s*\});\n/
+const VERSION_FIELD = /["']?(openapi|swagger)["']? *: *["']?\d/
+const DATA_FILE = /(?<!lock|package|tsconfig)\.(json|ya?ml)$/i
+const SOURCE_FILE = /(?<![.-](test|spec|min|d|scenario))\.[cm]?[jt]s$/
+/** A file with such a name is reported if it is too large to be read. */
+const NAMED_AS_DOCUMENT = /(openapi|swagger|postman)[^/\\]*$/i
+
+const isPage = (text: string): boolean => text.trimStart().startsWith('<')
 
 /** Returns the files in a folder and below it, nearest first, without builds and installed packages. */
 export function filesIn(folder: string): string[] {
@@ -49,15 +66,10 @@ export const isHttpFile = (file: string): boolean => /\.(http|rest)$/i.test(file
 
 /** Returns the files that look like OpenAPI documents, Postman collections or environments, or `.http` files. */
 export function documentsAmong(files: readonly string[]): string[] {
-  const mark =
-    /(^|[{,\s])["']?(openapi|swagger)["']? *: *["']?[23](\.\d+){0,2}["']? *([,}#]|$)|schema\.(get)?postman\.com|"_postman_variable_scope"/m
-  const settings = files
-    .filter((file) => /(?<!lock|package|tsconfig)\.(json|ya?ml)$/i.test(file))
-    .slice(0, MOST_READ)
-  const isHuge = (file: string): boolean =>
-    /(openapi|swagger|postman)[^/\\]*$/i.test(file) && (sizeOf(file) ?? 0) > 1e7
+  const settings = files.filter((file) => DATA_FILE.test(file)).slice(0, MOST_READ)
+  const isHuge = (file: string): boolean => NAMED_AS_DOCUMENT.test(file) && (sizeOf(file) ?? 0) > 1e7
   return [
-    ...settings.filter((file) => isHuge(file) || mark.test(textOrNothing(file, 1e7))),
+    ...settings.filter((file) => isHuge(file) || DOCUMENT_MARK.test(textOrNothing(file, 1e7))),
     ...files.filter(isHttpFile),
   ]
 }
@@ -65,9 +77,28 @@ export function documentsAmong(files: readonly string[]): string[] {
 /** Returns the texts of the source files that may serve a document. */
 export const codeAmong = (files: readonly string[]): string[] =>
   files
-    .filter((file) => /(?<![.-](test|spec|min|d|scenario))\.[cm]?[jt]s$/.test(file))
+    .filter((file) => SOURCE_FILE.test(file))
     .slice(0, MOST_READ)
     .map((file) => textOrNothing(file, 200_000))
+
+const servedBy = (name: string, mark: RegExp, ...ends: string[]): Decision<readonly string[], string[]> => ({
+  name,
+  reason: 'It serves the document at a fixed place below its page.',
+  decide: (code) =>
+    when(
+      code.some((text) => mark.test(text)),
+      ends,
+    ),
+})
+
+/** Finds what follows the path of a page in the path of its document. */
+export const DOCUMENT_ENDS = [
+  servedBy('swagger-ui-express', /swagger-ui-express/, SCRIPT),
+  servedBy('NestJS', /@nestjs\/swagger/, '-json'),
+  servedBy('Fastify or Elysia', /fastify.swagger|elysia/, '/json'),
+  servedBy('Redoc', /redoc/i, '/swagger.json', '/openapi.json'),
+  servedBy('own route', DOCUMENT_TOOL, ''),
+]
 
 /** Returns the paths at which a service with this code may serve its OpenAPI document, the most likely first. */
 export function documentPaths(code: readonly string[]): string[] {
@@ -75,28 +106,13 @@ export function documentPaths(code: readonly string[]): string[] {
     texts.flatMap((text) =>
       [...text.matchAll(pattern)].map(([, path]) => `/${path}`.replace(/\/+/g, '/').replace(/\/$/, '')),
     )
-  const related = code.filter((text) => /swagger|openapi|docs/i.test(text))
-  const uses = (pattern: RegExp): boolean => related.some((text) => pattern.test(text))
-  const named = found(
-    /['"`](\/(?:[\w-]+\/){0,3}[\w.-]{0,30}(?:docs?|documentation|swagger|openapi|explorer)(?:[/.-][\w./-]{0,30})?)['"`]/gi,
-    related,
-  )
-  named.push(
-    ...found(
-      /['"`]((?:api\/)?(?:v\d\/)?(?:api-?)?(?:docs?|documentation|swagger))['"`]/g,
-      related.filter((text) => /swagger/i.test(text)),
-    ),
-  )
-  const ends = [
-    ...(uses(/swagger-ui-express/) ? [SCRIPT] : []),
-    ...(uses(/@nestjs\/swagger/) ? ['-json'] : []),
-    ...(uses(/fastify.swagger|elysia/) ? ['/json'] : []),
-    ...(uses(/redoc/i) ? ['/swagger.json', '/openapi.json'] : []),
-    ...(uses(/swagger|openapi/i) ? [''] : []),
-  ]
+  const related = code.filter((text) => DOCUMENT_TOOL.test(text) || text.toLowerCase().includes('docs'))
+  const tools = related.filter((text) => DOCUMENT_TOOL.test(text))
+  const named = [...found(DOCUMENT_PATH, related), ...found(RELATIVE_DOCUMENT_PATH, tools)]
+  const ends = collected(DOCUMENT_ENDS, related)
   const own = [
-    ...found(/SwaggerModule\.setup\(\s*['"`]([\w/-]+)/g, related).map((path) => `${path}-json`),
-    ...found(/\.use\(\s*['"`]([\w/-]+)['"`],[^;]{0,100}?\.serve/g, related).map((path) => path + SCRIPT),
+    ...found(NEST_PAGE, related).map((path) => `${path}-json`),
+    ...found(EXPRESS_PAGE, related).map((path) => path + SCRIPT),
     ...named.filter((path) => /\.(json|ya?ml)$/.test(path)),
     ...ends.flatMap((end) =>
       [...named.filter((path) => !path.includes('.')), ...(end === '' ? [] : ['/docs', '/api-docs'])].map(
@@ -118,7 +134,7 @@ export interface Served {
 }
 
 export const holdsDocument = ({ status, text }: Served): boolean =>
-  status === 200 && !/^\s*</.test(text) && /["']?(openapi|swagger)["']? *: *["']?\d/.test(text)
+  status === 200 && !isPage(text) && VERSION_FIELD.test(text)
 
 /** Returns the answers to these URLs, or the first document of each origin. Runs in the simulation. */
 export async function fetchDocuments(
@@ -137,23 +153,7 @@ export async function fetchDocuments(
   }
   const served: Served[] = []
   if ('urls' in wanted) {
-    for (const url of wanted.urls) {
-      const { origin, hostname, pathname, search } = new URL(url)
-      const origins = /^(localhost|127\.0\.0\.1)$/.test(hostname)
-        ? session.origins
-        : session.origins.filter((one) => new URL(one).origin === origin)
-      let answer: Served = { url, status: -1, text: session.origins.join(', ') }
-      for (const one of origins) {
-        if (!holdsDocument(answer)) answer = await get(one + pathname + search)
-        // The URL may be that of the page that shows the document.
-        for (const end of [SCRIPT, '-json', '/json']) {
-          if (holdsDocument(answer) || answer.status >= 400 || /^\s*\{/.test(answer.text)) break
-          const other = await get(one + pathname.replace(/\/$/, '') + end)
-          if (holdsDocument(other)) answer = other
-        }
-      }
-      served.push(answer)
-    }
+    for (const url of wanted.urls) served.push(await fetchNamed(url, session.origins, get))
     return served
   }
   for (const origin of session.origins)
@@ -163,6 +163,29 @@ export async function fetchDocuments(
       if (holdsDocument(answer) || answer.status === 0) break
     }
   return served
+}
+
+/** Returns the answer to a URL that the options name. `localhost` stands for each origin of the service. */
+async function fetchNamed(
+  url: string,
+  all: readonly string[],
+  get: (url: string) => Promise<Served>,
+): Promise<Served> {
+  const { origin, hostname, pathname, search } = new URL(url)
+  const origins = ['localhost', '127.0.0.1'].includes(hostname)
+    ? all
+    : all.filter((one) => new URL(one).origin === origin)
+  let answer: Served = { url, status: -1, text: all.join(', ') }
+  for (const one of origins) {
+    if (!holdsDocument(answer)) answer = await get(one + pathname + search)
+    // The URL may be that of the page that shows the document.
+    for (const end of [SCRIPT, '-json', '/json']) {
+      if (holdsDocument(answer) || answer.status >= 400 || answer.text.trimStart().startsWith('{')) break
+      const other = await get(one + pathname.replace(/\/$/, '') + end)
+      if (holdsDocument(other)) answer = other
+    }
+  }
+  return answer
 }
 
 /** @throws InputError when the answer is no document */
@@ -177,9 +200,9 @@ export function documentIn({ url, status, text }: Served): Document {
       url,
       status === 0 ? 'the service does not answer' : `the service answers with status ${status}`,
     )
-  if (/^\s*</.test(text))
+  if (isPage(text))
     throw new InputError(url, 'the service answers with a page; name the URL of its JSON or YAML')
-  const options = /\b(?:var|let|const) options = (\{\n[^]*?\n\s*\});\n/.exec(text.replaceAll('\r', ''))?.[1]
+  const options = SCRIPT_OPTIONS.exec(text.replaceAll('\r', ''))?.[1]
   if (!url.endsWith(SCRIPT) || options === undefined)
     return { name: url, value: parsed(url, text.replace(/^\uFEFF/, '')) }
   // The options after the document may contain functions.

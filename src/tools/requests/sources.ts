@@ -19,6 +19,8 @@ import {
 } from './search.js'
 import type { RequestOptions, Session, Source } from './source.js'
 import { visitorsSource } from './visitors.js'
+import { DOCUMENT_TOOL, PRODUCTION } from './words/files.js'
+import { API_PREFIX } from './words/routes.js'
 
 /** The service whose requests are wanted. */
 export interface Site {
@@ -32,6 +34,7 @@ export interface Site {
 
 /** The largest number of documents that are used if none is named. */
 const MOST_FOUND = 10
+const WRITING_METHOD = /\b(post|put|patch|delete)\b/i
 
 /**
  * Reads the documents that the options name, or searches for some.
@@ -68,7 +71,7 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
   const hasOpenApi = written.some((one) => reader.forms.get(one) === 'openapi')
   const code = hasOpenApi ? [] : codeAmong(files)
   // A document that is generated from the code has more routes than a collection.
-  const mayServe = written.length === 0 || code.some((text) => /swagger|openapi/i.test(text))
+  const mayServe = written.length === 0 || code.some((text) => DOCUMENT_TOOL.test(text))
   const paths = documentPaths(code)
   const answers = mayServe ? await site.visit((session) => fetchDocuments(session, { paths }, options)) : []
   const served = answers.flatMap((one) =>
@@ -105,7 +108,10 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
 
 /** Returns a text that is equal for the names that different documents give one route. */
 export const routeKey = (route: string): string =>
-  route.replace(/\{[^}]*\}/g, '{}').replace(/ (\/api)?(\/v\d+)?|\/$/g, '')
+  route
+    .replace(/\{[^}]*\}/g, '{}')
+    .replace(/\/$/, '')
+    .replace(API_PREFIX, '')
 
 /** Leaves out documents that mostly repeat the routes of earlier ones. */
 function distinct(sources: readonly Source[]): Source[] {
@@ -141,7 +147,7 @@ class Reader {
     } catch (error) {
       if (this.isNamed || !(error instanceof InputError)) throw error
       this.errors.push(error)
-      if (/\b(post|put|patch|delete)\b/i.test(text())) this.unread.push(error.field)
+      if (WRITING_METHOD.test(text())) this.unread.push(error.field)
       return []
     }
   }
@@ -158,7 +164,7 @@ class Reader {
       .filter(({ name, value }) => {
         const variables = isOpenApi(value) || isCollection(value) ? undefined : environmentIn(value)
         // The secrets of production are of no use in a simulation.
-        if (this.isNamed || !/prod|stag/i.test(name))
+        if (this.isNamed || !PRODUCTION.isIn(name))
           for (const [key, one] of variables ?? []) this.environment.set(key, one)
         return variables === undefined
       })

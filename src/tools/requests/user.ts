@@ -1,9 +1,11 @@
 import { getSetCookies, Headers } from 'undici'
 import { type Credential, fieldsOf, isScalar, plain, type Scalar, textIn } from './operation.js'
-import { IDENTITY, PASSWORD } from './roles.js'
 import type { HttpAnswer } from './source.js'
+import { ACCESS, CSRF, JWT, SELF } from './words/answers.js'
+import { IDENTITY, PASSWORD } from './words/fields.js'
 
-const ACCESS = /^(access|auth|authentication|session|bearer|jwt|user|api|id)?token$|^(jwt|access|apikey)$/
+const TOKEN_HEADERS = ['authorization', 'x-auth-token', 'x-access-token', 'auth-token']
+const NEGATIVE_AGE = /(;\s*max-age\s*=\s*)-\d+/gi
 
 /** Returns the scalars in a value with the plain names of their fields and of the objects around them, the outermost first. */
 function leavesOf(value: unknown, parent = '', depth = 0): { key: string; parent: string; value: Scalar }[] {
@@ -17,7 +19,7 @@ function leavesOf(value: unknown, parent = '', depth = 0): { key: string; parent
 /** Parses a `Set-Cookie` header. `Max-Age` takes precedence over `Expires` (RFC 6265, section 5.3). An empty value ends a cookie too. */
 function cookieIn(line: string): { name: string; value: string; end: number } | undefined {
   // undici ignores a negative `Max-Age`, which means the same as 0. It returns null for an invalid cookie.
-  const header = line.replace(/(;\s*max-age\s*=\s*)-\d+/gi, (_, name: string) => `${name}0`)
+  const header = line.replace(NEGATIVE_AGE, (_, name: string) => `${name}0`)
   const cookie = getSetCookies(new Headers({ 'set-cookie': header })).at(0)
   if (!cookie) return undefined
   const { name, value, maxAge, expires } = cookie
@@ -50,7 +52,7 @@ export class User {
   }
 
   get isLoggedIn(): boolean {
-    return this.token !== undefined || [...this.cookies.keys()].some((name) => !/[cx]srf/i.test(name))
+    return this.token !== undefined || [...this.cookies.keys()].some((name) => !CSRF.test(name))
   }
 
   /** Returns its value for a field of a login. */
@@ -71,7 +73,7 @@ export class User {
       ...leavesOf(sent),
       ...leavesOf(json).filter(({ key }) => !PASSWORD.test(key)),
     ]) {
-      const isOwn = /^(|data|result|user|account|customer|profile)$/.test(parent)
+      const isOwn = SELF.test(parent)
       const name = PASSWORD.test(key) ? 'password' : key === 'userid' ? 'id' : key
       const isKept = name === 'password' || name === 'id' || IDENTITY.test(name)
       if (isOwn && isKept && !this.fields.has(name)) this.fields.set(name, value)
@@ -87,22 +89,18 @@ export class User {
     const leaves = leavesOf(json).filter(({ value }) => typeof value === 'string' && value !== '')
     const find = (test: (key: string, parent: string) => boolean): string | undefined =>
       leaves.find(({ key, parent }) => test(key, parent))?.value as string | undefined
-    this.csrfToken = find((key) => /[cx]srf/.test(key)) ?? (textIn(headers['x-csrf-token']) || this.csrfToken)
+    this.csrfToken = find((key) => CSRF.test(key)) ?? (textIn(headers['x-csrf-token']) || this.csrfToken)
     if (!hasTokens) return
     const token =
       find((key) => key === 'accesstoken') ??
-      find((key, parent) => ACCESS.test(key) && !/refresh/.test(parent)) ??
-      (textIn(
-        headers.authorization ??
-          headers['x-auth-token'] ??
-          headers['x-access-token'] ??
-          headers['auth-token'],
-      ) ||
-        /\beyJ[\w-]+\.[\w-]+\.[\w-]+/.exec(text)?.[0])
+      find((key, parent) => ACCESS.test(key) && !parent.includes('refresh')) ??
+      (textIn(TOKEN_HEADERS.map((name) => headers[name]).find(Boolean)) || JWT.exec(text)?.[0])
     if (token !== undefined) this.tokens.push(token.replace(/^(Bearer|Token|JWT) /i, ''))
     this.refreshToken =
       find(
-        (key, parent) => /^refresh(token)?$/.test(key) || (/refresh/.test(parent) && /token|value/.test(key)),
+        (key, parent) =>
+          ['refresh', 'refreshtoken'].includes(key) ||
+          (parent.includes('refresh') && /token|value/.test(key)),
       ) ?? this.refreshToken
   }
 
@@ -119,8 +117,9 @@ export class User {
         parts.header[name] = prefix + Buffer.from(pair).toString('base64')
     }
     for (const [name, value] of this.cookies) parts.cookie[name] = value
-    const [cookie, value] = [...this.cookies].find(([name]) => /[cx]srf/i.test(name)) ?? ['', undefined]
+    const [cookie, value] = [...this.cookies].find(([name]) => CSRF.test(name)) ?? ['', undefined]
     const csrf = this.csrfToken ?? value?.replaceAll('%3D', '=').replaceAll('%7C', '|')
-    if (csrf !== undefined) parts.header[/xsrf/i.test(cookie) ? 'x-xsrf-token' : 'x-csrf-token'] = csrf
+    if (csrf !== undefined)
+      parts.header[plain(cookie).includes('xsrf') ? 'x-xsrf-token' : 'x-csrf-token'] = csrf
   }
 }

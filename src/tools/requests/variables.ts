@@ -4,6 +4,12 @@ import { textIn } from './operation.js'
 import type { Values } from './values.js'
 
 export const VARIABLE = /\{\{\s*([^{}\n]{1,300}?)\s*\}\}/g
+const UUID_VARIABLE = /^\$(guid|(random\.?)?uuid)/i
+const DATE_VARIABLE = /^\$(isoTimestamp|datetime|localDatetime)/
+const NUMBER_VARIABLE = /^\$random\.?(int|float|price)/i
+/** Matches a call in a script that sets a variable to a path. */
+const SETTER =
+  /(?:\.set|\.set(?:Environment|Global)Variable)\(\s*['"`]([^'"`\n]+)['"`]\s*,\s*((?:[\w$.?]|\(\)|\[[^\]\n]{1,50}\]){1,200})\s*\)/g
 const [DEEPEST, LONGEST] = [20, 1_000_000]
 
 /**
@@ -34,10 +40,10 @@ export const wordOf = (name: string): string => name.match(/[\p{L}_][\p{L}\d_-]*
 
 /** Returns the value of a variable such as `$guid`, or a new value that fits the name of an unknown one. */
 export function generated(name: string, values: Values): string {
-  if (/^\$(guid|(random\.?)?uuid)/i.test(name)) return values.draw(uuid({ version: 4 }))
-  if (/^\$timestamp/.test(name)) return String(Math.floor(Date.now() / 1000))
-  if (/^\$(isoTimestamp|datetime|localDatetime)/.test(name)) return new Date().toISOString()
-  if (/^\$random\.?(int|float|price)/i.test(name)) {
+  if (UUID_VARIABLE.test(name)) return values.draw(uuid({ version: 4 }))
+  if (name.startsWith('$timestamp')) return String(Math.floor(Date.now() / 1000))
+  if (DATE_VARIABLE.test(name)) return new Date().toISOString()
+  if (NUMBER_VARIABLE.test(name)) {
     const [min = 1, end = min + 1000] = (name.match(/-?\d{1,15}/g) ?? []).map(Number)
     return String(values.draw(integer({ min, max: Math.max(min, end - 1) })))
   }
@@ -48,9 +54,7 @@ export function generated(name: string, values: Values): string {
 
 /** Returns the variables that a script sets from an answer, each with the path of its value. The script does not run. */
 export function hintsIn(script: string): Map<string, string[]> {
-  const setters =
-    /(?:\.set|\.set(?:Environment|Global)Variable)\(\s*['"`]([^'"`\n]+)['"`]\s*,\s*((?:[\w$.?]|\(\)|\[[^\]\n]{1,50}\]){1,200})\s*\)/g
-  return new Map([...script.matchAll(setters)].map(([, name, path]) => [name, path.match(/[\w$-]+/g) ?? []]))
+  return new Map([...script.matchAll(SETTER)].map(([, name, path]) => [name, path.match(/[\w$-]+/g) ?? []]))
 }
 
 /** Returns the value whose path ends most like this one. The first names of a hint are variables of its script. */
