@@ -286,7 +286,7 @@ export default {
     exclude: {
       path: [
         '^(dist|\\.dist-[^/]+|build|coverage)/',
-        '^test/node/like-node/programs/',
+        '^test/hosting/node/like-node/programs/',
         '^bench/clients/.*cjs$',
       ],
     },

@@ -43,7 +43,7 @@ export default defineConfig({
     'build/',
     'coverage/',
     'test/**/fixtures/',
-    'test/node/like-node/programs/',
+    'test/hosting/node/like-node/programs/',
   ],
   plugins: ['typescript'],
   options: { typeAware: true },
@@ -189,8 +189,8 @@ export default defineConfig({
       // Programs that simulations start as they are: nobody has typed them.
       files: [
         'examples/**/*.{js,cjs}',
-        'test/node/programs/**',
-        'test/races/programs/**',
+        'test/hosting/node/programs/**',
+        'test/tools/races/programs/**',
         'servers/*/test/{programs,probes}/**',
         'bench/clients/*.cjs',
       ],

@@ -15,8 +15,8 @@ import {
   type Model,
 } from '../src/checks/check/index.js'
 import type { Operation } from '../src/checks/history/index.js'
-import { Random } from '../test/check/random.js'
-import { serializable } from '../test/check/transactions/histories.js'
+import { Random } from '../test/checks/check/random.js'
+import { serializable } from '../test/checks/check/transactions/histories.js'
 import {
   collectionHistory,
   deepStack,

@@ -1,6 +1,6 @@
 // Compares the checkers with brute force on random small histories: 12,000 of every type, or as many as are asked for.
 //   npm run bench -- check-differential [histories of every type] [first seed]
-import { differential } from '../test/check/linearizability/differential.js'
+import { differential } from '../test/checks/check/linearizability/differential.js'
 
 const count = Number(process.argv[2] ?? 12_000)
 const from = Number(process.argv[3] ?? 100_000)

@@ -1,5 +1,5 @@
 import type { Operation } from '../src/checks/history/index.js'
-import { Random } from '../test/check/random.js'
+import { Random } from '../test/checks/check/random.js'
 import {
   checkBank,
   checkCounterBounds,

@@ -4,9 +4,9 @@
 //   npm run bench -- check
 import Table from 'cli-table3'
 import { checkLinearizability, checkListAppend, kv } from '../src/checks/check/index.js'
-import { serializable } from '../test/check/transactions/histories.js'
-import { recordedHistories } from '../test/check/recorded-histories.js'
-import { Random } from '../test/check/random.js'
+import { serializable } from '../test/checks/check/transactions/histories.js'
+import { recordedHistories } from '../test/checks/check/recorded-histories.js'
+import { Random } from '../test/checks/check/random.js'
 import { registerHistory } from './check-histories.js'
 import { cpuSeconds } from './cpu-seconds.js'
 

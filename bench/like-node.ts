@@ -8,10 +8,10 @@ import {
   describeDifference,
   generate,
   shrink,
-} from '../test/node/generated/compare.js'
-import { families } from '../test/node/generated/families/index.js'
-import { knownReason } from '../test/node/generated/known.js'
-import { PlainNode } from '../test/node/generated/worlds.js'
+} from '../test/hosting/node/generated/compare.js'
+import { families } from '../test/hosting/node/generated/families/index.js'
+import { knownReason } from '../test/hosting/node/generated/known.js'
+import { PlainNode } from '../test/hosting/node/generated/worlds.js'
 
 /** The number of programs in one simulation. */
 const BATCH = 250

@@ -19,8 +19,8 @@ import type { RunView } from 'seedbed/check'
 import { campaign } from 'seedbed/search'
 import { type DataTables, type Server, shown } from 'seedbed/server'
 import { root } from '../scripts/entries.mjs'
-import { type DataLab, withData } from './server/data-lab.js'
-import { CRASH, RESTART, suiteScenario, suiteService } from './server/suite-scenario.mjs'
+import { type DataLab, withData } from './hosting/server/data-lab.js'
+import { CRASH, RESTART, suiteScenario, suiteService } from './hosting/server/suite-scenario.mjs'
 
 /** What the suite must know about a server. */
 export interface ServerUnderTest<Options> {

@@ -32,7 +32,9 @@ export default scenario({
   choices: { system: Object.keys(systems) },
   build({ system }) {
     const { files, server } = systems[system]
-    const own = Object.fromEntries(files.map((file) => [hostOf(file), `../node/programs/correct/${file}`]))
+    const own = Object.fromEntries(
+      files.map((file) => [hostOf(file), `../hosting/node/programs/correct/${file}`]),
+    )
     return {
       servers: programs({ ...own, ...(server && { [server]: { postgres, redis }[server]() }) }, { env }),
       clients: visitors([`http://${hostOf(files[0])}:3000/`], { mustSucceed: true }),

@@ -26,7 +26,7 @@ describe('lab', () => {
   })
 
   it('names the rule about messages if a solution waits for one that the lab does not know', async () => {
-    const preVote = join(import.meta.dirname, '../lab/fixtures/correct-pre-vote.ts')
+    const preVote = join(import.meta.dirname, '../tools/lab/fixtures/correct-pre-vote.ts')
     const { code, stdout } = await seedbed(
       ['lab', 'raft-elections', preVote, '--only', 'starts an election'],
       cwd,

@@ -4,7 +4,7 @@ import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
-import { hasBetterSqlite } from '../node/better-sqlite3.js'
+import { hasBetterSqlite } from '../hosting/node/better-sqlite3.js'
 import { folder } from './command.js'
 
 const other = process.env.SEEDBED_NEWEST_NODE
@@ -61,7 +61,10 @@ describe.skipIf(!other)('on the newest Node', () => {
     ['that Node replays here', other!, process.execPath],
   ])('a failure that depends on the defaults of %s with the same digest', async (name, first, second) => {
     const kept = join(out, name.slice(0, 4))
-    await printedBy([first], ['node', 'test/node/programs/fills-buffer.cjs', '--seeds', '1', '--out', kept])
+    await printedBy(
+      [first],
+      ['node', 'test/hosting/node/programs/fills-buffer.cjs', '--seeds', '1', '--out', kept],
+    )
     const file = readdirSync(kept).find((one) => one.endsWith('.json'))!
     const replayed = await printedBy([second], ['replay', join(kept, file)])
     expect(replayed).toMatchObject({ reproduced: true, sameDigest: true })

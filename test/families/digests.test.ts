@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { run, type Scenario } from 'seedbed'
 import { raftKv } from 'seedbed/scenarios'
-import { small } from '../run/small.js'
+import { small } from '../runs/run/small.js'
 
 /**
  * A pinned digest covers everything that happens in a run. If one changes, stored seeds and failure files give other runs, so the

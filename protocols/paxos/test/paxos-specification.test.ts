@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest'
 import { buildModel, explore } from 'seedbed/search'
 import { PaxosSpecification, paxosSpec } from 'seedbed/protocols/paxos/specification'
-import { commuting } from '../../../test/search/explore/commuting.js'
-import { follow, naive } from '../../../test/search/explore/naive.js'
+import { commuting } from '../../../test/runs/explore/commuting.js'
+import { follow, naive } from '../../../test/runs/explore/naive.js'
 
 const sizes = { acceptors: 3, values: 2, ballots: 2 }
 const model = new PaxosSpecification(sizes)

@@ -9,8 +9,8 @@ import {
   twoPhaseCrashes,
   twoPhaseSpec,
 } from 'seedbed/protocols/two-phase-commit/specification'
-import { commuting } from '../../../test/search/explore/commuting.js'
-import { follow, naive } from '../../../test/search/explore/naive.js'
+import { commuting } from '../../../test/runs/explore/commuting.js'
+import { follow, naive } from '../../../test/runs/explore/naive.js'
 
 const counts = (model: Model<any, any>, options: ExploreOptions = {}) => {
   const { states, generated, depth } = explore(model, options)

@@ -17,7 +17,7 @@ async function results(
     name: 'asks',
     servers: programs({
       rabbitmq: rabbitmq(options),
-      program: '../../../test/node/programs/asks-rabbitmq.cjs',
+      program: '../../../test/hosting/node/programs/asks-rabbitmq.cjs',
     }),
     clients: {
       count: 1,

@@ -24,7 +24,7 @@ async function answers(
   const of = scenario({
     name: 'answers',
     servers: programs(
-      { ...servers, program: '../../../test/node/programs/asks-kafka.cjs' },
+      { ...servers, program: '../../../test/hosting/node/programs/asks-kafka.cjs' },
       { env: { KAFKA } },
     ),
     clients: {

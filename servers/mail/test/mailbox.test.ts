@@ -39,7 +39,10 @@ async function sent(
   }
   const sends = scenario({
     name: 'sends',
-    servers: programs({ mail: mailbox(options), program: '../../../test/node/programs/sends-mails.cjs' }),
+    servers: programs({
+      mail: mailbox(options),
+      program: '../../../test/hosting/node/programs/sends-mails.cjs',
+    }),
     clients: {
       count: 1,
       process: client(async (given: Sent | null) => {

@@ -22,7 +22,7 @@ async function answers(
   const of = scenario({
     name: 'asks',
     servers: programs({
-      program: '../../../test/node/programs/asks-cluster.cjs',
+      program: '../../../test/hosting/node/programs/asks-cluster.cjs',
       ...Object.fromEntries(names),
     }),
     clients: {

@@ -1,4 +1,4 @@
-/** A guess about projects. Each one is in an exported table, and has an example in test/init/examples.ts that fails without it. */
+/** A guess about projects. Each one is in an exported table, and has an example in test/tools/init/examples.ts that fails without it. */
 export interface Rule {
   readonly name: string
   readonly reason: string

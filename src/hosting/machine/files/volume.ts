@@ -184,7 +184,7 @@ export class Volume {
     return log
   }
 
-  /** Returns a path as the disk records it. Records are part of the digest, so paths in the project begin with `../../node/files/`, and those beside it with `../../node/`. */
+  /** Returns a path as the disk records it. Records are part of the digest, so paths in the project begin with `./`, and those beside it with `../`. */
   private onEveryMachine(file: string): string {
     const { project } = this
     if (file.startsWith(`${project}/`) && !MACHINE_FOLDERS.has(project))

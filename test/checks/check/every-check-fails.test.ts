@@ -1,0 +1,131 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { builtPath, root } from '../../../scripts/entries.mjs'
+
+const HISTORIES = [
+  'atMostOnceAnswered',
+  'bank',
+  'counterBounds',
+  'eachAnswer',
+  'fencing',
+  'listAppend',
+  'logOffsets',
+]
+const MORE_HISTORIES = ['longFork', 'noStaleRead', 'rwRegister', 'setFull', 'totalQueue', 'uniqueIds']
+
+/** The tests in which ready-made checks fail with their default options: the file, the title, and the checks. */
+const tests: Readonly<
+  Record<string, readonly (readonly [file: string, title: string, ...checks: string[]])[]>
+> = {
+  check: [
+    ['check/domain/ready-checks', 'catches a mistake, and is silent', ...HISTORIES, ...MORE_HISTORIES],
+    ['check/domain/ready-checks', 'linearizable catches a stale read', 'linearizable'],
+    ['check/domain/ready-checks', 'reports the second note with the same key', 'atMostOnce'],
+    ['check/domain/ready-checks', 'reports the second record on one disk', 'recordedOnce'],
+    ['check/domain/ready-checks', 'reports what never came', 'leadsToRecord'],
+    ['check/properties', 'fails after the event at which it is no longer true', 'always'],
+    ['check/properties', 'fails when it is true once', 'never'],
+    ['check/properties', 'fails when the fair phase has not brought it', 'eventually'],
+    ['check/properties', 'fails when %s, and is undecided without a fair phase', 'leadsTo'],
+    ['check/properties', 'fails at once at what is wrong in its state', 'monitor'],
+    ['check/ensure', 'fails at the event after which it is not', 'ensure'],
+    ['run/monitors', 'ends the run where it is violated', 'invariant'],
+    ['run/record-invariant', 'ends the run where it is violated', 'recordInvariant'],
+    ['run/default-checks', 'is that it recovers', 'recovers'],
+    ['search/smoke-test', 'ends a campaign with', 'smokeTest'],
+  ],
+  node: [
+    ['node/services', 'that ends after each start is in a restart loop', 'staysUp'],
+    ['node/services', 'that does not answer a request is reported', 'answersEveryRequest'],
+    ['node/deployment', 'fails with a kept seed', 'answersWithoutErrors'],
+  ],
+  server: [['server/checks', 'reports a confirmed key that the server lacks', 'keepsConfirmed']],
+  postgres: [
+    [
+      'postgres/test/rules',
+      'fail with their default options',
+      'sqlCheck',
+      'uniqueRows',
+      'confirmedRows',
+      'constantSum',
+      'neverNegative',
+    ],
+  ],
+  mysql: [
+    [
+      'mysql/test/mysql',
+      'reports a committed change',
+      'sqlCheck',
+      'uniqueRows',
+      'constantSum',
+      'neverNegative',
+    ],
+    ['mysql/test/mysql', 'reports a confirmed row that is missing', 'confirmedRows'],
+  ],
+  mongodb: [
+    [
+      'mongodb/test/rules',
+      'fail with their default options',
+      'documentCheck',
+      'uniqueDocuments',
+      'confirmedDocuments',
+      'constantSum',
+      'neverNegative',
+    ],
+  ],
+  amqp: [
+    ['amqp/test/checks', 'reports a message that %s', 'processesEveryMessage'],
+    ['amqp/test/checks', 'reports a message that was processed twice', 'processesNoMessageTwice'],
+    ['amqp/test/checks', 'processed in another order', 'processesMessagesInOrder'],
+  ],
+  kafka: [
+    [
+      'kafka/test/checks',
+      'takes the key for the ID by default',
+      'processesEveryMessage',
+      'processesNoMessageTwice',
+      'keepsAcceptedMessages',
+    ],
+    ['kafka/test/checks', 'must be processed in order', 'processesMessagesInOrder'],
+  ],
+  mail: [
+    ['mail/test/mailbox', 'report a mail that arrives twice', 'deliversNoMailTwice'],
+    ['mail/test/mailbox', 'take a success for a confirmation', 'deliversEveryMail'],
+  ],
+  kubernetes: [
+    ['kubernetes/test/kubernetes', 'finds a deleted volume of a live owner', 'keepsDependents'],
+    ['kubernetes/test/kubernetes', 'finds a program that never stops writing', 'controllersFinish'],
+    ['kubernetes/test/kubernetes', 'finds a controller that misses changes', 'restartsChangeNothing'],
+  ],
+}
+
+const text = (...path: string[]): string => readFileSync(join(root, ...path), 'utf8')
+
+/** Returns the public checks in the sources, as `folder name`. */
+function publicChecks(): string[] {
+  const names = new Set(text('test/public-names.txt').split(/\s+/))
+  const files = ['src', 'servers']
+    .flatMap((place) =>
+      readdirSync(join(root, place), { recursive: true }).map((file) => `${place}/${String(file)}`),
+    )
+    .filter((file) => file.endsWith('.ts') && !file.startsWith('servers/common/'))
+  return files.flatMap((file) => {
+    const source = text(file)
+    return [...source.matchAll(/^export (?:function|const) (\w+)/gm)].flatMap(({ 1: name, index }) => {
+      const [head] = /^[^]*?(?:\): [^\n]*\{|= \{|=>)\n/.exec(source.slice(index)) ?? ['']
+      const isCheck = /: Check (\{|= \{|=>)\n$/.test(head) && !head.includes('\nexport ')
+      return isCheck && names.has(name) ? [`${builtPath(file).split(/[\\/]/)[0]} ${name}`] : []
+    })
+  })
+}
+
+it('every ready-made check has a test in which it fails', () => {
+  const listed = Object.entries(tests).flatMap(([folder, all]) =>
+    all.flatMap(([, , ...checks]) => checks.map((check) => `${folder} ${check}`)),
+  )
+  expect(listed.sort()).toEqual(publicChecks().sort())
+  for (const [file, title, ...checks] of Object.values(tests).flat())
+    for (const part of [title, ...checks])
+      expect(text(`${file.includes('/test/') ? 'servers' : 'test'}/${file}.test.ts`), file).toContain(part)
+})

@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest'
+import { hasQuickOrder } from '../../../../src/checks/check/linearizability/quick-order.js'
+import { bruteForce } from '../brute-force.js'
+import { randomHistory, workloads } from '../random-history.js'
+import { Random } from '../random.js'
+
+const registers = workloads.filter(({ model }) => model.register !== undefined)
+
+it.each(registers)('$name: finds an order for most linearizable histories, and for no other', (workload) => {
+  const verdicts = Array.from({ length: 100 }, (_, seed) => {
+    const history = randomHistory(new Random(seed + 1), workload, 6)
+    return {
+      isLegal: bruteForce(history, workload.model) === 'ok',
+      isFound: hasQuickOrder(history, workload.model),
+    }
+  })
+  const legal = verdicts.filter(({ isLegal }) => isLegal)
+  expect(verdicts.filter(({ isLegal, isFound }) => isFound && !isLegal)).toEqual([])
+  expect(legal.length).toBeLessThan(verdicts.length)
+  expect(legal.filter(({ isFound }) => isFound).length).toBeGreaterThan(0.8 * legal.length)
+})

@@ -1,0 +1,65 @@
+import { describe, expect, it } from 'vitest'
+import {
+  checkListAppend,
+  checkRwRegister,
+  type Step,
+  verifyTransactions,
+} from '../../../../src/checks/check/index.js'
+import { transactions } from './histories.js'
+
+describe.each([
+  ['list-append', 'append', checkListAppend],
+  ['rw-register', 'w', checkRwRegister],
+] as const)('%s judges the second read of a key at read-committed', (model, f, check) => {
+  const write = (key: string, value: number): Step => [f, key, value]
+  const readTwice = (key: string, value: number): Step[] => [
+    ['r', key, null],
+    ['r', key, f === 'append' ? [value] : value],
+  ]
+
+  it.each([
+    ['G1a', transactions([[write('x', 1)], { outcome: 'fail' }], [readTwice('x', 1)])],
+    ['G1b', transactions([[write('x', 1), write('x', 2)]], [readTwice('x', 1)])],
+    ['G1c', transactions([[write('x', 1), ...readTwice('y', 2)]], [[write('y', 2), ...readTwice('x', 1)]])],
+    ['garbage-read', transactions([readTwice('x', 1)])],
+  ])('finds %s', (kind, history) => {
+    const result = check(history, { level: 'read-committed' })
+    expect([result.verdict, result.anomalies[0].kind]).toEqual(['violation', kind])
+    expect(verifyTransactions(history, model, result)).toBeUndefined()
+  })
+
+  it('accepts a value that was committed meanwhile', () => {
+    const history = transactions([[write('x', 1)]], [readTwice('x', 1)])
+    expect(check(history, { level: 'read-committed' })).toMatchObject({
+      verdict: 'ok',
+      strongest: ['read-committed'],
+    })
+  })
+})
+
+describe('list-append at read-uncommitted', () => {
+  const appends = (...values: number[]): Step[] => values.map((value) => ['append', 'x', value])
+  const read = (...values: number[]): Step => ['r', 'x', values]
+
+  it.each([
+    [
+      'G0',
+      'a read that contradicts its transaction',
+      transactions([appends(1, 3)], [[...appends(2), read(1, 2, 3)]]),
+    ],
+    [
+      'duplicate-elements',
+      'a read that is not the longest',
+      transactions([appends(1, 2, 3)], [[read(1, 2, 3)]], [[read(1, 1)]]),
+    ],
+    [
+      'garbage-read',
+      'a read that is not the longest',
+      transactions([appends(1, 2)], [[read(1, 2)]], [[read(9)]]),
+    ],
+  ])('finds %s in %s', (kind, _, history) => {
+    const result = checkListAppend(history, { level: 'read-uncommitted' })
+    expect([result.verdict, result.anomalies[0].kind]).toEqual(['violation', kind])
+    expect(verifyTransactions(history, 'list-append', result)).toBeUndefined()
+  })
+})

@@ -1,0 +1,49 @@
+import { expect, it } from 'vitest'
+import {
+  DependencyGraph,
+  PROCESS,
+  topologicalVertices,
+  WR,
+} from '../../../../src/checks/check/transactions/dependency-graph.js'
+import { predecessors } from '../../../../src/checks/check/transactions/predecessors.js'
+import { Random } from '../random.js'
+
+it.each([
+  ['as counts in chains of few processes', 3],
+  ['as bits, where there are too many chains', 200],
+])('predecessors are kept %s', (_how, processes) => {
+  const random = new Random(processes)
+  const transactions = 200
+  const graph = new DependencyGraph(transactions)
+  const hub = graph.auxiliary()
+  const edges: [number, number][] = []
+  const add = (from: number, to: number, kind: number) => {
+    graph.add(from, to, kind, -1)
+    edges.push([from, to])
+  }
+  for (let i = processes; i < transactions; i++) add(i - processes, i, PROCESS)
+  for (let i = 0; i < 150; i++) {
+    const from = random.below(transactions - 1)
+    add(from, from + 1 + random.below(transactions - 1 - from), WR)
+  }
+  for (const before of [10, 20]) add(before, hub, WR)
+  add(hub, 120, WR)
+  graph.seal()
+
+  const reached = Array.from({ length: transactions + 1 }, () => new Set<number>())
+  for (let round = 0; round < 2; round++)
+    for (const [from, to] of edges.sort(([a], [b]) => (a === hub ? 119.5 : a) - (b === hub ? 119.5 : b)))
+      for (const one of [from, ...reached[from]]) reached[to].add(one)
+
+  const mask = PROCESS | WR
+  const found = predecessors(graph, mask, topologicalVertices(graph, mask)!)!
+  const wrong = reached
+    .slice(0, transactions)
+    .flatMap((before, t) =>
+      reached.flatMap((_, other) =>
+        other < transactions && found.has(t, other) !== before.has(other) ? [[other, t]] : [],
+      ),
+    )
+  expect(wrong).toEqual([])
+  expect(reached.some((before) => before.size > 10)).toBe(true)
+})

@@ -1,0 +1,103 @@
+import { expect, it } from 'vitest'
+import { historyLines, readHistory, type Operation } from '../../../src/checks/history/index.js'
+
+const history: Operation[] = [
+  {
+    id: 0,
+    process: 'c1',
+    input: { f: 'put', key: 'x', value: 'a "b" {c}' },
+    invoked: 1,
+    outcome: 'ok',
+    completed: 4,
+  },
+  {
+    id: 1,
+    process: 'c2',
+    input: { f: 'get', key: 'x' },
+    invoked: 4,
+    outcome: 'ok',
+    output: null,
+    completed: 5,
+  },
+  {
+    id: 2,
+    process: 'c1',
+    input: { f: 'cas', key: 'x', from: null, to: 3 },
+    invoked: 6,
+    outcome: 'ok',
+    output: false,
+    completed: 7,
+  },
+  {
+    id: 3,
+    process: 'c2',
+    input: { f: 'append', key: 'x', value: 'z' },
+    invoked: 8,
+    outcome: 'info',
+    completed: 9,
+  },
+  { id: 4, process: 'c3', input: { f: 'get', key: 'y' }, invoked: 8 },
+]
+
+it.each(['json', 'edn'] as const)(
+  'what is written as %s is read back the same, but for times, which become positions',
+  (format) => {
+    const strip = ({ invoked: _invoked, completed: _completed, ...rest }: Operation) => rest
+    const read = readHistory(historyLines(history, format))
+    expect(read.map(strip)).toEqual(history.map(strip))
+    // Invoked at the instant of a completion: still concurrent with it.
+    expect(read[1].invoked).toBeLessThan(read[0].completed!)
+    expect(read[2].invoked).toBeGreaterThan(read[1].completed!)
+  },
+)
+
+it('what nobody knows the outcome of is closed in the file, so that its process may continue', () => {
+  const put = { f: 'put', key: 'x', value: 1 }
+  const forgotten: Operation[] = [
+    { id: 0, process: 'c1', input: put, invoked: 1, outcome: 'info' },
+    { id: 1, process: 'c1', input: put, invoked: 2, outcome: 'ok', completed: 3 },
+  ]
+  expect(readHistory(historyLines(forgotten, 'json')).map(({ outcome }) => outcome)).toEqual(['info', 'ok'])
+})
+
+it('at one instant a process completes, continues and completes again, and what overlapped still does', () => {
+  const look = { f: 'get', key: 'x' }
+  const instant: Operation[] = [
+    { id: 0, process: 'c1', input: look, invoked: 1, outcome: 'ok', output: null, completed: 5 },
+    { id: 1, process: 'c2', input: look, invoked: 2, outcome: 'ok', output: null, completed: 5 },
+    { id: 2, process: 'c1', input: look, invoked: 5, outcome: 'fail', completed: 5 },
+    { id: 3, process: 'c1', input: look, invoked: 5, outcome: 'ok', output: null, completed: 6 },
+  ]
+  const [first, other, second, third] = readHistory(historyLines(instant, 'edn'))
+  expect(first.completed).toBeLessThan(second.invoked)
+  expect(second.completed).toBeLessThan(third.invoked)
+  expect(other.completed).toBeGreaterThan(third.invoked)
+})
+
+it.each(['json', 'edn'] as const)('%s has objects, sets, bigints and reasons', (format) => {
+  const odd: Operation[] = [
+    {
+      id: 0,
+      process: 1,
+      input: { f: 'write', value: { key: 'a b', 'c d': [2n ** 60n, null] } },
+      invoked: 1,
+      outcome: 'info',
+      output: 'timeout',
+      completed: 2,
+    },
+    {
+      id: 1,
+      process: 2,
+      input: { f: 'read' },
+      invoked: 3,
+      outcome: 'ok',
+      output: new Set([1, 2]),
+      completed: 4,
+    },
+  ]
+  const lines = [...historyLines(odd, format)]
+  expect(lines[1]).toMatch(/error"?:? ?"timeout"/)
+  const [write, read] = readHistory(lines)
+  expect(write.input).toEqual(odd[0].input)
+  expect([...(read.output as Iterable<number>)]).toEqual([1, 2])
+})

@@ -1,0 +1,52 @@
+import { EventEmitter } from 'node:events'
+import { expect, it } from 'vitest'
+import { withHint } from '../../../src/engine/input/index.js'
+import { seal } from '../../../src/engine/kernel/index.js'
+
+function thrownBy(act: () => unknown): unknown {
+  try {
+    act()
+  } catch (error) {
+    return error
+  }
+  throw new Error('nothing was thrown')
+}
+
+const changes: ((message: any) => unknown)[] = [
+  ({ log }) => log.push(1),
+  ({ log }) => log.pop(),
+  ({ log }) => log.shift(),
+  ({ log }) => log.unshift(1),
+  ({ log }) => log.splice(0, 1),
+  ({ log }) => log.sort(),
+  ({ log }) => log.reverse(),
+  ({ log }) => log.fill(0),
+  ({ log }) => (log.length = 0),
+  (message) => message.term++,
+  (message) => (message.other = 1),
+  (message) => delete message.term,
+  (message) => Object.assign(message, { term: 2 }),
+  (message) => Object.defineProperty(message, 'term', { value: 2 }),
+  (message) => Object.defineProperty(message, 'other', { value: 2 }),
+  (message) => Object.setPrototypeOf(message, Map.prototype),
+]
+
+it.each(changes)('says that a message is frozen after %s', (change) => {
+  const message = { term: 1, log: [2, 1] }
+  seal(message)
+  const error = thrownBy(() => change(message))
+  expect(withHint('threw', error, false)).toMatch(/^threw\nenv\.send.* freeze .*structuredClone/)
+  expect(withHint('threw', error, true)).toBe('threw')
+})
+
+it('names the emitter without a listener for errors', () => {
+  class Client extends EventEmitter {}
+  const error = thrownBy(() => new Client().emit('error', new Error('read ECONNRESET')))
+  expect(withHint('threw', error, true)).toBe(
+    "threw\nan instance of Client emitted it as an 'error' event, for which it has no listener",
+  )
+})
+
+it.each([null, 'not extensible', new TypeError('x is not a function')])('adds nothing to %s', (error) => {
+  expect(withHint('threw', error, false)).toBe('threw')
+})

@@ -1,0 +1,157 @@
+import { describe, expect, it } from 'vitest'
+import {
+  adaptable,
+  invariant,
+  kvWorkload,
+  recovers,
+  run,
+  scenario,
+  services,
+  sometimes,
+  variant,
+  type Check,
+  type Env,
+  type Replacement,
+  type Scenario,
+} from 'seedbed'
+import { campaign, unreached } from 'seedbed/search'
+import { checkList, conformance, guarantee } from '../../../protocols/common/kinds.js'
+import { ownScenario } from '../../../protocols/common/own-scenario.js'
+
+class Counter {
+  count = 0
+  constructor(
+    _env: Env,
+    readonly step = 1,
+  ) {}
+  start(): void {
+    this.count += this.step
+  }
+}
+class CountsTwice extends Counter {
+  override start(): void {
+    this.count += 2
+  }
+}
+class CountsDown extends Counter {
+  override start(): void {
+    this.count--
+  }
+}
+const counter = adaptable(
+  'counter',
+  ({ step }: { step?: number } = {}, Class: typeof Counter = Counter) =>
+    (env: Env) =>
+      new Class(env, step),
+)
+
+const forbids = (name: string, isWrong: (count: number) => boolean): Check =>
+  invariant<Counter>(
+    name,
+    () =>
+      ({ process }) =>
+        isWrong(process?.count ?? 0) && name,
+  )
+const neverNegative = forbids('never-negative', (count) => count < 0)
+const stepsOfOne = conformance(forbids('steps-of-one', (count) => count > 1))
+const counterInvariants = checkList([neverNegative, stepsOfOne])
+
+const ours = ownScenario({
+  name: 'ours',
+  build: () => ({ servers: services({ n1: counter() }), duration: 10, checks: counterInvariants }),
+})
+const twice = services.with({ n1: counter.with(CountsTwice) })
+const mine = { name: 'mine', servers: { count: 1, process: CountsTwice }, duration: 10 }
+
+async function violated(of: Scenario): Promise<string[]> {
+  const { violations } = await run(of, { seed: 1 })
+  return violations.map(({ check }) => check)
+}
+
+const skipped = (of: Scenario): string[] => (of.options({}).skippedRules ?? []).map(({ name }) => name)
+
+describe('a conformance rule', () => {
+  it.each<[string, Scenario]>([
+    ['a subclass', variant(ours, { server: twice })],
+    ['a class of the user', variant(ours, { server: CountsTwice })],
+    ['our class with other options', variant(ours, { server: counter({ step: 2 }) })],
+    ['a variant of a variant', variant(variant(ours, { server: twice }), { faults: [] })],
+    ['a variant with the list of checks', variant(ours, { server: twice, checks: counterInvariants })],
+    ['a scenario with the list of checks', scenario({ ...mine, checks: [...counterInvariants] })],
+    ['a copy of our scenario with other servers', scenario({ ...ours.options({}), ...mine })],
+    ['a scenario that turns it off', scenario({ ...mine, checks: [stepsOfOne], conformance: false })],
+  ])('does not judge %s, and is named as skipped', async (_what, of) => {
+    expect(await violated(of)).toEqual([])
+    expect(skipped(of)).toEqual(['steps-of-one'])
+  })
+
+  it.each<[string, Scenario]>([
+    ['for all rules', variant(ours, { server: twice, conformance: true })],
+    ['by name', variant(ours, { server: twice, conformance: ['steps-of-one'] })],
+    ['in a later variant', variant(variant(ours, { server: twice }), { conformance: true })],
+    ['in an earlier variant', variant(variant(ours, { server: twice, conformance: true }), { faults: [] })],
+    ['in the checks of a variant', variant(ours, { server: twice, checks: [stepsOfOne] })],
+    ['in the checks of a scenario', scenario({ ...mine, checks: [stepsOfOne] })],
+    ['for a list of checks', scenario({ ...mine, checks: counterInvariants, conformance: true })],
+  ])('judges another server if the user asks %s', async (_how, of) => {
+    expect(await violated(of)).toEqual(['steps-of-one'])
+    expect(skipped(of)).toEqual([])
+  })
+
+  it.each<Replacement>([{}, { faults: [] }, { checks: counterInvariants }])(
+    'judges our own class in the variant %#',
+    (replacement) => {
+      const { checks } = variant(ours, replacement).options({})
+      expect(checks.map(({ name }) => name)).toEqual(['never-negative', 'steps-of-one'])
+    },
+  )
+
+  it('judges a mutant of our class', async () => {
+    const mutant = { name: 'twice', caughtBy: 'steps-of-one', server: twice } as never
+    const { violations } = await run(ours, { seed: 1, mutant })
+    expect(violations).toMatchObject([{ check: 'steps-of-one', kind: 'conformance' }])
+  })
+
+  it('judges the mutant of another server if the mutant names it', async () => {
+    const mutant = { name: 'twice', caughtBy: 'steps-of-one', server: CountsTwice } as never
+    const { violations } = await run(variant(ours, { server: Counter }), { seed: 1, mutant })
+    expect(violations).toMatchObject([{ check: 'steps-of-one' }])
+  })
+
+  it('is named in the result of a campaign that it has not judged', async () => {
+    const { skippedRules } = await campaign(variant(ours, { server: twice }), { seeds: 2 })
+    expect(skippedRules).toEqual(['steps-of-one'])
+  })
+
+  it('is not reported as skipped if the scenario also lists it alone', () => {
+    expect(skipped(scenario({ ...mine, checks: [...counterInvariants, stepsOfOne] }))).toEqual([])
+  })
+
+  it('leaves the length of the fair phase as it is', () => {
+    const checks = [recovers({ within: 100 }), { ...stepsOfOne, fairPhase: 500 }]
+    const clients = { count: 1, process: Counter, workload: kvWorkload() }
+    const of = scenario({ ...mine, clients, checks, conformance: false })
+    expect(of.options({}).checks).toMatchObject([{ name: 'recovers', fairPhase: 500 }])
+  })
+})
+
+it('a check without a mark is a guarantee, and judges every server', async () => {
+  expect(await violated(variant(ours, { server: CountsDown }))).toEqual(['never-negative'])
+})
+
+it.each([
+  [['steps-of-on'], 'did you mean "steps-of-one"?'],
+  [['never-negative'], 'variant.conformance: "never-negative" is a guarantee'],
+  ['yes', 'variant.conformance: "yes" is not true, false or a list'],
+])('the option conformance rejects %j', (given, message) => {
+  expect(() => variant(ours, { conformance: given as never }).options({})).toThrow(message)
+})
+
+it('other servers must reach only the states that are marked as guarantees', async () => {
+  const never = (name: string) => sometimes(name, () => ({ sent: () => true }))
+  const states = [never('of our mechanism'), guarantee(never('of every server'))]
+  const of = ownScenario({ ...mine, checks: [], sometimes: states })
+  const missing = async (one: Scenario): Promise<string[]> => unreached(await campaign(one, { seeds: 100 }))
+  expect(await missing(of)).toEqual(['of our mechanism', 'of every server'])
+  expect(await missing(variant(of, { server: Counter }))).toEqual(['of every server'])
+})

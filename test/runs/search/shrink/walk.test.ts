@@ -1,0 +1,179 @@
+// @module-tag long
+import { beforeAll, describe, expect, it } from 'vitest'
+import { configure, onlyFaults, type Plan, run, type RunResult } from 'seedbed'
+import type { Fault } from 'seedbed/faults'
+import { failureOf, shrink, type ShrinkProgress, type Shrunk } from 'seedbed/search'
+import { RandomStreams } from '../../../../src/engine/kernel/index.js'
+import { Bounds } from '../../../../src/runs/search/shrink/walk/bounds.js'
+import { definiteFaults } from '../../../../src/runs/search/shrink/walk/definite.js'
+import { isByChance } from '../../../../src/runs/search/shrink/walk/link-faults.js'
+import { withNearSeed } from '../../../../src/runs/search/shrink/walk/near-seed.js'
+import { Player, Tape } from '../../../../src/runs/search/shrink/walk/tape.js'
+import { densePlan, DURATION, elections } from './elections.js'
+
+/** Returns the first dense plan that fails in the second half of its run, after many elections. */
+async function lateFailure(): Promise<RunResult> {
+  for (let seed = 0; ; seed++) {
+    const result = await run(elections, { seed, plan: densePlan(seed), trace: true })
+    if (result.verdict === 'fail' && result.virtualMs > DURATION / 2) return result
+  }
+}
+
+describe('shrinking a dense plan', () => {
+  let failed: RunResult
+  let shrunk: Shrunk
+  beforeAll(async () => {
+    failed = await lateFailure()
+    shrunk = (await shrink(failureOf(failed, 'elections'), elections))!
+  }, 120_000)
+
+  it('leaves a few faults, and hides none behind a rate or in single decisions', () => {
+    const { before, after, failure } = shrunk
+    expect(before.faults).toBeGreaterThan(50)
+    expect(after.faults + after.decisions).toBeLessThanOrEqual(5)
+    expect(failure.plan.faults.filter(isByChance)).toEqual([])
+    expect(shrunk.minimal).toBe(true)
+  })
+
+  it('gives a plan that replays, and that the repaired program passes', async () => {
+    const { seed, plan, digest } = shrunk.failure
+    const again = await run(elections, { seed, plan })
+    expect([again.violations[0].check, again.digest]).toEqual(['one-leader', digest])
+    expect((await run(elections, { seed, plan, parameters: { forgets: false } })).verdict).toBe('pass')
+  })
+
+  it('gives the same plan each time', async () => {
+    expect(await shrink(failureOf(failed, 'elections'), elections)).toEqual(shrunk)
+  })
+
+  it.each([100, 1_000])('keeps to a limit of %i runs', async (runs) => {
+    const limited = (await shrink(failureOf(failed, 'elections'), elections, { runs }))!
+    expect(limited.runs).toBeLessThanOrEqual(runs)
+    expect(limited.after.faults).toBeLessThan(limited.before.faults)
+  })
+
+  it('gives a failing plan with few faults if it is stopped during the walk', async () => {
+    const signal = { aborted: false }
+    const onRun = ({ size }: ShrinkProgress): void => void (signal.aborted ||= size.decisions > 0)
+    const stopped = (await shrink(failureOf(failed, 'elections'), elections, { signal, onRun }))!
+    expect([stopped.stopped, stopped.minimal]).toEqual([true, false])
+    expect(stopped.after.faults).toBeLessThanOrEqual(10)
+    const { seed, plan } = stopped.failure
+    expect((await run(elections, { seed, plan })).violations[0].check).toBe('one-leader')
+  })
+})
+
+describe('definite faults', () => {
+  it.each([1, 2, 3])('strike the same messages as the rates of seed %i', async (seed) => {
+    const arrivals = ({ trace }: RunResult): string[] =>
+      [...trace!]
+        .filter(({ kind }) => kind === 'deliver')
+        .map(({ at, node, peer, n }) => `${at} ${peer}>${node} ${n}`)
+    const plan = densePlan(seed)
+    const original = await run(elections, { seed, plan, trace: true })
+    const faults = definiteFaults(plan.faults, original.trace!, new RandomStreams(seed), DURATION)
+    expect(faults.filter(isByChance)).toEqual([])
+    const definite = await run(elections, { seed, plan: { ...plan, faults }, trace: true })
+    expect(arrivals(definite)).toEqual(arrivals(original))
+  })
+})
+
+describe('a tape', () => {
+  const STREAM = 'node/n1/0/election'
+  /** Draws from one stream at these times. */
+  function play(tape: Tape, times: readonly number[], stream = STREAM): { values: number[]; player: Player } {
+    const player = new Player(tape, 1_000, false)
+    let now = 0
+    const random = new RandomStreams(
+      1,
+      [],
+      player.steering(() => now),
+    ).get(stream)
+    return { player, values: times.map((time) => ((now = time), random.next())) }
+  }
+  const { values: recorded, player } = play(new Tape(), [0, 100, 200, 200])
+  const tape = player.recorded
+
+  it('gives the numbers of the nearest time, also to a later incarnation', () => {
+    expect(play(tape, [3, 195, 195], 'node/n1/4/election').values).toEqual([
+      recorded[0],
+      ...recorded.slice(2),
+    ])
+  })
+
+  it('changes a number slightly if it is used again, so that identifiers differ', () => {
+    const [first, second] = play(tape, [100, 110]).values
+    expect(second).not.toBe(first)
+    expect(second).toBeCloseTo(first, 4)
+  })
+
+  it('uses no number again after the faults have ended', () => {
+    const [first, second] = play(tape, [1_100, 1_200]).values
+    expect(Math.abs(second - first)).toBeGreaterThan(0.01)
+  })
+
+  it('keeps the latest numbers of a period that is cut out', () => {
+    const cut = tape.retimed((time) => Math.max(0, time - 150))
+    expect(play(cut, [0, 50]).values).toEqual([recorded[1], recorded[2]])
+  })
+
+  it('returns overrides with which a seed draws the same numbers', () => {
+    const { values, player: played } = play(tape, [190, 210])
+    const random = new RandomStreams(99, played.overrides).get(STREAM)
+    expect([random.next(), random.next()]).toEqual(values)
+  })
+})
+
+describe('the search for a near seed', () => {
+  it('replaces overrides that only one seed in a thousand matches', async () => {
+    const streams = ['a', 'b', 'c', 'd', 'e'].map((name) => `node/n1/0/${name}`)
+    let runs = 0
+    const fails = ({ chanceOf = 0, overrides }: Plan): Promise<boolean> => {
+      const random = new RandomStreams(chanceOf, overrides)
+      runs++
+      return Promise.resolve(streams.slice(0, 3).every((stream) => random.get(stream).next() < 0.1))
+    }
+    const overrides = streams.map((stream) => ({ stream, n: 0, value: 0.05 }))
+    const plan = await withNearSeed({ faults: [], operations: [], overrides }, fails, () => false)
+    expect(plan.overrides).toEqual([])
+    expect(await fails(plan)).toBe(true)
+    expect(runs).toBeLessThan(150)
+  })
+})
+
+describe('the bounds of a walk', () => {
+  const pause = (node: string, at: number, until: number): Fault => ({ fault: 'pause', node, at, until })
+  const clog = (from: string, until: number): Fault => ({
+    fault: 'clog',
+    from: [from],
+    to: ['n3'],
+    at: 0,
+    until,
+  })
+  const loss = (from: string, rate: number): Fault => ({
+    fault: 'loss',
+    from: [from],
+    to: ['n3'],
+    at: 0,
+    rate,
+  })
+  const cut: Fault = { fault: 'partition', shape: 'custom', groups: [['n2'], ['n3']], oneWay: true, at: 0 }
+  const original = [pause('n1', 0, 100), pause('n2', 200, 250), clog('n1', 300), loss('n2', 0.1)]
+  const parts = elections.options(configure(elections, {}))
+
+  it.each<[string, boolean, Fault[]]>([
+    ['the original faults', true, original],
+    ['a cut of a link that lost messages', true, [cut]],
+    ['a loss on a link that only delayed messages', false, [loss('n1', 1)]],
+    ['a longer delay', false, [clog('n1', 400)]],
+    ['a longer pause', false, [pause('n2', 0, 150)]],
+    ['more servers down at once', false, [pause('n1', 0, 100), pause('n2', 50, 100)]],
+  ])('%s: %s', (_, isAllowed, faults) => {
+    expect(new Bounds(original, parts, DURATION).allows(faults, DURATION)).toBe(isAllowed)
+  })
+
+  it('allow no kind outside the fault model', () => {
+    const narrow = { ...parts, faultModel: onlyFaults('pause', 'links') }
+    expect(new Bounds(original, narrow, DURATION).allows([cut], DURATION)).toBe(false)
+  })
+})

@@ -1,0 +1,60 @@
+import { expect, it } from 'vitest'
+import { type Env, nemesis, scenario } from 'seedbed'
+import { campaign } from 'seedbed/search'
+import { depthLines } from '../../../src/tools/cli/run/depth-output.js'
+import type { Job } from '../../../src/tools/cli/run/prepare.js'
+
+/** Takes one of `words` words at each tick. Its counter, its ids and its getter must not count as situations. */
+const ticking = (words: number, faults: unknown = nemesis({ only: ['latency'] })) =>
+  scenario({
+    name: 'ticking',
+    servers: {
+      count: 1,
+      process: (env: Env) => ({
+        word: '',
+        id: '',
+        ticks: 0,
+        get time() {
+          return env.random('not while observed').next()
+        },
+        start: () => env.setTimer('tick 0', 10),
+        timeout(this: { word: string; id: string; ticks: number }) {
+          this.word = String.fromCharCode(0x100 + env.random('word').int(1, words))
+          this.id = `request ${++this.ticks}`
+          env.setTimer(`tick ${this.ticks}`, 10)
+        },
+      }),
+    },
+    faults: faults as never,
+    duration: 100,
+    checks: [],
+    defaultChecks: false,
+  })
+
+async function linesOf(of: ReturnType<typeof ticking>, seeds: number) {
+  const result = await campaign(of, { seeds, strategy: 'swarm' })
+  expect(result.passed).toBe(seeds)
+  const lines = depthLines(
+    { scenario: of, subject: { parameters: {}, reference: {} } } as unknown as Job,
+    result,
+  )
+  return { ...result.situations, text: lines.join('\n') }
+}
+
+it('a campaign says when its seeds reach nothing new', async () => {
+  const { reached, late, text } = await linesOf(ticking(2), 60)
+  // The start, and a tick with each word.
+  expect([reached, late]).toEqual([3, 0])
+  expect(text).toContain('3 situations, none new since seed 3')
+})
+
+it('a campaign says when its last seeds still reach something new, and how to go on', async () => {
+  const { late, lastNewSeed, text } = await linesOf(ticking(5_000), 60)
+  expect([late! > 20, lastNewSeed]).toEqual([true, 56])
+  expect(text).toMatch(/\d+ of \d+ situations were new in the last quarter[^]*--from 60 --seeds 600/)
+})
+
+it('a campaign says when it is too small, and when its nemesis allows no generator', async () => {
+  const { text } = await linesOf(ticking(2, nemesis({ most: 3 })), 10)
+  expect(text).toMatch(/too few seeds[^]*or a plain nemesis\(\)/)
+})

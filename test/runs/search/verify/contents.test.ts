@@ -1,0 +1,86 @@
+import { describe, expect, it } from 'vitest'
+import { allOf, Allowance, contentsOf } from '../../../../src/runs/search/verify/contents.js'
+
+const numbers = (count: number): number[] => Array.from({ length: count }, (_, index) => index)
+
+/** Each with a change, which must be noticed and taken back. */
+const small: [name: string, object: object, change: () => void][] = (() => {
+  const map = new Map([['a', 1]])
+  const set = new Set([1, 2])
+  const list = [1, 2, 3]
+  const record: Record<string, number> = { a: 1 }
+  const buffer = Buffer.from('seedbed')
+  const middle = new Uint8Array(new ArrayBuffer(20), 3, 10)
+  return [
+    ['a map', map, () => map.set('a', 2).set('b', 3)],
+    ['a set', set, () => set.delete(1)],
+    ['an array', list, () => list.splice(1, 1)],
+    ['an object', record, () => Object.assign(record, { a: 2, b: 2 })],
+    ['a Buffer', buffer, () => buffer.write('S')],
+    ['a part of an ArrayBuffer', middle, () => middle.fill(7, 9)],
+  ]
+})()
+
+describe('what an object holds', () => {
+  it.each(small)('is compared and put back: %s', (_name, object, change) => {
+    const before = structuredClone(object)
+    const contents = contentsOf(object)
+    expect(contents.isSame()).toBe(true)
+    change()
+    expect(contents.isSame()).toBe(false)
+    contents.restore()
+    expect(structuredClone(object)).toEqual(before)
+    expect(contents.isSame()).toBe(true)
+  })
+
+  it('is read in part where it is large', () => {
+    const map = new Map(numbers(20_000).map((key) => [key, key]))
+    const contents = contentsOf(map)
+    expect(contents.isWhole).toBe(false)
+    expect(contents.entries).toHaveLength(10_000)
+    map.delete(19_999)
+    expect(contents.isSame()).toBe(false)
+    contents.restore()
+    expect(map.size).toBe(19_999)
+    const whole = allOf(map)
+    map.clear()
+    whole.restore()
+    expect(map.size).toBe(19_999)
+  })
+
+  it('takes an allowance that all objects share', () => {
+    const allowance = new Allowance(15_000, 1_000)
+    const read = numbers(3).map(() => contentsOf(new Set(numbers(9_000)), allowance).entries.length)
+    expect(read).toEqual([9_000, 6_000, 0])
+    contentsOf(new Uint8Array(1e6), allowance)
+    expect(allowance.words).toBe(0)
+  })
+
+  it('shows each changed byte of a megabyte', () => {
+    const table = new Uint8Array(1e6)
+    const contents = contentsOf(table)
+    table[654_321] = 1
+    expect(contents.isSame()).toBe(false)
+  })
+
+  it('is nothing once it was handed to another thread', () => {
+    const table = new Uint8Array(100)
+    const contents = contentsOf(table)
+    structuredClone(null, { transfer: [table.buffer] })
+    expect(contents.isSame()).toBe(false)
+    expect(() => contents.restore()).not.toThrow()
+  })
+})
+
+it('putting back the fields of an object keeps its getters', () => {
+  const object: Record<string, number> = {
+    old: 1,
+    get computed() {
+      return 2
+    },
+  }
+  const contents = contentsOf(object)
+  Object.assign(object, { old: 3, added: 4 })
+  contents.restore()
+  expect(object).toEqual({ old: 1, computed: 2 })
+})

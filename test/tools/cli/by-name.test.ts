@@ -1,0 +1,55 @@
+import { readFileSync } from 'node:fs'
+import { format } from 'oxfmt'
+import { describe, expect, it } from 'vitest'
+import { explorables, mutants, scenarios } from 'seedbed/scenarios'
+import { familyLists } from '../../../scripts/families.mjs'
+import { families } from '../../../scenarios/families-by-name.js'
+import { explorableNamed, mutantNamed, scenarioNamed } from '../../../scenarios/by-name.js'
+
+it('the lists of families are complete', async () => {
+  const style = JSON.parse(readFileSync('.oxfmtrc.json', 'utf8'))
+  for (const [file, text] of Object.entries(familyLists()))
+    expect((await format(file, text, style)).code).toBe(readFileSync(file, 'utf8'))
+})
+
+it('the names of all scenarios are listed with their folders', async () => {
+  const names: Record<string, string> = {}
+  for (const [folder, load] of Object.entries(families))
+    for (const { name } of (await load()).family.scenarios) names[name] = folder
+  await expect(`${JSON.stringify(names, null, 2)}\n`).toMatchFileSnapshot('../../../scenarios/names.json')
+})
+
+describe('the command finds by name', () => {
+  it.each(scenarios.map((scenario) => [scenario.name, scenario] as const))(
+    'the scenario %s',
+    async (name, scenario) => {
+      expect(await scenarioNamed(name)).toBe(scenario)
+    },
+  )
+
+  it('every mutant in its scenario, even if two families have a mutant with this name', async () => {
+    for (const mutant of mutants) expect(await mutantNamed(mutant.name, mutant.scenario)).toBe(mutant)
+  })
+
+  it('a mutant of the same family before those of other families', async () => {
+    expect(await mutantNamed('half-is-enough', 'paxos-two-majorities')).toMatchObject({
+      family: 'paxos',
+    })
+    expect(await mutantNamed('half-is-enough', 'raft-kv')).toMatchObject({ family: 'raft' })
+    expect(await mutantNamed('votes-twice', 'paxos-registers')).toMatchObject({ family: 'raft' })
+  })
+
+  it.each(explorables.map((explorable) => [explorable.name, explorable] as const))(
+    'the model %s',
+    async (name, explorable) => {
+      expect(await explorableNamed(name)).toBe(explorable)
+    },
+  )
+
+  it('nothing for the beginning of a name', async () => {
+    for (const name of ['raft', 'raft-kvs', 'constructor', ''])
+      expect(await scenarioNamed(name)).toBeUndefined()
+    expect(await explorableNamed('raft-kv')).toBeUndefined()
+    expect(await mutantNamed('constructor', 'raft-kv')).toBeUndefined()
+  })
+})

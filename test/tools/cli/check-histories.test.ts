@@ -1,0 +1,186 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, expect, it } from 'vitest'
+import { chooseJudge, judgeFile } from '../../../src/tools/cli/check/check-files.js'
+import { modelNames } from '../../../src/checks/check/index.js'
+import { domainChecks } from '../../../src/tools/cli/check/judge-domain.js'
+import { transactionModels } from '../../../src/tools/cli/check/judge-transactions.js'
+import type { CheckArguments, Judged } from '../../../src/tools/cli/check/judged.js'
+
+const folder = mkdtempSync(join(tmpdir(), 'seedbed-histories-'))
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+
+/** What `seedbed check` makes of a file. */
+async function check(path: string, options: CheckArguments): Promise<Judged> {
+  return judgeFile(chooseJudge(options), path, options)
+}
+
+let files = 0
+function file(...text: (string | Buffer)[]): string {
+  const path = join(folder, `${files++}`)
+  writeFileSync(path, Buffer.concat(text.map((part) => Buffer.from(part as string))))
+  return path
+}
+
+describe('files in different encodings and formats', () => {
+  it.each([
+    ['ok-independent-keys.edn', 'cas-register'],
+    ['ok-multi-register-read-and-write.edn', 'multi-register'],
+    ['violation-json-array-on-one-line.json', 'register'],
+    ['violation-read-invoked-with-its-value.edn', 'register'],
+    ['violation-read-invoked-with-its-value.log', 'register'],
+    ['violation-vector-on-one-line.edn', 'register'],
+  ])('%s', async (name, model) => {
+    const { verdict } = await check(join(import.meta.dirname, 'fixtures/histories', name), { model })
+    expect(verdict).toBe(name.split('-')[0])
+  })
+
+  const stale = [
+    '{:process 0, :type :invoke, :f :write, :value "é"}',
+    '{:process 0, :type :ok, :f :write, :value "é"}',
+    '{:process 0, :type :invoke, :f :read, :value nil}',
+    '{:process 0, :type :ok, :f :read, :value "e"}',
+  ].join('\r\n')
+  it.each([
+    ['a byte-order mark', `\uFEFF${stale}`],
+    ['UTF-16 with its mark', Buffer.from(`\uFEFF${stale}`, 'utf16le')],
+    ['UTF-16 without', Buffer.from(stale, 'utf16le')],
+    ['UTF-16, the other way round', Buffer.from(`\uFEFF${stale}`, 'utf16le').swap16()],
+  ])('%s', async (_what, text) => {
+    expect((await check(file(text), { model: 'register' })).verdict).toBe('violation')
+  })
+
+  it.each([
+    ['another encoding', Buffer.from(stale, 'latin1'), /is not valid UTF-8; save it as UTF-8$/],
+    ['a compressed file', Buffer.from([0x1f, 0x8b, 8, 0]), /compressed; try: zcat/],
+    ['nothing', ' \n', /found an empty file$/],
+    ['an empty list', '[]', /found no operation of any client$/],
+  ])('refuses %s', async (_what, text, message) => {
+    await expect(check(file(text), { model: 'register' })).rejects.toThrow(message)
+  })
+})
+
+it.each(['9007199254740993', '[9007199254740993]'])(
+  'distinguishes %s from the next number',
+  async (value) => {
+    const write = `{:process 0, :type :invoke, :f :write, :value ${value}}{:process 0, :type :ok, :f :write, :value ${value}}`
+    const read = `{:process 0, :type :invoke, :f :read}{:process 0, :type :ok, :f :read, :value ${value.replace('93', '92')}}`
+    const { verdict, story } = await check(file(write, read), { model: 'register' })
+    expect(verdict).toBe('violation')
+    expect(story?.lines.join(' ')).toContain('900719925474099')
+  },
+)
+
+/** A history whose operations follow each other. Each is `f`, what was asked, and what was answered. */
+const sequence = (...operations: [f: string, asked: string, answered: string][]) =>
+  operations
+    .map(
+      ([f, asked, answered], process) =>
+      ['invoke', 'ok'].map((type) => `{:process ${process}, :type :${type}, :f :${f}, :value ${type === 'ok' ? answered : asked}}`), // prettier-ignore
+    )
+    .flat()
+    .join('\n')
+
+describe("histories of Jepsen's workloads", () => {
+  it.each([
+    ['long-fork', 'violation', sequence(['read', '[[:r 0 nil] [:r 1 nil]]', '[[:r 0 5] [:r 1 nil]]'], ['read', '[[:r 1 nil] [:r 0 nil]]', '[[:r 1 6] [:r 0 nil]]'])],
+    ['long-fork', 'ok', sequence(['write', '[[:w 0 5]]', '[[:w 0 5]]'], ['txn', '[[:r 0 nil] [:r 1 nil]]', '[[:r 0 5] [:r 1 nil]]'])],
+    ['log-offsets', 'violation', sequence(['send', '[[:send 3 "a"]]', '[[:send 3 [0 "a"]]]'], ['send', '[[:send 3 "b"] [:send 3 "c"]]', '[[:send 3 [1 "b"]] [:send 3 [2 "c"]]]'], ['poll', '[[:poll]]', '[[:poll {3 [[0 "a"] [2 "c"]]}]]'])],
+    ['log-offsets', 'ok', sequence(['txn', '[[:send 3 "a"] [:poll]]', '[[:send 3 [7 "a"]] [:poll {3 [[7 "a"]], 4 [[0 "z"]]}]]'])],
+    ['set-full', 'ok', sequence(['broadcast', '1', '1'], ['read', 'nil', '[1]'])],
+  ] as const)('%s: %s', async (model, verdict, text) => {
+    expect((await check(file(text), { model })).verdict).toBe(verdict)
+  }) // prettier-ignore
+
+  it('is rejected if a check would ignore it', async () => {
+    const text = sequence(['read', 'nil', '[1]'], ['flush', 'nil', 'nil'])
+    await expect(check(file(text), { model: 'set-full' })).rejects.toThrow(
+      /:3: "flush" is not an operation of the check set-full/,
+    )
+  })
+})
+
+/** For each model of `--model`: a history in violation, and the answer in it that makes it correct. */
+const violations: Record<string, [violation: string, wrong: string, right: string]> = {
+  register: [sequence(['write', '1', '1'], ['read', 'nil', '2']), '2}', '1}'],
+  'cas-register': [sequence(['write', '1', '1'], ['cas', '[2 3]', '[2 3]']), '[2 3]', '[1 3]'],
+  'multi-register': [sequence(['txn', '[[:w 0 1]]', '[[:w 0 1]]'], ['txn', '[[:r 0 nil]]', '[[:r 0 2]]']), '0 2]', '0 1]'],
+  kv: [sequence(['put', '[7 1]', '[7 1]'], ['get', '[7 nil]', '[7 2]']), '[7 2]', '[7 1]'],
+  counter: [sequence(['add', '1', '1'], ['read', 'nil', '2']), '2}', '1}'],
+  set: [sequence(['add', '1', '1'], ['read', 'nil', '[]']), '[]', '[1]'],
+  queue: [sequence(['enqueue', '1', '1'], ['enqueue', '2', '2'], ['dequeue', 'nil', '3']), '3}', '1}'],
+  'unordered-queue': [sequence(['enqueue', '1', '1'], ['enqueue', '2', '2'], ['dequeue', 'nil', '3']), '3}', '2}'],
+  stack: [sequence(['push', '1', '1'], ['push', '2', '2'], ['pop', 'nil', '3']), '3}', '2}'],
+  'priority-queue': [sequence(['insert', '2', '2'], ['insert', '1', '1'], ['extract', 'nil', '3']), '3}', '1}'],
+  mutex: [sequence(['acquire', 'nil', 'nil'], ['acquire', 'nil', 'nil']), ':process 1, :type :ok', ':process 1, :type :fail'],
+  'fenced-lock': [sequence(['acquire', 'nil', '2'], ['release', 'nil', 'nil'], ['acquire', 'nil', '1']), '1}', '3}'],
+  'append-log': [sequence(['append', '1', '1'], ['append', '2', '2'], ['read', 'nil', '[2 1]']), '[2 1]', '[1 2]'],
+  'list-append': [sequence(['txn', '[[:append 0 1]]', '[[:append 0 1]]'], ['txn', '[[:r 0 nil]]', '[[:r 0 []]]']), '[]]', '[1]]'],
+  'rw-register': [sequence(['txn', '[[:w 0 1]]', '[[:w 0 1]]'], ['txn', '[[:r 0 nil]]', '[[:r 0 2]]']), '0 2]', '0 1]'],
+  bank: [sequence(['read', 'nil', '{0 5, 1 5}'], ['read', 'nil', '{0 5, 1 6}']), '1 6}', '1 5}'],
+  'counter-bounds': [sequence(['add', '1', '1'], ['read', 'nil', '2']), '2}', '1}'],
+  fencing: [sequence(['acquire', 'nil', '2'], ['acquire', 'nil', '1']), '1}', '3}'],
+  'log-offsets': [sequence(['send', '[[:send 3 "a"]]', '[[:send 3 [0 "a"]]]'], ['poll', '[[:poll]]', '[[:poll {3 [[0 "b"]]}]]']), '"b"', '"a"'],
+  'long-fork': [sequence(['read', '[[:r 0 nil] [:r 1 nil]]', '[[:r 0 5] [:r 1 nil]]'], ['read', '[[:r 0 nil] [:r 1 nil]]', '[[:r 0 nil] [:r 1 6]]']), '[[:r 0 nil] [:r 1 6]]', '[[:r 0 5] [:r 1 6]]'],
+  'no-stale-read': [sequence(['write', '1', '1'], ['write', '2', '2'], ['read', 'nil', '1']), ':read, :value 1', ':read, :value 2'],
+  'set-full': [sequence(['add', '1', '1'], ['read', 'nil', '[]']), '[]', '[1]'],
+  'total-queue': [sequence(['enqueue', '1', '1'], ['dequeue', 'nil', '2']), '2}', '1}'],
+  'unique-ids': [sequence(['generate', 'nil', '7'], ['generate', 'nil', '7']), '1, :type :ok, :f :generate, :value 7', '1, :type :ok, :f :generate, :value 8'],
+} // prettier-ignore
+
+it.each([...modelNames, ...transactionModels, ...domainChecks])(
+  '%s: a history in violation, and the same with a correct answer',
+  async (model) => {
+    const [violation, wrong, right] = violations[model]
+    const correct = violation.replace(wrong, right)
+    expect(correct).not.toBe(violation)
+    expect((await check(file(violation), { model })).verdict).toBe('violation')
+    expect((await check(file(correct), { model })).verdict).toBe('ok')
+  },
+)
+
+it('writes carry fencing tokens', async () => {
+  const write = (process: number, token: string) =>
+    ['invoke', 'ok'].map((type) => `{:process ${process}, :type :${type}, :f :write, :value "x"${token}}\n`)
+  const history = file(...write(0, ''), ...write(1, ', :token 8'), ...write(2, ', :token 7'))
+  expect((await check(history, { model: 'fencing' })).story?.lines).toEqual([
+    'line 6: stale-write-accepted: operation 2 wrote with token 7, after operation 1 had written with 8',
+  ])
+})
+
+it('a number that is read as text causes a hint', async () => {
+  const { story } = await check(file(sequence(['write', '1', '1'], ['read', 'nil', '"1"'])), {
+    model: 'register',
+  })
+  expect(story?.lines.join(' ')).toContain('1 was written as a number and read as text')
+})
+
+describe('hints about options', () => {
+  const pairs = file(
+    '{:process 0, :type :invoke, :f :write, :value [0 3]}{:process 0, :type :ok, :f :write, :value [0 3]}',
+    '{:process 0, :type :invoke, :f :write, :value [1 4]}{:process 0, :type :ok, :f :write, :value [1 4]}',
+    '{:process 0, :type :invoke, :f :read, :value [0 3]}{:process 0, :type :ok, :f :read, :value [0 3]}',
+  )
+  it('ambiguous pairs are an error that names the option', async () => {
+    await expect(check(pairs, { model: 'register' })).rejects.toThrow(/--independent or --no-independent/)
+    expect((await check(pairs, { model: 'register', independent: true })).verdict).toBe('ok')
+    expect((await check(pairs, { model: 'register', independent: false })).verdict).toBe('violation')
+  })
+  it('a value that nothing has written suggests --initial', async () => {
+    const get =
+      '{:process 0, :type :invoke, :f :get, :key 1}{:process 0, :type :ok, :f :get, :key 1, :value ""}'
+    const { verdict, story } = await check(file(get), { model: 'kv' })
+    expect(verdict).toBe('violation')
+    expect(story?.lines.join(' ')).toContain("add --initial ''")
+    expect((await check(file(get), { model: 'kv', initial: '' })).verdict).toBe('ok')
+  })
+  it('a stale read causes no hint', async () => {
+    const write = (value: number) =>
+      `{:process 0, :type :invoke, :f :write, :value ${value}}{:process 0, :type :ok, :f :write, :value ${value}}`
+    const read = '{:process 0, :type :invoke, :f :read}{:process 0, :type :ok, :f :read, :value 1}'
+    const { verdict, story } = await check(file(write(1), write(2), read), { model: 'register' })
+    expect(verdict).toBe('violation')
+    expect(story?.lines.join(' ')).not.toContain('--initial')
+  })
+})

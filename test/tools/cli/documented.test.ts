@@ -1,0 +1,54 @@
+import { readFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { root } from '../../../scripts/entries.mjs'
+import { checkCommand } from '../../../src/tools/cli/check/command.js'
+import { compareCommand } from '../../../src/tools/cli/compare/command.js'
+import { demoCommand } from '../../../src/tools/cli/demo/command.js'
+import { exploreCommand } from '../../../src/tools/cli/explore/command.js'
+import { initCommand } from '../../../src/tools/cli/init/command.js'
+import { labCommand } from '../../../src/tools/cli/lab/command.js'
+import { listCommand } from '../../../src/tools/cli/list/command.js'
+import { maelstromCommand } from '../../../src/tools/cli/maelstrom/command.js'
+import { mutantsCommand } from '../../../src/tools/cli/mutants/command.js'
+import { nodeCommand } from '../../../src/tools/cli/node/command.js'
+import { campaignsCommand, workerCommand } from '../../../src/tools/cli/queue/command.js'
+import { racesCommand } from '../../../src/tools/cli/races/command.js'
+import { replayCommand } from '../../../src/tools/cli/replay/command.js'
+import { runCommand } from '../../../src/tools/cli/run/command.js'
+import { shrinkCommand } from '../../../src/tools/cli/shrink/command.js'
+import { studioCommand } from '../../../src/tools/cli/studio/command.js'
+
+const page = readFileSync(`${root}/docs/reference/command.md`, 'utf8')
+const commands = [
+  campaignsCommand,
+  checkCommand,
+  compareCommand,
+  demoCommand,
+  exploreCommand,
+  initCommand,
+  labCommand,
+  listCommand,
+  maelstromCommand,
+  mutantsCommand,
+  nodeCommand,
+  racesCommand,
+  replayCommand,
+  runCommand,
+  shrinkCommand,
+  studioCommand,
+  workerCommand,
+].map((command) => command(() => undefined))
+
+it.each(commands.map((command) => [command.name(), command] as const))(
+  'docs/reference/command.md has every option of %s',
+  (name, command) => {
+    const section = page.split(/^## /m).find((part) => part.startsWith(`\`seedbed ${name}\``))
+    for (const { long } of command.options.filter(({ hidden }) => !hidden)) expect(section).toContain(long)
+  },
+)
+
+it('every command has --json, except those that docs/command.md names', () => {
+  const exceptions = /All except (.*) have `--json`/.exec(page)![1].match(/(?<=`)\w+(?=`)/g)
+  const without = commands.filter(({ options }) => !options.some(({ long }) => long === '--json'))
+  expect(without.map((command) => command.name())).toEqual(exceptions)
+})

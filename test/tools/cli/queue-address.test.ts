@@ -1,0 +1,69 @@
+import { Redis } from 'ioredis'
+import { expect, it } from 'vitest'
+import { queueAddress, withoutMisplacedSecrets } from '../../../src/tools/cli/queue/address.js'
+
+it.each(['rediss://:pw@host', 'REDISS://:pw@host', 'Rediss://user:pw@host:6380/1', ' rediss://:pw@host\r'])(
+  '%j means TLS',
+  (text) => {
+    const { options } = new Redis(queueAddress(text), { lazyConnect: true })
+    expect(options).toMatchObject({ tls: true, host: 'host', password: 'pw' })
+  },
+)
+
+it('the address comes from the option, or else from SEEDBED_QUEUE', () => {
+  const env = { SEEDBED_QUEUE: 'redis://variable' }
+  expect(queueAddress('redis://option', env)).toBe('redis://option')
+  expect([queueAddress(true, env), queueAddress(undefined, env)]).toEqual([
+    'redis://variable',
+    'redis://variable',
+  ])
+  expect(() => queueAddress(true, {})).toThrow(
+    '--queue: give the address of a Redis server, or set SEEDBED_QUEUE',
+  )
+  expect(() => queueAddress(true, { SEEDBED_QUEUE: 'host' })).toThrow(
+    'SEEDBED_QUEUE: "host" is not an address',
+  )
+})
+
+const invalid = [
+  'http://user:secret@host',
+  'user:secret@host:6379',
+  'redis://:secret',
+  'redis://user:secret',
+  'redis://user:se/cret@host',
+  'redis://user:123#secret@host',
+  'redis://user:123?secret@host',
+  'redis://user:%secret@host',
+  'redis://host/x?password=secret',
+  'redis://host/x?db=1&password=a@secret',
+  'host:6379,password=secret',
+]
+
+it.each(invalid)('%s is refused without its password', (text) => {
+  expect(() => queueAddress(text)).toThrow('is not an address')
+  expect(() => queueAddress(text)).not.toThrow(/cret|123/)
+})
+
+it.each([
+  ['--qeue=rediss://user:secret@host', '--qeue=rediss://…@host'],
+  ['--qeue=user:secret@host', '--qeue=…@host'],
+  ['--redis=REDIS://host?password=secret', '--redis=REDIS://host?password=…'],
+  ['-qredis://:secret@host', '-qredis://…@host'],
+  ['rediss://:secret@host:6380/1', 'rediss://…@host:6380/1'],
+])('the misplaced argument %s loses its password', (given, shown) => {
+  expect(withoutMisplacedSecrets(['run', given])).toEqual(['run', shown])
+})
+
+it('addresses in their proper places are unchanged', () => {
+  const url = 'redis://:secret@host'
+  const args = [
+    '--queue',
+    url,
+    `--queue=${url}`,
+    '--env',
+    `REDIS_URL=${url}`,
+    `--env=REDIS_URL=${url}`,
+    'redis=redis.js',
+  ]
+  expect(withoutMisplacedSecrets(args)).toEqual(args)
+})

@@ -1,0 +1,28 @@
+import { describe, expect, it } from 'vitest'
+import { parseReference, writeReference } from '../../../src/tools/cli/load/reference.js'
+
+describe('a reference to a scenario', () => {
+  it.each([
+    ['raft-kv', { name: 'raft-kv' }],
+    ['mine.ts', { file: '/base/mine.ts' }],
+    ['./mine', { file: '/base/mine' }],
+    ['../a/mine.mjs#quick', { file: '/a/mine.mjs', member: 'quick' }],
+    ['/abs/mine.cts', { file: '/abs/mine.cts' }],
+    ['./mine#quick', { file: '/base/mine', member: 'quick' }],
+    ['c#/mine.ts', { file: '/base/c#/mine.ts' }],
+    ['c#/mine', { file: '/base/c#/mine' }],
+    ['mine#2.ts', { file: '/base/mine#2.ts' }],
+    ['c#/mine#2.ts#quick', { file: '/base/c#/mine#2.ts', member: 'quick' }],
+  ])('%s', (typed, reference) => {
+    expect(parseReference(typed, '/base')).toEqual(reference)
+  })
+
+  it.each(['mine.ts', './x/mine.ts#one', '../mine.js', 'c#/mine#2.ts', 'raft-kv'])(
+    '%s means the same from another folder',
+    (typed) => {
+      const reference = parseReference(typed, '/base/here')
+      const written = writeReference(reference, '/base/failures/deep')
+      expect(parseReference(written, '/base/failures/deep')).toEqual(reference)
+    },
+  )
+})

@@ -1,0 +1,49 @@
+// @module-tag long
+import { readdirSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { describedRoutes } from '../../../src/tools/init/described-routes.js'
+import { guessedRoutes } from '../../../src/tools/init/routes.js'
+import type { Rule } from '../../../src/tools/init/rules.js'
+import { EXAMPLES } from './examples.js'
+import { folderWith, read } from './written.js'
+
+const folder = new URL('../../../src/tools/init/', import.meta.url)
+const modules = await Promise.all(
+  readdirSync(folder).map((name) => import(new URL(name, folder).href) as Promise<object>),
+)
+const isTable = (value: unknown): value is Rule[] =>
+  Array.isArray(value) && value.every((one: object) => 'reason' in one)
+const rules = modules
+  .flatMap((exported) => Object.values(exported).filter(isTable))
+  .flatMap((table) => table.map((rule) => [rule.name, rule, table] as const))
+
+/** Returns the scenario of a project, and the requests that would be tried. */
+async function resultIn(root: string): Promise<string> {
+  const [{ hints }, text] = await read(root)
+  const routes = [...hints.values()].flatMap((own) => [
+    ...describedRoutes(own.sources).routes,
+    ...guessedRoutes(own),
+  ])
+  return [
+    text,
+    ...routes.map(({ path, bodies }) =>
+      bodies === undefined ? `GET ${path} ` : `POST ${path} ${JSON.stringify(bodies)}`,
+    ),
+  ].join('\n')
+}
+
+it('has one example for each rule, and no other', () => {
+  expect(rules.map(([name]) => name).sort()).toEqual(Object.keys(EXAMPLES).sort())
+})
+
+it.each(rules)('the rule %s decides its example', async (name, rule, table) => {
+  const example = EXAMPLES[name]
+  const [root, text] = [folderWith(example[0]), example.at(-1) as string]
+  const withRule = await resultIn(root)
+  const at = table.indexOf(rule)
+  table.splice(at, 1)
+  const withoutRule = await resultIn(root).finally(() => table.splice(at, 0, rule))
+  const [having, lacking] = example.length === 2 ? [withRule, withoutRule] : [withoutRule, withRule]
+  expect(having).toContain(text)
+  expect(lacking).not.toContain(text)
+})

@@ -1,0 +1,155 @@
+import type { Env, MessageView, Process, ProcessFactory } from 'seedbed'
+import { judge, propertiesOf, type Lab, type Part } from 'seedbed/lab'
+import { expect, it } from 'vitest'
+import broadcast from '../../../labs/broadcast/lab.js'
+import deliver from '../../../labs/deliver-once/lab.js'
+import paxos from '../../../labs/paxos/lab.js'
+import backup from '../../../labs/primary-backup/lab.js'
+import elections from '../../../labs/raft-elections/lab.js'
+import log from '../../../labs/raft-log/lab.js'
+import snapshots from '../../../labs/raft-snapshots/lab.js'
+import store from '../../../labs/raft-store/lab.js'
+import shards from '../../../labs/shards/lab.js'
+import commit from '../../../labs/two-phase-commit/lab.js'
+import { paxosRules } from '../../../labs/paxos/staff/rules.js'
+import { Raft as Snapshots } from '../../../labs/raft-snapshots/staff/raft.js'
+import { seedsOf } from '../../../src/tools/cli/lab/seeds.js'
+import { Server as OneByOne } from './fixtures/correct-one-by-one.js'
+import { Raft as Resends } from './fixtures/correct-resends.js'
+import { Server as InquiryWhileOpen } from './fixtures/wrong-inquiry-while-open.js'
+import { Raft as SavesAfterSend } from './fixtures/wrong-saves-after-send.js'
+
+/** Returns a property or a part with at most so many seeds for each test. */
+const shortened = <P extends Part>(part: P, most: number): P => ({
+  ...part,
+  ...(part.seeds !== undefined && { seeds: Math.min(part.seeds, most) }),
+  test: typeof part.test === 'function' ? part.test : part.test.map((one) => shortened(one, most)),
+})
+
+async function lostBy(server: ProcessFactory, lab: Lab, seeds: number): Promise<string[]> {
+  const lost: string[] = []
+  for (const property of propertiesOf(lab)) {
+    const { verdict, message } = await judge(shortened(property, seeds), server, { explain: false })
+    if (verdict !== 'pass') lost.push(`${property.name}: ${message}`)
+  }
+  return lost
+}
+
+it.each([
+  { lab: elections, server: SavesAfterSend, loses: 'remembers its vote', why: 'it crashed within a method' },
+  { lab: commit, server: InquiryWhileOpen, loses: 'all decide alike', why: 'both to commit and to abort' },
+])('$server.name loses "$loses" with each of ten secrets', async ({ lab, server, loses, why }) => {
+  const property = propertiesOf(lab).find(({ name }) => name === loses)!
+  for (let n = 0; n < 10; n++)
+    expect(
+      (await judge(property, server, { seedOf: seedsOf(`secret ${n}`), explain: false })).message,
+    ).toContain(why)
+})
+
+it.each([
+  { lab: elections, server: Resends, style: 'repeats its requests for votes' },
+  { lab: commit, server: OneByOne, style: 'asks one participant after the other' },
+])('a solution that $style loses nothing', async ({ lab, server }) => {
+  expect(await lostBy(server, lab, 6)).toEqual([])
+})
+
+it.each([
+  { promised: true, finding: false },
+  { promised: false, finding: 'a promise for ballot 7 reports "old" with ballot 2, and n1 proposes "own"' },
+])(
+  'a proposer may reuse a value that it has accepted and never sent, if a majority had promised: $promised',
+  ({ promised, finding }) => {
+    const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, role: 'server' }))
+    const monitor = paxosRules.monitor({ nodes } as never)
+    const message = (from: string, body: object) => ({ from, to: 'n1', body }) as MessageView
+    const old = { ballot: 2, value: 'old' }
+    monitor.sent!(message('n2', { type: 'prepare', ballot: 2 }))
+    monitor.sent!(message('n2', { type: 'accepted', ...old }))
+    monitor.sent!(message('n1', { type: 'prepare', ballot: 4 }))
+    if (promised) monitor.received!(message('n3', { type: 'promise', ballot: 4, accepted: null }))
+    monitor.sent!(message('n1', { type: 'prepare', ballot: 7 }))
+    monitor.received!(message('n2', { type: 'promise', ballot: 7, accepted: old }))
+    expect(monitor.sent!(message('n1', { type: 'accept', ballot: 7, value: 'own' }))).toBe(finding)
+  },
+)
+
+class ConfirmsWhileItLeads extends Snapshots {
+  override apply(index: number) {
+    const client = this.waiting.get(index)
+    if (client !== undefined && this.state === 'leader') client.term = this.entryAt(index).term
+    super.apply(index)
+  }
+}
+
+class ConfirmsWithSnapshots extends Snapshots {
+  override restore() {
+    super.restore()
+    for (const [index, { answer }] of this.waiting) if (index <= this.lastApplied) answer({ result: null })
+  }
+}
+
+it.each([
+  { lab: log, server: ConfirmsWhileItLeads, loses: 'all logs agree' },
+  { lab: store, server: ConfirmsWhileItLeads, loses: 'does not confirm a replaced command' },
+  { lab: snapshots, server: ConfirmsWithSnapshots, loses: 'installs a snapshot' },
+])('$lab.name notices that $server.name confirms a replaced command', async ({ lab, server, loses }) => {
+  const property = propertiesOf(lab).find(({ name }) => name === loses)!
+  expect((await judge(property, server, { explain: false })).message).toContain('confirms it to its client')
+})
+
+/** Returns servers that flush every 20 ms, and only then answer and send. They send each request twice. */
+const inBatches =
+  (Server: new (env: Env) => Process): ProcessFactory =>
+  (env: Env): Process => {
+    const [send, flush] = [env.send.bind(env), env.disk.flush.bind(env.disk)]
+    const held: (() => void)[] = []
+    const hold = (act: () => void): void => void (held.push(act) === 1 && env.setTimer('batch', 20))
+    const own: Env = Object.assign(Object.create(null) as Env, {
+      id: env.id,
+      peers: env.peers,
+      setTimer: env.setTimer.bind(env),
+      cancelTimer: env.cancelTimer.bind(env),
+      random: env.random.bind(env),
+      disk: env.disk,
+      send: (to: string, message: { type?: string }) =>
+        hold(() => {
+          send(to, message)
+          // Repeated answers would multiply the messages of a protocol that answers them in turn.
+          if (REQUESTS.includes(message.type!)) send(to, message)
+        }),
+    })
+    env.disk.flush = () => hold(() => undefined)
+    const server = new Server(own)
+    const [serve, timeout] = [server.serve!.bind(server), server.timeout!.bind(server)]
+    return Object.assign(server, {
+      async serve(request: unknown, from: string) {
+        const answer = await serve(request, from)
+        return new Promise((resolve) => hold(() => resolve(answer)))
+      },
+      timeout(name: string) {
+        if (name !== 'batch') return timeout(name)
+        flush()
+        for (const act of held.splice(0)) act()
+        return undefined
+      },
+    })
+  }
+
+const REQUESTS = ['requestVote', 'prepare', 'accept', 'decision', 'deliver', 'handover']
+
+const labs = [deliver, broadcast, backup, paxos, elections, log, store, snapshots, commit, shards]
+
+it.each(labs)('the lab $name accepts a solution that works in batches', { tags: 'long' }, async (lab) => {
+  const { solution } = await lab.staff!()
+  expect(await lostBy(inBatches(solution as never), lab, 8)).toEqual([])
+})
+
+it.each(labs)('each mistake in $name loses all that it should', { tags: 'long' }, async (lab) => {
+  const { mistakes } = await lab.staff!()
+  const kept: string[] = []
+  for (const [mistake, { server, loses }] of Object.entries(mistakes))
+    for (const property of propertiesOf(lab).filter(({ name }) => loses.includes(name)))
+      if ((await judge(property, server, { explain: false })).verdict === 'pass')
+        kept.push(`${mistake}: ${property.name}`)
+  expect(kept).toEqual([])
+})

@@ -1,0 +1,18 @@
+import { deflateRawSync } from 'node:zlib'
+import { expect, it } from 'vitest'
+import { run } from 'seedbed'
+import { raftKv } from 'seedbed/scenarios'
+import { fromHash, toHash } from '../../../src/tools/report/picture/link.js'
+
+const subject = { scenario: 'raft-kv', seed: 11 }
+const hashOf = (shared: object) => deflateRawSync(JSON.stringify(shared)).toString('base64url')
+
+it('a link of format 1 opens the run that its seed had then', async () => {
+  const { seed, strategy } = (await fromHash(hashOf({ format: 1, subject, changes: [] }))).subject
+  expect((await run(raftKv, { seed, strategy: strategy! })).digest).toBe('a2487185b68e714b')
+})
+
+it('a new link opens the run of the present portfolio, and one of a later format is refused', async () => {
+  expect((await fromHash(await toHash({ subject, changes: [] }))).subject).toEqual(subject)
+  await expect(fromHash(hashOf({ format: 3, subject, changes: [] }))).rejects.toThrow('reads formats 1 and 2')
+})

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest'
+import { httpName, transferred } from '../../../src/tools/report/messages.js'
+
+const head = (first: string, ...fields: string[]): string => [first, ...fields, '', ''].join('\r\n')
+
+it.each([
+  [head('PUT /orders/7 HTTP/1.1', 'host: shop'), 'PUT /orders/7', undefined],
+  [`${head('HTTP/1.1 200 OK', 'Content-Length: 4')}paid`, 'HTTP 200', 'paid'],
+  [
+    `${head('HTTP/1.1 201 Created', 'Transfer-Encoding: chunked')}4\r\npaid\r\n1\r\n!\r\n0\r\n\r\n`,
+    'HTTP 201',
+    'paid!',
+  ],
+  ['incr visitors\n', undefined, 'incr visitors\n'],
+  ['gr\u00c3\u00bcn', undefined, 'grün'],
+  ['cut in the middle of a letter: \u00c3', undefined, 'cut in the middle of a letter: \u00c3'],
+  ['\x1f\x8b\x08\x00', undefined, '4 bytes'],
+])('%j is told as %s, %s', (bytes, name, content) => {
+  expect([httpName(bytes), transferred(bytes)]).toEqual([name, content])
+})

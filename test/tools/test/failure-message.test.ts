@@ -1,0 +1,46 @@
+import { expect, it } from 'vitest'
+import { run, scenario, type Env } from 'seedbed'
+import { runReport } from 'seedbed/report'
+import { campaign, failureOf, parseFailure } from 'seedbed/search'
+import { failureMessage } from '../../../src/tools/test/report-failure.js'
+import { shop } from '../../runs/run/shop.js'
+
+class Counter {
+  private readonly table: Record<string, { count: number }> = {}
+
+  constructor(private readonly env: Env) {}
+
+  start(): void {
+    this.env.setTimer('tick', 10)
+  }
+
+  timeout(): void {
+    this.table.missing.count++
+  }
+}
+
+it('an error of a handler has its line in the failure file, the message of a test and the report', async () => {
+  const servers = { count: 1, process: Counter }
+  const counting = scenario({ name: 'counting', servers, duration: 100, checks: [] })
+  const result = await run(counting, { seed: 1, trace: true })
+  const failure = parseFailure(JSON.stringify(failureOf(result, 'counting')))
+  const place = 'failure-message.test.ts:18'
+  expect(failure.violation).toMatchObject({ place, stack: `at Counter.timeout (${place})` })
+  const message = failureMessage({ failure, result, file: 'f.json', command: 'replay', minimal: false })
+  expect(message).toContain(`(reading 'count') at ${place}\n    at Counter.timeout (${place})\n`)
+  expect(runReport(result)).toContain(`at Counter.timeout (${place})</pre>`)
+})
+
+it('messages have the names of their senders, and earlier log lines are included', async () => {
+  const { failures } = await campaign(shop, { seeds: 60 })
+  const { seed } = failures.find(({ violations }) => violations[0].check === 'charged-once')!
+  const result = await run(shop, { seed, trace: true, quiet: true })
+  const failure = failureOf(result, 'till')
+  const message = failureMessage({ failure, result, file: 'f.json', command: 'replay', minimal: false })
+  const [, order] = / (c\d-\w+) was charged twice/.exec(message)!
+  expect(message).toMatch(
+    new RegExp(`event    at [\\d.]+ ms, on n1: request ${order} from ${order.slice(0, 2)}\n`),
+  )
+  expect(message).toMatch(new RegExp(`charge ${order}\n  replay   replay\n`))
+  expect(message).not.toContain('seedbed/')
+})

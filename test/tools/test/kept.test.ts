@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest'
+import { scenario } from 'seedbed'
+import { recordFailure } from 'seedbed/search'
+import { isOf } from '../../../src/tools/test/judge-stored.js'
+
+const falling = scenario({
+  name: 'falling',
+  parameters: { servers: 3, most: 1 },
+  shrinks: { servers: 1 },
+  build: ({ servers, most }) => ({
+    servers: { count: servers, process: class {} },
+    duration: 100,
+    checks: [
+      { name: 'few', monitor: () => ({ end: () => ({ verdict: 'fail', message: `more than ${most}` }) }) },
+    ],
+  }),
+})
+
+it('reuses a stored failure only for the same parameters, except for shrunk ones', async () => {
+  const failure = await recordFailure(falling, { seed: 1, parameters: { servers: 2, most: 1 } })
+  expect(isOf(failure, falling, {})).toBe(true)
+  expect(isOf(failure, falling, { parameters: { most: 3 } })).toBe(false)
+  expect(isOf(failure, falling, { parameters: { servers: 1 } })).toBe(false)
+})

@@ -1,0 +1,64 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import type { Failure } from 'seedbed/search'
+import { keepRegression, readRegressions, regressionsFile } from '../../../src/tools/test/regressions.js'
+
+const failure = (seed: number, check: string): Failure => ({
+  seedbed: 'failure',
+  version: 1,
+  scenario: 'ring',
+  parameters: {},
+  seed,
+  digest: '0123456789abcdef',
+  violation: { check, message: 'a sentence' },
+  plan: { faults: [], operations: [] },
+  trail: 'ab',
+})
+
+let folder: string
+let testFile: string
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'seedbed-regressions-'))
+  testFile = join(folder, 'ring.test.ts')
+})
+afterEach(() => rmSync(folder, { recursive: true }))
+
+describe('the stored failures of a test', () => {
+  it('are unique and sorted', () => {
+    expect(readRegressions(testFile)).toEqual([])
+    const found = [failure(20, 'b'), failure(3, 'b'), failure(3, 'a'), failure(20, 'b')]
+    for (const one of found) keepRegression(testFile, { test: 'ring', failure: one })
+    const text = readFileSync(regressionsFile(testFile), 'utf8')
+    expect(
+      readRegressions(testFile).map(({ failure: { seed, violation } }) => [violation.check, seed]),
+    ).toEqual([
+      ['a', 3],
+      ['b', 3],
+      ['b', 20],
+    ])
+    for (const one of [...found].reverse()) keepRegression(testFile, { test: 'ring', failure: one })
+    expect(readFileSync(regressionsFile(testFile), 'utf8')).toBe(text)
+    expect(readdirSync(folder)).toEqual(['ring.test.ts.seedbed.json'])
+  })
+
+  it('can be retired by deleting any line, in any editor', () => {
+    for (const seed of [1, 2]) keepRegression(testFile, { test: 'ring', failure: failure(seed, 'a') })
+    const lines = readFileSync(regressionsFile(testFile), 'utf8').split('\n')
+    for (const [retired, left] of [
+      [1, 2],
+      [2, 1],
+    ]) {
+      const text = lines.filter((line) => !line.includes(`"seed":${retired}`)).join('\r\n')
+      writeFileSync(regressionsFile(testFile), `\uFEFF${text}`)
+      expect(readRegressions(testFile).map((one) => one.failure.seed)).toEqual([left])
+    }
+  })
+
+  it('are not lost if the file is damaged', () => {
+    writeFileSync(regressionsFile(testFile), '{ "regressions": [{ "test": 1')
+    expect(() => readRegressions(testFile)).toThrow(/ring\.test\.ts\.seedbed\.json: it cannot be read/)
+    expect(() => keepRegression(testFile, { test: 'x', failure: failure(1, 'a') })).toThrow('cannot be read')
+  })
+})
