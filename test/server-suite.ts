@@ -256,7 +256,7 @@ async function interruptedCommand(
     join(folder, 'suite.scenario.mjs'),
     `import { writeSync } from 'node:fs'
     import { ${name} as server } from ${JSON.stringify(module)}
-    import { suiteScenario } from '../../test/server/suite-scenario.mjs'
+    import { suiteScenario } from '../../test/hosting/server/suite-scenario.mjs'
     const reports = { name: 'reports', monitor: (run) => ({ changed: () => void (run.now() > ${CRASH - 100} && run.now() < ${CRASH} && writeSync(3, '.')) }) }
     export default suiteScenario(server, ${JSON.stringify(options)}, ${JSON.stringify(fileURLToPath(client))}, [reports])`,
   )

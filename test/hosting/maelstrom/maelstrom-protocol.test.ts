@@ -38,7 +38,7 @@ describe('a program may read and write lines', () => {
   it.each(['lines.mjs', 'bytes.ts'])('as %s does, and the seed decides all of it', async (file) => {
     const echo = scenario({
       name: 'echo',
-      ...maelstrom(`./programs/maelstrom-${file}`, { workload: 'echo', nodes: 2, requests: 5 }),
+      ...maelstrom(`../node/programs/maelstrom-${file}`, { workload: 'echo', nodes: 2, requests: 5 }),
       duration: seconds(1),
     })
     const first = await run(echo, { seed: 1 })
@@ -56,7 +56,7 @@ describe('options of maelstrom', () => {
     ['wrong', 9, 'n1 n2 n3 n4 n5 n6 n7 n8 n9'],
     ['echo', ['a', 'n7'], 'a n7'],
   ])('%s with nodes %j runs on %s', (program, nodes, names) => {
-    const { servers } = maelstrom(`./programs/maelstrom-${program}.cjs`, { workload: 'echo', nodes })
+    const { servers } = maelstrom(`../node/programs/maelstrom-${program}.cjs`, { workload: 'echo', nodes })
     expect(servers.names!.join(' ')).toBe(names)
   })
 

@@ -9,7 +9,7 @@ const SEEDS = 6
 function cluster(program: string, mistaken: boolean, options: MaelstromOptions): Scenario {
   return scenario({
     name: program,
-    ...maelstrom(`./programs/maelstrom-${program}.cjs`, {
+    ...maelstrom(`../node/programs/maelstrom-${program}.cjs`, {
       nodes: 3,
       env: { MISTAKEN: mistaken ? '1' : '' },
       ...options,

@@ -11,7 +11,7 @@ internal._resolveFilename = (id, ...more) => (searched.push(id), original(id, ..
 
 let exports: unknown
 try {
-  exports = { ...(new Graph(require, (file) => new Error(file)).start(process.argv[2]) as object) }
+  exports = { ...((await new Graph(require, (file) => new Error(file)).start(process.argv[2])) as object) }
 } catch (error) {
   exports = (error as { code?: string }).code ?? String(error)
 }

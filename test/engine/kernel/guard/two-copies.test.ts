@@ -3,7 +3,7 @@ import { run, scenario, type Env } from 'seedbed'
 import type * as Context from '../../../../src/engine/kernel/guard/context.js'
 
 it('who only watches is left alone also when the code that says so is another copy of this package', async () => {
-  const copy = '../../../src/engine/kernel/guard/context.js?copy'
+  const copy = '../../../../src/engine/kernel/guard/context.js?copy'
   const { outsideHandlers } = (await import(copy)) as typeof Context
   const start = (env: Env) => ({
     start() {
