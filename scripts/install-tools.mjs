@@ -8,7 +8,8 @@ import { fileURLToPath } from 'node:url'
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)))
 
-const read = (/** @type {string} */ file) => JSON.parse(readFileSync(file, 'utf8'))
+/** @typedef {{ version: string, devDependencies: object, packages: Record<string, { version: string } | undefined> }} Manifest */
+const read = (/** @type {string} */ file) => /** @type {Manifest} */ (JSON.parse(readFileSync(file, 'utf8')))
 const { packages: locked } = read('package-lock.json')
 
 const isInstalled = Object.keys(read('scripts/tools/package.json').devDependencies).every((name) => {

@@ -269,10 +269,9 @@ export class Simulation implements WorldListener {
   }
 
   private listenToMessages(): void {
-    const { connections } = this
+    const [connections, adversary] = [this.connections, this.live.adversary]
     const { sent, received } = this.monitors.messageListeners()
     Object.assign(this, { sent, received })
-    const { adversary } = this.live
     if (connections === undefined && adversary === undefined) return
     this.sent = (from, to, message) => {
       connections?.sent(from, to, message)

@@ -5,6 +5,7 @@ export { isOpenApi, readOpenApi } from './openapi.js'
 export { fieldsOf, isReading, isScalar, jsonIn, type Operation, plain, type Schema } from './operation.js'
 export type { Document } from './references.js'
 export { roleOf } from './roles.js'
+export { collected, decided, type Decision, wordsIn } from './rules.js'
 export {
   documentIn,
   documentPaths,

@@ -1,4 +1,4 @@
-/** A guess that gives an answer, or undefined to leave it to the next rule of its table. test/requests/rules.test.ts fails for a rule without an example that it decides. */
+/** A guess that gives an answer, or undefined to leave it to the next rule of its table. test/tools/requests/rules.test.ts fails for a rule without an example that it decides. */
 export interface Decision<Input, Answer> {
   readonly name: string
   readonly reason: string

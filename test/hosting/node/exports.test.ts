@@ -170,3 +170,12 @@ describe('a name that a later version of Node adds', () => {
     )
   })
 })
+
+it('node:domain, once it is loaded, leaves later programs their capture callback', async () => {
+  load('domain')
+  const { output } = await inProgram(() => {
+    globalThis.process.setUncaughtExceptionCaptureCallback(() => {})
+    return globalThis.process.hasUncaughtExceptionCaptureCallback()
+  })
+  expect(output).toBe(true)
+})

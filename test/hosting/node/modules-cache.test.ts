@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type Files, project, write } from './modules-project.js'
 
 const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url))
-const driver = here(`../../build/modules-driver-${process.pid}.mjs`)
+const driver = here(`../../../build/modules-driver-${process.pid}.mjs`)
 
 beforeAll(() => {
   const entryPoints = [here('modules-driver.ts')]

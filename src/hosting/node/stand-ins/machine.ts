@@ -8,9 +8,9 @@ import util from 'node:util'
 import v8 from 'node:v8'
 import workerThreads from 'node:worker_threads'
 import { nodeError } from '../../machine/errors.js'
-import type { Incarnation } from '../incarnation.js'
+import { current, type Incarnation } from '../incarnation.js'
 import { localeOf } from './locales.js'
-import { route, routeProperties, type Answer, type AnyFunction } from './route.js'
+import { replace, route, routeProperties, type Answer, type AnyFunction } from './route.js'
 
 const GIB = 2 ** 30
 const CORES = 4
@@ -173,6 +173,14 @@ function routeCapture(): void {
       capturing.set(incarnation, act)
       own.on('uncaughtException', act)
     },
+  })
+  // `node:domain` assigns another function, which would also reach the programs of later runs.
+  const ofPrograms = process[name]
+  let outside = ofPrograms
+  replace(process, name, {
+    enumerable: true,
+    get: () => (current() === undefined ? outside : ofPrograms),
+    set: (other: typeof outside) => void (outside = other),
   })
 }
 

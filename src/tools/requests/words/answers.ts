@@ -1,4 +1,4 @@
-/** Guesses about the words in answers and mails. Each has an example in test/requests/examples.ts. */
+/** Guesses about the words in answers and mails. Each has an example in test/tools/requests/examples.ts. */
 import { Words } from '../rules.js'
 
 /** Matches a refusal because a unique value exists. */

@@ -1,4 +1,4 @@
-/** Guesses about the names of fields, parameters and variables. Each has an example in test/requests/examples.ts. */
+/** Guesses about the names of fields, parameters and variables. Each has an example in test/tools/requests/examples.ts. */
 import { Words } from '../rules.js'
 
 /** Matches the plain name of a password. */

@@ -1,4 +1,4 @@
-/** Guesses about the files and the code of a service. Each has an example in test/requests/examples.ts. */
+/** Guesses about the files and the code of a service. Each has an example in test/tools/requests/examples.ts. */
 import { Words } from '../rules.js'
 
 /** Matches a folder or a file that holds builds, packages or documents of other services. */

@@ -1,4 +1,4 @@
-/** Guesses about the words in paths. Each has an example in test/requests/examples.ts. */
+/** Guesses about the words in paths. Each has an example in test/tools/requests/examples.ts. */
 import { Words } from '../rules.js'
 
 /** Ends a login, so later requests would fail. */

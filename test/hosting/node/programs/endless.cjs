@@ -53,7 +53,9 @@ const slow = {
   throws() {
     try {
       BigInt('x')
-    } catch {}
+    } catch {
+      // The error is the slow part.
+    }
   },
   errors: () => new TypeError('again'),
   formats: () => JSON.stringify({ text: 'x'.repeat(500) }),
