@@ -74,7 +74,6 @@ const modulesOf = {
       'machine',
       'programs',
       'go',
-      'programs',
     ],
     // The interface on which servers are built.
     server: ['input', 'kernel', 'trace', 'history', 'check', 'scenario', 'machine', 'node'],

@@ -14,6 +14,7 @@ export function documents(): string[] {
     readdirSync(root + folder, { recursive: true, encoding: 'utf8' }).map((file) => `${folder}/${file}`),
   )
   return [
+    'ARCHITECTURE.md',
     'CONTRIBUTING.md',
     'CHANGELOG.md',
     'THIRD-PARTY-NOTICES.md',
