@@ -5,7 +5,13 @@ import { defineConfig } from 'oxlint'
 const deterministic = ['src/{engine,checks,runs}/**/*.ts', 'protocols/**/*.ts', 'scenarios/**/*.ts']
 
 /** Folders whose functions have at most 15 branches. Add new and moved code. */
-const withFewBranches = ['src/tools/init', 'src/tools/cli/init', 'src/tools/requests', 'src/tools/races']
+const withFewBranches = [
+  'src/hosting/{machine,programs,maelstrom,go,http2}',
+  'src/tools/init',
+  'src/tools/cli/init',
+  'src/tools/requests',
+  'src/tools/races',
+]
 
 const clock = 'Virtual time comes from the environment or the world: nothing here reads the wall clock.'
 const timer = 'Time passes only in the event queue: use a named timer or env.sleep.'

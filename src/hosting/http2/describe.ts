@@ -48,6 +48,14 @@ function frameText({ type, stream, flags, fields, payload }: Frame): string {
   return `GOAWAY ${errorAt(4)}${last > 0 ? ` after #${last}` : ''} ${asText(payload.slice(8))}`.trimEnd()
 }
 
+function grpcStatusText(code: string, why: string, stream: string): string {
+  const reason = asText(
+    why.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16))),
+  )
+  const name = GRPC_STATUSES[Number(code)]?.[0] ?? 'UNKNOWN'
+  return `${stream} grpc-status ${code} ${name}${reason === '' || reason === name ? '' : `: ${reason}`}`
+}
+
 function headersText(fields: readonly Field[], stream: string): string {
   const [method, path, status, code, why = ''] = [
     ':method',
@@ -56,13 +64,7 @@ function headersText(fields: readonly Field[], stream: string): string {
     'grpc-status',
     'grpc-message',
   ].map((name) => fieldOf(fields, name))
-  if (code !== undefined) {
-    const reason = asText(
-      why.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16))),
-    )
-    const name = GRPC_STATUSES[Number(code)]?.[0] ?? 'UNKNOWN'
-    return `${stream} grpc-status ${code} ${name}${reason === '' || reason === name ? '' : `: ${reason}`}`
-  }
+  if (code !== undefined) return grpcStatusText(code, why, stream)
   if (status !== undefined) return status === '200' && isGrpc(fields) ? '' : `HTTP ${status} ${stream}`
   if (method === undefined)
     return `${stream} trailers ${fields.map(([name, value]) => `${name}: ${value}`).join(', ')}`

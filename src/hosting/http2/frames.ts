@@ -114,12 +114,7 @@ export class FrameReader {
    * @throws RangeError when the bytes are not HTTP/2
    */
   next(): Frame | undefined {
-    if (this.awaitsPreface) {
-      if (!PREFACE.startsWith(this.bytes.slice(0, PREFACE.length)))
-        throw new RangeError('the preface of HTTP/2 is missing')
-      if (this.bytes.length < PREFACE.length) return undefined
-      this.take(PREFACE.length)
-    }
+    if (this.awaitsPreface && !this.takePreface()) return undefined
     for (let part; (part = this.single()) !== undefined;) {
       const { begun } = this
       const fits = begun === undefined ? part.type !== 'CONTINUATION' : part.type === 'CONTINUATION'
@@ -132,6 +127,15 @@ export class FrameReader {
       return { ...whole, fields: this.decoder.decode(whole.payload.slice(before)) }
     }
     return undefined
+  }
+
+  /** Returns whether the preface has arrived completely. */
+  private takePreface(): boolean {
+    if (!PREFACE.startsWith(this.bytes.slice(0, PREFACE.length)))
+      throw new RangeError('the preface of HTTP/2 is missing')
+    if (this.bytes.length < PREFACE.length) return false
+    this.take(PREFACE.length)
+    return true
   }
 
   private single(): Frame | undefined {

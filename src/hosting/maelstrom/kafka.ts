@@ -113,8 +113,11 @@ function readingOn(history: readonly LogOperation[]): Operation[] {
 
 const clientOf = ({ process }: Operation): string => String(process).split('.')[0]
 
-/** Finds acknowledged messages that a consumer misses: a poll or a committed offset passes over them, or no poll ever returns them. */
-function missed(history: readonly LogOperation[]): Problem[] {
+/** Returns the acknowledged sends of each key, and when each entry was first polled. */
+function indexOf(history: readonly LogOperation[]): {
+  sends: Map<unknown, Operation<Asked, number>[]>
+  seen: Map<string, number>
+} {
   const sends = new Map<unknown, Operation<Asked, number>[]>()
   /** The start of the first poll that returned an entry, by its key and offset. */
   const seen = new Map<string, number>()
@@ -127,6 +130,12 @@ function missed(history: readonly LogOperation[]): Problem[] {
     for (const { key, entries } of pollsOf(operation))
       for (const [offset] of entries) if (!seen.has(`${key} ${offset}`)) seen.set(`${key} ${offset}`, invoked)
   }
+  return { sends, seen }
+}
+
+/** Finds acknowledged messages that a consumer misses: a poll or a committed offset passes over them, or no poll ever returns them. */
+function missed(history: readonly LogOperation[]): Problem[] {
+  const { sends, seen } = indexOf(history)
   const seenAt = ({ input, output }: LogOperation): number =>
     seen.get(`${input.key} ${output as number}`) ?? Infinity
   const problems: Problem[] = []

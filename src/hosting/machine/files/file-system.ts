@@ -7,6 +7,8 @@ import type { Volume } from './volume.js'
 
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_RDONLY, O_TRUNC, O_WRONLY } = fs.constants
 const { R_OK, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG, W_OK } = fs.constants
+const rightsFor = (how: number): number => (how === O_RDONLY ? R_OK : how === O_WRONLY ? W_OK : R_OK | W_OK)
+
 /** The mask for the flags that open a file for reading, writing or both. */
 const O_ACCMODE = 3
 const FIRST_FD = 20
@@ -43,8 +45,7 @@ export class FileSystem {
       if (inode instanceof Folder && (how !== O_RDONLY || (flags & O_CREAT) !== 0))
         throw new Failure('EISDIR')
       if (!(inode instanceof Folder) && (flags & O_DIRECTORY) !== 0) throw new Failure('ENOTDIR')
-      const wanted = how === O_RDONLY ? R_OK : how === O_WRONLY ? W_OK : R_OK | W_OK
-      if (!inode.allows(wanted)) throw new Failure('EACCES')
+      if (!inode.allows(rightsFor(how))) throw new Failure('EACCES')
       if (inode instanceof File && (flags & O_TRUNC) !== 0 && how !== O_RDONLY)
         this.volume.resize(inode, file, 0)
     }

@@ -55,17 +55,7 @@ export function replicated(
   const field = `programs.${name}`
   refuseUnknownFields(field, given, { ...optionsOfPrograms, ...own })
   const { file, versions, replicas = 2, port, health, ...common } = given
-  if ((file === undefined) === (versions === undefined))
-    throw new InputError(field, 'give either `file` or `versions`')
-  if (!Number.isInteger(replicas) || replicas < 1 || replicas > 100)
-    throw new InputError(`${field}.replicas`, `${shown(replicas)} is not a whole number from 1 to 100`)
-  if (port !== undefined && !(Number.isInteger(port) && port > 0 && port < 65_536))
-    throw new InputError(`${field}.port`, `${shown(port)} is not a port`)
-  if (health !== undefined && (port === undefined || typeof health !== 'string' || !health.startsWith('/')))
-    throw new InputError(
-      `${field}.health`,
-      `${shown(health)} is not a path, such as "/health", at a \`port\``,
-    )
+  validate(field, { ...given, replicas })
 
   const programs = new Map<string, Running>()
   const migrations = new Map<string, Running>()
@@ -107,6 +97,23 @@ export function replicated(
       ),
     }),
   }
+}
+
+function validate(
+  field: string,
+  { file, versions, replicas, port, health }: ReplicatedProgram & { readonly replicas: number },
+): void {
+  if ((file === undefined) === (versions === undefined))
+    throw new InputError(field, 'give either `file` or `versions`')
+  if (!Number.isInteger(replicas) || replicas < 1 || replicas > 100)
+    throw new InputError(`${field}.replicas`, `${shown(replicas)} is not a whole number from 1 to 100`)
+  if (port !== undefined && !(Number.isInteger(port) && port > 0 && port < 65_536))
+    throw new InputError(`${field}.port`, `${shown(port)} is not a port`)
+  if (health !== undefined && (port === undefined || typeof health !== 'string' || !health.startsWith('/')))
+    throw new InputError(
+      `${field}.health`,
+      `${shown(health)} is not a path, such as "/health", at a \`port\``,
+    )
 }
 
 /** The load balancer of a service, and the tool that deploys its versions. */

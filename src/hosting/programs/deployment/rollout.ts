@@ -79,7 +79,6 @@ export class Rollout {
   }
 
   private async install(step: 1 | -1, release: Release): Promise<void> {
-    const { strategy = 'rolling', drain = 0, grace = 10_000 } = release
     const { versions } = this.service
     const instances = this.service.instances.slice(0, this.count)
     const before = this.version
@@ -89,7 +88,16 @@ export class Rollout {
       throw new Error(`${version} is not one of the versions ${versions.join(', ')}`)
     this.log(`deploys ${version}`)
     if (!(await this.migrate(version))) return this.log(`the migration to ${version} has failed`)
+    await this.replaceAll(instances, before, version, release)
+  }
 
+  private async replaceAll(
+    instances: readonly NodeId[],
+    before: string,
+    version: string,
+    release: Release,
+  ): Promise<void> {
+    const { strategy = 'rolling', drain = 0, grace = 10_000 } = release
     const replace = async (instance: NodeId, by: string): Promise<boolean> => {
       await this.stop(instance, drain, grace)
       return this.start(instance, by)

@@ -115,107 +115,69 @@ export async function runScenario(
     ...others,
     ...(trace !== undefined && { trace: trace === true ? LISTED : trace }),
   }
-  const { seed, seeds, from, workers, shard, budget, resume, bail, verify, causes } = options
+  const { seed, seeds = DEFAULT_SEEDS, from = 0, shard, budget } = options
   const queue = options.queue === undefined ? undefined : queueAddress(options.queue)
-  if (queue !== undefined) {
-    for (const [name, other] of Object.entries({
-      seed,
-      workers,
-      shard,
-      budget,
-      resume,
-      bail,
-      verify,
-    })) {
-      if (other !== undefined) throw new InputError(`--${name}`, 'cannot be used with --queue')
-    }
-    if (seeds !== undefined && seeds > MOST_QUEUED)
-      throw new InputError(
-        '--seeds',
-        `${seeds} is too many for --queue; give at most ${MOST_QUEUED}, and divide the rest with --from`,
-      )
-  }
-  if (seed !== undefined) {
-    for (const [name, other] of Object.entries({
-      seeds,
-      from,
-      // One seed runs in one thread.
-      workers: workers === 1 ? undefined : workers,
-      shard,
-      budget,
-      resume,
-      bail,
-      causes,
-    })) {
-      if (other !== undefined)
-        throw new InputError(`--${name}`, 'cannot be used with --seed, which runs one seed')
-    }
-  }
-  if (options.around !== undefined && seed === undefined)
-    throw new InputError('--around', 'it selects a time in one run; give --seed as well')
-  if (trace !== undefined && seed === undefined)
-    throw new InputError('--trace', 'it lists the events of one run; give --seed as well')
-  if (trace !== undefined && options.json)
-    throw new InputError('--trace', 'cannot be used with --json, which prints one object')
-  if (options.verify) {
-    for (const [name, other] of Object.entries({
-      workers: workers === 1 ? undefined : workers,
-      shard,
-      budget,
-      resume,
-      report: options.report,
-      around: options.around,
-      bail,
-      causes,
-      history: options.history,
-      metrics: options.metrics,
-      traces: options.traces,
-      export: options.export,
-      trace,
-      'shrink-for': options.shrinkFor,
-    })) {
-      if (other !== undefined) throw new InputError(`--${name}`, 'cannot be used with --verify')
-    }
-  }
-  if (causes && bail)
-    throw new InputError('--causes', 'cannot be used with --bail, which stops at the first failure')
-  if (options.shrinkFor !== undefined && !options.shrink)
-    throw new InputError('--shrink-for', 'cannot be used with --no-shrink')
+  refuseConflicts(options)
   const part = shard === undefined ? undefined : await readShard(shard)
   const { prepare } = await import('./prepare.js')
   const job = await prepare(scenario, options)
-  if (budget === undefined && (seeds ?? DEFAULT_SEEDS) <= DEFAULT_SEEDS) optimiseLater()
+  if (budget === undefined && seeds <= DEFAULT_SEEDS) optimiseLater()
   if (options.verify) {
     const { verifySeeds } = await import('./verify.js')
-    return verifySeeds(job, seed ?? from ?? 0, seed === undefined ? (seeds ?? DEFAULT_SEEDS) : 1)
-  } else if (seed !== undefined) {
-    const { runOne } = await import('./one.js')
-    return runOne(job, seed)
-  } else {
-    const asked = seeds ?? (budget === undefined ? DEFAULT_SEEDS : undefined)
-    const many: Seeds = {
-      ...(asked !== undefined && { seeds: asked }),
-      from: from ?? 0,
-      outages:
-        options.outages === true &&
-        from === undefined &&
-        part === undefined &&
-        (asked ?? DEFAULT_SEEDS) >= DEFAULT_SEEDS,
-      ...(workers !== undefined && { workers }),
-      ...(part !== undefined && { shard: part }),
-      ...(budget !== undefined && { budget }),
-      ...(resume !== undefined && { resume }),
-      ...(causes && { causes }),
-      ...(afterPass && { afterPass }),
-    }
-    if (queue === undefined) {
-      const { runMany } = await import('./many.js')
-      return runMany(job, many)
-    } else {
-      const { runOnQueue } = await import('../queue/watch-campaign.js')
-      return runOnQueue(job, queue, { ...many, seeds: asked! })
-    }
+    return seed === undefined ? verifySeeds(job, from, seeds) : verifySeeds(job, seed, 1)
   }
+  if (seed !== undefined) return (await import('./one.js')).runOne(job, seed)
+  const many = seedsOf(options, part, afterPass)
+  if (queue === undefined) return (await import('./many.js')).runMany(job, many)
+  return (await import('../queue/watch-campaign.js')).runOnQueue(job, queue, { ...many, seeds })
+}
+
+function seedsOf(options: RunArguments, part: Shard | undefined, afterPass: Seeds['afterPass']): Seeds {
+  const { seeds, from, workers, budget, resume, causes } = options
+  const asked = seeds ?? (budget === undefined ? DEFAULT_SEEDS : undefined)
+  const isWhole = from === undefined && part === undefined
+  return {
+    ...(asked !== undefined && { seeds: asked }),
+    from: from ?? 0,
+    outages: options.outages === true && isWhole && (seeds ?? DEFAULT_SEEDS) >= DEFAULT_SEEDS,
+    ...(workers !== undefined && { workers }),
+    ...(part !== undefined && { shard: part }),
+    ...(budget !== undefined && { budget }),
+    ...(resume !== undefined && { resume }),
+    ...(causes && { causes }),
+    ...(afterPass && { afterPass }),
+  }
+}
+
+/** Refuses each of `others` that was given, if `option` was given. */
+function exclude(option: unknown, name: string, others: Readonly<Record<string, unknown>>): void {
+  if (option === undefined || option === false) return
+  for (const [other, value] of Object.entries(others))
+    if (value !== undefined) throw new InputError(`--${other}`, `cannot be used with ${name}`)
+}
+
+function refuseConflicts(options: RunArguments): void {
+  const { seed, seeds, from, workers, shard, budget, resume, bail, verify, causes, queue, trace, around } =
+    options
+  exclude(queue, '--queue', { seed, workers, shard, budget, resume, bail, verify })
+  if (queue !== undefined && seeds !== undefined && seeds > MOST_QUEUED)
+    throw new InputError(
+      '--seeds',
+      `${seeds} is too many for --queue; give at most ${MOST_QUEUED}, and divide the rest with --from`,
+    )
+  // One seed runs in one thread.
+  const ofCampaigns = { workers: workers === 1 ? undefined : workers, shard, budget, resume, bail, causes }
+  exclude(seed, '--seed, which runs one seed', { seeds, from, ...ofCampaigns })
+  if (around !== undefined && seed === undefined)
+    throw new InputError('--around', 'it selects a time in one run; give --seed as well')
+  if (trace !== undefined && seed === undefined)
+    throw new InputError('--trace', 'it lists the events of one run; give --seed as well')
+  exclude(options.json, '--json, which prints one object', { trace })
+  const { report, history, metrics, traces, shrinkFor } = options
+  const outputs = { report, around, history, metrics, traces, export: options.export, trace }
+  exclude(verify, '--verify', { ...ofCampaigns, ...outputs, 'shrink-for': shrinkFor })
+  exclude(bail, '--bail, which stops at the first failure', { causes })
+  exclude(!options.shrink, '--no-shrink', { 'shrink-for': shrinkFor })
 }
 
 async function readShard(text: string): Promise<Shard> {
