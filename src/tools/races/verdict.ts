@@ -1,5 +1,5 @@
-import { installCommand } from '../../hosting/server/installed/install-command.js'
 /** Decides whether a search has tested enough to pass. */
+import { installCommand } from '../../hosting/server/installed/install-command.js'
 import type { Source } from '../requests/index.js'
 import type { RaceFinding, RacesResult, RouteShare } from './result.js'
 import type { Visit } from './walk.js'
