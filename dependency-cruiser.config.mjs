@@ -55,7 +55,7 @@ const modulesOf = {
   hosting: {
     // The bytes of HTTP/2 and gRPC.
     http2: ['trace'],
-    // What all programs share: files, sockets, timers, and the interface of a runtime.
+    // The parts that all programs share: files, sockets, timers, and the interface of a runtime.
     machine: ['input', 'kernel', 'check'],
     // The two runtimes. Neither knows the other.
     node: ['input', 'kernel', 'trace', 'http2', 'machine'],

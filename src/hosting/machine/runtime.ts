@@ -14,7 +14,7 @@ import type { Timers } from './timers.js'
 
 export type Origin = 'uncaughtException' | 'unhandledRejection'
 
-/** What one incarnation of a program gets from its machine: from its start to its exit, its crash or the end of the run. */
+/** The machine of one incarnation of a program. An incarnation lasts from a start to an exit, a crash or the end of the run. */
 export interface Machine {
   readonly node: NodeId
   readonly pid: number

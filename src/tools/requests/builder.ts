@@ -42,7 +42,7 @@ export interface Attempt {
   mailed: readonly string[]
 }
 
-/** What the references of a request have found. */
+/** The values that the references of a request have found. */
 interface Links {
   /** The required references for which no value is known. */
   readonly missing: string[]

@@ -72,7 +72,7 @@ export const isMailed = (name: string): boolean => MAILED.ends(name) || name ===
 export const isMaintenance = ({ path, method }: Operation): boolean =>
   MAINTENANCE.test(path) && (method !== 'GET' || !/\/seed\/./.test(path))
 
-/** What the rules know about a route. */
+/** The facts about a route that the rules read. */
 interface Route {
   readonly method: string
   /** The path without its parameters, and its last two parts. */
