@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs'
 import { builtinModules, SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module'
 import { dirname, join, normalize } from 'node:path'
 import { describe, expect, inject, it } from 'vitest'
@@ -44,6 +44,17 @@ const exported = (kind: 'module' | 'commonjs') =>
   ) as { names: Record<string, string[]>; shared: number; twice: string[] }
 
 describe('the packed library in an empty project', () => {
+  it('finds PGlite in a project below the folder that has seedbed', { tags: ['long'] }, () => {
+    const cwd = join(project, 'packages/shop')
+    mkdirSync(join(cwd, 'node_modules'), { recursive: true })
+    symlinkSync(join(root, 'node_modules/@electric-sql'), join(cwd, 'node_modules/@electric-sql'))
+    const program = `require('seedbed/postgres').postgres({ server: false }); console.log('found')`
+    const start = (folder: string) =>
+      execFileSync(process.execPath, ['--eval', program], { cwd: folder, stdio: 'pipe' })
+    expect(() => start(project)).toThrow('requires a package that is not installed')
+    expect(String(start(cwd))).toBe('found\n')
+  })
+
   // An error thrown through one entry must be an instance of the class that another entry exports.
   it('exports the same names by import and by require, and each class once', () => {
     const byImport = exported('module')

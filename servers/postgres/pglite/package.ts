@@ -11,7 +11,18 @@ import { type Imports, Module, type PostgresModule } from './module.js'
 import type { DataFiles } from './data-files.js'
 
 const NAME = '@electric-sql/pglite'
-const require = createRequire(import.meta.url)
+/** In a monorepo, seedbed may be installed above the project that has PGlite. */
+const require = requireFrom(import.meta.url) ?? createRequire(path.join(process.cwd(), 'package.json'))
+
+function requireFrom(file: string): NodeJS.Require | undefined {
+  try {
+    const found = createRequire(file)
+    found.resolve(NAME)
+    return found
+  } catch {
+    return undefined
+  }
+}
 
 /** The optional package that contains PostgreSQL. */
 type PglitePackage = Pick<typeof Main, 'PGlite'> & Pick<typeof Files, 'BaseFilesystem'>
