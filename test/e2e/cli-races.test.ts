@@ -48,6 +48,7 @@ withServer('finds a race, replays it, and passes once it is accepted', async () 
 
   const replayed = await seedbed(['replay', file, '--report', 'replay.html'], cwd)
   expect(replayed).toMatchObject({ code: 1, stdout: expect.stringContaining('reproduced: same digest') })
+  expect(replayed.stdout).toContain('report to open: replay.html')
 
   const accepted = await seedbed(['races', '--no-interrupt', '--accept', '--json'], cwd)
   const [{ findings }] = objects(accepted)

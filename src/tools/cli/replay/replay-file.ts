@@ -43,18 +43,19 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
   const again = await rerun(failure, file, played).finally(() => watch(null))
   const { result } = again
   if (result.verdict === 'fail') saveInterimOutput(file, failure, result.violations[0], json, Exit.failed)
+  const observed: string[] = []
   if (report !== undefined) {
     const { writeRunReport } = await import('../run/write-report.js')
     const without = withoutMutant ? ' --without-mutant' : ''
-    await writeRunReport(report, played, result, {
+    const isWritten = await writeRunReport(report, played, result, {
       command: `npx seedbed replay ${quotedPath(file)}${without} --report ${quotedPath(report)}`,
       ...(around !== undefined && { around }),
     })
+    if (isWritten) observed.push(`report to open: ${report}`)
   }
-  let observed: string[] = []
   if (observations !== undefined) {
     const { writeObservations } = await import('../run/write-observations.js')
-    observed = writeObservations(observations, result)
+    observed.push(...writeObservations(observations, result))
   }
   if (exports.length > 0) {
     const { writeExports } = await import('../run/write-exports.js')
