@@ -290,9 +290,47 @@ describe('the events that explain a violation', () => {
         ),
       ],
     })
-    expect(await storyOf(long)).toContain(
-      'update {…,"entries":[{…,"request":{…,"command":{"key":"k17","value":"a"}}}]}',
-    )
+    expect(await storyOf(long)).toContain('"command":{"key":"k17","value":"a"}')
+  })
+
+  it('keep the short fields in which long messages differ, and list a short shrunk run whole', async () => {
+    const padding = { to: 'every member of the group', note: 'is the same in each message', of: 'k17' }
+    class Sender {
+      constructor(private readonly env: Env) {}
+      start() {
+        for (let n = 0; n < 20; n++) this.env.send('receiver', { type: 'hello', n })
+        for (const round of [7, 2])
+          this.env.send('receiver', { type: 'offer', padding, more: [padding], state: { padding, round } })
+      }
+    }
+    class Receiver {
+      offers = 0
+      receive({ type }: { type: string }) {
+        if (type === 'offer') this.offers++
+      }
+    }
+    const offers = scenario({
+      name: 'offers',
+      servers: services({ sender: Sender, receiver: Receiver }),
+      network,
+      duration: 100,
+      checks: [
+        invariant<Receiver>(
+          'once',
+          () =>
+            ({ process }) =>
+              process?.offers === 2 ? '"k17" was offered twice' : undefined,
+        ),
+      ],
+    })
+    const result = await run(offers, {
+      seed: 0,
+      trace: true,
+      plan: { faults: [], operations: [], calm: true },
+    })
+    const story = decisiveLines(result).join('\n')
+    expect(story.match(/"round":\d/g)).toEqual(['"round":7', '"round":2'])
+    expect(story.match(/hello/g)).toHaveLength(20)
   })
 
   it('show an HTTP request that comes in pieces once, when it is complete', async () => {

@@ -6,14 +6,14 @@ import { stallOf } from '../html/stall.js'
 import { namedOperations, nodeOf } from '../html/story-events.js'
 import { isOfConnection } from '../messages.js'
 import type { Wire } from '../wire/wire.js'
-import { conversation } from './conversation.js'
+import { conversation, wholeIfShort } from './short-runs.js'
 import { endings, lastWords, restartAfter } from './endings.js'
 import { type ErrorLines, errorLines } from './error-lines.js'
 import { internalEvents } from './internal-events.js'
 import { isOmission, lastEvents } from './last-events.js'
 import { LogEntries } from './log-entries.js'
 import { Origins } from './origins.js'
-import { faultsIn, planFaults } from './plan-faults.js'
+import { faultsIn, isShrunk, planFaults } from './plan-faults.js'
 import { ProtocolRun, speaksProtocol } from './protocol-run.js'
 import { type Candidate, type Decisive, KINDS, lastMention, scored } from './scored.js'
 import { type EventLimits, select } from './select.js'
@@ -135,7 +135,9 @@ export function decisiveEvents(
     ...(course?.required(violation, faults, clients) ?? []).filter(({ event }) => !shown.has(event.id)),
   )
   const relevant = candidates.filter(({ event }) => course?.changesNothing(event) !== true)
-  const chosen = select(required, withFoldedErrors(relevant, errors), nodes, limits)
+  const selected = select(required, withFoldedErrors(relevant, errors), nodes, limits)
+  const isMinimal = !hasPrograms && isShrunk(plan ?? {})
+  const chosen = isMinimal ? wholeIfShort(selected, withFoldedErrors(candidates, errors), limits) : selected
   const events = chosen.length > 0 ? chosen : lastResort(trace, contents).slice(-limits.limit)
   const namesValues =
     stallOf(violation) === undefined &&

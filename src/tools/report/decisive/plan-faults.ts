@@ -13,6 +13,9 @@ const NEAREST = 4
 /** The parts of a plan that the trace does not show. */
 type Planned = Pick<Plan, 'losses' | 'delays' | 'duration' | 'calm'>
 
+/** Shrinking sets these fields. A seed does not. */
+export const isShrunk = ({ duration, calm }: Planned): boolean => duration !== undefined || calm === true
+
 /** One fault of a plan, and the event that shows it. */
 interface FaultEvent extends Decisive {
   readonly kind: string
@@ -27,8 +30,7 @@ interface FaultEvent extends Decisive {
 export function planFaults(trace: Trace, plan: Planned, moment: number): readonly Decisive[] {
   const faults = withSharedCommands(faultsIn(trace))
   const messages = messagesIn(trace, plan)
-  // Shrinking sets these fields. A seed does not.
-  const most = plan.duration !== undefined || plan.calm === true ? ALL.shrunk : ALL.drawn
+  const most = isShrunk(plan) ? ALL.shrunk : ALL.drawn
   if (faults.length + messages.length <= ALL.drawn)
     return [...faults, ...messages, ...openEnds(trace, moment)]
   const losses = messages.filter(({ kind }) => kind === 'lost message')

@@ -7,7 +7,7 @@ import { brief } from '../values.js'
 import { localTimes, timesUpTo } from './times.js'
 import { keepingError } from './log-text.js'
 import { eventLine, eventText, lineHead } from './trace-lines.js'
-import { shorten } from './shorten.js'
+import { Shortener } from './shorten.js'
 
 /** Options of `decisiveLines`. @public */
 export interface DecisiveLinesOptions {
@@ -21,7 +21,7 @@ export interface DecisiveLinesOptions {
  * Returns the few events that explain a violation, one on each line: the faults of the plan, the outcomes of the operations that it names,
  * the last errors of each node, the last events of a node that has failed to act, and events with its keys, values and files. For a
  * protocol, it also says who led, and which messages were lost or late. Repeated
- * errors share a line. A long error continues on further lines. Returns an empty list for a run without a violation.
+ * errors share a line. A long error or value continues on further lines. Returns an empty list for a run without a violation.
  *
  * @throws RangeError if the run has no trace
  *
@@ -51,19 +51,29 @@ export function decisiveLines(result: RunResult, options: DecisiveLinesOptions =
     time,
     result,
   )
+  const values: unknown[] = []
+  for (const { event, change } of events)
+    eventText(event, trace, wire, { change, show: (value) => `${values.push(value)}` })
+  const shortener = new Shortener(values, isNamed)
   return events.flatMap(({ event, also, entry, remark, change, isCourse }, i) => {
     const isLost = event.kind === 'drop'
     const to = isLost ? [event.node, ...also].join(' ') : event.node
     const others = isLost || also.length === 0 ? '' : ` (also ${also.join(' ')})`
     const end = `${clocks[i]}${others}${remark === undefined ? '' : ` (${remark})`}`
     const available = width - end.length
-    const show = (value: unknown, most: number): string =>
-      shorten(value, Math.min(most, available - names - PREFIX_WIDTH), (text) => !isCourse && isNamed(text))
+    let needsMoreLines = false
+    const show = (value: unknown, most: number): string => {
+      const fitting = Math.min(most, available - names - PREFIX_WIDTH)
+      const shown = shortener.show(value, fitting, EXTRA, !isCourse)
+      needsMoreLines ||= shown.length > fitting
+      return shown
+    }
     const text =
       entry === undefined
         ? (eventText(event, trace, wire, { to, show, change }) ?? bareText(event, trace))
         : `log ${entry.text}`
     const head = lineHead(event, { time, names, width })
+    if (needsMoreLines) return wrapped(head, `${text}${end}`, width)
     const isError =
       event.kind === 'exit' || ERROR_ANSWER.test(wire.textOf(event) ?? '') || entry?.severity !== undefined
     if (isError || (remark !== undefined && available - head.length < Math.min(text.length, NARROWEST)))
@@ -72,6 +82,8 @@ export function decisiveLines(result: RunResult, options: DecisiveLinesOptions =
   })
 }
 
+/** The number of characters by which the important fields of a value may exceed its line. */
+const EXTRA = 80
 /** The largest number of characters of an error. */
 const LONGEST_ERROR = 240
 /** The smallest number of characters of an event beside a remark. */
@@ -84,7 +96,7 @@ function bareText(event: TraceEvent, trace: Trace): string {
   return kind === 'drop' ? `→ ${node}  ${messageName(sentIn(event, trace))}, lost: ${String(payload)}` : kind
 }
 
-/** Breaks a text into lines, between words if possible. Further lines are indented. */
+/** Breaks a text into lines, between words or fields if possible. Further lines are indented. */
 function wrapped(head: string, text: string, width: number): string[] {
   const lines: string[] = []
   let [margin, rest] = [head, text]
@@ -93,8 +105,8 @@ function wrapped(head: string, text: string, width: number): string[] {
     rest.length > available && available > 0;
     available = width - margin.length
   ) {
-    const space = rest.lastIndexOf(' ', available)
-    const end = space > available / 2 ? space : available
+    const gap = Math.max(rest.lastIndexOf(' ', available), rest.lastIndexOf(',"', available - 1) + 1)
+    const end = gap > available / 2 ? gap : available
     lines.push(`${margin}${rest.slice(0, end)}`)
     ;[margin, rest] = [' '.repeat(head.length + 2), rest.slice(end).trimStart()]
   }
