@@ -1,13 +1,13 @@
 import type { MessageFormat } from '../../engine/trace/message-format.js'
 import type { DataRow } from '../../hosting/server/index.js'
-import { readHttp } from '../report/wire/http.js'
 import type { Disturbance } from './experiment.js'
 import type { Difference } from './judge/judge.js'
 import { canonical, compared, type Normal, type NormalRow } from './judge/normalise.js'
 import { meet } from './judge/schedules.js'
 import type { HttpRequest } from '../requests/index.js'
-import type { RaceFinding, RaceKind, RaceOutcome, RaceStep } from './result.js'
+import type { RaceFinding, RaceKind, RaceOutcome } from './result.js'
 import { nameOf } from './search.js'
+import { stepsOf, withoutValues } from './steps.js'
 import type { Step } from './trials/line.js'
 
 /** Returns the requests of a trial as text. */
@@ -95,9 +95,6 @@ export function causeOf(difference: Difference, how: Disturbance): string {
   return `${kind} ${tables.join()} ${withoutValues(step?.text ?? '')}`
 }
 
-const withoutValues = (text: string): string =>
-  text.replace(/'(?:[^']|'')*'|"[^"]*"(?!\s*[:.,=)])|[\da-f-]*\d[\da-f-]*/g, '?')
-
 /** Returns the parts of a finding that a difference determines. */
 export function findingOf(
   difference: Difference,
@@ -117,7 +114,7 @@ export function findingOf(
     summary: summaryOf(difference, requests, how),
     isInterrupted: !isRace,
     requests,
-    steps: steps.map((step) => stepOf(step, step === decisive, formats.get(step.server))),
+    steps: stepsOf(steps, decisive, formats),
     outcome: outcomeOf(isRace ? 'at the same time' : 'interrupted', trial, own.a, own.extra),
     serial: references.slice(0, requests[0] === requests[1] && isRace ? 1 : undefined).map((reference) => {
       const { b, missing } = compared(trial, reference)
@@ -125,24 +122,6 @@ export function findingOf(
     }),
     ...(broken && { breaks: { route: reads[breaks!].route, status: broken.status, text: broken.text } }),
     ...(death && { death }),
-  }
-}
-
-function stepOf(step: Step, isDecisive: boolean, format: MessageFormat | undefined): RaceStep {
-  const { cause, server, text, reset, asked } = step
-  const messages = format === undefined ? readHttp(step.answer) : format.read(step.answer, false, () => asked)
-  const answer = messages
-    .map((message) => message.text)
-    .filter(Boolean)
-    .join('; ')
-  return {
-    by: cause.owner.by,
-    server,
-    text,
-    ...(answer !== '' && { answer }),
-    place: cause.place,
-    ...(isDecisive && { isDecisive }),
-    ...(reset && { reset }),
   }
 }
 

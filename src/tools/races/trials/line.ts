@@ -3,14 +3,23 @@ import type { Tapped, TappedLine } from '../../../hosting/machine/tcp/tap.js'
 import type { DataStatement, StatementReader } from '../../../hosting/server/index.js'
 import type { Cause, Owners } from './owners.js'
 
+/** What a program has sent on a connection without waiting for an answer in between, and the bytes that it got then. */
+export interface Round {
+  readonly asked: string[]
+  answer: string
+}
+
 /** A statement of a request, on its way to a server and back. */
 export interface Step extends DataStatement {
   readonly cause: Cause
   readonly line: Line
   readonly server: string
-  /** The bytes of the statement and of its answer. */
+  /** The bytes of the statement. */
   readonly asked: string
+  /** The bytes that have arrived until the next statement of a request. They may include answers to work in the background. */
   answer: string
+  /** The round in which it was sent, and its position there. */
+  sent?: { readonly round: Round; readonly at: number }
   state: 'waiting' | 'running' | 'answered' | 'delivered'
   reset?: 'before' | 'after'
 }
@@ -33,6 +42,8 @@ export interface Board {
 interface Piece {
   readonly bytes: string
   readonly step?: Step | undefined
+  /** Whether it is no statement, and a request has sent it. It then continues the last statement, as the data of COPY does. */
+  readonly continues?: boolean
 }
 
 /** One end of a connection. Data keeps its order in each direction, so a statement that is held also holds those behind it. */
@@ -42,8 +53,9 @@ export class Line implements TappedLine {
   /** The beginning of a statement, and how much of it was passed on. */
   private unread = ''
   private passed = 0
-  /** The statement to which arriving data belongs. */
+  /** The last statement of a request that was sent. Arriving data is held for it. */
   private running: Step | undefined
+  private round: Round = { asked: [], answer: '' }
   private isClosed = false
 
   /** @param reader - undefined if nothing is held on this connection */
@@ -77,7 +89,7 @@ export class Line implements TappedLine {
       const { size, statement } = next
       const asked = this.unread.slice(0, size)
       const step = statement && cause && this.stepOf(statement, cause, asked)
-      this.up.push({ bytes: asked.slice(this.passed), step })
+      this.up.push({ bytes: asked.slice(this.passed), step, continues: !statement && cause !== undefined })
       this.unread = this.unread.slice(size)
       this.passed = Math.max(0, this.passed - size)
       if (statement !== undefined) board.sent(this, cause, statement)
@@ -97,9 +109,12 @@ export class Line implements TappedLine {
 
   /** Sends what is not held, and everything up to this step. */
   send(upTo?: Step): void {
-    for (const { bytes, step } of this.take(this.up, upTo)) {
+    for (const { bytes, step, continues } of this.take(this.up, upTo)) {
       this.connection.write(bytes)
+      if (this.round.answer !== '' && continues !== true) this.round = { asked: [], answer: '' }
+      const at = this.round.asked.push(step?.asked ?? bytes) - 1
       if (step === undefined) continue
+      step.sent = { round: this.round, at }
       this.running = step
       this.set(step, 'running')
     }
@@ -120,6 +135,7 @@ export class Line implements TappedLine {
 
   received(bytes: string): void {
     const { running } = this
+    this.round.answer += bytes
     if (running !== undefined) running.answer += bytes
     if (running?.state === 'running') this.set(running, 'answered')
     this.down.push({ bytes, step: running?.state === 'answered' ? running : undefined })

@@ -17,15 +17,19 @@ export interface Owner {
 /** The request for which code runs, and the lines of the service that have started this code. */
 export interface Cause {
   readonly owner: Owner
+  /** The innermost lines. Findings are grouped by them, so their ids depend on this list. */
   readonly place: readonly string[]
+  /** The same with more callers. */
+  readonly stack: readonly string[]
 }
 
 const CAUSE = Symbol('cause')
 type Resource = { [CAUSE]?: Cause | undefined }
 
-/** The numbers of stack frames that are searched, and of lines that are kept. */
+/** The numbers of stack frames that are searched, and of lines that are kept as the place and as the stack. */
 const DEPTH = 40
 const LINES = 3
+const STACK = 10
 
 /** Follows each request through promises, timers and callbacks, as `AsyncLocalStorage` does. */
 export class Owners {
@@ -47,14 +51,19 @@ export class Owners {
     const inherited = (executionAsyncResource() as Resource)[CAUSE]
     const cause = inherited?.owner.isOver === false ? inherited : this.ofEvent
     if (cause === undefined || !this.findsPlaces) return cause
-    const place = linesOfService()
-    return place.length === 0 ? cause : { owner: cause.owner, place: withCallers(place, cause.place) }
+    const lines = linesOfService()
+    if (lines.length === 0) return cause
+    return {
+      owner: cause.owner,
+      place: withCallers(lines.slice(0, LINES), cause.place).slice(0, LINES),
+      stack: withCallers(lines, cause.stack).slice(0, STACK),
+    }
   }
 
   /** Calls `act` for a request. */
   as<T>(owner: Owner, act: () => T): T {
     const scope: AsyncResource & Resource = new AsyncResource('seedbed')
-    scope[CAUSE] = { owner, place: [] }
+    scope[CAUSE] = { owner, place: [], stack: [] }
     return scope.runInAsyncScope(act)
   }
 
@@ -76,7 +85,7 @@ export class Owners {
 function withCallers(lines: readonly string[], earlier: readonly string[]): string[] {
   const fileOf = (line: string): string => line.replace(/:\d+$/, '')
   const last = earlier.findLastIndex((line) => fileOf(line) === fileOf(lines.at(-1)!))
-  return [...lines, ...earlier.slice(last + 1)].slice(0, LINES)
+  return [...lines, ...earlier.slice(last + 1)]
 }
 
 /** Returns the frames of the stack that are neither in Node nor in a package. */
@@ -93,7 +102,7 @@ function linesOfService(): string[] {
     const [line] = positionInSource(name, site.getLineNumber() ?? 0, site.getColumnNumber() ?? 0)
     return `${file}:${line}`
   })
-  return [...new Set(lines)].slice(0, LINES)
+  return [...new Set(lines)]
 }
 
 const files = new Map<string, string | undefined>()
