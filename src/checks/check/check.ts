@@ -228,7 +228,7 @@ export interface Violation {
   readonly details?: unknown
   /** The `file:line` that threw, if the violation is an error of the user's code. */
   readonly place?: string
-  /** The user's calls that led to `place`, innermost first, one on each line. */
+  /** The user's calls that led to `place`, innermost first, one on each line. If an installed package threw the error, the first line names it. */
   readonly stack?: string
 }
 

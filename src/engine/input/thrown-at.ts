@@ -20,9 +20,10 @@ const home = /^(.*\/)(?:src|dist)\//.exec(framesOf(new Error())[0]?.path ?? '')?
  * @returns undefined when the error has no stack, or none of its frames is left
  */
 export function thrownAt(error: unknown): ThrownAt | undefined {
-  const outside = framesOf(error).filter(
-    ({ path }) => !/^node:|(^|\/)node_modules\//.test(path) && !isIn(path, ['src', 'dist']),
-  )
+  const isOutside = ({ path }: Frame): boolean =>
+    !/^node:|(^|\/)node_modules\//.test(path) && !isIn(path, ['src', 'dist'])
+  const shown = framesOf(error)
+  const outside = (shown.some(isOutside) ? shown : allFramesOf(error)).filter(isOutside)
   const users = outside.filter(({ path }) => !isIn(path, ['servers', 'protocols', 'scenarios']))
   const frames = users.length > 0 ? users : outside
   if (frames.length === 0) return undefined
@@ -33,6 +34,29 @@ export function thrownAt(error: unknown): ThrownAt | undefined {
   return { place: placeOf(frames[0]), stack: lines.join('\n') }
 }
 
+/** Returns the installed package that threw an error, as in `the package pg (lib/client.js:12)`; undefined if other code threw it. */
+export function throwingPackage(error: unknown): string | undefined {
+  const frames = allFramesOf(error).filter(({ path }) => !path.startsWith('node:'))
+  const inPackage = ({ path }: Frame): RegExpExecArray | null =>
+    isIn(path, ['src', 'dist']) ? null : IN_PACKAGE.exec(path)
+  const end = frames.findIndex((frame) => inPackage(frame) === null)
+  // The packages that seedbed calls are not those of the user.
+  if (frames.length === 0 || end === 0 || (end > 0 && isIn(frames[end].path, ['src', 'dist'])))
+    return undefined
+  const [, name, file] = inPackage(frames[0])!
+  const called = end > 0 ? inPackage(frames[end - 1])![1] : name
+  return `the package ${name} (${file}:${frames[0].line})${called === name ? '' : `, through ${called}`}`
+}
+
+const IN_PACKAGE = /^(?:.*\/)?node_modules\/((?:@[^/]+\/)?[^/.][^/]*)\/(.+)$/
+
+const laterFrames = new WeakMap<object, () => readonly string[]>()
+
+/** Keeps the frames that follow those in the stack of an error. Below many calls within packages, only these name the user's code. @internal */
+export function keepLaterFrames(error: object, frames: () => readonly string[]): void {
+  laterFrames.set(error, frames)
+}
+
 /** Adds the place of an error to the first line of a text that ends with its message. */
 export function withPlace(sentence: string, at: Pick<ThrownAt, 'place'> | undefined): string {
   return at === undefined ? sentence : sentence.replace(/:?$/m, (end) => ` at ${at.place}${end}`)
@@ -40,6 +64,13 @@ export function withPlace(sentence: string, at: Pick<ThrownAt, 'place'> | undefi
 
 function isIn(path: string, folders: readonly string[]): boolean {
   return home !== undefined && folders.some((folder) => path.startsWith(`${home}${folder}/`))
+}
+
+function allFramesOf(error: unknown): Frame[] {
+  // Reading the stack records its later frames.
+  const shown = framesOf(error)
+  const later = laterFrames.get(error as object)?.() ?? []
+  return [...shown, ...later.flatMap((text) => frameOf(text) ?? [])]
 }
 
 /** Returns the stack frames that are in files. Only V8's format is supported: stacks of other engines yield none. */

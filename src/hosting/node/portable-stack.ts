@@ -1,6 +1,7 @@
 /** Keeps the folders of a machine and the frames of Node out of the stack traces of programs. */
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { keepLaterFrames } from '../../engine/input/index.js'
 import { isOwnFile } from '../machine/callers-folder.js'
 import { PACKAGES, realCwd } from '../machine/portable.js'
 import { positionInSource } from './graph/compile.js'
@@ -16,11 +17,13 @@ const SHOWN = 10
  */
 export function portableStack(error: Error, frames: readonly NodeJS.CallSite[]): string {
   const { stackTraceLimit } = Error
-  const shown = frames
-    .filter((frame) => !isOutside(frame.getFileName()))
-    .slice(0, stackTraceLimit === STACK_DEPTH ? SHOWN : stackTraceLimit)
-  return [headOf(error), ...shown.map((frame) => `    at ${textOf(frame)}`)].join('\n')
+  const own = frames.filter((frame) => !isOutside(frame.getFileName()))
+  const shown = own.slice(0, stackTraceLimit === STACK_DEPTH ? SHOWN : stackTraceLimit)
+  if (own.length > shown.length) keepLaterFrames(error, () => own.slice(shown.length).map(lineOf))
+  return [headOf(error), ...shown.map(lineOf)].join('\n')
 }
+
+const lineOf = (frame: NodeJS.CallSite): string => `    at ${textOf(frame)}`
 
 function textOf(frame: NodeJS.CallSite): string {
   const name = frame.getFileName()!

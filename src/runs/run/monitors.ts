@@ -21,7 +21,7 @@ import {
   type World,
   type WorldListener,
 } from '../../engine/kernel/index.js'
-import { InputError, thrownAt, withHint, withPlace } from '../../engine/input/index.js'
+import { InputError, throwingPackage, thrownAt, withHint, withPlace } from '../../engine/input/index.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import { CurrentNodeView } from './node-view.js'
 import { waitsOf } from './waits.js'
@@ -277,7 +277,10 @@ export class Monitors {
     const plain = withPlace(`${who} ${errorText(error)}`, at)
     const message =
       node === undefined ? plain : outsideHandlers(() => withHint(plain, error, Boolean(node.lastEnv?.host)))
-    this.add({ check, message, ...at }, node)
+    // The package is no part of the message, because stored failures are recognised by their words.
+    const inside = outsideHandlers(() => throwingPackage(error))
+    const stack = inside && [`in ${inside}`, ...(at ? [at.stack] : [])].join('\n')
+    this.add({ check, message, ...at, ...(stack && { stack }) }, node)
   }
 
   /** Reports a handler that does not return. The message names the line of its loop. */
