@@ -142,5 +142,8 @@ export function addSmokeTest(result: CampaignResult, smokeTest: SmokeResult): vo
   result.smokeTest = smokeTest
   const isReported = result.failed > 0 || (smokeTest.verdict === 'undecided' && result.undecided > 0)
   if (run !== undefined && !isReported) addRun(result, summarize(run))
-  else if (traffic !== undefined) result.traffic = addTraffic(result.traffic, { ...traffic, answers: [] })
+  else if (traffic !== undefined) {
+    const { reasons: _, ...rest } = traffic
+    result.traffic = addTraffic(result.traffic, { ...rest, answers: [] })
+  }
 }

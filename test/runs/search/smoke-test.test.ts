@@ -332,6 +332,9 @@ describe('the traffic of a campaign', () => {
   it('counts the runs that end with server errors for every client', async () => {
     const { traffic } = await run(system({ app: moody({ port: 80, status: 500 }) }), { seed: 0 })
     expect(traffic!.endedInErrors).toBe(1)
+    expect(traffic!.reasons).toMatchObject([
+      { server: 'app', status: 500, times: traffic!.answers[0].statuses[500] },
+    ])
   })
 })
 

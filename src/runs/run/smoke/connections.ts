@@ -2,6 +2,7 @@ import { PROGRAM_RECORD, type ProgramRecord } from '../../../checks/check/smoke-
 import { type SimNode, toMillis, type World } from '../../../engine/kernel/index.js'
 import { type CallCounter, http2Format } from '../../../engine/trace/message-format.js'
 import { HttpStream } from './http-stream.js'
+import { READ, ReasonCounts, reasonOf } from './reasons.js'
 import { AnswerCounts, routeOf, type Traffic } from './traffic.js'
 
 /** A message of a simulated TCP connection. */
@@ -79,6 +80,7 @@ export class Connections {
   private readonly linksByKey = new Map<string, Link>()
   private readonly open = new Map<string, Exchange>()
   private readonly counts = new AnswerCounts()
+  private readonly reasons = new ReasonCounts()
   private readonly now = (): number => toMillis(this.world.now)
 
   constructor(private readonly world: World) {}
@@ -100,11 +102,12 @@ export class Connections {
     if (exchange === undefined) {
       if (type !== 'tcp syn') return
       const link = this.link(from, to, Number(/:(\d+) \w+$/.exec(id)?.[1]))
-      this.open.set(id, new Exchange(link, this.counts, this.now))
+      this.open.set(id, new Exchange(link, this.counts, this.reasons, this.now))
     } else if (type === 'tcp syn-ack') exchange.link.isConnected = true
     else if (type === 'tcp data') exchange.sent(up, n!, data!)
     else if (type === 'tcp rst' || (type === 'tcp fin' && !up)) {
       exchange.countUnanswered(this.counts)
+      exchange.countReason(this.reasons)
       this.open.delete(id)
     }
   }
@@ -113,9 +116,14 @@ export class Connections {
   traffic(optional: readonly string[] = []): Traffic {
     const counts = new AnswerCounts()
     for (const answers of this.counts.list()) counts.add(answers)
-    for (const exchange of this.open.values()) exchange.countUnanswered(counts)
+    const reasons = new ReasonCounts(this.reasons.field().reasons)
+    for (const exchange of this.open.values()) {
+      exchange.countUnanswered(counts)
+      exchange.countReason(reasons)
+    }
     return {
       answers: counts.list(),
+      ...reasons.field(),
       unreached: this.unreached().flatMap(({ id }) => (optional.includes(id) ? [] : id)),
     }
   }
@@ -167,7 +175,15 @@ class Exchange {
   /** The routes of the requests that have no answer yet, oldest first. */
   private readonly pending: string[] = []
   private readonly requests = new HttpStream(/^[A-Z-]+ \S+ HTTP\/1\.[01]$/, (line) => this.asked(line))
-  private readonly responses = new HttpStream(/^HTTP\/1\.[01] \d{3}/, (line) => this.answered(line))
+  private readonly responses = new HttpStream(
+    /^HTTP\/1\.[01] \d{3}/,
+    (line, head) => this.answered(line, head),
+    (piece) => {
+      if (this.failed !== undefined) this.failed.bytes += piece.slice(0, READ - this.failed.bytes.length)
+    },
+  )
+  /** The last answer, if its status is from 500 on. Its body may be incomplete until the next answer begins. */
+  private failed: { readonly status: number; readonly isCompressed: boolean; bytes: string } | undefined
   /** Whether the client's first bytes were an HTTP request. */
   private isHttp = false
   /** The calls of the connection, if its client speaks HTTP/2. */
@@ -178,6 +194,7 @@ class Exchange {
   constructor(
     readonly link: Link,
     private readonly counts: AnswerCounts,
+    private readonly reasons: ReasonCounts,
     private readonly now: () => number,
   ) {}
 
@@ -214,6 +231,13 @@ class Exchange {
     for (const { route, status } of this.http2?.open.values() ?? []) this.count(counts, route, status)
   }
 
+  countReason(reasons: ReasonCounts): void {
+    if (this.failed === undefined) return
+    const { status, isCompressed, bytes } = this.failed
+    const body = isCompressed ? '(compressed)' : reasonOf(bytes)
+    reasons.add({ server: this.link.to.name, status, body, times: 1 })
+  }
+
   private fromClient(data: string): void {
     const { link } = this
     this.requests.read(data)
@@ -230,12 +254,16 @@ class Exchange {
   }
 
   /** Counts an answer. Returns whether it may have a body. */
-  private answered(line: string): boolean {
+  private answered(line: string, head: string): boolean {
     const status = Number(line.slice(9, 12))
+    this.countReason(this.reasons)
+    this.failed = undefined
     if (status < 200 && status !== 101) return false
     const route = this.pending.shift()
     if (route === undefined) return true
     this.count(this.counts, route, String(status))
+    if (status >= 500)
+      this.failed = { status, isCompressed: /\r\ncontent-encoding: *(?! |identity)/i.test(head), bytes: '' }
     this.link.isAnswered ||= status < 500
     if (status === 101) for (const stream of [this.requests, this.responses]) stream.stop()
     return !route.startsWith('HEAD ') && ![101, 204, 304].includes(status)

@@ -1,3 +1,5 @@
+import { ReasonCounts } from './reasons.js'
+
 /** The answers of one server to the HTTP requests of one route. @public */
 export interface RouteAnswers {
   readonly server: string
@@ -12,6 +14,16 @@ export interface RouteAnswers {
 /** The requests and answers of a run or a campaign of programs. @public */
 export interface Traffic {
   readonly answers: readonly RouteAnswers[]
+  /**
+   * The bodies of HTTP/1 answers with a status from 500 on, the most frequent first: at most 50, each of at most 200 characters. `*` stands for a word
+   * with a digit that differs between the answers. Absent if there are none.
+   */
+  readonly reasons?: readonly {
+    readonly server: string
+    readonly status: number
+    readonly body: string
+    readonly times: number
+  }[]
   /** The servers that no request reached. A program without a port is listed if it never connected to another node. */
   readonly unreached: readonly string[]
   /** The number of runs in which the last answer of every client was a status from 500 on, and the client accepted it. Absent if 0. */
@@ -63,7 +75,13 @@ export function addTraffic(sum: Traffic | undefined, more: Traffic): Traffic {
   for (const answers of [...sum.answers, ...more.answers]) counts.add(answers)
   const unreached = sum.unreached.filter((id) => more.unreached.includes(id))
   const endedInErrors = (sum.endedInErrors ?? 0) + (more.endedInErrors ?? 0)
-  return { answers: counts.list(), unreached, ...(endedInErrors > 0 && { endedInErrors }) }
+  const reasons = new ReasonCounts([...(sum.reasons ?? []), ...(more.reasons ?? [])])
+  return {
+    answers: counts.list(),
+    ...reasons.field(),
+    unreached,
+    ...(endedInErrors > 0 && { endedInErrors }),
+  }
 }
 
 /** Formats the answers of a route: `200 ×14, 503 ×2, none ×1`. */

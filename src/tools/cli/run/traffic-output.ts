@@ -1,4 +1,5 @@
 import type { RouteAnswers, Traffic } from 'seedbed/search'
+import { visible } from '../../report/text/safe-text.js'
 import { label } from '../output/layout.js'
 import { colour } from '../output/print.js'
 import { count, table } from '../output/table.js'
@@ -7,9 +8,10 @@ const MOST_ROWS = 12
 /** The longest route, and the largest number of statuses in a row. With them a row fits into 100 columns. */
 const LONGEST = 36
 const MOST_STATUSES = 4
+const MOST_REASONS = 5
 
 /**
- * Returns a table of the answers by route and status, and warnings about the traffic. Each part begins with an empty line.
+ * Returns a table of the answers by route and status, one of the reasons of server errors, and warnings about the traffic. Each part begins with an empty line.
  *
  * @param others - further warnings
  */
@@ -30,9 +32,29 @@ export function trafficLines(traffic: Traffic | undefined, others: readonly stri
   return [
     ...(rows.length > 0 ? ['', table(['server', 'route', 'from', 'answers'], rows)] : []),
     ...(more > 0 ? [`  and ${more} more ${more === 1 ? 'route' : 'routes'}; --json lists all`] : []),
+    ...reasonLines(traffic?.reasons ?? []),
     ...(warnings.length > 0 ? [''] : []),
     ...warnings.map((text) => `${label('warning')}${colour.yellow(text)}`),
   ]
+}
+
+function reasonLines(reasons: NonNullable<Traffic['reasons']>): string[] {
+  if (reasons.length === 0) return []
+  const rows = reasons
+    .slice(0, MOST_REASONS)
+    .map(({ server, status, times, body }) => [server, `${status} ×${count(times)}`, bodyCell(body)])
+  const more = reasons.length - rows.length
+  return [
+    '',
+    table(['server', 'answers', 'reason'], rows),
+    ...(more > 0 ? [`  and ${more} more ${more === 1 ? 'reason' : 'reasons'} in --json`] : []),
+  ]
+}
+
+/** Returns a body in lines of at most 70 characters. The message of a JSON body often comes last, so none is cut. */
+function bodyCell(body: string): string {
+  const lines = visible(body).match(/\S.{0,69}(?= |$)|\S{1,70}/gu)
+  return lines?.join('\n') ?? '(no body)'
 }
 
 function rowOf({ server, route, from, statuses }: RouteAnswers): string[] {
