@@ -3,7 +3,7 @@ import type { Tapped, TappedLine } from '../../../hosting/machine/tcp/tap.js'
 import type { DataStatement, StatementReader } from '../../../hosting/server/index.js'
 import type { Cause, Owners } from './owners.js'
 
-/** What a program has sent on a connection without waiting for an answer in between, and the bytes that it got then. */
+/** The statements that a program has sent on a connection with no answer between them, and the bytes that arrived afterwards. */
 export interface Round {
   readonly asked: string[]
   answer: string
