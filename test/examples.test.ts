@@ -39,7 +39,11 @@ async function toldOf(
     outsideModel: true,
   })
   const inRuns = `in ${runs.toLocaleString('en')} runs; nothing more can be removed`
-  return { message: violation.message, plan: [inRuns, ...describePlan(plan)], story: decisiveLines(result) }
+  return {
+    message: violation.message,
+    plan: [inRuns, ...describePlan(plan, { until: violation.at ?? Infinity })],
+    story: decisiveLines(result),
+  }
 }
 
 /** An example without the line that has these words. */

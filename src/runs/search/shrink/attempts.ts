@@ -147,11 +147,15 @@ export class Attempts {
    * than it saves. Once the whole budget is granted, earlier results are still used: they decide whether the plan is minimal.
    */
   refusesAll(): boolean {
-    const { aborted } = this
-    if (!aborted && (this.left || this.isAllGranted)) return false
-    this.stopped ||= aborted
-    this.refused++
+    if (!this.aborted && (this.left || this.isAllGranted)) return false
+    this.refuse()
     return true
+  }
+
+  /** Counts a candidate that is not tried. */
+  refuse(): void {
+    this.stopped ||= this.aborted
+    this.refused++
   }
 
   /** Returns whether a candidate is refused because the budget is spent and no candidate of its size was run. This is faster than comparing its text. */
@@ -209,6 +213,11 @@ export class Attempts {
     return this.traces.get(textKey(JSON.stringify(candidate))) ?? this.whole.run(candidate, true)
   }
 
+  /** Repeats the run of a failing candidate, to record its random numbers. */
+  recorded(candidate: Candidate, steering: Steering): Promise<RunResult> {
+    return this.whole.run(candidate, false, steering)
+  }
+
   /** Turns on screening if it saves work and the current failure also fails with the single check. */
   async screenIfUseful(candidate: Candidate): Promise<void> {
     const { scenario, violation } = this.options
@@ -228,8 +237,7 @@ export class Attempts {
     if (known !== undefined) return known
     // The original failure is always run.
     if (this.runs > 0 && !this.left) {
-      this.stopped ||= this.aborted
-      this.refused++
+      this.refuse()
       return undefined
     }
     const { violation, result } = await judge.judge(candidate, this.runs === 0)

@@ -1,6 +1,7 @@
 import { describeCall } from '../../../checks/check/model.js'
 import { describeFault, type Fault } from '../../../engine/faults/index.js'
 import type { Plan } from '../../run/index.js'
+import { isCommand } from './companions.js'
 
 /** Options of `describePlan`. @public */
 export interface DescribePlanOptions {
@@ -29,6 +30,7 @@ export function describePlan(plan: Plan, options: DescribePlanOptions = {}): str
   const { until = Infinity, most = 12 } = options
   return [
     ...faultLines(plan, until, most),
+    ...endLines(plan, until),
     ...operationLines(plan, until, most),
     ...decisionLines(plan, most),
   ]
@@ -44,6 +46,13 @@ function faultLines({ faults }: Plan, until: number, most: number): string[] {
     return describeFault({ ...fault, node: `${nodes.slice(0, -1).join(', ')} and ${nodes.at(-1)}` })
   })
   return earlier > 0 ? [amount(earlier, 'earlier fault'), ...lines] : lines
+}
+
+/** Returns a line for the plan's own duration, if that ends a fault earlier than the line of the fault says. */
+function endLines({ faults, duration }: Plan, until: number): string[] {
+  if (duration === undefined || duration > until) return []
+  const isCutShort = faults.some((fault) => !isCommand(fault) && (fault.until ?? Infinity) > duration)
+  return isCutShort ? [`at ${duration} ms the faults end`] : []
 }
 
 /** Groups faults that differ only in their node, such as a command to all members of a group. */
@@ -92,8 +101,13 @@ function decided(stream: string, n: number, value: number): string {
       ? `${message(parts[1], n)} is as quick as can be`
       : `${message(parts[1], n)} is slower than ${+(value * 100).toPrecision(3)} % of messages`
   }
-  if (parts[0] === 'node' && parts.length === 4)
-    return `${nth(n)} random value "${parts[3]}" of ${parts[1]} is ${value}`
+  if (parts[0] === 'node' && parts.length >= 4) {
+    // A node has new streams after each restart.
+    const [, node, incarnation, ...name] = parts
+    const restarts = Number(incarnation) - 1
+    const life = restarts > 0 ? ` after its ${ordinal(restarts)} restart` : ''
+    return `${nth(n)} random value "${name.join('/')}" of ${node}${life} is ${value}`
+  }
   return `${nth(n)} random value of ${stream} is ${value}`
 }
 
@@ -104,10 +118,13 @@ function message(link: string, n: number): string {
 
 /** Returns the ordinal of a number. Plans count from 0, and descriptions from 1. */
 function nth(n: number): string {
-  const number = n + 1
+  return `the ${ordinal(n + 1)}`
+}
+
+function ordinal(number: number): string {
   const isTeen = Math.floor(number / 10) % 10 === 1
   const ending = (isTeen ? undefined : ['th', 'st', 'nd', 'rd'][number % 10]) ?? 'th'
-  return `the ${number}${ending}`
+  return `${number}${ending}`
 }
 
 function inOrder<T extends { readonly at: number }>(items: readonly T[]): readonly T[] {

@@ -7,8 +7,9 @@ import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
 import { failureOf, type Failure, storedPlan } from '../failure.js'
 import { MOST_WORK } from '../work.js'
 import { Attempts } from './attempts.js'
-import { cutAfter, largePieces, largePiecesOfPrograms, withMoreTime } from './passes/large-pieces.js'
+import { cutAfter, isLong, largePieces, largePiecesOfPrograms, withMoreTime } from './passes/large-pieces.js'
 import { calmer, fewerDecisions, reseed } from './passes/decisions.js'
+import { withoutIdleEvents } from './passes/idle-events.js'
 import { fewerNodes, plainNames } from './passes/nodes.js'
 import { joinFaults, simplifyFaults, simplifyOperations } from './passes/simplify.js'
 import { moveCloser, roundTimes } from './passes/times.js'
@@ -238,12 +239,33 @@ async function quickPass(reduction: Reduction, attempts: Attempts): Promise<void
   await fewerEvents(reduction)
 }
 
+/** The budget for removing idle events after the rounds have used up theirs, as a multiple of that one. */
+const IDLE_SHARE = 0.25
+
+/**
+ * Shrinks in rounds, and then removes idle events. These come last, because a plan without overrides is easier to read. Programs keep theirs,
+ * because their runs take seconds.
+ */
+async function reduceFully(reduction: Reduction, attempts: Attempts): Promise<Ending> {
+  for (let turn = 0; ; turn++) {
+    const ending = await inRounds(reduction, attempts)
+    if (ending.stopped || attempts.hasPrograms || isLong(reduction.plan)) return ending
+    if (turn === 0 && ending.exhausted) attempts.renew(IDLE_SHARE)
+    const { steps } = reduction
+    const { refused } = attempts
+    await withoutIdleEvents(reduction, attempts)
+    if (attempts.stopped) return STOPPED
+    if (reduction.steps === steps)
+      return { ...ending, exhausted: ending.exhausted || attempts.refused > refused }
+  }
+}
+
 /**
  * Repeats rounds until one finds nothing smaller, or until the budget is used up. Shrinking the result again would therefore find nothing
  * either. Candidates are screened if that saves work. At the end of each round, every single removal is tried without screening, so all
  * checks judge it.
  */
-async function reduceFully(reduction: Reduction, attempts: Attempts): Promise<Ending> {
+async function inRounds(reduction: Reduction, attempts: Attempts): Promise<Ending> {
   for (;;) {
     const { steps } = reduction
     const { refused, runs } = attempts

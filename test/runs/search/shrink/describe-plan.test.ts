@@ -41,6 +41,23 @@ describe('describePlan', () => {
     expect(describePlan({ faults, operations: [] }, { most: 1 })[0]).toBe('3 earlier faults')
   })
 
+  it('says when a shortened duration ends a fault', () => {
+    const plan: Plan = { faults: [crash(10)], operations: [], duration: 80 }
+    expect(describePlan(plan)).toEqual(['at 10 ms crash n1', 'at 80 ms the faults end'])
+    expect(describePlan({ ...plan, faults: [{ ...crash(10), until: 900 }] })).toHaveLength(2)
+    expect(describePlan({ ...plan, faults: [{ ...crash(10), until: 50 }] })).toHaveLength(1)
+    expect(describePlan(plan, { until: 70 })).toEqual(['at 10 ms crash n1'])
+  })
+
+  it('tells the streams of a node before and after its restarts apart', () => {
+    const overrides = [1, 2, 3].map((life) => ({ stream: `node/n1/${life}/a/b`, n: 2, value: 0.5 }))
+    expect(describePlan({ faults: [], operations: [], overrides }).slice(1)).toEqual([
+      'the 3rd random value "a/b" of n1 is 0.5',
+      'the 3rd random value "a/b" of n1 after its 1st restart is 0.5',
+      'the 3rd random value "a/b" of n1 after its 2nd restart is 0.5',
+    ])
+  })
+
   it('counts messages from 1 on', () => {
     const numbers = [0, 1, 2, 3, 10, 11, 12, 20, 110, 120]
     const plan = { faults: [], operations: [], delays: numbers.map((n) => ({ link: 'n1>n2', n, ms: 1 })) }

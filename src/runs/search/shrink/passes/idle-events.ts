@@ -1,0 +1,162 @@
+import type { Operation } from '../../../../checks/history/index.js'
+import { type Override, RandomStreams } from '../../../../engine/kernel/index.js'
+import type { Plan } from '../../../run/index.js'
+import type { Attempts, Candidate } from '../attempts.js'
+import { minimise } from '../minimise.js'
+import { planSize } from '../plan-size.js'
+import type { Reduction } from '../reduction.js'
+import { isLatency, Player, Tape } from '../walk/tape.js'
+
+/** A failing plan, and the random numbers with which it fails. */
+interface Recording {
+  readonly plan: Plan
+  readonly tape: Tape
+  readonly overrides: readonly Override[]
+}
+
+/** The largest number of runs that correct the numbers of delayed and lost messages after one removal. */
+const MOST_RENUMBERINGS = 3
+
+/**
+ * Removes operations and faults that are needed only because they use up random numbers or numbers of messages. Without such an event, each
+ * later draw would get the number of an earlier one. Here it keeps the number that it had, and overrides name those that matter.
+ */
+export async function withoutIdleEvents(reduction: Reduction, attempts: Attempts): Promise<void> {
+  for (const list of ['operations', 'faults'] as const)
+    if (reduction.plan[list].length > 0 && !reduction.isOver) await withoutIdle(list, reduction, attempts)
+}
+
+async function withoutIdle(
+  list: 'operations' | 'faults',
+  reduction: Reduction,
+  attempts: Attempts,
+): Promise<void> {
+  const { current, plan, duration } = reduction
+  const player = new Player(new Tape(), duration, false)
+  const { history } = await attempts.recorded(current, player.steering)
+  if (!dependsOnCounts(plan, player.recorded)) return
+  const operations = list === 'operations' ? asInvoked(plan.operations, history) : plan.operations
+  let best: Recording = { plan: { ...plan, operations }, tape: player.recorded, overrides: player.overrides }
+  const items: readonly unknown[] = best.plan[list]
+  // Larger pieces have failed already, and few of the remaining events are idle.
+  for (const item of items.toReversed()) {
+    const rest = (best.plan[list] as readonly unknown[]).filter((other) => other !== item)
+    const kept = list === 'faults' ? reduction.whole(rest as Plan['faults']) : rest
+    if (kept.length < best.plan[list].length)
+      best = (await played({ ...best.plan, [list]: kept }, best, reduction, attempts)) ?? best
+  }
+  const removed = items.length - best.plan[list].length
+  if (removed === 0) return
+  // An override is easier to read than an idle operation, so each operation may get one. A fault is replaced by at most one.
+  const most = (plan.overrides?.length ?? 0) + (list === 'operations' ? items.length : removed)
+  const smaller = { ...current, plan: best.plan }
+  const overrides = await minimise(
+    unlikeSeed(best.overrides, smaller),
+    async (kept) =>
+      (await attempts.violationOf({ ...current, plan: { ...best.plan, overrides: kept } })) !== null,
+    (pieces) => pieces <= 2 * most,
+  )
+  if (overrides.length <= most) await reduction.takePlan({ ...best.plan, overrides })
+}
+
+/** Returns whether a removal can shift a decision: a node draws after its start, or the messages of a link differ. */
+function dependsOnCounts(plan: Plan, { tracks }: Tape): boolean {
+  if (plan.calm !== true || planSize(plan).decisions > 0) return tracks.size > 0
+  return [...tracks].some(([name, { times }]) => name.startsWith('node/') && times.at(-1)! > 0)
+}
+
+/** Returns operations with the times at which they began. One that has waited for an earlier one then keeps its time without it. */
+function asInvoked(operations: Plan['operations'], history: readonly Operation[]): Plan['operations'] {
+  const waiting = [...history]
+  const latest = new Map<string, number>()
+  const timed = operations.map((operation) => {
+    const { client, at } = operation
+    const i = waiting.findIndex(({ process }) => String(process).split('.')[0] === client)
+    latest.set(client, Math.max(at, i < 0 ? (latest.get(client) ?? 0) : waiting.splice(i, 1)[0].invoked))
+    return { ...operation, at: latest.get(client)! }
+  })
+  return timed.sort((a, b) => a.at - b.at)
+}
+
+/** Runs a smaller plan with the numbers of a recording. Returns undefined unless it fails in the same way. */
+async function played(
+  smaller: Plan,
+  before: Recording,
+  { current, duration, shownAt }: Reduction,
+  attempts: Attempts,
+): Promise<Recording | undefined> {
+  let latest = before.tape
+  const attempt = async (plan: Plan, tape: Tape): Promise<Recording | undefined> => {
+    if (!attempts.left) return void attempts.refuse()
+    const player = new Player(tape, duration, false)
+    const failed = await attempts.steered({ ...current, plan }, player.steering, shownAt !== undefined)
+    latest = player.recorded
+    return failed === null ? undefined : { plan, tape: latest, overrides: player.overrides }
+  }
+  let plan = smaller
+  let found = await attempt(plan, before.tape)
+  // The number of a message is known only when all earlier decisions are right.
+  for (let turn = 0; found === undefined && turn < MOST_RENUMBERINGS; turn++) {
+    const next = renumbered(smaller, before.tape, latest)
+    if (JSON.stringify(next) === JSON.stringify(plan)) break
+    plan = next
+    found = await attempt(plan, before.tape)
+  }
+  if (found === undefined) for (const tape of untied(before.tape, latest)) found ??= await attempt(plan, tape)
+  return found
+}
+
+/** Returns a plan whose delays and losses name the messages that another run sent at the same times. */
+function renumbered(plan: Plan, before: Tape, after: Tape): Plan {
+  const moved = <T extends { readonly link: string; readonly n: number }>(decision: T): T => {
+    const [old, now] = [before, after].map(
+      ({ tracks }) => tracks.get(`link/${decision.link}/latency`)?.times ?? [],
+    )
+    const time = old[decision.n]
+    if (!now.includes(time)) return decision
+    return {
+      ...decision,
+      n: Math.min(now.indexOf(time) + decision.n - old.indexOf(time), now.lastIndexOf(time)),
+    }
+  }
+  const { delays, losses } = plan
+  return {
+    ...plan,
+    ...(delays && { delays: delays.map(moved) }),
+    ...(losses && { losses: losses.map(moved) }),
+  }
+}
+
+/** The largest number of tapes to try for numbers that were drawn at one time. */
+const MOST_TIES = 4
+
+/**
+ * Returns tapes for the first time at which a stream gave fewer numbers than before, but some. The time does not say which of them belonged
+ * to the removed event, so each tape omits others.
+ */
+function untied(before: Tape, after: Tape): Tape[] {
+  const ties = [...before.tracks].flatMap(([name, { times, values }]) => {
+    const now = after.tracks.get(name)?.times ?? []
+    const first = times.findIndex((time, i) => time !== now[i])
+    if (first <= 0 || times[first - 1] !== times[first]) return []
+    const [start, end] = [times.indexOf(times[first]), times.lastIndexOf(times[first]) + 1]
+    if (new Set(values.slice(start, end)).size === 1) return []
+    return { name, times, values, start, left: first - start, missing: end - first }
+  })
+  const tie = ties.sort((a, b) => a.times[a.start] - b.times[b.start]).at(0)
+  if (tie === undefined) return []
+  const { name, times, values, start, left, missing } = tie
+  return Array.from({ length: Math.min(left, MOST_TIES) }, (_, i) => {
+    const track = { times: times.toSpliced(start + i, missing), values: values.toSpliced(start + i, missing) }
+    return new Tape(new Map(before.tracks).set(name, track))
+  })
+}
+
+/** Returns the overrides whose numbers the candidate would not draw by itself. */
+function unlikeSeed(overrides: readonly Override[], { seed, plan }: Candidate): Override[] {
+  const streams = new RandomStreams(plan.chanceOf ?? seed)
+  return overrides.filter(({ stream, n, value }) => {
+    const own = plan.calm === true && isLatency(stream) ? streams.middle(stream) : streams.get(stream)
+    return value !== own.nth(n)
+  })
+}
