@@ -12,7 +12,7 @@ it('finds a stale read of an isolated leader, and draws it', async () => {
   // The story that the text tells: the partition lasts while the client reads.
   const plan = stdout.replace(/\s+/g, ' ')
   expect(plan).toMatch(
-    /1 fault, 2 operations .* partition n\d \| n\d n\d n\d n\d at \d+ ms c\d: put .* c\d: get "k0"/,
+    /1 fault, 2 operations .* partition n\d \| n\d n\d n\d n\d at \d+ ms the faults end at \d+ ms c\d: put .* c\d: get "k0"/,
   )
   expect(text(cwd, 'demo.html')).toContain('notes: leader-elected')
   expect(code).toBe(0)

@@ -239,7 +239,7 @@ async function quickPass(reduction: Reduction, attempts: Attempts): Promise<void
   await fewerEvents(reduction)
 }
 
-/** The budget for removing idle events after the rounds have used up theirs, as a multiple of that one. */
+/** The share of the budget that is added for idle events if the rounds have used it up. */
 const IDLE_SHARE = 0.25
 
 /**
