@@ -274,7 +274,8 @@ function describeRule({ from, to, type, nth, action, ms: by }: PacketRule): stri
   return `${action} ${which}${link}${action === 'delay' && by !== undefined ? ` by ${inMs(by)}` : ''}`
 }
 
-function ordinal(n: number): string {
+/** Returns `1st`, `2nd` and so on. */
+export function ordinal(n: number): string {
   const tens = n % 100
   const suffix = tens >= 11 && tens <= 13 ? 'th' : (['th', 'st', 'nd', 'rd'][n % 10] ?? 'th')
   return `${n}${suffix}`

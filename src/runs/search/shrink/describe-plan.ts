@@ -1,5 +1,6 @@
 import { describeCall } from '../../../checks/check/model.js'
 import { describeFault, type Fault } from '../../../engine/faults/index.js'
+import { ordinal } from '../../../engine/faults/kinds/links.js'
 import type { Plan } from '../../run/index.js'
 import { isCommand } from './companions.js'
 
@@ -119,12 +120,6 @@ function message(link: string, n: number): string {
 /** Returns the ordinal of a number. Plans count from 0, and descriptions from 1. */
 function nth(n: number): string {
   return `the ${ordinal(n + 1)}`
-}
-
-function ordinal(number: number): string {
-  const isTeen = Math.floor(number / 10) % 10 === 1
-  const ending = (isTeen ? undefined : ['th', 'st', 'nd', 'rd'][number % 10]) ?? 'th'
-  return `${number}${ending}`
 }
 
 function inOrder<T extends { readonly at: number }>(items: readonly T[]): readonly T[] {

@@ -1,6 +1,6 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
-import { decisivePart } from '../decisive/decisive-part.js'
+import { type DecisivePart, decisivePart } from '../decisive/decisive-part.js'
 import { ERROR_ANSWER, sentIn } from '../decisive/subjects.js'
 import { messageName } from '../messages.js'
 import { brief } from '../values.js'
@@ -51,10 +51,7 @@ export function decisiveLines(result: RunResult, options: DecisiveLinesOptions =
     time,
     result,
   )
-  const values: unknown[] = []
-  for (const { event, change } of events)
-    eventText(event, trace, wire, { change, show: (value) => `${values.push(value)}` })
-  const shortener = new Shortener(values, isNamed)
+  const shortener = new Shortener(valuesIn(part), isNamed)
   return events.flatMap(({ event, also, entry, remark, change, isCourse }, i) => {
     const isLost = event.kind === 'drop'
     const to = isLost ? [event.node, ...also].join(' ') : event.node
@@ -80,6 +77,17 @@ export function decisiveLines(result: RunResult, options: DecisiveLinesOptions =
       return wrapped(head, `${keepingError(text, isError ? LONGEST_ERROR : NARROWEST)}${end}`, width)
     return `${eventLine(event, text, { time, names, width: available })}${end}`
   })
+}
+
+/** Returns the values that the lines show. Only `eventText` knows which part of an event that is. */
+function valuesIn({ events, trace, wire }: DecisivePart): unknown[] {
+  const values: unknown[] = []
+  const show = (value: unknown): string => {
+    values.push(value)
+    return ''
+  }
+  for (const { event, change } of events) eventText(event, trace, wire, { change, show })
+  return values
 }
 
 /** The number of characters by which the important fields of a value may exceed its line. */
