@@ -129,7 +129,7 @@ const shared = [
   '^protocols/[^/]+/scenarios/',
 ]
 const publicSources = entries().map(({ source }) => `^${source.replace('.', '\\.')}$`)
-/** What a module may import besides other modules. `init` runs scenarios and loads servers as a user would. @type {Record<string, string[]>} */
+/** The files that a module may import besides other modules. `init` runs scenarios and loads servers as a user would. @type {Record<string, string[]>} */
 const alsoImported = { init: [...publicSources, '^servers/by-word\\.ts$'] }
 
 /** @type {import('dependency-cruiser').IForbiddenRuleType[]} */

@@ -114,7 +114,7 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
   const chosen = nodes === undefined && spare === undefined ? undefined : { nodes, spare }
   const choosesNodes = [...(nodes ?? []), ...(spare ?? [])].some((name) => !roles.includes(name))
   const open: OpenNemesis = { options }
-  // A user who asks for `kill` by name must get it, even if no server can be spared.
+  // If `only` names `kill`, the nemesis kills even if no server can be spared.
   const keepsQuorum = ![...(only ?? [])].some(
     (kind) => recordOf(kind).losesNode && options.only!.includes(kind),
   )
