@@ -14,6 +14,7 @@ import {
   textIn,
 } from './operation.js'
 import { type Document, References } from './references.js'
+import { linksAmong } from './response-links.js'
 import { isMaintenance } from './roles.js'
 import { SECRET_PARAMETER } from './words/fields.js'
 import { DESCRIBED_PREFIX } from './words/files.js'
@@ -69,27 +70,32 @@ export function readOpenApi(
       unsent.set(`* ${path}`, 'its $ref is broken')
     const keysOf = (method: string): string[] =>
       Object.keys(item).filter((key) => key.toLowerCase() === method)
-    return METHODS.flatMap(keysOf).map((method) => ({ path, item, method }))
+    // Documents that are written for Express often keep its form of parameters.
+    const template = path.replace(/^\/?/, '/').replace(/\/:(\w+)/g, '/{$1}')
+    return METHODS.flatMap(keysOf).map((method) => {
+      const route = `${method.toUpperCase()} ${template}`
+      return { path, template, item, method, route, fields: fieldsOf(item[method]) }
+    })
   })
   refuseManyRoutes(name, found.length)
   if (found.length === 0) throw new InputError(`${name}, at paths`, 'there is no route')
-  const operations = found.map(({ path, item, method }) => {
+  const linksOf = linksAmong(found)
+  const operations = found.map(({ path, template, item, method, route }): Operation => {
     const own = item[method] ?? {}
     if (!isObject(own)) throw expected(`paths.${path}.${method}`, 'an object', own)
     const lists = [item.parameters ?? [], own.parameters ?? []]
     const wrong = lists.find((list) => !Array.isArray(list))
     if (wrong !== undefined && isStrict) throw expected(`paths.${path}.${method}.parameters`, 'a list', wrong)
     const declared = lists.flatMap(itemsOf).map(fieldsOf)
-    // Documents that are written for Express often keep its form of parameters.
-    const template = path.replace(/^\/?/, '/').replace(/\/:(\w+)/g, '/{$1}')
     return {
-      route: `${method.toUpperCase()} ${template}`,
+      route,
       method: method.toUpperCase(),
       path: template,
       servers: serversOf(own.servers ?? item.servers ?? api.servers, api),
       parameters: parametersOf(template, declared),
       body: method.toLowerCase() === 'get' ? undefined : bodyOf(own, declared, api),
       credentials: credentialsOf(own, api),
+      links: linksOf(own),
     }
   })
   const avoided = operations.filter(isMaintenance).map(({ route }) => route)

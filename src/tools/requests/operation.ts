@@ -25,6 +25,19 @@ export interface Credential {
   readonly prefix: string
 }
 
+/**
+ * A request that can follow a successful answer. Each value is a constant, a runtime expression of OpenAPI such as `$response.body#/id`,
+ * `$response.header.Location` or `$request.path.id`, or a text with such expressions in braces.
+ */
+export interface Link {
+  /** The route of that request, as in `Operation.route`. */
+  readonly route: string
+  /** By the names of its parameters. */
+  readonly parameters: Fields
+  /** Its whole body, or an object with some of its fields. */
+  readonly body?: unknown
+}
+
 /** A route, and what a document says about its requests. */
 export interface Operation {
   readonly route: string
@@ -37,6 +50,8 @@ export interface Operation {
   readonly parameters: readonly Parameter[]
   readonly body?: { readonly type: string; readonly schema: Schema }
   readonly credentials: readonly Credential[]
+  /** The requests that use values of its answer. Default: none. */
+  readonly links?: readonly Link[]
 }
 
 export const isScalar = (value: unknown): value is Scalar =>

@@ -23,7 +23,7 @@ interface Place {
 const MOST_FILES = 2000
 /** Keywords whose values are data, in which `$ref` has no meaning. */
 const DATA = /^(example|default|enum|const|value|x-.*)$/
-const MAPS = /^(properties|schemas|definitions|\$defs|responses|parameters|examples|headers)$/
+const MAPS = /^(properties|schemas|definitions|\$defs|responses|parameters|examples|headers|links)$/
 
 /** Replaces each `$ref` of a document by its target. Targets are in the document or in files near it: nothing is fetched. */
 export class References {
