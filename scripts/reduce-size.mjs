@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { decode, encode } from '@jridgewell/sourcemap-codec'
-import { parse } from 'acorn'
+import { parse, tokTypes } from 'acorn'
 import { transform } from 'esbuild'
 
 /**
@@ -52,13 +52,38 @@ function withoutDocumentation(text) {
   return reduced + text.slice(copied)
 }
 
+/**
+ * Indents with tabs. The lines of template literals stay as they are.
+ *
+ * @param {string} text
+ */
+function withTabs(text) {
+  /** @type {import('acorn').Token[]} */
+  const tokens = []
+  parse(text, { ecmaVersion: 'latest', sourceType: 'module', onToken: tokens })
+  const starts = new Set(
+    tokens
+      .filter(({ type }) => type === tokTypes.template)
+      .flatMap(({ start, end }) =>
+        Array.from(text.slice(start, end).matchAll(/\n/g), ({ index }) => start + index),
+      ),
+  )
+  return text.replaceAll(/\n(?: {2})+/g, (found, at) =>
+    starts.has(at) ? found : `\n${'\t'.repeat(found.length >> 1)}`,
+  )
+}
+
+/** Source maps name columns, so their files keep their indentation. @param {string} text */
+const readable = (text) =>
+  text.includes('\n//# sourceMappingURL=') ? withoutDocumentation(text) : withTabs(withoutDocumentation(text))
+
 /** Reduces the files of a build. The ES modules of the library stay readable, for debuggers. @param {string} folder */
 export async function reduceSize(folder) {
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
     if (!/\.(map|c?js)$/.test(name)) continue
     const text = readFileSync(`${folder}/${name}`, 'utf8')
     const isCompact = name.endsWith('.cjs') || /^cli[\\/]/.test(name)
-    const reduce = name.endsWith('.map') ? reducedMap : isCompact ? reducedCode : withoutDocumentation
+    const reduce = name.endsWith('.map') ? reducedMap : isCompact ? reducedCode : readable
     writeFileSync(`${folder}/${name}`, await reduce(text))
   }
 }

@@ -62,11 +62,11 @@ export async function edgeOf(walk: Walk, visit: Visit): Promise<Group | undefine
   return undefined
 }
 
-/** Returns whether a request adds a row or changes a number in a table that it has read. */
+/** Returns whether a request adds a row or changes a number in a table that it has read. To create and remove new rows leads to no limit. */
 const accumulates = ({ outcome, statements }: Visit): boolean =>
-  outcome.changes.some(
-    (change) => isLasting(change) && statements.some(({ reads }) => meet(reads, [change.table])),
-  )
+  outcome.changes
+    .filter((change) => change.change !== 'removed' && isLasting(change))
+    .some(({ table }) => statements.some(({ reads }) => meet(reads, [table])))
 
 /** Returns the places of the numbers in a request that may be quantities. */
 export function quantitiesOf({ request, outcome }: Visit): string[] {
