@@ -1,7 +1,17 @@
 import { readFileSync } from 'node:fs'
+import { transformSync } from 'esbuild'
 import { root } from './entries.mjs'
 
-const text = readFileSync(`${root}src/tools/races/report/race-program.mjs`, 'utf8').replaceAll('\r\n', '\n')
+const textOf = (file: string): string =>
+  readFileSync(`${root}src/tools/${file}`, 'utf8').replaceAll('\r\n', '\n')
+
+const { code } = transformSync(textOf('requests/calls/status.ts').replace(/^export /gm, ''), { loader: 'ts' })
+const text = textOf('races/report/race-program.mjs')
+  .replace(/^import \{ effectiveStatus.*\n/m, '')
+  .replace(
+    /^function say\(/m,
+    (start) => `// Tells refusals from successes in the answers of GraphQL and tRPC.\n${code}\n${start}`,
+  )
 
 /** Replaces the constant in `src/tools/races/report/script.ts` by the text of the program that tries a finding. */
 export const raceProgram = { RACE_PROGRAM: JSON.stringify(text) }

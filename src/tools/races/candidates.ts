@@ -111,7 +111,9 @@ function attemptsOf(suspect: Suspect): Attempt[] {
       reads: [...script.reads],
       // The answers of other routes do not matter.
       noise: [...noise].filter(
-        (path) => !/^[A-Z]+ /.test(path) || script.requests.some(({ route }) => path.startsWith(route)),
+        (path) =>
+          !/^([A-Z]+|query|mutation) /.test(path) ||
+          script.requests.some(({ route }) => path.startsWith(route)),
       ),
       ...(logs.length > 0 && { logs: [...logs] }),
       patience: pace.patience,

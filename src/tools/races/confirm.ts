@@ -7,6 +7,7 @@ import { POLL } from './judge/schedules.js'
 import { type Answered, effectsOf, filled } from './links.js'
 import type { HttpRequest } from '../requests/index.js'
 import { KINDS, SERIOUS } from './result.js'
+import { statusText } from './trials/http.js'
 import type { Service } from './trials/service.js'
 import { Walk } from './walk.js'
 
@@ -94,7 +95,7 @@ export class Confirmation {
     for (const first of experiment.isSame ? [0] : [0, 1]) await experiment.inOrder(first)
     const { refused } = experiment
     if (refused !== -1) {
-      const { status } = experiment.serial[refused].last.answers[refused]!
+      const status = statusText(experiment.serial[refused].last.answers[refused]!)
       return { ...result, undecided: `${requests[refused].route} gets status ${status} even without a race` }
     }
     if (experiment.diesSerially) return { ...result, undecided: 'the service fails even without a race' }

@@ -4,7 +4,7 @@ import { byCause, type Candidate, rankOf, type SingleFinding, TRIED } from './ca
 import { longerIdsOf, withDistinctIds } from './distinct-ids.js'
 import { checkOptions, type RacesOptions } from './options.js'
 import type { RaceFinding, RacesProgress, RacesResult } from './result.js'
-import { routesOf, shareOf } from './routes.js'
+import { idsOfUnraced, routesOf, shareOf } from './routes.js'
 import { type Confirmed, RaceRunner, REFUTED, type Runners, type Searched } from './runner.js'
 import type { Watch } from './search.js'
 import { Part } from './shard.js'
@@ -250,7 +250,8 @@ class Finder {
     const ids = new Set([
       ...candidates.flatMap((candidate) => candidate.ids),
       ...confirmed.flatMap(longerIdsOf),
-      ...[...confirmed, ...findings, ...share.notRaced].map(({ id }) => id),
+      ...[...confirmed, ...findings].map(({ id }) => id),
+      ...share.notRaced.flatMap(({ route }) => idsOfUnraced(route, survey.formerNames)),
     ])
     const isUnused = (id: string): boolean => isComplete && this.options.only === undefined && !ids.has(id)
     return {

@@ -10,6 +10,7 @@ import type { RaceFinding, RaceKind, RaceOutcome } from './result.js'
 import { nameOf } from './search.js'
 import { withoutValues } from '../../hosting/node/waits/places.js'
 import { stepsOf } from './steps.js'
+import { shownAnswer, statusText } from './trials/http.js'
 import type { Step } from './trials/line.js'
 
 /** Returns the requests of a trial as text. */
@@ -62,7 +63,8 @@ export function summaryOf(
   const { kind, trial, references, starvation } = difference
   const { death } = trial.outcome
   const tables = difference.tables.join(', ')
-  const statusesOf = ({ statuses }: Normal): string => statuses.join(' and ')
+  const statusesOf = ({ outcome }: Normal): string =>
+    outcome.answers.map((one) => one && statusText(one)).join(' and ')
   const statuses = `the statuses are ${statusesOf(trial)}, but ${statusesOf(references[0])} one after the other`
   const effects: Record<RaceKind, string> = {
     died: death ? `${death.node} ends with "${death.reason}"` : 'a request is never answered',
@@ -96,7 +98,7 @@ function effectsOnRequest({
 }: Difference): Record<'pool' | 'leak' | 'deadlock' | 'error', string> {
   const { by = 0 } = failed ?? leak ?? {}
   const [own, other] = by === 0 ? 'AB' : 'BA'
-  const gets = trial.statuses[by] ? `gets status ${trial.statuses[by]}` : 'gets no answer'
+  const gets = trial.statuses[by] ? `gets status ${statusText(trial.outcome.answers[by]!)}` : 'gets no answer'
   const { server } = failed?.step ?? starvation?.step ?? {}
   const { value, path = '' } = leak ?? {}
   return {
@@ -207,7 +209,7 @@ function outcomeOf(
 ): RaceOutcome {
   return {
     label,
-    answers: outcome.answers.map((answer) => (answer ? { status: answer.status, text: answer.text } : null)),
+    answers: outcome.answers.map((answer) => (answer ? shownAnswer(answer) : null)),
     rows: rows.map((one) => {
       const { table, change, row, before } = one
       return {

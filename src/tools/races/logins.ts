@@ -1,7 +1,9 @@
 /** Finds the routes for sign-up and login among the requests that were sent. */
 import {
+  callIn,
   type HttpAnswer,
   type HttpRequest,
+  isCall,
   isReading,
   isScalar,
   jsonIn,
@@ -56,10 +58,11 @@ export function signUpsAndLogins(visits: readonly Exchange[]): Set<string> {
  */
 function looksLikeOne({ request, answer }: Exchange): boolean {
   const { route, method, headers } = request
-  if (method !== 'POST' || (request.user !== undefined && 'authorization' in headers)) return false
+  if (method !== 'POST' || isReading(request) || (request.user !== undefined && 'authorization' in headers))
+    return false
   const data = dataOf(request)
   const body = { type: 'application/json', schema: { example: data } }
-  const path = route.slice(method.length + 1)
+  const path = isCall(route) ? `/${route.split(' ')[1].replaceAll('.', '/')}` : route.slice(method.length + 1)
   const role = roleOf({ route, method, path, body, servers: [], parameters: [], credentials: [] })
   const hasPassword = entriesIn(data).some(([key]) => PASSWORD.test(plain(key)))
   return [role === 'sign-up' || role === 'login', hasPassword, isSuccess(answer)].filter(Boolean).length >= 2
@@ -90,8 +93,10 @@ function valuesOf({ headers, json, text }: HttpAnswer): string[] {
   ]
 }
 
-const dataOf = ({ body = '' }: HttpRequest): unknown =>
-  jsonIn(body) ?? Object.fromEntries(new URLSearchParams(body))
+function dataOf({ route, method, url, headers, body = '' }: HttpRequest): unknown {
+  const call = isCall(route) ? callIn({ method, target: url, body }, headers) : undefined
+  return call?.input ?? jsonIn(body) ?? Object.fromEntries(new URLSearchParams(body))
+}
 
 function entriesIn(value: unknown, key = ''): [key: string, text: string][] {
   if (isScalar(value)) return typeof value === 'boolean' ? [] : [[key, String(value)]]

@@ -71,12 +71,21 @@ export interface RaceRow {
   readonly differs: boolean
 }
 
+/** An answer of the service. */
+export interface ShownAnswer {
+  /** 0 means no answer. A refused call of GraphQL or tRPC has the status that it would have in REST. */
+  readonly status: number
+  /** The status of HTTP, if it differs. */
+  readonly httpStatus?: number
+  readonly text: string
+}
+
 /** The result of sending requests in one way. */
 export interface RaceOutcome {
   /** Such as `at the same time`, `A, then B`, `not sent` or `sent once`. */
   readonly label: string
-  /** For each of `requests`; null if it was not sent. Status 0 means no answer. */
-  readonly answers: readonly ({ readonly status: number; readonly text: string } | null)[]
+  /** For each of `requests`; null if it was not sent. */
+  readonly answers: readonly (ShownAnswer | null)[]
   readonly rows: readonly RaceRow[]
 }
 
@@ -129,7 +138,7 @@ export interface RouteResult {
   /** `raced`: it writes, and was tested. `reads`: it has succeeded, and only reads. `failed`: it has never succeeded. `skipped`: see `reason`. */
   readonly state: 'raced' | 'reads' | 'failed' | 'skipped'
   /** The last answer of a route that has failed. Missing if it was never sent. */
-  readonly answer?: { readonly status: number; readonly text: string }
+  readonly answer?: ShownAnswer
   readonly reason?: string
 }
 

@@ -24,12 +24,16 @@ export function routesOf(
   })
 }
 
+/** Returns the ids that accept a route which was not raced. */
+export const idsOfUnraced = (route: string, formerNames: ReadonlyMap<string, string>): string[] =>
+  [route, formerNames.get(route) ?? route].map((name) => `not raced: ${name}`)
+
 export function shareOf(
   routes: readonly RouteResult[],
   searched: readonly Searched[],
   { only, accepted = [] }: RacesOptions,
 ): RouteShare {
-  const { sources, writers, logins } = searched[0].survey
+  const { sources, writers, logins, formerNames } = searched[0].survey
   const writes = (route: string): boolean =>
     writers.get(route)?.some((table) => !searched.some(({ noise }) => noise.has(table))) === true
   const tested = new Set(
@@ -44,8 +48,8 @@ export function shareOf(
     )
   const all = routes.filter(
     ({ route, state }) =>
-      isSelected(route, only) &&
-      (isReading({ method: route.split(' ')[0] }) ? writes(route) : state !== 'reads') &&
+      isSelected(route, only, formerNames) &&
+      (isReading({ method: route.split(' ')[0], route }) ? writes(route) : state !== 'reads') &&
       (state === 'raced' || !isTestedElsewhere(route)),
   )
   const others = all.filter(({ route }) => !logins.has(route))
@@ -56,7 +60,10 @@ export function shareOf(
   return {
     raced: writing.length - notRaced.length,
     writing: writing.length,
-    notRaced: notRaced.map((one) => ({ ...one, isAccepted: accepted.includes(one.id) })),
+    notRaced: notRaced.map((one) => ({
+      ...one,
+      isAccepted: idsOfUnraced(one.route, formerNames).some((id) => accepted.includes(id)),
+    })),
     signUpAndLogin: all.filter((one) => !writing.includes(one)).map(({ route }) => route),
     isSelection: only !== undefined,
   }

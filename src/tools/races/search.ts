@@ -77,7 +77,8 @@ export class Search {
   async continue(service: Service): Promise<void> {
     this.runs++
     const walk = await this.walk(service)
-    const { tasks, skippedPairs } = tasksOf(walk, this.options)
+    const formerNames = new Map(this.sources.flatMap((source) => [...(source.formerNames ?? [])]))
+    const { tasks, skippedPairs } = tasksOf(walk, this.options, formerNames)
     this.counts.skippedPairs = skippedPairs
     this.batches = batchesOf(tasks, walk.visits)
     const isLeft = this.watch.handsOver?.(this.batches) === true

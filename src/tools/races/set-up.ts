@@ -2,7 +2,7 @@ import type { DataStatement } from '../../hosting/server/index.js'
 import { meet } from './judge/schedules.js'
 import { effectsOf, Generated, linksOf, renumbered } from './links.js'
 import type { HttpRequest } from '../requests/index.js'
-import { isSuccess } from './trials/http.js'
+import { isFetching, isSuccess } from './trials/http.js'
 import type { Visit } from './walk.js'
 
 /** Requests with links, after the requests on which they depend. */
@@ -42,7 +42,7 @@ export function leadTo(
   const tables = [...given]
   for (const one of [...earlier].reverse()) {
     const changed = one.outcome.changes.map(({ table }) => table)
-    const mayMatter = changed.length > 0 || (isSuccess(one.answer) && one.request.method !== 'GET')
+    const mayMatter = changed.length > 0 || (isSuccess(one.answer) && !isFetching(one.request))
     if (!needed.has(one.n) && !(isWhole ? mayMatter : meet(changed, tables))) continue
     needed.add(one.n)
     for (const n of linksOf(linked.get(one.n)!)) needed.add(n)

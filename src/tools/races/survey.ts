@@ -5,7 +5,7 @@ import { meet } from './judge/schedules.js'
 import { signUpsAndLogins } from './logins.js'
 import type { RacesResult, RouteResult } from './result.js'
 import type { Search } from './search.js'
-import { isSuccess } from './trials/http.js'
+import { isSuccess, shownAnswer } from './trials/http.js'
 import { isWriter, type Visit, writesOf } from './walk.js'
 
 export interface Survey extends Pick<RacesResult, 'servers'> {
@@ -24,20 +24,25 @@ export interface Survey extends Pick<RacesResult, 'servers'> {
 
 export function surveyOf(sources: readonly Source[], search: Search, servers: Survey['servers']): Survey {
   const { visits, batches } = search
+  const logins = signUpsAndLogins(visits)
   return {
     servers,
     sources: sources.map(({ name, routes, notes, unread = [] }) => ({ name, routes, notes, unread })),
     formerNames: new Map(sources.flatMap(({ formerNames = [] }) => [...formerNames])),
     batches,
-    routes: routesOf(sources, search),
+    routes: routesOf(sources, search, logins),
     writers: writersOf(visits),
-    logins: signUpsAndLogins(visits),
+    logins,
     tables: Object.keys(visits.at(-1)?.base.tables ?? {}),
     committers: [...new Set(visits.flatMap(({ committers }) => committers))],
   }
 }
 
-function routesOf(sources: readonly Source[], { visits, unsupported }: Search): RouteResult[] {
+function routesOf(
+  sources: readonly Source[],
+  { visits, unsupported }: Search,
+  logins: Survey['logins'],
+): RouteResult[] {
   const unsent = new Map(sources.flatMap((source) => [...(source.unsent ?? [])]))
   const all = new Set([...sources.flatMap(({ routes }) => routes), ...unsent.keys()])
   return [...all].map((route): RouteResult => {
@@ -47,13 +52,15 @@ function routesOf(sources: readonly Source[], { visits, unsupported }: Search): 
       (own.some(isWriter) ? 'it was not selected, or the search has ended early' : undefined)
     if (reason !== undefined) return { route, state: 'skipped', reason }
     const successes = own.filter(({ answer }) => isSuccess(answer))
-    if (successes.some(onlyReads)) return { route, state: 'reads' }
+    // A mutation says that it writes. Only a login is taken not to.
+    const mayRead = !route.startsWith('mutation ') || logins.has(route)
+    if (mayRead && successes.some(onlyReads)) return { route, state: 'reads' }
     const last = successes.at(-1) ?? own.at(-1)
     if (last === undefined)
       return { route, state: 'failed', ...(unsent.has(route) && { reason: unsent.get(route)! }) }
     const { death } = last.outcome
     const text = death ? `${death.node} ends with "${death.reason}"` : last.answer.text
-    const answer = { status: last.answer.status, text }
+    const answer = shownAnswer({ ...last.answer, text })
     return successes.length === 0
       ? { route, state: 'failed', answer }
       : { route, state: 'skipped', reason: 'it has changed no data that the search can see', answer }

@@ -3,7 +3,7 @@ import { identifiersIn } from './judge/normalise.js'
 import { POLL } from './judge/schedules.js'
 import type { HttpAnswer, HttpRequest, Sending, Session } from '../requests/index.js'
 import { changesBetween, sentBetween } from './trials/changes.js'
-import { ask, isSuccess, noAnswer } from './trials/http.js'
+import { ask, isFetching, isSuccess, noAnswer } from './trials/http.js'
 import { type Service, sleep, type Snapshot } from './trials/service.js'
 import { type Outcome, type Pace, Trial } from './trials/trial.js'
 
@@ -133,7 +133,7 @@ export class Walk implements Session {
     const patience = Math.ceil(2 * board.longestGap) + SHORT
     const { traffic } = board
     // Code takes no time, and two tokens from the same second would be equal.
-    if (isSuccess(answer) && (request.method !== 'GET' || early.changes.length > 0)) await sleep(POLL)
+    if (isSuccess(answer) && (!isFetching(request) || early.changes.length > 0)) await sleep(POLL)
     const [late] = board.deaths
     if (late !== undefined) await service.ready()
     const hasPollers = board.traffic > traffic

@@ -8,7 +8,7 @@ const USUAL = ['', '/api', '/api/v1', '/v1']
 /** Matches the scheme and the host of an address, if it has them. */
 const HOST = /^(\w*:)?\/\/[^/]*|^[^/]+/
 
-const exists = ({ status }: HttpAnswer): boolean => status !== 0 && status !== 404 && status !== 405
+const exists = ({ status, httpStatus = status }: HttpAnswer): boolean => ![0, 404, 405].includes(httpStatus)
 
 export const prefixOf = (server: string): string => server.replace(HOST, '').replace(/\/+$/, '')
 
@@ -71,6 +71,7 @@ export class Addresses {
     // A route with a parameter may answer 404 although it exists. Logins are often limited, and health checks often stand outside the prefix.
     const rank = (one: Operation): number => (HEALTH.isIn(one.path) ? 2 : roleOf(one) === 'login' ? 1 : 0)
     const probes = group
+      .filter(({ call }) => call === undefined)
       .filter((one) => !one.path.includes('{') && one.path !== '/' && ['login', 'read'].includes(roleOf(one)))
       .sort((a, b) => rank(a) - rank(b))
       .slice(0, 3)

@@ -1,5 +1,6 @@
 import { isObject } from '../../engine/input/index.js'
 import type { Addresses } from './addresses.js'
+import { wrapped } from './calls/call.js'
 import { type Body, encoded, escaped, queryOf, written } from './encoding.js'
 import { linksFor } from './links.js'
 import type { Memory } from './memory.js'
@@ -97,7 +98,7 @@ export class Builder {
 
   build(attempt: Attempt): Built {
     const { operation, user } = attempt
-    const { route, method, path } = operation
+    const { route, method, path, call } = operation
     const links: Links = {
       missing: [],
       alternatives: [],
@@ -126,7 +127,8 @@ export class Builder {
       ...(user.isLoggedIn && { user: user.label }),
     }
     links.alternatives.reverse().sort((a, b) => a.index - b.index)
-    return { ...links, request, data, inPath: parts.path }
+    const sent = call && wrapped(call, data, request, (target) => this.addresses.urlOf(operation, target))
+    return { ...links, request: sent ?? request, data, inPath: parts.path }
   }
 
   /** Returns the values of the parameters and of the body. */
@@ -146,7 +148,7 @@ export class Builder {
     }
     const schemas = [body?.schema, added].filter((one) => one !== undefined)
     if (schemas.length === 0) return { parts }
-    if (body === undefined && ['GET', 'DELETE'].includes(method)) {
+    if (body === undefined && operation.call === undefined && ['GET', 'DELETE'].includes(method)) {
       Object.assign(parts.query, fieldsOf(valueOf('', schemas[0], 'query')))
       return { parts }
     }

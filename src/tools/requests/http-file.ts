@@ -1,5 +1,6 @@
 import { dirname, resolve } from 'node:path'
 import { InputError, shown } from '../../engine/input/index.js'
+import { envelopeOf } from './calls/written-graphql.js'
 import { atLine, isInside, nameOf, parsed, sizeOf, textOf } from './documents.js'
 import { fieldsOf, textIn } from './operation.js'
 import { type Step, TRANSPORT_HEADERS, UPLOAD } from './steps.js'
@@ -7,13 +8,12 @@ import { hintsIn } from './variables.js'
 import { LOCAL } from './words/files.js'
 
 const REQUEST =
-  /^(?:(GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS|[A-Z]{3,12}(?=\s+(?:https?:|\/|\{\{)))\s+(\S.*)|((?:https?:\/\/|\{\{|\/)\S*(?:\s+HTTP\/[\d.]+)?))$/i
+  /^(?:(GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS|GRAPHQL|[A-Z]{3,12}(?=\s+(?:https?:|\/|\{\{)))\s+(\S.*)|((?:https?:\/\/|\{\{|\/)\S*(?:\s+HTTP\/[\d.]+)?))$/i
 const COMMENT = /^\s*(#|\/\/)/
 /** Requests of other protocols. */
-const FOREIGN = /^(WEBSOCKET|GRPC|GRAPHQL|WS|MQTT|AMQP|SSE|curl|run|import)\s/
+const FOREIGN = /^(WEBSOCKET|GRPC|GRAPHQL(?=\s+wss?:)|WS|MQTT|AMQP|SSE|curl|run|import)\s/
 
-const FOREIGN_WRITE =
-  /^(GRPC|GRAPHQL[^]*\bmutation\b|curl[^]*\s(-X *(?!GET)\w|--request (?!GET)|-[dF]\b|--(data|json|form)))/
+const FOREIGN_WRITE = /^(GRPC|curl[^]*\s(-X *(?!GET)\w|--request (?!GET)|-[dF]\b|--(data|json|form)))/
 /** A request that has become part of the body of the one before it. */
 const SWALLOWED = /^(POST|PUT|PATCH|DELETE) +((?:https?:|\/|\{\{)\S*)/
 
@@ -75,11 +75,16 @@ class HttpFile {
     if (lines.length === 0) return
     const [{ text, number }] = lines
     if (FOREIGN.test(text.trim())) return this.skip(lines)
-    const { method, url } = this.request(lines)
+    const { method: verb, url } = this.request(lines)
     const headers = this.headers(lines)
+    // JetBrains marks GraphQL by the method, and the REST Client by a header.
+    const isGraphql = verb === 'GRAPHQL' || /^graphql$/i.test(headers.get('x-request-type') ?? '')
+    const method = isGraphql ? 'POST' : verb
+    if (isGraphql) headers.set('content-type', 'application/json').delete('x-request-type')
     const host = headers.get('host') ?? ''
     for (const key of TRANSPORT_HEADERS) headers.delete(key)
-    const body = this.body(lines, headers.get('content-type') ?? '')
+    const written = this.body(lines, headers.get('content-type') ?? '')
+    const body = isGraphql ? envelopeOf(written) : written
     this.steps.push({
       place: `${this.name}, line ${number}`,
       name: label,

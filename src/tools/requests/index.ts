@@ -1,4 +1,7 @@
 export { prefixOf } from './addresses.js'
+export { errorText } from './calls/call.js'
+export { effectiveStatus, isCall } from './calls/status.js'
+export { callIn } from './calls/written.js'
 export { lineAt, nameOf, parsed, textOf } from './documents.js'
 export { escaped, queryOf } from './encoding.js'
 export { isOpenApi, readOpenApi } from './openapi.js'

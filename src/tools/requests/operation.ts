@@ -1,4 +1,5 @@
 import { isObject } from '../../engine/input/index.js'
+import { isCall } from './calls/status.js'
 
 export type Fields = Readonly<Record<string, unknown>>
 export type Scalar = string | number | boolean
@@ -52,6 +53,29 @@ export interface Operation {
   readonly credentials: readonly Credential[]
   /** The requests that use values of its answer. Default: none. */
   readonly links?: readonly Link[]
+  /** Present for GraphQL and tRPC. The body is then the input of the call. */
+  readonly call?: Call
+}
+
+/** The parts of a request that make it a call. */
+export interface Message {
+  readonly method: string
+  /** The path and the query. */
+  readonly target: string
+  readonly body?: string | undefined
+}
+
+/** An operation of GraphQL or a procedure of tRPC. */
+export interface Call {
+  readonly kind: 'query' | 'mutation'
+  /** The root field or the procedure, such as `buy` or `cart.add`. Several in one request are joined by `+`. */
+  readonly name: string
+  /** The path that all calls of its service share. */
+  readonly endpoint: string
+  /** Returns the request that carries an input. */
+  readonly wrap: (input: unknown) => Message
+  /** Returns the result in a successful answer. */
+  readonly unwrap: (json: unknown) => unknown
 }
 
 export const isScalar = (value: unknown): value is Scalar =>
@@ -85,8 +109,13 @@ export const singular = (word: string): string =>
 
 export const isSuccess = ({ status }: { readonly status: number }): boolean => status >= 200 && status < 400
 
-export const isReading = ({ method }: { readonly method: string }): boolean =>
-  ['GET', 'HEAD', 'OPTIONS'].includes(method)
+export const isReading = ({
+  method,
+  route = '',
+}: {
+  readonly method: string
+  readonly route?: string
+}): boolean => (isCall(route) ? route.startsWith('query ') : ['GET', 'HEAD', 'OPTIONS'].includes(method))
 
 export const isUpdating = ({ method }: { readonly method: string }): boolean =>
   method === 'PUT' || method === 'PATCH'

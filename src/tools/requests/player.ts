@@ -1,6 +1,7 @@
 import { Addresses } from './addresses.js'
 import { adjust, isDenied, NEXT_USERS } from './attempts.js'
 import { type Attempt, Builder, type Built } from './builder.js'
+import { unwrapped } from './calls/call.js'
 import { enrol } from './enrol.js'
 import { tokensIn } from './mails.js'
 import { kindOfPath, kindsOf, Memory } from './memory.js'
@@ -296,7 +297,10 @@ export class Player {
     const isUndone = this.isUndone(route, isUserFixed)
     const variants =
       isReading(operation) || (isUserFixed && role !== 'sign-up') ? [] : this.variantsOf(route, built)
-    const answer = await this.addresses.send(operation, built.request, { isUndone, variants })
+    const answer = unwrapped(
+      operation,
+      await this.addresses.send(operation, built.request, { isUndone, variants }),
+    )
     Object.assign(route, { tries: route.tries + 1, writes: this.writes, status: answer.status })
     if (isSuccess(answer)) {
       if (this.builder.prefix !== prefix) this.doubts = 0

@@ -1,3 +1,5 @@
+import { unwrapped } from './calls/call.js'
+import { callIn } from './calls/written.js'
 import { refuseManyRoutes } from './documents.js'
 import { asBytes, type Body, encoded, escaped, IMAGE } from './encoding.js'
 import { tokensIn } from './mails.js'
@@ -8,7 +10,7 @@ import { isEntry, isShared, roleOf, usesMail } from './roles.js'
 import { when } from './rules.js'
 import type { HttpAnswer, HttpRequest, RequestOptions, Sending, Session, Source } from './source.js'
 import { toldApart, withPath } from './step-urls.js'
-import { mapped, type Prepared, prepared, type Step, UPLOAD } from './steps.js'
+import { mapped, type Prepared, prepared, type Step, UPLOAD, withCall } from './steps.js'
 import { User } from './user.js'
 import { expanded, generated, valueAt, VARIABLE, wordOf } from './variables.js'
 import { LINK_VARIABLE, MAILED, REFRESH_TOKEN, TOKEN, TOKEN_VARIABLE } from './words/fields.js'
@@ -35,7 +37,7 @@ export function scriptSource(
   options: RequestOptions,
 ): Source {
   refuseManyRoutes(name, steps.length)
-  const all = toldApart(steps.map((step) => prepared({ ...step, url: withPath(step) })))
+  const all = toldApart(steps.map((step) => withCall(prepared({ ...step, url: withPath(step) }))))
   const names = all.map(({ operation }, i) => [operation.route, prepared(steps[i]).operation.route] as const)
   return {
     name,
@@ -111,9 +113,10 @@ class Script {
     this.player.skip(operation)
     if (role === 'spoil') this.undone = [{ name, redo: () => send({}) }, ...this.undone].slice(0, UNDONE)
     if (isUndone) return
-    if (isEntry(role)) this.user = this.accountOf(data, answer)
+    const result = unwrapped(operation, answer)
+    if (isEntry(role)) this.user = this.accountOf(data, result)
     const user = isEntry(role) ? this.user : (sender ?? this.user)
-    this.player.learn(operation, { data, inPath: {} }, answer, user, isEntry(role))
+    this.player.learn(operation, { data, inPath: {} }, result, user, isEntry(role))
     this.follow(step.hints, answer)
   }
 
@@ -210,7 +213,8 @@ class Script {
       ...(content && { body: content.body }),
       ...(content?.isBinary && { isBinary: true }),
     }
-    return { request, data, path }
+    const call = operation.call && callIn({ method, target: path, body: content?.body }, headers)
+    return { request, data: call ? call.input : data, path }
   }
 
   private valueOf(name: string, step: Prepared): string {

@@ -2,7 +2,7 @@ import type { DataTables } from '../../hosting/server/index.js'
 
 /** An HTTP request with all its values. */
 export interface HttpRequest {
-  /** The method and the path with the names of its parameters, such as `PUT /orders/{id}`. */
+  /** The method and the path with the names of its parameters, such as `PUT /orders/{id}`. Or a call of GraphQL or tRPC, such as `mutation buy`. */
   readonly route: string
   readonly method: string
   /** With the name of the node as its host, such as `http://api:3000/v1/orders/7?full=1`. */
@@ -17,8 +17,10 @@ export interface HttpRequest {
 }
 
 export interface HttpAnswer {
-  /** 0 if there was no answer. */
+  /** 0 if there was no answer. A refused call of GraphQL or tRPC has the status that it would have in REST. */
   readonly status: number
+  /** The status of HTTP, if it differs. */
+  readonly httpStatus?: number
   /** Names are in lower case. Only `set-cookie` has a list. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>
   readonly text: string

@@ -29,7 +29,8 @@ export function withPath({ url, declared, place }: Written): string {
 }
 
 /** Adds the prefix, or else the whole address, to the names of routes that have one path at several addresses. */
-export function toldApart<T extends { readonly operation: Operation }>(steps: readonly T[]): T[] {
+export function toldApart<T extends { readonly operation: Operation }>(given: readonly T[]): T[] {
+  const steps = withEndpoints(given)
   const addressOf = ({ servers: [server = ''] }: Operation): string =>
     server.replace(/^\w+:\/\/|\/+$/g, '').replace(/^127\.0\.0\.1\b/, 'localhost')
   const addresses = new Map<string, Set<string>>()
@@ -37,11 +38,24 @@ export function toldApart<T extends { readonly operation: Operation }>(steps: re
     if (addressOf(operation) !== '')
       addresses.set(operation.route, new Set(addresses.get(operation.route)).add(addressOf(operation)))
   return steps.map((step) => {
-    const { route, method, path } = step.operation
+    const { route, method, path, call } = step.operation
     const all = [...(addresses.get(route) ?? [])]
     if (all.length < 2) return step
     const address = addressOf(step.operation)
     const part = new Set(all.map(prefixOf)).size === all.length ? prefixOf(address) : address
-    return { ...step, operation: { ...step.operation, route: `${method} ${part}${path}` } }
+    const name = call === undefined ? `${method} ${part}${path}` : `${route} at ${part || '/'}`
+    return { ...step, operation: { ...step.operation, route: name } }
+  })
+}
+
+/** Adds the endpoint to the names of calls that several endpoints have. */
+function withEndpoints<T extends { readonly operation: Operation }>(steps: readonly T[]): T[] {
+  const endpoints = new Map<string, Set<string>>()
+  for (const { route, call } of steps.map(({ operation }) => operation))
+    if (call !== undefined) endpoints.set(route, new Set(endpoints.get(route)).add(call.endpoint))
+  return steps.map((step) => {
+    const { route, call } = step.operation
+    if (call === undefined || endpoints.get(route)!.size < 2) return step
+    return { ...step, operation: { ...step.operation, route: `${route} at ${call.endpoint}` } }
   })
 }

@@ -1,4 +1,6 @@
 /** Turns a written request into an operation, as if an OpenAPI document had described it. */
+import { routeOfCall } from './calls/call.js'
+import { callIn } from './calls/written.js'
 import { escaped } from './encoding.js'
 import {
   type Credential,
@@ -111,6 +113,22 @@ export function prepared(step: Step): Prepared {
     body: bodyOf(step, fixed),
   }
   return { ...step, operation, target }
+}
+
+/** Returns a step whose route is its call of GraphQL or tRPC, if it has one. */
+export function withCall(step: Prepared): Prepared {
+  const { method, target, body, headers, operation, place } = step
+  const fixed = (text: string): string => expanded(text, (name) => step.declared(name) || undefined, place)
+  const text = typeof body === 'string' ? fixed(body) : undefined
+  const json = text?.replace(STRING_OR_VARIABLE, (part) => (part.startsWith('"') ? part : 'null'))
+  const call = callIn({ method, target: fixed(target), body: json }, headers)
+  if (call === undefined) return step
+  const input = { ...step, headers: {}, body: JSON.stringify(call.input) as string | undefined }
+  const parameters = operation.parameters.filter((one) => one.place === 'header')
+  return {
+    ...step,
+    operation: { ...operation, ...routeOfCall(call), parameters, body: bodyOf(input, fixed) },
+  }
 }
 
 /** Returns a body as an example. A value with an unknown variable becomes null, unless it is an id. */

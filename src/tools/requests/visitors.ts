@@ -1,3 +1,5 @@
+import { routeOfCall } from './calls/call.js'
+import { callIn } from './calls/written.js'
 import { fieldsOf, isReading, textIn } from './operation.js'
 import type { HttpRequest, RequestOptions, Source } from './source.js'
 
@@ -8,13 +10,19 @@ const MOST_ROUTES = 200
 /** Returns the requests of `visitors` among the inputs of clients; undefined if there are none. */
 export function visitorsSource(inputs: readonly unknown[], options: RequestOptions): Source | undefined {
   const routes = new Map<string, Map<string, HttpRequest>>()
+  const formerNames = new Map<string, string>()
   for (const { url, method, body, headers } of inputs.map(fieldsOf)) {
     if (typeof url !== 'string' || !/^https?:\/\//.test(url) || !URL.canParse(url)) continue
     const verb = (textIn(method) || (body === undefined ? 'GET' : 'POST')).toUpperCase()
-    const route = `${verb} ${new URL(url).pathname.replace(ID, '{id}')}`
     const own = Object.entries(fieldsOf(headers)).map(
       ([name, value]) => [name.toLowerCase(), textIn(value)] as const,
     )
+    const { pathname, search } = new URL(url)
+    const byPath = `${verb} ${pathname.replace(ID, '{id}')}`
+    const message = { method: verb, target: pathname + search, body: JSON.stringify(body) }
+    const call = callIn(message, Object.fromEntries(own))
+    const route = call === undefined ? byPath : routeOfCall(call).route
+    if (call !== undefined) formerNames.set(route, byPath)
     const request = {
       route,
       method: verb,
@@ -33,12 +41,13 @@ export function visitorsSource(inputs: readonly unknown[], options: RequestOptio
   if (routes.size === 0) return undefined
   const withId = (request: HttpRequest, id: string): HttpRequest =>
     JSON.parse(JSON.stringify(request).replace(ID, id)) as HttpRequest
-  const rank = ([{ method }]: HttpRequest[]): number =>
-    ['POST', 'PUT', 'PATCH', 'GET', 'DELETE'].indexOf(method)
+  const rank = ([{ method, route }]: HttpRequest[]): number =>
+    ['POST', 'PUT', 'PATCH', 'GET', 'DELETE'].indexOf(route.startsWith('query ') ? 'GET' : method)
   const groups = [...routes.values()].map((all) => [...all.values()]).sort((a, b) => rank(a) - rank(b))
   return {
     name: 'the visitors of the scenario',
     routes: [...routes.keys()],
+    formerNames,
     notes: [],
     async play(session) {
       // All routes get the same id, so that later requests find the things that earlier ones have created.

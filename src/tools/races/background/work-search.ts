@@ -7,7 +7,7 @@ import { identifiersIn } from '../judge/normalise.js'
 import type { HttpRequest } from '../../requests/index.js'
 import { KINDS } from '../result.js'
 import { leadTo, type SetUp, tablesOf } from '../set-up.js'
-import { isSuccess, WORK } from '../trials/http.js'
+import { isFetching, isSuccess, WORK } from '../trials/http.js'
 import type { Service } from '../trials/service.js'
 import type { Outcome, Turn } from '../trials/trial.js'
 import { isWriter, UNAUTHORIZED, type Visit, type Walk, writesOf } from '../walk.js'
@@ -110,8 +110,7 @@ export class WorkSearch {
   private partnersOf({ work, starter }: Sighting): Visit[] {
     const { first, later } = writersIn(this.visits)
     const refused = this.visits.filter(
-      ({ request, answer }) =>
-        request.method !== 'GET' && answer.status >= 400 && answer.status !== UNAUTHORIZED,
+      ({ request, answer }) => !isFetching(request) && answer.status >= 400 && answer.status !== UNAUTHORIZED,
     )
     const rankOf = ({ outcome }: Visit): number =>
       Number(outcome.changes.some(({ table, change }) => change !== 'added' && meet([table], work.tables)))

@@ -2,7 +2,7 @@ import { identifiersIn } from '../judge/normalise.js'
 import { conflictsOf, meet } from '../judge/schedules.js'
 import type { HttpRequest } from '../../requests/index.js'
 import { type Change, rowIdOf } from '../trials/changes.js'
-import { isSuccess } from '../trials/http.js'
+import { isFetching, isSuccess } from '../trials/http.js'
 import { isWriter, type Visit, type Walk, writesOf } from '../walk.js'
 import { isScalar } from './altered.js'
 import { withCredentialsOf } from './users.js'
@@ -196,7 +196,7 @@ export function readersOf(
 ): HttpRequest[] {
   const readers = visits.filter(
     ({ request, answer, outcome, statements }) =>
-      request.method === 'GET' &&
+      isFetching(request) &&
       isSuccess(answer) &&
       outcome.changes.length === 0 &&
       statements.some(({ reads }) => meet(reads, tables)),

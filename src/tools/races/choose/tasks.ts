@@ -29,8 +29,11 @@ export interface Task {
   readonly derive?: () => Promise<Group | undefined>
 }
 
-export const isSelected = (route: string, only: RacesOptions['only']): boolean =>
-  only?.some((text) => route.includes(text)) ?? true
+export const isSelected = (
+  route: string,
+  only: RacesOptions['only'],
+  formerNames: ReadonlyMap<string, string>,
+): boolean => only?.some((text) => route.includes(text) || formerNames.get(route)?.includes(text)) ?? true
 
 /** Returns a task for each route that uses a second connection, and for each way in which it does so. */
 function crowdsOf(walk: Walk, visits: readonly Visit[]): Task[] {
@@ -46,9 +49,13 @@ function crowdsOf(walk: Walk, visits: readonly Visit[]): Task[] {
 }
 
 /** Returns the tasks for the requests of a walk, and the number of pairs that are left out. */
-export function tasksOf(walk: Walk, options: RacesOptions): { tasks: Task[]; skippedPairs: number } {
+export function tasksOf(
+  walk: Walk,
+  options: RacesOptions,
+  formerNames: ReadonlyMap<string, string>,
+): { tasks: Task[]; skippedPairs: number } {
   const { only, pairs = 3, interrupt = true } = options
-  const visits = walk.visits.filter(({ request }) => isSelected(request.route, only))
+  const visits = walk.visits.filter(({ request }) => isSelected(request.route, only, formerNames))
   const { first: writers, later } = writersIn(visits)
   const { groups, skipped } = pairsOf(walk, writers, pairs)
   const race = (group: Group): Task => ({ phase: 'races', group })

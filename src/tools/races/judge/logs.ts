@@ -1,6 +1,7 @@
 /** Finds the tables on whose rows nothing depends. Their names do not count: `events` may be a log, or what a ticket shop sells. */
 import type { DataRow, DataTables } from '../../../hosting/server/index.js'
 import { type Change, rowIdOf } from '../trials/changes.js'
+import { isFetching } from '../trials/http.js'
 import type { Visit } from '../walk.js'
 import { identifiersIn } from './normalise.js'
 import { meet } from './schedules.js'
@@ -21,9 +22,7 @@ export interface Log {
 export function logsIn(visits: readonly Visit[], polled: ReadonlySet<string>): Log[] {
   const readBy = (some: readonly Visit[]): Set<string> =>
     new Set(some.flatMap(({ statements }) => statements.flatMap(({ reads }) => reads)))
-  const writers = visits.filter(
-    ({ request, outcome }) => request.method !== 'GET' || outcome.changes.length > 0,
-  )
+  const writers = visits.filter(({ request, outcome }) => !isFetching(request) || outcome.changes.length > 0)
   const [needed, shown] = [new Set([...polled, ...readBy(writers)]), readBy(visits)]
   const byTable = new Map<string, Set<Visit>>()
   for (const visit of visits)

@@ -1,5 +1,6 @@
-import { isRequest } from '../trials/http.js'
-import type { RaceFinding, RaceOutcome, RaceRow } from '../result.js'
+import { errorText } from '../../requests/index.js'
+import { isRequest, statusText } from '../trials/http.js'
+import type { RaceFinding, RaceOutcome, RaceRow, ShownAnswer } from '../result.js'
 
 /** A line of the table that has a column for the outcome of a finding, and one for each correct outcome. */
 export interface ComparedLine {
@@ -75,6 +76,13 @@ export function bodyText(body: string): string {
   return text.replaceAll('&quot;', '"').replaceAll('&#39;', "'").replace(/\s+/g, ' ').trim()
 }
 
+/** Returns the body of an answer. Of a refused call, it returns the errors without their stacks. */
+export const answerText = (answer: ShownAnswer): string => errorText(answer) ?? bodyText(answer.text)
+
+/** Returns a status, and the text of its answer. */
+export const withStatus = (answer: ShownAnswer, text: string): string =>
+  `${statusText(answer)}${answer.httpStatus === undefined ? '' : ':'} ${text}`.trim()
+
 /** @param foreign - a value in this answer that belongs to the other request */
 function answerLine(
   outcomes: readonly RaceOutcome[],
@@ -84,7 +92,7 @@ function answerLine(
 ): ComparedLine {
   const answers = outcomes.map(({ answers: all }) => all[by] ?? undefined)
   const [own, closest] = answers
-  const texts = focused(answers.map((answer) => bodyText(answer?.text ?? '')))
+  const texts = focused(answers.map((answer) => (answer ? answerText(answer) : '')))
   // Long bodies differ in ids and times, so they are shown only if nothing else differs.
   const isAllThatDiffers = outcomes.every(
     ({ rows, answers: all }) => rows.every(({ differs }) => !differs) && all[by]?.status === own?.status,
@@ -94,7 +102,7 @@ function answerLine(
     if (answer.status === 0) return 'no answer'
     const isShown =
       isAllThatDiffers || foreign !== undefined || answer.status >= 400 || answer.text.length <= LONG
-    return isShown ? `${answer.status} ${texts[i]}`.trim() : String(answer.status)
+    return isShown ? withStatus(answer, texts[i]) : String(answer.status)
   })
   // For the same request twice, it does not matter which one gets which status.
   const [got, wanted] = outcomes.map(({ answers: all }) =>

@@ -6,7 +6,7 @@ import type { HttpRequest } from '../../requests/index.js'
 import { linesIn } from '../lines.js'
 import type { RaceFinding, RaceKind, RaceStep, RacesResult, RouteResult } from '../result.js'
 import { isRequest } from '../trials/http.js'
-import { bodyText, nameOfRequest } from './compared.js'
+import { answerText, bodyText, nameOfRequest, withStatus } from './compared.js'
 
 /** The commands that repeat a finding. */
 export interface Commands {
@@ -92,8 +92,7 @@ export function untested({ routes }: RacesResult): { readonly route: string; rea
     .flatMap((wanted) => routes.filter(({ state }) => state === wanted))
     .map(({ route, answer, reason }) => {
       const last =
-        answer &&
-        (answer.status === 0 ? 'no answer' : `${answer.status} ${brief(bodyText(answer.text), 200)}`.trim())
+        answer && (answer.status === 0 ? 'no answer' : withStatus(answer, brief(answerText(answer), 200)))
       return { route, why: [reason, last].filter(Boolean).join(': ') || 'never sent' }
     })
 }

@@ -11,11 +11,12 @@ import net from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import tls from 'node:tls'
+import { effectiveStatus, isCall } from '../../requests/index.js'
 import { LINK } from '../links.js'
 import { ORIGIN } from './parts.js'
 
 /** @typedef {import('../result.js').LinkedRequest} Request */
-/** @typedef {{ status: number, headers: http.IncomingHttpHeaders, text: string }} Answer */
+/** @typedef {{ status: number, httpStatus?: number, headers: http.IncomingHttpHeaders, text: string }} Answer */
 /** @typedef {readonly number[]} Statuses */
 /** @type {import('./script.js').Race} */
 const race = JSON.parse('raceScript puts the finding here')
@@ -82,7 +83,13 @@ async function prepare(request) {
       /** @type {http.IncomingMessage} */
       const response = (await once(sent.on('error', () => {}).end(body), 'response'))[0]
       const text = (await buffer(response)).toString()
-      return { status: response.statusCode ?? 0, headers: response.headers, text }
+      const { statusCode: httpStatus = 0 } = response
+      return {
+        status: effectiveStatus(request.route, httpStatus, text),
+        httpStatus,
+        headers: response.headers,
+        text,
+      }
     } catch (error) {
       return { status: 0, headers: {}, text: error instanceof Error ? error.message : String(error) }
     } finally {
@@ -96,8 +103,8 @@ const send = async (request) => (await prepare(request))()
 /** @type {(answer: Answer) => boolean} */
 const isSuccess = ({ status }) => status > 0 && status < 400
 /** @type {(request: Request | null, answer: Answer) => string} */
-const shown = (request, { status, text }) =>
-  request?.route + ' → ' + (status || 'no answer:') + ' ' + text.replace(/\s+/g, ' ').slice(0, 400)
+const shown = (request, { httpStatus, text }) =>
+  request?.route + ' → ' + (httpStatus || 'no answer:') + ' ' + text.replace(/\s+/g, ' ').slice(0, 400)
 
 /** @type {(request: Request, change: (text: string) => string) => Request} */
 function mapped(request, change) {
@@ -154,7 +161,7 @@ function introducedNames() {
   /** @type {Map<string, boolean>} */
   const isNew = new Map()
   const fields =
-    /"(?:\w*(?:e-?mail|name)|login|title|slug)"\s*:\s*"([\w .@+-]{3,})"|(?:^|&)(?:\w*(?:e-?mail|name)|login)=([\w.%@-]{3,})/gi
+    /["(, {](?:\w*(?:e-?mail|name)|login|title|slug)(?<!"operationName)\\?"?\s*:\s*\\?"([\w .@+-]{3,})\\?"|(?:^|&)(?:\w*(?:e-?mail|name)|login)=([\w.%@-]{3,})/gi
   for (const { route, body = '', isBinary } of [...race.setUp, ...race.requests].filter(
     (one) => one !== null,
   ))
@@ -173,7 +180,7 @@ function renamer(names) {
   const ending = Array.from(randomBytes(5), (byte) => String.fromCharCode(97 + (byte % 26))).join('')
   const forms = names.flatMap((name) => [name, encodeURIComponent(name)]).sort((a, b) => b.length - a.length)
   const any = forms.map((form) => form.replace(/[.+]/g, '\\$&')).join('|')
-  const pattern = new RegExp(LINK.source + '|(?<=["=/])(?:' + any + ')(?=$|[&/?]|"(?!\\s*:))', 'g')
+  const pattern = new RegExp(LINK.source + '|(?<=["=/])(?:' + any + ')(?=$|[&/?]|\\\\"|"(?!\\s*:))', 'g')
   /** @type {(text: string) => string} */
   const rename = (text) =>
     text.replace(pattern, (found) =>
@@ -246,8 +253,11 @@ async function unreachable() {
   return undefined
 }
 
+/** @type {(status: number, i: number) => string | number} */
+const named = (status, i) =>
+  status >= 400 && isCall(race.requests[i].route) ? 'error' : status || 'no answer'
 /** @type {(statuses: Statuses) => string} */
-const listed = (statuses) => statuses.map((status, i) => 'AB'[i] + ' ' + (status || 'no answer')).join(', ')
+const listed = (statuses) => statuses.map((status, i) => 'AB'[i] + ' ' + named(status, i)).join(', ')
 /** @type {(statuses: Statuses) => string} */
 const sorted = (statuses) => statuses.toSorted().join()
 // For the same request twice, one serial order stands for both.

@@ -1,5 +1,6 @@
 import http from 'node:http'
-import type { HttpAnswer, HttpRequest } from '../../requests/index.js'
+import { effectiveStatus, type HttpAnswer, type HttpRequest } from '../../requests/index.js'
+import type { ShownAnswer } from '../result.js'
 
 /** The time after which a request counts as never answered, ms. */
 export const FOR_EVER = 30_000
@@ -8,6 +9,21 @@ export const noAnswer = (text: string): HttpAnswer => ({ status: 0, headers: {},
 
 export const isSuccess = (answer: HttpAnswer | undefined): boolean =>
   answer !== undefined && answer.status > 0 && answer.status < 400
+
+/** Returns whether a request is a GET or a query. */
+export const isFetching = ({ method, route }: HttpRequest): boolean =>
+  method === 'GET' || route.startsWith('query ')
+
+/** Returns the part of an answer that results contain. */
+export const shownAnswer = ({ status, httpStatus, text }: HttpAnswer): ShownAnswer => ({
+  status,
+  ...(httpStatus !== undefined && { httpStatus }),
+  text,
+})
+
+/** Returns the status that the service has sent. */
+export const statusText = ({ status, httpStatus }: Omit<ShownAnswer, 'text'>): string =>
+  httpStatus === undefined ? String(status) : `${httpStatus} with an error`
 
 /** Begins the name of work in the background, which stands in place of a route. */
 export const WORK = 'background work'
@@ -19,7 +35,7 @@ export const isRequest = (party: HttpRequest | undefined): boolean =>
 export const NEVER_ANSWERED = `no answer within ${FOR_EVER / 1000} s`
 
 /** Sends a request on a connection of its own. Errors become an answer with status 0. */
-export function ask({ method, url, headers, body, isBinary }: HttpRequest): Promise<HttpAnswer> {
+export function ask({ route, method, url, headers, body, isBinary }: HttpRequest): Promise<HttpAnswer> {
   const bytes = body === undefined ? undefined : Buffer.from(body, isBinary === true ? 'latin1' : 'utf8')
   const all = { ...headers, ...(bytes && { 'content-length': bytes.length }) }
   return new Promise<HttpAnswer>((resolve, reject) => {
@@ -27,7 +43,7 @@ export function ask({ method, url, headers, body, isBinary }: HttpRequest): Prom
       const chunks: Buffer[] = []
       response.on('data', (chunk: Buffer) => chunks.push(chunk))
       response.on('error', reject)
-      response.on('end', () => resolve(answerOf(response, Buffer.concat(chunks).toString())))
+      response.on('end', () => resolve(answerOf(route, response, Buffer.concat(chunks).toString())))
     })
     const timer = setTimeout(() => request.destroy(new Error(NEVER_ANSWERED)), FOR_EVER)
     request.on('error', reject)
@@ -39,8 +55,18 @@ export function ask({ method, url, headers, body, isBinary }: HttpRequest): Prom
   }).catch((error: Error) => noAnswer(error.message))
 }
 
-function answerOf({ statusCode = 0, headers }: http.IncomingMessage, text: string): HttpAnswer {
-  const answer = { status: statusCode, headers: { ...headers }, text }
+function answerOf(
+  route: string,
+  { statusCode = 0, headers }: http.IncomingMessage,
+  text: string,
+): HttpAnswer {
+  const status = effectiveStatus(route, statusCode, text)
+  const answer = {
+    status,
+    ...(status !== statusCode && { httpStatus: statusCode }),
+    headers: { ...headers },
+    text,
+  }
   try {
     return { ...answer, json: JSON.parse(text) as unknown }
   } catch {

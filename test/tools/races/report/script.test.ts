@@ -186,3 +186,31 @@ it.each([true, false])('sees the value of the other request in an answer (shared
   }
   expect((await run(finding, address)).code).toBe(Number(isShared))
 })
+
+it.each([
+  [false, 1],
+  [true, 0],
+])('tells errors of GraphQL from successes (safe: %s)', { timeout: 60_000 }, async (isSafe, code) => {
+  const seen = new Set<string>()
+  const address = await serve(async (_, body, response) => {
+    const isTaken = seen.has(body)
+    if (!isSafe) await sleep(100)
+    seen.add(body)
+    response.end(JSON.stringify(isTaken ? { errors: [{ extensions: { code: 'CONFLICT' } }] } : { data: {} }))
+  })
+  const body = JSON.stringify({
+    query: 'mutation Join { join(email: "ann@example.com") }',
+    operationName: 'Join',
+  })
+  const call = { ...request('POST /graphql', { body }), route: 'mutation join' }
+  const answered = (one: RaceFinding['outcome']) => ({
+    ...one,
+    answers: one.answers.map((answer) => ({ ...answer!, status: answer!.status === 201 ? 200 : 409 })),
+  })
+  const script = { setUp: [], requests: [call, call], reads: [] }
+  const finding = { ...seats, script, outcome: answered(seats.outcome), serial: seats.serial.map(answered) }
+  const result = await run(finding, address)
+  expect(result.stdout).toContain('A 200, B error')
+  expect(result.code).toBe(code)
+  expect([...seen].every((text) => text.endsWith('"Join"}') && !text.includes('ann@'))).toBe(true)
+})
