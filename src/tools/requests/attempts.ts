@@ -28,6 +28,17 @@ export const ADJUSTMENTS: readonly Decision<Refusal, boolean>[] = [
     decide: ({ status }) => when([0, 405, 429].includes(status) || status > 500, false),
   },
   {
+    name: 'other credentials',
+    reason: 'A document may list several ways to log in, of which the user has only one.',
+    decide({ attempt, status }) {
+      const next = (attempt.security ?? -1) + 1
+      const hasNext = status === 401 && next < (attempt.operation.otherCredentials?.length ?? 0)
+      // After the last ones, the route may be tried again with another user.
+      if (status === 401) attempt.security = hasNext ? next : undefined
+      return when(hasNext, true)
+    },
+  },
+  {
     name: 'not allowed',
     reason: 'Only another token helps. But a sign-up may refuse the role of an administrator.',
     decide(refusal) {

@@ -1,7 +1,7 @@
 import { isObject } from '../../engine/input/index.js'
 import type { Addresses } from './addresses.js'
 import { wrapped } from './calls/call.js'
-import { type Body, encoded, escaped, queryOf, written } from './encoding.js'
+import { type Body, encoded, serialised } from './encoding.js'
 import { linksFor } from './links.js'
 import type { Memory } from './memory.js'
 import {
@@ -12,7 +12,6 @@ import {
   isUpdating,
   type Operation,
   type Parameter,
-  PARAMETER,
   plain,
   type Scalar,
   type Schema,
@@ -39,6 +38,8 @@ export interface Attempt {
   /** Fields that the service asks for, and that the document lacks. */
   added?: Schema
   readonly corrections: Map<string, Schema | null>
+  /** The position of its credentials among the other ones of the operation. Default: it has the first ones. */
+  security?: number
   /** The tokens in mails. */
   mailed: readonly string[]
 }
@@ -98,7 +99,7 @@ export class Builder {
 
   build(attempt: Attempt): Built {
     const { operation, user } = attempt
-    const { route, method, path, call } = operation
+    const { route, method, call } = operation
     const links: Links = {
       missing: [],
       alternatives: [],
@@ -109,16 +110,13 @@ export class Builder {
     }
     const { parts, data, content } = this.valuesOf(attempt, links)
     this.sign(attempt, parts, links)
-    const cookie = Object.entries(parts.cookie).map(([name, value]) => `${name}=${written(value)}`)
-    const query = queryOf(parts.query)
-    const filled = path.replace(PARAMETER, (_, name: string) => escaped(written(parts.path[name])))
+    const { path, query, headers } = serialised(operation, parts)
     const request = {
       route,
       method,
-      url: this.addresses.urlOf(operation, filled) + (query === '' ? '' : `?${query}`),
+      url: this.addresses.urlOf(operation, path) + (query === '' ? '' : `?${query}`),
       headers: {
-        ...Object.fromEntries(Object.entries(parts.header).map(([name, value]) => [name, written(value)])),
-        ...(cookie.length > 0 && { cookie: cookie.join('; ') }),
+        ...headers,
         ...(content && { 'content-type': content.type }),
         ...this.options.headers,
       },
@@ -153,7 +151,7 @@ export class Builder {
       return { parts }
     }
     const data = repeated(valueOf('', { allOf: schemas }, 'body'))
-    return { parts, data, content: encoded(body?.type ?? 'application/json', data) }
+    return { parts, data, content: encoded(body?.type ?? 'application/json', data, body) }
   }
 
   /** Returns the value of a field, null to omit it, or undefined to generate it. */
@@ -172,8 +170,9 @@ export class Builder {
   }
 
   /** Adds the credentials of the user, or those of the options. */
-  private sign({ operation, role, user, pick }: Attempt, parts: Parts, links: Links): void {
-    const credentials = (operation.credentials.length > 0 ? operation.credentials : [BEARER]).map((one) =>
+  private sign({ operation, role, user, pick, security = -1 }: Attempt, parts: Parts, links: Links): void {
+    const stated = operation.otherCredentials?.[security] ?? operation.credentials
+    const credentials = (stated.length > 0 ? stated : [BEARER]).map((one) =>
       one.place === 'header' && one.name === 'authorization'
         ? { ...one, prefix: this.prefix ?? one.prefix }
         : one,

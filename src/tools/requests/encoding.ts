@@ -1,10 +1,12 @@
-import { fieldsOf, isScalar } from './operation.js'
-import { FILE } from './values.js'
+/** Turns values into the parts of a request. */
+import { isObject } from '../../engine/input/index.js'
+import { type Fields, fieldsOf, isScalar, type Operation, type Parameter, PARAMETER } from './operation.js'
+import { escaped, jsonOf, pairsFor, textFor, written } from './styles.js'
+import { FILE, IMAGE, sampleFor, Upload } from './uploads.js'
+import { xmlOf } from './xml.js'
 
-/** A PNG image of one pixel. */
-export const IMAGE = atob(
-  'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==',
-)
+export { escaped, IMAGE, written }
+
 const BOUNDARY = 'seedbed-boundary'
 
 export interface Body {
@@ -13,39 +15,80 @@ export interface Body {
   readonly isBinary?: boolean
 }
 
-export const written = (value: unknown): string =>
-  isScalar(value) ? String(value) : (JSON.stringify(value) ?? '')
+type Described = Pick<NonNullable<Operation['body']>, 'schema' | 'encoding'>
 
 /** Returns the UTF-8 bytes of a text as characters. */
 export const asBytes = (text: string): string => Buffer.from(text).toString('latin1')
 
-const pairsOf = (value: unknown): (readonly [string, unknown])[] =>
-  Object.entries(fieldsOf(value)).flatMap(([name, one]) => [one].flat().map((item) => [name, item] as const))
-
 /** Returns fields in the form of a query. */
-export const queryOf = (value: unknown): string =>
-  pairsOf(value)
-    .map(([name, one]) => `${escaped(name)}=${escaped(written(one))}`)
+export const queryOf = (value: unknown, styles: Described['encoding'] = {}): string =>
+  Object.entries(fieldsOf(value))
+    .flatMap(([name, one]) => pairsFor(name, one, styles[name]))
     .join('&')
 
-/** Encodes text for a URL, even if it has half of a surrogate pair. */
-export const escaped = (text: string): string => encodeURIComponent(Buffer.from(text).toString())
+/** Returns the path with its query, and the headers, for the values of an operation's parameters. */
+export function serialised(
+  { path, parameters }: Operation,
+  values: Readonly<Record<Parameter['place'], Fields>>,
+): { path: string; query: string; headers: Record<string, string> } {
+  const declared = (place: Parameter['place'], name: string): Omit<Parameter, 'schema'> =>
+    parameters.find(
+      (one) => one.place === place && (place === 'header' ? one.name.toLowerCase() : one.name) === name,
+    ) ?? { place, name }
+  const pairs = (place: 'query' | 'cookie'): string[] =>
+    Object.entries(values[place]).flatMap(([name, one]) =>
+      pairsFor(name, one, declared(place, name), place === 'query'),
+    )
+  const headers = Object.entries(values.header).map(
+    ([name, one]) => [name, textFor(declared('header', name), one)] as const,
+  )
+  const cookie = pairs('cookie').join('; ')
+  return {
+    path: path.replace(PARAMETER, (_, name: string) => textFor(declared('path', name), values.path[name])),
+    query: pairs('query').join('&'),
+    headers: { ...Object.fromEntries(headers), ...(cookie !== '' && { cookie }) },
+  }
+}
 
 /** Returns a value as a body of this content type. */
-export function encoded(type: string, value: unknown): Body {
-  if (value === FILE) return { type, body: IMAGE, isBinary: true }
-  if (type.includes('urlencoded')) return { type, body: queryOf(value) }
-  if (!type.includes('multipart'))
-    return { type, body: type.includes('json') ? JSON.stringify(value ?? {}) : written(value) }
-  const parts = pairsOf(value).map(([name, one]) => {
-    const head = `--${BOUNDARY}\r\nContent-Disposition: form-data; name="${asBytes(name).replace(/["\r\n]/g, escaped)}"`
-    return one === FILE
-      ? `${head}; filename="${FILE.file}"\r\nContent-Type: image/png\r\n\r\n${IMAGE}\r\n`
-      : `${head}\r\n\r\n${asBytes(written(one))}\r\n`
+export function encoded(
+  type: string,
+  value: unknown,
+  { schema, encoding }: Described = { schema: {} },
+): Body {
+  if (value instanceof Upload) return { type, body: ofType(value, type).bytes, isBinary: true }
+  if (type.includes('urlencoded')) return { type, body: queryOf(value, encoding) }
+  if (type.includes('json')) return { type, body: jsonOf(value ?? {})! }
+  if (/[/+]xml\b/.test(type) && typeof value === 'object') return { type, body: xmlOf(value, schema) }
+  if (!type.includes('multipart')) return { type, body: written(value) }
+  const parts = Object.entries(fieldsOf(value)).flatMap(([name, one]) => {
+    const { contentType, style, explode } = encoding?.[name] ?? {}
+    return itemsFor(one, style, explode).map((item) => partOf(name, item, contentType))
   })
   return {
     type: `multipart/form-data; boundary=${BOUNDARY}`,
     body: `${parts.join('')}--${BOUNDARY}--\r\n`,
     isBinary: true,
   }
+}
+
+/** Returns the values of the parts for one field. */
+function itemsFor(value: unknown, style: string | undefined, explode = true): unknown[] {
+  if (style === 'json' || !Array.isArray(value)) return [value]
+  return explode || !value.every(isScalar) ? value : [textFor({ name: '', place: 'header', style }, value)]
+}
+
+const ofType = (file: Upload, type = ''): Upload => (file === FILE ? (sampleFor(type) ?? file) : file)
+
+const quoted = (name: string): string => `"${asBytes(name).replace(/["\r\n]/g, escaped)}"`
+
+function partOf(name: string, value: unknown, stated: string | undefined): string {
+  const head = `--${BOUNDARY}\r\nContent-Disposition: form-data; name=${quoted(name)}`
+  if (value instanceof Upload) {
+    const file = ofType(value, stated)
+    const type = stated === undefined || /[*,]/.test(stated) ? file.type : stated
+    return `${head}; filename=${quoted(file.file)}\r\nContent-Type: ${type}\r\n\r\n${file.bytes}\r\n`
+  }
+  const type = stated?.split(',')[0] ?? (isObject(value) ? 'application/json' : undefined)
+  return `${head}${type === undefined ? '' : `\r\nContent-Type: ${type}`}\r\n\r\n${asBytes(written(value))}\r\n`
 }

@@ -11,11 +11,13 @@ import {
   type Parameter,
   PARAMETER,
   type Schema,
+  type Serialisation,
   textIn,
 } from './operation.js'
 import { type Document, References } from './references.js'
 import { linksAmong } from './response-links.js'
 import { isMaintenance } from './roles.js'
+import { FILE, sampleFor } from './uploads.js'
 import { SECRET_PARAMETER } from './words/fields.js'
 import { DESCRIBED_PREFIX } from './words/files.js'
 
@@ -27,6 +29,12 @@ const TYPES = [/json|\*\/\*/, /urlencoded/, /multipart/, /./]
 const OWN_HEADERS = ['authorization', 'content-type', 'accept', 'cookie']
 /** Matches the name of a header that holds a key without a prefix. */
 const KEY_HEADER = /^(?!authorization$|bearer$)[\w-]+$/i
+/** The header with which a client repeats a request safely (draft-ietf-httpapi-idempotency-key-header). It is usually optional. */
+const IDEMPOTENCY_KEY = /^(x-)?idempotency-key$/i
+/** Matches an address that is relative to the document, such as `v2`. One such as `localhost:3000/v2` only lacks its scheme. */
+const RELATIVE = /^(\.\.?|(?!localhost\b)[\w-]+|v\d[\d.]*)(\/|$)/
+/** The styles for the values of `collectionFormat` in version 2. */
+const COLLECTION_FORMATS: Fields = { ssv: 'spaceDelimited', pipes: 'pipeDelimited', tsv: 'tabDelimited' }
 const SERVER_VARIABLE = /\$?\{+(\w+)\}+/g
 
 export const isOpenApi = (value: unknown): boolean =>
@@ -91,10 +99,10 @@ export function readOpenApi(
       route,
       method: method.toUpperCase(),
       path: template,
-      servers: serversOf(own.servers ?? item.servers ?? api.servers, api),
-      parameters: parametersOf(template, declared),
+      servers: serversOf(own.servers ?? item.servers ?? api.servers, api, name),
+      parameters: parametersOf(template, declared, api),
       body: method.toLowerCase() === 'get' ? undefined : bodyOf(own, declared, api),
-      credentials: credentialsOf(own, api),
+      ...securityOf(own, api),
       links: linksOf(own),
     }
   })
@@ -113,7 +121,8 @@ const described = (value: unknown): string =>
         ? 'an object'
         : shown(value)
 
-function serversOf(servers: unknown, api: Fields): string[] {
+/** @param base - the URL of the document, if the service has served it */
+function serversOf(servers: unknown, api: Fields, base: string): string[] {
   const urls = itemsOf(servers)
     .slice(0, 5)
     .map(fieldsOf)
@@ -122,7 +131,12 @@ function serversOf(servers: unknown, api: Fields): string[] {
         textIn(fieldsOf(fieldsOf(variables)[key]).default),
       ),
     )
-  return api.basePath === undefined ? urls : [textIn(api.basePath), ...urls]
+    .flatMap((url) =>
+      RELATIVE.test(url)
+        ? [/^https?:/.test(base) ? [base] : [], 'http://host'].flat().map((one) => new URL(url, one).pathname)
+        : url,
+    )
+  return api.basePath === undefined ? urls : [textIn(api.basePath).replace(/^\/?/, '/'), ...urls]
 }
 
 /** Returns the schema of a parameter or a body, with the example that stands beside it. */
@@ -130,11 +144,23 @@ function schemaOf(holder: Fields): Schema {
   const [first] = isObject(holder.examples) ? Object.values(holder.examples) : []
   const example = holder.example ?? fieldsOf(first).value ?? holder['x-example']
   // In version 2, a parameter is its own schema.
-  const schema = holder.schema ?? ('in' in holder ? holder : {})
+  const [content] = Object.values(fieldsOf(holder.content))
+  const schema = holder.schema ?? fieldsOf(content).schema ?? ('in' in holder ? holder : {})
   return { allOf: [schema], ...(example !== undefined && { example }) }
 }
 
-function parametersOf(path: string, declared: readonly Fields[]): Parameter[] {
+function styleOf(parameter: Fields, api: Fields): Serialisation {
+  const { in: place = 'query', style, explode, allowReserved, collectionFormat: format } = parameter
+  const usual = place === 'path' || place === 'header' ? 'simple' : 'form'
+  if ('content' in parameter)
+    return Object.keys(fieldsOf(parameter.content)).join().includes('json') ? { style: 'json' } : {}
+  if ('swagger' in api)
+    return { style: textIn(COLLECTION_FORMATS[textIn(format)] ?? usual), explode: format === 'multi' }
+  const own = textIn(style ?? usual)
+  return { style: own, explode: (explode ?? own === 'form') === true, allowReserved: allowReserved === true }
+}
+
+function parametersOf(path: string, declared: readonly Fields[], api: Fields): Parameter[] {
   const all = new Map<string, Parameter>()
   const inPath = [...path.matchAll(PARAMETER)].map(([, name]) => name)
   for (const name of inPath) all.set(`path ${name}`, { name, place: 'path', schema: {} })
@@ -144,48 +170,93 @@ function parametersOf(path: string, declared: readonly Fields[]): Parameter[] {
       place === 'path'
         ? inPath.includes(name)
         : ['query', 'header', 'cookie'].includes(place) &&
-          (one.required === true || (place === 'query' && SECRET_PARAMETER.test(name))) &&
+          (one.required === true || (place === 'query' ? SECRET_PARAMETER : IDEMPOTENCY_KEY).test(name)) &&
           (place === 'query' || (HEADER_NAME.test(name) && !OWN_HEADERS.includes(name.toLowerCase())))
-    if (isSent) all.set(`${place} ${name}`, { name, place, schema: schemaOf(one) })
+    if (isSent) all.set(`${place} ${name}`, { name, place, schema: schemaOf(one), ...styleOf(one, api) })
   }
   return [...all.values()]
 }
 
+/** Returns the best of these types of a body. */
+function bestOf(types: readonly string[]): string | undefined {
+  return TYPES.flatMap((pattern) => types.filter((one) => pattern.test(one)))[0]
+}
+
+const concrete = (type = '*'): string =>
+  /^(\*|application\/\*)/.test(type)
+    ? 'application/json'
+    : type.includes('*')
+      ? (sampleFor(type.replace('*', '')) ?? FILE).type
+      : type
+
 function bodyOf(own: Fields, declared: readonly Fields[], api: Fields): Operation['body'] {
   const content = fieldsOf(fieldsOf(own.requestBody).content)
-  const [type] = TYPES.flatMap((pattern) => Object.keys(content).filter((one) => pattern.test(one)))
-  if (type !== undefined)
-    return { type: type.includes('*') ? 'application/json' : type, schema: schemaOf(fieldsOf(content[type])) }
+  const type = bestOf(Object.keys(content))
+  if (type === undefined)
+    return bodyOfVersion2(itemsOf(own.consumes ?? api.consumes).map(textIn), declared, api)
+  const media = fieldsOf(content[type])
+  const encoding = Object.entries(fieldsOf(media.encoding)).map(([name, given]) => {
+    const { contentType, ...how } = fieldsOf(given)
+    const hasStyle = ['style', 'explode', 'allowReserved'].some((key) => key in how)
+    const style = hasStyle ? styleOf(how, api) : textIn(contentType).includes('json') && { style: 'json' }
+    return [
+      name,
+      { ...style, ...(contentType !== undefined && { contentType: textIn(contentType) }) },
+    ] as const
+  })
+  // Version 3.1 describes a file by its media type alone.
+  const isFile = media.schema === undefined && !/json|xml|form|\*\/|^text/.test(type)
+  return {
+    type: concrete(type),
+    schema: isFile ? { type: 'file' } : schemaOf(media),
+    encoding: Object.fromEntries(encoding),
+  }
+}
+
+function bodyOfVersion2(
+  types: readonly string[],
+  declared: readonly Fields[],
+  api: Fields,
+): Operation['body'] {
   const whole = declared.find((one) => one.in === 'body')
-  if (whole !== undefined) return { type: 'application/json', schema: schemaOf(whole) }
+  if (whole !== undefined) return { type: concrete(bestOf(types)), schema: schemaOf(whole) }
   const form = declared.filter((one) => one.in === 'formData')
   if (form.length === 0) return undefined
-  const types = itemsOf(own.consumes ?? api.consumes).map(textIn)
-  const isMultipart = form.some((one) => one.type === 'file') || types[0] === 'multipart/form-data'
+  const isMultipart =
+    form.some((one) => one.type === 'file') ||
+    types.find((one) => one.includes('form')) === 'multipart/form-data'
   return {
     type: isMultipart ? 'multipart/form-data' : 'application/x-www-form-urlencoded',
     schema: {
       properties: Object.fromEntries(form.map((one) => [textIn(one.name), schemaOf(one)])),
       required: form.filter((one) => one.required === true).map((one) => one.name),
     },
+    encoding: Object.fromEntries(form.map((one) => [textIn(one.name), styleOf(one, api)])),
   }
 }
 
-function credentialsOf(own: Fields, api: Fields): Credential[] {
+function securityOf(own: Fields, api: Fields): Pick<Operation, 'credentials' | 'otherCredentials'> {
   const schemes = fieldsOf(fieldsOf(api.components).securitySchemes ?? api.securityDefinitions)
-  const named = Object.keys(fieldsOf(itemsOf(own.security ?? api.security)[0])).filter(
-    (key) => key in schemes,
-  )
+  const named = itemsOf(own.security ?? api.security)
+    .map((one) => Object.keys(fieldsOf(one)).filter((key) => key in schemes))
+    .filter(({ length }) => length > 0)
   // Many documents do not mark the routes that need a login.
-  return (named.length > 0 ? named : Object.keys(schemes).slice(0, 1)).map((key): Credential => {
-    const { type, scheme, name, in: place, description } = fieldsOf(schemes[key])
-    if (textIn(scheme ?? type).toLowerCase() === 'basic')
-      return { place: 'basic', name: 'authorization', prefix: 'Basic ' }
-    if (type === 'apiKey' && (place === 'query' || place === 'cookie'))
-      return { place, name: textIn(name), prefix: '' }
-    if (type === 'apiKey' && KEY_HEADER.test(textIn(name)))
-      return { place: 'header', name: textIn(name).toLowerCase(), prefix: '' }
-    const word = DESCRIBED_PREFIX.exec(textIn(description))?.[1] ?? 'Bearer'
-    return { place: 'header', name: 'authorization', prefix: `${word} ` }
-  })
+  const all = (named.length > 0 ? named : Object.keys(schemes).map((key) => [key])).map((keys) =>
+    keys.map((key) => credentialOf(fieldsOf(schemes[key]))),
+  )
+  const [credentials = [], ...otherCredentials] = new Map(
+    all.map((one) => [JSON.stringify(one), one]),
+  ).values()
+  return { credentials, otherCredentials }
+}
+
+function credentialOf({ type, scheme, name, in: place, description }: Fields): Credential {
+  if (textIn(scheme ?? type).toLowerCase() === 'basic')
+    return { place: 'basic', name: 'authorization', prefix: 'Basic ' }
+  if (type === 'apiKey' && (place === 'query' || place === 'cookie'))
+    return { place, name: textIn(name), prefix: '' }
+  if (type === 'apiKey' && KEY_HEADER.test(textIn(name)))
+    return { place: 'header', name: textIn(name).toLowerCase(), prefix: '' }
+  const word = DESCRIBED_PREFIX.exec(textIn(description))?.[1] ?? 'Bearer'
+  return { place: 'header', name: 'authorization', prefix: `${word} ` }
 }

@@ -7,7 +7,15 @@ export type Scalar = string | number | boolean
 /** A JSON schema whose references are resolved. It may contain itself. */
 export type Schema = Fields
 
-export interface Parameter {
+/** How a list or an object is written. */
+export interface Serialisation {
+  /** A style of OpenAPI 3, `tabDelimited`, or `json`. Default: a list repeats its name in a query, and is JSON elsewhere; an object is JSON. */
+  readonly style?: string
+  readonly explode?: boolean
+  readonly allowReserved?: boolean
+}
+
+export interface Parameter extends Serialisation {
   readonly name: string
   readonly place: 'path' | 'query' | 'header' | 'cookie'
   readonly schema: Schema
@@ -49,8 +57,15 @@ export interface Operation {
   readonly servers: readonly string[]
   /** The parameters that are sent. */
   readonly parameters: readonly Parameter[]
-  readonly body?: { readonly type: string; readonly schema: Schema }
+  readonly body?: {
+    readonly type: string
+    readonly schema: Schema
+    /** How the fields of a form are written, by name. */
+    readonly encoding?: Readonly<Record<string, Serialisation & { readonly contentType?: string }>>
+  }
   readonly credentials: readonly Credential[]
+  /** The credentials that it accepts instead. Default: none. */
+  readonly otherCredentials?: readonly (readonly Credential[])[]
   /** The requests that use values of its answer. Default: none. */
   readonly links?: readonly Link[]
   /** Present for GraphQL and tRPC. The body is then the input of the call. */

@@ -1,7 +1,8 @@
-import { dirname, resolve } from 'node:path'
+import { basename, dirname, resolve } from 'node:path'
 import { InputError, isObject, shown } from '../../engine/input/index.js'
 import { isInside, nameOf, parsed, sizeOf, textOf } from './documents.js'
-import { type Fields } from './operation.js'
+import { type Fields, fieldsOf, textIn } from './operation.js'
+import { NAME, SUBTYPES } from './schemas.js'
 
 /** A parsed document. */
 export interface Document {
@@ -20,10 +21,16 @@ interface Place {
   readonly hasNames?: boolean
 }
 
+/** Keywords in which a broken reference spoils no request. */
+const UNUSED = ['responses', SUBTYPES]
 const MOST_FILES = 2000
 /** Keywords whose values are data, in which `$ref` has no meaning. */
 const DATA = /^(example|default|enum|const|value|x-.*)$/
-const MAPS = /^(properties|schemas|definitions|\$defs|responses|parameters|examples|headers|links)$/
+/** Keywords that change the values of a schema. */
+const ABOUT_VALUES =
+  /^(examples?|default|readOnly|const|enum|required|properties|pattern|format|multipleOf|uniqueItems|(min|max|exclusive)\w+)$/
+const MAPS =
+  /^(properties|patternProperties|dependentSchemas|schemas|definitions|\$defs|responses|parameters|examples|headers|links)$/
 
 /** Replaces each `$ref` of a document by its target. Targets are in the document or in files near it: nothing is fetched. */
 export class References {
@@ -55,15 +62,22 @@ export class References {
     if (this.seen.has(value)) return
     this.seen.add(value)
     const parent = value as Record<string, unknown>
+    listSubtypes(parent)
     for (const [key, child] of Object.entries(parent)) {
       if (typeof child !== 'object' || child === null || (!hasNames && DATA.test(key))) continue
       const target = this.follow({ value: child, document, keys: keys === '' ? key : `${keys}.${key}` })
-      if (target.value !== child)
-        Object.defineProperty(parent, key, { value: withSiblings(child as Fields, target.value) })
-      const isUnused = value === this.root.value ? key !== 'paths' : !hasNames && key === 'responses'
+      const joined = target.value === child ? child : withSiblings(child as Fields, target.value)
+      if (joined !== child) Object.defineProperty(parent, key, { value: joined })
       if (typeof target.value === 'object' && target.value !== null)
-        (isUnused ? others : needed).push({ ...target, hasNames: !hasNames && MAPS.test(key) })
+        (this.isUnused(value, key, hasNames) ? others : needed).push(
+          { ...target, hasNames: !hasNames && MAPS.test(key) },
+          { value: joined, document, keys: `${keys}.${key}` },
+        )
     }
+  }
+
+  private isUnused(parent: unknown, key: string, hasNames = false): boolean {
+    return parent === this.root.value ? key !== 'paths' : !hasNames && UNUSED.includes(key)
   }
 
   private follow(start: Place): Place {
@@ -102,6 +116,8 @@ export class References {
         return broken(`leads nowhere: there is no ${shown(key)}`)
       value = (value as Fields)[key]
     }
+    if (isObject(value))
+      Object.defineProperty(value, NAME, { value: keys.at(-1) ?? basename(path), configurable: true })
     return { value, document, keys: keys.join('.') }
   }
 
@@ -125,9 +141,16 @@ export class References {
 const errorAt = ({ document, keys }: Place, cause: string): InputError =>
   new InputError(`${document.name}, at ${keys}`, cause)
 
+/** Lets a schema with a discriminator stand for the subtypes of its `mapping`. */
+function listSubtypes(schema: Record<string, unknown>): void {
+  const targets = Object.values(fieldsOf(fieldsOf(schema.discriminator).mapping)).map(textIn)
+  const subtypes = targets.filter((one) => one.startsWith('#/')).map(($ref) => ({ $ref }))
+  if (subtypes.length > 0 && !('oneOf' in schema) && !('anyOf' in schema)) schema[SUBTYPES] = subtypes
+}
+
 /** OpenAPI 3.1 allows keywords beside `$ref`. */
 function withSiblings({ $ref: _, ...siblings }: Fields, target: unknown): unknown {
-  const matters = ['example', 'examples', 'default', 'readOnly'].some((key) => key in siblings)
+  const matters = Object.keys(siblings).some((key) => ABOUT_VALUES.test(key))
   return matters && isObject(target) && !('in' in target) ? { ...siblings, allOf: [target] } : target
 }
 

@@ -68,9 +68,9 @@ export const isShared = (role: Role): boolean => ['create', 'update', 'finish', 
 /** Returns whether a name is that of a secret from a mail. */
 export const isMailed = (name: string): boolean => MAILED.ends(name) || name === 'key'
 
-/** Returns whether a route must not be sent. `GET /seed/7` reads a thing that is named seed. */
+/** Returns whether a route must not be sent. `GET /seed/7` reads a thing that is named seed, and `POST /plants/{id}/seed` concerns one thing. */
 export const isMaintenance = ({ path, method }: Operation): boolean =>
-  MAINTENANCE.test(path) && (method !== 'GET' || !/\/seed\/./.test(path))
+  MAINTENANCE.test(path.replace(/\{.*/, '')) && (method !== 'GET' || !/\/seed\/./.test(path))
 
 /** The facts about a route that the rules read. */
 interface Route {

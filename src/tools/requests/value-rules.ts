@@ -100,7 +100,7 @@ function textRule(
   }
 }
 
-/** Gives a text for the format and the name of a field. `WORD` and `DIGITS` stand for random parts. Default: a word. */
+/** Gives a text for the format and the name of a field. `WORD` and `DIGITS` stand for random parts, and `TURN` for a number from 1. Default: a word. */
 export const TEXTS: readonly Decision<readonly string[], string>[] = [
   {
     name: 'strong password',
@@ -114,8 +114,8 @@ export const TEXTS: readonly Decision<readonly string[], string>[] = [
   textRule('URL', 'ends', '*url(s) uri urireference website link', 'https://example.com/WORD.png'),
   textRule('image', 'is', 'image avatar photo picture', 'https://example.com/WORD.png'),
   textRule('phone number', 'isIn', '*phone mobile', '+1415555DIGITS'),
-  textRule('IPv4 address', 'is', 'ipv4 ip ipaddress', '192.0.2.1'),
-  textRule('IPv6 address', 'is', 'ipv6', '2001:db8::1'),
+  textRule('IPv4 address', 'is', 'ipv4 ip ipaddress', '192.0.2.TURN'),
+  textRule('IPv6 address', 'is', 'ipv6', '2001:db8::TURN'),
   textRule('host', 'ends', 'hostname *domain', 'WORD.example.com'),
   textRule('time zone', 'isIn', 'timezone', 'UTC'),
   textRule('time of day', 'ends', 'time starttime endtime', '12:00:00'),

@@ -1,44 +1,23 @@
-import { type Arbitrary, integer, noBias, sample, stringMatching, uuid } from 'fast-check'
+import { type Arbitrary, noBias, sample, stringMatching } from 'fast-check'
 import { isObject } from '../../engine/input/index.js'
-import { fieldsOf, isNumeric, itemsOf, plain, type Schema, textIn } from './operation.js'
+import { fits, isSame, numberIn, schemaOfItem, schemasOfProperty } from './fits.js'
+import { fieldsOf, isNumeric, isScalar, itemsOf, plain, type Schema, textIn } from './operation.js'
 import { decided } from './rules.js'
-import { CHOICES, isLink, OMISSIONS, TEXTS } from './value-rules.js'
-import {
-  BIRTH,
-  BLANK,
-  DATE,
-  EMAIL,
-  END,
-  FLAG,
-  HIDING,
-  MAYBE_UNIQUE,
-  NUMERIC,
-  PHONE,
-  PLENTY,
-  PRESENT,
-  PUBLIC_CODE,
-  RENAMED,
-  REQUEST_KEY,
-  SCARCE,
-  UNIQUE,
-  YEAR,
-} from './words/fields.js'
+import { numbersFor, textsOf } from './scalars.js'
+import { flattened, variantOf } from './schemas.js'
+import { FILE, sampleFor } from './uploads.js'
+import { CHOICES, isLink, OMISSIONS } from './value-rules.js'
+import { BLANK, FLAG, HIDING, NUMERIC, RENAMED, SCARCE } from './words/fields.js'
 
-/** Stands for an uploaded file. */
-export const FILE = Object.freeze({ file: 'image.png' })
+export { FILE, flattened }
 
-const DAY = 86_400_000
-/** The limits for one value: the levels of optional fields, the levels of all fields, and the number of parts. */
-const [DEEPEST_OPTIONAL, DEEPEST, MOST_PARTS] = [3, 8, 500]
-const LONGEST = 2000
+/** The limits for one value: the levels of optional fields and of all fields, the numbers of its parts with and without optional ones, and the length of a list. */
+const [DEEPEST_OPTIONAL, DEEPEST, MOST_OPTIONAL, MOST_PARTS, LONGEST] = [3, 12, 500, 3000, 200]
+/** The numbers of values that are discarded because they do not fit: for one schema, and for the whole value. */
+const [MOST_VARIANTS, MOST_DISCARDED] = [12, 200]
 
-const ISO_DATE = /^\d{4}-\d\d-\d\d/
 /** Postman writes the type in place of an example. */
 const TYPE_AS_EXAMPLE = /^<(integer|number|boolean)>$/
-/** Some generators write a pattern with the slashes of a JavaScript literal. */
-const LITERAL = /^\/(.*)\/[a-z]*$/
-/** Parts of a pattern. With nested repetitions, a match takes exponential time. */
-const [COUNT, ANCHORS, NESTED_REPETITION] = [/\{(\d+)/g, /^\^|(?<!\\)\$$/g, /[+*}]\)+[+*{]/]
 
 /** A field or a parameter that needs a value. */
 export interface Field {
@@ -64,25 +43,24 @@ export interface Choices {
   readonly isUpdate?: boolean
 }
 
-/** Returns a schema without `allOf`, `oneOf` and `anyOf`. Of alternatives, it takes the first that is not null. */
-export function flattened(given: unknown, seen = new Set<unknown>()): Schema {
-  if (!isObject(given) || seen.has(given) || seen.size > 100) return {}
-  seen.add(given)
-  const { allOf, oneOf, anyOf, ...own } = given
-  const chosen = itemsOf(oneOf ?? anyOf).find((one) => fieldsOf(one).type !== 'null')
-  const parts = [...[...itemsOf(allOf), chosen].map((one) => flattened(one, seen)), own]
-  const all: Record<string, unknown> = Object.fromEntries(parts.flatMap((part) => Object.entries(part)))
-  const properties = parts.flatMap((part) => Object.entries(fieldsOf(part.properties)))
-  if (properties.length > 0) all.properties = Object.fromEntries(properties)
-  all.required = parts.flatMap((part) => itemsOf(part.required))
-  if (Array.isArray(all.type)) all.type = itemsOf(all.type).find((type) => type !== 'null')
-  return all
+/** The place of a field within the whole value. */
+interface Context {
+  readonly choices: Choices
+  /** For each level above it, the first property of its object. */
+  readonly above: readonly unknown[]
+  /** A number from 0. Each gives another value, if the schema has enough. */
+  readonly turn: number
+  /** Whether its own optional fields are left out. */
+  readonly isBare?: boolean
 }
 
-/** Generates plausible values for schemas. The same calls give the same values. */
+/** Generates plausible values that fit their schemas. The same calls give the same values. */
 export class Values {
   private seed = 0
   private parts = 0
+  private discarded = 0
+  /** The scalars of the current value that the user or the service has asked for. */
+  private readonly trusted = new Set<unknown>()
 
   /** @param now - the time of the simulation, ms */
   constructor(readonly now: number) {}
@@ -96,132 +74,226 @@ export class Values {
   }
 
   of(name: string, schema: Schema, choices: Choices): unknown {
-    this.parts = 0
-    return this.make({ name, parent: '', schema, example: undefined, isRequired: true }, choices, [])
+    ;[this.parts, this.discarded] = [0, 0]
+    this.trusted.clear()
+    const field = { name, parent: '', schema, example: undefined, isRequired: true }
+    return this.make(field, { choices, above: [], turn: 0 })
   }
 
-  private make(given: Field, choices: Choices, above: readonly unknown[]): unknown {
+  /** Tries the alternatives of a schema until a value fits. If none does, a required field gets the first value. */
+  private make(field: Field, context: Context): unknown {
+    const { parts } = this
+    const attempt = (number: number, isBare: boolean, earlier?: unknown): [unknown, boolean] => {
+      const { schema, isPartial, rest } = variantOf(field.schema, number, earlier)
+      this.parts = parts
+      const value = this.ofVariant({ ...field, schema }, { ...context, turn: rest, isBare })
+      return [value, !isPartial || value === undefined || fits(field.schema, value, this.trusted)]
+    }
+    const [first, isGood] = attempt(context.turn, false)
+    if (isGood) return first
+    for (let i = 0, earlier = first; i < 3 * MOST_VARIANTS && this.discarded++ < MOST_DISCARDED; i++) {
+      // Each variant is tried with the conditional parts that its first value has met, and then without optional fields.
+      const [number, step] = [context.turn + Math.floor((i + 1) / 3), (i + 1) % 3]
+      const [value, isFitting] = attempt(number, step === 2, step === 0 ? undefined : earlier)
+      if (isFitting && value !== undefined) return value
+      earlier = value
+    }
+    return field.isRequired ? first : undefined
+  }
+
+  private ofVariant(given: Field, context: Context): unknown {
+    const { choices, above } = context
     const field = corrected(given, choices)
     if (field === undefined) return undefined
     const { schema, type } = field
     const [shape] = Object.values(fieldsOf(schema.properties))
+    if (this.isBeyondLimits(field, above, shape)) return undefined
+    const isListed = 'const' in schema || Array.isArray(schema.enum)
+    if (type === 'array' && ![schema.const, ...itemsOf(schema.enum)].some(Array.isArray))
+      return this.array(field, context)
+    if (type === 'object' && !isListed) return this.object(field, { ...context, above: [...above, shape] })
+    if (type === 'file' || schema.format === 'binary' || 'contentMediaType' in schema)
+      return this.content(field, context)
+    return this.scalar({ ...field, schema: { ...schema, type } }, context)
+  }
+
+  private isBeyondLimits({ isRequired }: Field, above: readonly unknown[], shape: unknown): boolean {
+    if (++this.parts > MOST_PARTS || above.length > DEEPEST) return true
     const isDeep = above.length > DEEPEST_OPTIONAL || (isObject(shape) && above.includes(shape))
-    if (++this.parts > MOST_PARTS || above.length > DEEPEST || (isDeep && !field.isRequired)) return undefined
-    if (type === 'array') return this.array(field, choices, above)
-    if (type === 'object') return this.object(field, choices, [...above, shape])
-    if (type === 'file' || schema.format === 'binary' || 'contentMediaType' in schema) return FILE
-    return this.scalar({ ...field, schema: { ...schema, type } }, choices)
+    return !isRequired && (isDeep || this.parts > MOST_OPTIONAL)
   }
 
-  private scalar(field: Field, choices: Choices): unknown {
-    const { name, schema, example } = field
-    const known = choices.known(field)
-    if (known !== undefined) return known ?? undefined
-    if (schema.const !== undefined) return schema.const
+  /** Returns a file, or a text that holds one. */
+  private content(field: Field, context: Context): unknown {
+    const { contentMediaType, contentEncoding, contentSchema } = field.schema
+    const file = sampleFor(textIn(contentMediaType)) ?? FILE
+    const isText = /^text\/|json$|xml$/.test(textIn(contentMediaType)) && field.schema.format !== 'binary'
+    const inner = { ...field, schema: fieldsOf(contentSchema), example: undefined }
+    const bytes = isObject(contentSchema) ? JSON.stringify(this.make(inner, context) ?? {}) : file.bytes
+    if (contentEncoding !== undefined)
+      return Buffer.from(bytes, 'latin1').toString(contentEncoding === 'base64url' ? 'base64url' : 'base64')
+    if (!isText) return file
+    const example = textIn(contentMediaType).endsWith('json') ? (field.example ?? bytes) : field.example
+    return this.scalar({ ...field, example, schema: { ...field.schema, type: 'string' } }, context)
+  }
+
+  private scalar(field: Field, { choices, turn }: Context): unknown {
+    const { name, schema } = field
+    const known = schema.tag === undefined ? choices.known(field) : undefined
+    if (known === null) return undefined
+    const value = known ?? fitting(this.candidates(field, choices, turn), field, turn)
+    if (known !== undefined || choices.corrections.has(plain(name))) this.trusted.add(value)
+    return value
+  }
+
+  private *candidates(field: Field, choices: Choices, turn: number): Generator<unknown> {
+    const { name, schema } = field
     const allowed = itemsOf(schema.enum).filter((one) => one !== null)
-    if (allowed.length > 0) return decided(CHOICES, { ...choices, ...field, allowed }) ?? allowed[0]
-    if (schema.type === 'boolean') return example ?? !HIDING.isIn(name)
-    if (isNumeric(schema)) return numberFor(field, SCARCE.test(plain(name)) && !choices.isUpdate)
-    return this.text(field, choices.isFresh || (choices.isUpdate === true && RENAMED.is(name)))
+    if (schema.const !== undefined) yield schema.const
+    else if (schema.tag !== undefined && fits(schema, schema.tag)) yield schema.tag
+    else if (allowed.length > 0)
+      yield* [decided(CHOICES, { ...choices, ...field, allowed }) ?? allowed[0], ...allowed]
+    else if (schema.type === 'null' || itemsOf(schema.enum).length > 0) yield null
+    else if (schema.type === 'boolean') yield* flagsFor(field)
+    else if (isNumeric(schema)) yield* numbersFor(field, SCARCE.test(plain(name)) && !choices.isUpdate)
+    else {
+      const isFresh = choices.isFresh || (choices.isUpdate === true && RENAMED.is(name))
+      yield* textsOf(field, { isFresh, turn }, this)
+    }
   }
 
-  private array(field: Field, choices: Choices, above: readonly unknown[]): unknown {
-    const { name, schema, example, isRequired } = field
-    const examples = itemsOf(example).slice(0, 5)
-    const length = Math.min(50, Math.max(examples.length, numberIn(schema.minItems) ?? 1, 1))
-    const isOptional = numberIn(schema.minItems) === undefined && above.length > 1
-    const item = { name, parent: name, schema: fieldsOf(schema.items), isRequired: isRequired && !isOptional }
-    if (choices.known(field) === null) return undefined
-    return Array.from({ length }, (_, i) =>
-      this.make({ ...item, example: examples[i] }, choices, [...above, undefined]),
-    ).filter((one, i, all) => one !== undefined && all.indexOf(one) === i)
+  private array(field: Field, context: Context): unknown {
+    const { name, schema, isRequired } = field
+    if (context.choices.known(field) === null) return undefined
+    const examples = itemsOf(field.example).slice(0, 5)
+    const { contained, least, length } = sizeOf(schema, examples.length)
+    const items: unknown[] = []
+    for (let i = 0; i < length && schemaOfItem(schema, i) !== false; i++) {
+      // Some generators put the `enum` of the items beside the list.
+      const own =
+        'enum' in schema ? { allOf: [schemaOfItem(schema, i)], enum: schema.enum } : schemaOfItem(schema, i)
+      const item = {
+        ...{ name, parent: name, example: examples[i] },
+        schema: i < length - contained ? fieldsOf(own) : { allOf: [own, schema.contains] },
+        isRequired: isRequired && (least > 0 || context.above.length <= 1),
+      }
+      const value = this.item(item, context, schema.uniqueItems === true ? items : [])
+      if (value !== undefined) items.push(value)
+    }
+    // Two references to one thing are seldom meant.
+    const distinct = items.filter((one, i) => !this.trusted.has(one) || items.indexOf(one) === i)
+    if (distinct.length >= least) return distinct
+    return isRequired || items.length >= least ? items : undefined
   }
 
-  private object({ name, schema, example, isRequired }: Field, choices: Choices, above: unknown[]): unknown {
+  /** Returns an item that differs from the others, if there is one. */
+  private item(field: Field, context: Context, others: readonly unknown[]): unknown {
+    const inner = { ...context, above: [...context.above, undefined] }
+    for (let i = 0; i <= others.length + MOST_VARIANTS; i++) {
+      const choices = i < 2 ? context.choices : { ...context.choices, known: () => undefined }
+      // The earlier turns have given the other items.
+      const turn = context.turn + (i === 0 ? 0 : (i - 1 + others.length) % (others.length + MOST_VARIANTS))
+      const value = this.make(field, { ...inner, choices, turn })
+      if (!others.some((one) => isSame(one, value))) return value
+    }
+    return undefined
+  }
+
+  private object(field: Field, context: Context): unknown {
+    const { schema, example, isRequired } = field
+    const { corrections } = context.choices
     const properties = fieldsOf(schema.properties)
     const required = itemsOf(schema.required).map(textIn)
+    const isNeeded = (key: string): boolean =>
+      required.includes(key) || fieldsOf(properties[key]).required === true || corrections.has(plain(key))
+    const names = [...new Set([...required, ...Object.keys(properties), ...Object.keys(fieldsOf(example))])]
+    const fields = new Map<string, unknown>()
+    for (const key of names) {
+      const isFull = fields.size >= (numberIn(schema.maxProperties) ?? Infinity)
+      const optional = {
+        ...context.choices,
+        name: key,
+        schema: flattened(properties[key]),
+        required,
+        example,
+      }
+      if (!isNeeded(key) && (isFull || context.isBare || decided(OMISSIONS, optional) === true)) continue
+      const value = this.property(field, key, isNeeded(key), context)
+      if (value !== undefined) fields.set(key, value)
+      else if (!isRequired && required.includes(key) && isSent(optional.schema, corrections.get(plain(key))))
+        return undefined
+    }
+    this.fill(fields, field, names, context)
+    return fields.size === 0 && !isRequired ? undefined : Object.fromEntries(fields)
+  }
+
+  private property(owner: Field, key: string, isNeeded: boolean, context: Context): unknown {
+    const { name: parent, schema, example } = owner
+    const schemas = schemasOfProperty(schema, key)
+    if (!isNeeded && (schemas.includes(false) || !fits(schema.propertyNames, key))) return undefined
     const examples = fieldsOf(example)
-    const names = new Set([...required, ...Object.keys(properties), ...Object.keys(examples)])
-    const entries = [...names].flatMap((key) => {
-      const own = { name: key, parent: name, schema: fieldsOf(properties[key]), example: examples[key] }
-      const isNeeded =
-        required.includes(key) || own.schema.required === true || choices.corrections.has(plain(key))
-      const optional = { ...choices, name: key, schema: flattened(own.schema), required, example }
-      if (!isNeeded && decided(OMISSIONS, optional) === true) return []
-      // Where a schema requires nothing, its author has often not said what is required.
-      const isLikely = isNeeded || (required.length === 0 && above.length === 1 && key in examples)
-      const value = this.make(
-        { ...own, isRequired: isLikely && (isRequired || !isLink(key)) },
-        choices,
-        above,
-      )
-      return value === undefined ? [] : [[key, value] as const]
-    })
-    return entries.length === 0 && !isRequired ? undefined : Object.fromEntries(entries)
+    // Where a schema requires nothing, its author has often not said what is required.
+    const isLikely =
+      isNeeded || (itemsOf(schema.required).length === 0 && context.above.length === 1 && key in examples)
+    const own = schemas.length === 1 ? fieldsOf(schemas[0]) : { allOf: schemas }
+    const isRequired = isLikely && (owner.isRequired || !isLink(key))
+    return this.make({ name: key, parent, schema: own, example: examples[key], isRequired }, context)
   }
 
-  private text(field: Field, isFresh: boolean): unknown {
-    const { name, schema, example } = field
-    const format = textIn(schema.format)
-    if (format.startsWith('date') || ISO_DATE.test(textIn(example)) || DATE.test(name))
-      return this.date(field)
-    const isEmail = format === 'email' || EMAIL.ends(name)
-    const isVaried = isFresh && MAYBE_UNIQUE.ends(name) && (PHONE.isIn(name) || !PUBLIC_CODE.isIn(name))
-    if (example !== undefined && !isEmail && !UNIQUE.is(name) && !isVaried) return example
-    return this.newText(field, isEmail, isVaried)
-  }
-
-  private newText({ name, schema, example }: Field, isEmail: boolean, isVaried: boolean): unknown {
-    const word = this.word()
-    const digits = String(this.draw(integer({ min: 1000, max: 9999 })))
-    const usual = (): string => {
-      if (isEmail) return `${word}@example.com`
-      if (typeof example === 'string' && isVaried) return varied(example, word, digits)
-      if (schema.format === 'uuid' || plain(name).includes('uuid') || REQUEST_KEY.isIn(name))
-        return this.draw(uuid({ version: 4 }))
-      const text = decided(TEXTS, [textIn(schema.format), name]) ?? 'WORD'
-      return text.replace('WORD', word).replace('DIGITS', digits)
+  /** Adds optional and then invented properties, until an object has `minProperties`. */
+  private fill(fields: Map<string, unknown>, field: Field, names: readonly string[], context: Context): void {
+    const { minProperties, propertyNames, patternProperties } = field.schema
+    const least = Math.min(LONGEST, numberIn(minProperties) ?? 0)
+    const [pattern] = Object.keys(fieldsOf(patternProperties))
+    const schema = { type: 'string', allOf: [propertyNames], ...(pattern !== undefined && { pattern }) }
+    const choices = { ...context.choices, known: () => undefined }
+    for (let i = 0; fields.size < least && i < names.length + 2 * least; i++) {
+      const own = { ...context, choices, turn: i - names.length }
+      const key = names[i] ?? textIn(this.make({ ...field, name: 'key', schema, example: undefined }, own))
+      if (fields.has(key) || schemasOfProperty(field.schema, key).includes(false)) continue
+      const value = this.property(field, key, true, context)
+      if (value !== undefined) fields.set(key, value)
     }
-    const least = Math.min(LONGEST, numberIn(schema.minLength) ?? 0)
-    const most = numberIn(schema.maxLength) ?? LONGEST
-    const fitted = usual().padStart(least, word).slice(0, most)
-    return schema.pattern === undefined
-      ? fitted
-      : this.matching(textIn(schema.pattern), fitted, example, least, most)
-  }
-
-  private matching(source: string, usual: string, example: unknown, least: number, most: number): unknown {
-    const counts = [...source.matchAll(COUNT)].reduce((all, [, n]) => all * Math.max(1, Number(n)), 1)
-    try {
-      const pattern = new RegExp(source.replace(LITERAL, '$1'))
-      const repeatsRepeats = NESTED_REPETITION.test(source)
-      if (usual.length <= (repeatsRepeats ? 22 : 100) && pattern.test(usual)) return usual
-      if (counts > 1e5 || source.length > 500) return example ?? usual
-      const arbitrary = stringMatching(new RegExp(`^(?:${pattern.source.replace(ANCHORS, '')})$`))
-      const drawn = sample(noBias(arbitrary), { seed: ++this.seed, numRuns: 20 })
-      return drawn.find(({ length }) => length >= Math.max(1, least) && length <= most) ?? example ?? drawn[0]
-    } catch {
-      // fast-check does not support lookaheads.
-      return example ?? usual
-    }
-  }
-
-  /** Dates of examples have usually passed, so they are replaced. */
-  private date({ name, schema, example }: Field): string {
-    const isDay = schema.format === 'date' || ISO_DATE.exec(textIn(example))?.[0] === textIn(example)
-    const days = BIRTH.isIn(name) ? -10_000 : END.isIn(name) ? 30 : PRESENT.isIn(name) ? 0 : 1
-    return new Date(this.now + days * DAY).toISOString().slice(0, isDay ? 10 : undefined)
   }
 }
 
 let words: Arbitrary<string> | undefined
 
+/** Returns the fitting candidate with this number, or else the last one. If none fits, a required field gets the first. */
+function fitting(candidates: Iterable<unknown>, { schema, isRequired }: Field, turn: number): unknown {
+  const [found, all]: unknown[][] = [[], []]
+  // Dates are varied by their day, not by their form.
+  for (const one of candidates) {
+    all.push(one)
+    if (found.includes(one) || !fits(schema, one)) continue
+    if (found.push(one) > turn || (typeof one === 'string' && /^\d{4}-\d\d-\d\d/.test(one) && !schema.enum))
+      break
+  }
+  // An `enum` is more exact than a type that contradicts it.
+  return found.length > 0 ? found.at(-1) : isRequired ? all[0] : undefined
+}
+
+/** Returns the length of a list, its least length, and the number of its items that must fit `contains`. */
+function sizeOf(schema: Schema, examples: number): { contained: number; least: number; length: number } {
+  const contained = 'contains' in schema ? (numberIn(schema.minContains) ?? 1) : 0
+  const least = Math.max(numberIn(schema.minItems) ?? 0, contained)
+  const wanted = Math.max(examples, itemsOf(schema.prefixItems ?? schema.items).length, least, 1)
+  return { contained, least, length: Math.min(LONGEST, wanted, numberIn(schema.maxItems) ?? LONGEST) }
+}
+
+function flagsFor({ name, example }: Field): boolean[] {
+  const usual = /^(true|false)$/.test(textIn(example)) ? textIn(example) === 'true' : !HIDING.isIn(name)
+  return [usual, !usual]
+}
+
+const isSent = (schema: Schema, correction: Schema | null | undefined): boolean =>
+  correction !== null && (schema.readOnly !== true || correction !== undefined)
+
 /** Returns a field with the corrections of the service, its example and its type; undefined if it is not sent. */
 function corrected(given: Field, choices: Choices): (Field & { readonly type: unknown }) | undefined {
-  const { name, parent } = given
+  const { name, parent, schema: stated } = given
   const correction = choices.corrections.get(plain(name))
-  const stated = flattened(given.schema)
-  if (correction === null || (stated.readOnly === true && correction === undefined)) return undefined
+  if (!isSent(stated, correction)) return undefined
   // An item has the name of its list, but not its type.
   const keepsType = parent === name && name !== '' && correction?.type === 'array'
   const schema: Schema = { ...stated, ...correction, ...(keepsType && { type: stated.type }) }
@@ -235,47 +307,32 @@ function corrected(given: Field, choices: Choices): (Field & { readonly type: un
 const exampleOf = ({ example }: Field, schema: Schema): unknown =>
   example ?? schema.example ?? itemsOf(schema.examples)[0] ?? schema.default ?? undefined
 
-/** Returns another text of the same form. */
-function varied(example: string, word: string, digits: string): string {
-  if (/\d{4}$/.test(example)) return example.slice(0, -4) + digits
-  const end = word.slice(0, 4)
-  return example + (example === example.toUpperCase() ? end.toUpperCase() : end)
+/** The keywords that apply to one type only. */
+const KEYWORDS: Readonly<Record<string, readonly string[]>> = {
+  object: ['minProperties', 'patternProperties', 'additionalProperties'],
+  array: ['prefixItems', 'minItems', 'contains'],
+  number: ['minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum', 'multipleOf'],
 }
-
-const numberIn = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined)
 
 /** @param written - the example of the document, even if it is not sent */
 function typeOf({ name, schema, example }: Field, written: unknown): unknown {
-  const hasFields = schema.properties !== undefined
+  const hasFields = ['properties', ...KEYWORDS.object].some((key) => key in schema && schema[key] !== true)
   // An id of several types is often declared as an object.
   if (schema.type === 'object' && !hasFields && !isObject(example) && isLink(name) && !name.endsWith('s'))
     return 'any'
   if (schema.type !== undefined) return schema.type
   if (hasFields || itemsOf(schema.required).length > 0 || isObject(written)) return 'object'
-  return schema.items !== undefined || Array.isArray(written) ? 'array' : scalarTypeOf(name, written)
+  return schema.items !== undefined || Array.isArray(written) ? 'array' : otherTypeOf(name, schema, written)
 }
 
-function scalarTypeOf(name: string, example: unknown): string {
+function otherTypeOf(name: string, schema: Schema, example: unknown): string {
+  if ('const' in schema || 'enum' in schema) return isScalar(example) ? typeof example : 'any'
   if (typeof example === 'number' || typeof example === 'boolean') return typeof example
   if (example !== undefined && example !== 'any')
     return TYPE_AS_EXAMPLE.exec(textIn(example))?.[1] ?? 'string'
-  if (name === '') return 'object'
-  return FLAG.test(name) ? 'boolean' : NUMERIC.ends(name) ? 'number' : 'string'
+  const implied = Object.keys(KEYWORDS).find((type) => KEYWORDS[type].some((key) => key in schema))
+  return implied ?? typeByName(name)
 }
 
-function numberFor({ name, schema, example }: Field, isScarce: boolean): unknown {
-  if (example !== undefined && example !== 0 && !isScarce) return example
-  const bound = (inclusive: unknown, exclusive: unknown, step: number): number | undefined => {
-    const value = numberIn(exclusive) ?? numberIn(inclusive)
-    return value === undefined || exclusive === undefined || exclusive === false ? value : value + step
-  }
-  const least = bound(schema.minimum, schema.exclusiveMinimum, 1) ?? -Infinity
-  const most = bound(schema.maximum, schema.exclusiveMaximum, -1) ?? Infinity
-  if (least > most) return (least + most) / 2
-  const usual = Math.min(
-    most,
-    Math.max(least, YEAR.isIn(name) ? 2020 : !isScarce && PLENTY.isIn(name) ? 20 : 1),
-  )
-  const step = numberIn(schema.multipleOf)
-  return step === undefined || step <= 0 ? usual : Math.ceil(usual / step) * step
-}
+const typeByName = (name: string): string =>
+  name === '' ? 'object' : FLAG.test(name) ? 'boolean' : NUMERIC.ends(name) ? 'number' : 'string'

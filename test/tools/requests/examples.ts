@@ -236,6 +236,14 @@ const complaints: Record<string, Example> = {
 
 const refusals: Record<string, Example> = {
   'not about the request': [() => played({ 'POST /a b c?': [429] }), 'not', '\n'],
+  'other credentials': [
+    () => {
+      const securitySchemes = { a: { type: 'apiKey', in: 'header', name: 'key' }, b: { scheme: 'bearer' } }
+      const files = api({ '/a': { post: {} } }, { components: { securitySchemes } })
+      return sentFor(files, { 'POST /a': () => [401] })
+    },
+    '\n',
+  ],
   'not allowed': [() => played({ 'POST /a b c?': [403] }), 'not', '\n'],
   taken: [() => played({ 'POST /a name=x': [409] }), /"x\w{4}"/],
   TAKEN: [() => played({ 'POST /a name=x': [400, 'exists already'] }), /"x\w{4}"/],
