@@ -23,6 +23,8 @@ export interface Incarnation extends Pick<
   /** The thread whose code is running. */
   readonly running: Incarnation
   readonly files: FilesApi
+  /** The loaded modules of a main thread, by file. */
+  readonly modules?: Readonly<Record<string, { readonly exports: unknown } | undefined>>
   /** Watchers, ports and workers that keep the program running. */
   readonly handles: Set<object>
   /** The program's own `process`, `console`, `fetch` and other globals of Node. */

@@ -117,6 +117,10 @@ class NodeRuntime implements Runtime, Incarnation {
     return this.graph.size
   }
 
+  get modules(): Graph['modules'] {
+    return this.graph.modules
+  }
+
   get hasFinished(): boolean {
     return this.idleness.isOver
   }

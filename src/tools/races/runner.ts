@@ -6,7 +6,7 @@ import { formatsOf } from '../../runs/run/programs.js'
 import { configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import type { Services } from '../../runs/scenario/services.js'
 import { failureOf } from '../../runs/search/index.js'
-import { type Session, type Source, sourcesOf } from '../requests/index.js'
+import { type Inspect, type Session, type Source, sourcesOf } from '../requests/index.js'
 import { type Attempt, type Candidate, candidatesOf, type SingleFinding } from './candidates.js'
 import { requestsOfClients } from './client-requests.js'
 import type { SetUpInput } from './confirm.js'
@@ -15,6 +15,7 @@ import type { RacesOptions } from './options.js'
 import { CHECK, type Link, linkedRacesOf } from './scenario.js'
 import { Search, type Watch } from './search.js'
 import { type Survey, surveyOf } from './survey.js'
+import { inspectorOf } from './trials/inspect.js'
 import { DRIVER, type Service } from './trials/service.js'
 import { Walk } from './walk.js'
 
@@ -135,11 +136,11 @@ export class RaceRunner implements Runners {
     return result
   }
 
-  private async visit<T>(act: (session: Session) => Promise<T>): Promise<T> {
+  private async visit<T>(act: (session: Session, inspect: Inspect) => Promise<T>): Promise<T> {
     let found: { readonly value: T } | undefined
     const result = await this.run(
       [null],
-      async (service) => void (found = { value: await act(new Walk(service)) }),
+      async (service) => void (found = { value: await act(new Walk(service), inspectorOf(service)) }),
     )
     if (found === undefined) throw new InputError('', `the service does not run: ${reasonOf(result)}`)
     return found.value

@@ -7,6 +7,7 @@ export { escaped, queryOf } from './encoding.js'
 export { isOpenApi, readOpenApi } from './openapi.js'
 export { fieldsOf, isReading, isScalar, jsonIn, type Operation, plain, type Schema } from './operation.js'
 export type { Document } from './references.js'
+export type { Inspect } from './running/reach.js'
 export { roleOf } from './roles.js'
 export { collected, decided, type Decision, wordsIn } from './rules.js'
 export {

@@ -1,11 +1,15 @@
 import { resolve } from 'node:path'
 import { InputError, shown } from '../../engine/input/index.js'
+import { type GraphqlFiles, isGraphqlFile, readGraphqlFiles } from './calls/graphql-files.js'
 import { nameOf, parsed, textOf } from './documents.js'
 import { readHttpFile } from './http-file.js'
 import { isOpenApi, readOpenApi } from './openapi.js'
-import { Player } from './player.js'
+import { isReading, type Operation } from './operation.js'
 import { environmentIn, isCollection, readCollection } from './postman.js'
 import type { Document } from './references.js'
+import { observe } from './running/observe.js'
+import { atBestEndpoint, below, completed, offeredBy, playedSource } from './running/offered.js'
+import type { Inspect } from './running/reach.js'
 import { scriptSource } from './script.js'
 import {
   codeAmong,
@@ -14,6 +18,7 @@ import {
   documentsAmong,
   fetchDocuments,
   filesIn,
+  holdsDocument,
   isHttpFile,
   textOrNothing,
 } from './search.js'
@@ -29,7 +34,7 @@ export interface Site {
   /** The inputs that the clients of the scenario would send. Those of `visitors` are requests. */
   readonly inputs: readonly unknown[]
   /** Starts the service in a simulation of its own, and returns the result of `act`. It costs a start of all programs. */
-  visit<T>(act: (session: Session) => Promise<T>): Promise<T>
+  visit<T>(act: (session: Session, inspect?: Inspect) => Promise<T>): Promise<T>
 }
 
 /** The largest number of documents that are used if none is named. */
@@ -54,12 +59,52 @@ export async function sourcesOf(given: RequestOptions, site: Site): Promise<Sour
   const wrong = urls.find((url) => !isUrl(url))
   if (wrong !== undefined) throw new InputError('requests', `${shown(wrong)} is not a URL`)
   const reader = new Reader(options, site.folder, true)
-  const sources = reader.files(named.filter((one) => !urls.includes(one)).map((file) => resolve(file)))
-  const served =
-    urls.length === 0 ? [] : await site.visit((session) => fetchDocuments(session, { urls }, options))
-  sources.push(...served.map((one) => reader.source(documentIn(one))))
+  const files = named.filter((one) => !urls.includes(one)).map((file) => resolve(file))
+  const schemas = files.filter(isGraphqlFile)
+  const sources = [
+    ...reader.files(files.filter((file) => !schemas.includes(file))),
+    ...(schemas.length === 0 ? [] : [await ofSchema(readGraphqlFiles(schemas), options, site)]),
+    ...(urls.length === 0 ? [] : await ofUrls(urls, reader, options, site)),
+  ]
   if (sources.length === 0) throw new InputError(named[0], 'this is an environment; also name its collection')
   return sources
+}
+
+async function ofSchema(
+  files: GraphqlFiles,
+  { url, ...options }: RequestOptions,
+  site: Site,
+): Promise<Source> {
+  const endpoints =
+    url === undefined
+      ? (await site.visit((session, inspect) => observe(session, inspect, options))).endpoints
+      : [{ origin: new URL(url).origin, path: new URL(url).pathname }]
+  return playedSource(files.name, atBestEndpoint(files, endpoints), options, files)
+}
+
+/** A URL that serves no document stands for the routes and calls that the running service has there. */
+async function ofUrls(
+  urls: readonly string[],
+  reader: Reader,
+  options: RequestOptions,
+  site: Site,
+): Promise<Source[]> {
+  const { served, observed } = await site.visit(async (session, inspect) => {
+    const all = await fetchDocuments(session, { urls }, options)
+    const paths = urls.map((url) => new URL(url).pathname)
+    return {
+      served: all,
+      observed: all.every(holdsDocument) ? undefined : await observe(session, inspect, options, paths),
+    }
+  })
+  const offered = observed && offeredBy(observed, () => undefined)
+  const own = served.map((one, i) => (holdsDocument(one) ? [] : below(urls[i], offered!.operations)))
+  const places = urls.filter((_, i) => own[i].some((one) => one.call !== undefined || !isReading(one)))
+  const documents = served
+    .filter((_, i) => !places.includes(urls[i]))
+    .map((one) => reader.source(documentIn(one)))
+  if (places.length === 0) return documents
+  return [...documents, playedSource(places.join(', '), own.flat(), { ...options, url: undefined })]
 }
 
 const isUrl = (text: string): boolean => /^https?:\/\//i.test(text) && URL.canParse(text)
@@ -73,7 +118,11 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
   // A document that is generated from the code has more routes than a collection.
   const mayServe = written.length === 0 || code.some((text) => DOCUMENT_TOOL.test(text))
   const paths = documentPaths(code)
-  const answers = mayServe ? await site.visit((session) => fetchDocuments(session, { paths }, options)) : []
+  const { answers, observed } = await site.visit(async (session, inspect) => ({
+    answers: mayServe ? await fetchDocuments(session, { paths }, options) : [],
+    observed: await observe(session, inspect, options),
+  }))
+  const offered = offeredBy(observed, () => reader.schema(files.filter(isGraphqlFile)))
   const served = answers.flatMap((one) =>
     reader.tried(
       () => reader.source(documentIn(one)),
@@ -83,10 +132,20 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
   // People write a `.http` file for the requests that matter, so it is never left out.
   const isHttp = (one: Source): boolean => reader.forms.get(one) === 'http'
   const documents = [...served, ...written.filter((one) => !isHttp(one))]
-  const sources = [...distinct(documents), ...written.filter(isHttp)]
+  const found = [...distinct(documents), ...written.filter(isHttp)]
   // Visitors would hide that the document of the service is broken.
-  if (sources.length === 0 && reader.errors.length > 0) throw reader.errors[0]
-  const first = sources[0] ?? visitorsSource(site.inputs, options)
+  if (found.length === 0 && reader.errors.length > 0) throw reader.errors[0]
+  const visitors = found.length === 0 ? visitorsSource(site.inputs, options) : undefined
+  const sources = completed(
+    {
+      sources: visitors ? [visitors] : found,
+      described: reader.described,
+      areVisitors: visitors !== undefined,
+    },
+    offered,
+    options,
+  )
+  const first = sources.at(0)
   if (first === undefined)
     throw new InputError(
       'requests',
@@ -101,7 +160,7 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
   )
   const unsent = new Map([...(first.unsent ?? []), ...leftOut])
   return [
-    { ...first, notes: [...first.notes, ...skipped], unsent, unread: reader.unread },
+    { ...first, notes: [...first.notes, ...skipped, ...observed.notes], unsent, unread: reader.unread },
     ...sources.slice(1),
   ]
 }
@@ -132,6 +191,7 @@ class Reader {
   /** The places of those errors that have lost writing requests. */
   readonly unread: string[] = []
   readonly forms = new Map<Source, 'openapi' | 'http'>()
+  readonly described = new Map<Source, readonly Operation[]>()
   private readonly environment = new Map<string, string>()
 
   constructor(
@@ -197,16 +257,20 @@ class Reader {
     return [...sources, ...script]
   }
 
+  schema(files: readonly string[]): GraphqlFiles | undefined {
+    if (files.length === 0) return undefined
+    return this.tried(
+      () => readGraphqlFiles(files),
+      () => '',
+    ).at(0)
+  }
+
   source(document: Document): Source {
     const { name, value, file } = document
     if (isOpenApi(value)) {
       const { operations, ...left } = readOpenApi(document, this.folder, this.isNamed && file !== undefined)
-      const play = async (session: Session): Promise<void> => {
-        const player = new Player(session, operations, this.options)
-        await player.locate()
-        await player.play()
-      }
-      const source = { name, routes: operations.map(({ route }) => route), ...left, play }
+      const source = playedSource(name, operations, this.options, left)
+      this.described.set(source, operations)
       this.forms.set(source, 'openapi')
       return source
     }

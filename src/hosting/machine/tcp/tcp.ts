@@ -31,8 +31,12 @@ const LOOPBACK = /^(127\.|::1$|::ffff:127\.)/
 export class Tcp {
   /** Sockets from their creation until their `close` event, which may be later than the end of their connection. */
   readonly sockets = new Set<{ released(): void; readonly keepsRunning: boolean }>()
-  /** Listening servers. */
-  readonly servers = new Set<{ readonly keepsRunning: boolean }>()
+  /** Listening servers. Those of Node have their port, and the object that the program has created. */
+  readonly servers = new Set<{
+    readonly keepsRunning: boolean
+    readonly port?: number
+    readonly owner?: { listeners(event: string): unknown[] }
+  }>()
   /** Set while the sockets of this program are watched, as by `seedbed races`. */
   readonly tap: Tap | undefined
   private readonly connections = new Map<string, Connection>()

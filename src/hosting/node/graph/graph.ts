@@ -45,6 +45,10 @@ export class Graph {
     })
   }
 
+  get modules(): Readonly<Record<string, Module | undefined>> {
+    return this.own.Module._cache
+  }
+
   /** The number of loaded modules. */
   get size(): number {
     return Object.keys(this.own.Module._cache).length

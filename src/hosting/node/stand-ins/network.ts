@@ -64,7 +64,10 @@ export function routeNetwork(): void {
       return servers.listen.apply(this, given)
     },
     _listen2(this: Server, incarnation, address: string | null, port: number, family: number, backlog, fd) {
-      this._handle ??= listenAt(incarnation, address, port, fd as number | undefined, isHttp(this))
+      this._handle ??= Object.assign(
+        listenAt(incarnation, address, port, fd as number | undefined, isHttp(this)),
+        { owner: this },
+      )
       return servers._listen2.call(this, address ?? '::', port, address === null ? 6 : family, backlog, fd)
     },
   })

@@ -12,12 +12,13 @@ class ServerHandle {
   declare onconnection: (status: number, client: SocketHandle) => void
 
   keepsRunning = true
+  declare owner: net.Server
   private readonly scope = new AsyncResource('seedbed')
 
   constructor(
     private readonly incarnation: Incarnation,
     private readonly address: string,
-    private port: number,
+    public port: number,
     private readonly isHttp: boolean,
   ) {}
 

@@ -1,4 +1,5 @@
-import { type Call, fieldsOf, jsonIn } from '../operation.js'
+import { type Call, fieldsOf, itemsOf, jsonIn, type Operation, type Schema } from '../operation.js'
+import { flattened } from '../values.js'
 import type { HttpAnswer, HttpRequest } from '../source.js'
 import { refusalsIn } from './status.js'
 
@@ -14,6 +15,19 @@ export const routeOfCall = (call: Call): { route: string; method: string; path: 
   path: `/${call.name.split('+')[0].replaceAll('.', '/')}`,
   call,
 })
+
+/** Returns the operation of a call whose input has a schema. A mutation that needs an id changes a thing, and does not create one. */
+export function operationOfCall(call: Call, origin: string, input: Schema | undefined): Operation {
+  const isUpdate = call.kind === 'mutation' && itemsOf(flattened(input).required).includes('id')
+  return {
+    ...routeOfCall(call),
+    ...(isUpdate && { method: 'PATCH' }),
+    servers: [origin],
+    parameters: [],
+    ...(input && { body: { type: 'application/json', schema: input } }),
+    credentials: [],
+  }
+}
 
 /**
  * Returns the request for a call, with the credentials of one that was built for its operation.

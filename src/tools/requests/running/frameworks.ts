@@ -1,0 +1,168 @@
+/** Reads the tables of routes in the objects of web frameworks. They are recognised by their form, not by the names of packages. */
+import { type Fields, fieldsOf, itemsOf, textIn } from '../operation.js'
+import { decided, type Decision } from '../rules.js'
+import { at, called, firstIn, isThing, reach, type RunningProgram, variableOf } from './reach.js'
+
+/** A route or a middleware of a program. */
+export interface Handled {
+  /** In upper case. `ALL` for all methods, and `USE` for a middleware. */
+  readonly method: string
+  /** In the form of the framework, such as `/orders/:id`. */
+  readonly path: string
+  readonly handlers: readonly unknown[]
+  /** The JSON schemas that the framework has, by the part of the request. */
+  readonly schemas?: Fields
+}
+
+interface Candidate {
+  readonly value: object
+  readonly program: RunningProgram
+}
+
+const DEEPEST_ROUTER = 10
+
+const framework = (
+  name: string,
+  reason: string,
+  read: (value: object, program: RunningProgram) => Handled[] | undefined,
+): Decision<Candidate, Handled[]> => ({ name, reason, decide: ({ value, program }) => read(value, program) })
+
+/** Returns a list if its first item has these properties. */
+function listWith(list: unknown, ...keys: string[]): readonly unknown[] | undefined {
+  const [first] = itemsOf(list)
+  return keys.every((key) => at(first, key) !== undefined) ? itemsOf(list) : undefined
+}
+
+const FRAMEWORKS = [
+  framework(
+    'Express',
+    'An app is a function with a stack of layers. NestJS uses it by default.',
+    (value, program) => layersOf(value) && ofExpress(program, value, '', 0),
+  ),
+  framework('Fastify', 'Its router keeps the context of each route.', (value) =>
+    listWith(at(value, 'routes'), 'method', 'path', 'store')?.map((route) => {
+      const parts = ['preValidation', 'preHandler', 'handler'].map((key) => at(route, 'store', key))
+      return handled(at(route, 'method'), at(route, 'path'), parts, fieldsOf(at(route, 'store', 'schema')))
+    }),
+  ),
+  framework('Hono', 'An app lists each handler with its whole path.', (value, program) =>
+    listWith(at(honoOf(value, program), 'routes'), 'method', 'path', 'handler')?.map((route) =>
+      handled(at(route, 'method'), at(route, 'path'), at(route, 'handler')),
+    ),
+  ),
+  framework('Koa', 'The middleware of each router names that router.', (value) => {
+    const layers = itemsOf(value).flatMap((one) => listWith(at(one, 'router', 'stack'), 'methods') ?? [])
+    if (layers.length === 0) return undefined
+    return layers.flatMap((layer) =>
+      itemsOf(at(layer, 'methods')).map((method) => handled(method, at(layer, 'path'), at(layer, 'stack'))),
+    )
+  }),
+  framework('AdonisJS', 'Its server gives its router.', (value) =>
+    listWith(at(called(called(value, 'getRouter'), 'toJSON'), 'root'), 'pattern')?.flatMap((route) =>
+      itemsOf(at(route, 'methods')).map((method) =>
+        handled(method, at(route, 'pattern'), at(route, 'handler')),
+      ),
+    ),
+  ),
+]
+
+const handled = (method: unknown, path: unknown, handlers: unknown, schemas?: Fields): Handled => ({
+  method: textIn(method).toUpperCase(),
+  path: textIn(path),
+  handlers: [handlers].flat(2),
+  ...(schemas && { schemas }),
+})
+
+/** Returns the routes and the middleware at a port. Without a known framework, the listeners are its only middleware. */
+export function handledBy(program: RunningProgram): Handled[] {
+  const things = reach(program, program.listeners, { depth: 5, count: 1000 })
+  const found = firstIn(things, (value) => decided(FRAMEWORKS, { value, program }))
+  const all = new Map<string, Handled>()
+  for (const one of [...(found ?? [handled('USE', '', program.listeners)]), ...ofNext(program)]) {
+    const key = `${one.method} ${one.path}`
+    all.set(key, { ...one, handlers: [...(all.get(key)?.handlers ?? []), ...one.handlers] })
+  }
+  return [...all.values()]
+}
+
+/** The property `router` of Express 4 throws. */
+const layersOf = (app: unknown): readonly unknown[] | undefined =>
+  typeof app === 'function'
+    ? listWith(
+        at(app, '_router', 'stack') ?? at(app, 'router', 'stack') ?? at(app, 'stack'),
+        'handle',
+        'name',
+      )
+    : undefined
+
+function ofExpress(program: RunningProgram, app: unknown, prefix: string, depth: number): Handled[] {
+  return (depth > DEEPEST_ROUTER ? [] : (layersOf(app) ?? [])).flatMap((layer) => {
+    const [route, handle] = [at(layer, 'route'), at(layer, 'handle')]
+    if (route !== undefined) {
+      const [path] = [at(route, 'path')].flat()
+      return (typeof path === 'string' ? itemsOf(at(route, 'stack')) : []).map((one) =>
+        handled(at(one, 'method') ?? 'ALL', prefix + textIn(path), at(one, 'handle')),
+      )
+    }
+    const mount = mountOf(program, layer)
+    if (mount === undefined) return []
+    const inner = at(handle, 'name') === 'mounted_app' ? variableOf(program, handle, 'fn') : handle
+    return layersOf(inner)
+      ? ofExpress(program, inner, prefix + mount, depth + 1)
+      : [handled('USE', prefix + mount, handle)]
+  })
+}
+
+/** Match parts of the expressions of Express 4 and 5: a parameter with its slash, and all that follows the path. */
+const MOUNT_PARAMETER = /\(\?:\\\/\(\[\^\\?\/\]\+\?\)\)|\\\/(?:\(\?:)?\(\[\^\\?\/\]\+\??\)\)?/g
+const MOUNT_END = /(?:\\\/\?|\)?\(\?:\\\/\$\)\?|\(\?:\\\/\(\?=.*)?\(\?=\\\/\|\$\).*/
+
+/** Returns the path of a middleware or a router, which Express keeps only as a regular expression; undefined if that has no plain form. */
+function mountOf(program: RunningProgram, layer: unknown): string | undefined {
+  if (at(layer, 'slash') === true || at(layer, 'regexp', 'fast_slash') === true) return ''
+  const matcher = at(layer, 'matchers', 0)
+  const source = textIn(at(at(layer, 'regexp') ?? variableOf(program, matcher, 'regexp'), 'source'))
+  const keys = [...itemsOf(variableOf(program, matcher, 'keys') ?? at(layer, 'keys'))]
+  const path = source
+    .replace(MOUNT_PARAMETER, () => `/:${textIn(at(keys.shift(), 'name'))}`)
+    .replace(MOUNT_END, '')
+    .replace(/^\^(?:\(\?:\^?)?|\)$|\\/g, '')
+  return /^\/[^()[\]|*+?]*$/.test(path) ? path : undefined
+}
+
+/** Returns the app whose `fetch` a function is. That arrow function hides its `this`, so the instances of its class are searched. */
+function honoOf(value: object, { closures }: RunningProgram): unknown {
+  if (typeof value !== 'function' || !Function.prototype.toString.call(value).includes('this.#dispatch('))
+    return value
+  return closures
+    .capturedBy(value)
+    .scopes.flatMap((scope) => Object.values(scope).map((one) => at(one, 'prototype')))
+    .filter((one) => isThing(one) && Object.hasOwn(one, 'basePath'))
+    .slice(0, 1)
+    .flatMap((prototype) => closures.instancesOf(prototype as object))
+    .find((app) => at(app, 'fetch') === value)
+}
+
+const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
+
+/** Returns the route handlers and the API routes that Next.js has loaded. From version 15 on, it loads all at its start. */
+function ofNext({ modules }: RunningProgram): Handled[] {
+  return Object.keys(modules)
+    .filter((file) => /[/\\]server[/\\](app[/\\].*route|pages[/\\]api[/\\].*)\.js$/.test(file))
+    .sort()
+    .flatMap((file) => {
+      const exports = modules[file]?.exports
+      // A module that awaits is a promise with its exports under a symbol.
+      const holders = [exports, ...Object.getOwnPropertySymbols(exports ?? {}).map((key) => at(exports, key))]
+      const own = holders.map((one) => at(one, 'routeModule')).find(isThing)
+      const path = textIn(at(own, 'definition', 'pathname'))
+        .replace(/\[+\.{3}.*/, '*')
+        .replace(/\[(\w+)\]/g, ':$1')
+      return [...METHODS, 'default'].flatMap((method) => {
+        const handler = at(own, 'userland', method)
+        return typeof handler === 'function'
+          ? handled(method === 'default' ? 'ALL' : method, path, handler)
+          : []
+      })
+    })
+}

@@ -1,0 +1,181 @@
+/** Asks the running programs for their routes, procedures and GraphQL schemas. */
+import { type Endpoint, endpointsAmong } from '../calls/introspection.js'
+import { isSchema, type SchemaCalls, callsOfSchema } from '../calls/schema-calls.js'
+import { fieldsOf, itemsOf, type Operation, type Parameter, PARAMETER, type Schema } from '../operation.js'
+import { isEntry, roleOf } from '../roles.js'
+import type { RequestOptions, Session } from '../source.js'
+import { flattened } from '../values.js'
+import { type Handled, handledBy } from './frameworks.js'
+import { inputsOf } from './inputs.js'
+import { isRouter, proceduresOf } from './procedures.js'
+import { at, firstIn, type Inspect, reach, type RunningProgram } from './reach.js'
+import { schemaOf } from './validators.js'
+
+/** What the programs of a service offer. */
+export interface Observed {
+  /** The ordinary routes, and the procedures of tRPC. */
+  readonly operations: readonly Operation[]
+  readonly endpoints: readonly Endpoint[]
+  readonly notes: readonly string[]
+}
+
+/** The largest numbers of routes that are read at one port, and of paths at which GraphQL is tried. */
+const [MOST_ROUTES, MOST_PATHS] = [2000, 30]
+const METHODS = ['POST', 'GET', 'PUT', 'PATCH', 'DELETE']
+
+/** @param named - more paths at which GraphQL is tried */
+export async function observe(
+  session: Session,
+  inspect: Inspect | undefined,
+  options: RequestOptions,
+  named: readonly string[] = [],
+): Promise<Observed> {
+  const [operations, endpoints] = [[] as Operation[], [] as Endpoint[]]
+  const [notes, known] = [[] as string[], new Set<string>()]
+  for (const origin of session.origins) {
+    const look = async <T>(read: (program: RunningProgram) => T): Promise<T | undefined> =>
+      inspect?.(origin, read).catch(
+        (error: Error) => void notes.push(`the routes of ${origin} cannot be read: ${error.message}`),
+      )
+    const seen = await look((program) => lookAt(program, origin))
+    const schemaAt = (path: string): Promise<SchemaCalls | undefined> =>
+      look((program) => schemaBehind(program, path))
+    const paths = [...new Set([...named.filter((path) => path !== '/'), ...(seen?.paths ?? ['/graphql'])])]
+    const own = await endpointsAmong(session, origin, paths, schemaAt, options)
+    // A replica has the same routes.
+    const key = JSON.stringify([
+      seen?.operations.map(({ route }) => route),
+      own.map((one) => [one.path, one.introspection]),
+    ])
+    if (known.has(key)) continue
+    known.add(key)
+    endpoints.push(...own)
+    const isOrdinary = ({ call, path }: Operation): boolean =>
+      call !== undefined || !own.some((one) => one.path === path)
+    operations.push(...(seen?.operations ?? []).filter(isOrdinary))
+  }
+  return { operations, endpoints, notes }
+}
+
+/** Returns whether a handler takes all paths below its own, and so may be the adapter of a library. */
+const isMount = ({ method, path }: Handled): boolean => method === 'USE' || path.includes('*')
+
+const baseOf = (path: string): string =>
+  path.replace(/\/?(\{?\/?\*|\(\.\*\)|:\w+(\{.*\})?$).*/, '').replace(/\/$/, '')
+
+function lookAt(program: RunningProgram, origin: string): { operations: Operation[]; paths: string[] } {
+  const all = handledBy(program).slice(0, MOST_ROUTES)
+  const takesAll = ({ path, method }: Handled): boolean =>
+    method === 'ALL' || (method === 'POST' && all.some((one) => one.method === 'GET' && one.path === path))
+  const mounted = new Map<string, Operation[]>()
+  for (const one of all.filter((each) => isMount(each) || (takesAll(each) && /:\w+$/.test(each.path)))) {
+    const found = mounted.has(baseOf(one.path)) ? undefined : mountedAt(program, one, origin)
+    if (found !== undefined) mounted.set(baseOf(one.path), found)
+  }
+  const routes = all
+    .filter(
+      (one) =>
+        !isMount(one) &&
+        !(mounted.has(baseOf(one.path)) && /:\w+$/.test(one.path) && !one.path.endsWith('/')),
+    )
+    .flatMap((one) => (one.method === 'ALL' ? ['GET', 'POST'].map((method) => ({ ...one, method })) : [one]))
+    .filter(({ method }) => METHODS.includes(method))
+    .map((one) => operationOf(one.method, one.path, origin, inputsOf(program, one)))
+  const mayBeGraphql = Object.keys(program.modules).some((file) => /[/\\](graphql|next)[/\\]/.test(file))
+  const takesQuery = ({ method, path, body }: Operation): boolean =>
+    method === 'POST' &&
+    !path.includes('{') &&
+    'query' in fieldsOf(flattened(body?.schema).properties ?? { query: 1 })
+  const paths = [
+    ...program.listeners.map((one) => at(one, 'graphqlEndpoint')).filter((one) => typeof one === 'string'),
+    ...all
+      .filter(isMount)
+      .map(({ path }) => baseOf(path))
+      .filter((path) => path !== '' && !path.includes(':')),
+    ...routes.filter(takesQuery).map(({ path }) => path),
+  ]
+  return {
+    operations: [...routes, ...[...mounted.values()].flat()],
+    paths: mayBeGraphql ? [...paths.slice(0, MOST_PATHS), '/graphql', '/'] : [],
+  }
+}
+
+/** Returns the operations of the library that a handler passes its requests to. */
+function mountedAt(
+  program: RunningProgram,
+  { handlers, path }: Handled,
+  origin: string,
+): Operation[] | undefined {
+  const base = baseOf(path)
+  return firstIn(reach(program, handlers, { depth: 4, count: 1500 }), (value) => {
+    if (isRouter(value)) return proceduresOf(value, origin, base + basePathIn(program, handlers))
+    return at(value, 'api', 'signUpEmail', 'path') === undefined ? undefined : ofBetterAuth(value, origin)
+  })
+}
+
+/** The standalone server of tRPC has its path in its options. */
+const basePathIn = (program: RunningProgram, handlers: readonly unknown[]): string =>
+  firstIn(reach(program, handlers, { depth: 2, count: 50 }), (value) => {
+    const path = isRouter(at(value, 'router')) && at(value, 'basePath')
+    return typeof path === 'string' ? path.replace(/\/$/, '') : undefined
+  }) ?? ''
+
+/** Returns the sign-up and the login of better-auth. Its other routes are those of a library. */
+function ofBetterAuth(auth: object, origin: string): Operation[] {
+  const base = at(auth, 'options', 'basePath') ?? '/api/auth'
+  const credentials: Schema = { required: ['name', 'email', 'password'] }
+  return ['signUpEmail', 'signInEmail']
+    .map((name) => {
+      const { path, options } = Object(at(auth, 'api', name)) as Record<string, unknown>
+      const stated = schemaOf(at(options, 'body'))
+      const schema = flattened(stated).properties === undefined ? credentials : stated
+      return operationOf('POST', `${base as string}${path as string}`, origin, new Map([['body', schema]]))
+    })
+    .filter((one) => isEntry(roleOf(one)))
+}
+
+function operationOf(
+  method: string,
+  written: string,
+  origin: string,
+  inputs: ReadonlyMap<string, Schema>,
+): Operation {
+  const path = written
+    .replace(/\{\/[^{}]*\}/g, '')
+    .replace(/:(\w+)(?:\([^/]*\)|\{[^/]*\})?\??/g, '{$1}')
+    .replace(/\/+/g, '/')
+    .replace(/(?<=.)\/$|^$/, (end) => (end === '' ? '/' : ''))
+  const [inPath, query] = (['params', 'query'] as const).map((part) => flattened(inputs.get(part)))
+  const parameter = (name: string, place: Parameter['place'], { properties }: Schema): Parameter => ({
+    name,
+    place,
+    schema: fieldsOf(fieldsOf(properties)[name]),
+  })
+  const schema = method === 'GET' ? undefined : inputs.get('body')
+  return {
+    route: `${method} ${path}`,
+    method,
+    path,
+    servers: [origin],
+    parameters: [
+      ...[...path.matchAll(PARAMETER)].map(([, name]) => parameter(name, 'path', inPath)),
+      ...itemsOf(query.required).map((name) => parameter(String(name), 'query', query)),
+    ],
+    // Without a body, Express 5 gives its handlers none, and they fail before they can say what they need.
+    ...((schema !== undefined || /^P/.test(method)) && {
+      body: { type: 'application/json', schema: schema ?? {} },
+    }),
+    credentials: [],
+  }
+}
+
+/** Returns the calls of the GraphQL schema that the handlers at a path use. */
+function schemaBehind(program: RunningProgram, path: string): SchemaCalls | undefined {
+  const all = handledBy(program)
+  const own = all.filter((one) => baseOf(one.path) === baseOf(path))
+  const handlers = (own.length > 0 ? own : all.filter(isMount)).flatMap((one) => one.handlers)
+  const schema = firstIn(reach(program, handlers, { depth: 8, count: 20_000 }), (one) =>
+    isSchema(one) ? one : undefined,
+  )
+  return schema && callsOfSchema(schema)
+}
