@@ -165,16 +165,18 @@ export async function fetchDocuments(
   return served
 }
 
-/** Returns the answer to a URL that the options name. `localhost` stands for each origin of the service. */
+/** Returns whether a URL is at an origin. `localhost` stands for each origin of the service. */
+export const isAt = (url: string, origin: string): boolean =>
+  ['localhost', '127.0.0.1'].includes(new URL(url).hostname) || new URL(url).origin === new URL(origin).origin
+
+/** Returns the answer to a URL that the options name. */
 async function fetchNamed(
   url: string,
   all: readonly string[],
   get: (url: string) => Promise<Served>,
 ): Promise<Served> {
-  const { origin, hostname, pathname, search } = new URL(url)
-  const origins = ['localhost', '127.0.0.1'].includes(hostname)
-    ? all
-    : all.filter((one) => new URL(one).origin === origin)
+  const { pathname, search } = new URL(url)
+  const origins = all.filter((one) => isAt(url, one))
   let answer: Served = { url, status: -1, text: all.join(', ') }
   for (const one of origins) {
     if (!holdsDocument(answer)) answer = await get(one + pathname + search)

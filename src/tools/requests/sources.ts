@@ -91,10 +91,9 @@ async function ofUrls(
 ): Promise<Source[]> {
   const { served, observed } = await site.visit(async (session, inspect) => {
     const all = await fetchDocuments(session, { urls }, options)
-    const paths = urls.map((url) => new URL(url).pathname)
     return {
       served: all,
-      observed: all.every(holdsDocument) ? undefined : await observe(session, inspect, options, paths),
+      observed: all.every(holdsDocument) ? undefined : await observe(session, inspect, options, urls),
     }
   })
   const offered = observed && offeredBy(observed, () => undefined)

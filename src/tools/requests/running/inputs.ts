@@ -1,6 +1,5 @@
 /** Finds out what the handlers of a route take from a request. */
 import { fieldsOf, itemsOf, type Schema, textIn } from '../operation.js'
-import { collected, type Decision } from '../rules.js'
 import { flattened } from '../values.js'
 import { schemaOfClass } from './classes.js'
 import type { Handled } from './frameworks.js'
@@ -40,76 +39,58 @@ const named = (name: string, schema: Schema): Input[] => {
   return part === undefined || part === 'other' ? [] : [[part, schema]]
 }
 
-/** The most reliable come first. */
-const INPUTS: readonly Decision<Route, Input[]>[] = [
-  {
-    name: 'schema of the route',
-    reason: 'Fastify validates with it.',
-    decide: ({ schemas }) =>
-      Object.entries(schemas ?? {}).flatMap(([name, one]) =>
-        named(name, isValidator(one) ? schemaOf(one) : fieldsOf(called(one, 'valueOf'))),
-      ),
-  },
-  {
-    name: 'parameters of a controller',
-    reason: 'NestJS keeps the class and the pipes of each.',
-    decide: ({ things, program }) =>
-      things
-        .filter(({ value }) => NEST_PARTS.has(at(value, 'type')) && at(value, 'extractValue') !== undefined)
-        .map(({ value }): Input => {
-          const inPipe = itemsOf(at(value, 'pipes')).flatMap((pipe) => Object.values(pipe ?? {}) as unknown[])
-          const validator = [at(value, 'schema'), ...inPipe].find(isValidator)
-          const schema = validator ? schemaOf(validator) : schemaOfClass(program, at(value, 'metatype'))
-          const [part, field] = [NEST_PARTS.get(at(value, 'type'))!, at(value, 'data')]
-          if (typeof field !== 'string') return [part, schema]
-          return [part, objectOf([[field, { ...schema, 'x-optional': part === 'query' }]])]
-        })
-        .reduce<Input[]>((all, [part, schema]) => {
-          const before = all.find(([one]) => one === part)
-          return [...all.filter((one) => one !== before), [part, flattened({ allOf: [before?.[1], schema] })]]
-        }, []),
-  },
-  {
-    name: 'validator nearby',
-    reason: 'A middleware or a handler that uses a validator checks the request with it.',
-    decide: (route) =>
-      route.things
-        .filter(({ value, depth }) => depth <= 3 && isValidator(value))
-        .flatMap((one) => validated(route, one)),
-  },
-  {
-    name: 'chains of express-validator',
-    reason: 'Each names its fields. Their types are learnt from its answers.',
-    decide({ handlers }) {
-      const chains = handlers.map((one) => fieldsOf(called(at(one, 'builder'), 'build')))
-      const fields = chains
-        .filter(({ locations }) => itemsOf(locations).includes('body'))
-        .flatMap(({ fields: names, optional }) =>
-          itemsOf(names).map((name) => [textIn(name), { 'x-optional': optional !== false }] as const),
-        )
-        .filter(([name]) => /^\w+$/.test(name))
-      return fields.length === 0 ? [] : [['body', objectOf(fields)]]
-    },
-  },
-  {
-    name: 'properties that the code reads',
-    reason: 'Without a validator, only the handler knows its fields.',
-    decide({ things }) {
-      const fields = things
-        .filter(({ depth }) => depth <= 2)
-        .flatMap(({ value }) => fieldsReadIn(codeOf(value)))
-      const properties = Object.fromEntries(fields.map((name) => [name, {}]))
-      return fields.length === 0
-        ? []
-        : [['body', { type: 'object', properties, required: [...new Set(fields)] }]]
-    },
-  },
-]
+/** Returns the schemas with which Fastify validates. */
+const ofRoute = ({ schemas }: Route): Input[] =>
+  Object.entries(schemas ?? {}).flatMap(([name, one]) =>
+    named(name, isValidator(one) ? schemaOf(one) : fieldsOf(called(one, 'valueOf'))),
+  )
+
+/** Returns the parameters of a controller. NestJS keeps the class and the pipes of each. */
+function ofController({ things, program }: Route): Input[] {
+  const parts = new Map<Part, Schema>()
+  for (const { value } of things) {
+    const [part, field] = [NEST_PARTS.get(at(value, 'type')), at(value, 'data')]
+    if (part === undefined || at(value, 'extractValue') === undefined) continue
+    const inPipes = itemsOf(at(value, 'pipes')).flatMap((pipe) => Object.values(pipe ?? {}) as unknown[])
+    const validator = [at(value, 'schema'), ...inPipes].find(isValidator)
+    const schema = validator ? schemaOf(validator) : schemaOfClass(program, at(value, 'metatype'))
+    const whole =
+      typeof field === 'string' ? objectOf([[field, { ...schema, 'x-optional': part === 'query' }]]) : schema
+    parts.set(part, { allOf: [parts.get(part) ?? {}, whole] })
+  }
+  return [...parts]
+}
+
+/** Returns the validators that a middleware or a handler uses. */
+const ofValidators = (route: Route): Input[] =>
+  route.things
+    .filter(({ value, depth }) => depth <= 3 && isValidator(value))
+    .flatMap((one) => validated(route, one))
+
+/** Returns the fields in the chains of express-validator. Their types are learnt from its answers. */
+function ofChains({ handlers }: Route): Input[] {
+  const fields = handlers
+    .map((one) => fieldsOf(called(at(one, 'builder'), 'build')))
+    .filter(({ locations }) => itemsOf(locations).includes('body'))
+    .flatMap(({ fields: names, optional }) =>
+      itemsOf(names).map((name) => [textIn(name), { 'x-optional': optional !== false }] as const),
+    )
+  return [['body', objectOf(fields.filter(([name]) => /^\w+$/.test(name)))]]
+}
+
+/** Returns the fields that the code reads. Without a validator, only the handler knows them. */
+function ofCode({ things }: Route): Input[] {
+  const names = things.filter(({ depth }) => depth <= 2).flatMap(({ value }) => fieldsReadIn(codeOf(value)))
+  return [['body', objectOf([...new Set(names)].map((name) => [name, {}]))]]
+}
 
 /** Returns the schemas of the parts of a route's requests. */
 export function inputsOf(program: RunningProgram, route: Handled): Map<Part, Schema> {
   const things = [...reach(program, route.handlers, { depth: 5, count: 400, endsAt })]
-  const all = collected(INPUTS, { ...route, program, things })
+  // The most reliable come first.
+  const all = [ofRoute, ofController, ofValidators, ofChains, ofCode].flatMap((read) =>
+    read({ ...route, program, things }),
+  )
   const stated = all.filter(([, schema]) => {
     const { properties, items } = flattened(schema)
     return Object.keys(fieldsOf(properties ?? items)).length > 0

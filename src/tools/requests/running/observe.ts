@@ -2,6 +2,7 @@
 import { type Endpoint, endpointsAmong } from '../calls/introspection.js'
 import { isSchema, type SchemaCalls, callsOfSchema } from '../calls/schema-calls.js'
 import { fieldsOf, itemsOf, type Operation, type Parameter, PARAMETER, type Schema } from '../operation.js'
+import { isAt } from '../search.js'
 import { isEntry, roleOf } from '../roles.js'
 import type { RequestOptions, Session } from '../source.js'
 import { flattened } from '../values.js'
@@ -23,7 +24,7 @@ export interface Observed {
 const [MOST_ROUTES, MOST_PATHS] = [2000, 30]
 const METHODS = ['POST', 'GET', 'PUT', 'PATCH', 'DELETE']
 
-/** @param named - more paths at which GraphQL is tried */
+/** @param named - more URLs at which GraphQL is tried */
 export async function observe(
   session: Session,
   inspect: Inspect | undefined,
@@ -40,7 +41,15 @@ export async function observe(
     const seen = await look((program) => lookAt(program, origin))
     const schemaAt = (path: string): Promise<SchemaCalls | undefined> =>
       look((program) => schemaBehind(program, path))
-    const paths = [...new Set([...named.filter((path) => path !== '/'), ...(seen?.paths ?? ['/graphql'])])]
+    const paths = [
+      ...new Set([
+        ...named
+          .filter((url) => isAt(url, origin))
+          .map((url) => new URL(url).pathname)
+          .filter((path) => path !== '/'),
+        ...(seen?.paths ?? []),
+      ]),
+    ]
     const own = await endpointsAmong(session, origin, paths, schemaAt, options)
     // A replica has the same routes.
     const key = JSON.stringify([

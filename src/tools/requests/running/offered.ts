@@ -7,6 +7,7 @@ import { isCall } from '../calls/status.js'
 import { fieldNames, isMaintenance } from '../roles.js'
 import { isReading, type Operation } from '../operation.js'
 import { Player } from '../player.js'
+import { isAt } from '../search.js'
 import type { RequestOptions, Source } from '../source.js'
 import { toldApart } from '../step-urls.js'
 import type { Observed } from './observe.js'
@@ -63,14 +64,12 @@ export function offeredBy(
   return { operations: all.map(({ operation }) => operation), unsent }
 }
 
-/** Returns the operations at or below a URL. `localhost` stands for each origin. */
+/** Returns the operations at or below a URL. */
 export function below(url: string, operations: readonly Operation[]): Operation[] {
-  const { hostname, origin, pathname } = new URL(url)
-  const isLocal = ['localhost', '127.0.0.1'].includes(hostname)
+  const { pathname } = new URL(url)
   return operations.filter(
     ({ servers, path, call }) =>
-      (isLocal || new URL(servers[0]).origin === origin) &&
-      `${call?.endpoint ?? path}/`.startsWith(pathname.replace(/\/?$/, '/')),
+      isAt(url, servers[0]) && `${call?.endpoint ?? path}/`.startsWith(pathname.replace(/\/?$/, '/')),
   )
 }
 
