@@ -19,9 +19,11 @@ export {
 export { maelstromScenario } from './maelstrom/scenario.js'
 export type { MaelstromTopology } from './maelstrom/maelstrom.js'
 export type { ProgramOptions } from './machine/options.js'
+export { oidcIssuer } from './programs/oidc-issuer.js'
 export { inProduction } from './programs/production.js'
 export { programs, type ProgramFile } from './programs/programs.js'
 export type { SetUpStep } from './programs/set-up.js'
+export { signedWebhook } from './programs/signed-webhook.js'
 export { smokeTest, type SmokeTestOptions } from '../checks/check/smoke-test.js'
 export { specialDates } from './programs/special-dates.js'
 export {

@@ -1,26 +1,13 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { delimiter, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { type Browser, chromium, type Page } from 'playwright-core'
+import type { Browser, Page } from 'playwright-core'
 import { root } from '../../scripts/entries.mjs'
 
-/** The path of Chromium or Chrome; undefined if there is none. */
-export const installed = (process.env.PATH ?? '')
-  .split(delimiter)
-  .flatMap((folder) => ['chromium', 'chromium-browser', 'google-chrome'].map((name) => join(folder, name)))
-  .find((path) => existsSync(path))
+export { installed, startBrowser } from '../../test/chromium.js'
 
 export const studio = `file://${root}dist/studio/studio.html`
-
-export function startBrowser(): Promise<Browser> {
-  const args = ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking']
-  return chromium.launch({
-    executablePath: installed!,
-    args: [...args, '--disable-component-update', '--disable-sync'],
-  })
-}
 
 /** Opens a page, and records its errors and every request to another server. */
 export async function open(browser: Browser, address: string, size = { width: 1280, height: 900 }) {

@@ -62,7 +62,7 @@ export function stub(
   refuseUnknownFields('stub', options, { port: true })
   const { port = 80 } = options
   const all = Object.entries(routes).map(([route, answer]) => ({ ...read(route), answer }))
-  return hosting((env: HostEnv) => new Program(env, inNode({ main: () => serve(all, port) })))
+  return hosting((env: HostEnv) => new Program(env, inNode({ main: () => serve(all, [port]) })))
 }
 
 /**
@@ -104,32 +104,34 @@ function read(route: string): Omit<Route, 'answer'> {
   return { method, path: new RegExp(`^${parts.join('/')}$`) }
 }
 
-function serve(routes: readonly Route[], port: number): { readonly requests: readonly StubRequest[] } {
+/** Starts the HTTP server of a stub, and returns its exports. */
+export function serve(
+  routes: readonly Route[],
+  ports: readonly number[],
+): { readonly requests: readonly StubRequest[] } {
   const requests: StubRequest[] = []
-  http
-    .createServer((incoming, response) => {
-      let text = ''
-      incoming.setEncoding('utf8').on('data', (part: string) => (text += part))
-      incoming.on('end', () => {
-        const { pathname: path, searchParams } = new URL(incoming.url!, 'http://stub')
-        const { method = 'GET', headers } = incoming
-        const route = routes.find((one) => one.method === method && one.path.test(path))
-        const params = { ...route?.path.exec(path)?.groups }
-        const query = Object.fromEntries(searchParams)
-        const request = { method, path, params, query, headers, body: parsed(text) }
-        requests.push(request)
-        const answer =
-          typeof route?.answer === 'function' ? (route.answer(request) as unknown) : route?.answer
-        const send = (given: unknown): void => {
-          const { status, headers: own, body } = route === undefined ? NOT_FOUND : asResponse(given)
-          response.writeHead(status, { 'content-type': 'application/json', ...own })
-          response.end(body === undefined ? undefined : JSON.stringify(body))
-        }
-        if (answer instanceof Promise) void answer.then(send)
-        else send(answer)
-      })
+  const listener: http.RequestListener = (incoming, response) => {
+    let text = ''
+    incoming.setEncoding('utf8').on('data', (part: string) => (text += part))
+    incoming.on('end', () => {
+      const { pathname: path, searchParams } = new URL(incoming.url!, 'http://stub')
+      const { method = 'GET', headers } = incoming
+      const route = routes.find((one) => one.method === method && one.path.test(path))
+      const params = { ...route?.path.exec(path)?.groups }
+      const query = Object.fromEntries(searchParams)
+      const request = { method, path, params, query, headers, body: parsed(text) }
+      requests.push(request)
+      const answer = typeof route?.answer === 'function' ? (route.answer(request) as unknown) : route?.answer
+      const send = (given: unknown): void => {
+        const { status, headers: own, body } = route === undefined ? NOT_FOUND : asResponse(given)
+        response.writeHead(status, { 'content-type': 'application/json', ...own })
+        response.end(body === undefined ? undefined : JSON.stringify(body))
+      }
+      if (answer instanceof Promise) void answer.then(send)
+      else send(answer)
     })
-    .listen(port)
+  }
+  for (const port of ports) http.createServer(listener).listen(port)
   return { requests }
 }
 

@@ -30,6 +30,31 @@ export interface Clients {
   readonly workload: Workload
 }
 
+/**
+ * Changes a request of `seedbed races` each time before it is sent. It returns the headers to add, or another URL or body. It runs in the simulation, and
+ * may call `fetch`. It must keep nothing between calls.
+ */
+export type RequestHook = (request: {
+  /** Such as `POST /orders/{id}/pay`. */
+  readonly route: string
+  readonly method: string
+  readonly url: string
+  /** Names are in lower case. */
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: string | undefined
+  /** The body as it is sent, for signatures. */
+  readonly bytes: Uint8Array | undefined
+  /** Such as `user 2`, if the request has credentials. */
+  readonly user: string | undefined
+}) => RequestChanges | undefined | Promise<RequestChanges | undefined>
+
+interface RequestChanges {
+  /** undefined removes a header. */
+  readonly headers?: Readonly<Record<string, string | undefined>>
+  readonly url?: string
+  readonly body?: string
+}
+
 /** The parts of a scenario. Times are in ms. @public */
 export interface ScenarioOptions {
   readonly servers: Servers
@@ -75,6 +100,8 @@ export interface ScenarioOptions {
    */
   readonly defaultChecks?: boolean
   readonly limits?: Partial<Limits>
+  /** Functions that change each request of `seedbed races`, in this order, such as a login or `signedWebhook`. Default: none. */
+  readonly beforeRequest?: RequestHook | readonly RequestHook[]
   /** The properties of the servers on which the faults and states depend. Read this before you run the scenario with your own servers. */
   readonly reliesOn?: Reliance
 }

@@ -27,6 +27,7 @@ const fields: Record<keyof ScenarioOptions, true> = {
   sometimes: true,
   defaultChecks: true,
   limits: true,
+  beforeRequest: true,
   reliesOn: true,
 }
 const fieldsOfServers: Record<keyof Servers, true> = {
@@ -73,6 +74,7 @@ export function validateParts(
   }
   validateGroups(field('servers.groups'), parts)
   validateCustomFaults(name, parts)
+  validateHooks(field('beforeRequest'), parts)
   if (limits !== undefined) validateLimits(field('limits'), limits)
   if (network !== undefined) refuseUnknownFields(field('network'), network, fieldsOfNetwork)
   if (faultModel !== undefined) validateFaultModel(field('faultModel'), faultModel)
@@ -167,4 +169,10 @@ function watchers(field: string, list: unknown, what: keyof typeof made): void {
     if (typeof name !== 'string' || typeof monitor !== 'function')
       throw new InputError(place, `found ${shown(one)}; expected ${made[what]}`)
   }
+}
+
+function validateHooks(field: string, { beforeRequest = [] }: ScenarioOptions): void {
+  for (const hook of [beforeRequest].flat())
+    if (typeof hook !== 'function')
+      throw new InputError(field, `found ${shown(hook)}; expected a function, or a list of functions`)
 }

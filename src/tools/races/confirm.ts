@@ -21,6 +21,8 @@ const request = v.strictObject({
   body: v.exactOptional(v.string()),
   isBinary: v.exactOptional(v.boolean()),
   user: v.exactOptional(v.string()),
+  redirect: v.exactOptional(v.string()),
+  recording: v.exactOptional(v.string()),
 })
 const turn = v.strictObject({ by: v.picklist([0, 1]), statements: count, pause: v.optional(ms) })
 const interruption = v.strictObject({ statement: count, when: v.picklist(['before', 'after']) })

@@ -1,11 +1,19 @@
-import type { HttpAnswer, HttpRequest } from '../requests/index.js'
+import {
+  type HttpAnswer,
+  type HttpRequest,
+  isId,
+  occurrencesOf,
+  rewritten,
+  searchable,
+  valueInText,
+} from '../requests/index.js'
 import type { Outcome } from './trials/trial.js'
 
 /**
  * Matches a link: the position of an answer, its part, and the place in this part. `|url` marks a value that is encoded for a URL. The part `effect` is for values
- * that no answer contains, such as the token in a mail.
+ * that no answer contains, such as the token in a mail. The place in `text` is a `TextPlace`, in Base64.
  */
-export const LINK = /\{\{seedbed:(\d+):(json|cookie|header|effect):([^|}]*)(\|url)?\}\}/g
+export const LINK = /\{\{seedbed:(\d+):(json|cookie|header|effect|text):([^|}]*)(\|url)?\}\}/g
 
 /** An answer, with the values that its request has written to rows and mails. */
 export interface Answered extends HttpAnswer {
@@ -28,6 +36,7 @@ export function effectsOf({ changes }: Pick<Outcome, 'changes'>): Record<string,
 
 /** Returns the value of an answer that a link names: by a JSON pointer, or by the name of a cookie or a header. */
 export function valueIn(answer: Answered, part: string, place: string): unknown {
+  if (part === 'text') return valueInText(answer, place)
   if (part === 'header') return answer.headers[place]
   if (part === 'cookie') return cookiesOf(answer).findLast(([name]) => name === place)?.[1]
   return place
@@ -66,10 +75,13 @@ export class Generated {
   /** The links by value, without their end. */
   private readonly links = new Map<string, string>()
   private sent = ''
+  /** The answers as text, each with the length of `sent` at its time. */
+  private readonly pages: { readonly n: number; readonly text: string; readonly end: number }[] = []
 
   /** Adds the values of an answer that no request so far has contained. */
   add(n: number, request: HttpRequest, answer: Answered): void {
     this.sent += JSON.stringify(request)
+    this.pages.push({ n, text: searchable(answer), end: this.sent.length })
     const found = [
       ...cookiesOf(answer).map(([name, value]) => ['cookie', name, value]),
       ...leavesOf(answer.json, '').map(([place, value]) => ['json', place, value]),
@@ -79,18 +91,18 @@ export class Generated {
       ...leavesOf(answer.effects, '').map(([place, value]) => ['effect', place, value]),
     ]
     for (const [part, place, value] of found) {
-      const mayVary = value.length >= 16 || (value.length >= 6 && /\d/.test(value))
       const isPlain = !/[\s"\\]/.test(value) && !/[|}"\\]/.test(place)
       const known = this.links.get(value)
       // A script can read answers, but no rows.
       const isNew = known === undefined || (known.includes(':effect:') && part !== 'effect')
-      if (mayVary && isPlain && isNew && !this.sent.includes(value))
+      if (mayVary(value) && isPlain && isNew && !this.sent.includes(value))
         this.links.set(value, `{{seedbed:${n}:${part}:${place}`)
     }
   }
 
   /** Returns a request with links in place of generated values. */
   linked(request: HttpRequest): HttpRequest {
+    this.searchPages(request)
     const whole = JSON.stringify(request)
     const forms = new Map<string, string>()
     for (const [value, link] of this.links) {
@@ -107,7 +119,34 @@ export class Generated {
     const pattern = new RegExp(String.raw`(?<![a-zA-Z\d])(?:${choices.join('|')})(?![a-zA-Z\d])`, 'g')
     return mapped(request, (text) => text.replace(pattern, (value) => forms.get(value)!))
   }
+
+  /** Links the values of a request that are only a part of an answer, such as a hidden field of a form, or an id in a `Location`. */
+  private searchPages({ url, headers, body = '', isBinary }: HttpRequest): void {
+    const { cookie: _, ...others } = headers
+    const values: string[] = isBinary ? (body.match(/(?<=\r\n\r\n).*(?=\r\n--)/g) ?? []) : []
+    const slots = {
+      target: url.replace(/^\w+:\/\/[^/]*/, ''),
+      headers: others,
+      cookies: {},
+      body: isBinary ? undefined : body,
+    }
+    rewritten(slots, { isWhole: () => false, change: ({ value }) => values[values.push(value) - 1] })
+    for (const value of values.filter(
+      (one) => mayVary(one) && (isId(one) || /^\w+$/.test(one)) && !/[\s"\\]/.test(one),
+    )) {
+      if (this.links.get(value)?.includes(':effect:') === false) continue
+      const forms = [value, encodeURIComponent(Buffer.from(value).toString())]
+      const page = this.pages.find(({ text }) => forms.some((form) => text.includes(form)))
+      if (page === undefined || forms.some((form) => this.sent.lastIndexOf(form, page.end - 1) !== -1))
+        continue
+      const { pattern, index, isEncoded } = occurrencesOf(value, page.text).at(0) ?? {}
+      const place = Buffer.from(JSON.stringify({ pattern, index, isEncoded })).toString('base64url')
+      if (pattern !== undefined) this.links.set(value, `{{seedbed:${page.n}:text:${place}`)
+    }
+  }
 }
+
+const mayVary = (value: string): boolean => value.length >= 16 || (value.length >= 6 && /\d/.test(value))
 
 function leavesOf(value: unknown, place: string): (readonly [place: string, value: string])[] {
   if (typeof value === 'string' || typeof value === 'number') return [[place, String(value)]]

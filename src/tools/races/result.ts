@@ -127,6 +127,8 @@ export interface RaceFinding {
     readonly setUp: readonly LinkedRequest[]
     readonly requests: readonly LinkedRequest[]
     readonly reads: readonly LinkedRequest[]
+    /** Set if `beforeRequest` changes them. */
+    readonly needsHook?: boolean
   }
   /** The run that has confirmed it. Its field `scenario` is `races:` and the name of the scenario. Missing for a finding that is not shown. */
   readonly failure?: Failure

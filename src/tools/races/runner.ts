@@ -16,6 +16,7 @@ import { CHECK, type Link, linkedRacesOf } from './scenario.js'
 import { Search, type Watch } from './search.js'
 import { type Survey, surveyOf } from './survey.js'
 import { inspectorOf } from './trials/inspect.js'
+import { Sender } from './trials/sender.js'
 import { DRIVER, type Service } from './trials/service.js'
 import { Walk } from './walk.js'
 
@@ -49,7 +50,7 @@ export interface Runners {
 /** Runs the simulations of a search in this thread. @internal */
 export class RaceRunner implements Runners {
   readonly size = 1
-  private readonly link: Link = {}
+  private readonly link: Link = { sender: new Sender() }
   private readonly races: Scenario
   private readonly parameters: Parameters
   private readonly formats: ReadonlyMap<string, MessageFormat>
@@ -66,6 +67,8 @@ export class RaceRunner implements Runners {
 
   async search(batch: number, watch: Watch): Promise<Searched> {
     const sources = (this.sources ??= await this.readSources())
+    const { sender } = this.link
+    sender.begin()
     const search = new Search(sources, this.options, batch, watch)
     const software: Record<string, string> = {}
     while (!search.isDone) {
@@ -81,20 +84,36 @@ export class RaceRunner implements Runners {
     const survey = surveyOf(sources, search, this.servers(software))
     const { all = false } = this.options
     const candidates = candidatesOf(search, { all, formats: this.formats, formerNames: survey.formerNames })
-    return { batch, isDone, counts, raced, skipped, noise, survey, candidates, notes: [...notes] }
+    return sender.secrets.hidden({
+      batch,
+      isDone,
+      counts,
+      raced,
+      skipped,
+      noise,
+      survey,
+      candidates,
+      notes: [...notes],
+    })
   }
 
   async confirm(attempts: readonly Attempt[]): Promise<Confirmed | string> {
+    const { sender } = this.link
     let reason = ''
     for (const { script, test } of attempts) {
+      sender.begin()
       const setUp = test.work ? [] : script.setUp.map((send, n): SetUpInput => ({ n, send }))
       const result = await this.run([...setUp, test])
       const { judged } = this.link
-      reason = result.verdict === 'pass' ? REFUTED : reasonOf(result)
+      reason = result.verdict === 'pass' ? REFUTED : sender.secrets.hidden(reasonOf(result))
       if (judged?.difference === undefined || result.violations[0]?.check !== CHECK) continue
       const failure = failureOf(result, `races:${this.scenario.name}`)
-      const finding = { ...findingOf(judged.difference, judged, test.how, this.formats), script, failure }
-      return { finding, cause: causeOf(judged.difference, test.how) }
+      const finding = {
+        ...findingOf(judged.difference, judged, test.how, this.formats),
+        script: { ...script, ...(sender.isHooked && { needsHook: true }) },
+        failure,
+      }
+      return sender.secrets.hidden({ finding, cause: causeOf(judged.difference, test.how) })
     }
     return reason
   }

@@ -9,6 +9,7 @@ import type { Scenario, ScenarioOptions } from '../../runs/scenario/index.js'
 import type { Services } from '../../runs/scenario/services.js'
 import { Confirmation, type Judged, setUpSchema, testSchema } from './confirm.js'
 import { summaryOf } from './findings.js'
+import { Sender } from './trials/sender.js'
 import { Service } from './trials/service.js'
 
 export const CHECK = 'same-as-serial'
@@ -18,6 +19,7 @@ const DURATION = 20 * 365 * 86_400_000
 
 /** Lets `findRaces` act in the runs of a scenario, and get their results. */
 export interface Link {
+  readonly sender: Sender
   /** Replaces the operations of the next run. */
   job?: ((service: Service) => Promise<void>) | undefined
   judged?: Judged | undefined
@@ -31,24 +33,27 @@ export interface Link {
  * @public
  */
 export function racesOf(scenario: Scenario): Scenario {
-  return linkedRacesOf(scenario, {})
+  return linkedRacesOf(scenario, { sender: new Sender() })
 }
 
 export function linkedRacesOf(scenario: Scenario, link: Link): Scenario {
   return { ...scenario, options: (parameters) => partsOf(scenario.options(parameters), link) }
 }
 
-function partsOf({ servers, startDate }: ScenarioOptions, link: Link): ScenarioOptions {
+function partsOf({ servers, startDate, beforeRequest = [] }: ScenarioOptions, link: Link): ScenarioOptions {
   const { processes } = servers.process as { readonly processes?: Services }
   if (
     processes === undefined ||
     !Object.values(processes).some((one) => Symbol.for('seedbed.hosting') in one)
   )
     throw new InputError('servers', 'races are searched in programs: expected the result of programs({ … })')
+  link.sender.hooks = [beforeRequest].flat()
   let service: Service | undefined
   const hosted = (env: HostEnv, create: () => object): object =>
     // Set-up steps run in a simulation without a client.
-    env.nodes('client').length === 0 ? create() : (service ??= new Service(processes)).host(env, create)
+    env.nodes('client').length === 0
+      ? create()
+      : (service ??= new Service(processes, link.sender)).host(env, create)
   const process = hosting((env: HostEnv) => hosted(env, () => createProcess(servers.process, env)))
   let undecided: string | undefined = 'the plan has no operation with the field "test"'
   const driver = hosting((env: ClientEnv & HostEnv) =>
@@ -93,7 +98,7 @@ function driverOf(
     const judged = (link.judged = await confirmation.test(test))
     decide(judged.undecided)
     if (judged.difference !== undefined)
-      env.note(DIFFERS, summaryOf(judged.difference, judged.requests, test.how))
+      env.note(DIFFERS, link.sender.secrets.hidden(summaryOf(judged.difference, judged.requests, test.how)))
     return null
   }
   return new Program(

@@ -133,6 +133,7 @@ export class Search {
     })
     this.visits = walk.visits
     for (const source of this.sources) await source.play(walk)
+    for (const note of walk.notes) this.notes.add(note)
     await tryOtherValues(walk)
     this.counts.requests = walk.visits.length
     this.logs = logsIn(walk.visits, service.board.polled)

@@ -47,6 +47,7 @@ const SHORT = 30
 /** Sends requests one after the other, and remembers the data before each. */
 export class Walk implements Session {
   readonly visits: Visit[] = []
+  readonly notes: string[] = []
   /** The position of the visit in which each id and token has appeared; -1 for those from before the walk. */
   private readonly born = new Map<string, number>()
   private base: Snapshot | undefined
@@ -61,6 +62,14 @@ export class Walk implements Session {
 
   get origins(): readonly string[] {
     return this.service.origins
+  }
+
+  get issuer(): string | undefined {
+    return this.service.issuer
+  }
+
+  note(text: string): void {
+    this.notes.push(text)
   }
 
   sent(): Promise<DataTables> {
@@ -91,7 +100,7 @@ export class Walk implements Session {
   /** Sends a request whose effects are taken to be like those of a visit. This is far cheaper than `send`. */
   async repeat(like: Visit, request: HttpRequest): Promise<HttpAnswer> {
     const { service, visits } = this
-    const answer = await ask(request)
+    const answer = await ask(await service.prepared(request))
     await service.quiet(SHORT, POLL)
     if (service.board.deaths.splice(0).length > 0) await service.ready()
     this.refuseExpired(request, answer)
@@ -126,8 +135,9 @@ export class Walk implements Session {
     if (refusal !== undefined) return noAnswer(refusal)
     const { service, visits } = this
     const { board } = service
-    const [base, sent] = [await this.snapshot(), await service.sent()]
+    const [base, earlier] = [await this.snapshot(), await service.sent()]
     const trial = await Trial.of(service, base.tables, [request], { patience: SHORT, linger: SHORT })
+    const { tables, sent } = service.sender.hooks.length > 0 ? trial.before : { ...base, sent: earlier }
     const early = await trial.alone(0)
     const answer = early.answers[0]!
     const patience = Math.ceil(2 * board.longestGap) + SHORT
@@ -138,7 +148,7 @@ export class Walk implements Session {
     if (late !== undefined) await service.ready()
     const hasPollers = board.traffic > traffic
     const changes = [
-      ...changesBetween(base.tables, await service.tables()),
+      ...changesBetween(tables, await service.tables()),
       ...sentBetween(sent, await service.sent()),
     ]
     const outcome = { ...early, changes, death: early.death ?? late }

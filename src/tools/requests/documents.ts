@@ -41,10 +41,10 @@ export function textOf(file: string): string {
 }
 
 /** @throws InputError when the file is missing or too large */
-function bytesOf(file: string): Buffer {
+export function bytesOf(file: string, largest = LARGEST, what = 'a document'): Buffer {
   const size = sizeOf(file)
   if (size === undefined) throw new InputError(nameOf(file), 'there is no such file')
-  refuseSize(nameOf(file), size, LARGEST, 'a document')
+  refuseSize(nameOf(file), size, largest, what)
   try {
     return readFileSync(file)
   } catch (error) {
@@ -52,7 +52,7 @@ function bytesOf(file: string): Buffer {
   }
 }
 
-function decoded(bytes: Buffer): string {
+export function decoded(bytes: Buffer): string {
   const isLittle = bytes.toString('hex', 0, 2) === 'fffe' || (bytes[1] === 0 && bytes[0] !== 0)
   const isBig = bytes.toString('hex', 0, 2) === 'feff' || (bytes[0] === 0 && bytes[1] !== 0)
   try {
@@ -93,7 +93,7 @@ export function parsed(name: string, text: string): unknown {
   return value
 }
 
-function fromJson(name: string, text: string): unknown {
+export function fromJson(name: string, text: string): unknown {
   try {
     return JSON.parse(text)
   } catch (error) {

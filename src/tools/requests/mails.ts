@@ -22,21 +22,23 @@ const decoded = (raw: string): string =>
 
 const ESCAPED_ASCII = /%([0-7][\da-f])/gi
 
+/** Returns the texts of the last mails, messages and calls to stubs, the latest first. */
+export const mailsIn = (sent: DataTables): string[] =>
+  Object.values(sent)
+    .flatMap((rows) => rows.slice(-30))
+    .map((row) => decoded(textsIn(row).join('\n').slice(0, 200_000)))
+    .reverse()
+
 /**
  * Returns the tokens in mails, messages and calls to stubs. The latest that is for this address and has this purpose comes first.
  *
  * @param isReset - whether the token should reset a password
  */
 export function tokensIn(sent: DataTables, address: string, isReset: boolean): string[] {
-  const mails = Object.values(sent)
-    .flatMap((rows) => rows.slice(-30))
-    .map((row) => textsIn(row).join('\n').slice(0, 200_000))
-    .reverse()
   const score = (text: string): number =>
     Number(RESET_MAIL.test(text) === isReset) * 2 + Number(text.includes(address))
-  const tokens = mails
+  const tokens = mailsIn(sent)
     .sort((a, b) => score(b) - score(a))
-    .map(decoded)
     .flatMap((text) => {
       const found =
         TOKENS.map((pattern) => [...text.matchAll(pattern)]).find(({ length }) => length > 0) ?? []

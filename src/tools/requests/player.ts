@@ -3,6 +3,7 @@ import { adjust, isDenied, NEXT_USERS } from './attempts.js'
 import { type Attempt, Builder, type Built } from './builder.js'
 import { unwrapped } from './calls/call.js'
 import { enrol } from './enrol.js'
+import { signInTwo } from './issuer.js'
 import { tokensIn } from './mails.js'
 import { kindOfPath, kindsOf, Memory } from './memory.js'
 import {
@@ -261,6 +262,7 @@ export class Player {
         ),
       hasMail: async (address) => tokensIn(await this.session.sent(), address, false).length > 0,
     })
+    await signInTwo(this.session, this.users)
   }
 
   /** Sends a route, and changes the request after each refusal. Returns whether it has succeeded. */

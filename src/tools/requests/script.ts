@@ -2,6 +2,7 @@ import { unwrapped } from './calls/call.js'
 import { callIn } from './calls/written.js'
 import { refuseManyRoutes } from './documents.js'
 import { asBytes, type Body, encoded, escaped, IMAGE } from './encoding.js'
+import { signIn } from './issuer.js'
 import { tokensIn } from './mails.js'
 import { contextOf } from './memory.js'
 import { isReading, isSuccess, jsonIn, type Operation, plain, textIn } from './operation.js'
@@ -84,6 +85,7 @@ class Script {
 
   async play(): Promise<void> {
     await this.player.locate()
+    if (await signIn(this.session, this.user)) this.player.users.push(this.user)
     for (const step of this.steps) await this.send(step)
     await this.player.play()
   }

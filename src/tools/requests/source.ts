@@ -14,6 +14,10 @@ export interface HttpRequest {
   readonly isBinary?: boolean
   /** The user whose credentials it has, such as `user 1`. */
   readonly user?: string
+  /** A regular expression for the `Location` of a success, without its origin; empty if a success does not redirect. Default: each redirection is a success. */
+  readonly redirect?: string
+  /** The HAR file that has the values for its placeholders, such as `recorded-secret-1`. */
+  readonly recording?: string
 }
 
 export interface HttpAnswer {
@@ -41,6 +45,10 @@ export interface Sending {
 export interface Session {
   /** The HTTP servers among the programs, such as `http://api:3000`. */
   readonly origins: readonly string[]
+  /** The address of the `oidcIssuer` of the scenario, if it has one. */
+  readonly issuer?: string | undefined
+  /** Adds a sentence to the notes of the result. */
+  note?(text: string): void
   /** Sends a request, and waits until the service has finished its work. Each request that succeeds and writes is raced later. */
   send(request: HttpRequest, sending?: Sending): Promise<HttpAnswer>
   /** Calls `act`, which sends requests. If it returns undefined, the data is restored and these requests are forgotten. */
@@ -74,7 +82,7 @@ export interface Source {
 
 /** The options of `findRaces` that concern requests. */
 export interface RequestOptions {
-  /** OpenAPI documents, Postman collections and `.http` files, or URLs of the simulated service that serve a document. Default: they are searched. */
+  /** OpenAPI documents, Postman collections, `.http` files and HAR files, or URLs of the simulated service that serve a document. Default: they are searched. */
   readonly requests?: string | readonly string[]
   /** The address to which the paths of a document are added, such as `http://api:3000/v1`. Default: it is found by trying. */
   readonly url?: string

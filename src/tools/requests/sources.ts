@@ -6,6 +6,8 @@ import { readHttpFile } from './http-file.js'
 import { isOpenApi, readOpenApi } from './openapi.js'
 import { isReading, type Operation } from './operation.js'
 import { environmentIn, isCollection, readCollection } from './postman.js'
+import { isHar } from './recording/har.js'
+import { isRecordingFile, recordingSource } from './recording/recording.js'
 import type { Document } from './references.js'
 import { observe } from './running/observe.js'
 import { atBestEndpoint, below, completed, offeredBy, playedSource } from './running/offered.js'
@@ -111,7 +113,10 @@ const isUrl = (text: string): boolean => /^https?:\/\//i.test(text) && URL.canPa
 async function searched(options: RequestOptions, site: Site): Promise<Source[]> {
   const reader = new Reader(options, site.folder, false)
   const files = filesIn(site.folder)
-  const written = reader.files(documentsAmong(files))
+  const written = reader.files([
+    ...documentsAmong(files),
+    ...files.filter(isRecordingFile).slice(0, MOST_FOUND),
+  ])
   const hasOpenApi = written.some((one) => reader.forms.get(one) === 'openapi')
   const code = hasOpenApi ? [] : codeAmong(files)
   // A document that is generated from the code has more routes than a collection.
@@ -128,7 +133,7 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
       () => one.text,
     ),
   )
-  // People write a `.http` file for the requests that matter, so it is never left out.
+  // People write a `.http` file or make a recording for the requests that matter, so it is never left out.
   const isHttp = (one: Source): boolean => reader.forms.get(one) === 'http'
   const documents = [...served, ...written.filter((one) => !isHttp(one))]
   const found = [...distinct(documents), ...written.filter(isHttp)]
@@ -148,7 +153,7 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
   if (first === undefined)
     throw new InputError(
       'requests',
-      `found no OpenAPI document, Postman collection or .http file in ${nameOf(site.folder)} or at the service, and the scenario has no visitors. Name one, or write a .http file with a line such as "POST /orders"`,
+      `found no OpenAPI document, Postman collection, .http file or .har file in ${nameOf(site.folder)} or at the service, and the scenario has no visitors. Name one, or write a .http file with a line such as "POST /orders"`,
     )
   const skipped = reader.errors.slice(0, 5).map(({ message }) => `not used: ${message}`)
   const sent = new Set(sources.flatMap(({ routes }) => routes).map(routeKey))
@@ -211,7 +216,22 @@ class Reader {
     }
   }
 
-  files(files: readonly string[]): Source[] {
+  files(all: readonly string[]): Source[] {
+    const isRecording = (file: string): boolean => isRecordingFile(file) || /\.zip$/i.test(file)
+    const recordings = all.filter(isRecording).flatMap((file) =>
+      this.tried(
+        () => recordingSource(file, this.options),
+        () =>
+          textOrNothing(file, 1e8)
+            .match(/"method": *"\w+"/g)
+            ?.join() ?? '',
+      ),
+    )
+    for (const one of recordings) this.forms.set(one, 'http')
+    return [...this.documents(all.filter((file) => !isRecording(file))), ...recordings]
+  }
+
+  private documents(files: readonly string[]): Source[] {
     const documents = files
       .filter((file) => !isHttpFile(file))
       .flatMap((file) =>
@@ -273,10 +293,11 @@ class Reader {
       this.forms.set(source, 'openapi')
       return source
     }
+    if (isHar(value) && file !== undefined) return recordingSource(file, this.options)
     if (!isCollection(value))
       throw new InputError(
         name,
-        'expected an OpenAPI document with `openapi` or `swagger`, a Postman collection of version 2 with `item`, or a file whose name ends in .http',
+        'expected an OpenAPI document with `openapi` or `swagger`, a Postman collection of version 2 with `item`, or a file whose name ends in .http or .har',
       )
     const { steps, notes } = readCollection(document, this.environment)
     return scriptSource(name, steps, { notes }, this.options)

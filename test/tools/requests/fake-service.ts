@@ -53,7 +53,7 @@ export class FakeService implements Session {
     const { origin, pathname: path, searchParams: query } = new URL(url)
     for (const [route, handle] of origin === 'http://api:3000' ? Object.entries(this.routes) : []) {
       const match = new RegExp(`^${route.replaceAll('*', '([^/]+)')}$`).exec(`${method} ${path}`)
-      const value = headers['content-type']?.includes('json') ? JSON.parse(body!) : (body ?? {})
+      const value = headers['content-type']?.includes('json') ? JSON.parse(body ?? '{}') : (body ?? {})
       if (match) return handle({ path, query, headers, body: value, data: this.data }, ...match.slice(1))
     }
     return [404]

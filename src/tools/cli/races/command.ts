@@ -4,12 +4,14 @@ import { FAILURES, MOST_WORKERS, pair, wholeNumber } from '../options.js'
 import type { RacesArguments } from './search-races.js'
 
 const help = `
-Sends the requests of an OpenAPI document, a Postman collection or a .http file to the programs of a scenario: at the same
-time, and with lost connections. It reports results that no serial order of the same requests has. No check is needed.
+Sends the requests of an OpenAPI document, a Postman collection, a .http file or a .har file to the programs of a scenario:
+at the same time, and with lost connections. It reports results that no serial order of the same requests has.
+No check is needed.
 
 Examples:
   seedbed races                                   uses the scenario that \`seedbed init\` has written
   seedbed races shop.scenario.mjs --requests docs/openapi.yaml --report races.html
+  seedbed races --requests flow.har               uses a recording of a browser
   seedbed races --only /orders --header 'X-Api-Key: test'
   seedbed races --accept                          later searches fail only for new findings
   seedbed races --junit races.xml --shard 1/2     the first of two jobs in CI

@@ -33,6 +33,8 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
   if (around !== undefined && report === undefined)
     throw new InputError('--around', 'it selects what the report shows; give --report as well')
   const failure = readFailure(file)
+  const hasSecrets = JSON.stringify(failure.plan.operations).includes('"recording":')
+  if (hasSecrets) refuseTraces(options)
   if (report !== undefined) assertWritableFile(report, '--report')
   const observations = observationFiles(options)
   const exports = exportFiles(options)
@@ -73,7 +75,7 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
       print()
     }
     printReplay(file, failure, again, withoutMutant)
-    if (trace === undefined) {
+    if (trace === undefined && !hasSecrets) {
       const { storyIn, withExperiments } = await import('../output/story.js')
       const story = storyIn(result, undefined, options.allSteps === true ? Infinity : undefined)
       for (const line of storyLines(await withExperiments(story, result, played))) print(line)
@@ -82,6 +84,18 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
     if (observed.length > 0) print(`\n${observed.join('\n')}`)
   }
   return exit
+}
+
+/** Refuses the options that show messages. Those of a race have the real values in place of the placeholders of its file. */
+function refuseTraces(options: ReplayArguments): void {
+  const option = (['report', 'trace', 'traces', 'export', 'nearby'] as const).find(
+    (name) => options[name] !== undefined,
+  )
+  if (option !== undefined)
+    throw new InputError(
+      `--${option}`,
+      'it would show a secret of the recording. Search again with a --value for that field, or with a recording that signs up',
+    )
 }
 
 /** Stores the text to print if the command is ended while it replays the failure or writes files about it. */

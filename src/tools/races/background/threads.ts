@@ -47,7 +47,8 @@ export class Threads {
   }
 
   /** Sends a request whose statements pass until it is answered. */
-  ask(request: HttpRequest): Promise<HttpAnswer> {
+  async ask(given: HttpRequest): Promise<HttpAnswer> {
+    const request = await this.service.prepared(given)
     return this.service.board.owners.as(new Thread(this, true), () => ask(request))
   }
 

@@ -141,7 +141,6 @@ export class WorkExperiment extends Experiment {
     await stage.send(0, plan.starter)
     if (plan.wait === 0) this.hold(threads)
     await stage.send(plan.starter)
-    // The trial reads this list when it sends a request.
     const requests = [...setting.requests]
     this.sent = requests
     const { steps } = board
@@ -149,7 +148,7 @@ export class WorkExperiment extends Experiment {
     board.steps = steps
     if (!plan.isStartedByRequest && !isEarly) await this.reach(threads)
     if (plan.logsInAgain) await stage.logInAgain(requests[0])
-    if (!isSame) requests[0] = stage.filled(requests[0])
+    if (!isSame) await trial.replace(0, (requests[0] = stage.filled(requests[0])))
     board.holds = true
     for (const turn of turns) await this.take(turn, trial, threads)
     const first = await trial.outcome()

@@ -45,7 +45,7 @@ export async function crowded(
 ): Promise<{ outcome: Outcome; starvation?: Starvation }> {
   const nothing = { outcome: { answers: [], changes: [], steps: [], death: undefined } }
   const start = Date.now()
-  const single = new Crowd(service, request, pace)
+  const single = new Crowd(service, await service.prepared(request), pace)
   await single.release(1)
   // A request that is merely slow pauses for less than this time.
   const long = 2 * (Date.now() - start) + pace.patience
@@ -54,7 +54,7 @@ export async function crowded(
   const holding = isSuccess(single.answers[0]) ? holdingIn(alone) : undefined
   if (holding === undefined) return nothing
   await begin()
-  const crowd = new Crowd(service, request, pace)
+  const crowd = new Crowd(service, await service.prepared(request), pace)
   let size = 0
   while (size < most && (await crowd.hold(holding.statement, long))) size++
   // A request may take a connection long before its first statement there. Then only those in the pool's queue starve each other.

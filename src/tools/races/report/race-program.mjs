@@ -11,7 +11,7 @@ import net from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import tls from 'node:tls'
-import { effectiveStatus, isCall } from '../../requests/index.js'
+import { effectiveStatus, isCall, redirectedStatus, valueInText } from '../../requests/index.js'
 import { LINK } from '../links.js'
 import { ORIGIN } from './parts.js'
 
@@ -64,9 +64,33 @@ async function connect({ protocol, hostname, port }) {
   return socket.setNoDelay().on('error', () => {})
 }
 
+/** Returns the name of the variable that has the value for a placeholder. */
+/** @type {(placeholder: string) => string} */
+const variableOf = (placeholder) => placeholder.toUpperCase().replaceAll('-', '_')
+const unset = race.secrets.filter(({ placeholder }) => process.env[variableOf(placeholder)] === undefined)
+if (unset.length > 0)
+  end(
+    2,
+    'This script does not contain the secrets of the recording. Set these variables:',
+    ...unset.map(({ placeholder, use }) => '  ' + variableOf(placeholder) + ': ' + use),
+  )
+
+/** @type {(request: Request) => Request} */
+function withSecrets(request) {
+  /** @type {(text: string, encode?: (value: string) => string) => string} */
+  const put = (text, encode = String) =>
+    text.replace(/recorded-secret-\d+/g, (found) => encode(process.env[variableOf(found)] ?? found))
+  const isForm = request.headers['content-type']?.includes('urlencoded')
+  /** @type {(value: string) => string} */
+  const inBody = (value) => (isForm ? encodeURIComponent(value) : JSON.stringify(value).slice(1, -1))
+  const { url, body } = request
+  return { ...mapped(request, put), url: put(url, encodeURIComponent), body: body && put(body, inBody) }
+}
+
 /** Opens a connection, and returns a function that sends the request over it. Status 0 means no answer. */
 /** @type {(request: Request) => Promise<() => Promise<Answer>>} */
-async function prepare(request) {
+async function prepare(linked) {
+  const request = withSecrets(linked)
   const address = addressOf(request)
   const socket = await connect(address).catch(() => undefined)
   const target = request.url
@@ -74,7 +98,17 @@ async function prepare(request) {
     .replace(/[^!-~]+/g, (text) => encodeURI(Buffer.from(text).toString()))
   const body =
     request.body === undefined ? undefined : Buffer.from(request.body, request.isBinary ? 'latin1' : 'utf8')
-  const headers = { ...request.headers, host: address.host, 'content-length': body?.length ?? 0 }
+  // A service may compare these headers with its own address.
+  const own = ORIGIN.exec(request.url)?.[0] ?? address.origin
+  const moved = Object.entries(request.headers)
+    .filter(([name]) => name === 'origin' || name === 'referer')
+    .map(([name, value]) => [name, value.replace(own, address.origin)])
+  const headers = {
+    ...request.headers,
+    ...Object.fromEntries(moved),
+    host: address.host,
+    'content-length': body?.length ?? 0,
+  }
   const path = address.pathname.replace(/\/$/, '') + (target.startsWith('/') ? target : '/' + target)
   return async () => {
     try {
@@ -85,7 +119,11 @@ async function prepare(request) {
       const text = (await buffer(response)).toString()
       const { statusCode: httpStatus = 0 } = response
       return {
-        status: effectiveStatus(request.route, httpStatus, text),
+        status: redirectedStatus(
+          request,
+          effectiveStatus(request.route, httpStatus, text),
+          response.headers.location,
+        ),
         httpStatus,
         headers: response.headers,
         text,
@@ -116,6 +154,7 @@ function mapped(request, change) {
 
 /** @type {(answer: Answer, part: string, place: string) => unknown} */
 function valueIn({ headers, text }, part, place) {
+  if (part === 'text') return valueInText({ headers, text }, place)
   if (part === 'header') return headers[place]
   if (part === 'cookie') {
     const cookies = (headers['set-cookie'] ?? []).map((line) => /^([^=]*)=?([^;]*)/.exec(line) ?? [])

@@ -1,4 +1,5 @@
 import { visible } from '../../report/text/safe-text.js'
+import { OF_ISSUER, PLACEHOLDER } from '../../requests/index.js'
 import { identifiersIn } from '../judge/normalise.js'
 import { LINK } from '../links.js'
 import type { LinkedRequest, RaceFinding, RaceOutcome } from '../result.js'
@@ -34,6 +35,8 @@ export interface Race {
   readonly differences: readonly string[]
   /** A text that occurs in the answer to this request only in the race. */
   readonly leak: { readonly by: number; readonly value: string } | null
+  /** The placeholders for recorded secrets, each with the field that has it. */
+  readonly secrets: readonly { readonly placeholder: string; readonly use: string }[]
   readonly pool: NonNullable<RaceFinding['pool']> | null
 }
 
@@ -44,7 +47,7 @@ export function originsOf({ script: { setUp, requests, reads } }: RaceFinding): 
 
 /**
  * Returns a program for plain Node that tries a race against a running instance. Returns undefined if a client cannot do that: it can neither reset the connection
- * between a service and its database, nor read a token in a row or a mail, nor hold a job.
+ * between a service and its database, nor read a token in a row or a mail, nor hold a job. It also lacks the hook and the issuer of the scenario.
  */
 export function raceScript(finding: RaceFinding): string | undefined {
   const { summary, script, outcome, serial, breaks, death, isInterrupted, leak, pool } = finding
@@ -55,6 +58,8 @@ export function raceScript(finding: RaceFinding): string | undefined {
       ([, n, part]) => part !== 'effect' && setUp[Number(n)] !== null,
     )
   for (const request of script.setUp) setUp.push(canSend(request) ? request : null)
+  if (script.needsHook === true || script.setUp.some(({ route }) => route.endsWith(OF_ISSUER)))
+    return undefined
   if (isInterrupted || !script.requests.every((one) => isRequest(one) && canSend(one))) return undefined
   const statusesOf = ({ label, answers }: RaceOutcome): Statuses => ({
     label,
@@ -73,12 +78,27 @@ export function raceScript(finding: RaceFinding): string | undefined {
     dies: death !== undefined,
     differences: differencesOf(finding),
     leak: leak !== undefined && isTelling(leak, finding) ? leak : null,
+    secrets: secretsIn([...script.setUp, ...script.requests, ...script.reads]),
     pool: pool ?? null,
   }
   // Text of the service occurs only within this JSON, which is also valid JavaScript.
   const data = JSON.stringify(race, null, 2).split('\n').map(visible).join('\n')
   const constants = `const race = ${data}\n\nconst LINK = ${String(LINK)}\nconst ORIGIN = ${String(ORIGIN)}\n`
   return RACE_PROGRAM.replace(TYPES, '').replace(CONSTANTS, () => `\n${constants}`)
+}
+
+function secretsIn(requests: readonly LinkedRequest[]): Race['secrets'] {
+  const uses = new Map<string, string>()
+  for (const request of requests) {
+    const text = JSON.stringify(request)
+    for (const { 0: placeholder, index } of text.matchAll(PLACEHOLDER)) {
+      const name = /([\w-]+)\\?"?(?:[=:/]\\?"?(?:\w+ )?|(?:\\r\\n)+)$/.exec(
+        text.slice(0, index).slice(-80),
+      )?.[1]
+      if (!uses.has(placeholder)) uses.set(placeholder, `${name ?? 'a value'} in ${request.route}`)
+    }
+  }
+  return [...uses].map(([placeholder, use]) => ({ placeholder, use }))
 }
 
 /** Returns whether a script can recognise a leak by its value. Ids are different in another instance. */

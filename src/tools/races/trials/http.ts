@@ -1,5 +1,5 @@
 import http from 'node:http'
-import { effectiveStatus, type HttpAnswer, type HttpRequest } from '../../requests/index.js'
+import { effectiveStatus, type HttpAnswer, type HttpRequest, redirectedStatus } from '../../requests/index.js'
 import type { ShownAnswer } from '../result.js'
 
 /** The time after which a request counts as never answered, ms. */
@@ -14,16 +14,20 @@ export const isSuccess = (answer: HttpAnswer | undefined): boolean =>
 export const isFetching = ({ method, route }: HttpRequest): boolean =>
   method === 'GET' || route.startsWith('query ')
 
+const isRedirection = (status = 0): boolean => status >= 300 && status < 400
+
 /** Returns the part of an answer that results contain. */
-export const shownAnswer = ({ status, httpStatus, text }: HttpAnswer): ShownAnswer => ({
+export const shownAnswer = ({ status, httpStatus, text, headers }: HttpAnswer): ShownAnswer => ({
   status,
   ...(httpStatus !== undefined && { httpStatus }),
-  text,
+  text: isRedirection(httpStatus) ? String(headers.location ?? '') : text,
 })
 
 /** Returns the status that the service has sent. */
 export const statusText = ({ status, httpStatus }: Omit<ShownAnswer, 'text'>): string =>
-  httpStatus === undefined ? String(status) : `${httpStatus} with an error`
+  httpStatus === undefined
+    ? String(status)
+    : `${httpStatus} ${isRedirection(httpStatus) ? 'to another page' : 'with an error'}`
 
 /** Begins the name of work in the background, which stands in place of a route. */
 export const WORK = 'background work'
@@ -35,7 +39,8 @@ export const isRequest = (party: HttpRequest | undefined): boolean =>
 export const NEVER_ANSWERED = `no answer within ${FOR_EVER / 1000} s`
 
 /** Sends a request on a connection of its own. Errors become an answer with status 0. */
-export function ask({ route, method, url, headers, body, isBinary }: HttpRequest): Promise<HttpAnswer> {
+export function ask(given: HttpRequest): Promise<HttpAnswer> {
+  const { method, url, headers, body, isBinary } = given
   const bytes = body === undefined ? undefined : Buffer.from(body, isBinary === true ? 'latin1' : 'utf8')
   const all = { ...headers, ...(bytes && { 'content-length': bytes.length }) }
   return new Promise<HttpAnswer>((resolve, reject) => {
@@ -43,7 +48,7 @@ export function ask({ route, method, url, headers, body, isBinary }: HttpRequest
       const chunks: Buffer[] = []
       response.on('data', (chunk: Buffer) => chunks.push(chunk))
       response.on('error', reject)
-      response.on('end', () => resolve(answerOf(route, response, Buffer.concat(chunks).toString())))
+      response.on('end', () => resolve(answerOf(given, response, Buffer.concat(chunks).toString())))
     })
     const timer = setTimeout(() => request.destroy(new Error(NEVER_ANSWERED)), FOR_EVER)
     request.on('error', reject)
@@ -56,11 +61,11 @@ export function ask({ route, method, url, headers, body, isBinary }: HttpRequest
 }
 
 function answerOf(
-  route: string,
+  request: HttpRequest,
   { statusCode = 0, headers }: http.IncomingMessage,
   text: string,
 ): HttpAnswer {
-  const status = effectiveStatus(route, statusCode, text)
+  const status = redirectedStatus(request, effectiveStatus(request.route, statusCode, text), headers.location)
   const answer = {
     status,
     ...(status !== statusCode && { httpStatus: statusCode }),

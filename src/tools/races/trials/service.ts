@@ -9,7 +9,9 @@ import { TAP, type Tapped } from '../../../hosting/machine/tcp/tap.js'
 import { definitionOf, type ServerDefinition } from '../../../hosting/server/define-server.js'
 import type { DataRow, DataTables, StatementReader } from '../../../hosting/server/index.js'
 import { WITHOUT_PAUSES } from '../../../hosting/server/installed/pauses.js'
+import type { HttpRequest } from '../../requests/index.js'
 import type { Step } from './line.js'
+import type { Sender } from './sender.js'
 import { Switchboard } from './switchboard.js'
 
 /** Counted ids begin here, so that they are recognised in any column, answer or URL. */
@@ -40,7 +42,10 @@ export class Service {
   private readonly programs = new Map<string, Partial<Program>>()
   private waiting: { readonly isDone: () => boolean; readonly end: () => void } | undefined
 
-  constructor(readonly factories: Readonly<Record<string, ProcessFactory>>) {
+  constructor(
+    readonly factories: Readonly<Record<string, ProcessFactory>>,
+    readonly sender: Sender,
+  ) {
     for (const [node, factory] of Object.entries(factories)) {
       const definition = definitionOf(factory)
       if (definition !== undefined) this.servers.set(node, definition)
@@ -69,6 +74,14 @@ export class Service {
       .flatMap((node) => [...(this.recordOf(node)?.httpPorts ?? [])].map((port) => `http://${node}:${port}`))
   }
 
+  /** The address of the first `oidcIssuer`. */
+  get issuer(): string | undefined {
+    const [node] = [...this.programs.keys()].filter(
+      (one) => this.isStub(one) && 'issuer' in (this.programs.get(one)!.exports as object),
+    )
+    return node && `http://${node}`
+  }
+
   /** @throws InputError when no program opens a port for HTTP, or one is written in Go */
   async start(): Promise<void> {
     const failed = (): boolean => this.board.deaths.length >= 5 * this.files.length
@@ -94,6 +107,16 @@ export class Service {
     await sleep(2000)
     await this.ready()
     await this.atServers('prepare', ({ data }, server) => data?.prepare?.(server, FIRST_ID))
+  }
+
+  /** Returns a request as it is sent now. The statements of a login in a hook are neither held nor work in the background. */
+  async prepared(request: HttpRequest): Promise<HttpRequest> {
+    this.board.isPreparing = true
+    try {
+      return await this.sender.prepared(request)
+    } finally {
+      this.board.isPreparing = false
+    }
   }
 
   /** Waits until the programs listen again and have finished their start. */

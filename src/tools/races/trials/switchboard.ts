@@ -37,6 +37,8 @@ export class Switchboard implements Tap, Board {
   readonly answered = new WeakSet<Owner>()
   /** Whether the programs are starting. What they do then is no work in the background. */
   isStarting = true
+  /** Whether a hook is changing a request. */
+  isPreparing = false
   /** The tables that statements of no request have named, in the whole run. */
   readonly inBackground = new Set<string>()
   /** The steps in the order in which programs have sent them, and in which they have left for their servers. */
@@ -73,6 +75,7 @@ export class Switchboard implements Tap, Board {
   }
 
   claim(line: Line, cause: Cause | undefined, statement: DataStatement): Cause | undefined {
+    if (this.isPreparing) return undefined
     if (this.dispatcher !== undefined) return this.dispatcher.claim(line, cause, statement)
     if (cause === undefined ? !this.isStarting : this.answered.has(cause.owner))
       for (const table of [...statement.reads, ...statement.writes]) this.inBackground.add(table)

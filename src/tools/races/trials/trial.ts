@@ -55,9 +55,9 @@ export class Trial {
 
   private constructor(
     private readonly service: Service,
-    private readonly requests: readonly HttpRequest[],
+    private readonly requests: HttpRequest[],
     private readonly pace: Pace,
-    private readonly before: { readonly tables: DataTables; readonly sent: DataTables },
+    readonly before: { readonly tables: DataTables; readonly sent: DataTables },
   ) {
     this.answers = requests.map(() => undefined)
     service.board.clear()
@@ -70,7 +70,21 @@ export class Trial {
     requests: readonly HttpRequest[],
     pace: Pace,
   ): Promise<Trial> {
-    return new Trial(service, requests, pace, { tables, sent: await service.sent() })
+    const { sender } = service
+    const prepared: HttpRequest[] = []
+    for (const request of requests)
+      prepared.push(isRequest(request) ? await service.prepared(request) : request)
+    // The rows and mails of a login in a hook are no effect of the requests.
+    const before = {
+      tables: sender.hooks.length > 0 ? await service.tables() : tables,
+      sent: await service.sent(),
+    }
+    return new Trial(service, prepared, pace, before)
+  }
+
+  /** Replaces a request that was not sent yet. */
+  async replace(by: number, request: HttpRequest): Promise<void> {
+    this.requests[by] = await this.service.prepared(request)
   }
 
   /** Sends a request while no other is in progress. */
@@ -121,7 +135,7 @@ export class Trial {
   async reading(outcome: Outcome, requests: readonly HttpRequest[]): Promise<Outcome> {
     const reads: HttpAnswer[] = []
     for (const request of requests) {
-      reads.push(await ask(request))
+      reads.push(await ask(await this.service.prepared(request)))
       if (this.service.board.deaths.splice(0).length > 0) await this.service.ready()
     }
     return { ...outcome, reads }
