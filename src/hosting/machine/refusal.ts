@@ -21,13 +21,23 @@ export function refusal(
   because: string,
   logged = call,
 ): Error {
-  const { effects, node } = machine
+  const error = loggedRefusal(machine, call, because, logged)
+  if (!machine.effects.over && machine.effects.uptime() > 0) reportUnavailable(error.message)
+  return error
+}
+
+/** Returns the same error, and violates no check. */
+export function loggedRefusal(
+  { effects, node }: Pick<Machine, 'effects' | 'node'>,
+  call: string,
+  because: string,
+  logged: string,
+): Error {
   const line = atLine(programLine())
   const rest = `${line}: ${because}`
   const record = effects.attempt(() => effects.env.belongingsOf(node).get(PROGRAM_RECORD), undefined)
   if (record instanceof RecordOfProgram) record.refused ??= portable(logged + line)
   const sentence = portable(`${node} called ${call}${rest}`)
   effects.attempt(() => effects.env.log(portable(`! ${node} called ${logged}${rest}`)), undefined)
-  if (!effects.over && effects.uptime() > 0) reportUnavailable(sentence)
   return Object.assign(new Error(sentence), { code: 'ERR_FEATURE_UNAVAILABLE_ON_PLATFORM' })
 }

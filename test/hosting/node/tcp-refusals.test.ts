@@ -6,7 +6,6 @@ import { inProgram } from './stand-ins.lab.js'
 
 describe('a program that uses unsupported connections', () => {
   it.each<[string, () => unknown, RegExp]>([
-    ['to a local socket', () => net.connect('/no/such.sock'), /called net\.connect.*local socket/],
     ['at a local socket', () => net.createServer().listen('/no/such.sock'), /called listen.*local socket/],
     ['at an open file', () => net.createServer().listen({ fd: 99 }), /called listen.*open file/],
     ['by TLS over a stream', () => tls.connect({ socket: new PassThrough() }), /called tls\.connect/],

@@ -5,6 +5,7 @@ import { Cache, hashOf } from './cache.js'
 import { inSource, type Moved } from './layout.js'
 import { IMPORT, withImportVariable } from './lexer.js'
 import { inserted, isCounted, originalColumn, type Shifts, shiftsOf, stepsIn } from './loops.js'
+import { nestBuildOf } from './nest-plugins.js'
 import { isTypeScript, packageOf, sourceOf } from './packages.js'
 import { fromEngine } from './syntax-errors.js'
 import { compilerVersion } from './swc.js'
@@ -98,9 +99,10 @@ function transformed(
   asked: Compiled['kind'],
   options?: CompilerOptions,
 ): Compiled {
-  const hash = hashOf(JSON.stringify([asked, options, compilerVersion()]) + source)
+  const build = isTypeScript(file) ? nestBuildOf(file) : undefined
+  const hash = hashOf(JSON.stringify([asked, options, compilerVersion(), build?.hash]) + source)
   const result = Cache.of(path.dirname(file)).transformed(file, hash, () =>
-    transform(file, source, asked, options),
+    transform(file, source, asked, options, build?.emit(file)),
   )
   const { kind, awaits, imports } = result
   movedByFile.set(file, result.moved)

@@ -11,6 +11,20 @@ import { wasmModuleOf } from './wasm-module.js'
 /** An ES module may export the result of `require` under this name. */
 const FOR_REQUIRE = 'module.exports'
 
+/** The program to which a graph belongs. */
+interface Host {
+  /** Returns the program's copy of one of Node's modules. */
+  readonly builtin: (name: string) => unknown
+  /** Returns the error for a file with native code. */
+  readonly refuseNative: (file: string, parent: string | undefined) => Error
+  /** Returns the exports that replace a module whose loading has thrown. Without them, its importer gets the error. */
+  readonly inPlaceOf: (file: string, parent: string | undefined) => object | undefined
+  /** Modules to load instead of others, by the name that the program imports. */
+  readonly replaced: Readonly<Record<string, string>>
+  /** The folders of its variable NODE_PATH. */
+  readonly nodePath: readonly string[]
+}
+
 /** The loaded modules of one incarnation of a program. The next incarnation loads them again. */
 export class Graph {
   /** The exports of ES modules, which `import` returns unchanged. `__esModule` cannot identify them, because CommonJS modules may have it too. */
@@ -26,20 +40,11 @@ export class Graph {
   private main: Module | undefined
   private isPreloading = false
 
-  /**
-   * @param builtin - returns the program's copy of one of Node's modules
-   * @param refuseNative - returns the error for a file with native code
-   */
-  constructor(
-    private readonly builtin: (name: string) => unknown,
-    refuseNative: (file: string) => Error,
-    /** Modules to load instead of others, by the name that the program imports. */
-    private readonly replaced: Readonly<Record<string, string>> = {},
-  ) {
+  constructor(private readonly host: Host) {
     this.own = moduleClassFor({
       load: (file, parent) => this.required(file, parent),
       run: (module, file, code) => this.run(module, file, code),
-      refuseNative,
+      refuseNative: host.refuseNative,
       find: (from, id) => this.find(from, id, 'require'),
       main: () => this.main,
     })
@@ -74,7 +79,7 @@ export class Graph {
   /** Returns the exports of a module. Runs it on the first call. */
   load(file: string, parent?: Module): unknown {
     const { Module } = this.own
-    if (isOfNode(file)) return file === 'node:module' ? Module : this.builtin(file)
+    if (isOfNode(file)) return file === 'node:module' ? Module : this.host.builtin(file)
     const known = Module._cache[file]
     if (known !== undefined) return known.exports
     const module = this.moduleFor(file, parent)
@@ -82,16 +87,19 @@ export class Graph {
       module.load(file)
     } catch (error) {
       delete Module._cache[file]
-      throw error
+      const exports = this.host.inPlaceOf(file, parent?.filename)
+      if (exports === undefined) throw error
+      this.esmExports.add(exports)
+      Module._cache[file] = Object.assign(module, { exports, loaded: true })
     }
     return module.exports
   }
 
   /** Returns the file of a module. A replacement is found from the program's first file. */
   private find(from: string, id: string, by: 'import' | 'require' = 'import'): string {
-    return Object.hasOwn(this.replaced, id)
-      ? resolve(this.main?.filename ?? from, this.replaced[id], by)
-      : resolve(from, id, by)
+    const { replaced, nodePath } = this.host
+    if (Object.hasOwn(replaced, id)) return resolve(this.main?.filename ?? from, replaced[id], by)
+    return resolve(from, id, by, nodePath)
   }
 
   /** Returns the result of `require`. */
@@ -115,7 +123,8 @@ export class Graph {
     const { filename } = module
     const exports = module.exports as object
     if (kind === 'esm') Object.defineProperty(exports, '__esModule', { value: true })
-    const importer = (async (id: unknown) => this.importLater(this.find(filename, String(id)))) as Importer
+    const importer = (async (id: unknown) =>
+      this.importLater(this.find(filename, String(id)), module)) as Importer
     importer.sourceNow = (id) => wasmModuleOf(this.find(filename, id))
     importer.source = async (id) => importer.sourceNow(String(id))
     let meta: ImportMeta | undefined
@@ -167,9 +176,9 @@ export class Graph {
     return namespace
   }
 
-  private async importLater(file: string): Promise<object> {
+  private async importLater(file: string, parent = this.main): Promise<object> {
     if (this.waits(file)) await this.loadWaiting(file)
-    return this.namespace(file, this.main)
+    return this.namespace(file, parent)
   }
 
   /** Runs a module that has a top-level `await` or imports such a module. */
@@ -219,7 +228,8 @@ export class Graph {
     if (this.main === undefined && !this.isPreloading) {
       this.main = module
       module.id = '.'
-      if (!this.isEsm(file)) Object.assign(this.builtin('node:process') as object, { mainModule: module })
+      if (!this.isEsm(file))
+        Object.assign(this.host.builtin('node:process') as object, { mainModule: module })
     }
     Module._cache[file] = module
     if (this.isEsm(file)) this.esmExports.add(module.exports as object)

@@ -33,6 +33,7 @@ export function laidOut(code: string, mappings: string, source: string): { code:
   let next = 0
   for (const token of tokens) {
     const { offset } = token
+    if (offset < done) continue
     column += offset - done
     for (; lineBreak !== -1 && lineBreak < offset; lineBreak = code.indexOf('\n', lineBreak + 1)) {
       line++
@@ -56,6 +57,11 @@ export function laidOut(code: string, mappings: string, source: string): { code:
       }
     }
     if (token.line !== line || line in moved) (moved[line] ??= []).push(column, token.line, token.column)
+    const keyword = spacedKeyword(code, token, sourceLines[token.line] ?? '')
+    if (keyword === undefined) continue
+    result += `${keyword} `
+    done += keyword.length
+    column += keyword.length + 1
   }
   return { code: result + code.slice(done), moved }
 }
@@ -86,7 +92,8 @@ function tokensOf(code: string, mappings: string): Token[] {
 
 /** Leaves out the calls of decorators behind a class. They may be longer than its methods, whose lines matter more. */
 function withoutDecorators(code: string, tokens: readonly Token[]): readonly Token[] {
-  const CALL = '_ts_decorate(['
+  // The second name is that of tsc.
+  const CALL = code.includes('_ts_decorate([') ? '_ts_decorate([' : '__decorate(['
   let call = code.indexOf(CALL)
   if (call === -1) return tokens
   const kept: Token[] = []
@@ -121,6 +128,16 @@ function longestInOrder(tokens: readonly Token[]): Token[] {
   const longest: Token[] = []
   for (let i = ends.at(-1) ?? -1; i !== -1; i = before[i]) longest.push(tokens[i])
   return longest.reverse()
+}
+
+const KEYWORD = /(?:class|function|async)(?=[{(*])/y
+
+/** Returns the keyword at a token if the compiler has removed the space after it. Frameworks recognise classes by a source text that begins with `class `. */
+function spacedKeyword(code: string, { offset, column }: Token, sourceLine: string): string | undefined {
+  KEYWORD.lastIndex = offset
+  const keyword = KEYWORD.exec(code)?.[0]
+  if (keyword === undefined || !sourceLine.startsWith(keyword, column)) return undefined
+  return /\S/.test(sourceLine.charAt(column + keyword.length)) ? undefined : keyword
 }
 
 /** A line break after one of these words would end the statement. */

@@ -43,7 +43,7 @@ interface Loading {
   load(file: string, parent: Module | undefined): unknown
   /** Runs a module: its file, or code that a program has compiled from it. */
   run(module: Module, file: string, code?: string): unknown
-  refuseNative(file: string): Error
+  refuseNative(file: string, parent: string | undefined): Error
   /** Returns the file that a module requires by a name. */
   find(from: string, id: string): string
   main(): Module | undefined
@@ -109,8 +109,8 @@ export function moduleClassFor(loading: Loading): {
         else module._compile(textOf(file), file)
       },
       '.json': (module, file) => void (module.exports = JSON.parse(textOf(file)) as unknown),
-      '.node'(_module, file) {
-        throw loading.refuseNative(file)
+      '.node'(module, file) {
+        throw loading.refuseNative(file, module.parent?.filename)
       },
     },
     _load: (id, parent) => loading.load(Module._resolveFilename(id, parent, false), parent),

@@ -5,7 +5,7 @@ import { nodeError } from '../../machine/errors.js'
 import { reportUse } from '../../machine/used-files.js'
 import { Cache } from './cache.js'
 import { isInstalled, isTypeScript } from './packages.js'
-import { type By, search } from './search.js'
+import { type By, inPackages, isPath, search } from './search.js'
 import { inputsOf } from './stamps.js'
 
 /** The results so far, by the importing file and the name. */
@@ -15,9 +15,25 @@ const found: Record<By, Map<string, Map<string, string>>> = { import: new Map(),
  * Returns the file that a module imports by a name, or the name of one of Node's modules with the prefix `node:`.
  *
  * @param by - the kind of import. Packages may have different files for `import` and `require`
+ * @param nodePath - further folders with packages
  * @throws Error with Node's code, `MODULE_NOT_FOUND` or `ERR_MODULE_NOT_FOUND`, when the module does not exist
  */
-export function resolve(from: string, id: string, by: By): string {
+export function resolve(from: string, id: string, by: By, nodePath: readonly string[] = []): string {
+  try {
+    return remembered(from, id, by)
+  } catch (error) {
+    // Node ignores NODE_PATH for `import`, but TypeScript is usually compiled to `require`.
+    const folders = !isPath(id) && (by === 'require' || isTypeScript(from)) ? nodePath : []
+    for (const folder of folders) {
+      const file = outsideHandlers(() => inPackages(folder, id, by))
+      if (file !== undefined) return file
+    }
+    reportUse({ notFound: id })
+    throw error
+  }
+}
+
+function remembered(from: string, id: string, by: By): string {
   let ofFile = found[by].get(from)
   if (ofFile === undefined) found[by].set(from, (ofFile = new Map<string, string>()))
   let file = ofFile.get(id)
@@ -34,12 +50,7 @@ export const nodeName = (id: string): string => (isOfNode(id) ? id : `node:${id}
 function find(from: string, id: string, by: By): string {
   if (isBuiltin(id)) return nodeName(id)
   if (isOfNode(id)) throw nodeError(Error, 'ERR_UNKNOWN_BUILTIN_MODULE', `No such built-in module: ${id}`)
-  try {
-    return outsideHandlers(() => cached(from, id, by))
-  } catch (error) {
-    reportUse({ notFound: id })
-    throw error
-  }
+  return outsideHandlers(() => cached(from, id, by))
 }
 
 /** Uses the cache for installed packages. The project's own files are few, change often and depend on `tsconfig.json`. */

@@ -5,7 +5,7 @@ import path from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { type PathConditionsMap, resolveExports, resolveImports } from 'resolve-pkg-maps'
 import { nodeError } from '../../machine/errors.js'
-import { isTypeScript, type Package, packageFolders, packageOf } from './packages.js'
+import { isInstalled, isTypeScript, type Package, packageFolders, packageOf } from './packages.js'
 import { tsconfigOf } from './tsconfig.js'
 
 export type By = 'import' | 'require'
@@ -27,8 +27,8 @@ export const packageName = (id: string): string => /^(?:@[^/]+\/)?[^/]*/.exec(id
  * @throws Error with Node's code, `MODULE_NOT_FOUND` or `ERR_MODULE_NOT_FOUND`, when the module does not exist
  */
 export function search(from: string, id: string, by: By): string {
-  if (by === 'require' && !isTypeScript(from)) return createRequire(from).resolve(id)
-  if (id.startsWith('file:')) return fileURLToPath(id)
+  if (by === 'require' && !isTypeScript(from)) return required(from, id)
+  if (id.startsWith('file:')) return search(from, fileURLToPath(id), by)
   const folder = path.dirname(from)
   const found = isPath(id)
     ? byPath(folder, id)
@@ -43,6 +43,18 @@ export function search(from: string, id: string, by: By): string {
     throw by === 'import' && (error as { code?: unknown }).code === 'MODULE_NOT_FOUND'
       ? notFound(from, id)
       : error
+  }
+}
+
+/** Follows Node's rules. But tools and workers name the sources of a project by their compiled names, which ts-node and tsx accept. */
+function required(from: string, id: string): string {
+  try {
+    return createRequire(from).resolve(id)
+  } catch (error) {
+    const target = path.resolve(path.dirname(from), id)
+    const source = isPath(id) && /\.[cm]?js$/.test(id) && !isInstalled(target) ? asFile(target) : undefined
+    if (source === undefined) throw error
+    return realpathSync.native(source)
   }
 }
 
@@ -61,14 +73,26 @@ function byName(folder: string, id: string, by: By): string | undefined {
   const inner = id.slice(name.length + 1)
   if (own.name === name && hasExports(own)) return mapped(own, resolveExports, own.exports, inner, by)
   for (const modules of packageFolders(folder)) {
-    const root = path.join(modules, name)
-    const found = kindAt(root) === 'folder' ? packageOf(root) : undefined
-    if (found?.folder === root && hasExports(found))
-      return mapped(found, resolveExports, found.exports, inner, by)
-    const file = fileOrFolder(path.join(modules, id))
-    if (file !== undefined) return file
+    const file = inModules(modules, id, by)
+    if (file !== undefined) return file ?? undefined
   }
   return undefined
+}
+
+/** Looks in one folder with packages. Returns null if the package is there, and does not export the name. */
+function inModules(modules: string, id: string, by: By): string | null | undefined {
+  const name = packageName(id)
+  const root = path.join(modules, name)
+  const found = kindAt(root) === 'folder' ? packageOf(root) : undefined
+  return found?.folder === root && hasExports(found)
+    ? (mapped(found, resolveExports, found.exports, id.slice(name.length + 1), by) ?? null)
+    : fileOrFolder(path.join(modules, id))
+}
+
+/** Returns the file of a module in a folder of NODE_PATH. */
+export function inPackages(folder: string, id: string, by: By): string | undefined {
+  const file = inModules(folder, id, by) ?? undefined
+  return file && realpathSync.native(file)
 }
 
 const hasExports = ({ exports }: Package): boolean => exports !== undefined && exports !== null

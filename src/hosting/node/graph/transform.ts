@@ -5,6 +5,7 @@ import type * as Swc from '@swc/core'
 import { withEnumTypes, withoutNullTypes } from './metadata.js'
 import { laidOut, type Moved } from './layout.js'
 import { IMPORT, importsOf, isStatic, namesOf, withImportVariable, withoutSourceImports } from './lexer.js'
+import type { Emitted } from './nest-plugins.js'
 import { isTypeScript } from './packages.js'
 import { transformSync } from './swc.js'
 import { fromCompiler, syntaxError } from './syntax-errors.js'
@@ -36,6 +37,7 @@ export const linked = ({ code }: Transformed, waits: boolean): string =>
  * Compiles a file. TypeScript that only an ES module can contain, such as a top-level `await`, makes it one.
  *
  * @param options - those of its `tsconfig.json`
+ * @param emitted - the code that another compiler has made of the text. It is compiled in its place
  * @throws SyntaxError with the position in the file
  */
 export function transform(
@@ -43,13 +45,25 @@ export function transform(
   text: string,
   kind: Transformed['kind'],
   options: CompilerOptions | undefined,
+  emitted?: Emitted,
 ): Transformed {
-  const source = text.replace(/\r\n?/g, '\n')
-  return (kind === 'commonjs' ? commonjs(file, source, options) : undefined) ?? esm(file, source, options)
+  const original = text.replace(/\r\n?/g, '\n')
+  const source = emitted?.code.replace(/\r\n/g, '\n') ?? original
+  const unit = { file, options, ...(emitted && { origin: { text: original, map: emitted.map } }) }
+  return (kind === 'commonjs' ? commonjs(unit, source) : undefined) ?? esm(unit, source)
 }
 
-function commonjs(file: string, source: string, options?: CompilerOptions): Transformed | undefined {
-  const { code, moved } = swc(file, source, options, {
+/** A file that is being compiled. */
+interface Unit {
+  readonly file: string
+  readonly options: CompilerOptions | undefined
+  /** The text of the file and a source map, if the code comes from another compiler. */
+  readonly origin?: { readonly text: string; readonly map: string }
+}
+
+function commonjs(unit: Unit, source: string): Transformed | undefined {
+  const { options } = unit
+  const { code, moved } = swc(unit, source, {
     type: 'commonjs',
     importInterop: options?.esModuleInterop === false ? 'none' : 'swc',
     ignoreDynamic: options?.module !== 'commonjs',
@@ -71,12 +85,13 @@ function _interop_require_wildcard(all) {
   return all.__esModule ? all : new Proxy(all, { get: (_, key) => (key === 'default' ? all : all[key]) })
 }`
 
-function esm(file: string, text: string, options?: CompilerOptions): Transformed {
+function esm(unit: Unit, text: string): Transformed {
+  const { file } = unit
   let source = withoutSourceImports(text)
   let found = /\.[jt]sx$/.test(file) ? undefined : importsOf(source)
   if (found === undefined) {
     // The lexer cannot read JSX. If the code is invalid, the compiler says where.
-    source = swc(file, source, options, { type: 'es6' }).code
+    source = swc(unit, source, { type: 'es6' }).code
     found = importsOf(source) ?? []
   }
   const modules = new Map<string, { readonly number: number; readonly names: string[] }>()
@@ -101,7 +116,7 @@ function esm(file: string, text: string, options?: CompilerOptions): Transformed
     ignoreDynamic: true,
     preserveImportMeta: true,
   } as const
-  const result = swc(file, marked + source.slice(done), options, module, text)
+  const result = swc(unit, marked + source.slice(done), module, text)
   // The compiler has removed the imports of types.
   const all = Array.from(modules, ([id, { names }]) => [id, names] as const)
   const imports: (typeof all)[number][] = []
@@ -135,9 +150,8 @@ function awaitsOutside(code: string): boolean {
 
 /** @param shown - the text from which a syntax error quotes */
 function swc(
-  file: string,
+  { file, options, origin }: Unit,
   source: string,
-  options: CompilerOptions | undefined,
   module: Swc.ModuleConfig,
   shown = source,
 ): { code: string; moved: Moved } {
@@ -148,7 +162,7 @@ function swc(
     output = transformSync(ignoresNull ? withoutNullTypes(source, language) : source, {
       swcrc: false,
       configFile: false,
-      inputSourceMap: false,
+      inputSourceMap: origin?.map ?? false,
       sourceMaps: true,
       inlineSourcesContent: false,
       isModule: true,
@@ -162,7 +176,7 @@ function swc(
   const { code, moved } = laidOut(
     output.code,
     (JSON.parse(output.map!) as { mappings: string }).mappings,
-    source,
+    origin?.text ?? source,
   )
   return { code: withEnumTypes(code), moved }
 }

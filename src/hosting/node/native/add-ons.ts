@@ -1,12 +1,14 @@
+import path from 'node:path'
 import { Graph } from '../graph/graph.js'
 import { namespaceOf } from '../graph/module-class.js'
 import { resolve } from '../graph/resolve.js'
 import type { Incarnation } from '../incarnation.js'
-import { refusal } from '../../machine/refusal.js'
+import { realCwd } from '../../machine/portable.js'
 import { argon2Binding, bcryptBinding, rustArgon2Binding, rustBcryptBinding } from './password-bindings.js'
 import { packageOf, whyNotNative } from './remedies.js'
 import { betterSqliteBinding } from './sqlite/better-sqlite3.js'
 import { sqliteBinding } from './sqlite/sqlite3.js'
+import { ownerOf, Unusable } from './unusable.js'
 
 /** The replacements of native code, by package. The JavaScript of these packages runs unchanged. */
 const bindings = new Map<string | undefined, (incarnation: Incarnation) => object>([
@@ -29,6 +31,7 @@ const finders = new Map<string, (binding: () => object) => unknown>([
 ])
 
 interface ModuleClass {
+  readonly _cache: Record<string, { readonly loaded: boolean } | undefined>
   _load: (id: string, parent?: { readonly filename?: string }, isMain?: boolean) => unknown
 }
 
@@ -43,10 +46,24 @@ export function graphFor(
   builtin: (name: string) => unknown,
   replaced: Readonly<Record<string, string>> = {},
 ): Graph {
-  // The name of a native file depends on the machine and on the version of Node.
-  const refuse = (file: string): Error =>
-    refusal(incarnation, `require of ${file}`, whyNotNative(file), 'require of a native add-on')
-  const graph = new Graph(builtin, refuse, replaced)
+  const { env } = builtin('node:process') as NodeJS.Process
+  const unusable = new Unusable(incarnation, () => modules._cache)
+  const graph = new Graph({
+    builtin,
+    replaced,
+    nodePath: (env.NODE_PATH ?? '')
+      .split(path.delimiter)
+      .flatMap((folder) => (folder === '' ? [] : path.resolve(incarnation.cwd ?? realCwd(), folder))),
+    refuseNative: (file, parent = '') =>
+      unusable.refuse(
+        [ownerOf(file), packageOf(parent)],
+        `require of ${file}`,
+        whyNotNative(file),
+        // The name of a native file depends on the machine and on the version of Node.
+        'require of a native add-on',
+      ),
+    inPlaceOf: (file, parent) => unusable.inPlaceOf(file, parent),
+  })
   const modules = graph.load('node:module') as ModuleClass
   const { _load: load } = modules
   modules._load = function _load(id, parent, isMain) {
@@ -61,7 +78,11 @@ export function graphFor(
     const make = isNative ? bindings.get(packageOf(parent?.filename ?? '')) : undefined
     // This finder starts a process, and that refusal would name the wrong package.
     if (make === undefined && isNative && finder === preGyp)
-      throw refusal(incarnation, `require of ${id}`, whyNotNative(parent?.filename ?? ''))
+      throw unusable.refuse(
+        [packageOf(parent?.filename ?? '')],
+        `require of ${id}`,
+        whyNotNative(parent?.filename ?? ''),
+      )
     if (make === undefined) return load.call(this, id, parent, isMain)
     return finder === undefined ? make(incarnation) : finder(() => make(incarnation))
   }

@@ -1,9 +1,10 @@
 import process from 'node:process'
 import util from 'node:util'
 import v8 from 'node:v8'
-import { builtinModule } from '../../../engine/kernel/guard/index.js'
+import { builtinModule, callingPackage } from '../../../engine/kernel/guard/index.js'
 import { current } from '../incarnation.js'
 import { whyNoProcess, whyNotNative } from '../native/remedies.js'
+import { refusalInPackage } from '../native/unusable.js'
 import { refusal } from '../../machine/refusal.js'
 import { type Answer, route, routeProperties } from './route.js'
 
@@ -120,11 +121,11 @@ function refuseAll(
     if (holder === undefined) continue
     for (const key of functions.split(' ')) {
       const answer: Answer = (incarnation, ...given: unknown[]) => {
-        throw refusal(
-          incarnation,
-          nameOf(where, key),
-          typeof because === 'string' ? because : because(...given),
-        )
+        const reason = typeof because === 'string' ? because : because(...given)
+        // A package that needs one of these to load can still be imported.
+        throw where === 'child_process' || key === 'dlopen'
+          ? refusalInPackage(incarnation, callingPackage(), nameOf(where, key), reason)
+          : refusal(incarnation, nameOf(where, key), reason)
       }
       // Without this, `util.promisify(exec)` would call the original function.
       const promising = async (): Promise<unknown> => answer.call(undefined, current()!)

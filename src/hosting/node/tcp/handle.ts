@@ -85,10 +85,16 @@ export class SocketHandle implements User {
     return this.connection?.waiting ?? 0
   }
 
-  connect(request: Request, address: string, port: number): number {
+  /** Without a port, the address is the path of a local socket. No program can listen at one. */
+  connect(request: Request, address: string, port?: number): number {
     if (this.connection !== undefined) return errnoOf('EISCONN')
     const { incarnation } = this
     this.connecting = request
+    if (port === undefined) {
+      // Names in the abstract namespace of Linux are no files.
+      incarnation.loop.add('poll', () => this.failed(address.startsWith('\0') ? 'ECONNREFUSED' : 'ENOENT'))
+      return 0
+    }
     const to = incarnation.addresses.nodeAt(address)
     if (to === undefined) {
       incarnation.record.unknownHosts.add(address)

@@ -73,12 +73,6 @@ export function prepare(
   socket: Socket,
   options: net.NetConnectOpts,
 ): net.NetConnectOpts {
-  if ('path' in options && typeof options.path === 'string')
-    throw refusal(
-      incarnation,
-      'net.connect',
-      `${options.path} is a local socket, and a simulation has ports only`,
-    )
   if (socket.destroyed || socket._handle === null) {
     socket._undestroy()
     new SocketHandle(incarnation).belongTo(socket)

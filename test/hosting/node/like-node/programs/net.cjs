@@ -199,6 +199,13 @@ cases({
       SocketAddress: () => new net.SocketAddress({ address: '1.2.3.4', port: 5 }).family,
       autoSelectFamily: () => net.getDefaultAutoSelectFamily(),
     }),
+  async 'a local socket that does not exist'() {
+    const client = watched('client', net.connect('/no/such.sock'))
+    client.on('error', () => {})
+    await closed(client)
+    const [error] = await once(require('node:http').get({ socketPath: '/no/such.sock' }), 'error')
+    console.log(error.message)
+  },
   async 'a local socket'() {
     const path = require('node:path').join(require('node:os').tmpdir(), 'like-node.sock')
     const server = net.createServer((socket) => socket.end('local'))
