@@ -1,7 +1,7 @@
 import { basename, extname, join, resolve } from 'node:path'
 import { parse, quote } from 'shell-quote'
 import { type Call, callTo, type Command, deeper, type Shell } from './call.js'
-import { commandFile, fileAt, nestFile } from './entry.js'
+import { commandFile, fileAt, nestFile, prismaSeed, standaloneServer } from './entry.js'
 import { firstFile, isFolder, packageIn, readText } from './files.js'
 import { isAmong, type Listing } from './rules.js'
 import { callsOfRunner, RUNNERS } from './runners.js'
@@ -49,6 +49,13 @@ export const COMMANDS: readonly (Listing & { readonly calls: (command: Command) 
       rest.includes('--') ? follow(rest.slice(rest.indexOf('--') + 1), shell) : [],
   },
   {
+    name: 'secret-manager',
+    reason: 'These commands fetch variables from a service, and then run what follows --.',
+    list: 'doppler infisical op',
+    calls: ({ rest, shell }) =>
+      rest.includes('--') ? follow(rest.slice(rest.indexOf('--') + 1), shell) : [],
+  },
+  {
     name: 'shell',
     reason: 'A shell runs the line after -c, or a file.',
     list: 'sh bash ash dash zsh',
@@ -84,12 +91,27 @@ export const COMMANDS: readonly (Listing & { readonly calls: (command: Command) 
   },
   {
     name: 'next-start',
-    reason: 'The server for development compiles in other processes.',
+    reason: 'The server for development compiles in other processes. A standalone build has its own server.',
     list: 'next',
+    calls(command) {
+      const { folder } = command.shell
+      const standalone = standaloneServer(folder)
+      if (command.rest[0] === 'build') return []
+      return [
+        standalone
+          ? callTo(command, standalone, [])
+          : callTo(command, commandFile(folder, 'next'), ['start']),
+      ]
+    },
+  },
+  {
+    name: 'prisma-seed',
+    reason: '`prisma db seed` starts the command that the project has configured.',
+    list: 'prisma',
     calls: (command) =>
-      command.rest[0] === 'build'
-        ? []
-        : [callTo(command, commandFile(command.shell.folder, 'next'), ['start'])],
+      command.rest.slice(0, 2).join(' ') === 'db seed'
+        ? callsOf(prismaSeed(command.shell.folder), deeper(command.shell, 'seed'))
+        : [callTo(command, commandFile(command.shell.folder, 'prisma'))],
   },
   {
     name: 'fastify-without-watch',

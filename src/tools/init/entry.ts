@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
-import { fieldsOf, isFile, packageIn, settingsIn, stringsIn, readText } from './files.js'
+import { fieldsOf, firstFile, isFile, packageIn, settingsIn, stringsIn, readText } from './files.js'
 
 const ENDINGS = ['', '.js', '.ts', '.mjs', '.cjs', '.mts', '.cts', '/index.js', '/index.ts']
 
@@ -75,4 +75,22 @@ export function nestFile(folder: string, app: string | undefined): string | unde
 export function pm2File(folder: string, file: string): string | undefined {
   const script = /\bscript["']?\s*:\s*["']?([^\s"',]+)/.exec(readText(file))?.[1]
   return script === undefined ? undefined : fileAt(folder, script)
+}
+
+/** Returns the server of a standalone build of Next.js. In a monorepo, the build repeats the path of the package. */
+export function standaloneServer(folder: string): string | undefined {
+  const parts = folder.split(sep)
+  const inner = [0, 1, 2, 3].map((depth) => parts.slice(parts.length - depth))
+  return firstFile(
+    folder,
+    inner.map((path) => join('.next/standalone', ...path, 'server.js')),
+  )
+}
+
+/** Returns the command of `prisma db seed`; an empty one if there is none. The configuration is not run. */
+export function prismaSeed(folder: string): string {
+  const names = ['prisma.config', '.config/prisma'].flatMap((name) => ENDINGS.map((ending) => name + ending))
+  const config = firstFile(folder, names)
+  const configured = config && /^(?!\s*\/\/).*?\bseed\s*:\s*(['"`])(.*)\1/m.exec(readText(config))?.[2]
+  return configured ?? stringsIn(fieldsOf(settingsIn(join(folder, 'package.json')).prisma).seed)[0] ?? ''
 }

@@ -84,15 +84,11 @@ export function packageIn(folder: string): Package {
   const json = isFile(file) ? objectIn(file) : {}
   const scripts = Object.entries(fieldsOf(json.scripts)).filter(([, text]) => typeof text === 'string')
   const dependencies = Object.keys({ ...fieldsOf(json.dependencies), ...fieldsOf(json.optionalDependencies) })
-  const [seed] = stringsIn(fieldsOf(json.prisma).seed)
   return {
     folder,
     name: stringsIn(json.name)[0],
     main: stringsIn(json.main)[0],
-    scripts: new Map([...(seed === undefined ? [] : [['prisma:seed', seed]]), ...scripts] as [
-      string,
-      string,
-    ][]),
+    scripts: new Map(scripts as [string, string][]),
     dependencies,
     installed: [...dependencies, ...Object.keys(fieldsOf(json.devDependencies))],
     workspaces: stringsIn(

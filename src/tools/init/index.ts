@@ -11,6 +11,7 @@ export {
 export { nameOf } from './files.js'
 export { extensionsIn } from './kinds.js'
 export { type Project, projectIn } from './project.js'
+export { afterFailedStep, withMissingVariables } from './repairs.js'
 export { RequestFinder } from './requests.js'
 export { scenarioText, serversOf, type Step, type System, type Visits } from './scenario-text.js'
 export { type Survey, survey, unvisited } from './survey.js'

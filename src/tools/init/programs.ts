@@ -9,7 +9,7 @@ import { isFile, isFolder, nameOf, namesIn, type Package, packageIn, readText } 
 import { hasClient, type Kind } from './kinds.js'
 import { collected, type Decision, hasWord, isAmong, type Listing, listOf, wordsIn } from './rules.js'
 import { hostName, imageName, kindOfService } from './servers.js'
-import { isNative, isStep } from './set-up.js'
+import { isNative, isNoService, isStep } from './steps.js'
 
 /** A program of the project, and how it is started. */
 export interface Start {
@@ -17,6 +17,8 @@ export interface Start {
   readonly call: Call
   /** The commands that run before it. */
   readonly before: readonly Call[]
+  /** The commands that follow it on its line. */
+  readonly after?: readonly Call[]
   readonly service?: Service
   readonly image?: Image
 }
@@ -59,20 +61,6 @@ export const START_LINES: readonly Decision<Package & { readonly image: Image },
   },
 ]
 
-/** Commands that are not the program of a package. */
-export const NO_SERVICE: readonly Listing[] = [
-  {
-    name: 'tool-for-pages',
-    reason: 'These tools serve code that runs in a browser or on a phone.',
-    list: 'react-scripts craco ng vue-cli-service webpack-dev-server parcel expo react-native gatsby docusaurus storybook serve http-server',
-  },
-  {
-    name: 'tool-for-packages',
-    reason: 'These tools start other packages, or tests.',
-    list: 'turbo lerna nx jest mocha vitest',
-  },
-]
-
 export const OF_SERVICE: readonly Listing[] = [
   {
     name: 'library-of-service',
@@ -97,7 +85,6 @@ export const UNSUPPORTED: readonly Listing[] = [
   },
 ]
 
-const isNoService = ({ text }: Call): boolean => isAmong(text.split(' ')[0], listOf(NO_SERVICE))
 const serves = ({ dependencies }: Package): boolean =>
   dependencies.some((name) => isAmong(name, listOf(OF_SERVICE)))
 
@@ -267,10 +254,10 @@ const isFrontEnd = (own: Package, kinds: readonly Kind[]): boolean =>
   !kinds.some((kind) => hasClient(kind, own.dependencies))
 
 /** Returns the last program among the commands of a line. */
-function startIn(calls: readonly Call[]): Pick<Start, 'call' | 'before'> | undefined {
+function startIn(calls: readonly Call[]): Pick<Start, 'call' | 'before' | 'after'> | undefined {
   const isProgram = (call: Call): boolean => call.file !== undefined && !isNoService(call) && !isNative(call)
   const at = calls.findLastIndex(isProgram)
   return at === -1 || calls.slice(at + 1).some((call) => !isNoService(call) && isStep(calls[at]))
     ? undefined
-    : { call: calls[at], before: calls.slice(0, at) }
+    : { call: calls[at], before: calls.slice(0, at), after: calls.slice(at + 1) }
 }

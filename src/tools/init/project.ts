@@ -1,18 +1,19 @@
-import { basename, join, posix, resolve } from 'node:path'
+import { basename, dirname, join, posix, relative, resolve, sep } from 'node:path'
 import { InputError } from '../../engine/input/index.js'
 import type { Call } from './call.js'
 import { type ExportedServer, forwardTo, type Requested } from './companion.js'
 import { composeFilesIn, servicesIn } from './compose.js'
-import { installedAt } from './entry.js'
+import { installedAt, standaloneServer } from './entry.js'
 import { PLACEHOLDER, type Variables } from './env-files.js'
-import { isFile, nameOf, packageIn, type Sources, sourcesIn } from './files.js'
+import { firstFile, isFile, isFolder, nameOf, packageIn, readText, type Sources, sourcesIn } from './files.js'
 import { kindsWith } from './kinds.js'
+import { dependenciesOf } from './products.js'
 import { packagesIn, type Start, Starts } from './programs.js'
 import { collected, type Decision, isAmong } from './rules.js'
 import type { Declared, Step, System } from './scenario-text.js'
 import { companionOf } from './server-options.js'
 import { hostName, nodeFor, serversFor, type User } from './servers.js'
-import { preparationOf } from './set-up.js'
+import { leftOut, preparationOf } from './set-up.js'
 import { type Given, VariableFiles } from './variable-files.js'
 import type { Setting } from './variable-owners.js'
 import { variablesRead } from './variables-read.js'
@@ -84,12 +85,11 @@ export async function projectIn(
   const sources = new Map(
     [...new Set(starts.map(({ call }) => call.folder))].map((folder) => [folder, sourcesIn(folder)]),
   )
-  const found = starts.map((start) => ({
-    ...start,
-    ...envFiles.of(start),
-    dependencies: packageIn(start.call.folder).installed,
-    sources: sources.get(start.call.folder)!,
-  }))
+  const found = starts.map((start) => {
+    const given = envFiles.of(start)
+    const dependencies = dependenciesOf(start.call, given.variables, kinds)
+    return { ...start, ...given, dependencies, sources: sources.get(start.call.folder)! }
+  })
   const servers = serversFor(kinds, services, found)
   const taken = new Set(servers.map(({ name }) => name))
   const all = found.map((one): Program => {
@@ -111,7 +111,11 @@ export async function projectIn(
           before,
         )
       : undefined
-    notes.push(...(preparation?.notes ?? []))
+    // Programs of one package share its steps.
+    const unshared = before.filter(
+      ({ text }) => !all.slice(0, i).some((other) => other.before.some((one) => one.text === text)),
+    )
+    notes.push(...(preparation?.notes ?? leftOut(unshared)), ...leftOut(program.after ?? []))
     sql.push(...(preparation?.sql ?? []))
     const env = environmentOf(program, all, { kinds, servers })
     const read = [...variablesRead(own)].filter(
@@ -125,6 +129,7 @@ export async function projectIn(
     if (guessed.length > 0) notes.push(`${program.name} has placeholders for ${guessed.join(', ')}`)
     const setUp = (preparation?.steps ?? []).map((step): Step => ({
       ...commandOf(step),
+      isOptional: !preparation!.migrations.some(({ text }) => text === step.text),
       ...(step.folder !== call.folder && { cwd: step.folder }),
       ...(step.env.size > 0 && {
         env: Object.fromEntries(
@@ -202,7 +207,14 @@ function environmentOf(
   )
   // A developer's shell has no NODE_ENV, which most programs take as development.
   const mode = hidden.has('NODE_ENV') || isNext(call) ? [] : [['NODE_ENV', 'development'] as const]
-  return new Map([...mode, ...own])
+  return new Map([...mode, ...hoistedFor(call.folder), ...own])
+}
+
+/** Returns the NODE_PATH with which the commands that pnpm installs find the dependencies of other packages. */
+function hoistedFor(folder: string, above = folder): (readonly [string, string])[] {
+  const hoisted = join(above, 'node_modules/.pnpm/node_modules')
+  if (isFolder(hoisted)) return [['NODE_PATH', relative(folder, hoisted).replaceAll(sep, '/')]]
+  return dirname(above) === above ? [] : hoistedFor(folder, dirname(above))
 }
 
 const isNext = ({ text }: Pick<Call, 'text'>): boolean => text.split(' ')[0] === 'next'
@@ -251,11 +263,28 @@ function missingFor({ name, call: { folder, text } }: Program): string[] {
   const listed = `${missing.slice(0, 3).join(', ')}${missing.length > 3 ? ' and others' : ''}`
   return [
     ...(missing.length > 0 ? [`${name} needs packages that are not installed: ${listed}`] : []),
-    ...(isNext({ text }) && !isFile(join(folder, '.next/BUILD_ID'))
-      ? [`${name} needs a build: run npx next build`]
-      : []),
-    ...(isNext({ text }) && isFile(join(folder, 'next.config.ts'))
-      ? ['Next.js compiles next.config.ts with native code: convert it to next.config.mjs']
+    ...(isNext({ text }) ? missingForNext(name, folder) : []),
+  ]
+}
+
+function missingForNext(name: string, folder: string): string[] {
+  if (standaloneServer(folder) !== undefined) return []
+  const config = firstFile(
+    folder,
+    ['js', 'mjs', 'ts'].map((ending) => `next.config.${ending}`),
+  )
+  if (
+    [config, firstFile(folder, ['Dockerfile'])].some((file) => file && /\bstandalone\b/.test(readText(file)))
+  )
+    return [
+      `${name} needs its standalone build: run npx next build with output: 'standalone', and init again`,
+    ]
+  return [
+    ...(isFile(join(folder, '.next/BUILD_ID')) ? [] : [`${name} needs a build: run npx next build`]),
+    ...(config?.endsWith('.ts')
+      ? [
+          "Next.js compiles next.config.ts with native code: convert it to next.config.mjs, or build with output: 'standalone'",
+        ]
       : []),
   ]
 }

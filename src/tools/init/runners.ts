@@ -1,4 +1,4 @@
-import { extname, join, resolve } from 'node:path'
+import { basename, dirname, extname, join, resolve } from 'node:path'
 import { quote } from 'shell-quote'
 import { type Call, callTo, type Command, deeper } from './call.js'
 import { fileAt, moduleFile, pm2File } from './entry.js'
@@ -52,6 +52,20 @@ export const DETOURS: readonly Decision<Run, Call[]>[] = [
       return exec === undefined
         ? undefined
         : line(`${exec} ${quote([...stringsIn(path), ...args])}`, deeper(shell, name))
+    },
+  },
+  {
+    name: 'adonis-ace',
+    reason:
+      'The file ace.js of AdonisJS only adds a compiler, and `ace serve` starts the server in another process.',
+    decide(run) {
+      const { path = '', args, shell } = run
+      const file = fileAt(
+        shell.folder,
+        join(dirname(path), args[0] === 'serve' ? 'bin/server' : 'bin/console'),
+      )
+      if (!isAmong(basename(path), 'ace ace.js') || file === undefined) return undefined
+      return args[0] === 'build' ? [] : [callTo(run, file, args[0] === 'serve' ? [] : args)]
     },
   },
   {

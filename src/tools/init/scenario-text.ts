@@ -14,10 +14,12 @@ export interface Step {
   readonly env?: Env
   /** Whether it appears only in a comment. */
   readonly isDisabled?: boolean
+  /** Whether the program may work without it, as without seed data. */
+  readonly isOptional?: boolean
 }
 
 /** A program of a scenario. */
-export interface Declared extends Omit<Step, 'isDisabled'> {
+export interface Declared extends Omit<Step, 'isDisabled' | 'isOptional'> {
   readonly envFile?: string
   readonly files?: Env
   readonly forward?: System['forward']
@@ -61,7 +63,7 @@ interface Parts extends System, Visits {
 export function serversOf({ programs: own, companions, env, forward }: System, mayFail = false): Servers {
   const enabled = Object.entries(own).map(([name, { setUp = [], ...program }]) => [
     name,
-    { ...program, setUp: setUp.filter(({ isDisabled }) => isDisabled !== true) },
+    { ...program, setUp: setUp.filter(({ isDisabled }) => isDisabled !== true).map(withoutMarks) },
   ])
   return programs(
     Object.fromEntries([...enabled, ...companions.map(({ name, create }) => [name, create()])]) as Record<
@@ -79,7 +81,8 @@ export function serversOf({ programs: own, companions, env, forward }: System, m
  */
 export function scenarioText(parts: Parts, fromScenario: (file: string) => string): string {
   const { command, name, env, forward, atLocalhost, requests, duration, notes, expected, companions } = parts
-  const written = ({ isDisabled, ...program }: Declared & Step): unknown => {
+  const written = (given: Declared & Step): unknown => {
+    const program: Declared = withoutMarks(given)
     const { file, cwd, envFile, preload, setUp } = program
     const fields = withoutEmpty({
       ...program,
@@ -90,7 +93,7 @@ export function scenarioText(parts: Parts, fromScenario: (file: string) => strin
       ...(setUp && { setUp: setUp.map(written) }),
     })
     const value = Object.keys(fields).length === 1 ? fields.file : fields
-    return isDisabled === true ? new Written(comment(code(value, 0, Infinity))) : value
+    return given.isDisabled === true ? new Written(comment(code(value, 0, Infinity))) : value
   }
   const servers = [
     ...Object.entries(parts.programs).map(
@@ -128,6 +131,8 @@ ${clients}  faults: nemesis(),
 })
 `
 }
+
+const withoutMarks = ({ isDisabled: _disabled, isOptional: _optional, ...step }: Step): Step => step
 
 const withoutEmpty = (fields: object): Readonly<Record<string, unknown>> =>
   Object.fromEntries(

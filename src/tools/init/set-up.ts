@@ -1,109 +1,23 @@
-import { basename, dirname, join } from 'node:path'
-import type { Call, Shell } from './call.js'
+import { basename, dirname, join, relative } from 'node:path'
+import type { Call } from './call.js'
 import { callsOf } from './commands.js'
 import { installedAt } from './entry.js'
-import { isFile, matchesIn, type Package, type Sources } from './files.js'
+import { isFile, matchesIn, nameOf, settingsIn, type Sources } from './files.js'
 import { isDatabase, isSql, type Kind } from './kinds.js'
-import {
-  decided,
-  type Decision,
-  hasWord,
-  isAmong,
-  type Listing,
-  listOf,
-  type Rule,
-  wordsIn,
-} from './rules.js'
+import { decided, type Decision, hasWord, isAmong, type Listing, listOf, wordsIn } from './rules.js'
 import type { Found } from './servers.js'
+import { isNative, isOtherWork, isRunnable, isStep, MIGRATES, OTHER_WORK, says, SEEDS } from './steps.js'
+import { type Folder, UNSCRIPTED_SEEDS, USUAL_COMMANDS, usualCalls } from './usual-steps.js'
 
 /** How the database of a program gets its tables and its first rows. */
 export interface Preparation {
   readonly steps: readonly Call[]
+  /** The steps that create the tables. The program may well work without the others. */
+  readonly migrations: readonly Call[]
   /** Files and folders with SQL. */
   readonly sql: readonly string[]
   readonly notes: readonly string[]
 }
-
-export const MIGRATES: readonly Listing[] = [
-  {
-    name: 'migrates',
-    reason: 'Most scripts that create tables are named after migrations.',
-    list: 'migrate migrates migration migrations migrator dbmigrate',
-  },
-  {
-    name: 'creates-tables',
-    reason: 'Projects without migrations create their tables in one step.',
-    list: 'schema-sync db-init db-push db-sync db-deploy db-up db-update db-upgrade init-db initdb setup-db setupdb',
-  },
-]
-export const SEEDS: readonly Listing[] = [
-  {
-    name: 'seeds',
-    reason: 'Routes need the first rows, such as roles.',
-    list: 'seed seeds seeder seeders seeding seeddb seeddata',
-  },
-]
-/** Words of scripts and arguments that rule them out. */
-export const OTHER_WORK: readonly Listing[] = [
-  {
-    name: 'writes-migrations',
-    reason: 'These commands write a new file.',
-    list: 'generate gen create make new add',
-  },
-  {
-    name: 'undoes-migrations',
-    reason: 'These commands remove tables or rows.',
-    list: 'revert rollback undo down reset refresh fresh redo drop clean clear destroy delete',
-  },
-  {
-    name: 'leaves-database',
-    reason: 'These commands only show migrations, or use the database for tests.',
-    list: 'status show list check test e2e studio unlock',
-  },
-]
-export const NATIVE: readonly Listing[] = [
-  {
-    name: 'native-migrator',
-    reason: 'These tools start native programs. Their migrations are plain SQL.',
-    list: 'prisma drizzle-kit dbmate flyway goose psql mysql mariadb supabase',
-  },
-]
-
-/** Commands for projects that have a tool and a file of it, but no script. */
-export const USUAL_COMMANDS: readonly (Rule & {
-  readonly tool: string
-  readonly word: string
-  readonly command: string
-})[] = [
-  {
-    name: 'knex-without-script',
-    reason: 'knex finds its migrations by its knexfile.',
-    tool: 'knex',
-    word: 'knexfile',
-    command: 'knex migrate:latest',
-  },
-  {
-    name: 'sequelize-without-script',
-    reason: 'sequelize-cli finds the folder itself.',
-    tool: 'sequelize-cli',
-    word: 'migrations',
-    command: 'sequelize db:migrate',
-  },
-  {
-    name: 'pg-migrate-without-script',
-    reason: 'node-pg-migrate finds the folder itself.',
-    tool: 'node-pg-migrate',
-    word: 'migrations',
-    command: 'node-pg-migrate up',
-  },
-  {
-    name: 'migrate-mongo-without-script',
-    reason: 'migrate-mongo finds its migrations by its configuration.',
-    tool: 'migrate-mongo',
-    word: 'migrate-mongo-config',
-    command: 'migrate-mongo up',
-  },
-]
 
 interface Script {
   readonly name: string
@@ -186,17 +100,6 @@ export const SCHEMAS: readonly Decision<readonly string[], string>[] = [
   },
 ]
 
-const says = (call: Call, rules: readonly Listing[]): boolean => hasWord(wordsOfCall(call), listOf(rules))
-
-/** Returns whether a command prepares a database. */
-export const isStep = (call: Call): boolean => says(call, MIGRATES) || says(call, SEEDS)
-
-/** Returns the words of a command and of its script's name, unless that script also starts the program. */
-function wordsOfCall({ text, scripts }: Call): string[] {
-  const script = wordsIn(basename(scripts.at(-1)?.split(' ').at(-1) ?? ''))
-  return [...wordsIn(text), ...(hasWord(script, 'start serve server sh') ? [] : script)]
-}
-
 function withDirection(call: Call): Call {
   const tools = call.text.split(' ').map((word) => basename(word, '.js'))
   const needsOne = tools.some((tool) => isAmong(tool, listOf(NEEDS_DIRECTION))) && !call.args.includes('up')
@@ -204,10 +107,7 @@ function withDirection(call: Call): Call {
 }
 
 /** A package, and the servers of the scenario. */
-export interface Site {
-  readonly own: Package
-  readonly sources: Sources
-  readonly shell: Shell
+export interface Site extends Folder {
   readonly kinds: readonly Kind[]
   readonly servers: readonly Found[]
 }
@@ -218,32 +118,94 @@ export interface Site {
  * @param before - the commands that run before the program in its container, or in containers of their own
  */
 export function preparationOf(site: Site, before: readonly Call[]): Preparation {
-  const { own, sources, kinds, servers } = site
-  const given = before.filter(isStep)
-  if (
-    !servers.some(({ kind }) => isDatabase(kind)) &&
-    !own.dependencies.some((name) => hasWord(wordsIn(name), 'sqlite sqlite3'))
-  )
-    return { steps: given.filter(isRunnable), sql: [], notes: [] }
-  const seeds = given.filter((call) => says(call, SEEDS))
-  const choices = [given.filter((call) => !seeds.includes(call)), scripted(site, MIGRATES), usualCalls(site)]
-  const migrations = choices.find((calls) => calls.length > 0) ?? []
-  const calls = [...migrations, ...(seeds.length > 0 ? seeds : scripted(site, SEEDS))].filter(
+  const { own, sources, servers } = site
+  const given = before.filter((call) => isStep(call) || (isRunnable(call) && !runsBeside(call)))
+  const hasDatabase =
+    servers.some(({ kind }) => isDatabase(kind)) ||
+    own.dependencies.some((name) => hasWord(wordsIn(name), 'sqlite sqlite3'))
+  const stated = given.filter((call) => isStep(call) && !says(call, SEEDS))
+  if (!hasDatabase) {
+    const steps = given.filter(isRunnable)
+    return {
+      steps,
+      migrations: stated,
+      sql: [],
+      notes: leftOut(before.filter((call) => !steps.includes(call))),
+    }
+  }
+  const migrations =
+    [stated, scripted(site, MIGRATES), usualCalls(site, USUAL_COMMANDS)].find((calls) => calls.length > 0) ??
+    []
+  const seeds = given.some((call) => says(call, SEEDS)) ? [] : seedsOf(site)
+  const calls = [...(migrations === stated ? [] : migrations), ...given, ...seeds].filter(
     (call, i, all) => all.findIndex(({ text }) => text === call.text) === i,
   )
   const isMigrated = migrations.some(isRunnable) || migratesItself(sources)
+  const sql = servers.some(({ kind }) => isSql(kind)) && !isMigrated ? sqlIn(sources) : []
+  const notes = [
+    ...leftOut(before.filter((call) => !given.includes(call))),
+    ...unusable(site, calls, isMigrated || sql.length > 0),
+    ...(lacksPrismaClient(site) ? ['the Prisma client may be missing: run npx prisma generate'] : []),
+  ]
+  return {
+    steps: calls.filter(isRunnable).map(withDirection),
+    migrations: migrations.map(withDirection),
+    sql,
+    notes,
+  }
+}
+
+const runsBeside = ({ scripts }: Call): boolean => scripts.some((name) => isAmong(name, 'concurrently run-p'))
+
+/** Returns the notes about commands of a program's line that the scenario lacks. */
+export const leftOut = (calls: readonly Call[]): string[] =>
+  calls.map(({ text }) => `"${text}" is left out of the command that starts the program`)
+
+function seedsOf(site: Site): Call[] {
+  const calls = scripted(site, SEEDS)
+  return calls.length > 0 ? calls : (decided(UNSCRIPTED_SEEDS, site) ?? [])
+}
+
+/** The commands that write the SQL for a schema in code. */
+export const WITHOUT_MIGRATIONS: readonly Decision<Site, string>[] = [
+  {
+    name: 'drizzle-without-migrations',
+    reason: 'Projects that use `drizzle-kit push` commit no SQL.',
+    decide: ({ own }) => (own.installed.includes('drizzle-kit') ? 'npx drizzle-kit generate' : undefined),
+  },
+  {
+    name: 'prisma-without-migrations',
+    reason: 'Projects that use `prisma db push` commit no SQL. Version 7 has renamed the option.',
+    decide({ own, sources: { files, prisma } }) {
+      const schema = files.find((file) => file.endsWith('.prisma'))
+      if (schema === undefined || !/postgres|mysql/.test(prisma)) return undefined
+      const installed = installedAt(own.folder, 'prisma')
+      const { version } = settingsIn(installed && join(installed, 'package.json'))
+      const option = Number.parseInt(String(version)) < 7 ? '--to-schema-datamodel' : '--to-schema'
+      return `npx prisma migrate diff --from-empty ${option} ${relative(own.folder, schema)} --script --output schema.sql`
+    },
+  },
+]
+
+/** Returns the notes about steps that cannot run, and about a schema that exists only as code. */
+function unusable(site: Site, calls: readonly Call[], hasSchema: boolean): string[] {
+  const { own, kinds, servers, sources } = site
   const server = servers.find(({ kind }) => isSql(kind))
-  const sql = server !== undefined && !isMigrated ? sqlIn(sources) : []
+  const command = sqlIn(sources).length === 0 ? decided(WITHOUT_MIGRATIONS, site) : undefined
   const remedy = `give ${(server?.kind ?? kinds.find(isSql)!).source.server.definition.name}() a \`schema\``
   const notes = calls
-    .filter((call) => !isRunnable(call) && !(isNative(call) && (isMigrated || sql.length > 0)))
+    .filter((call) => !isRunnable(call) && !(isNative(call) && (hasSchema || command !== undefined)))
     .map((call) =>
       isNative(call)
         ? `"${call.text}" starts a native program, and no SQL migrations were found: ${remedy}`
         : `"${call.text}" is not an installed Node program: install it and add it to \`setUp\`, or ${remedy}`,
     )
-  if (lacksPrismaClient(site)) notes.push('the Prisma client may be missing: run npx prisma generate')
-  return { steps: calls.filter(isRunnable).map(withDirection), sql, notes }
+  return command === undefined
+    ? notes
+    : [
+        `no SQL migrations were found: run "${command}" in the folder "${nameOf(own.folder)}", and init again`,
+        ...notes,
+      ]
 }
 
 /** Returns the commands of the best script with these words. */
@@ -259,26 +221,9 @@ function scripted({ own, shell, kinds, servers }: Site, rules: readonly Listing[
   return lists.find((calls) => calls.some(isRunnable)) ?? lists.find((calls) => calls.length > 0) ?? []
 }
 
-const usualCalls = ({ own, sources, shell }: Site): Call[] =>
-  USUAL_COMMANDS.filter(
-    ({ tool, word }) =>
-      own.installed.includes(tool) &&
-      sources.files.some((file) => hasWord(wordsIn(file.slice(own.folder.length)), word)),
-  ).flatMap(({ command }) => callsOf(command, shell))
-
 const lacksPrismaClient = ({ own, sources }: Site): boolean =>
   sources.prisma.includes('prisma-client-js') &&
   !isFile(join(installedAt(own.folder, '.prisma/client') ?? own.folder, 'schema.prisma'))
-
-/** golang-migrate is called `migrate`, and begins with an option. */
-export const isNative = ({ text }: Call): boolean =>
-  isAmong(text.split(' ')[0], listOf(NATIVE)) || text.startsWith('migrate -')
-
-const isRunnable = (call: Call): boolean => call.file !== undefined && !isNative(call)
-
-/** Options and paths may contain any word. */
-const isOtherWork = (argument: string): boolean =>
-  !/^-|[./]/.test(argument) && hasWord(wordsIn(argument), listOf(OTHER_WORK))
 
 /** Drizzle has a folder for each driver, which is left out. */
 const migratesItself = (sources: Sources): boolean =>

@@ -31,6 +31,8 @@ export interface Survey {
   readonly hasFailed: boolean
   /** The last line of each program that has written any. */
   readonly lastLines: ReadonlyMap<string, string>
+  /** The output of each program that has ended with an error and has opened no port. */
+  readonly complaints: ReadonlyMap<string, string>
 }
 
 /**
@@ -186,6 +188,11 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
     hasActed,
     hasFailed: failures.size > 0,
     lastLines,
+    complaints: new Map(
+      all
+        .filter(([name, record]) => failures.has(name) && record.ports.size === 0)
+        .map(([name, record]) => [name, record.lastOutput().join('\n')]),
+    ),
   }
 }
 

@@ -23,6 +23,14 @@ const scripts = (own: object, ...dependencies: string[]): Files => ({
   'a.js': '',
   'b.js': '',
 })
+/** A package that starts a dependency, which has these clients through a second package. */
+const product = (...clients: string[]): Files => ({
+  ...shop({ start: 'cms start' }, 'cms'),
+  'node_modules/cms/package.json': { bin: 'cli.js', dependencies: { core: '1' } },
+  'node_modules/core/package.json': {
+    optionalDependencies: Object.fromEntries(clients.map((one) => [one, '1'])),
+  },
+})
 const STEP = "setUp: ['a.js']"
 const posting = (schema: object): Files => ({
   'api.json': {
@@ -90,6 +98,7 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
   'package-manager': [{ ...starting('yarn go'), Dockerfile: 'FROM node\nCMD pnpm go' }, RUNS],
   bun: [starting('bun run go'), RUNS],
   'waits-for-server': [starting('./wait-for-it.sh db:5432 -- node run.js'), RUNS],
+  'secret-manager': [starting('doppler run -- node run.js'), RUNS],
   shell: [starting('bash -c "node run.js"'), RUNS],
   'several-commands': [starting('concurrently "tsc -w" npm:go'), RUNS],
   runner: [starting('tsx watch run.js'), RUNS],
@@ -106,6 +115,17 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
   ],
   'node-run': [starting('node --run go'), RUNS],
   'nodemon-exec': [{ ...starting('nodemon'), 'nodemon.json': { exec: 'node run.js' } }, RUNS],
+  'adonis-ace': [
+    { ...starting('node ace serve --hmr'), 'ace.js': '', 'bin/server.ts': '' },
+    "file: 'bin/server.ts'",
+  ],
+  'prisma-seed': [
+    {
+      ...scripts({ seed: 'prisma db seed' }, 'prisma'),
+      'prisma.config.ts': "  migrations: { seed: 'tsx a.js' }",
+    },
+    STEP,
+  ],
   'runner-of-command': [
     scripts({ migrate: 'node node_modules/.bin/knex migrate:up' }, 'knex'),
     'knex/cli.js',
@@ -128,6 +148,45 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
   'migrate-mongo-without-script': [
     { ...shop(START, 'mongodb', 'migrate-mongo'), 'migrate-mongo-config.js': '' },
     "args: ['up']",
+  ],
+  'adonis-without-script': [
+    { ...scripts({}, '@adonisjs/lucid'), 'bin/console.ts': '', 'database/migrations/1.ts': '' },
+    "{ file: 'bin/console.ts', args: ['migration:run', '--force'] }",
+  ],
+  'mikro-orm-without-script': [
+    { ...scripts({}, '@mikro-orm/cli', 'mikro-orm'), 'src/migrations/1.ts': '' },
+    "args: ['migration:up']",
+  ],
+  'knex-seeds': [{ ...scripts({}, 'knex'), 'seeds/1.js': '' }, "args: ['seed:run']"],
+  'sequelize-seeders': [
+    { ...scripts({}, 'sequelize-cli', 'sequelize'), 'seeders/1.js': '' },
+    "args: ['db:seed:all']",
+  ],
+  'adonis-seeders': [
+    { ...scripts({}, '@adonisjs/lucid'), 'bin/console.ts': '', 'database/seeders/1.ts': '' },
+    "args: ['db:seed']",
+  ],
+  'mikro-orm-seeders': [
+    { ...scripts({}, '@mikro-orm/seeder', 'mikro-orm'), 'src/DatabaseSeeder.ts': '' },
+    "args: ['seeder:run']",
+  ],
+  'typeorm-seeders': [{ ...scripts({}, 'typeorm-extension'), 'src/seeds/1.ts': '' }, "args: ['seed:run']"],
+  'seed-of-prisma': [
+    {
+      ...scripts({}),
+      'package.json': { scripts: START, dependencies: { pg: '1' }, prisma: { seed: 'node a.js' } },
+    },
+    STEP,
+  ],
+  'seed-of-tool': [{ ...scripts({}, 'knex'), 'db/seeds/index.js': '' }, "args: ['seed:run']"],
+  'seed-file': [{ ...scripts({}), 'prisma/seed.ts': '' }, "setUp: ['prisma/seed.ts']"],
+  'drizzle-without-migrations': [
+    scripts({ 'db:push': 'drizzle-kit push' }, 'drizzle-kit'),
+    'npx drizzle-kit generate',
+  ],
+  'prisma-without-migrations': [
+    { ...scripts({}), 'prisma/schema.prisma': 'provider = "postgresql"' },
+    '--from-empty --to-schema prisma/schema.prisma',
   ],
   'script-of-other-script': [scripts({ 'pre:seed': 'node b.js', 'seed:rows': 'node a.js' }), STEP],
   'script-of-other-database': [
@@ -159,6 +218,12 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
     { ...withEnv('REDIS_HOST=localhost', 'ioredis'), ...compose('db: { image: postgres }') },
     'redis: redis()',
   ],
+  'dialect-of-product': [
+    { ...product('pg', 'mysql2'), '.env.example': 'DB_CLIENT=mysql2' },
+    'mysql: mysql()',
+  ],
+  'address-for-dependency': [{ ...product('nodemailer'), '.env.example': 'SMTP_HOST=a' }, 'mail: mailbox()'],
+  'only-database-of-product': [product('pg'), 'postgres: postgres()'],
   'client-alone': [shop(START, 'kafkajs'), 'kafka: kafka()'],
 
   // Variables

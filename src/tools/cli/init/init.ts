@@ -2,6 +2,7 @@ import { existsSync, lstatSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { InputError, shown } from '../../../engine/input/index.js'
 import {
+  afterFailedStep,
   type ExportedServer,
   extensionsIn,
   nameOf,
@@ -16,6 +17,7 @@ import {
   type System,
   unvisited,
   type Visits,
+  withMissingVariables,
 } from '../../init/index.js'
 import { isInputError } from '../bad-input.js'
 import { Exit } from '../exit-code.js'
@@ -158,14 +160,14 @@ async function tried(project: Project): Promise<Draft> {
     found = await survey(Object.keys(project.programs), serversOf(project, true), finder.visit)
   } catch (error) {
     if (!isInputError(error)) throw error
-    const shorter = withoutFailedStep(project, error as InputError)
+    const shorter = afterFailedStep(project, error as InputError)
     // The smoke test shows any other error again, and the user can correct the scenario.
     return shorter === undefined
       ? { ...project, ...guessedVisits(project), notes: project.notes }
       : tried(shorter)
   }
-  const linked = withForwards(project, found)
-  if (linked !== undefined) return tried(linked)
+  const changed = withMissingVariables(project, found.complaints) ?? withForwards(project, found)
+  if (changed !== undefined) return tried(changed)
   const { ports, allPorts, atLocalhost, readyAt, hasFailed } = found
   const isDown = hasFailed && [...allPorts.values()].every(({ size }) => size === 0)
   const successful = [...finder.found.values()].flat()
@@ -197,21 +199,6 @@ async function tried(project: Project): Promise<Draft> {
   }
 }
 
-/** Comments out the set-up step that an error names, and those after it. Returns undefined for other errors. */
-function withoutFailedStep(project: Project, { field, message }: InputError): Project | undefined {
-  const [, name, index] = /^programs\.(.*)\.setUp\[(\d+)\]$/.exec(field) ?? []
-  if (name === undefined) return undefined
-  const setUp = project.programs[name].setUp!.map((step, i) =>
-    i >= Number(index) ? { ...step, isDisabled: true } : step,
-  )
-  const note = `a step of \`setUp\` is commented out: ${message.replace(/^\S+ /, '').replaceAll(`${process.cwd()}/`, '')}`
-  return {
-    ...project,
-    programs: { ...project.programs, [name]: { ...project.programs[name], setUp } },
-    notes: [...project.notes, note],
-  }
-}
-
 /** Lets programs reach each other at the addresses of `localhost` that their code or variables contain. Returns undefined if nothing changes. */
 function withForwards(project: Project, { allPorts }: Survey): Project | undefined {
   const changed = Object.entries(project.programs).flatMap(([name, program]) => {
@@ -236,7 +223,9 @@ async function smokeTest(
   file: string,
   { programs }: System,
 ): Promise<{ lines: string[]; json: object; exit: Exit }> {
-  const lacksStep = Object.values(programs).some(({ setUp }) => setUp?.some(({ isDisabled }) => isDisabled))
+  const lacksStep = Object.values(programs).some(({ setUp }) =>
+    setUp?.some(({ isDisabled, isOptional }) => isDisabled && !isOptional),
+  )
   const job = await prepare(resolve(file), { strategy: 'portfolio', out: FAILURES, shrink: false })
   const result = (await keepSmokeTest(job))!
   const next = `npx seedbed run ${quoted(file)}`
