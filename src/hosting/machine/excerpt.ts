@@ -16,7 +16,9 @@ const isFrame = (line: string): boolean => /^\s+at \S/.test(line)
 
 /** Returns the part of a program's output that explains its failure: the first and the last error with their surroundings, and the end. */
 export function excerptOf(output: readonly string[]): string[] {
-  const lines = folded(withShortStacks(output.map((line) => stripVTControlCharacters(line).trimEnd())))
+  const lines = folded(
+    unwrapped(withShortStacks(output.map((line) => stripVTControlCharacters(line).trimEnd()))),
+  )
   if (lines.length <= SHORT) return lines
   // Indented lines continue an error, as the fields of an object do.
   const errors = lines.flatMap((line, i) => (ERROR.test(line) && !/^\s/.test(line) ? [i] : []))
@@ -34,6 +36,16 @@ function withShortStacks(lines: readonly string[]): string[] {
     frames = isFrame(line) ? frames + 1 : 0
     return line !== '' && frames <= FRAMES
   })
+}
+
+/** Joins three or more lines of one word each. A printer that finds no terminal may break its text after every word. */
+function unwrapped(lines: readonly string[]): string[] {
+  const isWord = (line: string): boolean => /^\S{1,40}$/.test(line) && /[\p{L}\d]/u.test(line)
+  const runs: string[][] = []
+  lines.forEach((line, i) =>
+    i > 0 && isWord(line) && isWord(lines[i - 1]) ? runs.at(-1)!.push(line) : runs.push([line]),
+  )
+  return runs.flatMap((run) => (run.length < 3 ? run : run.join(' ')))
 }
 
 /** Returns each line once, at its last position. Lines that differ only in numbers, such as times, count as equal. */

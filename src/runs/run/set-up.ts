@@ -144,7 +144,10 @@ class SetUpRun implements WorldListener {
     const failure = (what: string): InputError => {
       const lines = recordOf(node)?.lastOutput() ?? []
       const output = lines.length === 0 ? [] : ['last output:', ...lines.map((line) => `  ${line}`)]
-      return new InputError(step.field, [`the set-up step ${step.command} ${what}`, ...output].join('\n'))
+      const refused = recordOf(node)?.refused
+      const call = refused === undefined ? [] : [`it has made a call that is not simulated: ${refused}`]
+      const head = `the set-up step ${step.command} ${what}`
+      return new InputError(step.field, [head, ...output, ...call].join('\n'))
     }
     this.step = step
     // An error shows the output of this step only.

@@ -40,6 +40,14 @@ export const PATHS: readonly Decision<Search, readonly string[]>[] = [
     decide: ({ ends }) => ends,
   },
   {
+    name: 'path-without-slash',
+    reason: "AdonisJS writes router.get('items', handler), and router.resource('items', controller).",
+    decide: ({ sources, method }) =>
+      matchesIn(sources, /\b(?:router|Route)\s*\.(get|post|resource)\(\s*['"`](\w[^'"`]*)['"`]\s*,/g).flatMap(
+        ([, word, path]) => (word === 'resource' || word === method.toLowerCase() ? pathOf(path) : []),
+      ),
+  },
+  {
     name: 'path-of-router',
     reason: 'A router often answers at the path where it is mounted.',
     decide: ({ mounts }) => mounts,

@@ -4,6 +4,8 @@ import { pathToFileURL } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
+import { excerptOf } from '../../../src/hosting/machine/excerpt.js'
+import { originOf } from '../../../src/hosting/node/waits/source-maps.js'
 import { exportsOf, type Files, outcomeOf, project } from './modules-project.js'
 
 it.each(['main.mjs', 'main.ts'])(
@@ -129,3 +131,34 @@ it(
     expect(exported).toEqual({ fields: 'number', line: '8' })
   },
 )
+
+it.each([
+  { sources: ['../../app/%5Bid%5D.ts'], mappings: 'AAEA' },
+  { sources: ['webpack://@shop/web/./app/[id].ts?1234'], mappings: 'AAEA' },
+  {
+    sources: [],
+    sections: [
+      {
+        offset: { line: 0, column: 0 },
+        map: { sources: ['turbopack:///[project]/app/[id].ts'], mappings: 'AAEA' },
+      },
+    ],
+  },
+])('finds the source line of a chunk of the standalone server of Next.js: %j', (map) => {
+  const chunk = '.next/standalone/apps/web/.next/server/a.js'
+  const folder = project({
+    [chunk]: 'query()\n//# sourceMappingURL=a.js.map',
+    '.next/server/a.js.map': JSON.stringify({ version: 3, ...map }),
+    'app/[id].ts': '',
+  })
+  expect(originOf(join(folder, chunk), 1, 1)).toEqual([join(folder, 'app/[id].ts'), 3])
+})
+
+it('joins an error that a program has printed with one word in each line', () => {
+  const output = ['EnvError:', ...'Validation failed for one or more'.split(' '), '  - APP_KEY', 'bye']
+  expect(excerptOf([...output, ...output])).toEqual([
+    'EnvError: Validation failed for one or more (repeated)',
+    '  - APP_KEY',
+    'bye (repeated)',
+  ])
+})

@@ -285,6 +285,7 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
   'verb-with-object': [code("app.get('/flushall')"), 'not', '/flushall'],
   'path-of-controller': [code("@Controller('cats') class A { @Get('all') a() {} }"), 'GET /cats/all '],
   'path-of-handler': [code("request.url === '/items'"), 'GET /items '],
+  'path-without-slash': [code("router.get('items', list)"), 'GET /items '],
   'path-of-router': [code("app.use('/items', items)"), 'GET /items '],
   'path-of-file': [{ 'app/api/items/route.ts': '' }, 'GET /api/items '],
   'prefix-of-variable': [
