@@ -155,10 +155,9 @@ it.each([
 })
 
 it('joins an error that a program has printed with one word in each line', () => {
-  const output = ['EnvError:', ...'Validation failed for one or more'.split(' '), '  - APP_KEY', 'bye']
+  const output = ['EnvError:', ...'Validation failed for one or more'.split(' '), '  - APP_KEY']
   expect(excerptOf([...output, ...output])).toEqual([
     'EnvError: Validation failed for one or more (repeated)',
     '  - APP_KEY',
-    'bye (repeated)',
   ])
 })

@@ -43,7 +43,7 @@ function mapOf(file: string): Mapped | undefined {
       : readFileSync(own, 'utf8')
     const payload = JSON.parse(text) as Payload
     const files = [payload, ...(payload.sections ?? []).map(({ map }) => map)].flatMap(
-      ({ sources = [], sourceRoot = '' }) =>
+      ({ sources = [], sourceRoot = '' }: Partial<SourceMapPayload>) =>
         sources.flatMap((name) => {
           const found = pathsOf(name, own, sourceRoot).find((one) => existsSync(one))
           return found === undefined ? [] : [[name, found] as const]
