@@ -11,7 +11,15 @@ internal._resolveFilename = (id, ...more) => (searched.push(id), original(id, ..
 
 let exports: unknown
 try {
-  exports = { ...((await new Graph(require, (file) => new Error(file)).start(process.argv[2])) as object) }
+  exports = {
+    ...((await new Graph({
+      builtin: require,
+      refuseNative: (file) => new Error(file),
+      inPlaceOf: () => undefined,
+      replaced: {},
+      nodePath: [],
+    }).start(process.argv[2])) as object),
+  }
 } catch (error) {
   exports = (error as { code?: string }).code ?? String(error)
 }

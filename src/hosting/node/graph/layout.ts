@@ -1,5 +1,5 @@
 /** Puts compiled code back on the lines of its source. Stack traces and debuggers then need no source map. */
-import { decode } from '@jridgewell/sourcemap-codec'
+import { decode, encode } from '@jridgewell/sourcemap-codec'
 
 /**
  * The lines that contain code of other lines, such as decorators, which the compiler moves behind their class. Each has three numbers for
@@ -72,6 +72,24 @@ export function inSource(moved: Moved, line: number, column: number): [line: num
   for (let i = tokens.length - 3; i >= 0; i -= 3)
     if (tokens[i] < column) return [tokens[i + 1] + 1, tokens[i + 2] + 1]
   return [line, column]
+}
+
+/**
+ * Returns the mappings from code to the source of an earlier compiler. swc can do this too, but then moves positions into strings.
+ * Positions after `}` are left out: they may be in the text of a template, and the earlier source does not show that.
+ */
+export function composed(code: string, mappings: string, earlier: string): string {
+  const [lines, before] = [code.split('\n'), decode(earlier)]
+  return encode(
+    decode(mappings).map((segments, i) =>
+      segments.flatMap(([at, , line = -1, column = 0]): [number, number, number, number][] => {
+        const found = before[line]?.findLast(([start]) => start <= column)
+        return found === undefined || found.length === 1 || lines[i][at - 1] === '}'
+          ? []
+          : [[at, 0, found[2], found[3]]]
+      }),
+    ),
+  )
 }
 
 function tokensOf(code: string, mappings: string): Token[] {

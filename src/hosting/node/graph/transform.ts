@@ -3,7 +3,7 @@ import process from 'node:process'
 import vm from 'node:vm'
 import type * as Swc from '@swc/core'
 import { withEnumTypes, withoutNullTypes } from './metadata.js'
-import { laidOut, type Moved } from './layout.js'
+import { composed, laidOut, type Moved } from './layout.js'
 import { IMPORT, importsOf, isStatic, namesOf, withImportVariable, withoutSourceImports } from './lexer.js'
 import type { Emitted } from './nest-plugins.js'
 import { isTypeScript } from './packages.js'
@@ -162,7 +162,7 @@ function swc(
     output = transformSync(ignoresNull ? withoutNullTypes(source, language) : source, {
       swcrc: false,
       configFile: false,
-      inputSourceMap: origin?.map ?? false,
+      inputSourceMap: false,
       sourceMaps: true,
       inlineSourcesContent: false,
       isModule: true,
@@ -173,13 +173,15 @@ function swc(
   } catch (error) {
     throw fromCompiler(error, file, shown)
   }
-  const { code, moved } = laidOut(
-    output.code,
-    (JSON.parse(output.map!) as { mappings: string }).mappings,
-    origin?.text ?? source,
-  )
+  const mappings = mappingsIn(output.map!)
+  const { code, moved } =
+    origin === undefined
+      ? laidOut(output.code, mappings, source)
+      : laidOut(output.code, composed(output.code, mappings, mappingsIn(origin.map)), origin.text)
   return { code: withEnumTypes(code), moved }
 }
+
+const mappingsIn = (map: string): string => (JSON.parse(map) as { mappings: string }).mappings
 
 /** The settings of TypeScript files that have no `tsconfig.json`. */
 const DEFAULTS: CompilerOptions = {
