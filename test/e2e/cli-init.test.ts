@@ -135,3 +135,14 @@ it('adds the servers of --with, and refuses a file that does not exist', async (
   const { code, stderr } = await seedbed(['init', '--no-run', '--with', 'postgres=none.sql'], cwd)
   expect([code, stderr]).toEqual([2, 'seedbed: --with: none.sql does not exist\n'])
 })
+
+it('invents a variable without which the program ends at once, and works without a seed script that fails', async () => {
+  const cwd = project({
+    'package.json': JSON.stringify({ name: 'shop', scripts: { start: 'node seed.cjs && node server.cjs' } }),
+    'seed.cjs': "console.log('no photos'); process.exit(1)",
+    'server.cjs': `if (!process.env.UI_URL) throw new Error('UI_URL is not set')\n${server.replace("readFileSync('items.json')", "'[]'")}`,
+  })
+  const { code, stdout } = await seedbed(['init'], cwd)
+  expect(stdout).toMatch(/no photos[^]*failed without UI_URL[^]*works without faults/)
+  expect(code).toBe(0)
+})

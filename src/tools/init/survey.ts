@@ -79,6 +79,7 @@ const FEW_STARTS = 2
  */
 export async function survey(names: readonly string[], servers: Servers, visit?: Visit): Promise<Survey> {
   const records = new Map<string, ProgramRecord>()
+  const failed = new Map<string, ProgramRecord>()
   const finished = new Set<string>()
   const contacted = new Set<string>()
   const callers = new Set<string>()
@@ -108,9 +109,11 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
     fairPhase: PATIENCE + (visit === undefined ? 0 : VISITS),
     monitor: (view) => ({
       kinds: ['seedbed/ended'],
-      noted({ id }, _kind, { reason }: { readonly reason: string }) {
+      noted({ id, process }: NodeView<Hosted>, _kind, { reason }: { readonly reason: string }) {
         if (reason === 'exit with code 0') finished.add(id)
         else failures.set(id, (failures.get(id) ?? 0) + 1)
+        // A program that ends in its first event is never seen running.
+        if (process !== null && failures.has(id) && names.includes(id)) failed.set(id, process.record)
         return undefined
       },
       changed({ id, process }: NodeView<Hosted>) {
@@ -189,8 +192,8 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
     hasFailed: failures.size > 0,
     lastLines,
     complaints: new Map(
-      all
-        .filter(([name, record]) => failures.has(name) && record.ports.size === 0)
+      [...failed]
+        .filter(([, record]) => record.ports.size === 0)
         .map(([name, record]) => [name, record.lastOutput().join('\n')]),
     ),
   }
