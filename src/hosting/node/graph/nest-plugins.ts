@@ -9,15 +9,10 @@ import type * as Ts from 'typescript'
 import { reportUse } from '../../machine/used-files.js'
 import { hashOf } from './cache.js'
 import { isInstalled, packageOf, sourceOf } from './packages.js'
+import type { Emitted } from './transform.js'
 
 // The original function, because the loader reads real files.
 const { existsSync } = fs
-
-/** The JavaScript that the compiler has made of a file. */
-export interface Emitted {
-  readonly code: string
-  readonly map: string
-}
 
 interface Settings {
   readonly root?: string

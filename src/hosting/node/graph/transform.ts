@@ -5,7 +5,6 @@ import type * as Swc from '@swc/core'
 import { withEnumTypes, withoutNullTypes } from './metadata.js'
 import { composed, laidOut, type Moved } from './layout.js'
 import { IMPORT, importsOf, isStatic, namesOf, withImportVariable, withoutSourceImports } from './lexer.js'
-import type { Emitted } from './nest-plugins.js'
 import { isTypeScript } from './packages.js'
 import { transformSync } from './swc.js'
 import { fromCompiler, syntaxError } from './syntax-errors.js'
@@ -20,6 +19,12 @@ export interface Transformed {
   readonly awaits: boolean
   /** The modules that an ES module imports, in order, each with the names that it must export. */
   readonly imports: readonly (readonly [id: string, names: readonly string[]])[]
+}
+
+/** The JavaScript that another compiler has made of a file, and its source map. */
+export interface Emitted {
+  readonly code: string
+  readonly map: string
 }
 
 /** Node 22 removed `import … assert { … }`. */
