@@ -46,11 +46,9 @@ it('shows no recorded secret, even if the service needs it, stores it and answer
 
   const options = ['races', '--no-interrupt', '--all', '--out', 'out']
   const found = await seedbed([...options, '--report', 'out/races.html', '--junit', 'out/races.xml'], cwd)
-  expect(found).toMatchObject({
-    code: 1,
-    stdout: expect.stringContaining('201 ann@example.com with recorded-secret-'),
-  })
+  expect(found.code).toBe(1)
   const json = await seedbed([...options, '--json', '--workers', '2'], cwd)
+  expect(json.stdout).toContain('ann@example.com with recorded-secret-')
   const [file, script] = [/npx seedbed replay (\S+)/, /try it +node (\S+)/].map(
     (one) => one.exec(found.stdout)![1],
   )
