@@ -58,12 +58,13 @@ export function signUpsAndLogins(visits: readonly Exchange[]): Set<string> {
  */
 function looksLikeOne({ request, answer }: Exchange): boolean {
   const { route, method, headers } = request
-  if (method !== 'POST' || isReading(request) || (request.user !== undefined && 'authorization' in headers))
-    return false
+  if (method !== 'POST' || isReading(request)) return false
   const data = dataOf(request)
   const body = { type: 'application/json', schema: { example: data } }
   const path = isCall(route) ? `/${route.split(' ')[1].replaceAll('.', '/')}` : route.slice(method.length + 1)
   const role = roleOf({ route, method, path, body, servers: [], parameters: [], credentials: [] })
+  // A second login, as by GraphQL beside REST, is sent by a user who has a token.
+  if (request.user !== undefined && 'authorization' in headers && !(isCall(route) && role === 'login')) return false
   const hasPassword = entriesIn(data).some(([key]) => PASSWORD.test(plain(key)))
   return [role === 'sign-up' || role === 'login', hasPassword, isSuccess(answer)].filter(Boolean).length >= 2
 }

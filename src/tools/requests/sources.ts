@@ -77,9 +77,10 @@ async function ofSchema(
   { url, ...options }: RequestOptions,
   site: Site,
 ): Promise<Source> {
+  const code = filesIn(site.folder)
   const endpoints =
     url === undefined
-      ? (await site.visit((session, inspect) => observe(session, inspect, options))).endpoints
+      ? (await site.visit((session, inspect) => observe(session, inspect, options, code))).endpoints
       : [{ origin: new URL(url).origin, path: new URL(url).pathname }]
   return playedSource(files.name, atBestEndpoint(files, endpoints), options, files)
 }
@@ -91,11 +92,12 @@ async function ofUrls(
   options: RequestOptions,
   site: Site,
 ): Promise<Source[]> {
+  const code = filesIn(site.folder)
   const { served, observed } = await site.visit(async (session, inspect) => {
     const all = await fetchDocuments(session, { urls }, options)
     return {
       served: all,
-      observed: all.every(holdsDocument) ? undefined : await observe(session, inspect, options, urls),
+      observed: all.every(holdsDocument) ? undefined : await observe(session, inspect, options, code, urls),
     }
   })
   const offered = observed && offeredBy(observed, () => undefined)
@@ -124,7 +126,7 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
   const paths = documentPaths(code)
   const { answers, observed } = await site.visit(async (session, inspect) => ({
     answers: mayServe ? await fetchDocuments(session, { paths }, options) : [],
-    observed: await observe(session, inspect, options),
+    observed: await observe(session, inspect, options, files),
   }))
   const offered = offeredBy(observed, () => reader.schema(files.filter(isGraphqlFile)))
   const served = answers.flatMap((one) =>

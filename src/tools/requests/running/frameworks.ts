@@ -1,6 +1,7 @@
 /** Reads the tables of routes in the objects of web frameworks. They are recognised by their form, not by the names of packages. */
 import { type Fields, fieldsOf, itemsOf, textIn } from '../operation.js'
 import { decided, type Decision } from '../rules.js'
+import { handlersOfNext } from './next.js'
 import { at, called, firstIn, isThing, reach, type RunningProgram, variableOf } from './reach.js'
 
 /** A route or a middleware of a program. */
@@ -78,7 +79,7 @@ export function handledBy(program: RunningProgram): Handled[] {
   const things = reach(program, program.listeners, { depth: 5, count: 1000 })
   const found = firstIn(things, (value) => decided(FRAMEWORKS, { value, program }))
   const all = new Map<string, Handled>()
-  for (const one of [...(found ?? [handled('USE', '', program.listeners)]), ...ofNext(program)]) {
+  for (const one of [...(found ?? [handled('USE', '', program.listeners)]), ...handlersOfNext(program)]) {
     const key = `${one.method} ${one.path}`
     all.set(key, { ...one, handlers: [...(all.get(key)?.handlers ?? []), ...one.handlers] })
   }
@@ -141,28 +142,4 @@ function honoOf(value: object, { closures }: RunningProgram): unknown {
     .slice(0, 1)
     .flatMap((prototype) => closures.instancesOf(prototype as object))
     .find((app) => at(app, 'fetch') === value)
-}
-
-const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
-
-/** Returns the route handlers and the API routes that Next.js has loaded. From version 15 on, it loads all at its start. */
-function ofNext({ modules }: RunningProgram): Handled[] {
-  return Object.keys(modules)
-    .filter((file) => /[/\\]server[/\\](app[/\\].*route|pages[/\\]api[/\\].*)\.js$/.test(file))
-    .sort()
-    .flatMap((file) => {
-      const exports = modules[file]?.exports
-      // A module that awaits is a promise with its exports under a symbol.
-      const holders = [exports, ...Object.getOwnPropertySymbols(exports ?? {}).map((key) => at(exports, key))]
-      const own = holders.map((one) => at(one, 'routeModule')).find(isThing)
-      const path = textIn(at(own, 'definition', 'pathname'))
-        .replace(/\[+\.{3}.*/, '*')
-        .replace(/\[(\w+)\]/g, ':$1')
-      return [...METHODS, 'default'].flatMap((method) => {
-        const handler = at(own, 'userland', method)
-        return typeof handler === 'function'
-          ? handled(method === 'default' ? 'ALL' : method, path, handler)
-          : []
-      })
-    })
 }

@@ -8,6 +8,7 @@ import type { RequestOptions, Session } from '../source.js'
 import { flattened } from '../values.js'
 import { type Handled, handledBy } from './frameworks.js'
 import { inputsOf } from './inputs.js'
+import { isNext, pathsOfNext } from './next.js'
 import { isRouter, proceduresOf } from './procedures.js'
 import { at, firstIn, type Inspect, reach, type RunningProgram } from './reach.js'
 import { schemaOf } from './validators.js'
@@ -24,11 +25,15 @@ export interface Observed {
 const [MOST_ROUTES, MOST_PATHS] = [2000, 30]
 const METHODS = ['POST', 'GET', 'PUT', 'PATCH', 'DELETE']
 
-/** @param named - more URLs at which GraphQL is tried */
+/**
+ * @param files - those in the folder of the service
+ * @param named - more URLs at which GraphQL is tried
+ */
 export async function observe(
   session: Session,
   inspect: Inspect | undefined,
   options: RequestOptions,
+  files: readonly string[],
   named: readonly string[] = [],
 ): Promise<Observed> {
   const [operations, endpoints] = [[] as Operation[], [] as Endpoint[]]
@@ -38,6 +43,13 @@ export async function observe(
       inspect?.(origin, read).catch(
         (error: Error) => void notes.push(`the routes of ${origin} cannot be read: ${error.message}`),
       )
+    for (const path of (await look(isNext)) === true ? pathsOfNext(files) : [])
+      await session.send({
+        route: `OPTIONS ${path}`,
+        method: 'OPTIONS',
+        url: origin + path,
+        headers: { ...options.headers },
+      })
     const seen = await look((program) => lookAt(program, origin))
     const schemaAt = (path: string): Promise<SchemaCalls | undefined> =>
       look((program) => schemaBehind(program, path))
