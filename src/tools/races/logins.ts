@@ -64,7 +64,8 @@ function looksLikeOne({ request, answer }: Exchange): boolean {
   const path = isCall(route) ? `/${route.split(' ')[1].replaceAll('.', '/')}` : route.slice(method.length + 1)
   const role = roleOf({ route, method, path, body, servers: [], parameters: [], credentials: [] })
   // A second login, as by GraphQL beside REST, is sent by a user who has a token.
-  if (request.user !== undefined && 'authorization' in headers && !(isCall(route) && role === 'login')) return false
+  if (request.user !== undefined && 'authorization' in headers && !(isCall(route) && role === 'login'))
+    return false
   const hasPassword = entriesIn(data).some(([key]) => PASSWORD.test(plain(key)))
   return [role === 'sign-up' || role === 'login', hasPassword, isSuccess(answer)].filter(Boolean).length >= 2
 }
