@@ -1,6 +1,6 @@
 import { Binary, ObjectId } from 'bson'
 import { InputError } from 'seedbed'
-import type { DataRow, DataTables, ServerData } from 'seedbed/server'
+import type { DataEdit, DataRow, DataTables, ServerData } from 'seedbed/server'
 import type { Index } from './indexes.js'
 import type { Instance } from './instance.js'
 import type { MongodbNode } from './mongodb-node.js'
@@ -37,6 +37,22 @@ export function plain(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value ?? null
   const other = value as { toString(): string }
   return other.toString === Object.prototype.toString ? plain({ ...value }) : other.toString()
+}
+
+/** Returns a document after an edit; undefined if the edit is not about it. New documents are not inserted, because no schema says what they need. */
+export function edited(document: Document, { values, where }: DataEdit): Document | undefined {
+  if (where === undefined || Object.entries(where).some(([name, value]) => plain(document[name]) !== value))
+    return undefined
+  const stored = (value: unknown, old: unknown): unknown => {
+    if (Array.isArray(value)) return value.map((one) => stored(one, [old].flat()[0]))
+    if (typeof value !== 'string') return value
+    if (old instanceof ObjectId && ObjectId.isValid(value)) return new ObjectId(value)
+    return /^\d{4}-\d\d-\d\dT.*Z$/.test(value) ? new Date(value) : value
+  }
+  const changed = Object.entries(values).map(
+    ([name, value]) => [name, stored(value, document[name])] as const,
+  )
+  return { ...document, ...Object.fromEntries(changed) }
 }
 
 /** The collections of a primary. The oplog tells which have changed. */
@@ -104,6 +120,15 @@ class Collections {
     this.save(wanted)
   }
 
+  edit(edit: DataEdit): boolean {
+    const saved = new Map(this.save())
+    const [ns, content] = [...saved].find(([name]) => this.nameOf(name) === edit.table) ?? []
+    const documents = content?.documents.map((one) => edited(one, edit) ?? one) ?? []
+    if (documents.every((one, i) => one === content!.documents[i])) return false
+    this.restore(saved.set(ns!, { ...content!, documents, rows: documents.map((one) => this.rowOf(one)) }))
+    return true
+  }
+
   private rowOf(document: Document): DataRow {
     if (!this.rows.has(document)) this.rows.set(document, plain(asDriverReads(document)) as DataRow)
     return this.rows.get(document)!
@@ -157,6 +182,7 @@ export const mongodbData: ServerData<MongodbNode, Saved | undefined> = {
   statements: () => readStatement,
   tables: (node) => collectionsOf(node)?.tables() ?? NONE,
   save: (node) => collectionsOf(node)?.save(),
+  edit: (node, edit) => collectionsOf(node)?.edit(edit) ?? false,
   restore(node, saved) {
     const collections = collectionsOf(node)
     if ((collections === undefined) !== (saved === undefined))

@@ -49,6 +49,12 @@ const data: ServerData<MongodbNode | InstalledNode, unknown> = {
   save: (node) => (node instanceof InstalledNode ? node.collections.save() : mongodbData.save(node)),
   restore: (node, saved) =>
     node instanceof InstalledNode ? node.restore(saved as Saved) : mongodbData.restore(node, saved as never),
+  edit(node, edit) {
+    if (!(node instanceof InstalledNode)) return mongodbData.edit!(node, edit)
+    const saved = node.collections.edited(edit)
+    if (saved !== undefined) node.restore(saved)
+    return saved !== undefined
+  },
 }
 
 /** The password in the scenarios that `seedbed init` writes. */

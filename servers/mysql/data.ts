@@ -1,8 +1,9 @@
-import type { DataRow, DataTables, ServerData } from 'seedbed/server'
+import type { DataColumn, DataEdit, DataRow, DataTables, ServerData } from 'seedbed/server'
 import type { SqlRow } from '../common/sql-check.js'
 import { statementReader, tablesOf } from './access.js'
-import type { Connection } from './connection.js'
+import { type Connection, SqlError } from './connection.js'
 import type { Database } from './database.js'
+import { columnsOf, editSql } from './edits.js'
 import type { MysqlNode } from './node.js'
 import { codeOf, literal, quoted } from './sql.js'
 import { ofPrograms } from './template.js'
@@ -28,6 +29,8 @@ interface Table {
   readonly database: string
   /** Its name in statements and reports. */
   readonly name: string
+  /** Its name in the catalog. */
+  readonly stored: string
   readonly quoted: string
   readonly columns: Column[]
 }
@@ -89,13 +92,36 @@ class Tables {
 
   byName(): DataTables {
     const saved = this.save()
-    const isFirst = (table: Table): boolean => this.tables.find(({ name }) => name === table.name) === table
     return (this.rows ??= Object.fromEntries(
-      this.tables.map((table) => [
-        isFirst(table) ? table.name : `${table.database}.${table.name}`,
-        saved.get(table.quoted)!.rows,
-      ]),
+      this.tables.map((table) => [this.nameOf(table), saved.get(table.quoted)!.rows]),
     ))
+  }
+
+  columns(): Record<string, DataColumn[]> {
+    this.save()
+    return this.database.unlocked((connection) =>
+      Object.fromEntries(
+        this.tables.map((one) => [this.nameOf(one), columnsOf(connection, one.database, one.stored)]),
+      ),
+    )
+  }
+
+  edit(edit: DataEdit): boolean {
+    const table = this.tables.find((one) => this.nameOf(one) === edit.table)
+    if (table === undefined) return false
+    try {
+      this.database.unlocked((connection) => connection.rows(editSql(table.quoted, edit)))
+    } catch (error) {
+      if (error instanceof SqlError) return false
+      throw error
+    }
+    this.written.add(table.name)
+    return true
+  }
+
+  private nameOf(table: Table): string {
+    const isFirst = this.tables.find(({ name }) => name === table.name) === table
+    return isFirst ? table.name : `${table.database}.${table.name}`
   }
 
   restore(saved: Saved): void {
@@ -147,12 +173,16 @@ class Tables {
 
   private readCatalog(connection: Connection): void {
     const order = this.database.names
-    const found = connection
-      .rows(TABLES)
-      .map((row): [string, Table] => [
-        quotedIn(row),
-        { database: row.db!, name: row.tab!.toLowerCase(), quoted: quotedIn(row), columns: [] },
-      ])
+    const found = connection.rows(TABLES).map((row): [string, Table] => [
+      quotedIn(row),
+      {
+        database: row.db!,
+        name: row.tab!.toLowerCase(),
+        stored: row.tab!,
+        quoted: quotedIn(row),
+        columns: [],
+      },
+    ])
     const tables = new Map(found)
     for (const row of connection.rows(COLUMNS))
       tables.get(quotedIn(row))?.columns.push({
@@ -251,4 +281,6 @@ export const mysqlData: ServerData<MysqlNode, Saved> = {
   tables: (node) => tablesIn(node).byName(),
   save: (node) => tablesIn(node).save(),
   restore: (node, saved) => tablesIn(node).restore(saved),
+  columns: (node) => tablesIn(node).columns(),
+  edit: (node, edit) => tablesIn(node).edit(edit),
 }

@@ -1,5 +1,6 @@
 import { InputError } from 'seedbed'
-import type { DataTables, ServerData } from 'seedbed/server'
+import type { DataColumn, DataEdit, DataTables, ServerData } from 'seedbed/server'
+import { columnOf } from '../common/sql-columns.js'
 import { type Database, type DirectAccess, LockedError } from './database.js'
 import { statementReader } from './statements.js'
 import { type Content, Tables } from './tables.js'
@@ -52,6 +53,36 @@ class AllTables {
       this.collect()
     })
     this.access.written()
+  }
+
+  columns(): Record<string, DataColumn[]> {
+    const all: Record<string, DataColumn[]> = {}
+    this.unlocked(() => {
+      this.refresh()
+      for (const [database, { columns }] of this.databases)
+        for (const row of columns)
+          (all[this.nameOf(database, row.tab!)] ??= []).push(
+            columnOf({ ...row, parent: row.parent && this.nameOf(database, row.parent) }),
+          )
+    })
+    return all
+  }
+
+  edit(edit: DataEdit): boolean {
+    this.save()
+    for (const [database, tables] of this.databases) {
+      const [table] = tables.contents.find(([name]) => this.nameOf(database, name) === edit.table) ?? []
+      if (table === undefined) continue
+      try {
+        tables.edit({ ...edit, table })
+      } catch {
+        return false
+      }
+      this.seen = undefined
+      this.access.written()
+      return true
+    }
+    return false
   }
 
   private refresh(): void {
@@ -115,4 +146,6 @@ export const postgresData: ServerData<Node, Saved> = {
   tables: (node) => tablesOf(node)?.tables() ?? NONE,
   save: (node) => tablesOf(node)?.save() ?? new Map(),
   restore: (node, saved) => tablesOf(node)?.restore(saved),
+  columns: (node) => tablesOf(node)?.columns() ?? {},
+  edit: (node, edit) => tablesOf(node)?.edit(edit) ?? false,
 }

@@ -1,5 +1,6 @@
-import type { DataRow } from 'seedbed/server'
+import type { DataEdit, DataRow } from 'seedbed/server'
 import type { SqlRow } from '../common/sql-check.js'
+import { columnsSql, editSql } from './edits.js'
 import { literal } from './protocol.js'
 
 /** Runs SQL in one database, as a superuser. */
@@ -130,6 +131,18 @@ export class Tables {
   /** The tables by name, as of the last `refresh` or `restore`. */
   get contents(): [string, Content][] {
     return Array.from(this.tables, ([name, { content }]) => [name, content])
+  }
+
+  get columns(): readonly SqlRow[] {
+    return this.transaction([columnsSql(OF_PROGRAMS)])
+  }
+
+  /** @throws Error if a constraint refuses it */
+  edit(edit: DataEdit): void {
+    this.transaction([
+      'SET LOCAL session_replication_role = origin',
+      editSql(this.tables.get(edit.table)!.quoted, edit),
+    ])
   }
 
   /** Moves each sequence that is large enough to a range of its own. Returns the beginning of the next free range. */

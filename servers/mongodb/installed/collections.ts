@@ -1,8 +1,8 @@
-import { deserialize } from 'bson'
-import type { DataRow, DataTables } from 'seedbed/server'
-import { plain } from '../data.js'
+import { deserialize, serialize } from 'bson'
+import type { DataEdit, DataRow, DataTables } from 'seedbed/server'
+import { edited, plain } from '../data.js'
 import type { Document } from '../values.js'
-import { encode, type Fields, timestamp } from './bson.js'
+import { decode, encode, type Fields, timestamp } from './bson.js'
 import { type Mongod, partsOf } from './mongod.js'
 
 /** One version of a document. */
@@ -89,8 +89,7 @@ export class Collections {
           versions,
           versions.map((one) => (one.row ??= plain(one.document) as DataRow)),
         )
-      const [db, name] = partsOf(ns)
-      return [db === this.main ? name : ns, this.rows.get(versions)!] as const
+      return [this.nameOf(ns), this.rows.get(versions)!] as const
     })
     return Object.fromEntries(tables)
   }
@@ -102,6 +101,23 @@ export class Collections {
     )
     const isMain = ([ns]: (typeof all)[number]): boolean => partsOf(ns)[0] === this.main
     return new Map([...all.filter(isMain), ...all.filter((one) => !isMain(one))])
+  }
+
+  /** Returns the data after an edit; undefined if that changes nothing. */
+  edited(edit: DataEdit): Saved | undefined {
+    const saved = new Map(this.save())
+    const [ns, content] = [...saved].find(([name]) => this.nameOf(name) === edit.table) ?? []
+    const versions = (content?.versions ?? []).map((version): Version => {
+      const document = edited(version.document, edit)
+      if (document === undefined) return version
+      const encoded = decode(Buffer.from(serialize(document)))
+      const changed = Object.keys(edit.values).map((name) => [name, encoded[name]] as const)
+      const fields = { ...version.fields, ...Object.fromEntries(changed) }
+      return { fields, bytes: encode(fields).toString('latin1'), document }
+    })
+    return versions.every((one, i) => one === content!.versions[i])
+      ? undefined
+      : saved.set(ns!, { ...content!, versions })
   }
 
   /** Brings back saved documents in their order, which a query without `sort` shows. Collections that are newer stay, without documents. */
@@ -133,6 +149,11 @@ export class Collections {
     for (const [ns, content] of saved)
       if (spaces.has(ns)) saved.set(ns, { ...content, versions: this.read(ns, readConcern) })
     this.restore(saved)
+  }
+
+  private nameOf(ns: string): string {
+    const [db, name] = partsOf(ns)
+    return db === this.main ? name : ns
   }
 
   private create(ns: string, { options, indexes }: Required<Definition>): void {

@@ -87,6 +87,10 @@ export class Program implements Machine, HostHooks, ClientProcess {
     return this.#runtime.nodeDefaults
   }
 
+  get variables(): Running['env'] {
+    return this.options.env
+  }
+
   get loadedModules(): number {
     return this.#runtime.loadedModules ?? 0
   }

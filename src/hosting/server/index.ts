@@ -1,7 +1,15 @@
 export { defineServer, type Server, type ServerDefinition } from './define-server.js'
 export { option, type ServerOption } from './option.js'
 export { asData, ReceivedLog } from './received-log.js'
-export type { DataRow, DataStatement, DataTables, ServerData, StatementReader } from './server-data.js'
+export type {
+  DataColumn,
+  DataEdit,
+  DataRow,
+  DataStatement,
+  DataTables,
+  ServerData,
+  StatementReader,
+} from './server-data.js'
 export {
   type Peer,
   type PeerHandler,

@@ -27,6 +27,28 @@ export type StatementReader = (
   bytes: string,
 ) => { readonly size: number; readonly statement?: DataStatement } | undefined
 
+/** A column of a table, with its constraints. @internal */
+export interface DataColumn {
+  readonly name: string
+  readonly type: 'text' | 'integer' | 'number' | 'boolean' | 'time' | 'uuid' | 'json' | 'other'
+  /** Whether it holds a list of such values. */
+  readonly isList: boolean
+  readonly isNullable: boolean
+  /** Whether the server gives it a value. */
+  readonly hasDefault: boolean
+  /** The values of its enum, or the texts in its check. */
+  readonly choices: readonly string[]
+  readonly maxLength?: number | undefined
+  readonly references?: { readonly table: string; readonly column: string } | undefined
+}
+
+/** A new row, or with `where` new values for the rows that have these cells. @internal */
+export interface DataEdit {
+  readonly table: string
+  readonly values: DataRow
+  readonly where?: DataRow | undefined
+}
+
 /**
  * Lets `seedbed races` hold the statements of a server, and read, save and restore its data. Functions that get the server run as events of its node,
  * between two trials. They finish synchronously.
@@ -45,4 +67,8 @@ export interface ServerData<P = any, Saved = any> {
   save(server: P): Saved
   /** Brings back saved data, in any order and any number of times. Clients keep their connections. Counters of ids do not go back. */
   restore(server: P, saved: Saved): void
+  /** Returns the columns of each table. A server without a schema has none. @internal */
+  columns?(server: P): Readonly<Record<string, readonly DataColumn[]>>
+  /** Changes data under its constraints and triggers. Returns false if the server refuses that. @internal */
+  edit?(server: P, edit: DataEdit): boolean
 }

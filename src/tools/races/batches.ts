@@ -23,13 +23,13 @@ export const routeOf = ({ group }: Task): string => group.visit.request.route
 const pathOf = (route: string): string => route.slice(route.indexOf(' ') + 1)
 
 /** Returns batches with similar numbers of tasks. Routes with similar paths stay together, because they often share tables and the causes of findings. */
-export function batchesOf(tasks: readonly Task[], visits: readonly Visit[]): Batch[] {
+export function batchesOf(tasks: readonly Task[], requests: number): Batch[] {
   const routes = [...new Set(tasks.map(routeOf))].sort(
     (a, b) => Number(pathOf(a) > pathOf(b)) - Number(pathOf(a) < pathOf(b)),
   )
   const byRoute = new Map(routes.map((route) => [route, [] as Task[]]))
   for (const task of tasks) byRoute.get(routeOf(task))!.push(task)
-  const parts = Array.from({ length: countOf(tasks.length, visits.length) }, (): Task[] => [])
+  const parts = Array.from({ length: countOf(tasks.length, requests) }, (): Task[] => [])
   let before = 0
   for (const own of byRoute.values()) {
     parts[Math.floor((parts.length * (before + own.length / 2)) / tasks.length)].push(...own)

@@ -5,7 +5,7 @@ import type { TestInput } from './confirm.js'
 import { acceptedIdsOf, causeOf, decisiveOf, findingOf, subjectOf } from './findings.js'
 import { meet } from './judge/schedules.js'
 import { KINDS, type RaceFinding, SERIOUS } from './result.js'
-import { scriptOf } from './script.js'
+import { type Extent, scriptOf } from './script.js'
 import type { Search, Suspect } from './search.js'
 
 /** A finding before it is merged with others of its cause. */
@@ -101,24 +101,29 @@ function tablesOf({ difference }: Suspect): Pick<Candidate, 'tables'> {
 function attemptsOf(suspect: Suspect): Attempt[] {
   const { how, experiment } = suspect
   const { pace, restarts, logs, noise } = experiment.setting
-  const [short, whole] = [false, true].map((isWhole) => scriptOf(suspect, isWhole))
-  return (whole.setUp.length > short.setUp.length ? [short, whole] : [short]).map((script) => ({
-    script,
-    test: {
-      test: script.requests.slice(0, experiment.isSame ? 1 : 2),
-      how,
-      kind: suspect.difference.kind,
-      reads: [...script.reads],
-      // The answers of other routes do not matter.
-      noise: [...noise].filter(
-        (path) =>
-          !/^([A-Z]+|query|mutation) /.test(path) ||
-          script.requests.some(({ route }) => path.startsWith(route)),
-      ),
-      ...(logs.length > 0 && { logs: [...logs] }),
-      patience: pace.patience,
-      restarts,
-      ...(experiment instanceof WorkExperiment && { work: experiment.plan }),
-    },
-  }))
+  // A finding that does not need the edits of data should not state them.
+  const isOrdinary = experiment.setting.requests.every(({ user = 'user' }) => user.startsWith('user'))
+  const extents: Extent[] = isOrdinary ? ['unedited', 'short', 'whole'] : ['short', 'whole']
+  const scripts = extents.map((extent) => scriptOf(suspect, extent))
+  return scripts
+    .filter(({ setUp }, i) => i === 0 || setUp.length > scripts[i - 1].setUp.length)
+    .map((script) => ({
+      script,
+      test: {
+        test: script.requests.slice(0, experiment.isSame ? 1 : 2),
+        how,
+        kind: suspect.difference.kind,
+        reads: [...script.reads],
+        // The answers of other routes do not matter.
+        noise: [...noise].filter(
+          (path) =>
+            !/^([A-Z]+|query|mutation) /.test(path) ||
+            script.requests.some(({ route }) => path.startsWith(route)),
+        ),
+        ...(logs.length > 0 && { logs: [...logs] }),
+        patience: pace.patience,
+        restarts,
+        ...(experiment instanceof WorkExperiment && { work: experiment.plan }),
+      },
+    }))
 }

@@ -122,6 +122,8 @@ export interface RaceFinding {
   readonly death?: { readonly node: string; readonly reason: string; readonly output: readonly string[] }
   /** Other requests that show the same cause, such as `PUT /cart and DELETE /cart`. */
   readonly also: readonly string[]
+  /** What the search has changed in the data before the race, such as the role of a user. Missing if it has only sent requests. */
+  readonly edits?: readonly string[]
   /** The requests that lead to the race, the racing ones, and those that read the result. */
   readonly script: {
     readonly setUp: readonly LinkedRequest[]
@@ -134,6 +136,12 @@ export interface RaceFinding {
   readonly failure?: Failure
 }
 
+/** A sentence, and an option, a command or a line for the scenario. Words in capitals stand for values. */
+export interface Remedy {
+  readonly advice: string
+  readonly line: string
+}
+
 /** The outcome of the search for one route. */
 export interface RouteResult {
   readonly route: string
@@ -142,6 +150,8 @@ export interface RouteResult {
   /** The last answer of a route that has failed. Missing if it was never sent. */
   readonly answer?: ShownAnswer
   readonly reason?: string
+  /** What would help a route that was refused. */
+  readonly remedy?: Remedy
 }
 
 /** The share of the writing routes that was raced. */

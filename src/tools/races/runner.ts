@@ -17,6 +17,7 @@ import { Search, type Watch } from './search.js'
 import { type Survey, surveyOf } from './survey.js'
 import { inspectorOf } from './trials/inspect.js'
 import { Sender } from './trials/sender.js'
+import { isEdit } from './trials/edits.js'
 import { DRIVER, type Service } from './trials/service.js'
 import { Walk } from './walk.js'
 
@@ -108,7 +109,9 @@ export class RaceRunner implements Runners {
       reason = result.verdict === 'pass' ? REFUTED : sender.secrets.hidden(reasonOf(result))
       if (judged?.difference === undefined || result.violations[0]?.check !== CHECK) continue
       const failure = failureOf(result, `races:${this.scenario.name}`)
+      const edits = script.setUp.filter(isEdit).map(({ route }) => route)
       const finding = {
+        ...(edits.length > 0 && { edits }),
         ...findingOf(judged.difference, judged, test.how, this.formats),
         script: { ...script, ...(sender.isHooked && { needsHook: true }) },
         failure,

@@ -54,6 +54,7 @@ export class Search {
   readonly skipped = new Map<string, string>()
   readonly notes = new Set<string>()
   visits: readonly Visit[] = []
+  unknownHosts: readonly string[] = []
   batches: readonly Batch[] = []
   isDone = false
   /** The routes that end the run, with the reason. */
@@ -80,7 +81,7 @@ export class Search {
     const formerNames = new Map(this.sources.flatMap((source) => [...(source.formerNames ?? [])]))
     const { tasks, skippedPairs } = tasksOf(walk, this.options, formerNames)
     this.counts.skippedPairs = skippedPairs
-    this.batches = batchesOf(tasks, walk.visits)
+    this.batches = batchesOf(tasks, walk.count)
     const isLeft = this.watch.handsOver?.(this.batches) === true
     const routes = isLeft ? [] : (this.batches.at(this.batch)?.routes ?? [])
     const own = [...tasks.keys()].filter((position) => routes.includes(routeOf(tasks[position])))
@@ -126,15 +127,20 @@ export class Search {
   private async walk(service: Service): Promise<Walk> {
     const total = new Set(this.sources.flatMap(({ routes }) => routes)).size
     const tried = new Set<string>()
-    const walk = new Walk(service, ({ route }) => {
-      this.current = { route }
-      this.report('requests', Math.min(tried.add(route).size, total), total, route)
-      return this.isAborted ? 'the search was interrupted' : this.refused.get(route)
-    })
+    const walk = new Walk(
+      service,
+      ({ route }) => {
+        this.current = { route }
+        this.report('requests', Math.min(tried.add(route).size, total), total, route)
+        return this.isAborted ? 'the search was interrupted' : this.refused.get(route)
+      },
+      this.options.folder ?? outsideHandlers(() => process.cwd()),
+    )
     this.visits = walk.visits
     for (const source of this.sources) await source.play(walk)
     for (const note of walk.notes) this.notes.add(note)
     await tryOtherValues(walk)
+    this.unknownHosts = service.unknownHosts
     this.counts.requests = walk.visits.length
     this.logs = logsIn(walk.visits, service.board.polled)
     for (const node of service.opaque)

@@ -3,6 +3,7 @@ import { fieldsOf, isReading, type Source } from '../requests/index.js'
 import type { Batch } from './batches.js'
 import { meet } from './judge/schedules.js'
 import { signUpsAndLogins } from './logins.js'
+import { remedyFor } from './remedies.js'
 import type { RacesResult, RouteResult } from './result.js'
 import type { Search } from './search.js'
 import { isSuccess, shownAnswer } from './trials/http.js'
@@ -40,11 +41,12 @@ export function surveyOf(sources: readonly Source[], search: Search, servers: Su
 
 function routesOf(
   sources: readonly Source[],
-  { visits, unsupported }: Search,
+  { visits, unsupported, unknownHosts }: Search,
   logins: Survey['logins'],
 ): RouteResult[] {
   const unsent = new Map(sources.flatMap((source) => [...(source.unsent ?? [])]))
   const all = new Set([...sources.flatMap(({ routes }) => routes), ...unsent.keys()])
+  const hasRoutes = visits.some(({ answer }) => answer.status !== 404)
   return [...all].map((route): RouteResult => {
     const own = visits.filter(({ request }) => request.route === route)
     const reason =
@@ -62,7 +64,7 @@ function routesOf(
     const text = death ? `${death.node} ends with "${death.reason}"` : last.answer.text
     const answer = shownAnswer({ ...last.answer, text })
     return successes.length === 0
-      ? { route, state: 'failed', answer }
+      ? { route, state: 'failed', answer, remedy: remedyFor({ ...last, hasRoutes, unknownHosts }) }
       : { route, state: 'skipped', reason: 'it has changed no data that the search can see', answer }
   })
 }

@@ -1,8 +1,10 @@
 import type { DataStatement, DataTables } from '../../hosting/server/index.js'
+import { InsideOfWalk } from './inside.js'
 import { identifiersIn } from './judge/normalise.js'
 import { POLL } from './judge/schedules.js'
 import type { HttpAnswer, HttpRequest, Sending, Session } from '../requests/index.js'
 import { changesBetween, sentBetween } from './trials/changes.js'
+import { isEdit } from './trials/edits.js'
 import { ask, isFetching, isSuccess, noAnswer } from './trials/http.js'
 import { type Service, sleep, type Snapshot } from './trials/service.js'
 import { type Outcome, type Pace, Trial } from './trials/trial.js'
@@ -29,8 +31,8 @@ export const writesOf = ({ statements }: Pick<Visit, 'statements'>): string[] =>
   ...new Set(statements.flatMap(({ writes }) => writes)),
 ]
 
-export const isWriter = ({ answer, outcome }: Visit): boolean =>
-  isSuccess(answer) && outcome.changes.length > 0
+export const isWriter = ({ request, answer, outcome }: Visit): boolean =>
+  isSuccess(answer) && outcome.changes.length > 0 && !isEdit(request)
 
 /** A trial has shown that the service has state which was not restored. */
 export class Stale extends Error {
@@ -48,17 +50,26 @@ const SHORT = 30
 export class Walk implements Session {
   readonly visits: Visit[] = []
   readonly notes: string[] = []
+  readonly inside: InsideOfWalk
+  /** The number of requests so far, with those that were forgotten. */
+  count = 0
   /** The position of the visit in which each id and token has appeared; -1 for those from before the walk. */
   private readonly born = new Map<string, number>()
   private base: Snapshot | undefined
   /** The request in whose place this walk sends its next one, if it branches off another walk. */
   private origin: HttpRequest | undefined
 
-  /** @param refusalOf - is called before each request, and returns the reason if it must not be sent */
+  /**
+   * @param refusalOf - is called before each request, and returns the reason if it must not be sent
+   * @param folder - the folder with the code of the service
+   */
   constructor(
     private readonly service: Service,
     private readonly refusalOf: (request: HttpRequest) => string | undefined = () => undefined,
-  ) {}
+    folder?: string,
+  ) {
+    this.inside = new InsideOfWalk(this, service, folder)
+  }
 
   get origins(): readonly string[] {
     return this.service.origins
@@ -131,8 +142,9 @@ export class Walk implements Session {
   }
 
   async send(request: HttpRequest, sending: Sending = {}): Promise<HttpAnswer> {
-    const refusal = this.refusalOf(request)
+    const refusal = isEdit(request) ? undefined : this.refusalOf(request)
     if (refusal !== undefined) return noAnswer(refusal)
+    this.count++
     const { service, visits } = this
     const { board } = service
     const [base, earlier] = [await this.snapshot(), await service.sent()]
@@ -154,8 +166,11 @@ export class Walk implements Session {
     const outcome = { ...early, changes, death: early.death ?? late }
     const pace = { patience, linger: hasPollers || changes.length > early.changes.length ? POLL : SHORT }
     const n = visits.length
+    const onlyRemoves = changes.length > 0 && changes.every(({ change }) => change === 'removed')
+    const isUndone = sending.isUndone === true || (sending.undoesRemoval === true && onlyRemoves)
     visits.push({
       ...sending,
+      isUndone,
       n,
       request,
       answer,
@@ -167,7 +182,7 @@ export class Walk implements Session {
       committers: [...board.committers],
     })
     this.remember([changes, request], n)
-    if (sending.isUndone === true) await service.restore(base)
+    if (isUndone) await service.restore(base)
     return answer
   }
 

@@ -137,7 +137,7 @@ function pickNext({ attempt, next }: Refusal): boolean {
 }
 
 /** Corrects the fields that an answer complains about. Returns whether anything has changed. */
-function correct(attempt: Attempt, { data }: Built, answer: HttpAnswer): boolean {
+export function correct(attempt: Attempt, { data }: Built, answer: HttpAnswer): boolean {
   const { corrections, operation } = attempt
   const before = JSON.stringify([...corrections])
   const sent = new Set([...operation.parameters.map(({ name }) => plain(name)), ...namesIn(data)])

@@ -10,6 +10,7 @@ import {
   isNumeric,
   isScalar,
   isUpdating,
+  itemsOf,
   type Operation,
   type Parameter,
   plain,
@@ -20,13 +21,13 @@ import type { Role } from './roles.js'
 import { when } from './rules.js'
 import type { HttpRequest, RequestOptions } from './source.js'
 import type { User } from './user.js'
-import type { Field, Values } from './values.js'
+import { type Field, FILE, flattened, type Values } from './values.js'
 import { IDENTITY, PASSWORD, REPETITION, TOKEN } from './words/fields.js'
 
 /** How the next request of a route is built. Each refusal changes it. */
 export interface Attempt {
   readonly operation: Operation
-  readonly role: Role
+  role: Role
   user: User
   /** The reference that does not get its most likely value, and the alternatives that have been tried. */
   pick?: Alternative
@@ -37,9 +38,15 @@ export interface Attempt {
   isLiteral?: boolean
   /** Fields that the service asks for, and that the document lacks. */
   added?: Schema
-  readonly corrections: Map<string, Schema | null>
   /** The position of its credentials among the other ones of the operation. Default: it has the first ones. */
   security?: number
+  corrections: Map<string, Schema | null>
+  /** Whether the body has only the fields that its schema or the service demands. */
+  isBare?: boolean
+  /** Makes the values with which requests were seen to get further, by the names of their fields. */
+  bound: ReadonlyMap<string, () => Scalar>
+  /** The values that links of the document give to fields; undefined until the linked route has succeeded. */
+  readonly stated: Map<string, Scalar | undefined>
   /** The tokens in mails. */
   mailed: readonly string[]
 }
@@ -56,6 +63,15 @@ interface Links {
   /** Whether it has a field for a token. */
   hasToken: boolean
   readonly alternatives: Alternative[]
+  /** The parameters and fields that hold single values. */
+  readonly fields: SentField[]
+}
+
+export interface SentField extends Pick<Field, 'name' | 'schema'> {
+  /** `body`, or the place of a parameter. */
+  readonly place: string
+  /** Missing if it is left out. */
+  readonly value?: Scalar | undefined
 }
 
 export interface Built extends Readonly<Links> {
@@ -103,12 +119,15 @@ export class Builder {
     const links: Links = {
       missing: [],
       alternatives: [],
+      fields: [],
       hasToken: false,
       isIncomplete: false,
       isLinked: false,
       hasOptionalLinks: false,
     }
     const { parts, data, content } = this.valuesOf(attempt, links)
+    const sentValues = new Map(scalarsIn([parts, data]).reverse())
+    const fields = links.fields.map((field) => ({ ...field, value: sentValues.get(field.name) }))
     this.sign(attempt, parts, links)
     const { path, query, headers } = serialised(operation, parts)
     const request = {
@@ -126,7 +145,21 @@ export class Builder {
     }
     links.alternatives.reverse().sort((a, b) => a.index - b.index)
     const sent = call && wrapped(call, data, request, (target) => this.addresses.urlOf(operation, target))
-    return { ...links, request: sent ?? request, data, inPath: parts.path }
+    return { ...links, fields, request: sent ?? request, data, inPath: parts.path }
+  }
+
+  /** Returns whether a request that is no update would have fields that its schema does not require. Without a list of required fields, all may be needed. */
+  hasOptionalFields({ operation, added }: Attempt): boolean {
+    const { properties, required } = flattened(operation.body?.schema)
+    const names = itemsOf(required)
+    const isOptional = ([name, schema]: [string, unknown]): boolean =>
+      !names.includes(name) && flattened(schema).readOnly !== true
+    return (
+      !isUpdating(operation) &&
+      added === undefined &&
+      names.length > 0 &&
+      Object.entries(fieldsOf(properties)).some(isOptional)
+    )
   }
 
   /** Returns the values of the parameters and of the body. */
@@ -150,8 +183,18 @@ export class Builder {
       Object.assign(parts.query, fieldsOf(valueOf('', schemas[0], 'query')))
       return { parts }
     }
-    const data = repeated(valueOf('', { allOf: schemas }, 'body'))
+    const whole = repeated(valueOf('', { allOf: schemas }, 'body'))
+    const data = attempt.isBare ? this.bare(whole, flattened({ allOf: schemas }), attempt) : whole
     return { parts, data, content: encoded(body?.type ?? 'application/json', data, body) }
+  }
+
+  private bare(data: unknown, { required }: Schema, { corrections, bound }: Attempt): unknown {
+    const isNeeded = ([name, value]: [string, unknown]): boolean =>
+      itemsOf(required).includes(name) ||
+      bound.has(name) ||
+      value === FILE ||
+      [corrections, this.given].some((all) => all.has(plain(name)))
+    return isObject(data) ? Object.fromEntries(Object.entries(data).filter(isNeeded)) : data
   }
 
   /** Returns the value of a field, null to omit it, or undefined to generate it. */
@@ -160,12 +203,23 @@ export class Builder {
     const key = plain(field.name)
     links.hasToken ||= TOKEN.isIn(field.name)
     if (field.schema.type === 'array') return undefined
-    if (this.given.has(key)) return this.given.get(key)
+    if (this.given.has(key))
+      return typed(this.given.get(key)!, { ...field.schema, ...attempt.corrections.get(key) })
+    links.fields.push({ name: field.name, schema: field.schema, place })
+    if (attempt.bound.has(field.name)) return typed(attempt.bound.get(field.name)!(), field.schema)
     if (attempt.isLiteral) return when(isScalar(field.example), field.example)
     // Hashing takes long, and an update of an account races with many requests.
     const isCostly = isUpdating(operation) && PASSWORD.test(key) && !plain(operation.path).includes('pass')
     if (isCostly && !field.isRequired && !attempt.isMinimal) return null
-    const found = linksFor(field, place, { ...attempt, users: this.users, memory: this.memory })
+    return this.linked(field, place, attempt, links)
+  }
+
+  /** Returns the value of a field that refers to something: by a link of the document, or else by its name. */
+  private linked(field: Field, place: string, attempt: Attempt, links: Links): unknown {
+    const guessed = linksFor(field, place, { ...attempt, users: this.users, memory: this.memory })
+    const stated = attempt.stated.get(field.name)
+    links.isIncomplete ||= stated === undefined && attempt.stated.has(field.name)
+    const found = stated === undefined ? guessed : [...new Set([stated, ...(guessed ?? [])])]
     return found && chosen(found, field, place, attempt.pick, links)
   }
 
@@ -217,6 +271,12 @@ const typed = (value: Scalar, schema: Schema): Scalar =>
     : isNumeric(schema)
       ? Number(value) || value
       : value
+
+/** Returns the single values in a value, with the names of their fields. */
+const scalarsIn = (value: unknown, name = ''): [string, Scalar][] =>
+  isScalar(value)
+    ? [[name, value]]
+    : Object.entries(value ?? {}).flatMap(([key, one]) => scalarsIn(one, Array.isArray(value) ? name : key))
 
 /** Gives fields such as `confirmPassword` the value of the field that they repeat. */
 function repeated(data: unknown): unknown {

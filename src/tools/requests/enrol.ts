@@ -1,22 +1,29 @@
-import type { Attempt } from './builder.js'
-import { type Operation, type Scalar, textIn } from './operation.js'
+import { isDenied } from './attempts.js'
+import { complaintsIn } from './complaints.js'
+import { Data, type Lookup } from './data/data.js'
+import { enterSeeded, hasHashes } from './data/seeded-accounts.js'
+import { signInTwo } from './issuer.js'
+import { tokensIn } from './mails.js'
+import { isReading, isSuccess, type Operation, plain, textIn } from './operation.js'
 import { asksForPassword, type Role } from './roles.js'
 import type { Words } from './rules.js'
+import type { Exchange, Progress, Sender } from './sender.js'
 import { User } from './user.js'
+import { USUAL_PASSWORD } from './value-rules.js'
+import { JWT } from './words/answers.js'
+import { PASSWORD } from './words/fields.js'
 import { ADMIN, CSRF_ROUTE, LOGIN, RESEND, SIGN_UP } from './words/routes.js'
 
-/** The routes and the operations that `enrol` uses. */
-export interface Desk<Route extends Attempt> {
-  readonly routes: readonly Route[]
-  /** The users so far. New ones are added. */
-  readonly users: User[]
-  /** The values of the options, if they name an account. */
-  readonly account: Readonly<Record<string, Scalar>> | undefined
-  /** Sends a route for a user, and keeps its effects. Returns whether it has succeeded. */
-  send(route: Route, user: User, isLiteral: boolean): Promise<boolean>
-  hasExamplePassword(route: Route): boolean
-  hasMail(address: string): Promise<boolean>
+/** The ways to send a route. Each returns whether it has succeeded. */
+interface Ways {
+  /** Corrects the request by the answers, in at most so many requests. */
+  send(route: Progress, most?: number): Promise<boolean>
+  /** Also varies the request, and changes the data. */
+  insist(route: Progress, effort?: number): Promise<boolean>
 }
+
+/** The largest numbers of routes that are tried as a sign-up, and of pairs with a login. */
+const MOST = { signUps: 4, pairs: 6 }
 
 /** Orders the routes of one role: those with a password first, those for administrators last. */
 const rank = (operation: Operation): number =>
@@ -24,49 +31,250 @@ const rank = (operation: Operation): number =>
   Number(ADMIN.isIn(operation.path)) * 2 +
   Number(![SIGN_UP, LOGIN].some((words) => words.isIn(operation.path)))
 
-/** Signs up two users, confirms their addresses and logs them in. Then it logs in with the account of the options or of the examples. */
-export async function enrol<Route extends Attempt>(desk: Desk<Route>): Promise<void> {
-  const { routes, users, account } = desk
-  const having = (role: Role, words?: Words): Route[] =>
-    routes
+const textFields = (exchange: Exchange | undefined): string[] =>
+  exchange?.built.fields.flatMap(({ name, place, value }) =>
+    place === 'body' && typeof value === 'string' ? name : [],
+  ) ?? []
+
+/** Gets the users of a service: it signs them up, confirms their addresses, and logs them in. */
+export class Enrolment {
+  /** The last request of a login. */
+  lastLogin: Exchange | undefined
+  private isDone = false
+  private hasSeeded = false
+  /** The sign-up and the login, if their effects and not their names have shown them. */
+  private found: { readonly 'sign-up': Progress[]; readonly login: Progress[] } | undefined
+
+  constructor(
+    private readonly sender: Sender,
+    private readonly ways: Ways,
+  ) {}
+
+  /** Signs up two users. Then it logs in with the account of the options or of the examples, and without any user with seeded accounts. */
+  async enrol(): Promise<void> {
+    if (this.isDone) return
+    this.isDone = true
+    const { users, session, isAccountGiven, options } = this.sender
+    while (users.length < 2) if (!(await this.add())) break
+    const logins = this.having('login').filter((route) => isAccountGiven || this.hasExamplePassword(route))
+    if (logins.length > 0) {
+      const seeded = await this.newUser(isAccountGiven ? 'given user' : 'example user')
+      seeded.identify(isAccountGiven ? options.values : undefined, { status: 0, headers: {}, text: '' })
+      if (await this.as(seeded, logins, isAccountGiven ? 'send' : 'literal')) users.push(seeded)
+    }
+    if (session.issuer === undefined && !users.some(({ isLoggedIn }) => isLoggedIn)) await this.addSeeded()
+    // Without a public sign-up, an administrator may create users.
+    if (users.length === 1 && !users[0].label.startsWith('user')) await this.add(users[0])
+    users.sort((a, b) => Number(b.isLoggedIn) - Number(a.isLoggedIn))
+    await signInTwo(session, users)
+  }
+
+  /** Signs up a user, confirms its address and logs it in. */
+  async join(label: string, sponsor?: User): Promise<User | undefined> {
+    const { users, session } = this.sender
+    const logins = this.having('login')
+    const user = await this.newUser(label)
+    if (sponsor?.token !== undefined) user.tokens.push(sponsor.token)
+    const signUps = this.having('sign-up')
+    if (!(await this.as(user, signUps)) && !(await this.as(user, signUps.slice(0, 1), 'insist')))
+      return undefined
+    if (sponsor !== undefined) user.tokens.shift()
+    let isIn = await this.as(user, logins.slice(0, 1))
+    // A service refuses to send the mail again once the address is confirmed.
+    if (users.length === 0) await this.as(user, this.having('update', RESEND))
+    const isDue = !isIn || tokensIn(await session.sent(), textIn(user.valueFor('email')), false).length > 0
+    const isConfirmed = isDue && (await this.as(user, this.having('confirm')))
+    // A token may say that the address is not confirmed.
+    if (!isIn || isConfirmed) isIn = (await this.as(user, isConfirmed ? logins : logins.slice(1))) || isIn
+    if (!isIn && !user.isLoggedIn) await this.as(user, logins.slice(0, 1), 'insist')
+    return user
+  }
+
+  logIn(user: User): Promise<boolean> {
+    return this.as(
+      user,
+      this.having('login')
+        .filter(({ isDone }) => isDone)
+        .slice(0, 1),
+      'once',
+    )
+  }
+
+  /** Logs in with accounts that were in the database before the first request, and adds them to the users. It does so only once. */
+  async addSeeded(): Promise<void> {
+    const { sender } = this
+    const [login] = this.having('login')
+    if (this.hasSeeded || login === undefined || sender.session.inside === undefined) return
+    this.hasSeeded = true
+    if (this.lastLogin === undefined) await this.as(new User(''), [login])
+    const data = (await Data.of(sender.session))!
+    const [lookup, field] = lookupOf(data, this.lastLogin) ?? []
+    const others = textFields(this.lastLogin).filter((name) => name !== field)
+    const secret = others.find((name) => PASSWORD.test(plain(name))) ?? others.at(0)
+    if (lookup === undefined || secret === undefined) return
+    const needs = { data, values: sender.values, user: sender.actor }
+    await enterSeeded(needs, sender.users, lookup, secret, async (name, password, prepare) => {
+      const user = await sender.session.attempt(async () => {
+        const own = await this.newUser(`seeded user ${name}`)
+        own.identify({ [field!]: name, [secret]: password }, { status: 0, headers: {}, text: '' })
+        const isReady = (await prepare?.()) ?? true
+        return isReady && (await this.as(own, [login], prepare ? 'insist' : 'once')) ? own : undefined
+      })
+      if (user !== undefined) sender.users.push(user)
+      return user !== undefined
+    })
+  }
+
+  /**
+   * Looks for a sign-up and a login if nobody is logged in, whatever their names. A login looks for a row that the sign-up adds, or repeats its fields.
+   * A pair counts if a route that was denied then lets the user in. Returns whether there is one.
+   */
+  async discover(): Promise<boolean> {
+    const { routes, users, session } = this.sender
+    const open = routes.filter(({ operation, latest }) => latest !== undefined && !isReading(operation))
+    const plainPosts = open.filter(
+      ({ operation, latest }) => !operation.path.includes('{') && textFields(latest).length >= 2,
+    )
+    // A guard refuses a request before the service looks at its values or at any data.
+    const guarded = open.filter(
+      ({ isDone, latest }) =>
+        !isDone &&
+        (isDenied(latest!.answer) ||
+          (latest!.statements.length === 0 && complaintsIn(latest!.answer).length === 0)),
+    )
+    if (users.some(({ isLoggedIn }) => isLoggedIn) || guarded.length === 0) return false
+    const isInvalid = ({ isDone, latest }: Progress): boolean => !isDone && !isDenied(latest!.answer)
+    for (const route of plainPosts.filter(isInvalid).slice(0, MOST.signUps)) await this.ways.insist(route, 0)
+    for (const [signUp, login] of pairsAmong(plainPosts, await Data.of(session), this.sender.makers).slice(
+      0,
+      MOST.pairs,
+    )) {
+      const before = [signUp, login].flatMap((route) =>
+        route ? [{ route, role: route.role, isDone: route.isDone }] : [],
+      )
+      const earlier = users.splice(0)
+      if (signUp) signUp.role = 'sign-up'
+      if (login) Object.assign(login, { role: 'login', bound: new Map() })
+      this.found = { 'sign-up': signUp ? [signUp] : [], login: login ? [login] : [] }
+      Object.assign(this, { isDone: false, hasSeeded: false, lastLogin: undefined })
+      const others = guarded.filter((route) => route !== login && route !== signUp)
+      const isPair = await session.attempt(async () => {
+        await this.enrol()
+        return (await this.letsIn(others)) || undefined
+      })
+      if (isPair) return true
+      for (const { route, ...state } of before) Object.assign(route, state)
+      users.splice(0, Infinity, ...earlier)
+      this.found = undefined
+    }
+    return false
+  }
+
+  /** Returns whether the first user gets another answer than nobody has got from one of these routes. The data is restored afterwards. */
+  private async letsIn(routes: readonly Progress[]): Promise<boolean> {
+    const { sender } = this
+    let isIn = false
+    const sorted = routes.toSorted(
+      (a, b) => Number(isDenied(b.latest!.answer)) - Number(isDenied(a.latest!.answer)),
+    )
+    await sender.session.attempt(async () => {
+      for (const route of sender.actor.isLoggedIn ? sorted.slice(0, 3) : []) {
+        const { answer } = await sender.exchange({ ...route, user: sender.actor })
+        const { status, text } = route.latest!.answer
+        isIn ||= isSuccess(answer) || answer.status !== status || (status !== 401 && answer.text !== text)
+      }
+      return undefined
+    })
+    return isIn
+  }
+
+  private async add(sponsor?: User): Promise<boolean> {
+    const { users } = this.sender
+    const user = await this.join(`user ${users.length + 1}`, sponsor)
+    if (user !== undefined) users.push(user)
+    return user !== undefined
+  }
+
+  private having(role: Role, words?: Words): Progress[] {
+    if (this.found !== undefined && (role === 'sign-up' || role === 'login')) return this.found[role]
+    return this.sender.routes
       .filter((one) => one.role === role && (words?.isIn(one.operation.path) ?? true))
       .sort((a, b) => rank(a.operation) - rank(b.operation))
       .slice(0, 2)
-  const [signUps, logins] = [having('sign-up'), having('login')]
-  const as = async (user: User, choices: readonly Route[], isLiteral = false): Promise<boolean> => {
-    for (const route of choices) if (await desk.send(route, user, isLiteral)) return true
-    return false
   }
-  const newUser = async (label: string): Promise<User> => {
+
+  private hasExamplePassword(route: Progress): boolean {
+    const { data = USUAL_PASSWORD } = this.sender.builder.build({ ...route, isLiteral: true })
+    return asksForPassword(route.operation) && !JSON.stringify(data).includes(USUAL_PASSWORD)
+  }
+
+  private async newUser(label: string): Promise<User> {
     const user = new User(label)
-    await as(user, having('read', CSRF_ROUTE))
+    await this.as(user, this.having('read', CSRF_ROUTE))
     return user
   }
-  const join = async (sponsor?: User): Promise<boolean> => {
-    const user = await newUser(`user ${users.length + 1}`)
-    if (sponsor?.token !== undefined) user.tokens.push(sponsor.token)
-    if (!(await as(user, signUps))) return false
-    if (sponsor !== undefined) user.tokens.shift()
-    const isIn = await as(user, logins.slice(0, 1))
-    // A service refuses to send the mail again once the address is confirmed.
-    await as(
-      user,
-      having('update', RESEND).filter(() => users.length === 0),
+
+  /** Sends the first of these routes that succeeds for a user, and keeps its effects. */
+  private async as(
+    user: User,
+    choices: readonly Progress[],
+    way: keyof Ways | 'once' | 'literal' = 'send',
+  ): Promise<boolean> {
+    for (const route of choices) {
+      const isLiteral = way === 'literal'
+      const own = {
+        ...route,
+        user,
+        isLiteral,
+        tries: 0,
+        isFresh: route.isDone || route.isFresh,
+        isEnrolling: true,
+      }
+      const isDone = await (way === 'insist'
+        ? this.ways.insist(own)
+        : this.ways.send(own, way === 'send' ? undefined : 1))
+      const { added, corrections, bound, isMinimal, isBare, latest } = own
+      Object.assign(route, { added, latest }, isDone && { isDone, isMinimal, isBare, corrections, bound })
+      if (route.role === 'login' && (isDone || !route.isDone)) this.lastLogin = latest
+      if (isDone) return true
+    }
+    return false
+  }
+}
+
+/** Returns the first lookup of a value that a request has sent, and the name of its field. */
+function lookupOf(data: Data, exchange: Exchange | undefined): [Lookup, string] | undefined {
+  for (const lookup of data.lookupsIn(exchange?.statements ?? []).reverse()) {
+    const field = exchange!.built.fields.find(
+      ({ value }) => textIn(value).toLowerCase() === lookup.value.toLowerCase(),
     )
-    const isDue = !isIn || (await desk.hasMail(textIn(user.valueFor('email'))))
-    const isConfirmed = isDue && (await as(user, having('confirm')))
-    // A token may say that the address is not confirmed.
-    if (!isIn || isConfirmed) await as(user, isConfirmed ? logins : logins.slice(1))
-    users.push(user)
-    return true
+    if (field !== undefined && typeof field.value === 'string') return [lookup, field.name]
   }
-  while (users.length < 2) if (!(await join())) break
-  const tried = account === undefined ? logins.filter((route) => desk.hasExamplePassword(route)) : logins
-  if (tried.length > 0) {
-    const seeded = await newUser(account === undefined ? 'example user' : 'given user')
-    seeded.identify(account, { status: 0, headers: {}, text: '' })
-    // Without a public sign-up, an administrator may create users.
-    if ((await as(seeded, tried, account === undefined)) && users.push(seeded) < 2) await join(seeded)
-  }
-  users.sort((a, b) => Number(b.isLoggedIn) - Number(a.isLoggedIn))
+  return undefined
+}
+
+/** Returns the routes that may be a sign-up and a login, the most likely pair first. One of the two may be missing. */
+function pairsAmong(
+  routes: readonly Progress[],
+  data: Data | undefined,
+  makers: Sender['makers'],
+): [signUp: Progress | undefined, login: Progress | undefined][] {
+  const done = routes.filter(({ isDone }) => isDone)
+  const logins = routes.filter(({ isDone, latest }) => !isDone && textFields(latest).length <= 4)
+  const tableOf = ({ latest }: Progress): string | undefined => data && lookupOf(data, latest)?.[0].table
+  const belongs = (signUp: Progress, login: Progress): number =>
+    Number(makers.get(tableOf(login) ?? '')?.operation === signUp.operation) +
+    Number(textFields(login.latest).filter((name) => textFields(signUp.latest).includes(name)).length >= 2)
+  const givesToken = ({ latest }: Progress): boolean =>
+    JWT.test(latest!.answer.text) || 'set-cookie' in latest!.answer.headers
+  return [
+    ...logins
+      .flatMap((login) => done.map((signUp): [Progress, Progress] => [signUp, login]))
+      .filter((pair) => belongs(...pair) > 0)
+      .sort((a, b) => belongs(...b) - belongs(...a)),
+    ...done.filter(givesToken).map((signUp): [Progress, undefined] => [signUp, undefined]),
+    ...logins
+      .filter((login) => data && hasHashes(data, tableOf(login) ?? ''))
+      .map((login): [undefined, Progress] => [undefined, login]),
+  ]
 }

@@ -16,8 +16,11 @@ export { rewritten } from './recording/slots.js'
 export type { Document } from './references.js'
 export type { Inspect } from './running/reach.js'
 export { roleOf } from './roles.js'
-export { collected, decided, type Decision, wordsIn } from './rules.js'
+export { complaintsIn } from './complaints.js'
+export { collected, decided, type Decision, when, wordsIn } from './rules.js'
 export {
+  codeAmong,
+  filesIn,
   documentIn,
   documentPaths,
   documentsAmong,
@@ -25,7 +28,7 @@ export {
   isHttpFile,
   type Served,
 } from './search.js'
-export type { HttpAnswer, HttpRequest, RequestOptions, Sending, Session, Source } from './source.js'
+export type { HttpAnswer, HttpRequest, Inside, RequestOptions, Sending, Session, Source } from './source.js'
 export { routeKey, type Site, sourcesOf } from './sources.js'
 export { type Field, flattened, Values } from './values.js'
 export { PASSWORD } from './words/fields.js'

@@ -56,6 +56,12 @@ const defined = (...all: (Scalar | undefined)[]): Scalar[] => [
 /** Each rule returns the known values for a field, or null if the field gets a new value. */
 export const LINKS: readonly Decision<Need, Scalar[] | null>[] = [
   {
+    name: 'field of the sign-up',
+    reason: 'A login repeats values of the sign-up under the same names, in any language.',
+    decide: ({ role, name, user }) =>
+      when(role === 'login' && user.account.has(name), defined(user.account.get(name))),
+  },
+  {
     name: 'no reference',
     reason: 'A choice, a flag and the key of a request refer to nothing, whatever their names.',
     decide: ({ schema, name }) =>

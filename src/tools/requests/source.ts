@@ -1,4 +1,4 @@
-import type { DataTables } from '../../hosting/server/index.js'
+import type { DataColumn, DataEdit, DataRow, DataStatement, DataTables } from '../../hosting/server/index.js'
 
 /** An HTTP request with all its values. */
 export interface HttpRequest {
@@ -35,10 +35,37 @@ export interface HttpAnswer {
 export interface Sending {
   /** Whether the data is restored afterwards, so that a request that deletes or logs out does not spoil later ones. Default: false. */
   readonly isUndone?: boolean
+  /** Whether the data is also restored if the request has only removed rows, whatever its name and method. Default: false. */
+  readonly undoesRemoval?: boolean
   /** Whether a person has written it, as a step of a flow. Default: false. */
   readonly isWritten?: boolean
   /** Requests of the same route that race with this one: from another user, or with other values. They are used only if they succeed in its place. */
   readonly variants?: readonly HttpRequest[]
+}
+
+/** The inside of a running service: its statements, its databases, and its settings. */
+export interface Inside {
+  /** The statements of the last request, and the rows that it has added and removed. */
+  readonly last: {
+    readonly isUndone: boolean
+    readonly statements: readonly DataStatement[]
+    readonly changes: readonly { readonly table: string; readonly change: string; readonly row: DataRow }[]
+  }
+  /** The data before the first request. */
+  readonly seeded: DataTables
+  /** The values of the environment variables of its programs. */
+  readonly variables: readonly string[]
+  /** The texts of its source files. */
+  readonly code: readonly string[]
+  /** Returns the columns of the tables that have a schema. */
+  columns(): Promise<Readonly<Record<string, readonly DataColumn[]>>>
+  mayEdit(table: string): boolean
+  /**
+   * Changes or adds a row, and returns it; undefined if the server refuses that.
+   *
+   * @param sentence - says in findings what was changed
+   */
+  edit(edit: DataEdit, sentence: string): Promise<DataRow | undefined>
 }
 
 /** The running service, as a source of requests sees it. */
@@ -57,6 +84,8 @@ export interface Session {
   sent(): Promise<DataTables>
   /** Returns the data of all servers, by names such as `db/users`. */
   tables(): Promise<DataTables>
+  /** Default: only the answers are known. */
+  readonly inside?: Inside
 }
 
 /** Requests for a service, such as those of an OpenAPI document. */

@@ -8,10 +8,16 @@ const TOKEN_HEADERS = ['authorization', 'x-auth-token', 'x-access-token', 'auth-
 const NEGATIVE_AGE = /(;\s*max-age\s*=\s*)-\d+/gi
 
 /** Returns the scalars in a value with the plain names of their fields and of the objects around them, the outermost first. */
-function leavesOf(value: unknown, parent = '', depth = 0): { key: string; parent: string; value: Scalar }[] {
+function leavesOf(
+  value: unknown,
+  parent = '',
+  depth = 0,
+): { name: string; key: string; parent: string; value: Scalar }[] {
   const entries = depth > 3 ? [] : Object.entries(fieldsOf(value))
   return [
-    ...entries.flatMap(([key, one]) => (isScalar(one) ? [{ key: plain(key), parent, value: one }] : [])),
+    ...entries.flatMap(([key, one]) =>
+      isScalar(one) ? [{ name: key, key: plain(key), parent, value: one }] : [],
+    ),
     ...entries.flatMap(([key, one]) => leavesOf(one, plain(key), depth + 1)),
   ]
 }
@@ -31,6 +37,8 @@ function cookieIn(line: string): { name: string; value: string; end: number } | 
 export class User {
   /** Its id, address, password and the like, by plain names. */
   readonly fields = new Map<string, Scalar>()
+  /** The values with which it has signed up, by the names of their fields. */
+  readonly account = new Map<string, Scalar>()
   /** The access tokens that it has received. */
   readonly tokens: string[] = []
   refreshToken: string | undefined
@@ -55,6 +63,32 @@ export class User {
     return this.token !== undefined || [...this.cookies.keys()].some((name) => !CSRF.test(name))
   }
 
+  /** The texts by which its rows are recognised. */
+  get names(): string[] {
+    const all = new Set([...this.fields.values(), ...this.account.values()].map(String))
+    return [...all].filter((text) => text.length >= 6 && text !== this.fields.get('password'))
+  }
+
+  /** Returns a function that gives it its present credentials again. */
+  save(): () => void {
+    const { tokens, refreshToken, csrfToken, jar } = this
+    const [count, cookies] = [tokens.length, [...jar]]
+    return () => {
+      Object.assign(this, { refreshToken, csrfToken })
+      tokens.length = count
+      jar.clear()
+      for (const [name, cookie] of cookies) jar.set(name, cookie)
+    }
+  }
+
+  /** Takes a token from the answer to a login, if no name or form has shown which value it is. */
+  takeLongestText({ json }: HttpAnswer): void {
+    const texts = leavesOf(json)
+      .map(({ value }) => String(value))
+      .filter((text) => /^\S{16,}$/.test(text) && !this.names.includes(text))
+    this.tokens.push(...texts.sort((a, b) => b.length - a.length).slice(0, 1))
+  }
+
   /** Returns its value for a field of a login. */
   valueFor(key: string): Scalar | undefined {
     if (PASSWORD.test(key)) return this.fields.get('password')
@@ -69,6 +103,7 @@ export class User {
 
   /** Keeps who it is from the request and the answer of a sign-up or a login. */
   identify(sent: unknown, { json }: HttpAnswer): void {
+    for (const { name, value } of leavesOf(sent)) if (!this.account.has(name)) this.account.set(name, value)
     for (const { key, parent, value } of [
       ...leavesOf(sent),
       ...leavesOf(json).filter(({ key }) => !PASSWORD.test(key)),

@@ -2,6 +2,7 @@ import { type Answered, effectsOf, filled, linksOf } from '../links.js'
 import { POLL } from '../judge/schedules.js'
 import type { HttpRequest } from '../../requests/index.js'
 import { changesBetween, sentBetween } from '../trials/changes.js'
+import { applyEdit, isEdit } from '../trials/edits.js'
 import { isSuccess } from '../trials/http.js'
 import { type Service, sleep, type Snapshot } from '../trials/service.js'
 import { Threads } from './threads.js'
@@ -72,7 +73,7 @@ export class Stage {
       const request = this.filled(this.setUp[n])
       const hasEffects = this.texts.includes(`{{seedbed:${n}:effect:`)
       const before = hasEffects && { tables: await service.tables(), sent: await service.sent() }
-      const answer = await threads.ask(request)
+      const answer = await (isEdit(request) ? applyEdit(service, request) : threads.ask(request))
       await (threads.held.length > 0 || n === this.setUp.length - 1
         ? service.quiet(SHORT, POLL)
         : sleep(POLL))

@@ -26,7 +26,9 @@ export function renewalsOf(walk: Walk, visit: Visit): Renewal[] {
   const logins = linksOf({ ...own, url: '', body: '' }).map((n) => walk.visits[n])
   // The sign-up has stored a text that the login sends.
   const given = new Set(logins.flatMap(({ request }) => [...partsOf(request).values()]))
-  const signUps = earlier.filter((one) => storedTexts(one).some((text) => given.has(text))).slice(0, 1)
+  const signUps = earlier
+    .filter((one) => isWriter(one) && storedTexts(one).some((text) => given.has(text)))
+    .slice(0, 1)
 
   const renewal =
     (makers: readonly Visit[], texts: readonly string[]): Renewal =>

@@ -66,7 +66,10 @@ export function racesPage(result: RacesResult, commands: CommandsById = new Map(
     '</div>',
     section(
       'Not tested',
-      notTested.map(({ route, why }) => [route, why]),
+      notTested.map(({ route, why, remedy }) => [
+        route,
+        remedy === undefined ? why : `${why} → ${remedy.advice}: ${remedy.line}`,
+      ]),
     ),
     section(
       'Accepted findings',
@@ -88,7 +91,7 @@ function findingCard(finding: RaceFinding, number: number, { replay, script }: C
   )
   return [
     `<section class="card finding" id="finding-${number}"><h2>${number}. ${TITLES[kind]}</h2><p>${text(summary)}</p>`,
-    facts(requests),
+    facts([...requests, ...(finding.edits ?? []).map((edit) => ['edited', text(edit)])]),
     stepsTable(finding),
     source(finding),
     resultTable(finding),

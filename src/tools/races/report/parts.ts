@@ -4,7 +4,7 @@ import { counted } from '../../report/html/page.js'
 import { brief } from '../../report/values.js'
 import type { HttpRequest } from '../../requests/index.js'
 import { linesIn } from '../lines.js'
-import type { RaceFinding, RaceKind, RaceStep, RacesResult, RouteResult } from '../result.js'
+import type { RaceFinding, RaceKind, RaceStep, RacesResult, Remedy, RouteResult } from '../result.js'
 import { isRequest } from '../trials/http.js'
 import { answerText, bodyText, nameOfRequest, withStatus } from './compared.js'
 
@@ -87,13 +87,15 @@ export function overview(result: RacesResult): [heading: string, text: string][]
 }
 
 /** Returns the routes that were not tested, each with its last answer or another reason. */
-export function untested({ routes }: RacesResult): { readonly route: string; readonly why: string }[] {
+export function untested({
+  routes,
+}: RacesResult): { readonly route: string; readonly why: string; readonly remedy: Remedy | undefined }[] {
   return (['failed', 'skipped'] as const)
     .flatMap((wanted) => routes.filter(({ state }) => state === wanted))
-    .map(({ route, answer, reason }) => {
+    .map(({ route, answer, reason, remedy }) => {
       const last =
-        answer && (answer.status === 0 ? 'no answer' : withStatus(answer, brief(answerText(answer), 200)))
-      return { route, why: [reason, last].filter(Boolean).join(': ') || 'never sent' }
+        answer && (answer.status === 0 ? 'no answer' : withStatus(answer, brief(answerText(answer), 600)))
+      return { route, why: [reason, last].filter(Boolean).join(': ') || 'never sent', remedy }
     })
 }
 

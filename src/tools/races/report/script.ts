@@ -47,7 +47,7 @@ export function originsOf({ script: { setUp, requests, reads } }: RaceFinding): 
 
 /**
  * Returns a program for plain Node that tries a race against a running instance. Returns undefined if a client cannot do that: it can neither reset the connection
- * between a service and its database, nor read a token in a row or a mail, nor hold a job. It also lacks the hook and the issuer of the scenario.
+ * between a service and its database, nor read a token in a row or a mail, nor hold a job, nor edit data. It also lacks the hook and the issuer of the scenario.
  */
 export function raceScript(finding: RaceFinding): string | undefined {
   const { summary, script, outcome, serial, breaks, death, isInterrupted, leak, pool } = finding
@@ -60,6 +60,7 @@ export function raceScript(finding: RaceFinding): string | undefined {
   for (const request of script.setUp) setUp.push(canSend(request) ? request : null)
   if (script.needsHook === true || script.setUp.some(({ route }) => route.endsWith(OF_ISSUER)))
     return undefined
+  if (finding.edits !== undefined) return undefined
   if (isInterrupted || !script.requests.every((one) => isRequest(one) && canSend(one))) return undefined
   const statusesOf = ({ label, answers }: RaceOutcome): Statuses => ({
     label,

@@ -3,7 +3,7 @@ import { counted } from '../../report/html/page.js'
 import { safeText, visible } from '../../report/text/safe-text.js'
 import { folded, widthOf } from '../../report/text/width.js'
 import { brief } from '../../report/values.js'
-import type { RaceFinding, RacesResult } from '../result.js'
+import type { RaceFinding, RacesResult, Remedy } from '../result.js'
 import { compared, nameOfRequest } from './compared.js'
 import {
   BLIND_SPOTS,
@@ -34,6 +34,8 @@ const MOST_STEPS = 9
 const MOST_OUTPUT = 10
 const MOST_UNTESTED = 20
 const MOST_NAMED = 4
+/** The largest number of lines for the routes of one refusal and its text. */
+const MOST_REFUSAL = 10
 
 /**
  * Returns the result of `findRaces` as the text that `seedbed races` prints, without colours.
@@ -64,7 +66,13 @@ export class RacesText {
       '',
       ...overview(result).flatMap(([heading, text]) => this.paragraph(heading, text)),
       ...this.labelled('not tested', [
-        ...routes.slice(0, MOST_UNTESTED).flatMap((line) => hanging(line, 4)),
+        ...routes.slice(0, MOST_UNTESTED).flatMap(({ text, remedy }, i) => {
+          const isRepeated = routes.slice(0, i).some((one) => one.remedy?.line === remedy?.line)
+          const advice =
+            remedy === undefined || isRepeated ? [] : fitted(`${remedy.advice}:`, WIDTH - INDENT - 2, 3)
+          const help = remedy === undefined ? [] : [...advice, `→ ${visible(remedy.line)}`]
+          return [...hanging(text, MOST_REFUSAL), ...help.map((line) => `  ${this.colour.dim(line)}`)]
+        }),
         ...(more > 0 ? [`and ${counted(more, 'other reason')}; --report and --json list all routes`] : []),
       ]),
       ...result.notes.flatMap((note) => this.paragraph('note', note)),
@@ -91,6 +99,10 @@ export class RacesText {
           ...hanging(line, 2),
           ...(body === undefined ? [] : fitted(body, WIDTH - INDENT, 2)),
         ]),
+      ),
+      this.labelled(
+        'edited',
+        (finding.edits ?? []).flatMap((edit) => hanging(edit, 3)),
       ),
       this.stepLines(finding),
       this.codeLines(finding),
@@ -192,12 +204,13 @@ export class RacesText {
   }
 }
 
-/** Returns a line for each reason, with its routes. */
-function byReason(routes: ReturnType<typeof untested>): string[] {
+/** Returns a text for each reason, with its routes. */
+function byReason(routes: ReturnType<typeof untested>): { text: string; remedy: Remedy | undefined }[] {
   return [...new Set(routes.map(({ why }) => why))].map((why) => {
-    const same = routes.filter((one) => one.why === why).map(({ route }) => route)
+    const same = routes.filter((one) => one.why === why)
+    const named = same.slice(0, MOST_NAMED).map(({ route }) => route)
     const more = same.length > MOST_NAMED ? ` and ${same.length - MOST_NAMED} more` : ''
-    return `${same.slice(0, MOST_NAMED).join(', ')}${more}: ${brief(why, 140)}`
+    return { text: `${named.join(', ')}${more}: ${why}`, remedy: same[0].remedy }
   })
 }
 

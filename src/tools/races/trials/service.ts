@@ -7,7 +7,13 @@ import type { RecordOfProgram } from '../../../hosting/machine/record.js'
 import type { StubRequest } from '../../../hosting/programs/stub.js'
 import { TAP, type Tapped } from '../../../hosting/machine/tcp/tap.js'
 import { definitionOf, type ServerDefinition } from '../../../hosting/server/define-server.js'
-import type { DataRow, DataTables, StatementReader } from '../../../hosting/server/index.js'
+import type {
+  DataColumn,
+  DataEdit,
+  DataRow,
+  DataTables,
+  StatementReader,
+} from '../../../hosting/server/index.js'
 import { WITHOUT_PAUSES } from '../../../hosting/server/installed/pauses.js'
 import type { HttpRequest } from '../../requests/index.js'
 import type { Step } from './line.js'
@@ -80,6 +86,16 @@ export class Service {
       (one) => this.isStub(one) && 'issuer' in (this.programs.get(one)!.exports as object),
     )
     return node && `http://${node}`
+  }
+
+  /** The values of the environment variables of the programs. */
+  get variables(): string[] {
+    return this.files.flatMap((node) => Object.values(this.programs.get(node)!.variables ?? {}).map(String))
+  }
+
+  /** The names that programs have looked up, and that no node has. */
+  get unknownHosts(): string[] {
+    return this.files.flatMap((node) => [...this.recordOf(node)!.unknownHosts])
   }
 
   /** @throws InputError when no program opens a port for HTTP, or one is written in Go */
@@ -205,6 +221,33 @@ export class Service {
 
   async restore({ saved }: Snapshot): Promise<void> {
     await this.atServers('restore', ({ data }, server, node) => data?.restore(server, saved.get(node)))
+  }
+
+  async columns(): Promise<Record<string, readonly DataColumn[]>> {
+    const all = await this.atServers('read', ({ data }, server, node) =>
+      Object.entries(data?.columns?.(server) ?? {}).map(([table, columns]) => {
+        const own = columns.map(({ references: to, ...column }) => ({
+          ...column,
+          references: to && { ...to, table: `${node}/${to.table}` },
+        }))
+        return [`${node}/${table}`, own] as const
+      }),
+    )
+    return Object.fromEntries([...all.values()].flat())
+  }
+
+  mayEdit(table: string): boolean {
+    return this.servers.get(table.split('/')[0])?.data?.edit !== undefined
+  }
+
+  /** Returns false if the server refuses the edit. */
+  async edit(edit: DataEdit): Promise<boolean> {
+    const [node, table] = edit.table.split(/\/(.*)/s)
+    const results = await this.atServers(
+      'edit',
+      ({ data }, server, own) => own === node && data?.edit?.(server, { ...edit, table }),
+    )
+    return results.get(node) === true
   }
 
   /** Returns the mails and messages, the calls to stubs that may change something, and the lists that programs export. */

@@ -1,6 +1,7 @@
 import type { DataTables } from '../../../hosting/server/index.js'
 import type { HttpAnswer, HttpRequest } from '../../requests/index.js'
 import { type Change, changesBetween, sentBetween } from './changes.js'
+import { applyEdit, isEdit } from './edits.js'
 import { ask, FOR_EVER, isRequest, isSuccess, NEVER_ANSWERED } from './http.js'
 import type { Step } from './line.js'
 import type { Owner } from '../../../hosting/node/waits/owners.js'
@@ -150,8 +151,9 @@ export class Trial {
     if (!isRequest(this.requests[by]) || this.owners.some((owner) => owner.by === by)) return
     const owner = { by, isOver: false }
     this.owners.push(owner)
+    const request = this.requests[by]
     void this.service.board.owners
-      .as(owner, () => ask(this.requests[by]))
+      .as(owner, () => (isEdit(request) ? applyEdit(this.service, request) : ask(request)))
       .then((answer) => {
         this.answers[by] = answer
         this.service.wake()

@@ -1,0 +1,229 @@
+import { correct, isDenied } from '../attempts.js'
+import { complaintsIn } from '../complaints.js'
+import { Data } from '../data/data.js'
+import { grantsFor } from '../data/rights.js'
+import type { Enrolment } from '../enrol.js'
+import { isReading, isSuccess } from '../operation.js'
+import { when } from '../rules.js'
+import type { Exchange, Progress, Sender } from '../sender.js'
+import type { User } from '../user.js'
+import { type Change, insertionsFor, namesThing, type Stuck, suppliesFor, variationsFor } from './changes.js'
+import { Reached, refusalOf, stageOf } from './progress.js'
+
+/**
+ * The largest numbers of changes: for a writing route, for a reading one, and for all. Then those of passes over the routes, of routes with one
+ * refusal for which nothing has helped, and of promoted users.
+ */
+const MOST = { writing: 40, reading: 4, all: 1200, passes: 60, alike: 3, promoted: 5 }
+/** The number of refusals for which all grants may be tried in vain: of those with status 403, and of those with each other status. */
+const IN_VAIN = { forbidden: 4, other: 2 }
+
+/** With effort 1, any refusal may be about a right. From 2 on, rows are inserted: first those that refer to the fewest others. */
+const FULL_EFFORT = 5
+
+/** The search for one route. */
+interface Search {
+  readonly reached: Reached
+  /** The changes that were tried, each with the refusal that it has followed. */
+  readonly tried: Set<string>
+  left: number
+}
+
+/** Changes a refused request, its user or the data, one thing at a time. A change that leads further is kept, and the others are undone. */
+export class Feedback {
+  private readonly searches = new Map<string, Search>()
+  private left = MOST.all
+  /** The routes for which nothing has helped, by their refusal. */
+  private readonly stuck = new Map<string, Set<string>>()
+  /** The refusals for which no grant has helped, with their status. */
+  private readonly ungranted = new Map<string, number>()
+  /** The user whose rows are changed next, and the number of users who have got a role. */
+  private spare: User | undefined
+  private promoted = 0
+
+  constructor(
+    private readonly sender: Sender,
+    private readonly enrolment: Enrolment,
+  ) {}
+
+  /** Goes over routes as long as some succeed. The effort rises only when none does, so a row is inserted only if no route is left that could create it. */
+  async reachAll(routes: readonly Progress[]): Promise<void> {
+    for (let [pass, effort] = [0, 0]; pass < MOST.passes && effort <= FULL_EFFORT; pass++) {
+      let hasWritten = false
+      for (const route of routes.filter(({ isDone }) => !isDone)) {
+        const writes = !isReading(route.operation)
+        if (effort > 0 && (hasWritten || !writes)) continue
+        if ((await this.reach(route, effort)) && writes) hasWritten = true
+      }
+      effort = hasWritten ? 0 : effort + 1
+    }
+  }
+
+  /** Leads on a route that a user may not use at all, so that later routes find what it creates. */
+  async gainRights(route: Progress): Promise<boolean> {
+    const { latest: refusal, user } = route
+    if (refusal?.answer.status !== 403 || !user.isLoggedIn || isReading(route.operation)) return false
+    const { sender } = this
+    return (
+      !namesThing({ sender, route, refusal, data: await Data.of(sender.session) }) && this.reach(route, 0)
+    )
+  }
+
+  /** Returns whether the route has succeeded. */
+  async reach(route: Progress, effort = FULL_EFFORT): Promise<boolean> {
+    const { sender } = this
+    const search = this.searchFor(route)
+    if (search.left <= 0 || this.left <= 0 || isFinal(route.latest)) return false
+    if (route.latest === undefined || route.isEnrolling || route.writes !== sender.writes)
+      await sender.exchange(route)
+    for (
+      let current = route.latest;
+      current !== undefined;
+      current = await this.improve(route, search, current, effort)
+    ) {
+      if (isSuccess(current.answer)) {
+        sender.accept(route, current)
+        return true
+      }
+      search.reached.add(current)
+    }
+    return false
+  }
+
+  private searchFor({ operation, isEnrolling, user }: Progress): Search {
+    const key = isEnrolling ? `${operation.route} ${user.label}` : operation.route
+    const left = isReading(operation) ? MOST.reading : MOST.writing
+    if (!this.searches.has(key)) this.searches.set(key, { reached: new Reached(), tried: new Set(), left })
+    return this.searches.get(key)!
+  }
+
+  /** Returns the first changed request that gets further than a refusal. */
+  private async improve(
+    route: Progress,
+    search: Search,
+    refusal: Exchange,
+    effort: number,
+  ): Promise<Exchange | undefined> {
+    const { sender } = this
+    const stage = stageOf(refusal)
+    const alike = this.stuck.get(stage) ?? new Set()
+    // A guard before all routes gives each of them the same answer.
+    const isGuard = refusal.statements.length === 0 && isDenied(refusal.answer) && alike.size >= MOST.alike
+    if (isFinal(refusal) || isGuard) return undefined
+    const stuck = { sender, route, refusal, data: await Data.of(sender.session) }
+    for await (const change of this.changesFor(stuck, effort)) {
+      const key = `${stage} ${change.key}`
+      if (search.tried.has(key) || (!change.isFree && search.left <= 0)) continue
+      if (this.left-- <= 0) return undefined
+      if (!change.isFree) search.left--
+      search.tried.add(key)
+      const { next, isKept } = await this.tried(route, change, (one) => search.reached.isFurther(one, refusal, change.aim))
+      if (isKept) return next
+      if (next?.answer.status === 429) return undefined
+    }
+    this.stuck.set(stage, alike.add(route.operation.route))
+    return undefined
+  }
+
+  /** Sends a route after a change. Unless it gets further, the route, the users and the data are restored. */
+  private async tried(route: Progress, change: Change, isFurther: (next: Exchange) => boolean): Promise<{ next: Exchange | undefined; isKept: boolean }> {
+    const { sender, spare = route.user } = this
+    const before = { ...route, corrections: new Map(route.corrections) }
+    const restorers = [...sender.users, route.user, spare].map((user) => user.save())
+    let next: Exchange | undefined
+    const kept = await sender.session.attempt(async () => {
+      next = (await change.apply()) ? await sender.exchange(route) : undefined
+      return next && when(isFurther(next), next)
+    })
+    if (kept === undefined) {
+      Object.assign(route, { added: undefined, isBare: false }, before, { writes: sender.writes })
+      for (const restore of restorers) restore()
+    } else change.keep?.()
+    return { next, isKept: kept !== undefined }
+  }
+
+  private async *changesFor(stuck: Stuck, effort: number): AsyncGenerator<Change> {
+    const { route, refusal } = stuck
+    const { built, answer, statements } = refusal
+    const { status } = answer
+    const isInvalid = complaintsIn(answer).length > 0 && statements.length === 0
+    if (route.role === 'login' && route.isEnrolling && !isInvalid) return yield* this.grants(stuck, route.user)
+    if (status !== 401) yield { key: 'corrections', aim: true, apply: () => correct(route, built, answer) }
+    else if (route.user.isLoggedIn) yield { key: 'new login', aim: false, apply: () => this.enrolment.logIn(route.user) }
+    yield* suppliesFor(stuck)
+    const mayNeedRights = !route.isEnrolling && !isInvalid
+    if (mayNeedRights) yield* this.rights(stuck)
+    yield* insertionsFor(stuck, effort - 2)
+    yield* variationsFor(stuck)
+    // GraphQL and many services refuse a missing right with status 400 or 500.
+    if (mayNeedRights && effort > 0 && status !== 404 && !namesThing(stuck)) yield* this.promotions(stuck)
+  }
+
+  private async *rights(stuck: Stuck): AsyncGenerator<Change> {
+    const { answer, statements } = stuck.refusal
+    if (answer.status !== 404 || statements.length > 0) yield* this.otherUsers(stuck.route)
+    if (isDenied(answer)) yield* this.promotions(stuck)
+  }
+
+  private otherUsers(route: Progress): Change[] {
+    return this.sender.users
+      .filter((user) => user !== route.user && user.isLoggedIn)
+      .reverse()
+      .map((user) => ({
+        key: `as ${user.label}`,
+        aim: false,
+        isFree: true,
+        apply: () => Boolean(Object.assign(route, { user })),
+      }))
+  }
+
+  /** Returns the changes that send a route as a seeded user, and then as one whose rows have other values. */
+  private async *promotions(stuck: Stuck): AsyncGenerator<Change> {
+    const { sender, enrolment, ungranted } = this
+    const { route, refusal } = stuck
+    const { status } = refusal.answer
+    if (stuck.data === undefined || !route.user.isLoggedIn || isReading(route.operation)) return
+    await enrolment.addSeeded()
+    yield* this.otherUsers(route)
+    const inVain = [...ungranted.values()].filter((one) => one === status).length
+    const isHopeless =
+      ungranted.has(refusalOf(refusal)) || inVain >= (status === 403 ? IN_VAIN.forbidden : IN_VAIN.other)
+    if (isHopeless || this.promoted >= MOST.promoted) return
+    const user = (this.spare ??=
+      (await enrolment.join(`promoted user ${this.promoted + 1}`)) ??
+      sender.users.findLast(({ isLoggedIn }) => isLoggedIn) ??
+      route.user)
+    yield* this.grants({ ...stuck, data: await Data.of(sender.session) }, user)
+    ungranted.set(refusalOf(refusal), status)
+  }
+
+  private grants({ route, refusal, data }: Stuck, user: User): Change[] {
+    const { sender, enrolment } = this
+    if (data === undefined) return []
+    const statements = [...refusal.statements, ...(enrolment.lastLogin?.statements ?? [])]
+    return grantsFor({ data, values: sender.values, user }, statements, refusal.answer.text).map(
+      (grant, position) => ({
+        key: `grant ${position} to ${user.label}`,
+        aim: false,
+        isFree: true,
+        async apply() {
+          if (!(await grant.apply())) return false
+          // A token may contain the role.
+          if (!route.isEnrolling) await enrolment.logIn(user)
+          route.user = user
+          return true
+        },
+        keep: () => {
+          if (route.isEnrolling) return
+          if (!sender.users.includes(user)) sender.users.push(user)
+          // Another role would take this one away.
+          if (!grant.isFlag) [this.spare, this.promoted] = [undefined, this.promoted + 1]
+        },
+      }),
+    )
+  }
+}
+
+/** Returns whether no other request can help: against a rate limit, a wrong method, or a service that is down. */
+const isFinal = (exchange: Exchange | undefined): boolean =>
+  exchange !== undefined && ([0, 405, 429].includes(exchange.answer.status) || exchange.answer.status > 500)

@@ -1,0 +1,231 @@
+import type { DataStatement } from '../../hosting/server/index.js'
+import { Addresses } from './addresses.js'
+import { type Attempt, Builder, type Built } from './builder.js'
+import { unwrapped } from './calls/call.js'
+import { tokensIn } from './mails.js'
+import { kindOfPath, kindsOf, Memory } from './memory.js'
+import { isReading, isUpdating, type Operation, plain, type Schema, textIn } from './operation.js'
+import { Origins } from './origins.js'
+import { RESULTS } from './results.js'
+import { fieldNames, isEntry, isShared, type Role, roleOf, usesMail } from './roles.js'
+import { collected } from './rules.js'
+import type { HttpAnswer, HttpRequest, Inside, RequestOptions, Session } from './source.js'
+import { statedValues } from './stated-links.js'
+import { User } from './user.js'
+import { Values } from './values.js'
+import { PASSWORD } from './words/fields.js'
+import { INVITATION, WHO_AM_I } from './words/routes.js'
+
+/** The largest number of readings of all tables. */
+const MOST_TABLE_READS = 40
+/** The fields of routes whose document names none. */
+const USUAL_FIELDS: Partial<Record<Role, Schema>> = {
+  'sign-up': { required: ['name', 'username', 'email', 'password'] },
+  login: { required: ['email', 'password'] },
+}
+
+/** Matches the place before the name of a parameter in a link. */
+const PLACE = /^(path|query|header|cookie)\./
+
+/** A request, with its answer and what the service has done for it. */
+export interface Exchange extends Pick<Inside['last'], 'changes' | 'isUndone'> {
+  readonly built: Built
+  readonly answer: HttpAnswer
+  readonly statements: readonly DataStatement[]
+}
+
+/** A route, and how far it has come. */
+export interface Progress extends Attempt {
+  isDone: boolean
+  tries: number
+  /** The number of successful writes at its last try. */
+  writes: number
+  latest?: Exchange | undefined
+  /** Whether it makes its user known to the service, or proves who that is. Its effects then stay. */
+  isEnrolling?: boolean
+  /** The first URL of its last series of requests. */
+  firstUrl?: string
+  isRestocked?: boolean
+}
+
+/** Sends single requests of routes, and remembers what the successful ones have shown. */
+export class Sender {
+  readonly memory = new Memory()
+  readonly values = new Values(Date.now())
+  readonly addresses: Addresses
+  readonly builder: Builder
+  readonly routes: readonly Progress[]
+  /** The route that has last added a row to each table. */
+  readonly makers = new Map<string, Progress>()
+  /** The number of successful writes. */
+  writes = 0
+  private readonly byRoute = new Map<string, Progress>()
+  private readonly anonymous = new User('user 1')
+  private readonly origins: Origins
+  /** The number of successful writes when the tables were read last. */
+  private tablesAt = -1
+  private tableReads = 0
+
+  constructor(
+    readonly session: Session,
+    operations: readonly Operation[],
+    readonly options: RequestOptions,
+  ) {
+    for (const one of operations)
+      if (!this.byRoute.has(one.route)) this.byRoute.set(one.route, this.progressOf(one, this.anonymous))
+    this.routes = [...this.byRoute.values()]
+    for (const { route, parameters } of operations.flatMap(({ links = [] }) => links))
+      for (const name of Object.keys(parameters))
+        this.byRoute.get(route)?.stated.set(name.replace(PLACE, ''), undefined)
+    this.addresses = new Addresses(session, options)
+    this.origins = new Origins(session)
+    this.builder = new Builder(options, this.addresses, this.memory, this.values, this.isAccountGiven)
+  }
+
+  get users(): User[] {
+    return this.builder.users
+  }
+
+  /** The user who sends a route first. */
+  get actor(): User {
+    return this.users[0] ?? this.anonymous
+  }
+
+  get isAccountGiven(): boolean {
+    const hasPassword = Object.keys(this.options.values ?? {}).some((name) => PASSWORD.test(plain(name)))
+    return hasPassword && this.routes.some(({ role }) => role === 'login')
+  }
+
+  routeOf({ route }: Operation): Progress {
+    return this.byRoute.get(route)!
+  }
+
+  progressOf(operation: Operation, user: User): Progress {
+    const role = roleOf(operation)
+    return {
+      ...{
+        operation,
+        role,
+        user,
+        isDone: false,
+        tries: 0,
+        writes: -1,
+        isMinimal: false,
+        isFresh: false,
+        mailed: [],
+      },
+      ...{ tried: new Set(), corrections: new Map(), bound: new Map(), stated: new Map() },
+      added: fieldNames(operation).length === 0 ? USUAL_FIELDS[role] : undefined,
+    }
+  }
+
+  /** Remembers the rows of all tables. Returns false if they were known. */
+  async readTables(): Promise<boolean> {
+    if (this.tablesAt === this.writes || this.tableReads++ >= MOST_TABLE_READS) return false
+    this.tablesAt = this.writes
+    this.memory.learnTables(await this.session.tables())
+    return true
+  }
+
+  async readMails(route: Progress): Promise<void> {
+    const { role, operation, user } = route
+    if (usesMail(role) || INVITATION.isIn(operation.path))
+      route.mailed = tokensIn(await this.session.sent(), textIn(user.valueFor('email')), role === 'reset')
+  }
+
+  /** Sends one request of a route. Nothing of its answer is remembered before `accept`. */
+  async exchange(route: Progress): Promise<Exchange> {
+    const { operation, role, isEnrolling = false } = route
+    let built = this.builder.build(route)
+    if (built.missing.length > 0 && (await this.readTables())) built = this.builder.build(route)
+    const isUndone = this.isUndone(route)
+    const variants =
+      isReading(operation) || (isEnrolling && role !== 'sign-up') ? [] : this.variantsOf(route, built)
+    const latest = await this.origins.send(built.request, async (from) => {
+      const request = from(built.request)
+      const answer = await this.addresses.send(operation, request, {
+        isUndone,
+        undoesRemoval: !isEnrolling,
+        variants: variants.map(from),
+      })
+      const seen = this.session.inside?.last ?? { statements: [], changes: [], isUndone }
+      return { built: { ...built, request }, answer: unwrapped(operation, answer), ...seen }
+    })
+    Object.assign(route, { tries: route.tries + 1, writes: this.writes, latest })
+    return latest
+  }
+
+  /** Takes note that a request has succeeded. */
+  accept(route: Progress, { built, answer, changes, isUndone }: Exchange): void {
+    route.isDone = true
+    if (isUndone) return
+    this.learn(route.operation, built, answer, route.user, route.isEnrolling === true)
+    for (const { table, change } of changes) if (change === 'added') this.makers.set(table, route)
+    for (const [next, name, value] of statedValues(route.operation, built, answer))
+      this.byRoute.get(next)?.stated.set(name.replace(PLACE, ''), value)
+  }
+
+  private isUndone({ role, operation, isEnrolling = false }: Progress): boolean {
+    if (isEnrolling) return false
+    if (['spoil', 'refresh', 'reset', 'login', 'confirm'].includes(role)) return true
+    // An update may rename or switch off what later requests need.
+    const isUpdate = isUpdating(operation) && operation.path.endsWith('}')
+    return (
+      isUpdate &&
+      this.routes.some(
+        ({ isDone, operation: { method, path } }) =>
+          isDone && method === 'POST' && operation.path.startsWith(path),
+      )
+    )
+  }
+
+  private variantsOf(route: Progress, { request }: Built): HttpRequest[] {
+    const { role, operation, user } = route
+    const other = this.users.find((one) => one !== user && one.isLoggedIn)
+    const fresh =
+      ['sign-up', 'create', 'finish'].includes(role) &&
+      operation.body !== undefined &&
+      this.builder.build({ ...route, isFresh: true }).request
+    // The other user acts on the same things.
+    const signed =
+      other !== undefined && isShared(role) && this.builder.build({ ...route, user: other }).request
+    return [
+      ...(signed ? [{ ...request, headers: signed.headers, user: other.label }] : []),
+      ...(fresh && fresh.body !== request.body ? [fresh] : []),
+    ]
+  }
+
+  /** Remembers a successful request and its answer. */
+  learn(
+    operation: Operation,
+    sent: Pick<Built, 'data' | 'inPath'>,
+    answer: HttpAnswer,
+    user: User,
+    isOwn: boolean,
+  ): void {
+    const route = this.byRoute.get(operation.route)!
+    const isAccount = isEntry(route.role)
+    const kinds = [kindOfPath(operation.path), ...(isAccount ? ['user'] : []), ...kindsOf(operation.path)]
+    const origin = isReading(operation) ? 'read' : 'written'
+    route.isDone = true
+    if (origin === 'written') this.writes++
+    if (isAccount && isOwn) user.identify(sent.data, answer)
+    if (!isAccount || isOwn) giveCredentials(user, answer, route.role, isOwn)
+    if (WHO_AM_I.is(operation.path.split('/').at(-1)!) && !operation.path.endsWith('}'))
+      user.identify({}, answer)
+    for (const value of [
+      ...collected(RESULTS, { operation, inPath: sent.inPath, answer }),
+      sent.data,
+    ].reverse())
+      this.memory.learn(value, kinds, value === sent.data ? 'read' : origin, user.label)
+  }
+}
+
+function giveCredentials(user: User, answer: HttpAnswer, role: Role, isOwn: boolean): void {
+  const [wasIn, count, restore] = [user.isLoggedIn, user.tokens.length, user.save()]
+  user.receive(answer, isOwn || role === 'refresh')
+  const hasNothing = user.tokens.length === count && answer.headers['set-cookie'] === undefined
+  if (isOwn && role === 'login' && hasNothing) user.takeLongestText(answer)
+  // A logout that only removes a cookie leaves it valid.
+  if (wasIn && !user.isLoggedIn) restore()
+}
