@@ -156,13 +156,17 @@ export class Sender {
   }
 
   /** Takes note that a request has succeeded. */
-  accept(route: Progress, { built, answer, changes, isUndone }: Exchange): void {
+  accept(route: Progress, { built, answer, isUndone }: Exchange): void {
     route.isDone = true
     if (isUndone) return
     this.learn(route.operation, built, answer, route.user, route.isEnrolling === true)
-    for (const { table, change } of changes) if (change === 'added') this.makers.set(table, route)
     for (const [next, name, value] of statedValues(route.operation, built, answer))
       this.byRoute.get(next)?.stated.set(name.replace(PLACE, ''), value)
+  }
+
+  private noteMaker(route: Progress): void {
+    for (const { table, change } of this.session.inside?.last.changes ?? [])
+      if (change === 'added') this.makers.set(table, route)
   }
 
   private isUndone({ role, operation, isEnrolling = false }: Progress): boolean {
@@ -195,7 +199,7 @@ export class Sender {
     ]
   }
 
-  /** Remembers a successful request and its answer. */
+  /** Remembers the last request, which has succeeded, and its answer. */
   learn(
     operation: Operation,
     sent: Pick<Built, 'data' | 'inPath'>,
@@ -209,6 +213,7 @@ export class Sender {
     const origin = isReading(operation) ? 'read' : 'written'
     route.isDone = true
     if (origin === 'written') this.writes++
+    this.noteMaker(route)
     if (isAccount && isOwn) user.identify(sent.data, answer)
     if (!isAccount || isOwn) giveCredentials(user, answer, route.role, isOwn)
     if (WHO_AM_I.is(operation.path.split('/').at(-1)!) && !operation.path.endsWith('}'))

@@ -55,6 +55,4 @@ export const comparisonsIn = (statements: readonly DataStatement[]): Comparison[
 
 /** Returns a statement without its values. */
 export const shapeOf = ({ text }: DataStatement): string =>
-  text
-    .slice(0, LONGEST)
-    .replace(/'(?:[^']|'')*'|(?<=":\[?)"[^"]*"|\b\d+\b|\b(null|true|false)\b/gi, '?')
+  text.slice(0, LONGEST).replace(/'(?:[^']|'')*'|(?<=":\[?)"[^"]*"|\b\d+\b|\b(null|true|false)\b/gi, '?')

@@ -81,7 +81,12 @@ function valueFor(needs: Needs, column: DataColumn, position: number, isSecond: 
   return hasDefault || isNullable ? undefined : requiredValue(needs, column, position, isSecond)
 }
 
-function requiredValue({ data, values }: Needs, column: DataColumn, position: number, isSecond: boolean): unknown {
+function requiredValue(
+  { data, values }: Needs,
+  column: DataColumn,
+  position: number,
+  isSecond: boolean,
+): unknown {
   const { name, type, choices, maxLength = Infinity } = column
   if (choices.length > 0) return choices[0]
   if (type === 'json') return {}
@@ -91,7 +96,11 @@ function requiredValue({ data, values }: Needs, column: DataColumn, position: nu
   const schema =
     type === 'boolean'
       ? { type }
-      : { type: 'string', maxLength: Math.min(maxLength, 100), ...(type === 'time' && { format: 'date-time' }) }
+      : {
+          type: 'string',
+          maxLength: Math.min(maxLength, 100),
+          ...(type === 'time' && { format: 'date-time' }),
+        }
   return values.of(name, schema, {
     known: () => undefined,
     corrections: new Map(),

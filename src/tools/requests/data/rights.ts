@@ -108,8 +108,12 @@ function valuesFor(data: Data, { table }: Row, name: string, cell: unknown, user
 }
 
 function unconstrained(data: Data, table: string, name: string, cell: unknown, user: User): Scalar[] {
-  const stored = data.rows(table).flatMap((row) => [row[name]].flat()).filter(isScalar)
-  if (typeof cell === 'number') return Number.isInteger(cell) && cell < 10 && name !== '__v' ? [...stored, 1, 2, 0] : []
+  const stored = data
+    .rows(table)
+    .flatMap((row) => [row[name]].flat())
+    .filter(isScalar)
+  if (typeof cell === 'number')
+    return Number.isInteger(cell) && cell < 10 && name !== '__v' ? [...stored, 1, 2, 0] : []
   // In a document, an id may refer to any collection.
   const isParent = (one: string): boolean => one !== table && data.rows(one).some((row) => idOf(row) === cell)
   const parent = textIn(cell).length >= 16 ? Object.keys(data.tables).find(isParent) : undefined
@@ -123,10 +127,13 @@ function unconstrained(data: Data, table: string, name: string, cell: unknown, u
   // A text that the user has chosen is a role only if the code knows it.
   if (near.length === 0 && [...user.account.values()].includes(cell)) return []
   const found = words(near)
-  return ROLE.isIn(name) && !found.some((one) => ADMIN.isIn(String(one))) ? [...found, adminLike(cell)] : found
+  return ROLE.isIn(name) && !found.some((one) => ADMIN.isIn(String(one)))
+    ? [...found, adminLike(cell)]
+    : found
 }
 
-const adminLike = (role: string): string => (role === role.toUpperCase() ? 'ADMIN' : role === role.toLowerCase() ? 'admin' : 'Admin')
+const adminLike = (role: string): string =>
+  role === role.toUpperCase() ? 'ADMIN' : role === role.toLowerCase() ? 'admin' : 'Admin'
 
 /** Returns the ids of a small table that was filled before the first request, such as that of roles. */
 function idsOfSeeded(data: Data, table: string): Scalar[] {

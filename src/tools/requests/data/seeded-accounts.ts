@@ -42,7 +42,13 @@ type Enter = (name: string, password: string, prepare?: () => Promise<boolean>) 
  * @param lookup - where the login looks for its account
  * @param secret - the name of the login's field for the password
  */
-export async function enterSeeded(needs: Needs, users: readonly User[], lookup: Lookup, secret: string, enter: Enter): Promise<void> {
+export async function enterSeeded(
+  needs: Needs,
+  users: readonly User[],
+  lookup: Lookup,
+  secret: string,
+  enter: Enter,
+): Promise<void> {
   const { data } = needs
   const model = users.find(({ isLoggedIn, account }) => isLoggedIn && account.has(secret))
   const known = users.flatMap(({ account }) => [...account.values()])
@@ -56,7 +62,11 @@ export async function enterSeeded(needs: Needs, users: readonly User[], lookup: 
   for (const hash of HASHES) {
     if (column === undefined || users.some(({ isLoggedIn }) => isLoggedIn)) return
     const cells = { ...lookup.conditions, [lookup.column]: lookup.value, [column.name]: hash }
-    await enter(lookup.value, USUAL_PASSWORD, async () => (await insert(needs, lookup.table, cells)) !== undefined)
+    await enter(
+      lookup.value,
+      USUAL_PASSWORD,
+      async () => (await insert(needs, lookup.table, cells)) !== undefined,
+    )
   }
 }
 

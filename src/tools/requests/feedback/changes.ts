@@ -165,7 +165,9 @@ export function variationsFor(stuck: Stuck): Change[] {
   const { status } = refusal.answer
   if (status === 401) return []
   const apply = (): boolean => Boolean(Object.assign(route, { isBare: !route.isBare, isMinimal: false }))
-  const optional = sender.builder.hasOptionalFields(route) ? [{ key: 'optional fields', aim: true, apply }] : []
+  const optional = sender.builder.hasOptionalFields(route)
+    ? [{ key: 'optional fields', aim: true, apply }]
+    : []
   // The only statement of a denied request has read its user.
   return status === 403 && refusal.statements.length <= 1 ? optional : [...optional, ...otherValues(stuck)]
 }
@@ -176,7 +178,15 @@ function otherValues(stuck: Stuck): Change[] {
     ({ place, name }, i, all) => place !== 'header' && all.findIndex((one) => one.name === name) === i,
   )
   const named = fields.filter((field) => mentions(refusal, field))
-  const varied = named.length > 0 ? named : fields.filter(({ value }) => value !== undefined)
+  // An id that has reached its table has the right form.
+  const ids = (stuck.data?.lookupsIn(refusal.statements) ?? []).filter(({ table, column, value }) =>
+    stuck.data!.rows(table).some((row) => textIn(row[column]) === value && value.length >= 6),
+  )
+  const isKnown = (field: SentField): boolean =>
+    ids.some((lookup) => fieldsIn(refusal, lookup).includes(field))
+  const varied = (named.length > 0 ? named : fields.filter(({ value }) => value !== undefined)).filter(
+    (field) => !isKnown(field),
+  )
   return varied
     .flatMap((field) =>
       valuesFor(stuck, field).map(([kind, make], position) => ({
@@ -216,7 +226,9 @@ function valuesFor(stuck: Stuck, { name, schema, value, place }: SentField): Var
       `day ${days}`,
       () => new Date(Date.now() + days * DAY).toISOString().slice(0, textIn(value).length),
     ])
-  return schema.format === undefined ? [...constants(choicesFor(stuck, name)), ...formsOf(stuck.sender.values, ids)] : []
+  return schema.format === undefined
+    ? [...constants(choicesFor(stuck, name)), ...formsOf(stuck.sender.values, ids)]
+    : []
 }
 
 /** Returns the values that columns with the name of a field allow, and the texts beside it in the code that the refusal quotes. */

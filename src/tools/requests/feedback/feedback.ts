@@ -117,7 +117,9 @@ export class Feedback {
       if (this.left-- <= 0) return undefined
       if (!change.isFree) search.left--
       search.tried.add(key)
-      const { next, isKept } = await this.tried(route, change, (one) => search.reached.isFurther(one, refusal, change.aim))
+      const { next, isKept } = await this.tried(route, change, (one) =>
+        search.reached.isFurther(one, refusal, change.aim),
+      )
       if (isKept) return next
       if (next?.answer.status === 429) return undefined
     }
@@ -126,7 +128,11 @@ export class Feedback {
   }
 
   /** Sends a route after a change. Unless it gets further, the route, the users and the data are restored. */
-  private async tried(route: Progress, change: Change, isFurther: (next: Exchange) => boolean): Promise<{ next: Exchange | undefined; isKept: boolean }> {
+  private async tried(
+    route: Progress,
+    change: Change,
+    isFurther: (next: Exchange) => boolean,
+  ): Promise<{ next: Exchange | undefined; isKept: boolean }> {
     const { sender, spare = route.user } = this
     const before = { ...route, corrections: new Map(route.corrections) }
     const restorers = [...sender.users, route.user, spare].map((user) => user.save())
@@ -147,9 +153,11 @@ export class Feedback {
     const { built, answer, statements } = refusal
     const { status } = answer
     const isInvalid = complaintsIn(answer).length > 0 && statements.length === 0
-    if (route.role === 'login' && route.isEnrolling && !isInvalid) return yield* this.grants(stuck, route.user)
+    if (route.role === 'login' && route.isEnrolling && !isInvalid)
+      return yield* this.grants(stuck, route.user)
     if (status !== 401) yield { key: 'corrections', aim: true, apply: () => correct(route, built, answer) }
-    else if (route.user.isLoggedIn) yield { key: 'new login', aim: false, apply: () => this.enrolment.logIn(route.user) }
+    else if (route.user.isLoggedIn)
+      yield { key: 'new login', aim: false, apply: () => this.enrolment.logIn(route.user) }
     yield* suppliesFor(stuck)
     const mayNeedRights = !route.isEnrolling && !isInvalid
     if (mayNeedRights) yield* this.rights(stuck)
