@@ -68,7 +68,7 @@ function withTabs(text) {
         Array.from(text.slice(start, end).matchAll(/\n/g), ({ index }) => start + index),
       ),
   )
-  return text.replaceAll(/\n(?: {2})+/g, (found, at) =>
+  return text.replaceAll(/\n(?: {2})+/g, (found, /** @type {number} */ at) =>
     starts.has(at) ? found : `\n${'\t'.repeat(found.length >> 1)}`,
   )
 }

@@ -1,7 +1,6 @@
 /** A change of the data has the form of a request. So it has links, and stands among the requests that lead to a finding. */
 import type { DataEdit } from '../../../hosting/server/index.js'
 import { fieldsOf, type HttpAnswer, type HttpRequest, jsonIn } from '../../requests/index.js'
-import type { Service } from './service.js'
 
 const EDIT = 'EDIT'
 const SCHEME = 'table:/'
@@ -18,7 +17,10 @@ export const editOf = ({ table, ...cells }: DataEdit, sentence: string): HttpReq
 export const isEdit = ({ method }: HttpRequest): boolean => method === EDIT
 
 /** Carries out an edit. Its status is 409 if the server refuses it. */
-export async function applyEdit(service: Service, { url, body = '' }: HttpRequest): Promise<HttpAnswer> {
+export async function applyEdit(
+  service: { edit(edit: DataEdit): Promise<boolean> },
+  { url, body = '' }: HttpRequest,
+): Promise<HttpAnswer> {
   const { values, where } = fieldsOf(jsonIn(body))
   const edit = {
     table: decodeURI(url.slice(SCHEME.length)),

@@ -2,6 +2,7 @@ import { InputError, isObject, shown } from '../../../engine/input/index.js'
 import type { RequestHook } from '../../../runs/scenario/options.js'
 import { type HttpRequest, OF_ISSUER } from '../../requests/index.js'
 import { Secrets } from './secrets.js'
+import { isEdit } from './edits.js'
 
 /** Makes the last changes to each request, every time it is sent. Results and failure files have the requests without them. */
 export class Sender {
@@ -18,7 +19,7 @@ export class Sender {
   /** @throws InputError when a hook fails, or a secret is missing */
   async prepared(given: HttpRequest): Promise<HttpRequest> {
     let request = this.secrets.revealed(given)
-    for (const hook of request.route.endsWith(OF_ISSUER) ? [] : this.hooks)
+    for (const hook of request.route.endsWith(OF_ISSUER) || isEdit(request) ? [] : this.hooks)
       request = await this.changed(request, hook)
     return request
   }
