@@ -162,8 +162,10 @@ export const mongodb: Server<MongodbOptions> = defineServer({
     // Programs may append the database to a URL that has none.
     url: (address, { scheme, database = scheme === undefined ? 'app' : undefined }) =>
       `mongodb://${address}${database === undefined ? '' : `/${database}`}`,
-    options: ({ variables }) =>
-      variables.some(([, value]) => value === INIT_PASSWORD) ? { password: INIT_PASSWORD } : {},
+    options: ({ variables, container, note }) => ({
+      ...(variables.some(([, value]) => value === INIT_PASSWORD) && { password: INIT_PASSWORD }),
+      ...serverFor(Number.parseInt(container?.tag ?? ''), note),
+    }),
   },
 })
 
@@ -190,6 +192,17 @@ function choicesFor(
     if (!choices.has(`MongoDB ${one.version}`)) choices.set(`MongoDB ${one.version}`, one)
   // Plans of earlier releases name no server. They get the last one.
   return server === undefined ? choices.set(BUILT_IN, undefined) : choices
+}
+
+/** Returns the option `server` for the major version of an image. */
+function serverFor(major: number, note: (text: string) => void): { server?: number } {
+  if (Number.isNaN(major)) return {}
+  const versions = installationsFor(undefined).map(({ version }) => Number.parseInt(version))
+  if (versions.includes(major)) return { server: major }
+  note(
+    `its image has MongoDB ${major}, which is not installed, so ${versions.length > 0 ? `MongoDB ${versions[0]}` : `the ${BUILT_IN}`} runs`,
+  )
+  return {}
 }
 
 function interval(): ServerOption<number | undefined> {

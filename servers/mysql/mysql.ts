@@ -1,5 +1,6 @@
 import { defineServer, option, type Server } from 'seedbed/server'
 import { scriptsOf, sqlOption } from '../common/migrations.js'
+import { optionsOfContainer } from './container.js'
 import { mysqlData } from './data.js'
 import { mysqlMessages } from './describe.js'
 import { type Edition, editions, missing } from './installation.js'
@@ -113,11 +114,13 @@ export const mysql: Server<MysqlOptions> = defineServer({
     database: 'sql',
     login: { user: 'root', password: 'root', database: 'app' },
     url: (address, { scheme = 'mysql', database = 'app' }) => `${scheme}://root:root@${address}/${database}`,
-    options({ databases, sql }) {
+    options(project) {
+      const { databases, sql } = project
       const database = databases.find(isDatabaseName) ?? 'app'
       return {
         ...(database !== 'app' && { database }),
         ...(sql.length > 0 && { schema: sql.length === 1 ? sql[0] : sql }),
+        ...optionsOfContainer(project),
       }
     },
   },

@@ -9,6 +9,7 @@ import {
   shown,
 } from 'seedbed/server'
 import { scriptsOf, sqlOption, type Statements } from '../common/migrations.js'
+import { optionsOfContainer } from './container.js'
 import { postgresData } from './data.js'
 import type { Database } from './database.js'
 import { postgresMessages } from './describe.js'
@@ -120,7 +121,13 @@ export const postgres: Server<PostgresOptions> = defineServer({
     // Prisma reads the schema from the query.
     url: (address, { scheme = 'postgresql', database = 'postgres', query: { schema } }) =>
       `${scheme}://postgres:postgres@${address}/${database}${schema ? `?schema=${encodeURIComponent(schema)}` : ''}`,
-    options: ({ sql }) => (sql.length === 0 ? {} : { schema: sql.length === 1 ? sql[0] : sql }),
+    options(project) {
+      const { sql } = project
+      return {
+        ...(sql.length > 0 && { schema: sql.length === 1 ? sql[0] : sql }),
+        ...optionsOfContainer(project),
+      }
+    },
   },
 })
 

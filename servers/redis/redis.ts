@@ -2,6 +2,7 @@ import { defineServer, option, type Server } from 'seedbed/server'
 import type { Appendfsync } from './append-only-file.js'
 import { VERSION } from './client.js'
 import { checkNames, clusterOf, clusterOption } from './cluster/plan.js'
+import { optionsOfContainer } from './container.js'
 import { redisData } from './data.js'
 import { redisMessages } from './describe.js'
 import { RedisNode } from './redis-node.js'
@@ -130,6 +131,6 @@ export const redis: Server<RedisOptions> = defineServer({
     // The server has no password. ioredis accepts that, but node-redis throws.
     requiredLogin: (packages) => (packages.includes('redis') ? { user: '', password: '' } : {}),
     url: (address, { database }) => `redis://${address}${database === undefined ? '' : `/${database}`}`,
-    options: ({ command }) => (/--appendonly\W+yes/.test(command) ? { appendonly: true } : {}),
+    options: (project) => ({ ...optionsOfContainer(project) }),
   },
 })

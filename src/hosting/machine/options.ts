@@ -8,8 +8,10 @@ export interface ProgramOptions {
   readonly preload?: readonly string[]
   /** Its environment, `process.env`. Default: only `NODE_ENV`, which is `production`. */
   readonly env?: Readonly<Record<string, string | undefined>>
-  /** A file in the format of dotenv with further variables, relative to the file that calls `programs`. Those of `env` take precedence. Default: none. */
-  readonly envFile?: string | URL
+  /** Files in the format of dotenv with further variables, relative to the file that calls `programs`. Later files and `env` take precedence. Default: none. */
+  readonly envFile?: string | URL | readonly (string | URL)[]
+  /** `.env` files of Docker Compose, whose variables replace `${NAME}` in `env` and `args`. So a scenario need not contain their secrets. Default: none. */
+  readonly valuesFrom?: string | URL | readonly (string | URL)[]
   /** Additional files on its machine, by path. The program always sees the files of its project. Default: none. */
   readonly files?: Readonly<Record<string, string | Uint8Array>>
   /** The time after which a supervisor restarts the program when it has ended with any exit code, ms; Infinity for a job that runs once. Default: 1000. */

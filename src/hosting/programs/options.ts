@@ -2,7 +2,7 @@ import { readFileSync, realpathSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parse as parseEnv } from 'dotenv'
-import { InputError, shown } from '../../engine/input/index.js'
+import { composeVariablesIn, InputError, shown } from '../../engine/input/index.js'
 import { located } from '../machine/callers-folder.js'
 import { isGo } from '../go/load.js'
 import { inGo } from '../go/runtime.js'
@@ -16,6 +16,7 @@ export const optionsOfPrograms: Record<keyof ProgramOptions, true> = {
   preload: true,
   env: true,
   envFile: true,
+  valuesFrom: true,
   files: true,
   restartAfter: true,
   mayFail: true,
@@ -43,6 +44,17 @@ export function checkForward(
   }
 }
 
+/** Returns a function that replaces `${NAME}` by the variables in these texts. Other names stay. */
+function fillerFrom(texts: readonly string[]): <T>(value: T) => T {
+  const values = new Map<string, string>()
+  for (const text of texts)
+    for (const [name, value] of composeVariablesIn(text, undefined, values)) values.set(name, value)
+  return (value) =>
+    typeof value === 'string'
+      ? (value.replace(/\$\{([\w.-]+)\}/g, (whole, name: string) => values.get(name) ?? whole) as never)
+      : value
+}
+
 /**
  * Combines the options of a program. Later ones replace earlier ones; the variables of all `env` and the modules of all `replace` apply.
  *
@@ -57,13 +69,18 @@ export function prepared(
   ...options: readonly ProgramOptions[]
 ): Running & { readonly file: string } {
   const all = Object.assign({}, ...options) as ProgramOptions
-  const ofFile =
-    all.envFile === undefined
-      ? {}
-      : parseEnv(
-          readFileSync(located(`${field}.envFile`, all.envFile, folder), 'utf8').replace(/^\uFEFF/, ''),
-        )
-  const env = Object.assign(ofFile, ...options.map((one) => one.env)) as NonNullable<ProgramOptions['env']>
+  const textsOf = (option: 'envFile' | 'valuesFrom'): string[] =>
+    [all[option] ?? []]
+      .flat()
+      .map((one) => readFileSync(located(`${field}.${option}`, one, folder), 'utf8').replace(/^\uFEFF/, ''))
+  const filled = fillerFrom(textsOf('valuesFrom'))
+  const given = options
+    .flatMap((one) => Object.entries(one.env ?? {}))
+    .map(([name, value]) => [name, filled(value)] as const)
+  const env = Object.fromEntries([
+    ...textsOf('envFile').flatMap((text) => Object.entries(parseEnv(text))),
+    ...given,
+  ])
   const replaced = Object.assign({}, ...options.map((one) => one.replace)) as Record<string, string>
   for (const [name, by] of Object.entries(replaced))
     if (/^\.{0,2}\//.test(by)) replaced[name] = located(`${field}.replace.${name}`, by, folder)
@@ -73,6 +90,7 @@ export function prepared(
   return withRuntime(field, {
     ...all,
     env,
+    ...(Array.isArray(all.args) && { args: all.args.map(filled) }),
     replace: replaced,
     file: located(field, file, folder),
     preload: preload.map((one: string) => located(`${field}.preload`, one, folder)),

@@ -101,6 +101,19 @@ export interface ServerDefinition<Options = any, Settings = any> {
       readonly sql: readonly string[]
       /** The command of its container. */
       readonly command: string
+      /** Its container, if the compose file has one. Its values may be secret: return only those that are not. */
+      readonly container?: {
+        /** The name of its image without the registry, and its tag, which may be empty. */
+        readonly image: string
+        readonly tag: string
+        /** The words of its entry point and its command. */
+        readonly args: readonly string[]
+        readonly environment: Readonly<Record<string, string>>
+        /** Returns the files of the project that it has at a path, or up to two levels below it. */
+        readonly filesAt: (path: string) => readonly { readonly path: string; readonly text: () => string }[]
+      }
+      /** Tells the user about something that the options cannot reproduce. */
+      readonly note: (text: string) => void
     }): Readonly<Record<string, unknown>>
   }
 }

@@ -1,5 +1,6 @@
 import { basename, extname, join } from 'node:path'
 import { parse } from 'dotenv'
+import { interpolated } from '../../engine/input/index.js'
 import { invalid, isFile, lineAt, namesIn, readText } from './files.js'
 import { hasWord, isAmong, type Listing, listOf, wordsIn } from './rules.js'
 import { isSecret } from './variable-names.js'
@@ -100,51 +101,15 @@ function expanded(value: string, lookUp: (name: string) => string | undefined): 
   return interpolated(escaped, lookUp) ?? value
 }
 
-/**
- * Replaces `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+other}`, `${NAME:?error}` and `$$` as Compose does. A required variable without a value is empty.
- * Returns undefined if a reference is invalid.
- */
-export function interpolated(text: string, lookUp: (name: string) => string | undefined): string | undefined {
-  let at = 0
-  let isValid = true
-  const read = (depth: number): string => {
-    let result = ''
-    while (at < text.length && !(depth > 0 && text[at] === '}')) {
-      const pattern = /\$(?:(\$)|([a-z_]\w*)|\{(?:([a-z_]\w*)(:?[-+?]|(?=\})))?)/iy
-      pattern.lastIndex = at
-      const [whole, dollar, bare, name, operator] = pattern.exec(text) ?? [text[at]]
-      at += whole.length
-      if (whole === '${' || depth > 20) isValid = false
-      if (name === undefined || !isValid)
-        result += bare === undefined ? (dollar ?? whole) : (lookUp(bare) ?? '')
-      else {
-        const other = read(depth + 1)
-        if (text[at++] !== '}') isValid = false
-        result += substituted(operator, lookUp(name), other)
-      }
-    }
-    return result
-  }
-  const result = read(0)
-  return isValid ? result : undefined
+/** Returns a value of a private file without anything that may be secret. Ports, flags, and the kinds of servers remain. */
+export function withoutSecret(name: string, value: string): string {
+  const scheme = /^[a-z][a-z+]{1,14}:\/\//.exec(value)?.[0]
+  const port = /^[^@]*\/\/(?:localhost|127\.0\.0\.1)(:\d{1,5})?(?:\/|$)/.exec(value)
+  if (scheme !== undefined) return `${scheme}${port === null ? 'example.com' : `localhost${port[1] ?? ''}`}`
+  if (value === '' || (name.endsWith('PORT') && /^\d{1,5}$/.test(value))) return value
+  const isCommon = isAmong(value, 'true false localhost 127.0.0.1 0.0.0.0 development production test')
+  return isCommon && !isSecret(name) ? value : PLACEHOLDER
 }
 
-/** Returns the text for a reference such as `${NAME:-other}`, given the value of its variable. */
-function substituted(operator: string, value: string | undefined, other: string): string {
-  const isSet = operator.startsWith(':') ? Boolean(value) : value !== undefined
-  if (operator.endsWith('+')) return isSet ? other : ''
-  return !isSet && operator.endsWith('-') ? other : (value ?? '')
-}
-
-/** Returns the variables of a private file without anything that may be secret. Ports, flags, and the kinds of servers remain. */
-export function withoutSecrets(variables: Variables): Variables {
-  const masked = (name: string, value: string): string => {
-    const scheme = /^[a-z][a-z+]{1,14}:\/\//.exec(value)?.[0]
-    const port = /^[^@]*\/\/(?:localhost|127\.0\.0\.1)(:\d{1,5})?(?:\/|$)/.exec(value)
-    if (scheme !== undefined) return `${scheme}${port === null ? 'example.com' : `localhost${port[1] ?? ''}`}`
-    if (value === '' || (name.endsWith('PORT') && /^\d{1,5}$/.test(value))) return value
-    const isCommon = isAmong(value, 'true false localhost 127.0.0.1 0.0.0.0 development production test')
-    return isCommon && !isSecret(name) ? value : PLACEHOLDER
-  }
-  return new Map([...variables].map(([name, value]) => [name, masked(name, value)]))
-}
+export const withoutSecrets = (variables: Variables): Variables =>
+  new Map([...variables].map(([name, value]) => [name, withoutSecret(name, value)]))

@@ -2,6 +2,7 @@ import { basename, dirname, join } from 'node:path'
 import type { Call, Shell } from './call.js'
 import { callsOf } from './commands.js'
 import type { Service } from './compose.js'
+import { commandOf, imageOf, workingFolders } from './container.js'
 import { type Image, imageIn } from './dockerfile.js'
 import { fileAt } from './entry.js'
 import type { Variables } from './env-files.js'
@@ -43,7 +44,7 @@ export const START_LINES: readonly Decision<Package & { readonly image: Image },
   {
     name: 'start-of-dockerfile',
     reason: 'The Dockerfile starts the program as production does.',
-    decide: ({ image }) => [[image.entrypoint, image.command].join(' ')],
+    decide: ({ image }) => [commandOf(image)],
   },
   {
     name: 'start-script',
@@ -173,17 +174,22 @@ export class Starts {
   }
 
   private ofService(service: Service): Start | undefined {
-    const { build } = service
     const own = this.foldersOf(service).filter((folder) => isFile(join(folder, 'package.json')))
-    if (own.length === 0) return undefined
-    const image = imageIn(build?.dockerfile ?? '', build?.target)
-    const command = [service.entrypoint ?? image.entrypoint, service.command ?? image.command].join(' ')
+    const image = imageOf(service)
+    const working = workingFolders(image, service).filter(
+      (folder) => own.length > 0 || (service.build && isFile(join(folder, 'package.json'))),
+    )
+    if (own.length + working.length === 0) return undefined
+    const command = commandOf(image, service)
     const outer = new Map([...this.variables, ...image.environment, ...service.environment])
-    for (const folder of own) {
+    for (const folder of new Set([...working, ...own])) {
       const start = this.ofContainer(callsOf(command, { ...this.shellIn(folder), outer }), folder)
       if (start !== undefined) return { name: hostName(service.name), ...start, service, image }
     }
-    const start = this.ofPackage(packageIn(own[0]), true)
+    const start = this.ofPackage(
+      packageIn(working.find((one) => isFile(join(one, 'package.json'))) ?? own[0]),
+      true,
+    )
     return start && { ...start, name: hostName(service.name), service, image }
   }
 
@@ -195,7 +201,8 @@ export class Starts {
     if (start === undefined) return undefined
     // The container of a workspace may start it from the root.
     const nearest = start.call.file === undefined ? folder : this.folderOf(start.call.file)
-    return nearest.startsWith(join(start.call.folder, '/'))
+    return nearest.startsWith(join(start.call.folder, '/')) ||
+      !isFile(join(start.call.folder, 'package.json'))
       ? { ...start, call: { ...start.call, folder: nearest } }
       : start
   }
@@ -217,7 +224,14 @@ export class Starts {
     const shell = this.shellIn(folder)
     const isTop = folder === this.packages[0].folder
     const own = { name: hostName((isTop ? name : undefined) ?? basename(folder)), image }
-    const lists = commands.map((command) => callsOf(command, shell))
+    const inImage = { ...shell, outer: new Map([...shell.outer, ...image.environment]) }
+    const ofImage = workingFolders(image).map((one) => callsOf(commandOf(image), { ...inImage, folder: one }))
+    const lists = [
+      ...ofImage.map((calls) =>
+        calls.map((call) => (isFile(join(call.folder, 'package.json')) ? call : { ...call, folder })),
+      ),
+      ...commands.map((command) => callsOf(command, inImage)),
+    ]
     for (const calls of lists) {
       const start = startIn(calls)
       if (start !== undefined) return { ...own, ...start }

@@ -3,19 +3,20 @@ import { InputError } from '../../engine/input/index.js'
 import type { Call } from './call.js'
 import { type ExportedServer, forwardTo, type Requested } from './companion.js'
 import { composeFilesIn, servicesIn } from './compose.js'
+import { containerFiles } from './container-files.js'
 import { installedAt, standaloneServer } from './entry.js'
 import { PLACEHOLDER, type Variables } from './env-files.js'
-import { firstFile, isFile, isFolder, nameOf, packageIn, readText, type Sources, sourcesIn } from './files.js'
+import { environmentOf, inventedIn, isNext, type Program } from './environment.js'
+import { firstFile, isFile, nameOf, packageIn, readText, type Sources, sourcesIn } from './files.js'
 import { kindsWith } from './kinds.js'
 import { dependenciesOf } from './products.js'
-import { packagesIn, type Start, Starts } from './programs.js'
+import { packagesIn, Starts } from './programs.js'
 import { collected, type Decision, isAmong } from './rules.js'
 import type { Declared, Step, System } from './scenario-text.js'
 import { companionOf } from './server-options.js'
-import { hostName, nodeFor, serversFor, type User } from './servers.js'
+import { hostName, nodeFor, serversFor } from './servers.js'
 import { leftOut, preparationOf } from './set-up.js'
-import { type Given, VariableFiles } from './variable-files.js'
-import type { Setting } from './variable-owners.js'
+import { VariableFiles } from './variable-files.js'
 import { variablesRead } from './variables-read.js'
 import { rewritten } from './variables.js'
 
@@ -37,6 +38,8 @@ export interface Project extends System {
   readonly files: readonly string[]
   /** Sentences about what could not be worked out. */
   readonly notes: readonly string[]
+  /** For each program, the variables and files whose values the project does not give. */
+  readonly invented: ReadonlyMap<string, Readonly<Record<string, string>>>
   /** The facts from which the requests of each program are guessed. */
   readonly hints: ReadonlyMap<string, Hints>
 }
@@ -48,8 +51,6 @@ export interface Hints {
   /** The variables that the code reads, and that have no value and no default. */
   readonly unset: readonly string[]
 }
-
-interface Program extends Start, User, Given {}
 
 /**
  * Reads a project. It runs none of its code.
@@ -64,8 +65,8 @@ export async function projectIn(
 ): Promise<Project> {
   const composeFiles = chosen.compose?.map((file) => resolve(file)) ?? composeFilesIn(root)
   const envFiles = new VariableFiles(root, chosen.envFile, composeFiles)
-  const outer = envFiles.forCompose()
-  const services = servicesIn(composeFiles, outer)
+  const outer = envFiles.forScripts()
+  const services = servicesIn(composeFiles, envFiles)
   const packages = packagesIn(root)
   const kinds = await kindsWith(chosen.requested ?? [], chosen.offered ?? [])
   const finder = new Starts(packages, outer, kinds)
@@ -100,6 +101,13 @@ export async function projectIn(
   })
 
   const notes = [...finder.notes, ...all.flatMap(missingFor)]
+  if (envFiles.unset.size > 0)
+    notes.push(
+      `the compose file refers to variables without a value, which are empty: ${[...envFiles.unset].join(', ')}`,
+    )
+  const { privates } = envFiles
+  const used = services.flatMap(({ uses }) => uses)
+  const invented = new Map<string, Record<string, string>>()
   const sql: string[] = []
   const unset = new Map<string, string[]>()
   const programs = all.map((program, i): [string, Declared] => {
@@ -115,7 +123,8 @@ export async function projectIn(
     const unshared = before.filter(
       ({ text }) => !all.slice(0, i).some((other) => other.before.some((one) => one.text === text)),
     )
-    notes.push(...(preparation?.notes ?? leftOut(unshared)), ...leftOut(program.after ?? []))
+    const ofSteps = [...(preparation?.notes ?? leftOut(unshared)), ...leftOut(program.after ?? [])]
+    notes.push(...ofSteps.map((note) => privates.hidden(note, used)))
     sql.push(...(preparation?.sql ?? []))
     const env = environmentOf(program, all, { kinds, servers })
     const read = [...variablesRead(own)].filter(
@@ -125,27 +134,41 @@ export async function projectIn(
       program.name,
       read.map(([name]) => name),
     )
-    const guessed = [...env].flatMap(([name, value]) => (value === PLACEHOLDER ? [name] : []))
+    const setting = { kinds, servers, neighbours: [], dependencies: program.dependencies }
+    const mounted = containerFiles(program.service, setting, privates)
+    const command = commandOf(call, (text) => privates.hidden(text, program.service?.uses ?? []))
+    const args = command.args?.join(' ') ?? ''
+    const made: Record<string, string> = {
+      ...inventedIn(program, env),
+      ...mounted.invented,
+      ...(args.includes(PLACEHOLDER) && { args }),
+    }
+    invented.set(program.name, made)
+    const guessed = Object.keys(made).filter((name) => made[name].includes(PLACEHOLDER))
     if (guessed.length > 0) notes.push(`${program.name} has placeholders for ${guessed.join(', ')}`)
     const setUp = (preparation?.steps ?? []).map((step): Step => ({
-      ...commandOf(step),
+      ...commandOf(step, (text) => privates.hidden(text, used)),
       isOptional: !preparation!.migrations.some(({ text }) => text === step.text),
       ...(step.folder !== call.folder && { cwd: step.folder }),
       ...(step.env.size > 0 && {
         env: Object.fromEntries(
-          rewritten({ given: step.env, kinds, servers, neighbours: [], dependencies: program.dependencies }),
+          [...rewritten({ ...setting, given: step.env })].map(([name, value]) => [
+            name,
+            privates.hidden(value, used),
+          ]),
         ),
       }),
     }))
-    const { envFile } = program
+    const valuesFrom = privates.filesFor(JSON.stringify([command, setUp, [...env]]))
     return [
       program.name,
       {
-        ...commandOf(call),
+        ...command,
         cwd: call.folder,
         ...(setUp.length > 0 && { setUp }),
-        ...(envFile && { envFile }),
-        files: filesFor(program, env),
+        ...filesOption('envFile', program.envFiles),
+        ...filesOption('valuesFrom', valuesFrom),
+        files: { ...filesFor(program, env), ...mounted.files },
         env: Object.fromEntries(env),
       },
     ]
@@ -153,7 +176,8 @@ export async function projectIn(
   const variables = programs.flatMap(([, { env }]) => Object.entries(env!))
   const companions = servers.map((server) => {
     const isFirst = servers.find(({ kind }) => kind === server.kind) === server
-    return companionOf(server, variables, isFirst ? sql : [], fromScenario)
+    const environment = server.service === undefined ? new Map() : envFiles.ofContainer(server.service)
+    return companionOf(server, variables, isFirst ? sql : [], environment, fromScenario)
   })
   return {
     name: hostName(packages[0].name ?? basename(root)),
@@ -167,7 +191,8 @@ export async function projectIn(
     ),
     forward: forwardTo(companions.toReversed()),
     files: [...composeFiles, ...envFiles.read].map(nameOf),
-    notes: [...new Set(notes)],
+    notes: [...new Set([...notes, ...companions.flatMap((one) => one.notes)])],
+    invented,
     hints: new Map(
       all.map(({ name, sources: own, variables, service, image }) => [
         name,
@@ -175,49 +200,25 @@ export async function projectIn(
           sources: own,
           variables,
           unset: unset.get(name)!,
-          healthCheck: `${service?.healthCheck ?? ''} ${image?.healthCheck ?? ''}`,
+          healthCheck: privates.hidden(
+            `${service?.healthCheck ?? ''} ${image?.healthCheck ?? ''}`,
+            service?.uses ?? [],
+          ),
         },
       ]),
     ),
   }
 }
 
-const commandOf = ({ file, args, preload }: Call): Step => ({
+/** @param hide - replaces private values by references */
+const commandOf = ({ file, args, preload }: Call, hide: (text: string) => string): Step => ({
   file: file!,
-  ...(args.length > 0 && { args }),
+  ...(args.length > 0 && { args: args.map(hide) }),
   ...(preload.length > 0 && { preload }),
 })
 
-function environmentOf(
-  program: Program,
-  all: readonly Program[],
-  { kinds, servers }: Pick<Setting, 'kinds' | 'servers'>,
-): Variables {
-  const { variables: given, hidden, sources, call, dependencies } = program
-  const neighbours = all
-    .filter((other) => other !== program)
-    .map(({ name, service, variables }) => ({
-      name,
-      service,
-      port: Number(variables.get('PORT')) || undefined,
-    }))
-  // The program gets the other values of a private file from that file.
-  const own = [...rewritten({ given, kinds, servers, neighbours, dependencies }, sources)].filter(
-    ([name, value]) => hidden.get(name) !== value,
-  )
-  // A developer's shell has no NODE_ENV, which most programs take as development.
-  const mode = hidden.has('NODE_ENV') || isNext(call) ? [] : [['NODE_ENV', 'development'] as const]
-  return new Map([...mode, ...hoistedFor(call.folder), ...own])
-}
-
-/** Returns the NODE_PATH with which the commands that pnpm installs find the dependencies of other packages. */
-function hoistedFor(folder: string, above = folder): (readonly [string, string])[] {
-  const hoisted = join(above, 'node_modules/.pnpm/node_modules')
-  if (isFolder(hoisted)) return [['NODE_PATH', relative(folder, hoisted).replaceAll(sep, '/')]]
-  return dirname(above) === above ? [] : hoistedFor(folder, dirname(above))
-}
-
-const isNext = ({ text }: Pick<Call, 'text'>): boolean => text.split(' ')[0] === 'next'
+const filesOption = (option: string, files: readonly string[]): object =>
+  files.length === 0 ? {} : { [option]: files.length === 1 ? files[0] : files }
 
 /** The empty files that the machine of a program would have. `paths` are the absolute paths among its variables. */
 export const EMPTY_FILES: readonly Decision<Program & { readonly paths: readonly string[] }, string[]>[] = [

@@ -3,6 +3,7 @@ import { programs, type SmokeTestOptions, type VisitorRequest } from 'seedbed/no
 import { code, comment, propertyKey, Written } from './code.js'
 import { type Companion, filesFor } from './companion.js'
 
+type Files = string | readonly string[]
 type Env = Readonly<Record<string, string>>
 
 /** A program that runs once. Paths are absolute. */
@@ -20,7 +21,8 @@ export interface Step {
 
 /** A program of a scenario. */
 export interface Declared extends Omit<Step, 'isDisabled' | 'isOptional'> {
-  readonly envFile?: string
+  readonly envFile?: Files
+  readonly valuesFrom?: Files
   readonly files?: Env
   readonly forward?: System['forward']
   readonly setUp?: readonly Step[]
@@ -83,12 +85,15 @@ export function scenarioText(parts: Parts, fromScenario: (file: string) => strin
   const { command, name, env, forward, atLocalhost, requests, duration, notes, expected, companions } = parts
   const written = (given: Declared & Step): unknown => {
     const program: Declared = withoutMarks(given)
-    const { file, cwd, envFile, preload, setUp } = program
+    const { file, cwd, envFile, valuesFrom, preload, setUp } = program
+    const paths = (files: Files): Files =>
+      typeof files === 'string' ? fromScenario(files) : files.map(fromScenario)
     const fields = withoutEmpty({
       ...program,
       file: fromScenario(file),
       ...(cwd && { cwd: fromScenario(cwd) }),
-      ...(envFile && { envFile: fromScenario(envFile) }),
+      ...(envFile && { envFile: paths(envFile) }),
+      ...(valuesFrom && { valuesFrom: paths(valuesFrom) }),
       ...(preload && { preload: preload.map(fromScenario) }),
       ...(setUp && { setUp: setUp.map(written) }),
     })

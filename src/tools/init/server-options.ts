@@ -1,12 +1,17 @@
 import { dirname } from 'node:path'
+import { parse } from 'shell-quote'
 import { databaseIn } from './addresses.js'
 import { type Companion, declared } from './companion.js'
-import { filesBelow, isFile, isFolder } from './files.js'
-import { isSql, kindOfUrl } from './kinds.js'
+import type { Service } from './compose.js'
+import { commandOf, filesAt, imageOf, mountsOf } from './container.js'
+import type { Variables } from './env-files.js'
+import { readText } from './files.js'
+import { isSql, type Kind, kindOfUrl } from './kinds.js'
 import { endsWithWord, hasWord, wordsIn } from './rules.js'
-import type { Found } from './servers.js'
+import { type Found, nameAndTag } from './servers.js'
 import { OF_DATABASE } from './variable-names.js'
 
+type Container = NonNullable<Parameters<NonNullable<Kind['options']>>[0]['container']>
 type Entries = readonly (readonly [string, string])[]
 
 /**
@@ -14,24 +19,67 @@ type Entries = readonly (readonly [string, string])[]
  *
  * @param variables - the variables of all programs, after they have been rewritten
  * @param migrations - the files and folders with SQL that the packages have for this server
+ * @param environment - the variables of its container
  */
 export function companionOf(
   server: Found,
   variables: Entries,
   migrations: readonly string[],
+  environment: Variables,
   fromScenario: (file: string) => string,
-): Companion {
+): Companion & { readonly notes: readonly string[] } {
   const { kind, name, port, service } = server
   const first = firstSqlOf(server)
   const further = migrations.filter((path) => !first.some((file) => file === path || dirname(file) === path))
   const sql = isSql(kind) ? [...first, ...further] : []
-  const databases = databasesIn([...variables, ...(service?.environment ?? [])], server)
+  const databases = databasesIn([...variables, ...(service?.published ?? [])], server)
+  const notes = new Set<string>()
+  const note = (text: string): void => void notes.add(`${name}: ${text}`)
+  const container = service && containerOf(service, environment)
   const optionsFor = (path: (file: string) => string): object => ({
     ...(port !== kind.ports[0] && { port }),
-    ...kind.options?.({ variables, databases, sql: sql.map(path), command: service?.command ?? '' }),
+    ...kind.options?.({
+      variables,
+      databases,
+      sql: sql.map(path),
+      command: service?.command ?? '',
+      container,
+      note,
+    }),
     ...kind.requested?.(path),
   })
-  return declared(kind.source, name, optionsFor, fromScenario)
+  return { ...declared(kind.source, name, optionsFor, fromScenario), notes: [...notes] }
+}
+
+function containerOf(service: Service, given: Variables): Container {
+  const image = imageOf(service)
+  const [name, tag = ''] = nameAndTag(image.from)
+  const environment = Object.fromEntries([...image.environment, ...given])
+  return {
+    ...{ image: name, tag, environment, args: wordsOf(commandOf(image, service), environment) },
+    filesAt: (path) =>
+      filesAt(mountsOf(image, service), path).map(({ source, target, text }) => ({
+        path: target,
+        text: () => text ?? readText(source),
+      })),
+  }
+}
+
+/** Returns the words of a line. That of `sh -c` is split too. */
+function wordsOf(line: string, environment: Readonly<Record<string, string>>): string[] {
+  let parts: ReturnType<typeof parse>
+  try {
+    parts = parse(line.replaceAll('\\\n', ' '), environment)
+  } catch {
+    return line.split(/\s+/)
+  }
+  const words = parts.flatMap((part) =>
+    typeof part === 'string' ? part : 'pattern' in part ? part.pattern : [],
+  )
+  const at = words.findIndex(
+    (word, i) => /^-\w*c$/.test(word) && /(^|\/)(ba|a|da)?sh$/.test(words[i - 1] ?? ''),
+  )
+  return at === -1 ? words : wordsOf(words[at + 1] ?? '', environment)
 }
 
 /** Returns the names of databases in variables such as `DB_NAME`, and in the URLs of a server. */
@@ -46,11 +94,11 @@ function databasesIn(variables: Entries, { kind }: Found): string[] {
 
 /** Returns the SQL files that the container of a database runs at its first start. */
 function firstSqlOf({ service }: Found): string[] {
-  return (service?.volumes ?? [])
-    .filter(({ target }) => target.startsWith('/docker-entrypoint-initdb.d'))
-    .sort((a, b) => (a.target < b.target ? -1 : 1))
-    .flatMap(({ source }) =>
-      isFolder(source) ? filesBelow(source).filter((file) => dirname(file) === source) : [source],
+  const folder = '/docker-entrypoint-initdb.d'
+  return filesAt(service === undefined ? [] : mountsOf(imageOf(service), service), folder)
+    .filter(
+      ({ source, target }) =>
+        dirname(target) === folder && [source, target].every((one) => one.endsWith('.sql')),
     )
-    .filter((file) => file.endsWith('.sql') && isFile(file))
+    .map(({ source }) => source)
 }

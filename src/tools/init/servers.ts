@@ -1,6 +1,6 @@
 import { basename } from 'node:path'
 import type { Service } from './compose.js'
-import { imageIn } from './dockerfile.js'
+import { imageOf } from './container.js'
 import type { Variables } from './env-files.js'
 import { matchesIn, type Sources } from './files.js'
 import { hasClient, isSql, type Kind, kindOfDialect, kindOfUrl } from './kinds.js'
@@ -32,10 +32,9 @@ export const hostName = (name: string): string =>
     .replace(/^(?![a-z])|^(?=c\d+$)/i, 'app-')
 
 /** Returns the name of a service's image, without its registry and its version. */
-export function imageName({ image, build }: Service): string {
-  const from = build === undefined ? image : imageIn(build.dockerfile, build.target).from
-  return basename(from).split('@')[0].split(':')[0]
-}
+export const imageName = (service: Service): string => nameAndTag(imageOf(service).from)[0]
+
+export const nameAndTag = (image: string): string[] => basename(image).split('@')[0].split(':')
 
 /** The names that show which server a service is. */
 export const IMAGE_NAMES: readonly Decision<Service, string[]>[] = [
@@ -133,7 +132,9 @@ export function serversFor(
 ): Found[] {
   const declared = services.flatMap((service): Found[] => {
     const kind = kindOfService(kinds, service)
-    if (kind === undefined) return []
+    const hasOther = (): boolean =>
+      services.some((one) => !one.isOptional && kindOfService(kinds, one) === kind)
+    if (kind === undefined || (service.isOptional && hasOther())) return []
     const port = kind.ports.findLast((one) => service.ports.some(({ target }) => target === one))
     return [{ kind, name: nodeFor(service, users), port: port ?? kind.ports[0], service }]
   })

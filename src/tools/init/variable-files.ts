@@ -1,4 +1,8 @@
-import { dirname, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
+import { parse } from 'dotenv'
+import { composeVariablesIn } from '../../engine/input/index.js'
+import type { Service } from './compose.js'
+import type { Environment } from './compose-model.js'
 import {
   exampleIn,
   isExample,
@@ -8,20 +12,25 @@ import {
   withoutSecrets,
 } from './env-files.js'
 import { isFile, readText } from './files.js'
+import { PrivateValues } from './private-values.js'
 import type { Start } from './programs.js'
 
-/** The variables of a program, as its files give them. */
+/** The variables of a program, as its files give them. Private values are masked. */
 export interface Given {
   readonly variables: Variables
-  /** The private file from which it gets further variables when it runs. */
-  readonly envFile: string | undefined
-  /** The variables of that file, without their secrets. */
+  /** The private files from which it gets further variables when it runs. */
+  readonly envFiles: readonly string[]
+  /** The variables of these files. */
   readonly hidden: Variables
+  /** The variables that contain private values, with references such as `${NAME}` in their place. */
+  readonly referring: Variables
 }
 
 /** Finds and reads the files with variables. */
-export class VariableFiles {
+export class VariableFiles implements Environment {
   readonly read = new Set<string>()
+  readonly unset = new Set<string>()
+  readonly privates = new PrivateValues()
   private readonly hosts: readonly string[]
 
   constructor(
@@ -34,29 +43,104 @@ export class VariableFiles {
     )
   }
 
-  /** Returns the values for references in the compose file. */
-  forCompose(): Variables {
+  /** Returns the variables that the scripts of packages can read. */
+  forScripts(): Variables {
     const folders = new Set([this.root, ...this.composeFiles.map((file) => dirname(file))])
     return this.merged([...folders].flatMap((folder) => this.filesIn(folder)))
   }
 
+  /** Compose reads `.env` only. Without it, the files from which a developer would make it apply. */
+  variablesAt(folder: string, named: readonly string[]): Variables {
+    const own = named.length > 0 ? named : this.chosen === undefined ? [join(folder, '.env')] : []
+    const others = [...new Set([this.root, folder])].flatMap((one) => this.filesIn(one))
+    const examples = this.merged(others.filter(isExample))
+    const variables = new Map<string, string>()
+    for (const file of own.some(isFile) ? own.filter(isFile) : others)
+      for (const [name, value] of this.ofCompose(file, new Map(), variables)) {
+        variables.set(name, value)
+        if (!isExample(file) && examples.get(name) !== value) this.privates.add(name, value, file)
+      }
+    return variables
+  }
+
+  published(name: string, value: string): string {
+    return this.privates.reference(name, value)
+  }
+
   of({ call, service, image }: Start): Given {
     const own = this.filesIn(call.folder)
-    const named = [...(service?.envFiles ?? []), ...call.envFiles].flatMap((file) =>
+    const listed = [...(service?.envFiles ?? []), ...call.envFiles]
+    const near = listed.flatMap((file) =>
       [file, `${file}.example`, ...this.filesIn(dirname(file))].filter(isFile),
     )
-    const files = [...new Set([...(own.length > 0 ? own : this.filesIn(this.root)), ...named])]
-    const open = new Map([
-      ...this.merged(files.filter(isExample)),
-      ...(service?.environment ?? []),
-      ...call.env,
+    const files = [...new Set([...(own.length > 0 ? own : this.filesIn(this.root)), ...near])]
+    const named = listed.filter((file) => isFile(file) && !isExample(file))
+    const envFiles =
+      named.length > 0 ? named : [...near, ...files].filter((file) => !isExample(file)).slice(0, 1)
+    const examples = this.merged([
+      ...files.filter(isExample),
+      ...listed.filter((file) => isFile(file) && isExample(file)),
     ])
-    const envFile = [...named, ...files].find((file) => !isExample(file))
-    const hidden = new Map(
-      [...this.merged(envFile === undefined ? [] : [envFile])].filter(([name]) => !open.has(name)),
-    )
-    const variables = new Map([...(image?.environment ?? []), ...hidden, ...open])
-    return { variables, hidden, envFile: hidden.size > 0 ? envFile : undefined }
+    const hide = (all: Variables = new Map()): Variables =>
+      new Map([...all].map(([name, value]) => [name, this.privates.hidden(value, service?.uses ?? [])]))
+    const stated = new Map([...(service?.published ?? []), ...hide(call.env)])
+    // An example wins over a private file, unless a command or the compose file names that file.
+    const isOpen = (name: string, value: string): boolean =>
+      stated.has(name) || (examples.has(name) && (named.length === 0 || examples.get(name) === value))
+    const { real, misread } = this.privateValues(envFiles, service)
+    const hidden = withoutSecrets(new Map([...real].filter(([name, value]) => !isOpen(name, value))))
+    const written = new Map([
+      ...hide(image?.environment),
+      ...hidden,
+      ...[...examples].filter(([name]) => !hidden.has(name)),
+      ...stated,
+    ])
+    for (const [name, file] of misread)
+      if (hidden.has(name) && this.privates.add(name, real.get(name)!, file)) written.set(name, `\${${name}}`)
+    const variables = new Map([...written].map(([name, text]) => [name, this.privates.masked(text)]))
+    const referring = new Map([...written].filter(([name, text]) => variables.get(name) !== text))
+    return { variables, hidden, referring, envFiles: hidden.size > 0 ? envFiles : [] }
+  }
+
+  /** Returns the real variables of a service's container. */
+  ofContainer(service: Service): Variables {
+    return new Map([
+      ...this.privateValues(service.envFiles.filter(isFile), service).real,
+      ...service.environment,
+    ])
+  }
+
+  /** Returns the values in private files, and the files of those that Compose reads differently from dotenv. */
+  private privateValues(
+    files: readonly string[],
+    service: Service | undefined,
+  ): { real: Variables; misread: Variables } {
+    const [real, misread] = [new Map<string, string>(), new Map<string, string>()]
+    for (const file of files) {
+      const plain = parse(readText(file))
+      const isOfCompose = service?.envFiles.includes(file) === true
+      const own = isOfCompose
+        ? this.ofCompose(
+            file,
+            new Map([...service.environment, ...this.variablesAt(dirname(this.composeFiles[0]), [])]),
+            real,
+          )
+        : variablesIn(file)
+      this.read.add(file)
+      for (const [name, value] of own) {
+        real.set(name, value)
+        misread.delete(name)
+        if (isOfCompose && plain[name] !== value) misread.set(name, file)
+      }
+    }
+    return { real, misread }
+  }
+
+  private ofCompose(file: string, outer: Variables, earlier: Variables): Variables {
+    this.read.add(file)
+    // This refuses invalid lines.
+    const ofDotenv = variablesIn(file, new Map([...earlier, ...outer]))
+    return isExample(file) ? ofDotenv : composeVariablesIn(readText(file), (name) => outer.get(name), earlier)
   }
 
   private filesIn(folder: string): string[] {

@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm'
 import { describe, expect, it } from 'vitest'
+import { interpolated } from '../../../src/engine/input/index.js'
 import { code, comment } from '../../../src/tools/init/code.js'
-import { interpolated } from '../../../src/tools/init/env-files.js'
 import { shop, written } from './written.js'
 
 describe('programs', () => {
@@ -141,7 +141,7 @@ const COMPOSE = `services:
       LEVEL: info
       VERSION: '1.10'
   db:
-    image: postgres:17
+    image: postgres
     ports: ['5433:5432']
   cache:
     image: redis
@@ -176,7 +176,7 @@ describe('compose and .env files', () => {
     [
       'anchors and merge keys',
       ENV,
-      `x-common: &common\n  LEVEL: info\n${COMPOSE.replace('LEVEL: info', '<<: *common').replace("'1.10'", '1.10')}`,
+      `x-common: &common\n  LEVEL: info\n${COMPOSE.replace('LEVEL: info', '<<: *common')}`,
     ],
     [
       'references',

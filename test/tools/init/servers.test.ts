@@ -7,7 +7,7 @@ import { folderWith, shop, START, withEnv, written } from './written.js'
 
 it.each([
   [
-    'postgres:17',
+    'postgres',
     'A=postgres://a:b@localhost/shop?schema=x&ssl=1',
     "A: 'postgres://postgres:postgres@s:5432/shop?schema=x'",
     'postgres()',
@@ -16,7 +16,7 @@ it.each([
     'mariadb',
     'A=mariadb://a:b@localhost/shop',
     "A: 'mariadb://root:root@s:3306/shop'",
-    "mysql({ database: 'shop' })",
+    "mysql({ database: 'shop'",
   ],
   [
     'mongo',

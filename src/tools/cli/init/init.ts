@@ -99,11 +99,15 @@ function existing(path: string): string {
   return path
 }
 
-function asJson({ name, files }: Project, { programs, companions, requests, notes }: Draft): object {
+function asJson(
+  { name, files, invented }: Project,
+  { programs, companions, requests, notes }: Draft,
+): object {
   const command = ({ file, args = [] }: Step): object => ({ file: nameOf(file), args })
   const own = Object.entries(programs).map(([host, { setUp = [], ...program }]) => ({
     name: host,
     ...command(program),
+    invented: invented.get(host),
     setUp: setUp.map((step) => ({ ...command(step), isDisabled: step.isDisabled === true })),
   }))
   const servers = companions.map(({ name: host, text }) => ({ name: host, code: text }))
@@ -120,7 +124,7 @@ function checkOut(out: string): void {
 const labelled = (heading: string, lines: readonly string[]): string[] =>
   lines.map((line, i) => `${label(i === 0 ? heading : '')}${line}`)
 
-function describe({ files, programs, companions }: Project): string[] {
+function describe({ files, programs, companions, invented }: Project): string[] {
   const all = Object.entries(programs)
   return [
     ...labelled('read', files.length > 0 ? [files.join(', ')] : []),
@@ -137,6 +141,13 @@ function describe({ files, programs, companions }: Project): string[] {
       all.flatMap(([, { setUp = [] }]) =>
         setUp.map(({ file, args = [] }) => [nameOf(file), ...args].join(' ')),
       ),
+    ),
+    ...labelled(
+      'invented',
+      [...invented].flatMap(([name, values]) => {
+        const pairs = Object.entries(values).map(([key, value]) => `${key}=${value.split('\n', 1)[0]}`)
+        return pairs.length === 0 ? [] : `${name}: ${pairs.join(', ')}`
+      }),
     ),
   ]
 }
