@@ -43,7 +43,9 @@ export function environmentOf(
     ([name, value]) => {
       if (referring.has(name) && given.get(name) === value && !isSetUp(name))
         return [[name, referring.get(name)!] as const]
-      return hidden.get(name) === value ? [] : [[name, value] as const]
+      const database = /\/\$\{\w+\}(?=\?|$)/.exec(referring.get(name) ?? '')?.[0]
+      const text = database === undefined ? value : value.replace(`/${PLACEHOLDER}`, () => database)
+      return hidden.get(name) === value ? [] : [[name, text] as const]
     },
   )
   // A developer's shell has no NODE_ENV, which most programs take as development.

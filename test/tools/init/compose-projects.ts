@@ -57,7 +57,7 @@ const FIELDS: Record<string, fc.Arbitrary<string>> = {
   volumes: some(
     './sub:/app',
     '"${PWD}/a.env:/app:ro"',
-    'data:/data/',
+    'data:/data',
     '/tmp/own',
     '{ type: bind, source: ./sub, target: /data }',
   ),
@@ -106,7 +106,8 @@ export const projects = fc
   })
   .map(({ services: [a, b, laterA, laterB, base, included], image, files, parent, override, second }) => ({
     'compose.yaml': `include: [sub/more.yaml]\n${TOP}services:\n  a:\n    image: ${image}\n${parent}${a}  b:\n    image: b\n${b}`,
-    [override]: `services:\n  a:\n${laterA}${second || `  b:\n${laterB}`}`,
+    // Compose cannot reset one variable of a service that extends another.
+    [override]: `services:\n  a:\n${parent === '' ? laterA : laterA.replace(/(?<=[AXY]: )!reset /g, '')}${second || `  b:\n${laterB}`}`,
     'sub/base.yaml': `services:\n  base:\n${base}`,
     'sub/more.yaml': `services:\n  c:\n    image: "c:\${TAG:-0}"\n${included}`,
     ...{ '.env': files[0], 'a.env': files[1], 'b.env': files[2] },

@@ -111,7 +111,7 @@ describe('private values', () => {
     const root = folderWith({
       ...compose(
         'api:\n    build: .\n    command: node ${ENTRY} --key=${KEY}\n    env_file: [a.env, b.env]\n' +
-          '    environment: [LEVEL, "GREETING=hi ${KEY:-none}", "HOOK=${URL}", "LOST=${NONE}"]',
+          '    environment: [LEVEL, "GREETING=hi ${KEY:-none}", "HOOK=${URL}", "LOST=${NONE}", "DB=postgres://u:${KEY}@db/${LEVEL}"]',
         'db: { image: "${IMAGE}" }',
       ),
       '.env': 'ENTRY=run.js\nIMAGE=postgres\nLEVEL=hunter1\nKEY=hunter#2\nURL=https://hunter3.test/${LEVEL}',
@@ -135,6 +135,7 @@ describe('private values', () => {
         A: 'hunter4',
         B: 'hunter6',
         C: 'hunter#2!',
+        DB: 'postgres://postgres:postgres@db:5432/hunter1',
       },
     })
   })

@@ -134,7 +134,7 @@ function describe({ files, programs, companions, invented }: Project): string[] 
     ),
     ...labelled(
       'servers',
-      companions.map(({ name, text }) => `${name}: ${text}`),
+      companions.map(({ name, text }) => `${name}: ${text.replace(/,?\n *(?=[}\]])|\n */g, ' ')}`),
     ),
     ...labelled(
       'set-up',
