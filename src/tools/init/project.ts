@@ -1,4 +1,4 @@
-import { basename, dirname, join, posix, relative, resolve, sep } from 'node:path'
+import { basename, join, posix, resolve } from 'node:path'
 import { InputError } from '../../engine/input/index.js'
 import type { Call } from './call.js'
 import { type ExportedServer, forwardTo, type Requested } from './companion.js'
