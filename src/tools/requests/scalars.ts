@@ -1,12 +1,11 @@
 /** Lists numbers and texts for a field, the most plausible first. `Values` takes one that fits the schema. */
-import { integer, uuid } from 'fast-check'
+import { type Arbitrary, integer, uuid } from 'fast-check'
 import { DATE_FORMS, formatted, ISO_DAY, shifted } from './dates.js'
 import { numberIn } from './fits.js'
 import { plain, type Schema, textIn } from './operation.js'
 import { matches, patternsOf, textsFor } from './patterns.js'
 import { decided } from './rules.js'
 import { TEXTS } from './value-rules.js'
-import type { Field, Values } from './values.js'
 import {
   BIRTH,
   DATE,
@@ -21,6 +20,24 @@ import {
   UNIQUE,
   YEAR,
 } from './words/fields.js'
+
+/** A field or a parameter that needs a value. */
+export interface Field {
+  readonly name: string
+  /** The name of the object that contains it. */
+  readonly parent: string
+  readonly schema: Schema
+  readonly example: unknown
+  readonly isRequired: boolean
+}
+
+/** The source of random parts. */
+interface Draws {
+  /** The time of the simulation, ms. */
+  readonly now: number
+  draw<T>(arbitrary: Arbitrary<T>): T
+  word(): string
+}
 
 const LONGEST = 20_000
 const ISO_DATE = /^\d{4}-\d\d-\d\d/
@@ -64,7 +81,7 @@ export interface Occasion {
   readonly turn: number
 }
 
-export function* textsOf(field: Field, { isFresh, turn }: Occasion, values: Values): Generator<unknown> {
+export function* textsOf(field: Field, { isFresh, turn }: Occasion, values: Draws): Generator<unknown> {
   const { name, schema, example } = field
   const format = textIn(schema.format)
   const isDate = !FORMATS.has(format) && (ISO_DATE.test(textIn(example)) || DATE.test(name))
@@ -97,7 +114,7 @@ interface Wish {
   readonly turn: number
 }
 
-function* newTexts(field: Field, wish: Wish, values: Values): Generator<unknown> {
+function* newTexts(field: Field, wish: Wish, values: Draws): Generator<unknown> {
   const { schema } = field
   const word = values.word()
   const digits = String(values.draw(integer({ min: 1000, max: 9999 })))
@@ -139,7 +156,7 @@ function around(part: string, usual: string, word: string, least: number, most: 
   ]
 }
 
-function usualTexts({ name, schema, example }: Field, { isEmail, isVaried }: Wish, values: Values): string[] {
+function usualTexts({ name, schema, example }: Field, { isEmail, isVaried }: Wish, values: Draws): string[] {
   const format = textIn(schema.format)
   const isUuid = format === 'uuid' || plain(name).includes('uuid') || REQUEST_KEY.isIn(name)
   return [
@@ -153,7 +170,7 @@ function usualTexts({ name, schema, example }: Field, { isEmail, isVaried }: Wis
 }
 
 /** Returns another text of the same form. */
-function varied(example: string, values: Values): string {
+function varied(example: string, values: Draws): string {
   if (/\d{4}$/.test(example)) return `${example.slice(0, -4)}DIGITS`
   const end = values.word().slice(0, 4)
   return example + (example === example.toUpperCase() ? end.toUpperCase() : end)

@@ -3,13 +3,13 @@ import { isObject } from '../../engine/input/index.js'
 import { fits, isSame, numberIn, schemaOfItem, schemasOfProperty } from './fits.js'
 import { fieldsOf, isNumeric, isScalar, itemsOf, plain, type Schema, textIn } from './operation.js'
 import { decided } from './rules.js'
-import { numbersFor, textsOf } from './scalars.js'
+import { type Field, numbersFor, textsOf } from './scalars.js'
 import { flattened, variantOf } from './schemas.js'
 import { FILE, sampleFor } from './uploads.js'
 import { CHOICES, isLink, OMISSIONS } from './value-rules.js'
 import { BLANK, FLAG, HIDING, NUMERIC, RENAMED, SCARCE } from './words/fields.js'
 
-export { FILE, flattened }
+export { type Field, FILE, flattened }
 
 /** The limits for one value: the levels of optional fields and of all fields, the numbers of its parts with and without optional ones, and the length of a list. */
 const [DEEPEST_OPTIONAL, DEEPEST, MOST_OPTIONAL, MOST_PARTS, LONGEST] = [3, 12, 500, 3000, 200]
@@ -18,16 +18,6 @@ const [MOST_VARIANTS, MOST_DISCARDED] = [12, 200]
 
 /** Postman writes the type in place of an example. */
 const TYPE_AS_EXAMPLE = /^<(integer|number|boolean)>$/
-
-/** A field or a parameter that needs a value. */
-export interface Field {
-  readonly name: string
-  /** The name of the object that contains it. */
-  readonly parent: string
-  readonly schema: Schema
-  readonly example: unknown
-  readonly isRequired: boolean
-}
 
 /** The choices that take precedence over a schema. */
 export interface Choices {
