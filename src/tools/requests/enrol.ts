@@ -2,6 +2,7 @@ import { isDenied } from './attempts.js'
 import { complaintsIn } from './complaints.js'
 import { Data, type Lookup } from './data/data.js'
 import { enterSeeded, hasHashes } from './data/seeded-accounts.js'
+import { refusalOf } from './feedback/progress.js'
 import { signInTwo } from './issuer.js'
 import { tokensIn } from './mails.js'
 import { isReading, isSuccess, type Operation, plain, textIn } from './operation.js'
@@ -135,13 +136,7 @@ export class Enrolment {
     const plainPosts = open.filter(
       ({ operation, latest }) => !operation.path.includes('{') && textFields(latest).length >= 2,
     )
-    // A guard refuses a request before the service looks at its values or at any data.
-    const guarded = open.filter(
-      ({ isDone, latest }) =>
-        !isDone &&
-        (isDenied(latest!.answer) ||
-          (latest!.statements.length === 0 && complaintsIn(latest!.answer).length === 0)),
-    )
+    const guarded = open.filter((route) => !route.isDone && meetsGuard(route, open))
     if (users.some(({ isLoggedIn }) => isLoggedIn) || guarded.length === 0) return false
     const isInvalid = ({ isDone, latest }: Progress): boolean => !isDone && !isDenied(latest!.answer)
     for (const route of plainPosts.filter(isInvalid).slice(0, MOST.signUps)) await this.ways.insist(route, 0)
@@ -240,6 +235,13 @@ export class Enrolment {
     }
     return false
   }
+}
+
+/** A guard denies a request, refuses it before the service looks at its values or at any data, or gives several routes the same refusal. */
+function meetsGuard(route: Progress, all: readonly Progress[]): boolean {
+  const { answer, statements } = route.latest!
+  const isAlike = (other: Progress): boolean => other !== route && refusalOf(other.latest!) === refusalOf(route.latest!)
+  return isDenied(answer) || (complaintsIn(answer).length === 0 && (statements.length === 0 || all.some(isAlike)))
 }
 
 /** Returns the first lookup of a value that a request has sent, and the name of its field. */

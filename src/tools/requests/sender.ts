@@ -24,6 +24,8 @@ const USUAL_FIELDS: Partial<Record<Role, Schema>> = {
   login: { required: ['email', 'password'] },
 }
 
+/** Matches a value in JSON that has the form of a generated id. */
+const NEW_ID = /(?<=:"?)(?=[\w-]*\d)[\w-]{9,40}(?=[",}])/g
 /** Matches the place before the name of a parameter in a link. */
 const PLACE = /^(path|query|header|cookie)\./
 
@@ -57,6 +59,8 @@ export class Sender {
   readonly routes: readonly Progress[]
   /** The route that has last added a row to each table. */
   readonly makers = new Map<string, Progress>()
+  /** The first new id in the answer of each route that has created something, the newest first. */
+  readonly newIds: string[] = []
   /** The number of successful writes. */
   writes = 0
   private readonly byRoute = new Map<string, Progress>()
@@ -160,6 +164,8 @@ export class Sender {
     route.isDone = true
     if (isUndone) return
     this.learn(route.operation, built, answer, route.user, route.isEnrolling === true)
+    const id = answer.text.match(NEW_ID)?.find((one) => !JSON.stringify(built.request).includes(one))
+    if (id !== undefined && !route.isEnrolling && !isReading(route.operation)) this.newIds.unshift(id)
     for (const [next, name, value] of statedValues(route.operation, built, answer))
       this.byRoute.get(next)?.stated.set(name.replace(PLACE, ''), value)
   }

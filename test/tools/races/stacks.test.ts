@@ -60,13 +60,13 @@ function search(file: string, names: typeof NAMES, options: RacesOptions = {}): 
 const reached = ({ routes }: RacesResult): number => routes.filter(({ state }) => state !== 'failed').length
 
 describe.each([
-  ['express.cjs', 'POST /v2/orders', 1],
-  ['fastify.cjs', 'POST /v2/orders', 1],
-  ['hono.cjs', 'POST /v2/orders', 1],
-  ['nest.cjs', 'POST /v2/orders', 1],
-  ['trpc.mjs', 'mutation orders.create', 1],
-  ['graphql.cjs', 'mutation createOrder', 1],
-])('%s without a document', { timeout: 120_000 }, (file, racy, withoutNames) => {
+  ['express.cjs', 'POST /v2/orders'],
+  ['fastify.cjs', 'POST /v2/orders'],
+  ['hono.cjs', 'POST /v2/orders'],
+  ['nest.cjs', 'POST /v2/orders'],
+  ['trpc.mjs', 'mutation orders.create'],
+  ['graphql.cjs', 'mutation createOrder'],
+])('%s without a document', { timeout: 120_000 }, (file, racy) => {
   test('has all its routes reached, and its race found', async () => {
     const result = await search(file, [], { only: [racy] })
     expect(result.routes.filter(({ state }) => state === 'failed')).toEqual([])
@@ -76,6 +76,6 @@ describe.each([
 
   test('with meaningless names', async () => {
     const result = await search(file, NAMES, { only: ['nothing'] })
-    expect([reached(result), result.routes.length]).toEqual([withoutNames, 7])
+    expect([reached(result), result.routes.length]).toEqual([7, 7])
   })
 })

@@ -212,7 +212,9 @@ function valuesFor(stuck: Stuck, { name, schema, value, place }: SentField): Var
         .slice(0, 4),
     )
   if (typeof value === 'boolean') return constants([!value])
-  const ids = stuck.data?.someIds ?? []
+  // The statements of a store without tables do not show which id is wanted.
+  const answered = stuck.sender.newIds.slice(0, MOST.rows)
+  const ids = [...answered, ...(stuck.data?.someIds ?? [])]
   if (isNumeric(schema))
     return constants(
       [...ids.filter((id) => /^\d+$/.test(String(id))), ...(place === 'path' ? [] : [100, 1])].filter(
@@ -227,7 +229,7 @@ function valuesFor(stuck: Stuck, { name, schema, value, place }: SentField): Var
       () => new Date(Date.now() + days * DAY).toISOString().slice(0, textIn(value).length),
     ])
   return schema.format === undefined
-    ? [...constants(choicesFor(stuck, name)), ...formsOf(stuck.sender.values, ids)]
+    ? [...constants([...choicesFor(stuck, name), ...answered]), ...formsOf(stuck.sender.values, ids)]
     : []
 }
 
