@@ -240,8 +240,11 @@ export class Enrolment {
 /** A guard denies a request, refuses it before the service looks at its values or at any data, or gives several routes the same refusal. */
 function meetsGuard(route: Progress, all: readonly Progress[]): boolean {
   const { answer, statements } = route.latest!
-  const isAlike = (other: Progress): boolean => other !== route && refusalOf(other.latest!) === refusalOf(route.latest!)
-  return isDenied(answer) || (complaintsIn(answer).length === 0 && (statements.length === 0 || all.some(isAlike)))
+  const isAlike = (other: Progress): boolean =>
+    other !== route && refusalOf(other.latest!) === refusalOf(route.latest!)
+  return (
+    isDenied(answer) || (complaintsIn(answer).length === 0 && (statements.length === 0 || all.some(isAlike)))
+  )
 }
 
 /** Returns the first lookup of a value that a request has sent, and the name of its field. */
