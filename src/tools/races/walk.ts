@@ -166,8 +166,7 @@ export class Walk implements Session {
     const outcome = { ...early, changes, death: early.death ?? late }
     const pace = { patience, linger: hasPollers || changes.length > early.changes.length ? POLL : SHORT }
     const n = visits.length
-    const onlyRemoves = changes.length > 0 && changes.every(({ change }) => change === 'removed')
-    const isUndone = sending.isUndone === true || (sending.undoesRemoval === true && onlyRemoves)
+    const isUndone = undoes(sending, outcome)
     visits.push({
       ...sending,
       isUndone,
@@ -201,6 +200,9 @@ export class Walk implements Session {
       if (!this.born.has(identifier)) this.born.set(identifier, n)
   }
 }
+
+const undoes = ({ isUndone = false, undoesRemoval = false }: Sending, { changes }: Outcome): boolean =>
+  isUndone || (undoesRemoval && changes.length > 0 && changes.every(({ change }) => change === 'removed'))
 
 /** Returns the statements of an outcome, after adding the changed tables that none of them names to its last write. */
 export function widened({ steps, changes }: Outcome): DataStatement[] {

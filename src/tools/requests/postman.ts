@@ -3,7 +3,7 @@ import { type Fields, fieldsOf, HEADER_NAME, itemsOf, textIn } from './operation
 import type { Document } from './references.js'
 import { type Step, TRANSPORT_HEADERS } from './steps.js'
 import { FILE } from './values.js'
-import { hintsIn } from './variables.js'
+import { constantsIn, hintsIn } from './variables.js'
 
 const STRING_OR_COMMENT = /("(?:[^"\\\n]|\\.)*")|\/\/.*|\/\*[^]{0,5000}?\*\//g
 /** A collection that is generated from OpenAPI has `<string>` in place of a value. */
@@ -30,6 +30,12 @@ const enabled = (list: unknown): Fields[] =>
 const pairsIn = (list: unknown): [string, string][] =>
   enabled(list).map(({ key, id, value }) => [textIn(key ?? id), textIn(value)])
 
+const scriptOf = (events: readonly unknown[]): string =>
+  events
+    .flatMap((event) => fieldsOf(fieldsOf(event).script).exec)
+    .map(textIn)
+    .join('\n')
+
 /**
  * Returns the requests of a collection of version 2.0 or 2.1.
  *
@@ -42,11 +48,14 @@ export function readCollection(
   const steps: Step[] = []
   const unsupported = new Set<string>()
   let hasScripts = false
+  /** The constants that the scripts of earlier requests have set. */
+  let constants = new Map<string, string>()
   const walk = (
     item: unknown,
     keys: string,
     inherited: unknown,
     outer: (key: string) => string | undefined,
+    outerEvents: readonly unknown[],
   ): void => {
     const place = `${name}, at ${keys || 'item'}`
     if (!isObject(item)) throw new InputError(place, 'expected a request or a folder')
@@ -55,20 +64,32 @@ export function readCollection(
     const request = typeof item.request === 'string' ? { url: item.request } : fieldsOf(item.request)
     const stated = request.auth ?? item.auth
     const auth = isObject(stated) && stated.type !== 'inherit' ? stated : inherited
-    const scripts = itemsOf(item.event).map((event) =>
-      [fieldsOf(fieldsOf(event).script).exec].flat().map(textIn).join('\n'),
-    )
-    hasScripts ||= scripts.some((script) => script.trim() !== '')
+    // The scripts of the collection and of folders run for each request in them.
+    const events = [...outerEvents, ...itemsOf(item.event)]
+    hasScripts ||= scriptOf(events).trim() !== ''
     if (item.request === undefined) {
       if (!Array.isArray(item.item)) throw new InputError(place, 'expected `request`, or a list in `item`')
-      return item.item.forEach((one, i) => walk(one, `${keys && `${keys}.`}item[${i}]`, auth, declared))
+      return item.item.forEach((one, i) =>
+        walk(one, `${keys && `${keys}.`}item[${i}]`, auth, declared, events),
+      )
     }
     // The app saves a new request without a URL.
     if (urlOf(request.url) === '') return void unsupported.add('requests without a URL')
     const credentials = credentialsOf(fieldsOf(auth), unsupported)
-    steps.push({ ...requestOf(request, credentials, place), declared, hints: hintsIn(scripts.join('\n')) })
+    const earlier = constants
+    const before = new Map([
+      ...earlier,
+      ...constantsIn(scriptOf(events.filter((one) => fieldsOf(one).listen === 'prerequest'))),
+    ])
+    const hints = hintsIn(scriptOf(events))
+    constants = new Map([...earlier, ...constantsIn(scriptOf(events))])
+    steps.push({
+      ...requestOf(request, credentials, place),
+      declared: (key) => before.get(key) ?? declared(key),
+      hints,
+    })
   }
-  walk(unwrapped(value), '', undefined, () => undefined)
+  walk(unwrapped(value), '', undefined, () => undefined, [])
   if (steps.length === 0) throw new InputError(`${name}, at item`, 'there is no request')
   const notes = [
     ...(hasScripts ? [`${name}: its scripts do not run; variables are linked to answers instead`] : []),

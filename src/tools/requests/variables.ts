@@ -1,15 +1,22 @@
 import { integer, uuid } from 'fast-check'
 import { InputError } from '../../engine/input/index.js'
+import { formatted, shifted } from './dates.js'
 import { textIn } from './operation.js'
 import type { Values } from './values.js'
 
 export const VARIABLE = /\{\{\s*([^{}\n]{1,300}?)\s*\}\}/g
 const UUID_VARIABLE = /^\$(guid|(random\.?)?uuid)/i
-const DATE_VARIABLE = /^\$(isoTimestamp|datetime|localDatetime)/
+/** Matches a variable such as `$datetime 'DD-MM-YYYY' 1 y`: its kind, its format, and the amount and unit of its offset. */
+const DATE_VARIABLE =
+  /^\$(timestamp|isoTimestamp|datetime|localDatetime)\b\s*(rfc1123|iso8601|'.+'|".+")?\s*(?:(-?\d{1,6})\s+(ms|[yMwdhms]))?/
 const NUMBER_VARIABLE = /^\$random\.?(int|float|price)/i
 /** Matches a call in a script that sets a variable to a path. */
 const SETTER =
   /(?:\.set|\.set(?:Environment|Global)Variable)\(\s*['"`]([^'"`\n]+)['"`]\s*,\s*((?:[\w$.?]|\(\)|\[[^\]\n]{1,50}\]){1,200})\s*\)/g
+/** Matches a call in a script that sets a variable to a constant. */
+const CONSTANT_SETTER =
+  /\.set(?:(?:Environment|Global)Variable)?\(\s*['"`]([^'"`\n]+)['"`]\s*,\s*(?:(['"])((?:(?!\2)[^\\\n])*)\2|(-?[\d.]+|true|false))\s*\)/g
+const STRING_OR_COMMENT = /("(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`\n]*`)|\/\/.*|\/\*[^]{0,5000}?\*\//g
 const [DEEPEST, LONGEST] = [20, 1_000_000]
 
 /**
@@ -41,8 +48,7 @@ export const wordOf = (name: string): string => name.match(/[\p{L}_][\p{L}\d_-]*
 /** Returns the value of a variable such as `$guid`, or a new value that fits the name of an unknown one. */
 export function generated(name: string, values: Values): string {
   if (UUID_VARIABLE.test(name)) return values.draw(uuid({ version: 4 }))
-  if (name.startsWith('$timestamp')) return String(Math.floor(Date.now() / 1000))
-  if (DATE_VARIABLE.test(name)) return new Date().toISOString()
+  if (DATE_VARIABLE.test(name)) return dateFor(name)
   if (NUMBER_VARIABLE.test(name)) {
     const [min = 1, end = min + 1000] = (name.match(/-?\d{1,15}/g) ?? []).map(Number)
     return String(values.draw(integer({ min, max: Math.max(min, end - 1) })))
@@ -52,9 +58,30 @@ export function generated(name: string, values: Values): string {
   return String(values.of(wordOf(name).replace(/^random/, ''), {}, choices))
 }
 
+function dateFor(name: string): string {
+  const [, kind, format = 'iso8601', amount = '0', unit = 'ms'] = DATE_VARIABLE.exec(name)!
+  const date = new Date(shifted(Date.now(), Number(amount), unit))
+  if (kind === 'timestamp') return formatted(date.getTime(), 'X')
+  if (format === 'rfc1123') return date.toUTCString()
+  return format === 'iso8601' ? date.toISOString() : formatted(date.getTime(), format.slice(1, -1))
+}
+
+const withoutComments = (script: string): string => script.replace(STRING_OR_COMMENT, '$1')
+
+/** Returns the variables that a script sets to a text, a number or a boolean. The script does not run. */
+export function constantsIn(script: string): Map<string, string> {
+  const found = [...withoutComments(script).matchAll(CONSTANT_SETTER)]
+  return new Map(found.map(([, name, , text, other]) => [name, text ?? other]))
+}
+
 /** Returns the variables that a script sets from an answer, each with the path of its value. The script does not run. */
 export function hintsIn(script: string): Map<string, string[]> {
-  return new Map([...script.matchAll(SETTER)].map(([, name, path]) => [name, path.match(/[\w$-]+/g) ?? []]))
+  return new Map(
+    [...withoutComments(script).matchAll(SETTER)].map(([, name, path]) => [
+      name,
+      path.match(/[\w$-]+/g) ?? [],
+    ]),
+  )
 }
 
 /** Returns the value whose path ends most like this one. The first names of a hint are variables of its script. */
