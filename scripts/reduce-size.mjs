@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { decode, encode } from '@jridgewell/sourcemap-codec'
 import { parse, tokTypes } from 'acorn'
 import { transform } from 'esbuild'
@@ -17,20 +17,28 @@ function linesOnly(mappings) {
   return encode(lines)
 }
 
-/** @param {string} text */
-function reducedMap(text) {
+/**
+ * @param {string} text
+ * @param {readonly number[]} shifts - the number of columns by which each generated line has moved to the left
+ */
+function reducedMap(text, shifts) {
   /** @type {{ mappings: string }} */
   const map = JSON.parse(text)
-  return JSON.stringify({ ...map, mappings: linesOnly(map.mappings) })
+  const lines = decode(linesOnly(map.mappings))
+  for (const [n, segments] of lines.entries())
+    for (const segment of segments) segment[0] = Math.max(0, segment[0] - (shifts[n] ?? 0))
+  return JSON.stringify({ ...map, mappings: encode(lines) })
 }
 
 /**
- * Removes comments and indentation. Lines stay short, because Node prints the line of an uncaught error.
+ * Removes comments and indentation, and shortens the syntax. Lines stay short, because Node prints the line of an uncaught error.
  * The option of tsup for this comes too early: its conversion to CommonJS garbles code without spaces.
  *
  * @param {string} text
  */
-const reducedCode = async (text) => (await transform(text, { minifyWhitespace: true, lineLimit: 160 })).code
+const reducedCode = async (text) =>
+  (await transform(text, { minifyWhitespace: true, minifySyntax: true, target: 'node20', lineLimit: 160 }))
+    .code
 
 /**
  * Removes the comments of documentation, which the declarations have too. Every line keeps its number, so source maps stay true.
@@ -73,17 +81,22 @@ function withTabs(text) {
   )
 }
 
-/** Source maps name columns, so their files keep their indentation. @param {string} text */
-const readable = (text) =>
-  text.includes('\n//# sourceMappingURL=') ? withoutDocumentation(text) : withTabs(withoutDocumentation(text))
-
 /** Reduces the files of a build. The ES modules of the library stay readable, for debuggers. @param {string} folder */
 export async function reduceSize(folder) {
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
-    if (!/\.(map|c?js)$/.test(name)) continue
-    const text = readFileSync(`${folder}/${name}`, 'utf8')
-    const isCompact = name.endsWith('.cjs') || /^cli[\\/]/.test(name)
-    const reduce = name.endsWith('.map') ? reducedMap : isCompact ? reducedCode : readable
-    writeFileSync(`${folder}/${name}`, await reduce(text))
+    if (!/\.c?js$/.test(name)) continue
+    const file = `${folder}/${name}`
+    const text = readFileSync(file, 'utf8')
+    if (name.endsWith('.cjs') || /^cli[\\/]/.test(name)) {
+      writeFileSync(file, await reducedCode(text))
+      continue
+    }
+    const indented = withoutDocumentation(text)
+    const reduced = withTabs(indented)
+    writeFileSync(file, reduced)
+    if (!existsSync(`${file}.map`)) continue
+    const lines = reduced.split('\n')
+    const shifts = indented.split('\n').map(({ length }, n) => length - lines[n].length)
+    writeFileSync(`${file}.map`, reducedMap(readFileSync(`${file}.map`, 'utf8'), shifts))
   }
 }
