@@ -127,7 +127,7 @@ export class Enrolment {
   }
 
   /**
-   * Looks for a sign-up and a login if nobody is logged in, whatever their names. A login looks for a row that the sign-up adds, or repeats its fields.
+   * Looks for a sign-up and a login by their effects, if no user is logged in. A login looks for a row that the sign-up adds, or repeats its fields.
    * A pair counts if a route that was denied then lets the user in. Returns whether there is one.
    */
   async discover(): Promise<boolean> {
@@ -165,7 +165,7 @@ export class Enrolment {
     return false
   }
 
-  /** Returns whether the first user gets another answer than nobody has got from one of these routes. The data is restored afterwards. */
+  /** Returns whether one of these routes answers the first user otherwise than a request without a login. The data is restored afterwards. */
   private async letsIn(routes: readonly Progress[]): Promise<boolean> {
     const { sender } = this
     let isIn = false

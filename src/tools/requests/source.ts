@@ -35,7 +35,7 @@ export interface HttpAnswer {
 export interface Sending {
   /** Whether the data is restored afterwards, so that a request that deletes or logs out does not spoil later ones. Default: false. */
   readonly isUndone?: boolean
-  /** Whether the data is also restored if the request has only removed rows, whatever its name and method. Default: false. */
+  /** Whether the data is also restored if the request has only removed rows, as a logout does. Default: false. */
   readonly undoesRemoval?: boolean
   /** Whether a person has written it, as a step of a flow. Default: false. */
   readonly isWritten?: boolean

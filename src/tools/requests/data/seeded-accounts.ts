@@ -8,7 +8,7 @@ import { type Data, idOf, keyOf, type Lookup, type Row } from './data.js'
 import { literalsNear } from './literals.js'
 import { insert, type Needs } from './new-rows.js'
 
-/** Hashes of `USUAL_PASSWORD`, for services in which nobody can sign up. */
+/** Hashes of `USUAL_PASSWORD`, for services without a sign-up. */
 const HASHES = [
   '$2a$04$seedbedseedbedseedbedeot62p81GkOzHHMKidKM0XJCnn58zdMK',
   '$argon2id$v=19$m=1024,t=1,p=1$c2VlZGJlZHNlZWRiZWQwMA$FS3X7E//r2bOcoy/2NqxnCBttkIWx2ufbLsFOhtQdME',
@@ -29,7 +29,7 @@ interface SeededAccount {
   readonly name: string
   /** Texts that stand near this name in the code, and may be its password. */
   readonly passwords: readonly string[]
-  /** Gives it the password of a user who has signed up, or else `USUAL_PASSWORD`. Returns false if that is impossible. */
+  /** Stores the password of the model, or else `USUAL_PASSWORD`. Returns false if that is impossible. */
   replacePassword(model: User | undefined): Promise<boolean>
 }
 

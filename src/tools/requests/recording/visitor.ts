@@ -15,7 +15,7 @@ export interface NamedValue {
 /** One user who goes through a recording. */
 export class Visitor {
   user: User
-  /** Its values by the recorded ones. What is equal in the recording is equal for it too. */
+  /** Its values by the recorded ones. Values that are equal in the recording stay equal. */
   readonly kept = new Map<string, string>()
   /** Its paths by the recorded ones. */
   readonly paths = new Map<string, string>()

@@ -13,7 +13,7 @@ import { isRouter, proceduresOf } from './procedures.js'
 import { at, firstIn, type Inspect, reach, type RunningProgram } from './reach.js'
 import { schemaOf } from './validators.js'
 
-/** What the programs of a service offer. */
+/** The routes and schemas that the programs of a service offer. */
 export interface Observed {
   /** The ordinary routes, and the procedures of tRPC. */
   readonly operations: readonly Operation[]
