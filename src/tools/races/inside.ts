@@ -1,11 +1,20 @@
 /** Lets sources of requests look into a service, and change its data. */
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import type { DataColumn, DataEdit, DataRow, DataTables } from '../../hosting/server/index.js'
-import { codeAmong, filesIn, type Inside } from '../requests/index.js'
+import { codeAmong, filesIn, type Inside, type Session } from '../requests/index.js'
 import { editOf } from './trials/edits.js'
 import { isSuccess } from './trials/http.js'
-import type { Service } from './trials/service.js'
-import type { Walk } from './walk.js'
+import type { Service, Snapshot } from './trials/service.js'
+import type { Outcome } from './trials/trial.js'
+
+/** The parts of a walk that this file uses. */
+interface Walk extends Pick<Session, 'send' | 'attempt'> {
+  readonly visits: readonly {
+    readonly base: Snapshot
+    readonly outcome: Outcome
+    readonly isUndone?: boolean
+  }[]
+}
 
 export class InsideOfWalk implements Inside {
   private texts: readonly string[] | undefined

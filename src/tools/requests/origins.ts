@@ -1,12 +1,15 @@
 import { isReading, isSuccess } from './operation.js'
-import type { Exchange } from './sender.js'
-import type { HttpRequest, Session } from './source.js'
+import type { HttpAnswer, HttpRequest, Inside, Session } from './source.js'
 
 /** The largest numbers of origins that are taken from variables, and of routes for which all are tried. */
 const MOST = { named: 4, doubts: 3 }
 /** Matches a refusal that names the header or its standard. */
 const BLAMES_ORIGIN = /\b(origin|cors)\b/i
 const ORIGIN = /https?:\/\/[\w.-]+(:\d+)?/g
+
+interface Answered extends Pick<Inside['last'], 'statements'> {
+  readonly answer: HttpAnswer
+}
 
 /** Sends the header `Origin` with writing requests, as browsers do, and finds a value that the service accepts. */
 export class Origins {
@@ -18,7 +21,7 @@ export class Origins {
   constructor(private readonly session: Session) {}
 
   /** @param send - sends the request after passing it to `from`, which adds the header */
-  async send(
+  async send<Exchange extends Answered>(
     request: HttpRequest,
     send: (from: (request: HttpRequest) => HttpRequest) => Promise<Exchange>,
   ): Promise<Exchange> {
