@@ -62,7 +62,7 @@ export function oidcIssuer(
   })
 }
 
-/** What a user has allowed a client. */
+/** The access that a user has granted to a client. */
 interface Grant {
   readonly user?: string | undefined
   readonly client_id?: string | undefined

@@ -60,7 +60,7 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
   },
   {
     name: 'other credentials',
-    reason: 'A route that refuses a user who is logged in wants a key or a signature.',
+    reason: 'A route that refuses a logged-in user wants a key or a signature.',
     decide: ({ answer }) =>
       when(answer.status === 401, {
         advice: 'The login of a user is not enough. Give the key that this route wants',

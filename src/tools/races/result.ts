@@ -122,7 +122,7 @@ export interface RaceFinding {
   readonly death?: { readonly node: string; readonly reason: string; readonly output: readonly string[] }
   /** Other requests that show the same cause, such as `PUT /cart and DELETE /cart`. */
   readonly also: readonly string[]
-  /** What the search has changed in the data before the race, such as the role of a user. Missing if it has only sent requests. */
+  /** The edits of data before the race, such as a new role for a user. Missing if the search has only sent requests. */
   readonly edits?: readonly string[]
   /** The requests that lead to the race, the racing ones, and those that read the result. */
   readonly script: {
@@ -150,7 +150,7 @@ export interface RouteResult {
   /** The last answer of a route that has failed. Missing if it was never sent. */
   readonly answer?: ShownAnswer
   readonly reason?: string
-  /** What would help a route that was refused. */
+  /** The remedy for a route that was refused. */
   readonly remedy?: Remedy
 }
 

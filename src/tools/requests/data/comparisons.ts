@@ -32,7 +32,7 @@ const LONGEST = 20_000
 const valueIn = ({ text, plain }: Partial<Record<string, string>> = {}): string =>
   plain ?? (text ?? '').replaceAll("''", "'").replace(/^\{"?([^",}]*).*\}$/, '$1')
 
-/** Returns the comparisons of statements, the last statement first: that one has usually led to the refusal. */
+/** Returns the comparisons of statements. The last statement comes first, because it has usually caused the refusal. */
 export const comparisonsIn = (statements: readonly DataStatement[]): Comparison[] =>
   statements.toReversed().flatMap((statement): Comparison[] => {
     const text = statement.text.slice(0, LONGEST)

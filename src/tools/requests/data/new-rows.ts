@@ -14,7 +14,7 @@ const AMOUNT = 10
 export interface Needs {
   readonly data: Data
   readonly values: Values
-  /** The user to whom new rows belong. */
+  /** The owner of new rows. */
   readonly user: User
 }
 

@@ -1,4 +1,4 @@
-/** Finds and replaces the single values in a request, whatever their encoding. */
+/** Finds and replaces the single values in a request, in any encoding. */
 import { escaped } from '../encoding.js'
 import { jsonIn, textIn } from '../operation.js'
 import type { Part } from './har.js'

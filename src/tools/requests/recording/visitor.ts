@@ -12,7 +12,7 @@ export interface NamedValue {
   readonly value: string
 }
 
-/** One user who goes through a recording. */
+/** One simulated user of a recording. */
 export class Visitor {
   user: User
   /** Its values by the recorded ones. Values that are equal in the recording stay equal. */
