@@ -11,7 +11,9 @@ export class Engine {
   private worker: Worker | undefined
   /** Whether the worker can run code of the editor. */
   private runsCode = false
-  private last: Promise<unknown> = Promise.resolve()
+  /** The address of the worker's code, if the page contains that. */
+  private embedded: string | undefined
+  private last: Promise<unknown> = embeddedWorker().then((address) => (this.embedded = address))
   private cancel: ((reason: Error) => void) | undefined
 
   constructor(private readonly onProgress: (text: string) => void) {}
@@ -32,11 +34,17 @@ export class Engine {
     this.cancel?.(new Stopped())
   }
 
+  private start(): Worker {
+    return this.embedded === undefined
+      ? new Worker(this.runsCode ? 'worker-for-code.js' : 'worker.js', { type: 'module' })
+      : new Worker(this.embedded)
+  }
+
   private send(request: Request): Promise<unknown> {
     const needsCode = 'subject' in request && request.subject.code !== undefined
     if (needsCode && !this.runsCode) this.worker = void this.worker?.terminate()
     this.runsCode ||= needsCode
-    const worker = (this.worker ??= startWorker(this.runsCode))
+    const worker = (this.worker ??= this.start())
     return new Promise((resolve, reject) => {
       this.cancel = reject
       worker.onmessage = ({ data }: MessageEvent<Reply>) => {
@@ -53,9 +61,13 @@ export class Engine {
 /** The request was stopped by the user. */
 export class Stopped extends Error {}
 
-/** Starts the worker. A page that is one file contains its text, because browsers start no worker from a local file. */
-function startWorker(runsCode: boolean): Worker {
+/** Unpacks the code of the worker, and returns its address. A page that is one file contains it, because browsers start no worker from a local file. */
+async function embeddedWorker(): Promise<string | undefined> {
   const text = document.getElementById('worker')?.textContent
-  if (text === undefined) return new Worker(runsCode ? 'worker-for-code.js' : 'worker.js', { type: 'module' })
-  return new Worker(URL.createObjectURL(new Blob([text], { type: 'text/javascript' })))
+  if (text === undefined) return undefined
+  const packed = new Blob([Uint8Array.from(atob(text), (character) => character.charCodeAt(0))])
+  const code = new Response(packed.stream().pipeThrough(new DecompressionStream('gzip')), {
+    headers: { 'content-type': 'text/javascript' },
+  })
+  return URL.createObjectURL(await code.blob())
 }

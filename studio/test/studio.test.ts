@@ -26,7 +26,12 @@ const SEEDS = 5
 /** Sends requests to the engine of the page, as the page does. */
 async function answers<Answer>(page: Page, requests: readonly Request[]): Promise<Answer[]> {
   return page.evaluate(async (all) => {
-    const text = document.getElementById('worker')!.textContent
+    const bytes = Uint8Array.from(atob(document.getElementById('worker')!.textContent), (one) =>
+      one.charCodeAt(0),
+    )
+    const text = await new Response(
+      new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip')),
+    ).text()
     const worker = new Worker(URL.createObjectURL(new Blob([text], { type: 'text/javascript' })))
     const found: Answer[] = []
     for (const request of all) {
