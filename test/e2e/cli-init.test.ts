@@ -146,3 +146,61 @@ it('invents a variable without which the program ends at once, and works without
   expect(stdout).toMatch(/no photos[^]*failed without UI_URL[^]*works without faults/)
   expect(code).toBe(0)
 })
+
+/** Returns the files of a service with one route behind `check`, which gets the bearer token and may use `verify`. */
+const behind = (check: string, env = ''): Record<string, string> => ({
+  'compose.yaml': 'services: {}\n',
+  '.env.example': env,
+  'server.cjs': `const { createPublicKey, verify: isSigned } = require('node:crypto')
+const get = (url) => new Promise((resolve, reject) =>
+  require(url.split(':')[0]).get(url, (answer) => resolve(require('node:stream/consumers').json(answer))).on('error', reject))
+function verify(token, { keys: [key] }, iss, aud) {
+  const [head, body, signature] = token.split('.')
+  const claims = JSON.parse(Buffer.from(body, 'base64url'))
+  return isSigned('sha256', Buffer.from(head + '.' + body), createPublicKey({ key, format: 'jwk' }), Buffer.from(signature, 'base64url'))
+    && claims.iss === iss && (aud === undefined || [claims.aud].flat().includes(aud))
+}
+const { A, B } = process.env
+const check = ${check}
+require('node:http').createServer(async ({ url, headers: { authorization } }, response) => {
+  const isAllowed = url === '/health' || (authorization && (await check(authorization.slice(7)).catch(() => false)))
+  response.writeHead(isAllowed ? 200 : 401).end(url === '/health' ? 'up' : '')
+}).listen(8080)`,
+})
+
+it.each([
+  [
+    'keys at a missing host',
+    'async (token) => verify(token, await get(`https://${A}/.well-known/jwks.json`), `https://${A}/`, B)',
+    'A=toko.example.com\nB=gudang',
+    "'toko.example.com': oidcIssuer({ issuer: 'https://toko.example.com/', audience: 'gudang' })",
+  ],
+  [
+    'keys at any path of its own port',
+    'async (token) => verify(token, await (await fetch(A)).json(), B)',
+    'A=http://localhost:8080/x/y\nB=penerbit',
+    "issuer: oidcIssuer({ issuer: 'penerbit', port: 8080 })",
+  ],
+  [
+    'a discovery document at its start',
+    `((found) => async (token) => verify(token, await get((await found).jwks_uri), A))(get(A + '/.well-known/openid-configuration'))`,
+    'A=http://localhost:9000/realms/toko',
+    "issuer: oidcIssuer({ issuer: 'http://localhost:9000/realms/toko' })",
+  ],
+  ['a verdict on the token', 'async (token) => (await fetch(A + token)).ok', 'A=http://sso/?t=', undefined],
+])('decides on an issuer for a service that fetches %s', async (_, check, env, line) => {
+  const cwd = project(behind(check, env))
+  const { code, stdout } = await seedbed(['init'], cwd)
+  const text = readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8')
+  expect([code, /.*: oidcIssuer\(.*\)/.exec(text)?.[0].trim()]).toEqual([0, line])
+  expect(stdout.includes('takes tokens from it')).toBe(line !== undefined)
+})
+
+it('adds a mail server for the missing host that is called at a port of SMTP', async () => {
+  const calls = `for (const [port, host] of [[465, 'pos.example.com'], [9999, 'other.example.com']]) connect(port, host).on('error', () => {})`
+  const cwd = project({ 'server.cjs': server + calls })
+  await seedbed(['init'], cwd)
+  expect(readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8').match(/'.*: mailbox.*/g)).toEqual([
+    "'pos.example.com': mailbox({ port: 465 }),",
+  ])
+})

@@ -24,7 +24,7 @@ const [TOKEN_LIFETIME, CODE_LIFETIME] = [86_400, 600]
 
 /**
  * Returns a node that replaces an OpenID Connect provider, such as Auth0 or Keycloak. It signs in anybody without asking, and `seedbed races` takes the tokens
- * of its users from it. It listens on the ports 80 and 443, and on that of `issuer`.
+ * of its users from it. It listens on the ports 80 and 443, and on `port`.
  *
  * @throws InputError when an option is invalid
  *
@@ -44,10 +44,12 @@ export function oidcIssuer(
     readonly audience?: string | readonly string[]
     /** More claims, or a function that returns them for a user such as `user1`. Default: none. */
     readonly claims?: Claims | ((user: string) => Claims)
+    /** Another port at which it listens. Default: that of `issuer`. */
+    readonly port?: number
   } = {},
 ): ProcessFactory {
-  refuseUnknownFields('oidcIssuer', options, { issuer: true, audience: true, claims: true })
-  const { issuer, audience = [], claims = {} } = options
+  refuseUnknownFields('oidcIssuer', options, { issuer: true, audience: true, claims: true, port: true })
+  const { issuer, audience = [], claims = {}, port = 80 } = options
   const refuse = (field: keyof typeof options, expected: string): InputError =>
     new InputError(`oidcIssuer.${field}`, `found ${shown(options[field])}; expected ${expected}`)
   if (issuer !== undefined && (typeof issuer !== 'string' || issuer === ''))
@@ -56,6 +58,7 @@ export function oidcIssuer(
     throw refuse('audience', 'a text, or a list of texts')
   if (typeof claims !== 'function' && !isObject(claims))
     throw refuse('claims', 'an object, or a function that returns one')
+  if (!Number.isInteger(port) || port < 1 || port > 65_535) throw refuse('port', 'an integer from 1 to 65535')
   return hosting((env: HostEnv) => {
     const main = (): object => new Issuer(issuer ?? `http://${env.id}`, options).listen()
     return new Program(env, inNode({ main }))
@@ -73,7 +76,7 @@ const now = (): number => Math.floor(Date.now() / 1000)
 const inBase64 = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url')
 const refusal = (error: string, status = 400): StubResponse => ({ status, body: { error } })
 
-/** Follows OpenID Connect Core 1.0 and Discovery 1.0, RFC 6749 and RFC 7636. Providers differ in their paths, so only the end of a path counts. */
+/** Follows OpenID Connect Core 1.0 and Discovery 1.0, RFC 6749 and RFC 7636. Providers differ in their paths, so only the end of a path counts, and any other path has the keys. */
 class Issuer {
   private readonly key = privateKey()
   private readonly publicKey = createPublicKey(this.key)
@@ -96,12 +99,15 @@ class Issuer {
         path: /\/\.well-known\/(openid-configuration|oauth-authorization-server)/,
         answer: (request: StubRequest) => this.metadata(request),
       },
-      { method: 'GET', path: /\/(jwks|certs|keys)(\.json)?$/, answer: { keys } },
       { method: 'GET', path: /\/auth(orize)?$/, answer: (request: StubRequest) => this.authorize(request) },
       { method: 'POST', path: /\/token$/, answer: (request: StubRequest) => this.token(request) },
       { method: 'GET', path: /\/userinfo$/, answer: (request: StubRequest) => this.userInfo(request) },
+      { method: 'GET', path: /^/, answer: { keys } },
     ]
-    return { ...serve(routes, [...new Set([80, 443, Number(this.url?.port || 80)])]), issuer: this.issuer }
+    return {
+      ...serve(routes, [...new Set([80, 443, this.options.port ?? Number(this.url?.port || 80)])]),
+      issuer: this.issuer,
+    }
   }
 
   private metadata({ headers, path }: StubRequest): object {

@@ -2,6 +2,7 @@ import type { VisitorRequest } from 'seedbed/node'
 import { documentIn, documentPaths, holdsDocument, type Served } from '../requests/index.js'
 import { BODIES } from './bodies.js'
 import { describedRoutes, routesIn } from './described-routes.js'
+import type { Guarded } from './issuer.js'
 import type { Hints } from './project.js'
 import type { Route } from './route.js'
 import { guessedRoutes } from './routes.js'
@@ -54,7 +55,11 @@ export class RequestFinder {
   private readonly known = new Map<string, Known>()
   private count = 0
 
-  constructor(hints: ReadonlyMap<string, Hints>) {
+  /** @param probe - called for the first routes that need a login */
+  constructor(
+    hints: ReadonlyMap<string, Hints>,
+    private readonly probe?: (send: Guarded) => Promise<void>,
+  ) {
     // Code in the simulation cannot read the real files.
     for (const [name, own] of hints) {
       const { routes, notes } = describedRoutes(own.sources)
@@ -77,6 +82,11 @@ export class RequestFinder {
     const guarded = all.filter(
       ({ status, path }) => [401, 403].includes(status) && !hasWord(wordsIn(path), OF_LOGIN),
     )
+    for (const route of guarded.slice(0, MOST_KEPT))
+      await this.probe?.(async (token) => {
+        const headers = { ...route.headers, authorization: `Bearer ${token}` }
+        return (await this.ask(origin, { ...route, headers }, () => 0)).status
+      })
     const broken = all.filter(({ status, body }) => body === undefined && (status === 0 || status >= 500))
     const forms = all.filter(({ isForm, status }) => isForm === true && [400, 415, 422].includes(status))
     this.found.set(name, [...(this.found.get(name) ?? []), ...kept.map((one) => forVisitors(origin, one))])

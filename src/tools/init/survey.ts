@@ -21,6 +21,10 @@ export interface Survey {
   readonly otherPorts: readonly string[]
   /** All ports, by program. */
   readonly allPorts: ReadonlyMap<string, ReadonlySet<number>>
+  /** The ports that other nodes have tried to reach, as `name:port`. */
+  readonly calledPorts: ReadonlySet<string | undefined>
+  /** The names that programs have looked up, and that no node has. */
+  readonly unknownHosts: readonly string[]
   /** Whether a program listens only at `localhost`. */
   readonly atLocalhost: boolean
   /** The last time at which a program opened a new port, or a server got its first connection, ms. */
@@ -55,11 +59,14 @@ interface Opening {
   readonly data: string
 }
 
+/** Returns the server's `name:port` for a segment. */
+const portOf = ({ id = '' }: Partial<Opening>): string | undefined => />(.*) /.exec(id)?.[1]
+
 /** Returns the server's `name:port` if a segment has the first bytes of one side, and they cannot begin a request or a response of HTTP. */
 function portOfOtherProtocol({ id = '', up, n, data }: Partial<Opening>): string | undefined {
   if (n !== 0 || data === undefined) return undefined
   const mayBeHttp = up ? /^[A-Z]+( ?$| \/)/.test(data) : 'HTTP/'.startsWith(data.slice(0, 5))
-  return mayBeHttp ? undefined : />(.*) /.exec(id)?.[1]
+  return mayBeHttp ? undefined : portOf({ id })
 }
 
 /** The time that programs have to open their ports, ms. */
@@ -92,7 +99,7 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
   const isReady = (id: string): boolean =>
     names.includes(id) ? finished.has(id) || (records.get(id)?.ports.size ?? 0) > 0 : contacted.has(id)
   const calls = new Map<string, number>()
-  const notHttp = new Set<string | undefined>()
+  const [notHttp, calledPorts] = [new Set<string | undefined>(), new Set<string | undefined>()]
   let [hasStarted, hasVisited] = [false, visit === undefined]
   let visits: Promise<void> | undefined
   const visitAll = async (): Promise<void> => {
@@ -129,6 +136,7 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
         if (from !== to && (body as { readonly data?: string }).data)
           calls.set(from, (calls.get(from) ?? 0) + 1)
         notHttp.add(portOfOtherProtocol(body as Partial<Opening>))
+        calledPorts.add(portOf(body as Partial<Opening>))
         if (from !== to) callers.add(from)
         if (from === to || contacted.has(to)) return undefined
         contacted.add(to)
@@ -171,8 +179,10 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
       .filter((port) => !ports.get(name)!.includes(port))
       .map((port) => `${name}:${port}`),
   )
-  const hasMissed = all.some(([, { unknownHosts }]) => unknownHosts.size > 0)
-  const hasActed = verdict !== 'pass' || failures.size > 0 || hasMissed || contacted.size > 0
+  const unknownHosts = [
+    ...new Set([...records.values(), ...failed.values()].flatMap((record) => [...record.unknownHosts])),
+  ]
+  const hasActed = verdict !== 'pass' || failures.size > 0 || unknownHosts.length > 0 || contacted.size > 0
   const lastLines = new Map(
     all.flatMap(([name, record]) =>
       record
@@ -186,6 +196,8 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
     allPorts: new Map(all.map(([name, record]) => [name, record.ports])),
     http2Ports,
     otherPorts,
+    calledPorts,
+    unknownHosts,
     atLocalhost,
     readyAt,
     hasActed,

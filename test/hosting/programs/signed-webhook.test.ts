@@ -45,5 +45,6 @@ test.each([
   [() => signedWebhook({ path: '/', scheme: 'svix' as never, secret }), 'standard'],
   [() => signedWebhook({ path: '/', scheme: 'stripe', secret: undefined as never }), 'signedWebhook.secret'],
   [() => oidcIssuer({ audience: 7 as never }), 'oidcIssuer.audience'],
+  [() => oidcIssuer({ port: 0 }), 'oidcIssuer.port'],
   [() => oidcIssuer({ url: '' } as never), 'url'],
 ])('names an invalid option: %#', (create, message) => expect(create).toThrow(message))

@@ -5,6 +5,7 @@ import {
   afterFailedStep,
   type ExportedServer,
   extensionsIn,
+  IssuerSearch,
   nameOf,
   type Project,
   projectIn,
@@ -15,8 +16,11 @@ import {
   type Survey,
   survey,
   type System,
+  type Trial,
   unvisited,
   type Visits,
+  WebCalls,
+  withMailHosts,
   withMissingVariables,
 } from '../../init/index.js'
 import { isInputError } from '../bad-input.js'
@@ -59,7 +63,12 @@ export async function init(given: readonly string[], options: InitArguments): Pr
   if (out !== undefined) checkOut(out)
   const file = out ?? fileFor(project.name, text)
   writeWhole(file, text)
-  show([`${label('scenario')}${file}`, ...draft.notes.flatMap((note) => labelled('note', note.split('\n')))])
+  const added = draft.companions.filter(({ name }) => !project.companions.some((one) => one.name === name))
+  show([
+    ...serverLines(added),
+    `${label('scenario')}${file}`,
+    ...draft.notes.flatMap((note) => labelled('note', note.split('\n'))),
+  ])
   const tested = run ? await smokeTest(file, draft) : undefined
   if (tested !== undefined) show(tested.lines)
   if (json) printJson({ scenario: file, ...asJson(project, draft), ...tested?.json })
@@ -124,6 +133,12 @@ function checkOut(out: string): void {
 const labelled = (heading: string, lines: readonly string[]): string[] =>
   lines.map((line, i) => `${label(i === 0 ? heading : '')}${line}`)
 
+const serverLines = (companions: System['companions']): string[] =>
+  labelled(
+    'servers',
+    companions.map(({ name, text }) => `${name}: ${text.replace(/,?\n *(?=[}\]])|\n */g, ' ')}`),
+  )
+
 function describe({ files, programs, companions, invented }: Project): string[] {
   const all = Object.entries(programs)
   return [
@@ -132,10 +147,7 @@ function describe({ files, programs, companions, invented }: Project): string[] 
       'programs',
       all.map(([name, { file, args = [] }]) => [`${name}:`, nameOf(file), ...args].join(' ')),
     ),
-    ...labelled(
-      'servers',
-      companions.map(({ name, text }) => `${name}: ${text.replace(/,?\n *(?=[}\]])|\n */g, ' ')}`),
-    ),
+    ...serverLines(companions),
     ...labelled(
       'set-up',
       all.flatMap(([, { setUp = [] }]) =>
@@ -163,22 +175,39 @@ function guessedVisits({ programs }: System): Visits {
   return { requests, atLocalhost: true, duration: DURATION, notes: [] }
 }
 
-/** Starts the programs and tries their routes. Set-up steps that fail are left out, because the programs may work without them. */
-async function tried(project: Project): Promise<Draft> {
-  const finder = new RequestFinder(project.hints)
+/**
+ * Starts the programs and tries their routes. Set-up steps that fail are left out, because the programs may work without them.
+ *
+ * @param trial - the issuer that has been added to the project; null after one was of no use
+ */
+async function tried(project: Project, trial?: Trial | null): Promise<Draft> {
+  const calls = new WebCalls()
+  const issuer = new IssuerSearch(calls, trial ?? undefined)
+  const finder = new RequestFinder(project.hints, issuer.probe)
   let found: Survey
   try {
-    found = await survey(Object.keys(project.programs), serversOf(project, true), finder.visit)
+    found = await calls.during(() =>
+      survey(Object.keys(project.programs), serversOf(project, true), finder.visit),
+    )
   } catch (error) {
     if (!isInputError(error)) throw error
     const shorter = afterFailedStep(project, error as InputError)
     // The smoke test shows any other error again, and the user can correct the scenario.
     return shorter === undefined
-      ? { ...project, ...guessedVisits(project), notes: project.notes }
-      : tried(shorter)
+      ? { ...guessedVisits(project), ...issuer.end(project) }
+      : tried(shorter, trial)
   }
   const changed = withMissingVariables(project, found.complaints) ?? withForwards(project, found)
-  if (changed !== undefined) return tried(changed)
+  if (changed !== undefined) return tried(changed, trial)
+  if (issuer.isInVain) return tried(trial!.before, null)
+  const withIssuer = trial === undefined ? issuer.begin(project) : undefined
+  if (withIssuer !== undefined) return tried(...withIssuer)
+  const webHosts = calls.all.map(({ url }) => url.hostname)
+  const withMail = await withMailHosts(project, found, webHosts, new RequestFinder(project.hints).visit)
+  return withMail === undefined ? draftOf(issuer.end(project), found, finder) : tried(withMail, trial)
+}
+
+function draftOf(project: Project, found: Survey, finder: RequestFinder): Draft {
   const { ports, allPorts, atLocalhost, readyAt, hasFailed } = found
   const isDown = hasFailed && [...allPorts.values()].every(({ size }) => size === 0)
   const successful = [...finder.found.values()].flat()
