@@ -10,6 +10,7 @@ import { type Log, logsIn } from './judge/logs.js'
 import { interruptionsOf, schedulesOf } from './judge/schedules.js'
 import type { RacesOptions } from './options.js'
 import { LARGEST_POOL } from './pool/crowd.js'
+import { TOO_MANY_REQUESTS } from './rate-limits.js'
 import type { Source } from '../requests/index.js'
 import { KINDS, type RacesProgress, SERIOUS } from './result.js'
 import { isSuccess, WORK } from './trials/http.js'
@@ -42,7 +43,7 @@ const RESTARTS = 60
 const RUNS = 20
 /** After this number of deaths for one reason, connections are reset only between two writes. */
 const DEATHS = 3
-const [FORBIDDEN, TOO_MANY_REQUESTS] = [403, 429]
+const FORBIDDEN = 403
 
 /** Sends all requests of the sources, and carries out the tasks of one batch. It continues in a new run if one ends early, or if its tokens have expired. */
 export class Search {

@@ -2,6 +2,7 @@ import type { DataStatement, DataTables } from '../../hosting/server/index.js'
 import { InsideOfWalk } from './inside.js'
 import { identifiersIn } from './judge/normalise.js'
 import { POLL } from './judge/schedules.js'
+import { RateLimits } from './rate-limits.js'
 import type { HttpAnswer, HttpRequest, Sending, Session } from '../requests/index.js'
 import { changesBetween, sentBetween } from './trials/changes.js'
 import { isEdit } from './trials/edits.js'
@@ -56,6 +57,8 @@ export class Walk implements Session {
   /** The position of the visit in which each id and token has appeared; -1 for those from before the walk. */
   private readonly born = new Map<string, number>()
   private base: Snapshot | undefined
+  /** Only the first walk has them: a branch follows trials, which deal with rate limits themselves. */
+  private limits: RateLimits | undefined
   /** The request in whose place this walk sends its next one, if it branches off another walk. */
   private origin: HttpRequest | undefined
 
@@ -69,6 +72,7 @@ export class Walk implements Session {
     folder?: string,
   ) {
     this.inside = new InsideOfWalk(this, service, folder)
+    this.limits = new RateLimits(service)
   }
 
   get origins(): readonly string[] {
@@ -103,6 +107,7 @@ export class Walk implements Session {
     walk.visits.push(...this.visits.slice(0, n))
     for (const [identifier, born] of this.born) if (born < n) walk.born.set(identifier, born)
     walk.base = base
+    walk.limits = undefined
     walk.origin = request
     await this.service.restore(base)
     return walk
@@ -144,6 +149,15 @@ export class Walk implements Session {
   async send(request: HttpRequest, sending: Sending = {}): Promise<HttpAnswer> {
     const refusal = isEdit(request) ? undefined : this.refusalOf(request)
     if (refusal !== undefined) return noAnswer(refusal)
+    const answer = await this.sendOnce(request, sending)
+    const again = (): Promise<HttpAnswer> => {
+      this.visits.pop()
+      return this.sendOnce(request, sending)
+    }
+    return this.limits?.pass(request, answer, again, () => this.snapshot()) ?? answer
+  }
+
+  private async sendOnce(request: HttpRequest, sending: Sending): Promise<HttpAnswer> {
     this.count++
     const { service, visits } = this
     const { board } = service

@@ -85,13 +85,21 @@ function saidInText(text: string, keys: readonly string[]): Said[] {
     .map((sentence) => [decided(NAMINGS, sentence) ?? '', sentence])
 }
 
-/** The keys under which class-validator, express-validator, Ajv, FastAPI and zod name a field. */
-const NAME_KEYS = ['property', 'field', 'param', 'instancePath', 'loc', 'path']
+/** The keys under which class-validator, express-validator, Ajv, FastAPI, zod and RFC 9457 name a field. */
+const NAME_KEYS = ['property', 'field', 'param', 'instancePath', 'loc', 'path', 'pointer']
 
 function saidInObject(error: Fields): Said | undefined {
-  const named = NAME_KEYS.map((key) => error[key]).find((one) => one !== undefined && one !== null)
-  const name = [named].flat().filter(isScalar).join('.')
-  const said = [error.msg, error.message, ...Object.values(fieldsOf(error.constraints))]
+  // RFC 7807 lists invalid parameters with a name and a reason. Other objects have the name of an error.
+  const keys = 'reason' in error ? [...NAME_KEYS, 'name'] : NAME_KEYS
+  const named = keys.map((key) => error[key]).find((one) => one !== undefined && one !== null)
+  const name = [named].flat().filter(isScalar).join('.').replace(/^#/, '')
+  const said = [
+    error.msg,
+    error.message,
+    error.reason,
+    error.detail,
+    ...Object.values(fieldsOf(error.constraints)),
+  ]
     .map(textIn)
     .join(' ')
     .trim()

@@ -8,6 +8,7 @@ import { tokensIn } from './mails.js'
 import { isReading, isSuccess, type Operation, plain, textIn } from './operation.js'
 import { asksForPassword, type Role } from './roles.js'
 import type { Words } from './rules.js'
+import { SecondStep } from './second-step.js'
 import type { Exchange, Progress, Sender } from './sender.js'
 import { User } from './user.js'
 import { USUAL_PASSWORD } from './value-rules.js'
@@ -22,6 +23,8 @@ interface Ways {
   /** Also varies the request, and changes the data. */
   insist(route: Progress, effort?: number): Promise<boolean>
 }
+
+type Way = keyof Ways | 'once' | 'literal'
 
 /** The largest numbers of routes that are tried as a sign-up, and of pairs with a login. */
 const MOST = { signUps: 4, pairs: 6 }
@@ -43,13 +46,16 @@ export class Enrolment {
   lastLogin: Exchange | undefined
   private isDone = false
   private hasSeeded = false
+  private readonly secondStep: SecondStep
   /** The sign-up and the login, if their effects and not their names have shown them. */
   private found: { readonly 'sign-up': Progress[]; readonly login: Progress[] } | undefined
 
   constructor(
     private readonly sender: Sender,
     private readonly ways: Ways,
-  ) {}
+  ) {
+    this.secondStep = new SecondStep(sender)
+  }
 
   /** Signs up two users. Then it logs in with the account of the options or of the examples, and without any user with seeded accounts. */
   async enrol(): Promise<void> {
@@ -61,7 +67,7 @@ export class Enrolment {
     if (logins.length > 0) {
       const seeded = await this.newUser(isAccountGiven ? 'given user' : 'example user')
       seeded.identify(isAccountGiven ? options.values : undefined, { status: 0, headers: {}, text: '' })
-      if (await this.as(seeded, logins, isAccountGiven ? 'send' : 'literal')) users.push(seeded)
+      if (await this.enter(seeded, logins, isAccountGiven ? 'send' : 'literal')) users.push(seeded)
     }
     if (session.issuer === undefined && !users.some(({ isLoggedIn }) => isLoggedIn)) await this.addSeeded()
     // Without a public sign-up, an administrator may create users.
@@ -80,19 +86,19 @@ export class Enrolment {
     if (!(await this.as(user, signUps)) && !(await this.as(user, signUps.slice(0, 1), 'insist')))
       return undefined
     if (sponsor !== undefined) user.tokens.shift()
-    let isIn = await this.as(user, logins.slice(0, 1))
+    let isIn = await this.enter(user, logins.slice(0, 1))
     // A service refuses to send the mail again once the address is confirmed.
     if (users.length === 0) await this.as(user, this.having('update', RESEND))
     const isDue = !isIn || tokensIn(await session.sent(), textIn(user.valueFor('email')), false).length > 0
     const isConfirmed = isDue && (await this.as(user, this.having('confirm')))
     // A token may say that the address is not confirmed.
-    if (!isIn || isConfirmed) isIn = (await this.as(user, isConfirmed ? logins : logins.slice(1))) || isIn
-    if (!isIn && !user.isLoggedIn) await this.as(user, logins.slice(0, 1), 'insist')
+    if (!isIn || isConfirmed) isIn = (await this.enter(user, isConfirmed ? logins : logins.slice(1))) || isIn
+    if (!isIn && !user.isLoggedIn) await this.enter(user, logins.slice(0, 1), 'insist')
     return user
   }
 
   logIn(user: User): Promise<boolean> {
-    return this.as(
+    return this.enter(
       user,
       this.having('login')
         .filter(({ isDone }) => isDone)
@@ -119,7 +125,7 @@ export class Enrolment {
         const own = await this.newUser(`seeded user ${name}`)
         own.identify({ [field!]: name, [secret]: password }, { status: 0, headers: {}, text: '' })
         const isReady = (await prepare?.()) ?? true
-        return isReady && (await this.as(own, [login], prepare ? 'insist' : 'once')) ? own : undefined
+        return isReady && (await this.enter(own, [login], prepare ? 'insist' : 'once')) ? own : undefined
       })
       if (user !== undefined) sender.users.push(user)
       return user !== undefined
@@ -209,12 +215,16 @@ export class Enrolment {
     return user
   }
 
+  /** Logs a user in. If the login only sends a code, a second request takes that. */
+  private async enter(user: User, logins: readonly Progress[], way?: Way): Promise<boolean> {
+    const step = await this.secondStep.before(user)
+    if (!(await this.as(user, logins, way))) return false
+    await step()
+    return true
+  }
+
   /** Sends the first of these routes that succeeds for a user, and keeps its effects. */
-  private async as(
-    user: User,
-    choices: readonly Progress[],
-    way: keyof Ways | 'once' | 'literal' = 'send',
-  ): Promise<boolean> {
+  private async as(user: User, choices: readonly Progress[], way: Way = 'send'): Promise<boolean> {
     for (const route of choices) {
       const isLiteral = way === 'literal'
       const own = {

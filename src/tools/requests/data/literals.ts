@@ -30,3 +30,22 @@ export function literalsOnLinesWith(code: readonly string[], name: string): stri
   const rests = code.flatMap((file) => file.match(pattern) ?? [])
   return [...new Set(rests.flatMap((rest) => Array.from(rest.matchAll(LITERAL), ([, , text]) => text)))]
 }
+
+/** Matches a regular expression that describes a whole text. */
+const ANCHORED = /\/(\^(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\\n[]){2,200}\$)\//g
+
+/** Returns the regular expressions for whole texts, those first that stand nearest to a name. */
+export function patternsNear(code: readonly string[], name: string): string[] {
+  const found = code.flatMap((file) => {
+    const patterns = [...file.matchAll(ANCHORED)]
+    const lower = patterns.length > 0 ? file.toLowerCase() : ''
+    return patterns.map(({ 1: pattern, index }) => {
+      const places = [lower.lastIndexOf(name.toLowerCase(), index), lower.indexOf(name.toLowerCase(), index)]
+      const distances = places.map((place) =>
+        place === -1 ? Number.MAX_SAFE_INTEGER : Math.abs(place - index),
+      )
+      return { pattern, distance: Math.min(...distances) }
+    })
+  })
+  return [...new Set(found.sort((a, b) => a.distance - b.distance).map(({ pattern }) => pattern))]
+}

@@ -2,9 +2,11 @@
 import { integer } from 'fast-check'
 import type { SentField } from '../builder.js'
 import { type Data, type Lookup, meets } from '../data/data.js'
-import { literalsOnLinesWith } from '../data/literals.js'
+import { complaintsIn } from '../complaints.js'
+import { literalsOnLinesWith, patternsNear } from '../data/literals.js'
 import { depthOf, insert } from '../data/new-rows.js'
 import { isNumeric, isScalar, isSuccess, itemsOf, type Scalar, textIn } from '../operation.js'
+import { matches, textsFor } from '../patterns.js'
 import { isEntry } from '../roles.js'
 import type { Exchange, Progress, Sender } from '../sender.js'
 import type { User } from '../user.js'
@@ -33,8 +35,9 @@ export interface Stuck {
   readonly data: Data | undefined
 }
 
-/** The largest numbers of lookups that are followed, and of existing rows that are tried for each. */
-const MOST = { lookups: 4, rows: 3 }
+/** The largest numbers of lookups that are followed, of existing rows that are tried for each, and of regular expressions for a field. */
+const MOST = { lookups: 4, rows: 3, patterns: 3 }
+const LONGEST_TEXT = 300
 const DAY = 86_400_000
 
 function bind(route: Progress, name: string, make: () => Scalar): true {
@@ -204,7 +207,9 @@ type Variation = readonly [kind: string, make: () => Scalar]
 const constants = (values: readonly unknown[]): Variation[] =>
   [...new Set(values.filter(isScalar))].map((value) => [String(value), () => value])
 
-function valuesFor(stuck: Stuck, { name, schema, value, place }: SentField): Variation[] {
+function valuesFor(stuck: Stuck, field: SentField): Variation[] {
+  const { name, schema, value, place } = field
+  const limits = numbersSaidOf(stuck.refusal, name)
   if (schema.enum !== undefined)
     return constants(
       itemsOf(schema.enum)
@@ -217,9 +222,11 @@ function valuesFor(stuck: Stuck, { name, schema, value, place }: SentField): Var
   const ids = [...answered, ...(stuck.data?.someIds ?? [])]
   if (isNumeric(schema))
     return constants(
-      [...ids.filter((id) => /^\d+$/.test(String(id))), ...(place === 'path' ? [] : [100, 1])].filter(
-        (one) => String(one) !== String(value),
-      ),
+      [
+        ...limits.flatMap((limit) => [limit, limit + 1, limit - 1]),
+        ...ids.filter((id) => /^\d+$/.test(String(id))),
+        ...(place === 'path' ? [] : [100, 1]),
+      ].filter((one) => String(one) !== String(value)),
     )
   // A lookup of any id shows the table, and `suppliesFor` then takes the right one.
   if (place === 'path' || schema.format === 'uuid') return constants(ids)
@@ -229,8 +236,42 @@ function valuesFor(stuck: Stuck, { name, schema, value, place }: SentField): Var
       () => new Date(Date.now() + days * DAY).toISOString().slice(0, textIn(value).length),
     ])
   return schema.format === undefined
-    ? [...constants([...choicesFor(stuck, name), ...answered]), ...formsOf(stuck.sender.values, ids)]
+    ? [
+        ...constants(choicesFor(stuck, name)),
+        ...shapesFor(stuck, field, limits),
+        ...constants(answered),
+        ...formsOf(stuck.sender.values, ids),
+      ]
     : []
+}
+
+/** Returns the numbers in the complaints about a field. In any language, they are probably its limits. */
+const numbersSaidOf = ({ answer }: Exchange, name: string): number[] =>
+  complaintsIn(answer)
+    .filter(({ path }) => path.at(-1) === name)
+    .flatMap(({ text }) => text.match(/(?<![\w.-])\d{1,9}\b/g) ?? [])
+    .slice(0, 2)
+    .map(Number)
+
+/** Returns texts for a field that a refusal names: some that match regular expressions of the code, and some with these lengths. */
+function shapesFor(
+  { data, refusal, sender: { values } }: Stuck,
+  field: SentField,
+  lengths: number[],
+): Variation[] {
+  if (!mentions(refusal, field) || refusal.statements.length > 1) return []
+  const textFor = (pattern: string): string => {
+    for (const text of textsFor(pattern, values.draw(integer()), 1, LONGEST_TEXT))
+      if (matches(pattern, text) === true) return text
+    return ''
+  }
+  const patterns = [
+    ...patternsNear(data?.inside.code ?? [], field.name)
+      .filter((pattern) => matches(pattern, textIn(field.value)) === false)
+      .slice(0, MOST.patterns),
+    ...lengths.filter((n) => n > 0 && n <= LONGEST_TEXT).flatMap((n) => [`^[a-z]{${n}}$`, `^[1-9]{${n}}$`]),
+  ]
+  return patterns.map((pattern) => [pattern, () => textFor(pattern)])
 }
 
 /** Returns the values that columns with the name of a field allow, and the texts beside it in the code that the refusal quotes. */

@@ -61,11 +61,32 @@ const FRAMEWORKS = [
   framework('AdonisJS', 'Its server gives its router.', (value) =>
     listWith(at(called(called(value, 'getRouter'), 'toJSON'), 'root'), 'pattern')?.flatMap((route) =>
       itemsOf(at(route, 'methods')).map((method) =>
-        handled(method, at(route, 'pattern'), at(route, 'handler')),
+        handled(method, at(route, 'pattern'), actionOf(at(route, 'handler'))),
       ),
     ),
   ),
 ]
+
+/** The controllers of AdonisJS, by the functions that import them. */
+const controllers = new WeakMap<object, unknown>()
+
+/** Returns the method of a controller. The first call for a route begins to import it, as the first request would. */
+function actionOf(handler: unknown): unknown {
+  const [owner, method = 'handle'] = itemsOf(at(handler, 'reference'))
+  if (typeof owner !== 'function') return handler
+  if (at(owner, 'prototype') === undefined && !controllers.has(owner)) {
+    controllers.set(owner, undefined)
+    void Promise.resolve(called({ owner }, 'owner')).then(
+      (loaded) => controllers.set(owner, at(loaded, 'default')),
+      () => undefined,
+    )
+  }
+  return at(controllers.get(owner) ?? owner, 'prototype', textIn(method)) ?? handler
+}
+
+/** Returns whether handlers have not been imported yet. */
+export const hasLazyHandlers = (program: RunningProgram): boolean =>
+  handledBy(program).some(({ handlers }) => Array.isArray(at(handlers[0], 'reference')))
 
 const handled = (method: unknown, path: unknown, handlers: unknown, schemas?: Fields): Handled => ({
   method: textIn(method).toUpperCase(),

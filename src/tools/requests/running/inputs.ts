@@ -138,7 +138,10 @@ function fieldsReadIn(code: string): string[] {
     new RegExp(String.raw`\{((?:[^{};]|\{\}){1,1000})\}\s*=\s*${source}(?!\??\.\w)`, 'g'),
   )
   const members = code.matchAll(new RegExp(String.raw`${source}\??\.(\w+)\b(?!\()`, 'g'))
+  // As in `request.only(['a', 'b'])` and `request.input('a')` of AdonisJS.
+  const picked = code.matchAll(/\breq\w*\.(?:only\(\s*\[([^\]]*)|input\(\s*(['"]\w+))/g)
   return [
+    ...[...picked].flatMap(([, list, one]) => (list ?? one).match(/\w+/g) ?? []),
     ...[...patterns].flatMap(([, list]) =>
       list.split(',').flatMap((one) => /^\s*(\w+)/.exec(one)?.[1] ?? []),
     ),

@@ -6,7 +6,7 @@ import { isAt } from '../search.js'
 import { isEntry, roleOf } from '../roles.js'
 import type { RequestOptions, Session } from '../source.js'
 import { flattened } from '../values.js'
-import { type Handled, handledBy } from './frameworks.js'
+import { type Handled, handledBy, hasLazyHandlers } from './frameworks.js'
 import { inputsOf } from './inputs.js'
 import { isNext, pathsOfNext } from './next.js'
 import { isRouter, proceduresOf } from './procedures.js'
@@ -43,7 +43,10 @@ export async function observe(
       inspect?.(origin, read).catch(
         (error: Error) => void notes.push(`the routes of ${origin} cannot be read: ${error.message}`),
       )
-    for (const path of (await look(isNext)) === true ? pathsOfNext(files) : [])
+    // Next loads a route with its first request. For other lazy handlers, any request lets their imports end.
+    const lazy =
+      (await look(isNext)) === true ? pathsOfNext(files) : (await look(hasLazyHandlers)) ? ['/'] : []
+    for (const path of lazy)
       await session.send({
         route: `OPTIONS ${path}`,
         method: 'OPTIONS',
