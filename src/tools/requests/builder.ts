@@ -220,7 +220,8 @@ export class Builder {
     const stated = attempt.stated.get(field.name)
     links.isIncomplete ||= stated === undefined && attempt.stated.has(field.name)
     const found = stated === undefined ? guessed : [...new Set([stated, ...(guessed ?? [])])]
-    return found && chosen(found, field, place, attempt.pick, links)
+    const fitting = isNumeric(field.schema) ? found?.filter((one) => !Number.isNaN(Number(one))) : found
+    return fitting && chosen(fitting, field, place, attempt.pick, links)
   }
 
   /** Adds the credentials of the user, or those of the options. */

@@ -284,8 +284,8 @@ function corrected(given: Field, choices: Choices): (Field & { readonly type: un
   const { name, parent, schema: stated } = given
   const correction = choices.corrections.get(plain(name))
   if (!isSent(stated, correction)) return undefined
-  // An item has the name of its list, but not its type.
-  const keepsType = parent === name && name !== '' && correction?.type === 'array'
+  // A list and its items have one name. Only the list can be meant by the type `array`, and only the items by another.
+  const keepsType = correction?.type === 'array' ? parent === name && name !== '' : stated.type === 'array'
   const schema: Schema = { ...stated, ...correction, ...(keepsType && { type: stated.type }) }
   const written = exampleOf(given, schema)
   const isIgnored = correction !== undefined || (choices.isMinimal && schema.type !== undefined)

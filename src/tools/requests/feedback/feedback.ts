@@ -7,8 +7,9 @@ import { isReading, isSuccess } from '../operation.js'
 import { when } from '../rules.js'
 import type { Exchange, Progress, Sender } from '../sender.js'
 import type { User } from '../user.js'
-import { type Change, insertionsFor, namesThing, type Stuck, suppliesFor, variationsFor } from './changes.js'
+import { type Change, insertionsFor, namesThing, statesFor, type Stuck, suppliesFor } from './changes.js'
 import { Reached, refusalOf, stageOf } from './progress.js'
+import { variationsFor } from './variations.js'
 
 /**
  * The largest numbers of changes: for a writing route, for a reading one, and for all. Then those of passes over the routes, of routes with one
@@ -18,7 +19,7 @@ const MOST = { writing: 40, reading: 4, all: 1200, passes: 60, alike: 3, promote
 /** The number of refusals for which all grants may be tried in vain: of those with status 403, and of those with each other status. */
 const IN_VAIN = { forbidden: 4, other: 2 }
 
-/** With effort 1, any refusal may be about a right. From 2 on, rows are inserted: first those that refer to the fewest others. */
+/** With effort 1, any refusal may be about a right. From 2 on, rows are inserted: first those that refer to the fewest others. The full effort also changes the states of rows. */
 const FULL_EFFORT = 5
 
 /** The search for one route. */
@@ -162,6 +163,7 @@ export class Feedback {
     const mayNeedRights = !route.isEnrolling && !isInvalid
     if (mayNeedRights) yield* this.rights(stuck)
     yield* insertionsFor(stuck, effort - 2)
+    if (effort >= FULL_EFFORT) yield* statesFor(stuck)
     yield* variationsFor(stuck)
     // GraphQL and many services refuse a missing right with status 400 or 500.
     if (mayNeedRights && effort > 0 && status !== 404 && !namesThing(stuck)) yield* this.promotions(stuck)
