@@ -43,7 +43,7 @@ export interface Attempt {
   corrections: Map<string, Schema | null>
   /** Whether the body has only the fields that its schema or the service demands. */
   isBare?: boolean
-  /** Makes the values with which requests were seen to get further, by the names of their fields. */
+  /** Makes the values with which requests were seen to get further, by the `slotOf` of their fields. */
   bound: ReadonlyMap<string, () => Scalar>
   /** The values that links of the document give to fields; undefined until the linked route has succeeded. */
   readonly stated: Map<string, Scalar | undefined>
@@ -73,6 +73,10 @@ export interface SentField extends Pick<Field, 'name' | 'schema'> {
   /** Missing if it is left out. */
   readonly value?: Scalar | undefined
 }
+
+/** Tells a parameter from a field of the body with the same name. */
+export const slotOf = ({ name, place }: Pick<SentField, 'name' | 'place'>): string =>
+  place === 'body' ? name : `${place} ${name}`
 
 export interface Built extends Readonly<Links> {
   readonly request: HttpRequest
@@ -126,8 +130,14 @@ export class Builder {
       hasOptionalLinks: false,
     }
     const { parts, data, content } = this.valuesOf(attempt, links)
-    const sentValues = new Map(scalarsIn([parts, data]).reverse())
-    const fields = links.fields.map((field) => ({ ...field, value: sentValues.get(field.name) }))
+    const sentValues = new Map(
+      Object.entries({ ...parts, body: data }).flatMap(([place, all]) =>
+        scalarsIn(all)
+          .map(([name, value]) => [slotOf({ name, place }), value] as const)
+          .reverse(),
+      ),
+    )
+    const fields = links.fields.map((field) => ({ ...field, value: sentValues.get(slotOf(field)) }))
     this.sign(attempt, parts, links)
     const { path, query, headers } = serialised(operation, parts)
     const request = {
@@ -206,7 +216,8 @@ export class Builder {
     if (this.given.has(key))
       return typed(this.given.get(key)!, { ...field.schema, ...attempt.corrections.get(key) })
     links.fields.push({ name: field.name, schema: field.schema, place })
-    if (attempt.bound.has(field.name)) return typed(attempt.bound.get(field.name)!(), field.schema)
+    const make = attempt.bound.get(slotOf({ name: field.name, place }))
+    if (make !== undefined) return typed(make(), field.schema)
     if (attempt.isLiteral) return when(isScalar(field.example), field.example)
     // Hashing takes long, and an update of an account races with many requests.
     const isCostly = isUpdating(operation) && PASSWORD.test(key) && !plain(operation.path).includes('pass')

@@ -42,7 +42,7 @@ export const NAMINGS = [
   naming(
     'class-validator',
     'a must be a string',
-    /^(?:each value in )?([\w./[\]]+):? (?:is|must|should|can't|cannot|has|required|Required|Invalid|Expected)/,
+    /^(?:each value in )?([\w./[\]]+):? (?:is(?! not (?:a function|defined|iterable))|must|should|can't|cannot|has|required|Required|Invalid|Expected)/,
   ),
   naming(
     'own check',
@@ -62,7 +62,7 @@ export function complaintsIn({ json, text }: HttpAnswer): Complaint[] {
     if (path.length > 0) found.push({ path, text: sentence })
   }
   const walk = (value: unknown, keys: readonly string[]): void => {
-    if (keys.length > 5 || found.length > 50 || keys.at(-1) === 'stack') return
+    if (keys.length > 5 || found.length > 50 || keys.at(-1)?.startsWith('stack')) return
     if (typeof value === 'string') return saidInText(value, keys).forEach(add)
     if (Array.isArray(value)) return value.slice(0, 50).forEach((item) => walk(item, keys))
     const said = keys.length > 0 ? saidInObject(fieldsOf(value)) : undefined
@@ -90,7 +90,10 @@ const NAME_KEYS = ['property', 'field', 'param', 'instancePath', 'loc', 'path', 
 
 function saidInObject(error: Fields): Said | undefined {
   // RFC 7807 lists invalid parameters with a name and a reason. Other objects have the name of an error.
-  const keys = 'reason' in error ? [...NAME_KEYS, 'name'] : NAME_KEYS
+  const all = 'reason' in error ? [...NAME_KEYS, 'name'] : NAME_KEYS
+  // The path of an error of GraphQL is that of its result, and other errors have that of their URL.
+  const isPlace = 'locations' in error || 'extensions' in error || textIn(error.path).startsWith('/')
+  const keys = all.filter((key) => key !== 'path' || !isPlace)
   const named = keys.map((key) => error[key]).find((one) => one !== undefined && one !== null)
   const name = [named].flat().filter(isScalar).join('.').replace(/^#/, '')
   const said = [

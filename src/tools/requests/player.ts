@@ -232,7 +232,7 @@ export class Player {
       if (n === 0) route.firstUrl = built.request.url
       if (isSuccess(answer)) {
         if (sender.builder.prefix !== series.prefix) this.doubts = 0
-        sender.accept(route, exchange)
+        await this.feedback.accept(route, exchange)
         return true
       }
       if (!this.tryOtherPrefix(series, built, answer) && !(await this.remedy(series, built, answer))) break

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ProcessFactory, scenario } from 'seedbed'
+import { mailbox } from 'seedbed/mail'
 import { mongodb } from 'seedbed/mongodb'
 import { mysql } from 'seedbed/mysql'
 import { programs } from 'seedbed/node'
@@ -13,13 +14,13 @@ import { folderWith } from '../requests/fake-service.js'
 
 async function find(name: string, db: ProcessFactory, env = {}) {
   const servers = programs(
-    { api: `./programs/${name}.cjs`, db },
+    { api: `./programs/${name}.cjs`, db, ...(name === 'hurdles' && { mail: mailbox() }) },
     { env: { PAGE: 'https://shop.example', ...env } },
   )
   const service = scenario({ name, servers, duration: 1000, checks: [] })
   const folder = folderWith({ 'server.js': readFileSync(join(import.meta.dirname, `programs/${name}.cjs`)) })
   const result = await findRaces(service, {
-    requests: 'http://api:3000/openapi.json',
+    requests: name === 'hurdles' ? undefined : 'http://api:3000/openapi.json',
     folder,
     interrupt: false,
     pairs: 0,
@@ -83,5 +84,19 @@ it.each([false, undefined])(
     const result = await find('guarded-documents', mongodb({ server }))
     expect(result.findings.map(({ id }) => id)).toEqual(['data in db/ruang: POST /ruang twice'])
     expect(editsOf(result)).toBe('set pangkat to "pengelola" in the row of promoted user 1 in db/orang')
+  },
+)
+
+it.each(['time', 'memory'])(
+  'gets past a login with a mailed code, limits in another language, a state, and a rate limit by %s',
+  { timeout: 120_000 },
+  async (LIMIT) => {
+    const result = await find('hurdles', postgres(), { LIMIT })
+    expect(failed(result)).toEqual([])
+    expect(result.routes).toHaveLength(8)
+    const refund = result.findings.find(({ id }) => id === 'data in db/nota: POST /nota/{id}/kembali twice')!
+    expect(refund.edits).toEqual([
+      expect.stringMatching(/^set tahap to "lunas" in the row of db\/nota with id \d+$/),
+    ])
   },
 )

@@ -59,7 +59,7 @@ describe('the effective status', () => {
     [200, { data: { buy: { id: 1, errors: ['of an import'] } }, errors: [] }],
     [200, { data: { buy: { userErrors: [] } } }],
     [200, { data: { buy: { owner: null } }, errors: [{ path: ['buy', 'owner'] }] }],
-    [400, { data: null, errors: [{ path: ['buy', 'owner'] }] }],
+    [200, { data: null, errors: [{ path: ['buy', 'owner'] }] }],
     [400, { errors: [{ message: 'sold out' }] }],
     [400, failed({ code: 'INTERNAL_SERVER_ERROR' })],
     [400, failed({ code: 'constructor' })],

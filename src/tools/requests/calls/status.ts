@@ -48,9 +48,8 @@ function refusalsOf(route: string, result: unknown): unknown[] {
   const depth = route.split(/[ +]/)[1].split('.').length
   for (let n = 0; n < depth; n++)
     values = values.flatMap((one) => Object.values(Object(one) as Record<string, unknown>))
-  const hasResult = values.some((one) => typeof one === 'object' && one !== null)
-  // A mutation that has returned its result was carried out, even if a field of that result has failed.
-  const own = errors.filter((error) => !hasResult || listOf(partOf(error, 'path')).length <= depth)
+  // A mutation was carried out if a field of its result has failed, even if that has made the whole result null.
+  const own = errors.filter((error) => listOf(partOf(error, 'path')).length <= depth)
   return [...own, ...values.flatMap(errorsAsData)]
 }
 

@@ -1,8 +1,8 @@
 /** The changes that give a refused route the rows that it needs. */
-import type { SentField } from '../builder.js'
+import { type SentField, slotOf } from '../builder.js'
 import { type Data, type Lookup, meets } from '../data/data.js'
 import { depthOf, insert } from '../data/new-rows.js'
-import { isScalar, isSuccess, type Scalar, textIn } from '../operation.js'
+import { isScalar, isSuccess, type Scalar, type Schema, textIn } from '../operation.js'
 import { isEntry } from '../roles.js'
 import type { Exchange, Progress, Sender } from '../sender.js'
 import type { User } from '../user.js'
@@ -31,8 +31,8 @@ export interface Stuck {
 /** The largest numbers of lookups that are followed, of existing rows that are tried for each, and of states of rows. */
 const MOST = { lookups: 4, rows: 3, states: 8 }
 
-export function bind(route: Progress, name: string, make: () => Scalar): true {
-  route.bound = new Map([...route.bound, [name, make]])
+export function bind(route: Progress, field: SentField, make: () => Scalar): true {
+  route.bound = new Map([...route.bound, [slotOf(field), make]])
   return true
 }
 
@@ -72,7 +72,7 @@ function openLookups({ refusal }: Stuck, data: Data): Open[] {
         ? [{ lookup, isMissing }]
         : []
   })
-  const nameOf = (one: Open): string => `${one.lookup.table} ${one.field?.name}`
+  const nameOf = (one: Open): string => `${one.lookup.table} ${one.field && slotOf(one.field)}`
   return all
     .filter((one, i) => all.findIndex((other) => nameOf(other) === nameOf(one)) === i)
     .sort((a, b) => Number('field' in b) - Number('field' in a) || Number(b.isMissing) - Number(a.isMissing))
@@ -89,9 +89,9 @@ export function suppliesFor(stuck: Stuck): Change[] {
       ? data.valuesFor(lookup, route.user).filter((one) => String(one) !== lookup.value)
       : []
     const existing = others.slice(0, MOST.rows).map((value): Change => ({
-      key: `${field!.name} = ${value}`,
+      key: `${slotOf(field!)} = ${value}`,
       aim: true,
-      apply: () => bind(route, field!.name, () => value),
+      apply: () => bind(route, field!, () => value),
     }))
     const maker = sender.makers.get(table)
     if (maker === undefined || maker.operation === route.operation || isEntry(maker.role)) return existing
@@ -99,15 +99,14 @@ export function suppliesFor(stuck: Stuck): Change[] {
       const { answer, changes } = await sender.exchange({ ...maker, user, isFresh: true, pick: undefined })
       const value = changes.find((one) => one.table === table && one.change === 'added')?.row[column]
       return (
-        isSuccess(answer) &&
-        (field === undefined || (isScalar(value) && bind(route, field.name, () => value)))
+        isSuccess(answer) && (field === undefined || (isScalar(value) && bind(route, field, () => value)))
       )
     }
     const users = [...new Set([route.user, maker.user])]
     return [
       ...existing,
       ...users.map((user): Change => ({
-        key: `new ${table} of ${user.label}`,
+        key: `new ${table} for ${field && slotOf(field)} of ${user.label}`,
         aim: true,
         apply: () => make(user),
       })),
@@ -132,7 +131,7 @@ export function insertionsFor(stuck: Stuck, most: number): Change[] {
         Math.min(3, depthOf(data, lookup.table)) <= most,
     )
     .map(({ lookup: { table, column, value, conditions }, field }): Change => ({
-      key: `insert ${table} ${field?.name}`,
+      key: `insert ${table} ${field && slotOf(field)}`,
       aim: true,
       async apply() {
         const cells = { ...conditions, ...(field === undefined && column !== '' && { [column]: value }) }
@@ -146,11 +145,55 @@ export function insertionsFor(stuck: Stuck, most: number): Change[] {
         )
         const stored = row?.[column]
         return (
-          row !== undefined &&
-          (field === undefined || (isScalar(stored) && bind(route, field.name, () => stored)))
+          row !== undefined && (field === undefined || (isScalar(stored) && bind(route, field, () => stored)))
         )
       },
     }))
+}
+
+const COLUMN_TYPES: Readonly<Record<string, Schema | undefined>> = {
+  integer: { type: 'integer' },
+  number: { type: 'number' },
+  boolean: { type: 'boolean' },
+  time: { type: 'string', format: 'date-time' },
+  uuid: { type: 'string', format: 'uuid' },
+  json: { type: 'object' },
+}
+
+/** Returns the fields that a table would take: its columns, or those of its documents. */
+function fieldsOfTable(data: Data, table: string): [string, Schema][] {
+  const columns = data.columnsOf(table)
+  if (columns.length === 0)
+    return Object.entries(data.rows(table).at(0) ?? {})
+      .filter(
+        ([name, value]) =>
+          isScalar(value) && !name.startsWith('_') && !/^\d{4}-\d\d-\d\dT/.test(String(value)),
+      )
+      .map(([name, value]) => [name, { type: typeof value }])
+  return columns
+    .filter(
+      ({ type, hasDefault, isList }, position) => position > 0 && !isList && !(hasDefault && type === 'time'),
+    )
+    .map(({ name, type, choices, maxLength }) => [
+      name,
+      choices.length > 0 ? { enum: choices } : (COLUMN_TYPES[type] ?? { type: 'string', maxLength }),
+    ])
+}
+
+/** Returns the changes that give a body without known fields the columns of a table. Its handler probably passes it on whole. */
+export function columnsFor({ route, refusal, data }: Stuck): Change[] {
+  const isBlank =
+    route.operation.body !== undefined && refusal.built.fields.every(({ place }) => place !== 'body')
+  if (data === undefined || !isBlank || route.operation.call !== undefined) return []
+  const tables = refusal.statements.toReversed().flatMap(({ reads, writes }) => [...writes, ...reads])
+  return [...new Set(tables)]
+    .filter((table) => data.inside.mayEdit(table) && fieldsOfTable(data, table).length > 0)
+    .slice(0, 2)
+    .map((table) => {
+      const properties = Object.fromEntries(fieldsOfTable(data, table))
+      const added = { properties, required: Object.keys(properties) }
+      return { key: `columns of ${table}`, aim: true, apply: () => Boolean(Object.assign(route, { added })) }
+    })
 }
 
 /**

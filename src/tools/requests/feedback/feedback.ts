@@ -4,18 +4,27 @@ import { Data } from '../data/data.js'
 import { grantsFor } from '../data/rights.js'
 import type { Enrolment } from '../enrol.js'
 import { isReading, isSuccess } from '../operation.js'
+import { isShared } from '../roles.js'
 import { when } from '../rules.js'
 import type { Exchange, Progress, Sender } from '../sender.js'
 import type { User } from '../user.js'
-import { type Change, insertionsFor, namesThing, statesFor, type Stuck, suppliesFor } from './changes.js'
+import {
+  type Change,
+  columnsFor,
+  insertionsFor,
+  namesThing,
+  statesFor,
+  type Stuck,
+  suppliesFor,
+} from './changes.js'
 import { Reached, refusalOf, stageOf } from './progress.js'
 import { variationsFor } from './variations.js'
 
 /**
- * The largest numbers of changes: for a writing route, for a reading one, and for all. Then those of passes over the routes, of routes with one
+ * The largest numbers of changes: for a writing route, for a reading one, of each kind for one that succeeds without writing, and for all. Then those of passes over the routes, of routes with one
  * refusal for which nothing has helped, and of promoted users.
  */
-const MOST = { writing: 40, reading: 4, all: 1200, passes: 60, alike: 3, promoted: 5 }
+const MOST = { writing: 40, reading: 4, idle: 4, all: 1200, passes: 60, alike: 3, promoted: 5 }
 /** The number of refusals for which all grants may be tried in vain: of those with status 403, and of those with each other status. */
 const IN_VAIN = { forbidden: 4, other: 2 }
 
@@ -83,12 +92,28 @@ export class Feedback {
       current = await this.improve(route, search, current, effort)
     ) {
       if (isSuccess(current.answer)) {
-        sender.accept(route, current)
+        await this.accept(route, current)
         return true
       }
       search.reached.add(current)
     }
     return false
+  }
+
+  /** Takes note of a success. If the first one of a route has not changed the data, as with an update to the stored value, its request is varied until it does. */
+  async accept(route: Progress, idle: Exchange): Promise<void> {
+    const { sender } = this
+    const mayWrite = !route.isDone && !route.isEnrolling && isShared(route.role)
+    sender.accept(route, idle)
+    if (!mayWrite || idle.changes.length > 0 || idle.statements.length === 0) return
+    const data = await Data.of(sender.session)
+    const stuck = { sender, route, refusal: idle, data }
+    const writes = ({ answer, changes }: Exchange): boolean => isSuccess(answer) && changes.length > 0
+    const kinds = [columnsFor, variationsFor, suppliesFor]
+    for (const change of kinds.flatMap((changesOf) => changesOf(stuck).slice(0, MOST.idle))) {
+      const { next, isKept } = await this.tried(route, change, writes)
+      if (isKept) return sender.accept(route, next!)
+    }
   }
 
   private searchFor({ operation, isEnrolling, user }: Progress): Search {
@@ -153,13 +178,14 @@ export class Feedback {
     const { route, refusal } = stuck
     const { built, answer, statements } = refusal
     const { status } = answer
-    const isInvalid = complaintsIn(answer).length > 0 && statements.length === 0
+    const isInvalid = complaintsIn(answer).length > 0 && !isDenied(answer) && statements.length === 0
     if (route.role === 'login' && route.isEnrolling && !isInvalid)
       return yield* this.grants(stuck, route.user)
     if (status !== 401) yield { key: 'corrections', aim: true, apply: () => correct(route, built, answer) }
     else if (route.user.isLoggedIn)
       yield { key: 'new login', aim: false, apply: () => this.enrolment.logIn(route.user) }
     yield* suppliesFor(stuck)
+    yield* columnsFor(stuck)
     const mayNeedRights = !route.isEnrolling && !isInvalid
     if (mayNeedRights) yield* this.rights(stuck)
     yield* insertionsFor(stuck, effort - 2)

@@ -1,9 +1,9 @@
 /** The changes that give the fields of a refused request other values. */
 import { integer } from 'fast-check'
-import type { SentField } from '../builder.js'
+import { type SentField, slotOf } from '../builder.js'
 import { complaintsIn } from '../complaints.js'
 import { literalsOnLinesWith, patternsNear } from '../data/literals.js'
-import { isNumeric, isScalar, itemsOf, type Scalar, textIn } from '../operation.js'
+import { isNumeric, isScalar, isSuccess, itemsOf, type Scalar, textIn } from '../operation.js'
 import { matches, textsFor } from '../patterns.js'
 import type { Exchange } from '../sender.js'
 import { USUAL_PASSWORD } from '../value-rules.js'
@@ -32,9 +32,10 @@ export function variationsFor(stuck: Stuck): Change[] {
 function otherValues(stuck: Stuck): Change[] {
   const { route, refusal } = stuck
   const fields = refusal.built.fields.filter(
-    ({ place, name }, i, all) => place !== 'header' && all.findIndex((one) => one.name === name) === i,
+    (field, i, all) =>
+      field.place !== 'header' && all.findIndex((one) => slotOf(one) === slotOf(field)) === i,
   )
-  const named = fields.filter((field) => mentions(refusal, field))
+  const named = isSuccess(refusal.answer) ? [] : fields.filter((field) => mentions(refusal, field))
   // An id that has reached its table has the right form.
   const ids = (stuck.data?.lookupsIn(refusal.statements) ?? []).filter(({ table, column, value }) =>
     stuck.data!.rows(table).some((row) => textIn(row[column]) === value && value.length >= 6),
@@ -48,9 +49,9 @@ function otherValues(stuck: Stuck): Change[] {
     .flatMap((field) =>
       valuesFor(stuck, field).map(([kind, make], position) => ({
         position,
-        key: `${field.name} as ${kind}`,
+        key: `${slotOf(field)} as ${kind}`,
         aim: field,
-        apply: () => bind(route, field.name, make),
+        apply: () => bind(route, field, make),
       })),
     )
     .sort((a, b) => a.position - b.position)
@@ -72,15 +73,16 @@ function valuesFor(stuck: Stuck, field: SentField): Variation[] {
     )
   if (typeof value === 'boolean') return constants([!value])
   // The statements of a store without tables do not show which id is wanted.
-  const answered = stuck.sender.newIds.slice(0, MOST.ids)
-  const ids = [...answered, ...(stuck.data?.someIds ?? [])]
+  const isRefused = !isSuccess(stuck.refusal.answer)
+  const answered = isRefused ? stuck.sender.newIds.slice(0, MOST.ids) : []
+  const ids = isRefused ? [...answered, ...(stuck.data?.someIds ?? [])] : []
   const nearLimits = [...limits, ...limits.flatMap((limit) => [limit + 1, limit - 1])]
   if (isNumeric(schema))
     return constants(
       [
         ...nearLimits,
         ...ids.filter((id) => /^\d+$/.test(String(id))),
-        ...(place === 'path' ? [] : [100, 1]),
+        ...(place === 'path' ? [] : [2, 100, 1]),
       ].filter((one) => String(one) !== String(value)),
     )
   // A lookup of any id shows the table, and `suppliesFor` then takes the right one.
