@@ -51,6 +51,13 @@ export const ADJUSTMENTS: readonly Decision<Refusal, boolean>[] = [
     },
   },
   {
+    name: 'missing body',
+    reason: 'Some servers demand the type JSON of each POST, also of one that takes no fields.',
+    decide: ({ attempt, built, status }) =>
+      when(status === 415 && built.request.body === undefined && attempt.added === undefined, true) &&
+      Boolean((attempt.added = { type: 'object' })),
+  },
+  {
     name: 'taken',
     reason: 'The example of a unique field works only once.',
     decide: ({ attempt, built, isTaken }) =>

@@ -88,12 +88,12 @@ it.each([false, undefined])(
 )
 
 it.each(['time', 'memory'])(
-  'gets past a login with a mailed code, limits in another language, a state, and a rate limit by %s',
+  'gets past a mailed code, limits in another language, a state, a second kind of user, and a rate limit by %s',
   { timeout: 120_000 },
   async (LIMIT) => {
     const result = await find('hurdles', postgres(), { LIMIT })
     expect(failed(result)).toEqual([])
-    expect(result.routes).toHaveLength(8)
+    expect(result.routes).toHaveLength(11)
     const refund = result.findings.find(({ id }) => id === 'data in db/nota: POST /nota/{id}/kembali twice')!
     expect(refund.edits).toEqual([
       expect.stringMatching(/^set tahap to "lunas" in the row of db\/nota with id \d+$/),

@@ -249,6 +249,7 @@ const refusals: Record<string, Example> = {
     '\n',
   ],
   'not allowed': [() => played({ 'POST /a b c?': [401] }), 'not', '\n'],
+  'missing body': [() => played({ 'POST /a': [415] }), '{}'],
   taken: [() => played({ 'POST /a name=x': [409] }), /"x\w{4}"/],
   TAKEN: [() => played({ 'POST /a name=x': [400, 'exists already'] }), /"x\w{4}"/],
   'invalid field': [() => played({ 'POST /a b': [400, '"b" must be a number'] }), '"b":1'],

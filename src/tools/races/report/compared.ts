@@ -76,8 +76,12 @@ export function bodyText(body: string): string {
   return text.replaceAll('&quot;', '"').replaceAll('&#39;', "'").replace(/\s+/g, ' ').trim()
 }
 
-/** Returns the body of an answer. Of a refused call, it returns the errors without their stacks. */
-export const answerText = (answer: ShownAnswer): string => errorText(answer) ?? bodyText(answer.text)
+/** Matches the stack of an error in JSON, also in a text that was cut. */
+const STACK = /,"stack":"(?=(?:[^"\\]|\\.){0,300}?\\n +at )(?:[^"\\]|\\.)*(?:"|$)/g
+
+/** Returns the body of an answer without the stacks of errors. Of a refused call, it returns only the errors. */
+export const answerText = (answer: ShownAnswer): string =>
+  errorText(answer) ?? bodyText(answer.text).replace(STACK, '')
 
 /** Returns a status, and the text of its answer. */
 export const withStatus = (answer: ShownAnswer, text: string): string =>

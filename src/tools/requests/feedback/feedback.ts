@@ -4,6 +4,7 @@ import { Data } from '../data/data.js'
 import { grantsFor } from '../data/rights.js'
 import type { Enrolment } from '../enrol.js'
 import { isReading, isSuccess } from '../operation.js'
+import { adoptAccount } from '../other-accounts.js'
 import { isShared } from '../roles.js'
 import { when } from '../rules.js'
 import type { Exchange, Progress, Sender } from '../sender.js'
@@ -105,6 +106,7 @@ export class Feedback {
     const { sender } = this
     const mayWrite = !route.isDone && !route.isEnrolling && isShared(route.role)
     sender.accept(route, idle)
+    if (mayWrite && route.role === 'create') await adoptAccount(sender, route, idle)
     if (!mayWrite || idle.changes.length > 0 || idle.statements.length === 0) return
     const data = await Data.of(sender.session)
     const stuck = { sender, route, refusal: idle, data }

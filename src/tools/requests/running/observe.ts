@@ -3,15 +3,13 @@ import { type Endpoint, endpointsAmong } from '../calls/introspection.js'
 import { isSchema, type SchemaCalls, callsOfSchema } from '../calls/schema-calls.js'
 import { fieldsOf, itemsOf, type Operation, type Parameter, PARAMETER, type Schema } from '../operation.js'
 import { isAt } from '../search.js'
-import { isEntry, roleOf } from '../roles.js'
-import type { RequestOptions, Session } from '../source.js'
+import type { HttpAnswer, RequestOptions, Session } from '../source.js'
 import { flattened } from '../values.js'
 import { type Handled, handledBy, hasLazyHandlers } from './frameworks.js'
 import { inputsOf } from './inputs.js'
 import { isNext, pathsOfNext } from './next.js'
 import { isRouter, proceduresOf } from './procedures.js'
 import { at, firstIn, type Inspect, reach, type RunningProgram } from './reach.js'
-import { schemaOf } from './validators.js'
 
 /** The routes and schemas that the programs of a service offer. */
 export interface Observed {
@@ -20,6 +18,8 @@ export interface Observed {
   readonly endpoints: readonly Endpoint[]
   readonly notes: readonly string[]
 }
+
+type Get = (path: string) => Promise<HttpAnswer>
 
 /** The largest numbers of routes that are read at one port, and of paths at which GraphQL is tried. */
 const [MOST_ROUTES, MOST_PATHS] = [2000, 30]
@@ -46,13 +46,15 @@ export async function observe(
     // Next loads a route with its first request. For other lazy handlers, any request lets their imports end.
     const lazy =
       (await look(isNext)) === true ? pathsOfNext(files) : (await look(hasLazyHandlers)) ? ['/'] : []
-    for (const path of lazy)
-      await session.send({
-        route: `OPTIONS ${path}`,
-        method: 'OPTIONS',
+    const send = (method: string, path: string): Promise<HttpAnswer> =>
+      session.send({
+        route: `${method} ${path}`,
+        method,
         url: origin + path,
         headers: { ...options.headers },
       })
+    const get: Get = (path) => send('GET', path)
+    for (const path of lazy) await send('OPTIONS', path)
     const seen = await look((program) => lookAt(program, origin))
     const schemaAt = (path: string): Promise<SchemaCalls | undefined> =>
       look((program) => schemaBehind(program, path))
@@ -76,7 +78,11 @@ export async function observe(
     endpoints.push(...own)
     const isOrdinary = ({ call, path }: Operation): boolean =>
       call !== undefined || !own.some((one) => one.path === path)
-    operations.push(...(seen?.operations ?? []).filter(isOrdinary))
+    if (seen === undefined) continue
+    operations.push(
+      ...(await atRealEndpoints(get, seen.operations.filter(isOrdinary))),
+      ...(await ofBetterAuth(get, origin, seen.mounts)),
+    )
   }
   return { operations, endpoints, notes }
 }
@@ -87,7 +93,15 @@ const isMount = ({ method, path }: Handled): boolean => method === 'USE' || path
 const baseOf = (path: string): string =>
   path.replace(/\/?(\{?\/?\*|\(\.\*\)|:\w+(\{.*\})?$).*/, '').replace(/\/$/, '')
 
-function lookAt(program: RunningProgram, origin: string): { operations: Operation[]; paths: string[] } {
+interface Seen {
+  readonly operations: readonly Operation[]
+  /** The paths below which handlers take all requests. */
+  readonly mounts: readonly string[]
+  /** The paths that may answer GraphQL. */
+  readonly paths: readonly string[]
+}
+
+function lookAt(program: RunningProgram, origin: string): Seen {
   const all = handledBy(program).slice(0, MOST_ROUTES)
   const takesAll = ({ path, method }: Handled): boolean =>
     method === 'ALL' || (method === 'POST' && all.some((one) => one.method === 'GET' && one.path === path))
@@ -110,16 +124,17 @@ function lookAt(program: RunningProgram, origin: string): { operations: Operatio
     method === 'POST' &&
     !path.includes('{') &&
     'query' in fieldsOf(flattened(body?.schema).properties ?? { query: 1 })
+  const mounts = [...new Set(all.filter(isMount).map(({ path }) => baseOf(path)))]
+    .filter((path) => path !== '' && !path.includes(':'))
+    .slice(0, MOST_PATHS)
   const paths = [
     ...program.listeners.map((one) => at(one, 'graphqlEndpoint')).filter((one) => typeof one === 'string'),
-    ...all
-      .filter(isMount)
-      .map(({ path }) => baseOf(path))
-      .filter((path) => path !== '' && !path.includes(':')),
+    ...mounts,
     ...routes.filter(takesQuery).map(({ path }) => path),
   ]
   return {
     operations: [...routes, ...[...mounted.values()].flat()],
+    mounts,
     paths: mayBeGraphql ? [...paths.slice(0, MOST_PATHS), '/graphql', '/'] : [],
   }
 }
@@ -131,10 +146,9 @@ function mountedAt(
   origin: string,
 ): Operation[] | undefined {
   const base = baseOf(path)
-  return firstIn(reach(program, handlers, { depth: 4, count: 1500 }), (value) => {
-    if (isRouter(value)) return proceduresOf(value, origin, base + basePathIn(program, handlers))
-    return at(value, 'api', 'signUpEmail', 'path') === undefined ? undefined : ofBetterAuth(value, origin)
-  })
+  return firstIn(reach(program, handlers, { depth: 4, count: 1500 }), (value) =>
+    isRouter(value) ? proceduresOf(value, origin, base + basePathIn(program, handlers)) : undefined,
+  )
 }
 
 /** The standalone server of tRPC has its path in its options. */
@@ -144,18 +158,27 @@ const basePathIn = (program: RunningProgram, handlers: readonly unknown[]): stri
     return typeof path === 'string' ? path.replace(/\/$/, '') : undefined
   }) ?? ''
 
-/** Returns the sign-up and the login of better-auth. Its other routes are those of a library. */
-function ofBetterAuth(auth: object, origin: string): Operation[] {
-  const base = at(auth, 'options', 'basePath') ?? '/api/auth'
-  const credentials: Schema = { required: ['name', 'email', 'password'] }
-  return ['signUpEmail', 'signInEmail']
-    .map((name) => {
-      const { path, options } = Object(at(auth, 'api', name)) as Record<string, unknown>
-      const stated = schemaOf(at(options, 'body'))
-      const schema = flattened(stated).properties === undefined ? credentials : stated
-      return operationOf('POST', `${base as string}${path as string}`, origin, new Map([['body', schema]]))
-    })
-    .filter((one) => isEntry(roleOf(one)))
+/** Returns the sign-up and the login of better-auth if it answers below one of these paths. Its other routes are those of a library. */
+async function ofBetterAuth(get: Get, origin: string, mounts: readonly string[]): Promise<Operation[]> {
+  const bodies = { 'sign-up': ['name', 'email', 'password'], 'sign-in': ['email', 'password'] }
+  for (const base of new Set([...mounts, '/api/auth']))
+    if (
+      (await get(`${base}/ok`)).text === '{"ok":true}' &&
+      (await get(`${base}/get-session`)).text === 'null'
+    )
+      return Object.entries(bodies).map(([name, required]) =>
+        operationOf('POST', `${base}/${name}/email`, origin, new Map([['body', { required }]])),
+      )
+  return []
+}
+
+/** Leaves out the procedures at endpoints that do not answer as tRPC does, if another does. A router may also be behind an adapter for REST. */
+async function atRealEndpoints(get: Get, operations: readonly Operation[]): Promise<Operation[]> {
+  const endpoints = new Set(operations.flatMap(({ call }) => call?.endpoint ?? []))
+  const real = new Set<string>()
+  for (const endpoint of endpoints.size > 1 ? endpoints : [])
+    if ((await get(`${endpoint}/seedbed.none`)).text.includes('-32004')) real.add(endpoint)
+  return operations.filter(({ call }) => call === undefined || real.size === 0 || real.has(call.endpoint))
 }
 
 function operationOf(

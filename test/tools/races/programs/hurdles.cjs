@@ -89,6 +89,34 @@ app.post('/nota/:id/kembali', signedIn, async (req, res) => {
   res.json({})
 })
 
+// The members of a shelf are users of a second kind.
+app.post('/rak/:id/anggota', signedIn, async (req, res) => {
+  await sql(
+    'INSERT INTO anggota (rak, nama, pin) VALUES ($1, $2, $3)',
+    Number(req.params.id) || 0,
+    req.body.nama,
+    req.body.pin,
+  )
+  res.json({})
+})
+app.post('/rak/:id/pintu', async (req, res) => {
+  const { nama, pin } = req.body
+  const [found] = await sql(
+    'UPDATE anggota SET token = $3 WHERE nama = $1 AND pin = $2 RETURNING token',
+    nama,
+    pin,
+    randomUUID(),
+  )
+  res.json(found ?? (await refuse(401)))
+})
+app.post('/hadir', async ({ headers }, res) => {
+  const found = await sql(
+    'UPDATE anggota SET hadir = hadir + 1 WHERE token = $1 RETURNING 1',
+    headers.authorization?.slice(7),
+  )
+  res.sendStatus(found.length > 0 ? 200 : 403)
+})
+
 app.use((error, _request, response, _next) => response.status(error.status ?? 500).json(error.body ?? {}))
 
 pool
@@ -96,6 +124,7 @@ pool
     `CREATE TABLE IF NOT EXISTS orang (id serial PRIMARY KEY, surel text UNIQUE, sandi text, angka text);
     CREATE TABLE IF NOT EXISTS sesi (kunci text PRIMARY KEY);
     CREATE TABLE IF NOT EXISTS rak (id serial PRIMARY KEY, label text NOT NULL, lebar int NOT NULL);
+    CREATE TABLE IF NOT EXISTS anggota (id serial PRIMARY KEY, rak int REFERENCES rak, nama text, pin text, token text, hadir int DEFAULT 0);
     CREATE TABLE IF NOT EXISTS nota (id serial PRIMARY KEY, rak int, qty int DEFAULT 1, dibayar int DEFAULT 0,
       tahap text DEFAULT 'baru' CHECK (tahap IN ('baru', 'batal', 'lunas')))`,
   )
