@@ -1,14 +1,18 @@
-import { dirname, resolve } from 'node:path'
+import { isUtf8 } from 'node:buffer'
 import { InputError, shown } from '../../engine/input/index.js'
 import { envelopeOf } from './calls/written-graphql.js'
-import { atLine, isInside, nameOf, parsed, sizeOf, textOf } from './documents.js'
-import { fieldsOf, textIn } from './operation.js'
-import { type Step, TRANSPORT_HEADERS, UPLOAD } from './steps.js'
-import { hintsIn } from './variables.js'
-import { LOCAL } from './words/files.js'
+import { atLine, bytesOf, nameOf, textOf } from './documents.js'
+import { headerName, Omissions, type Step, UPLOAD } from './steps.js'
+import { sampleFor, type Upload } from './uploads.js'
+import { type Program, programOf } from './written/expressions.js'
+import { NamedFiles } from './written/files.js'
+import { environmentNear } from './written/http-environment.js'
 
 const REQUEST =
-  /^(?:(GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS|GRAPHQL|[A-Z]{3,12}(?=\s+(?:https?:|\/|\{\{)))\s+(\S.*)|((?:https?:\/\/|\{\{|\/)\S*(?:\s+HTTP\/[\d.]+)?))$/i
+  /^(GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS|GRAPHQL|[A-Z]{3,12}(?=\s+(?:https?:|\/|\{\{)))\s+(\S.*)$/i
+/** A URL without a method. Without a scheme, its host has a dot or a port, or a path follows it. */
+const BARE_URL =
+  /^(?:https?:\/\/|\/|(?=\{\{)|localhost\b|[\w-]+(?:\.\w|:\d|\/)|\[[\da-f:]+\])(?:\{\{.*?\}\}|(?!\{\{)\S)*(?:\s+HTTP\/[\d.]+)?$/i
 const COMMENT = /^\s*(#|\/\/)/
 /** Requests of other protocols. */
 const FOREIGN = /^(WEBSOCKET|GRPC|GRAPHQL(?=\s+wss?:)|WS|MQTT|AMQP|SSE|curl|run|import)\s/
@@ -21,37 +25,48 @@ const DEFINITION = /^\s*@([^\s=]+)\s*=(.*)$/
 const LABEL = /@name[\s=]+(\S+)/
 /** A line that continues the URL. */
 const MORE_URL = /^\s*[?&]|^\s+\/(?!\/)/
-const HEADER = /^\s*([\w.-]+)\s*:(.*)$/
-/** An empty line, or the beginning of JSON. */
-const END_OF_HEADERS = /^\s*([[{](?!\{)|$)/
+const HEADER = /^\s*((?:[\w.-]|\{\{[^{}]*\}\})+)\s*:(.*)$/
+/** An empty line, the beginning of JSON, or a line that names a file. */
+const END_OF_HEADERS = /^\s*([[{](?!\{)|$)|^<@?\w* +\S/
 const INCLUSION = /^<@?\w*\s+(\S.*)$/
 const TEXT_FILE = /\.(json|txt|csv|xml)$/i
+const TEXT_TYPE = /json|xml|^text\/|urlencoded|graphql/
+/** A line that names a script before the request, or one after it. */
+const SCRIPT_FILE = /^([<>]) +(\S.*\.[cm]?js)\s*$/
 /** A line that names a file for the answer, or a script that handles it. */
 const REDIRECTION = /^(>>!?|<>|>) +\S/
 const VERSION = /\sHTTP\/[\d.]+/
-const SCRIPT_START = /^[<>]\s*\{%/
+const SCRIPT_START = /^\s*([<>])\s*\{%/
 
 interface Line {
   readonly text: string
   readonly number: number
 }
 
+/** The text between two `###`. */
+interface Block {
+  readonly lines: Line[]
+  /** Its scripts, which are not among the lines. `side` is `<` before the request, and `>` after it. */
+  readonly scripts: { readonly side: string; readonly number: number; text: string; isClosed: boolean }[]
+}
+
 /**
  * Returns the requests of a file for the REST Client of VS Code or the HTTP Client of JetBrains.
  *
  * @param folder - the folder of the service. Bodies may come from files in it, or below the folder of the file.
- * @throws InputError when it is invalid
+ * @throws InputError when it has no request that can be read
  */
 export function readHttpFile(
   file: string,
   folder: string,
   environment: ReadonlyMap<string, string>,
 ): { steps: Step[]; notes: string[]; unsent: Map<string, string> } {
-  const reader = new HttpFile(file, folder, new Map([...environmentNear(file), ...environment]))
-  for (const { lines, script } of blocksOf(reader.name, textOf(file))) reader.read(lines, script)
-  const { name, steps, notes, unsent } = reader
-  if (steps.length === 0) throw new InputError(name, 'there is no request in it, such as "POST /orders"')
-  return { steps, notes, unsent }
+  const reader = new HttpFile(file, folder, new Map([...environmentNear(file, folder), ...environment]))
+  for (const block of blocksOf(textOf(file))) reader.read(block)
+  const { name, steps, notes, files, omissions } = reader
+  if (steps.length === 0)
+    throw omissions.errors.at(0) ?? new InputError(name, 'there is no request in it, such as "POST /orders"')
+  return { steps, notes: [...omissions.notes, ...notes, ...files.notes(name)], unsent: omissions.unsent }
 }
 
 /** Reads the parts of a file. Its methods take the lines that they have read from the list. */
@@ -59,22 +74,56 @@ class HttpFile {
   readonly name: string
   readonly steps: Step[] = []
   readonly notes: string[] = []
-  readonly unsent = new Map<string, string>()
+  readonly omissions = new Omissions()
+  readonly files: NamedFiles
   private readonly definitions = new Map<string, Line[]>()
 
   constructor(
-    private readonly file: string,
-    private readonly folder: string,
+    file: string,
+    folder: string,
     private readonly environment: ReadonlyMap<string, string>,
   ) {
     this.name = nameOf(file)
+    this.files = new NamedFiles(file, folder)
   }
 
-  read(lines: Line[], script: string): void {
-    const label = this.preamble(lines)
-    if (lines.length === 0) return
-    const [{ text, number }] = lines
-    if (FOREIGN.test(text.trim())) return this.skip(lines)
+  read({ lines, scripts }: Block): void {
+    const { label, before } = this.preamble(lines)
+    const after = lines.filter(({ text }) => SCRIPT_FILE.exec(text)?.[1] === '>')
+    const rest = lines.filter(({ text }, i) => i === 0 || !REDIRECTION.test(text))
+    // People define variables after the request whose answer they use.
+    const end = rest.findLastIndex((line) => !isSilent(line)) + 1
+    for (const line of rest.splice(end)) this.define(line)
+    if (rest.length === 0) return
+    if (FOREIGN.test(rest[0].text.trim())) return this.skip(rest)
+    const steps = this.omissions.tried(rest[0].text.trim(), () => ({
+      ...this.step(rest),
+      name: label,
+      before: this.programs('<', scripts, before),
+      after: this.programs('>', scripts, after),
+    }))
+    this.steps.push(...steps)
+  }
+
+  private programs(side: string, scripts: Block['scripts'], named: readonly Line[]): Program[] {
+    const open = scripts.find(({ isClosed }) => !isClosed)
+    if (open !== undefined) throw atLine(this.name, open.number, 'this script does not end with %}')
+    const files = named.map(({ text, number }) => {
+      const path = this.files.pathOf(SCRIPT_FILE.exec(text)![2])
+      return { number, text: path && textOf(path) }
+    })
+    return [...scripts.filter((one) => one.side === side), ...files].flatMap(({ text, number }) => {
+      // The names that it imports are unknown.
+      const program = text === undefined ? undefined : programOf(text.replace(/^\s*import\b.*/gm, ''))
+      const cause = text === undefined ? 'its file is missing' : 'it is not JavaScript'
+      if (program === undefined)
+        this.notes.push(`${this.name}, line ${number}: the script is not used, because ${cause}`)
+      return program ?? []
+    })
+  }
+
+  private step(lines: Line[]): Omit<Step, 'before' | 'after'> {
+    const [{ number }] = lines
     const { method: verb, url } = this.request(lines)
     const headers = this.headers(lines)
     // JetBrains marks GraphQL by the method, and the REST Client by a header.
@@ -82,39 +131,39 @@ class HttpFile {
     const method = isGraphql ? 'POST' : verb
     if (isGraphql) headers.set('content-type', 'application/json').delete('x-request-type')
     const host = headers.get('host') ?? ''
-    for (const key of TRANSPORT_HEADERS) headers.delete(key)
-    const written = this.body(lines, headers.get('content-type') ?? '')
-    const body = isGraphql ? envelopeOf(written) : written
-    this.steps.push({
+    const { text: written, files } = this.body(lines, headers.get('content-type') ?? '')
+    const body = isGraphql ? envelopeOf(written) : written === UPLOAD ? files[0] : written
+    if (typeof body === 'object' && !headers.has('content-type')) headers.set('content-type', body.type)
+    return {
       place: `${this.name}, line ${number}`,
-      name: label,
       method,
       url: (url.startsWith('/') && host !== '' ? `http://${host}` : '') + url.replace(VERSION, '').trim(),
       headers: Object.fromEntries(headers),
       body: body === '' || ['GET', 'HEAD'].includes(method) ? undefined : body,
+      files,
+      isEnvelope: isGraphql,
       declared: (key) => {
         const all = this.definitions.get(key) ?? []
         return (all.findLast((one) => one.number < number) ?? all[0])?.text ?? this.environment.get(key)
       },
-      hints: hintsIn(script),
-    })
+    }
   }
 
-  /** Keeps the variable that a line defines. Returns false if the line is neither a definition, nor a comment, nor empty. */
-  private define({ text, number }: Line): boolean {
+  /** Keeps the variable that a line defines. */
+  private define({ text, number }: Line): void {
     const [, variable, value] = DEFINITION.exec(text) ?? []
-    if (variable === undefined) return COMMENT.test(text) || text.trim() === ''
+    if (variable === undefined) return
     if (!this.definitions.has(variable)) this.definitions.set(variable, [])
     this.definitions.get(variable)!.push({ text: value.trim(), number })
-    return true
   }
 
-  /** Reads the lines before a request, and returns its name. */
-  private preamble(lines: Line[]): string | undefined {
-    return takeWhile(lines, (line) => this.define(line))
-      .filter(({ text }) => COMMENT.test(text))
-      .map(({ text }) => LABEL.exec(text)?.[1])
-      .findLast(Boolean)
+  /** Reads the lines before a request. Returns its name, and the lines that name its scripts. */
+  private preamble(lines: Line[]): { label: string | undefined; before: Line[] } {
+    const isScript = ({ text }: Line): boolean => SCRIPT_FILE.exec(text)?.[1] === '<'
+    const taken = takeWhile(lines, (line) => isSilent(line) || isScript(line))
+    for (const line of taken) this.define(line)
+    const labels = taken.filter(({ text }) => COMMENT.test(text)).map(({ text }) => LABEL.exec(text)?.[1])
+    return { label: labels.findLast(Boolean), before: taken.filter(isScript) }
   }
 
   private skip(lines: readonly Line[]): void {
@@ -122,27 +171,27 @@ class HttpFile {
     this.notes.push(`${this.name}, line ${lines[0].number}: ${first.split(/\s/)[0]} is not used`)
     const whole = lines.map(({ text }) => text).join('\n')
     if (FOREIGN_WRITE.test(whole.trim()))
-      this.unsent.set(first.slice(0, 100), 'only requests in the form of HTTP are sent')
+      this.omissions.unsent.set(first.slice(0, 100), 'only requests in the form of HTTP are sent')
   }
 
   private request(lines: Line[]): { method: string; url: string } {
     const { text, number } = lines.shift()!
-    const [, verb = 'GET', target, bare] = REQUEST.exec(text.trim()) ?? []
-    if ((target ?? bare) === undefined)
+    const [, verb = 'GET', target = BARE_URL.exec(text.trim())?.[0]] = REQUEST.exec(text.trim()) ?? []
+    if (target === undefined)
       throw atLine(
         this.name,
         number,
         `expected a request such as "POST /orders", found ${shown(text.slice(0, 60))}`,
       )
     const more = takeWhile(lines, (line) => MORE_URL.test(line.text)).map((line) => line.text.trim())
-    return { method: verb.toUpperCase(), url: (target ?? bare) + more.join('') }
+    return { method: verb.toUpperCase(), url: target + more.join('') }
   }
 
   private headers(lines: Line[]): Map<string, string> {
     const headers = new Map<string, string>()
     for (const { text, number } of takeWhile(lines, (line) => !END_OF_HEADERS.test(line.text))) {
       const [, key, value] = HEADER.exec(text) ?? []
-      if (key !== undefined) headers.set(key.toLowerCase(), value.trim())
+      if (key !== undefined) headers.set(headerName(key), value.trim())
       else if (!COMMENT.test(text))
         throw atLine(
           this.name,
@@ -153,38 +202,51 @@ class HttpFile {
     return headers
   }
 
-  private body(lines: readonly Line[], type: string): string {
-    const rest = lines.filter(({ text }) => !REDIRECTION.test(text))
-    // People define variables after the request whose answer they use.
-    while (rest.length > 0 && this.define(rest.at(-1)!)) rest.pop()
+  private body(rest: readonly Line[], type: string): { text: string; files: Upload[] } {
     const isMultipart = type.includes('multipart')
     const isFree = isMultipart || type.startsWith('text/')
     const kept = isFree ? rest : rest.filter(({ text }) => !COMMENT.test(text))
     for (const { text, number } of isFree || type.includes('http') ? [] : kept) {
       const [route] = SWALLOWED.exec(text) ?? []
       if (route !== undefined)
-        this.unsent.set(route, `${this.name}, line ${number}: put a line with ### before it`)
+        this.omissions.unsent.set(route, `${this.name}, line ${number}: put a line with ### before it`)
     }
-    const texts = kept.map((line) => this.included(line, isMultipart))
-    if (!type.includes('urlencoded')) return texts.join('\n').trim()
-    return texts.map((text) => text.trim().replace(' = ', '=').replace(/ &$/, '&')).join('')
+    const parts = kept.map((line) => this.included(line, type))
+    const texts = parts.map((part) => (typeof part === 'string' ? part : UPLOAD))
+    const text = type.includes('urlencoded')
+      ? texts.map((one) => one.trim().replace(' = ', '=').replace(/ &$/, '&')).join('')
+      : texts.join('\n').trim()
+    return { text, files: parts.filter((part) => typeof part !== 'string') }
   }
 
-  /** Returns a line, or the content of the file that it names. */
-  private included({ text, number }: Line, isMultipart: boolean): string {
-    const path = INCLUSION.exec(text)?.[1].trim()
-    if (path === undefined || path.endsWith('>')) return text
-    const source = resolve(dirname(this.file), path)
-    const isReadable = isInside(source, [dirname(this.file), this.folder]) && sizeOf(source) !== undefined
-    if (isMultipart && (!isReadable || !TEXT_FILE.test(path))) return UPLOAD
-    if (isReadable) return textOf(source)
+  /** Returns a line, or the content of the file that it names. Variables are replaced only in texts. */
+  private included({ text, number }: Line, type: string): string | Upload {
+    const name = INCLUSION.exec(text)?.[1].trim()
+    if (name === undefined || name.endsWith('>')) return text
+    const path = this.files.pathOf(name)
+    const isPart = type.includes('multipart')
+    const isText = text.startsWith('<@') || (isPart ? TEXT_FILE.test(name) : holdsText(name, path, type))
+    if (path !== undefined && isText) return textOf(path)
+    if (path !== undefined || isPart || (!isText && (sampleFor(name) ?? sampleFor(type))))
+      return this.files.upload(name, type)
     throw atLine(
       this.name,
       number,
-      `there is no file ${shown(path)} in the folder of this file or of the service`,
+      `there is no file ${shown(name)} in the folder of this file or of the service`,
     )
   }
 }
+
+function holdsText(name: string, path: string | undefined, type: string): boolean {
+  if (type !== '') return TEXT_TYPE.test(type)
+  if (TEXT_FILE.test(name)) return true
+  const bytes = path === undefined ? undefined : bytesOf(path)
+  return bytes !== undefined && isUtf8(bytes) && !bytes.includes(0)
+}
+
+/** Returns whether a line is a definition, a comment, or empty. */
+const isSilent = ({ text }: Line): boolean =>
+  DEFINITION.test(text) || COMMENT.test(text) || text.trim() === ''
 
 /** Removes the first lines that pass a test, and returns them. */
 function takeWhile(lines: Line[], test: (line: Line) => boolean): Line[] {
@@ -193,30 +255,19 @@ function takeWhile(lines: Line[], test: (line: Line) => boolean): Line[] {
 }
 
 /** Splits a file at `###`, and takes the scripts out of each part. */
-function blocksOf(name: string, whole: string): { lines: Line[]; script: string }[] {
-  const blocks = [{ lines: [] as Line[], script: '' }]
-  let opened: number | undefined
+function blocksOf(whole: string): Block[] {
+  const blocks: Block[] = [{ lines: [], scripts: [] }]
   for (const [i, text] of whole.split('\n').entries()) {
-    const block = blocks.at(-1)!
-    if (SCRIPT_START.test(text)) opened ??= i + 1
-    if (opened !== undefined) block.script += `${text}\n`
-    else if (text.trimStart().startsWith('###')) blocks.push({ lines: [], script: '' })
-    else block.lines.push({ text, number: i + 1 })
-    if (text.includes('%}')) opened = undefined
+    const { lines, scripts } = blocks.at(-1)!
+    const [start = '', side] = SCRIPT_START.exec(text) ?? []
+    if (side !== undefined) scripts.push({ side, number: i + 1, text: '', isClosed: false })
+    const script = scripts.at(-1)
+    if (text.trimStart().startsWith('###')) blocks.push({ lines: [], scripts: [] })
+    else if (script === undefined || script.isClosed) lines.push({ text, number: i + 1 })
+    else {
+      script.text += `${text.slice(start.length).split('%}')[0]}\n`
+      script.isClosed = text.includes('%}')
+    }
   }
-  if (opened !== undefined) throw atLine(name, opened, 'this script does not end with %}')
   return blocks
-}
-
-/** Returns the variables of the local environment in `http-client.env.json` next to a file. */
-function environmentNear(file: string): [string, string][] {
-  const path = resolve(dirname(file), 'http-client.env.json')
-  if (sizeOf(path) === undefined) return []
-  const all = fieldsOf(parsed(nameOf(path), textOf(path)))
-  const names = Object.keys(all).filter((key) => key !== '$shared')
-  const chosen = all[names.find((key) => LOCAL.isIn(key)) ?? names[0]]
-  return Object.entries({ ...fieldsOf(all.$shared), ...fieldsOf(chosen) }).map(([key, value]) => [
-    key,
-    textIn(value),
-  ])
 }

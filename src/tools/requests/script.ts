@@ -1,35 +1,26 @@
 import { unwrapped } from './calls/call.js'
 import { callIn } from './calls/written.js'
 import { refuseManyRoutes } from './documents.js'
-import { asBytes, type Body, encoded, escaped, IMAGE } from './encoding.js'
 import { signIn } from './issuer.js'
 import { tokensIn } from './mails.js'
-import { contextOf } from './memory.js'
-import { isReading, isSuccess, jsonIn, type Operation, plain, textIn } from './operation.js'
+import { isReading, isSuccess, type Operation, textIn } from './operation.js'
 import { Player } from './player.js'
 import { isEntry, isShared, roleOf, usesMail } from './roles.js'
-import { when } from './rules.js'
 import type { HttpAnswer, HttpRequest, RequestOptions, Sending, Session, Source } from './source.js'
 import { toldApart, withPath } from './step-urls.js'
-import { mapped, type Prepared, prepared, type Step, UPLOAD, withCall } from './steps.js'
+import { Omissions, type Prepared, prepared, type Step, withCall } from './steps.js'
 import { User } from './user.js'
-import { expanded, generated, valueAt, VARIABLE, wordOf } from './variables.js'
-import { LINK_VARIABLE, MAILED, REFRESH_TOKEN, TOKEN, TOKEN_VARIABLE } from './words/fields.js'
+import { acorn } from './written/expressions.js'
+import { asOther, cookieOf, filled } from './written/step-request.js'
+import { StepVariables } from './written/step-variables.js'
 
-const COLON_PARAMETER = /(?<=\/):(\w+)(?=[/?]|$)/g
-/** Matches a name and a password after `Basic`, which both clients encode. */
-const BASIC_PAIR = /^Basic +(\S*[ :].*)$/
-/** Matches a variable such as `$guid`, but none that reads the environment. */
-const GENERATED = /^\$(?!processEnv|dotenv|env\.)/
-/** Matches a variable such as `login.response.body.$.token`. */
-const FROM_ANSWER = /^([^.]+)\.response\.(body|headers)\.?(.*)$/
 /** The largest number of undone steps with which a refused one is tried again. */
 const UNDONE = 2
 
 /**
  * Returns a source that sends the steps as they are written. Routes that fail are then treated like those of an OpenAPI document.
  *
- * @throws InputError when there are too many steps, or a variable contains itself
+ * @throws InputError when there are too many steps, or none can be read
  */
 export function scriptSource(
   name: string,
@@ -38,22 +29,44 @@ export function scriptSource(
   options: RequestOptions,
 ): Source {
   refuseManyRoutes(name, steps.length)
-  const all = toldApart(steps.map((step) => withCall(prepared({ ...step, url: withPath(step) }))))
-  const names = all.map(({ operation }, i) => [operation.route, prepared(steps[i]).operation.route] as const)
+  // A filter of JSONPath is parsed in the simulation.
+  acorn()
+  const omissions = new Omissions()
+  const usable = steps.flatMap((step) =>
+    omissions.tried(`${step.method} ${step.url}`, () => ({
+      now: withCall(prepared({ ...step, url: withPath(step) })),
+      before: prepared(step).operation.route,
+    })),
+  )
+  if (usable.length === 0) throw omissions.errors[0]
+  const all = toldApart(usable.map(({ now }) => now))
+  const names = all.map(({ operation }, i) => [operation.route, usable[i].before] as const)
   return {
     name,
     routes: [...new Set(all.map(({ operation }) => operation.route))],
-    ...left,
+    notes: [...left.notes, ...omissions.notes],
+    unsent: new Map([...(left.unsent ?? []), ...omissions.unsent]),
     formerNames: new Map(names.filter(([now, before]) => now !== before)),
-    play: (session) => new Script(session, all, options).play(),
+    play: (session) => new Script(session, all, options).play(name),
   }
 }
 
 /** A step that has succeeded, and after which the data was restored. */
 interface Undone {
   readonly name: string | undefined
+  readonly request: HttpRequest
   /** Sends it again, and keeps its effects. */
   readonly redo: () => Promise<HttpAnswer>
+}
+
+/** A step that was sent. */
+interface Sent {
+  readonly request: HttpRequest
+  /** The fields of its body, or the input of its call. */
+  readonly data: unknown
+  readonly sender: User | undefined
+  readonly answer: HttpAnswer
+  readonly send: (sending: Sending) => Promise<HttpAnswer>
 }
 
 /** Returns whether other data may change an answer. It does not help against a missing login, a rate limit or a server error. */
@@ -63,12 +76,8 @@ const mayDependOnData = ({ status }: HttpAnswer): boolean =>
 /** One run through the steps. */
 class Script {
   private readonly player: Player
-  private readonly answers = new Map<string, HttpAnswer>()
-  /** The values that hints have taken from answers, and those that were generated. */
-  private readonly variables = new Map<string, string>()
-  private readonly kept = new Map<string, string>()
+  private readonly variables: StepVariables
   private user = new User('user 1')
-  private mailed: readonly string[] = []
   private undone: readonly Undone[] = []
 
   constructor(
@@ -81,25 +90,49 @@ class Script {
       steps.map(({ operation }) => operation),
       options,
     )
+    this.variables = new StepVariables(this.player, options, () => this.user)
   }
 
-  async play(): Promise<void> {
+  async play(document: string): Promise<void> {
     await this.player.locate()
     if (await signIn(this.session, this.user)) this.player.users.push(this.user)
     for (const step of this.steps) await this.send(step)
+    for (const note of this.variables.notes()) this.session.note?.(`${document}: ${note}`)
     await this.player.play()
   }
 
-  private async send(step: Prepared): Promise<void> {
-    const { operation, name } = step
+  private async send(written: Prepared): Promise<void> {
+    const { operation, name } = written
+    const { variables } = this
     const role = roleOf(operation)
-    this.mailed = usesMail(role)
+    variables.mailed = usesMail(role)
       ? tokensIn(await this.session.sent(), textIn(this.user.valueFor('email')), role === 'reset')
       : []
+    const step = { ...written, headers: { ...written.headers, ...variables.followScripts(written) } }
+    const isUndone = ['spoil', 'refresh', 'reset'].includes(role)
+    variables.empty.clear()
+    const first = await this.exchange(step, isUndone)
+    const { request, data, sender, answer, send } = isSuccess(first.answer)
+      ? first
+      : ((await this.withoutGaps(step, isUndone)) ?? first)
+    if (name !== undefined && !isUndone) variables.exchanges.set(name, { request, answer })
+    if (!isSuccess(answer)) return
+    this.player.skip(operation)
+    if (role === 'spoil')
+      this.undone = [{ name, request, redo: () => send({}) }, ...this.undone].slice(0, UNDONE)
+    if (isUndone) return
+    const result = unwrapped(operation, answer)
+    if (isEntry(role)) this.user = this.accountOf(data, result)
+    const user = isEntry(role) ? this.user : (sender ?? this.user)
+    this.player.learn(operation, { data, inPath: {} }, result, user, isEntry(role))
+    variables.followScripts(step, { request, answer })
+  }
+
+  private async exchange(step: Prepared, isUndone: boolean): Promise<Sent> {
+    const { operation } = step
     const { request, data, path } = this.requestOf(step)
     const sender = this.senderOf(request)
     const variants = await this.variantsOf(operation, request, sender)
-    const isUndone = ['spoil', 'refresh', 'reset'].includes(role)
     const { addresses } = this.player
     // The first answer may show that the route has another address.
     const send = (sending: Sending = { isUndone, variants, isWritten: true }): Promise<HttpAnswer> =>
@@ -110,16 +143,19 @@ class Script {
       )
     const first = await send()
     const answer = (mayDependOnData(first) && !isReading(request) && (await this.afterUndone(send))) || first
-    if (name !== undefined && !isUndone) this.answers.set(name, answer)
-    if (!isSuccess(answer)) return
-    this.player.skip(operation)
-    if (role === 'spoil') this.undone = [{ name, redo: () => send({}) }, ...this.undone].slice(0, UNDONE)
-    if (isUndone) return
-    const result = unwrapped(operation, answer)
-    if (isEntry(role)) this.user = this.accountOf(data, result)
-    const user = isEntry(role) ? this.user : (sender ?? this.user)
-    this.player.learn(operation, { data, inPath: {} }, result, user, isEntry(role))
-    this.follow(step.hints, answer)
+    return { request, data, sender, answer, send }
+  }
+
+  /** Sends a refused step again with values for its empty variables, as an export leaves out passwords. They keep these values if it succeeds. */
+  private async withoutGaps(step: Prepared, isUndone: boolean): Promise<Sent | undefined> {
+    const { empty, needed } = this.variables
+    const names = [...empty]
+    if (names.length === 0) return undefined
+    for (const name of names) needed.add(name)
+    const sent = await this.exchange(step, isUndone)
+    if (isSuccess(sent.answer)) return sent
+    for (const name of names) needed.delete(name)
+    return undefined
   }
 
   /**
@@ -132,7 +168,8 @@ class Script {
         const earlier = await one.redo()
         const own = isSuccess(earlier) ? await send() : earlier
         if (!isSuccess(own)) return undefined
-        if (one.name !== undefined) this.answers.set(one.name, earlier)
+        if (one.name !== undefined)
+          this.variables.exchanges.set(one.name, { request: one.request, answer: earlier })
         return own
       })
       if (answer === undefined) continue
@@ -164,13 +201,6 @@ class Script {
     ]
   }
 
-  private follow(hints: Step['hints'], { json }: HttpAnswer): void {
-    for (const [variable, path] of hints) {
-      const value = valueAt(json, path)
-      if (value !== undefined) this.variables.set(variable, value)
-    }
-  }
-
   /** Returns the user who has signed up or logged in. */
   private accountOf(data: unknown, answer: HttpAnswer): User {
     const { users } = this.player
@@ -184,23 +214,10 @@ class Script {
   }
 
   private requestOf(step: Prepared): { request: HttpRequest; data: unknown; path: string } {
-    const { operation, method, body } = step
-    const fill = (text: string): string =>
-      expanded(text, (name) => this.valueOf(name, step), step.place).replaceAll(BRACES, '{{')
-    const target = step.target.replace(
-      COLON_PARAMETER,
-      (_, name: string) => step.inPath?.get(name) || `{{${name}}}`,
-    )
-    const headers = Object.fromEntries(
-      Object.entries(step.headers).map(([name, value]) => [name, fill(value)]),
-    )
-    const [, pair] = BASIC_PAIR.exec(headers.authorization ?? '') ?? []
-    if (pair !== undefined)
-      headers.authorization = `Basic ${btoa(asBytes(pair.includes(':') ? pair : pair.replace(/ +/, ':')))}`
+    const { operation, method } = step
+    const { headers, content, data, path } = filled(step, (text) => this.variables.fill(text, step))
     const parts = { header: {}, query: {}, cookie: {} }
     this.user.sign(parts, [])
-    const { content, data } = contentOf(body, headers['content-type'] ?? 'application/json', fill)
-    const path = fill(target).replace(/[^!-~]+/g, escaped)
     const request = {
       route: operation.route,
       method,
@@ -217,101 +234,5 @@ class Script {
     }
     const call = operation.call && callIn({ method, target: path, body: content?.body }, headers)
     return { request, data: call ? call.input : data, path }
-  }
-
-  private valueOf(name: string, step: Prepared): string {
-    const key = plain(name.startsWith('$') ? wordOf(name) : name)
-    const given = Object.entries(this.options.values ?? {}).find(([one]) => plain(one) === key)
-    const taken = given?.[1] ?? this.variables.get(name) ?? this.answered(name)
-    if (taken !== undefined) return inert(String(taken))
-    if (GENERATED.test(name)) return generated(name, this.player.values)
-    const declared = step.declared(name) || undefined
-    const token = this.tokenFor(name, step)
-    if (token !== undefined && !declared?.includes('{{')) return inert(token)
-    return declared === undefined ? this.guessed(name, step) : this.fixed(declared, step)
-  }
-
-  /** Returns the token of this run for a variable. A token in a document has expired. */
-  private tokenFor(name: string, { target, body }: Prepared): string | undefined {
-    const word = wordOf(name)
-    const isSent = target.concat(JSON.stringify(body)).includes(name)
-    if ((TOKEN.isIn(word) || MAILED.isIn(word)) && this.mailed.length > 0 && isSent) return this.mailed[0]
-    return REFRESH_TOKEN.isIn(word) ? this.user.refreshToken : when(TOKEN_VARIABLE.is(word), this.user.token)
-  }
-
-  /** Returns a declared value. It keeps its random part, so that a login finds the user who has signed up. */
-  private fixed(declared: string, step: Prepared): string {
-    const kept =
-      this.kept.get(declared) ??
-      declared.replace(VARIABLE, (whole, inner: string) =>
-        inner.startsWith('$') ? this.valueOf(inner, step) : whole,
-      )
-    this.kept.set(declared, kept)
-    return kept
-  }
-
-  /** Returns a value for a variable that has none: from an answer, or a new one. */
-  private guessed(name: string, { operation: { path } }: Prepared): string {
-    const { values, memory } = this.player
-    const word = wordOf(name)
-    const isLink = LINK_VARIABLE.test(plain(word)) || path.includes(`{${word}}`)
-    const [linked] =
-      isLink && !this.kept.has(name) ? memory.find(word, contextOf(path, word), this.user.label) : []
-    if (linked !== undefined) return inert(String(linked))
-    const value = this.kept.get(name) ?? generated(name, values)
-    if (!isLink) this.kept.set(name, value)
-    return value
-  }
-
-  /** Returns the value of a variable such as `login.response.body.$.token`. */
-  private answered(name: string): string | undefined {
-    const [, request, part, path] = FROM_ANSWER.exec(name) ?? []
-    const answer = this.answers.get(request)
-    if (answer === undefined) return undefined
-    if (part === 'headers') return [answer.headers[path.toLowerCase()]].flat()[0]
-    const keys = path.match(/[^$.[\]'"*]+/g) ?? []
-    return keys.length === 0 ? answer.text : valueAt(answer.json, keys)
-  }
-}
-
-/** Returns a body with the values of its variables, and its fields. */
-function contentOf(
-  body: Step['body'],
-  type: string,
-  fill: (text: string) => string,
-): { content?: Body; data: unknown } {
-  if (typeof body === 'object') {
-    const data = mapped(body, fill)
-    return { content: encoded(type, data), data }
-  }
-  const text = body && fill(body)
-  const data = type.includes('urlencoded')
-    ? Object.fromEntries(new URLSearchParams(text))
-    : jsonIn(text ?? '')
-  if (text === undefined) return { data }
-  if (!type.includes('multipart')) return { content: { type, body: text }, data }
-  const bytes = asBytes(text).replace(/\r?\n/g, '\r\n').replaceAll(UPLOAD, IMAGE)
-  return { content: { type, body: `${bytes}\r\n`, isBinary: true }, data }
-}
-
-/** Text from a service is not searched for variables. */
-const inert = (text: string): string => text.replaceAll('{{', BRACES)
-const BRACES = '\0braces\0'
-
-const cookieOf = ({ cookies }: User): string =>
-  [...cookies].map(([name, value]) => `${name}=${value}`).join('; ')
-
-function asOther(request: HttpRequest, sender: User, other: User): HttpRequest {
-  const parts = { header: {}, query: {}, cookie: {} }
-  other.sign(parts, [])
-  const swapped = (text: string): string =>
-    sender.tokens.reduce((all, token) => all.replace(token, () => other.token ?? token), text)
-  const headers = Object.fromEntries(
-    Object.entries(request.headers).map(([name, value]) => [name, swapped(value)]),
-  )
-  return {
-    ...request,
-    headers: { ...headers, ...parts.header, ...('cookie' in headers && { cookie: cookieOf(other) }) },
-    user: other.label,
   }
 }

@@ -1,7 +1,7 @@
 /** Finds the path in the URL of a written request, so that different routes get different names. */
 import { prefixOf } from './addresses.js'
 import type { Operation } from './operation.js'
-import { expanded, VARIABLE } from './variables.js'
+import { expanded, splitAround, VARIABLE } from './variables.js'
 
 interface Written {
   readonly url: string
@@ -10,8 +10,12 @@ interface Written {
 }
 
 /** Splits a URL before its first `/` or `?` after the scheme. */
-export const hostAndRest = (url: string): string[] =>
-  /^((?:\w+:\/\/)?[^/?]*)(.*)$/s.exec(url.replace(/#.*/, ''))!.slice(1)
+export function hostAndRest(url: string): [string, string] {
+  const [whole] = splitAround(url, /#/)
+  const scheme = /^\w+:\/\//.exec(whole)?.[0] ?? ''
+  const host = scheme + splitAround(whole.slice(scheme.length), /[/?]/)[0]
+  return [host, whole.slice(host.length)]
+}
 
 /** Returns a URL whose path begins with a written slash. In `{{base}}orders` and `{{ordersUrl}}`, a variable hides that slash. */
 export function withPath({ url, declared, place }: Written): string {

@@ -1,7 +1,7 @@
 import { integer, uuid } from 'fast-check'
 import { InputError } from '../../engine/input/index.js'
 import { formatted, shifted } from './dates.js'
-import { textIn } from './operation.js'
+import { escaped } from './styles.js'
 import type { Values } from './values.js'
 
 export const VARIABLE = /\{\{\s*([^{}\n]{1,300}?)\s*\}\}/g
@@ -10,17 +10,27 @@ const UUID_VARIABLE = /^\$(guid|(random\.?)?uuid)/i
 const DATE_VARIABLE =
   /^\$(timestamp|isoTimestamp|datetime|localDatetime)\b\s*(rfc1123|iso8601|'.+'|".+")?\s*(?:(-?\d{1,6})\s+(ms|[yMwdhms]))?/
 const NUMBER_VARIABLE = /^\$random\.?(int|float|price)/i
-/** Matches a call in a script that sets a variable to a path. */
-const SETTER =
-  /(?:\.set|\.set(?:Environment|Global)Variable)\(\s*['"`]([^'"`\n]+)['"`]\s*,\s*((?:[\w$.?]|\(\)|\[[^\]\n]{1,50}\]){1,200})\s*\)/g
-/** Matches a call in a script that sets a variable to a constant. */
-const CONSTANT_SETTER =
-  /\.set(?:(?:Environment|Global)Variable)?\(\s*['"`]([^'"`\n]+)['"`]\s*,\s*(?:(['"])((?:(?!\2)[^\\\n])*)\2|(-?[\d.]+|true|false))\s*\)/g
-const STRING_OR_COMMENT = /("(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`\n]*`)|\/\/.*|\/\*[^]{0,5000}?\*\//g
+/** Matches a variable whose name has another one in it. */
+const NESTED = /\{\{([\w.-]*\{\{[^{}\n]{1,300}\}\}[\w.-]*)\}\}/g
 const [DEEPEST, LONGEST] = [20, 1_000_000]
 
+const BRACES = '\0braces\0'
+/** Hides the braces in a text from a service, so that it is not searched for variables. */
+export const inert = (text: string): string => text.replaceAll('{{', BRACES)
+export const revived = (text: string): string => text.replaceAll(BRACES, '{{')
+
+/** Splits a text at each match of a separator that is not in a variable. */
+export function splitAround(text: string, separator: RegExp): string[] {
+  let end = 0
+  const masked = text.replace(VARIABLE, (whole) => 'x'.repeat(whole.length))
+  return masked.split(new RegExp(`(${separator.source})`)).flatMap((part, i) => {
+    end += part.length
+    return i % 2 === 0 ? [text.slice(end - part.length, end)] : []
+  })
+}
+
 /**
- * Returns a text with the values of its variables. Variables for which `valueOf` returns nothing stay.
+ * Returns a text with the values of its variables. Variables for which `valueOf` returns nothing stay. `{{%name}}` is encoded for a URL.
  *
  * @param place - the place of the text in messages
  * @throws InputError when a variable contains itself, or the text grows beyond 1 MB
@@ -28,17 +38,23 @@ const [DEEPEST, LONGEST] = [20, 1_000_000]
 export function expanded(text: string, valueOf: (name: string) => string | undefined, place: string): string {
   let size = 0
   const expand = (part: string, above: readonly string[]): string =>
-    part.replace(VARIABLE, (whole, name: string) => {
-      if (above.includes(name))
-        throw new InputError(place, `a variable contains itself: ${[...above, name].join(' → ')}`)
-      if (above.length >= DEEPEST)
-        throw new InputError(place, `the variable ${above[0]} is nested more than ${DEEPEST} levels deep`)
-      const value = valueOf(name)
-      size += (value?.length ?? 0) + 10
-      if (size > LONGEST)
-        throw new InputError(place, `the variable ${above[0] ?? name} expands to more than 1 MB`)
-      return value === undefined ? whole : expand(value, [...above, name])
-    })
+    part
+      .replace(NESTED, (_, name: string) => `{{${expand(name, above)}}}`)
+      .replace(VARIABLE, (whole, name: string) => {
+        if (name.startsWith('%')) {
+          const value = expand(`{{${name.slice(1)}}}`, above)
+          return value.includes('{{') ? whole : escaped(revived(value))
+        }
+        if (above.includes(name))
+          throw new InputError(place, `a variable contains itself: ${[...above, name].join(' → ')}`)
+        if (above.length >= DEEPEST)
+          throw new InputError(place, `the variable ${above[0]} is nested more than ${DEEPEST} levels deep`)
+        const value = valueOf(name)
+        size += (value?.length ?? 0) + 10
+        if (size > LONGEST)
+          throw new InputError(place, `the variable ${above[0] ?? name} expands to more than 1 MB`)
+        return value === undefined ? whole : expand(value, [...above, name])
+      })
   return expand(text, [])
 }
 
@@ -64,41 +80,4 @@ function dateFor(name: string): string {
   if (kind === 'timestamp') return formatted(date.getTime(), 'X')
   if (format === 'rfc1123') return date.toUTCString()
   return format === 'iso8601' ? date.toISOString() : formatted(date.getTime(), format.slice(1, -1))
-}
-
-const withoutComments = (script: string): string => script.replace(STRING_OR_COMMENT, '$1')
-
-/** Returns the variables that a script sets to a text, a number or a boolean. The script does not run. */
-export function constantsIn(script: string): Map<string, string> {
-  const found = [...withoutComments(script).matchAll(CONSTANT_SETTER)]
-  return new Map(found.map(([, name, , text, other]) => [name, text ?? other]))
-}
-
-/** Returns the variables that a script sets from an answer, each with the path of its value. The script does not run. */
-export function hintsIn(script: string): Map<string, string[]> {
-  return new Map(
-    [...withoutComments(script).matchAll(SETTER)].map(([, name, path]) => [
-      name,
-      path.match(/[\w$-]+/g) ?? [],
-    ]),
-  )
-}
-
-/** Returns the value whose path ends most like this one. The first names of a hint are variables of its script. */
-export function valueAt(json: unknown, path: readonly string[]): string | undefined {
-  let best: { value: string; score: number } | undefined
-  const walk = (value: unknown, keys: readonly string[]): void => {
-    if (typeof value === 'object' && value !== null) {
-      if (keys.length < 8)
-        for (const [key, one] of Object.entries(value).slice(0, 100)) walk(one, [...keys, key])
-      return
-    }
-    let same = 0
-    while (same < keys.length && keys.at(-1 - same) === path.at(-1 - same)) same++
-    const score = same * 10 - keys.length
-    if (same > 0 && value !== null && score > (best?.score ?? -Infinity))
-      best = { value: textIn(value), score }
-  }
-  walk(json, [])
-  return best?.value
 }

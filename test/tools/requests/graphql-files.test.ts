@@ -60,3 +60,9 @@ test.each([
 ])('is refused: %s', async (message, text) => {
   await expect(read({ 'a.gql': text })).rejects.toThrow(message)
 })
+
+test('is refused beyond a million tokens', { tags: ['long'] }, async () => {
+  await expect(read({ 'a.gql': `enum A { ${'a '.repeat(1_000_000)}}` })).rejects.toThrow(
+    'more than 1000000 names and signs',
+  )
+})

@@ -54,6 +54,11 @@ const targetOf = ({ pathname, search }: URL): string => pathname + search
 export function readFlow(file: string): Flow {
   const [name, entries] = [nameOf(file), readHar(file)]
   const { own, leftOut } = selected(entries)
+  if (own.length === 0 && entries.some(({ hidesWrite }) => hidesWrite))
+    throw new InputError(
+      name,
+      'Safari has not saved its writing requests, because they were redirected. Record with another browser',
+    )
   if (own.length === 0)
     throw new InputError(
       name,
@@ -171,7 +176,8 @@ function operationOf({ method, url, headers, body, slots }: Traced): Operation {
     headers,
     ...(typeof body === 'string' && { body }),
     declared: () => undefined,
-    hints: new Map(),
+    before: [],
+    after: [],
   }
   const { operation } = withCall(prepared(step))
   // The server actions of Next and the named actions of SvelteKit share the path of their page.

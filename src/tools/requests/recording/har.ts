@@ -11,6 +11,9 @@ import { unzipped } from './zip.js'
 /** The sizes of the largest recording and of the largest body in it, in bytes. A text of V8 ends at 536 MB. */
 const [LARGEST, LARGEST_BODY] = [500_000_000, 10_000_000]
 
+/** Firefox may begin the body of a form with its headers. */
+const HEADERS_IN_BODY = /^(Content-(Type|Length): .*\r\n){2}\r\n/
+
 /** A field of a multipart body. */
 export interface Part {
   readonly name: string
@@ -31,6 +34,8 @@ export interface Entry {
   readonly type: string
   /** The use that the browser has made of the answer, such as `document` or `image`; empty if it is unknown. */
   readonly use: string
+  /** Whether it stands in the place of a writing request that was redirected, as in the files of older versions of Safari. */
+  readonly hidesWrite: boolean
   body(): string | readonly Part[] | undefined
   answer(): HttpAnswer & { readonly lacksContent: boolean }
 }
@@ -52,10 +57,39 @@ export function readHar(file: string): Entry[] {
   if (!isHar(value)) throw new InputError(name, 'expected a HAR file, with a list in `log.entries`')
   const { entries, creator } = fieldsOf(fieldsOf(value).log)
   const hasEncodedParams = fieldsOf(creator).name === 'WebInspector'
-  const all = itemsOf(entries).flatMap(
-    (one, n) => entryOf(fieldsOf(one), `${name}, at log.entries.${n}`, attachments, hasEncodedParams) ?? [],
+  const given = itemsOf(entries).map(fieldsOf)
+  const all = (fieldsOf(creator).name === 'WebKit Web Inspector' ? fromSafari(given) : given).flatMap(
+    (one, n) => (one && entryOf(one, `${name}, at log.entries.${n}`, attachments, hasEncodedParams)) || [],
   )
   return all.some(({ time }) => Number.isNaN(time)) ? all : all.sort((a, b) => a.time - b.time)
+}
+
+/**
+ * Returns the entries of Safari in the usual form. A redirected request has its body and its time in the entry of its target, and cookies share one header.
+ * An entry without a method was loaded before the inspector opened, and becomes undefined.
+ */
+function fromSafari(entries: readonly Fields[]): (Fields | undefined)[] {
+  const all = entries.map(({ request, response, startedDateTime }) => ({
+    startedDateTime,
+    request: { ...fieldsOf(request) },
+    response: { ...fieldsOf(response) },
+  }))
+  for (const [n, one] of [...all.entries()].reverse()) {
+    const [{ request, response }, next] = [one, all.at(n + 1)]
+    response.headers = pairsOf(response.headers).map(([name, value]) => ({
+      name,
+      value: /^set-cookie$/i.test(name) ? value.replace(/, (?=[^\s=;,]+=)/g, '\n') : value,
+    }))
+    if (next === undefined || !/^30[12378]$/.test(textIn(response.status))) continue
+    one.startedDateTime = next.startedDateTime
+    request.postData ??= next.request.postData
+    if (next.request.method === 'GET') delete next.request.postData
+  }
+  return all.map((one) => {
+    const { postData, ...request } = one.request
+    if (request.method === '') return undefined
+    return request.method === 'GET' && postData !== undefined ? { ...one, request, hidesWrite: true } : one
+  })
 }
 
 function opened(file: string): { bytes: Buffer; attachments: Attachments } {
@@ -75,7 +109,7 @@ function opened(file: string): { bytes: Buffer; attachments: Attachments } {
 }
 
 function entryOf(
-  { request: given, response: received, startedDateTime, _resourceType }: Fields,
+  { request: given, response: received, startedDateTime, _resourceType, hidesWrite }: Fields,
   place: string,
   attachments: Attachments,
   hasEncodedParams: boolean,
@@ -98,8 +132,9 @@ function entryOf(
     status: Number(response.status) || 0,
     type: (textIn(content.mimeType) || (headersOf(response)['content-type'] ?? '')).toLowerCase(),
     use: textIn(_resourceType) || (headers['sec-fetch-dest'] ?? ''),
+    hidesWrite: hidesWrite === true,
     body() {
-      const text = contentOf(post, attachments)
+      const text = contentOf(post, attachments)?.replace(HEADERS_IN_BODY, '')
       const type = headers['content-type'] ?? ''
       if (type.startsWith('multipart/form-data')) return partsIn(text ?? '') ?? paramsOf(post, false)
       if ((text?.length ?? 0) > LARGEST_BODY)

@@ -59,6 +59,9 @@ export function selected(entries: readonly Entry[]): { own: Entry[]; leftOut: Ma
   leave('without an answer', ({ status }) => status < 200)
   const origins = ownOrigins(own)
   leave('to other hosts', ({ url }) => !origins.has(url.origin))
+  const lost = own.filter(({ hidesWrite }) => hidesWrite).length
+  if (lost > 0)
+    leftOut.set('that Safari has not saved, because they were redirected (record with another browser)', lost)
   const seen = new Set<string>()
   leave('that repeat a read', (entry) => {
     if (!isReading(entry)) seen.clear()
