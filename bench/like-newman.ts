@@ -17,12 +17,8 @@ import { buffer } from 'node:stream/consumers'
 import { fieldsOf, jsonIn, type Session, sourcesOf } from '../src/tools/requests/index.js'
 
 interface Item {
-  readonly event?: Event | Event[]
   readonly item?: Item[]
   request?: unknown
-}
-interface Event {
-  readonly script?: { exec?: string | string[] }
 }
 /** The fields of each request, by its number in the collection. */
 type Sent = Map<string, Map<string, string>>
@@ -97,15 +93,14 @@ Socket.prototype.connect = function (this: Socket, ...args: unknown[]) {
   return isOwn ? connect.apply(this, args) : this.destroy(new Error('only the recording server is allowed'))
 }
 
-/** Points all requests at the recording server, and numbers them. Scripts neither send requests nor change their order. */
+/** Changes the whole text, because variables may hold scripts too. Scripts then neither send requests nor change their order. */
+const disarmed = (text: string): string =>
+  text
+    .replace(/https?:\/\/[\w.:-]+/g, origin)
+    .replace(/\b(pm|postman)(\.execution)?\.(sendRequest|setNextRequest)\s*\(/g, 'void (0, ')
+
+/** Points all requests at the recording server, and numbers them. */
 function redirect(item: Item, count = { steps: 0 }): void {
-  for (const { script } of [item.event ?? []].flat())
-    if (script?.exec)
-      script.exec = [script.exec]
-        .flat()
-        .join('\n')
-        .replace(/https?:\/\/[\w.:-]+/g, origin)
-        .replace(/\b(pm|postman)(\.execution)?\.(sendRequest|setNextRequest)\(/g, 'void (0, ')
   for (const one of item.item ?? []) redirect(one, count)
   if (item.request === undefined) return
   const {
@@ -178,8 +173,13 @@ const total = { collections: 0, requests: 0, equal: 0, fields: 0, notCompared: 0
 for (const name of readdirSync(folder)
   .filter((one) => one.endsWith('.json'))
   .sort()) {
-  const collection = fieldsOf(jsonIn(readFileSync(join(folder, name), 'utf8')))
+  const text = disarmed(readFileSync(join(folder, name), 'utf8'))
+  const collection = fieldsOf(jsonIn(text))
   if (!Array.isArray(collection.item)) continue
+  if (/sendRequest|request\.url *=[^=]|url\.(update|host *=[^=])/.test(text)) {
+    console.log(`${name} is left out: its scripts may choose a host`)
+    continue
+  }
   redirect(collection)
   const [first, second, own] = [
     await ofNewman(collection),

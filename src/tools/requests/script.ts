@@ -77,6 +77,8 @@ const mayDependOnData = ({ status }: HttpAnswer): boolean =>
 class Script {
   private readonly player: Player
   private readonly variables: StepVariables
+  /** The routes that have succeeded as written. */
+  private readonly reached = new Set<string>()
   private user = new User('user 1')
   private undone: readonly Undone[] = []
 
@@ -97,7 +99,16 @@ class Script {
     await this.player.locate()
     if (await signIn(this.session, this.user)) this.player.users.push(this.user)
     for (const step of this.steps) await this.send(step)
-    for (const note of this.variables.notes()) this.session.note?.(`${document}: ${note}`)
+    const retried = this.steps.filter(
+      ({ operation: { route }, target, body }) =>
+        !this.reached.has(route) && (target + JSON.stringify(body)).includes('{{'),
+    )
+    const routes = [...new Set(retried.map(({ operation }) => operation.route))].join(', ')
+    const others =
+      routes === ''
+        ? []
+        : [`refused as written, and tried again with generated values for their variables: ${routes}`]
+    for (const note of [...this.variables.notes(), ...others]) this.session.note?.(`${document}: ${note}`)
     await this.player.play()
   }
 
@@ -117,6 +128,7 @@ class Script {
       : ((await this.withoutGaps(step, isUndone)) ?? first)
     if (name !== undefined && !isUndone) variables.exchanges.set(name, { request, answer })
     if (!isSuccess(answer)) return
+    this.reached.add(operation.route)
     this.player.skip(operation)
     if (role === 'spoil')
       this.undone = [{ name, request, redo: () => send({}) }, ...this.undone].slice(0, UNDONE)

@@ -52,6 +52,11 @@ describe('a variable', () => {
     expect(sent[1]).toMatchObject({ path: '/b/1/c?d=1', route: 'POST /b/{id}/c' })
   })
 
+  it('gets other values if its route is refused, and a note says so', async () => {
+    const { notes } = await written({ 'a.http': 'POST /a/{{$guid}}\n###\nPOST /b' }, () => [400])
+    expect(notes).toMatch(/refused as written, .*: POST \/a\/\{guid\}$/)
+  })
+
   it('is listed if it has no value, unless the options give one', async () => {
     const text = 'GET /items\n###\nPOST /b/{{itemId}}?a={{warna}}&b={{$dotenv KEY}}&c={{given}}&d={{$guid}}'
     const { sent, notes } = await written({ 'a.http': text }, () => ANSWER, { values: { given: 1 } })
