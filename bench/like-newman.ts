@@ -6,6 +6,7 @@
  * FOLDER has the collections, and NEWMAN is the folder of the installed package. Each host is replaced by a recording server on loopback, and this process
  * refuses all other connections. The scripts of the collections run in newman's sandbox.
  * A field is not compared if it differs between two runs of newman, or if newman has no value for a variable in it.
+ * `onlyFilled` counts the requests that differ only where newman sends an empty variable, and seedbed an id or a token from an answer.
  */
 import { once } from 'node:events'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -26,6 +27,8 @@ type Sent = Map<string, Map<string, string>>
 const OWN_HEADERS =
   /^(host|connection|content-length|accept|accept-encoding|user-agent|postman-token|cache-control)$/
 const NO_VALUE = /\{\{|%7B%7B|\b(undefined|null)$/
+const EMPTY = /^(Bearer)?$/
+const OF_ANSWER = /\b[at]?[4-8][1-6]$/
 const THING = {
   id: 41,
   _id: 'a42',
@@ -169,7 +172,7 @@ async function ofSeedbed(collection: Item): Promise<Sent> {
 }
 
 const shown = (text: string | undefined): string => JSON.stringify(text?.slice(0, 100)) ?? 'nothing'
-const total = { collections: 0, requests: 0, equal: 0, fields: 0, notCompared: 0 }
+const total = { collections: 0, requests: 0, equal: 0, onlyFilled: 0, fields: 0, notCompared: 0 }
 for (const name of readdirSync(folder)
   .filter((one) => one.endsWith('.json'))
   .sort()) {
@@ -199,8 +202,11 @@ for (const name of readdirSync(folder)
     total.requests++
     total.fields += keys.length
     total.notCompared += keys.length - compared.length
+    const isFilled = (key: string): boolean =>
+      EMPTY.test(fields.get(key) ?? '') && OF_ANSWER.test(own.get(step)?.get(key) ?? '')
     if (different.length === 0) total.equal++
-    for (const key of different.slice(0, 2))
+    else if (different.every(isFilled)) total.onlyFilled++
+    for (const key of different.filter((one) => !isFilled(one)).slice(0, 2))
       console.log(
         `${name} #${step} ${key}: newman ${shown(fields.get(key))}, seedbed ${shown(own.get(step)?.get(key))}`,
       )
