@@ -19,6 +19,7 @@ export {
 export { maelstromScenario } from './maelstrom/scenario.js'
 export type { MaelstromTopology } from './maelstrom/maelstrom.js'
 export type { ProgramOptions } from './machine/options.js'
+export { inspectProgram } from './node/inspect.js'
 export { oidcIssuer } from './programs/oidc-issuer.js'
 export { inProduction } from './programs/production.js'
 export { programs, type ProgramFile } from './programs/programs.js'

@@ -204,3 +204,19 @@ it('adds a mail server for the missing host that is called at a port of SMTP', a
     "'pos.example.com': mailbox({ port: 465 }),",
   ])
 })
+
+it('runs the start script if the file of the Dockerfile opens no port, and says so if all routes need a login', async () => {
+  const cwd = project({
+    'compose.yaml': 'services: {}\n',
+    Dockerfile: 'FROM node\nCMD node app.cjs\n',
+    'app.cjs': '',
+    'server.cjs':
+      "require('node:http').createServer((_, response) => response.writeHead(401).end()).listen(80)",
+  })
+  const { code, stdout } = await seedbed(['init'], cwd)
+  expect(stdout).toContain('app.cjs ends without opening a port, so shop runs server.cjs')
+  expect([code, stdout]).toEqual([
+    3,
+    expect.stringMatching(/starts, but visitors need a login\n.*\n.*seedbed races/),
+  ])
+})

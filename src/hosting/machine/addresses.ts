@@ -16,7 +16,9 @@ export class Addresses {
   nodeAt(host: string): NodeId | undefined {
     if (HERE.test(host)) return this.own
     const node = this.nodes.find((id) => id === host || this.of(id) === host)
-    return node ?? (/\.\d+$/.test(host) ? undefined : this.nodes.find((id) => host.endsWith(`.${id}`)))
+    if (node !== undefined || /\.\d+$/.test(host)) return node
+    // Host names ignore case, and a URL converts them to small letters.
+    return this.nodes.find((id) => `.${host}`.toLowerCase().endsWith(`.${id}`.toLowerCase()))
   }
 
   of(node: NodeId): string {

@@ -73,7 +73,9 @@ export const DESCRIBED_BODIES: readonly Decision<Schema, unknown>[] = [
 function valueOf(name: string, given: Schema, { isUnique = false, isMinimal = false }): unknown {
   const known = (field: Field): unknown => {
     const { schema, example } = field
-    if (schema.type !== 'string' || 'enum' in schema || 'const' in schema) return undefined
+    // Of a field that a handler reads, only the name is known.
+    const isText = schema.type === 'string' || (name !== '' && Object.keys(schema).length === 0)
+    if (!isText || 'enum' in schema || 'const' in schema) return undefined
     const isStated = example !== undefined || 'format' in schema || 'pattern' in schema
     return decided(UNIQUE_TEXTS, { ...field, isFree: isUnique && !isStated })
   }
@@ -92,7 +94,7 @@ function parameterValue({ name, place, schema }: Operation['parameters'][number]
     .replaceAll('{id}', place === 'header' ? '{id}' : '1')
 }
 
-function routeOf({ method, path: template, servers, parameters, body }: Operation): Route[] {
+export function routeOf({ method, path: template, servers, parameters, body }: Operation): Route[] {
   const valuesAt = (place: string): Record<string, string> =>
     Object.fromEntries(
       parameters.filter((one) => one.place === place).map((one) => [one.name, parameterValue(one)]),
@@ -116,10 +118,12 @@ function routeOf({ method, path: template, servers, parameters, body }: Operatio
   }
   if (method === 'GET') return [route]
   if (method !== 'POST' || body === undefined) return []
-  const bodies = new Map(
-    DESCRIBED_BODIES.map((rule) => rule.decide(body.schema) ?? {}).map((one) => [JSON.stringify(one), one]),
-  )
-  return [{ ...route, bodies: [...bodies.values()], ...(!type.includes('json') && { isForm: true }) }]
+  return [{ ...route, bodies: bodiesFor(body.schema), ...(!type.includes('json') && { isForm: true }) }]
+}
+
+export function bodiesFor(schema: Schema): unknown[] {
+  const all = DESCRIBED_BODIES.map((rule) => rule.decide(schema) ?? {})
+  return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()]
 }
 
 /**

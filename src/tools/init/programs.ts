@@ -161,6 +161,13 @@ export class Starts {
     }))
   }
 
+  /** Returns the programs of a package's scripts that have another file than this call. */
+  others({ folder, file }: Call): Call[] {
+    return SCRIPTS.filter((script) => packageIn(folder).scripts.has(script))
+      .flatMap((script) => startIn(callsOf(`npm run ${script}`, this.shellIn(folder)))?.call ?? [])
+      .filter((one) => one.file !== file && one.folder === folder)
+  }
+
   /** Returns the folders of the packages that a service may run. */
   private foldersOf(service: Service): string[] {
     const { build, volumes, workingDir } = service

@@ -1,7 +1,7 @@
 import { basename, join, posix, resolve } from 'node:path'
 import { InputError } from '../../engine/input/index.js'
 import type { Call } from './call.js'
-import { type ExportedServer, forwardTo, type Requested } from './companion.js'
+import { type Companion, type ExportedServer, forwardTo, type Requested } from './companion.js'
 import { composeFilesIn, servicesIn } from './compose.js'
 import { containerFiles } from './container-files.js'
 import { installedAt, standaloneServer } from './entry.js'
@@ -15,7 +15,7 @@ import { collected, type Decision, isAmong } from './rules.js'
 import type { Declared, Step, System } from './scenario-text.js'
 import { companionOf } from './server-options.js'
 import { hostName, nodeFor, serversFor } from './servers.js'
-import { leftOut, preparationOf } from './set-up.js'
+import { leftOut, type Preparation, preparationAmong } from './set-up.js'
 import { VariableFiles } from './variable-files.js'
 import { variablesRead } from './variables-read.js'
 import { rewritten } from './variables.js'
@@ -40,6 +40,8 @@ export interface Project extends System {
   readonly notes: readonly string[]
   /** For each program, the variables and files whose values the project does not give. */
   readonly invented: ReadonlyMap<string, Readonly<Record<string, string>>>
+  /** The servers with the SQL migrations of the project, if set-up steps are to apply these instead. */
+  readonly withSql?: readonly Companion[] | undefined
   /** The facts from which the requests of each program are guessed. */
   readonly hints: ReadonlyMap<string, Hints>
 }
@@ -50,6 +52,8 @@ export interface Hints {
   readonly healthCheck: string
   /** The variables that the code reads, and that have no value and no default. */
   readonly unset: readonly string[]
+  /** Another command that may start the program. */
+  readonly otherStart?: Step | undefined
 }
 
 /**
@@ -108,15 +112,17 @@ export async function projectIn(
   const { privates } = envFiles
   const used = services.flatMap(({ uses }) => uses)
   const invented = new Map<string, Record<string, string>>()
-  const sql: string[] = []
+  const preparations: Preparation[] = []
+  const prepared = new Set(all.map(({ call }) => call.folder))
   const unset = new Map<string, string[]>()
   const programs = all.map((program, i): [string, Declared] => {
     const { call, before, sources: own } = program
     const isFirst = all.findIndex((other) => other.call.folder === call.folder) === i
     const preparation = isFirst
-      ? preparationOf(
+      ? preparationAmong(
           { own: packageIn(call.folder), sources: own, shell: finder.shellIn(call.folder), kinds, servers },
           before,
+          prepared,
         )
       : undefined
     // Programs of one package share its steps.
@@ -125,7 +131,7 @@ export async function projectIn(
     )
     const ofSteps = [...(preparation?.notes ?? leftOut(unshared)), ...leftOut(program.after ?? [])]
     notes.push(...ofSteps.map((note) => privates.hidden(note, used)))
-    sql.push(...(preparation?.sql ?? []))
+    if (preparation !== undefined) preparations.push(preparation)
     const env = environmentOf(program, all, { kinds, servers })
     const read = [...variablesRead(own)].filter(
       ([name, hasDefault]) => !hasDefault && !env.get(name) && !program.hidden.has(name),
@@ -174,15 +180,22 @@ export async function projectIn(
     ]
   })
   const variables = programs.flatMap(([, { env }]) => Object.entries(env!))
-  const companions = servers.map((server) => {
-    const isFirst = servers.find(({ kind }) => kind === server.kind) === server
-    const environment = server.service === undefined ? new Map() : envFiles.ofContainer(server.service)
-    return companionOf(server, variables, isFirst ? sql : [], environment, fromScenario)
-  })
+  const companionsWith = (sql: readonly string[]) =>
+    servers.map((server) => {
+      const isFirst = servers.find(({ kind }) => kind === server.kind) === server
+      const environment = server.service === undefined ? new Map() : envFiles.ofContainer(server.service)
+      return companionOf(server, variables, isFirst ? sql : [], environment, fromScenario)
+    })
+  const sql = preparations.flatMap((one) => one.sql)
+  const spareSql = preparations.flatMap((one) => one.spareSql ?? [])
+  const companions = companionsWith(sql)
   return {
-    name: hostName(packages[0].name ?? basename(root)),
+    name: hostName(packages[0].name ?? basename(root))
+      .replace(/[._-]+/g, '-')
+      .replace(/-$/, ''),
     programs: Object.fromEntries(programs),
     companions,
+    withSql: spareSql.length > 0 ? companionsWith([...sql, ...spareSql]) : undefined,
     // Libraries read some variables themselves, such as PGHOST. Others would override the defaults in the code.
     env: Object.fromEntries(
       companions.flatMap(({ env }, i) =>
@@ -194,12 +207,15 @@ export async function projectIn(
     notes: [...new Set([...notes, ...companions.flatMap((one) => one.notes)])],
     invented,
     hints: new Map(
-      all.map(({ name, sources: own, variables, service, image }) => [
+      all.map(({ name, sources: own, variables, service, image, call }) => [
         name,
         {
           sources: own,
           variables,
           unset: unset.get(name)!,
+          otherStart: (named.length > 0 ? [] : finder.others(call))
+            .map((one) => commandOf(one, (text) => privates.hidden(text, used)))
+            .at(0),
           healthCheck: privates.hidden(
             `${service?.healthCheck ?? ''} ${image?.healthCheck ?? ''}`,
             service?.uses ?? [],

@@ -1,8 +1,11 @@
 /** Changes a project after its start has failed. */
 import type { InputError } from '../../engine/input/index.js'
 import { PLACEHOLDER } from './env-files.js'
+import { nameOf } from './files.js'
 import type { Project } from './project.js'
 import { wordsIn } from './rules.js'
+import type { Declared } from './scenario-text.js'
+import type { Survey } from './survey.js'
 import { partOf } from './variable-names.js'
 
 /** Returns the project without the cause of a failed set-up step, or without that step. Returns undefined for other errors. */
@@ -13,15 +16,52 @@ export function afterFailedStep(project: Project, { field, message }: InputError
   if (repaired !== undefined) return repaired
   const steps = project.programs[name].setUp!
   const failed = steps.filter(({ isDisabled }) => isDisabled !== true)[Number(index)]
+  if (failed.isOptional !== true && project.withSql !== undefined) return withSqlInstead(project)
   // The steps after a migration need its tables.
   const lost = failed.isOptional === true ? [failed] : steps.slice(steps.indexOf(failed))
   const setUp = steps.map((step) => (lost.includes(step) ? { ...step, isDisabled: true } : step))
   const note = `a step of \`setUp\` is commented out: ${message.replace(/^\S+ /, '').replaceAll(`${process.cwd()}/`, '')}`
+  return withProgram(project, name, { setUp }, note)
+}
+
+/** Returns the project with its SQL migrations in place of the steps that were to apply them. Such a step often starts a native tool. */
+export function withSqlInstead({ withSql = [], ...project }: Project): Project {
+  const all = Object.entries(project.programs)
+  const dropped = all.flatMap(([, { setUp = [] }]) => setUp.filter(({ isOptional }) => !isOptional))
+  const programs = all.map(
+    ([name, one]) =>
+      [name, { ...one, setUp: one.setUp?.filter((step) => !dropped.includes(step)) ?? [] }] as const,
+  )
+  const names = dropped.map(({ file }) => nameOf(file)).join(', ')
   return {
     ...project,
-    programs: { ...project.programs, [name]: { ...project.programs[name], setUp } },
-    notes: [...project.notes, note],
+    programs: Object.fromEntries(programs),
+    companions: project.companions.map((one) => withSql.find(({ name }) => name === one.name) ?? one),
+    notes: [
+      ...project.notes,
+      `${names} does not create the tables in the simulation, so \`schema\` has the SQL migrations instead`,
+    ],
   }
+}
+
+const withProgram = (project: Project, name: string, changes: Partial<Declared>, note: string): Project => ({
+  ...project,
+  programs: { ...project.programs, [name]: { ...project.programs[name], ...changes } },
+  notes: [...project.notes, note],
+})
+
+/** Replaces a program that has ended without an error and without opening a port, as after an outdated Dockerfile. Returns undefined if there is none. */
+export function withOtherStart(project: Project, { finished, allPorts }: Survey): Project | undefined {
+  for (const [name, hints] of project.hints) {
+    const { otherStart } = hints
+    if (otherStart === undefined || !finished.has(name) || allPorts.get(name)?.size) continue
+    const note = `${nameOf(project.programs[name].file)} ends without opening a port, so ${name} runs ${nameOf(otherStart.file)}`
+    return {
+      ...withProgram(project, name, { args: [], preload: [], ...otherStart }, note),
+      hints: new Map(project.hints).set(name, { ...hints, otherStart: undefined }),
+    }
+  }
+  return undefined
 }
 
 const VALUES: Readonly<Record<string, string>> = {
@@ -31,7 +71,7 @@ const VALUES: Readonly<Record<string, string>> = {
 }
 
 /**
- * Invents values for the variables that the code reads, that have no value, and that a failed program has named. Returns undefined if there are none.
+ * Invents values for the variables that the code reads, that have no value, and that a failed program has named. Replaces placeholders and short secrets that it has refused. Returns undefined if there are none.
  *
  * @param complaints - the output of failed programs, by name
  */
@@ -43,24 +83,47 @@ export function withMissingVariables(
     const hints = project.hints.get(name)!
     const words = new Set(output.split(/\W+/))
     const missing = hints.unset.filter((one) => words.has(one))
-    if (missing.length === 0) continue
-    const values = missing.map((one) => [one, VALUES[partOf(wordsIn(one)) ?? ''] ?? PLACEHOLDER] as const)
-    const program = project.programs[name]
+    const { env = {} } = project.programs[name]
+    const refused = Object.keys(env).flatMap((one) => {
+      const wanted = wantedFor(one, env[one], output)
+      return wanted === undefined ? [] : [[one, wanted] as const]
+    })
+    const values = [
+      ...missing.map((one) => [one, VALUES[partOf(wordsIn(one)) ?? ''] ?? PLACEHOLDER] as const),
+      ...refused,
+    ]
+    if (values.length === 0) continue
+    const note =
+      missing.length > 0
+        ? `${name} has failed without ${missing.join(', ')}, so \`env\` has invented values`
+        : `${name} has refused values of variables, so \`env\` has ${refused.map((one) => one.join('=')).join(', ')}`
     return {
-      ...project,
-      programs: {
-        ...project.programs,
-        [name]: { ...program, env: { ...program.env, ...Object.fromEntries(values) } },
-      },
+      ...withProgram(project, name, { env: { ...env, ...Object.fromEntries(values) } }, note),
       hints: new Map(project.hints).set(name, {
         ...hints,
         unset: hints.unset.filter((one) => !words.has(one)),
       }),
-      notes: [
-        ...project.notes,
-        `${name} has failed without ${missing.join(', ')}, so \`env\` has invented values`,
-      ],
     }
   }
   return undefined
+}
+
+/** Returns a value of the kind that an error asks for after the name of a variable: a longer text, or for a placeholder the first of a list, a URL, an address or a number. */
+function wantedFor(name: string, value: string, output: string): string | undefined {
+  // The complaint ends where that about the next variable begins.
+  const text = output
+    .split(/\b(?=(?!(?:URL|NOT)\b)[A-Z][A-Z\d_]{2,}\b)/)
+    .filter((part) => /^\w+/.exec(part)?.[0] === name)
+    .map((part) => part.slice(name.length, 200).split('}')[0])
+    .join('\n')
+  const least = Number(/(?:at least|fewer than|>=) ?(\d{1,3}) character/.exec(text)?.[1])
+  if (value.length < least && !value.includes('${')) return PLACEHOLDER.padEnd(least, '0')
+  if (value !== PLACEHOLDER) return undefined
+  const listed = /(?:one of|expected|choices|values:)[^\w\n]+([\w.-]+)\\?['"]? ?[|,](?! received)/i.exec(
+    text,
+  )?.[1]
+  if (listed !== undefined) return listed
+  if (/\bur[il]\b/i.test(text)) return VALUES.url
+  if (/\bemail\b/i.test(text)) return 'seedbed@example.com'
+  return /\b(number|integer|nan)\b/i.test(text) ? '10' : undefined
 }

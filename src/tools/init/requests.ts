@@ -1,5 +1,15 @@
 import type { VisitorRequest } from 'seedbed/node'
-import { documentIn, documentPaths, holdsDocument, type Served } from '../requests/index.js'
+import {
+  documentIn,
+  documentPaths,
+  effectiveStatus,
+  graphql,
+  holdsDocument,
+  type HttpAnswer,
+  type HttpRequest,
+  jsonIn,
+  type Served,
+} from '../requests/index.js'
 import { BODIES } from './bodies.js'
 import { describedRoutes, routesIn } from './described-routes.js'
 import type { Guarded } from './issuer.js'
@@ -7,6 +17,7 @@ import type { Hints } from './project.js'
 import type { Route } from './route.js'
 import { guessedRoutes } from './routes.js'
 import { collected, hasWord, wordsIn } from './rules.js'
+import { runningRoutes } from './running-routes.js'
 import type { Visit } from './survey.js'
 
 /** A route with one of its bodies. */
@@ -27,7 +38,9 @@ type Tried = Request & Answer
 
 /** The requests that the files of a program suggest. */
 interface Known {
-  readonly routes: readonly Route[]
+  readonly described: readonly Route[]
+  readonly guessed: readonly Route[]
+  readonly files: readonly string[]
   /** The paths at which it may serve an OpenAPI document. */
   readonly documents: readonly string[]
   /** The bodies that its code suggests. */
@@ -51,6 +64,8 @@ export class RequestFinder {
   readonly found = new Map<string, VisitorRequest[]>()
   /** Requests that get a server error or no answer. */
   readonly failing: VisitorRequest[] = []
+  /** A request that needs a login, for each port at which more routes need one than fail. */
+  readonly refused: VisitorRequest[] = []
   readonly notes: string[] = []
   private readonly known = new Map<string, Known>()
   private count = 0
@@ -61,11 +76,14 @@ export class RequestFinder {
     private readonly probe?: (send: Guarded) => Promise<void>,
   ) {
     // Code in the simulation cannot read the real files.
+    graphql()
     for (const [name, own] of hints) {
       const { routes, notes } = describedRoutes(own.sources)
       this.notes.push(...notes.filter((note) => !this.notes.includes(note)).slice(0, 3))
       this.known.set(name, {
-        routes: [...routes, ...guessedRoutes(own)],
+        described: routes,
+        guessed: guessedRoutes(own),
+        files: own.sources.files,
         documents: documentPaths([...own.sources.code.values()]),
         bodies: collected(BODIES, own.sources),
       })
@@ -75,12 +93,12 @@ export class RequestFinder {
   /** Runs in a client of the simulation. */
   readonly visit: Visit = async (name, port, callsOf) => {
     const origin = `http://${name}:${port}`
-    const all = await tryRoutes(this.known.get(name)!, (request) =>
-      this.ask(origin, request, () => callsOf(name)),
-    )
+    const known = this.known.get(name)!
+    const running = await runningRoutes(origin, send, known.files)
+    const all = await tryRoutes(known, running, (request) => this.ask(origin, request, () => callsOf(name)))
     const kept = bestOf(all.filter(isSuccess))
     const guarded = all.filter(
-      ({ status, path }) => [401, 403].includes(status) && !hasWord(wordsIn(path), OF_LOGIN),
+      (one) => [401, 403].includes(one.status) && !hasWord(wordsIn(labelOf(one)), OF_LOGIN),
     )
     for (const route of guarded.slice(0, MOST_KEPT))
       await this.probe?.(async (token) => {
@@ -91,6 +109,7 @@ export class RequestFinder {
     const forms = all.filter(({ isForm, status }) => isForm === true && [400, 415, 422].includes(status))
     this.found.set(name, [...(this.found.get(name) ?? []), ...kept.map((one) => forVisitors(origin, one))])
     this.failing.push(...broken.slice(0, 1).map((one) => forVisitors(origin, one)))
+    if (guarded.length > broken.length) this.refused.push(forVisitors(origin, guarded[0]))
     if (kept.length === 0)
       this.notes.push(`no request to ${origin} was found that succeeds: add one to \`visitors\``)
     if (guarded.length > 0)
@@ -115,15 +134,21 @@ export class RequestFinder {
       headers: { 'content-type': 'application/json', ...headers },
       body: JSON.stringify(body),
     }
-    try {
-      const reply = await fetch(url, { headers, ...post, signal: AbortSignal.timeout(PATIENCE) })
-      const text = await reply.text()
-      return { status: reply.status, text, works: calls() > before }
-    } catch {
-      // The supervisor may have to restart the program.
-      await new Promise((resolve) => void setTimeout(resolve, PATIENCE))
-      return { status: 0, text: '', works: false }
-    }
+    const { status, text } = await send({ url, method: 'GET', headers: headers ?? {}, ...post })
+    const works = status !== 0 && calls() > before
+    return { status: effectiveStatus(request.call ?? '', status, text), text, works }
+  }
+}
+
+async function send({ url, method, headers, body }: Omit<HttpRequest, 'route'>): Promise<HttpAnswer> {
+  try {
+    const reply = await fetch(url, { method, headers, body, signal: AbortSignal.timeout(PATIENCE) })
+    const text = await reply.text()
+    return { status: reply.status, headers: {}, text, json: jsonIn(text) }
+  } catch {
+    // The supervisor may have to restart the program.
+    await new Promise((resolve) => void setTimeout(resolve, PATIENCE))
+    return { status: 0, headers: {}, text: '' }
   }
 }
 
@@ -134,15 +159,21 @@ const forVisitors = (origin: string, { path, query = '', headers, body }: Reques
 })
 
 const isSuccess = ({ status }: Answer): boolean => status >= 200 && status < 400
-const methodOf = ({ bodies }: Route): string => (bodies === undefined ? 'GET' : 'POST')
-const routeKey = (route: Route): string => `${methodOf(route)} ${route.path}`
+const methodOf = ({ bodies, call }: Route): string =>
+  call?.split(' ')[0] ?? (bodies === undefined ? 'GET' : 'POST')
+const labelOf = ({ call, path }: Route): string => call ?? path
+const routeKey = (route: Route): string => `${methodOf(route)} ${route.path} ${route.call}`
 
 /** Returns the routes that exist, each with its last answer. */
-async function tryRoutes({ routes, documents, bodies }: Known, ask: Ask): Promise<Tried[]> {
+async function tryRoutes(
+  { described, guessed, documents, bodies }: Known,
+  running: readonly Route[],
+  ask: Ask,
+): Promise<Tried[]> {
   const served = await servedRoutes(documents, ask)
   let unanswered = served === undefined ? 1 : 0
   const distinct = new Map<string, Route>()
-  for (const route of [...(served ?? []), ...routes])
+  for (const route of [...(served ?? []), ...described, ...running, ...guessed])
     if (!distinct.has(routeKey(route))) distinct.set(routeKey(route), route)
   const unknown = new Map<string, Answer>()
   const all: Tried[] = []
@@ -150,7 +181,7 @@ async function tryRoutes({ routes, documents, bodies }: Known, ask: Ask): Promis
   for (const route of [...distinct.values()].filter(({ path }, i) => i < MOST_TRIED || path === '/')) {
     const alike = all.filter((one) => isSuccess(one) && one.works && methodOf(one) === methodOf(route))
     if (unanswered >= MOST_UNANSWERED || alike.length >= MOST_KEPT) continue
-    const tried = await tryBodies(route, bodies, ask)
+    const tried = await tryBodies(route, route.call === undefined ? bodies : [], ask)
     if (tried.status === 0) unanswered++
     if (!(await isInvented(tried, unknown, ask))) all.push(tried)
   }
@@ -166,7 +197,8 @@ async function tryBodies(route: Route, further: readonly unknown[], ask: Ask): P
     // The second answer shows whether the request can be repeated.
     const answer = isSuccess(first) ? await ask(request) : first
     last = { ...request, ...answer, works: first.works && answer.works }
-    if (![400, 409, 422].includes(answer.status)) break
+    // A handler without a validator fails if a field is missing.
+    if (![400, 409, 422, 500].includes(answer.status)) break
   }
   return last!
 }
@@ -178,7 +210,7 @@ async function tryBodies(route: Route, further: readonly unknown[], ask: Ask): P
  */
 async function isInvented(tried: Tried, unknown: Map<string, Answer>, ask: Ask): Promise<boolean> {
   const { path, status, text } = tried
-  if (path === '/' || status === 0 || status === 404) return false
+  if (path === '/' || tried.call !== undefined || status === 0 || status === 404) return false
   const end = path.lastIndexOf('/') + 1
   const other = { ...tried, path: path.slice(0, end) + UNKNOWN }
   const answer = unknown.get(routeKey(other)) ?? (await ask(other))
@@ -198,7 +230,7 @@ function bestOf(good: readonly Tried[]): Tried[] {
 }
 
 function some(all: readonly Route[]): string {
-  const paths = [...new Set(all.map(({ path }) => path))]
+  const paths = [...new Set(all.map(labelOf))]
   return paths.slice(0, 3).join(', ') + (paths.length > 3 ? ` and ${paths.length - 3} more` : '')
 }
 

@@ -3,6 +3,8 @@ import { hasWord, type Listing, listOf, wordsIn } from './rules.js'
 /** A request that may succeed. */
 export interface Route {
   readonly path: string
+  /** Its operation of GraphQL or procedure of tRPC, such as `mutation buy`. */
+  readonly call?: string
   /** With its question mark. */
   readonly query?: string
   readonly headers?: Readonly<Record<string, string>>

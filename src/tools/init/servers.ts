@@ -3,7 +3,7 @@ import type { Service } from './compose.js'
 import { imageOf } from './container.js'
 import type { Variables } from './env-files.js'
 import { matchesIn, type Sources } from './files.js'
-import { hasClient, isSql, type Kind, kindOfDialect, kindOfUrl } from './kinds.js'
+import { hasClient, isDatabase, isSql, type Kind, kindOfDialect, kindOfUrl } from './kinds.js'
 import { decided, type Decision, hasWord, isAmong } from './rules.js'
 import { isDialect, wordsOfVariable } from './variable-names.js'
 
@@ -27,9 +27,10 @@ export interface User {
 /** Returns a name that a node can have. */
 export const hostName = (name: string): string =>
   name
+    .toLowerCase()
     .replace(/^@.*\//, '')
     .replace(/[^\w.-]+/g, '-')
-    .replace(/^(?![a-z])|^(?=c\d+$)/i, 'app-')
+    .replace(/^(?![a-z])|^(?=c\d+$)/, 'app-')
 
 /** Returns the name of a service's image, without its registry and its version. */
 export const imageName = (service: Service): string => nameAndTag(imageOf(service).from)[0]
@@ -80,6 +81,10 @@ interface Signs {
   readonly isNamed: boolean
   /** Whether the compose file has other servers. */
   readonly hasOthers: boolean
+  /** Whether one of them is a database. */
+  readonly hasDatabase: boolean
+  /** The SQL servers that options in the code name. */
+  readonly dialects: readonly Kind[]
 }
 
 /** Whether a program uses a server that the compose file lacks. By default it does not. */
@@ -100,6 +105,14 @@ export const USES: readonly Decision<Signs, boolean>[] = [
       (hasUrl && isSql(kind) && !hasOthers && !clients.some(isSql)) || undefined,
   },
   {
+    name: 'dialect-in-code',
+    reason: "If no variable names the SQL server, an option such as `type: 'mysql'` of TypeORM does.",
+    decide: ({ kind, clients, isChosen, dialects, hasDatabase }) =>
+      isSql(kind) && !hasDatabase && dialects.length === 1 && !clients.filter(isSql).some(isChosen)
+        ? dialects[0] === kind
+        : undefined,
+  },
+  {
     name: 'one-sql-server',
     reason: 'A project with several SQL drivers uses the one that it names, or else the first.',
     decide({ kind, clients, isChosen }) {
@@ -114,6 +127,12 @@ export const USES: readonly Decision<Signs, boolean>[] = [
     reason: 'A client with a URL or a variable is in use.',
     decide: ({ kind, clients, hasUrl, isNamed }) =>
       (clients.includes(kind) && (hasUrl || isNamed)) || undefined,
+  },
+  {
+    name: 'database-elsewhere',
+    reason: 'Developers often install their database, or have another compose file for it.',
+    decide: ({ kind, clients, hasOthers, hasDatabase }) =>
+      (clients.includes(kind) && isDatabase(kind) && hasOthers && !hasDatabase) || undefined,
   },
   {
     name: 'client-alone',
@@ -149,9 +168,13 @@ export function serversFor(
       const isUsed = (user: User): boolean => {
         const given = [...user.variables].filter(([, value]) => value !== '')
         const hasUrl = (one: Kind): boolean => given.some(([, value]) => kindOfUrl(kinds, value) === one)
+        const clients = kinds.filter((one) => hasClient(one, user.dependencies))
+        const options = matchesIn(user.sources, /\b(?:type|dialect|client): *['"](\w+)['"]/g)
         const signs: Signs = {
           ...{ kind, user, hasUrl: hasUrl(kind), hasOthers: declared.length > 0 },
-          clients: kinds.filter((one) => hasClient(one, user.dependencies)),
+          clients,
+          hasDatabase: declared.some((one) => isDatabase(one.kind)),
+          dialects: clients.filter((one) => options.some(([, value]) => kindOfDialect(kinds, value) === one)),
           isChosen: (one) =>
             hasUrl(one) ||
             given.some(([name, value]) => isDialect(name) && kindOfDialect(kinds, value) === one),

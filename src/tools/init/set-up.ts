@@ -2,7 +2,17 @@ import { basename, dirname, join, relative } from 'node:path'
 import type { Call } from './call.js'
 import { callsOf } from './commands.js'
 import { installedAt } from './entry.js'
-import { isFile, matchesIn, nameOf, settingsIn, type Sources } from './files.js'
+import {
+  fieldsOf,
+  isFile,
+  matchesIn,
+  nameOf,
+  namesIn,
+  type Package,
+  settingsIn,
+  type Sources,
+  sourcesIn,
+} from './files.js'
 import { isDatabase, isSql, type Kind } from './kinds.js'
 import { decided, type Decision, hasWord, isAmong, type Listing, listOf, wordsIn } from './rules.js'
 import type { Found } from './servers.js'
@@ -16,6 +26,8 @@ export interface Preparation {
   readonly migrations: readonly Call[]
   /** Files and folders with SQL. */
   readonly sql: readonly string[]
+  /** The SQL that replaces the migrations if these fail. */
+  readonly spareSql?: readonly string[]
   readonly notes: readonly string[]
 }
 
@@ -113,11 +125,43 @@ export interface Site extends Folder {
 }
 
 /**
- * Finds the migrations and seed scripts of a package.
+ * Finds the migrations and seed scripts of a package. If it has no migrations, those of a workspace that it depends on are added.
  *
  * @param before - the commands that run before the program in its container, or in containers of their own
+ * @param prepared - the folders whose steps the scenario has, or will get. The folder of that workspace is added
  */
-export function preparationOf(site: Site, before: readonly Call[]): Preparation {
+export function preparationAmong(site: Site, before: readonly Call[], prepared: Set<string>): Preparation {
+  const hasTables = ({ migrations, sql }: Preparation): boolean => migrations.length + sql.length > 0
+  const first = preparationOf(site, before)
+  if (hasTables(first) || migratesItself(site.sources)) return first
+  for (const own of workspacesOf(site.own, site.shell.packages)) {
+    const { folder } = own
+    if (prepared.has(folder)) continue
+    const other = preparationOf(
+      { ...site, own, sources: sourcesIn(folder), shell: { ...site.shell, folder } },
+      [],
+    )
+    if (!hasTables(other)) continue
+    prepared.add(folder)
+    return {
+      ...other,
+      steps: [...other.steps, ...first.steps],
+      notes: [...other.notes, ...leftOut(before.filter((call) => !isRunnable(call)))],
+    }
+  }
+  return first
+}
+
+/** Returns the packages of the project on which a package depends, the nearest first. */
+function workspacesOf(own: Package, packages: readonly Package[]): Package[] {
+  const found = new Set([own])
+  for (const { installed } of found)
+    for (const one of packages)
+      if (one.folder !== own.folder && installed.includes(one.name ?? '')) found.add(one)
+  return [...found].slice(1)
+}
+
+function preparationOf(site: Site, before: readonly Call[]): Preparation {
   const { own, sources, servers } = site
   const given = before.filter((call) => isStep(call) || (isRunnable(call) && !runsBeside(call)))
   const hasDatabase =
@@ -141,16 +185,21 @@ export function preparationOf(site: Site, before: readonly Call[]): Preparation 
     (call, i, all) => all.findIndex(({ text }) => text === call.text) === i,
   )
   const isMigrated = migrations.some(isRunnable) || migratesItself(sources)
-  const sql = servers.some(({ kind }) => isSql(kind)) && !isMigrated ? sqlIn(sources) : []
+  const files = servers.some(({ kind }) => isSql(kind)) ? sqlIn(sources) : []
+  const sql = isMigrated ? [] : files.flatMap(inJournal)
   const notes = [
     ...leftOut(before.filter((call) => !given.includes(call))),
     ...unusable(site, calls, isMigrated || sql.length > 0),
+    ...(isMigrated ? [] : files.filter((one) => !sql.includes(one))).map(
+      (folder) => `\`schema\` has only those files of ${nameOf(folder)} that its meta/_journal.json lists`,
+    ),
     ...(lacksPrismaClient(site) ? ['the Prisma client may be missing: run npx prisma generate'] : []),
   ]
   return {
     steps: calls.filter(isRunnable).map(withDirection),
     migrations: migrations.map(withDirection),
     sql,
+    spareSql: migrations.some(isRunnable) ? files.flatMap(inJournal) : [],
     notes,
   }
 }
@@ -239,4 +288,15 @@ function sqlIn({ files }: Sources): string[] {
     (file) => isAmong(basename(file, '.sql'), 'seed seeds seed_data seeds_data') && dirname(file) !== schema,
   )
   return schema === undefined ? [] : [schema, ...seeds.slice(0, 1)]
+}
+
+/** Drizzle applies only the files in its journal. Returns these if a folder has others too, and else the path itself. */
+function inJournal(path: string): string[] {
+  const entries = Object.values(settingsIn(join(path, 'meta/_journal.json')).entries ?? {})
+  const listed = entries.map((one) => `${String(fieldsOf(one).tag)}.sql`)
+  const present = namesIn(path).filter((name) => name.endsWith('.sql'))
+  const applied = listed.filter((name) => present.includes(name))
+  return applied.length === 0 || applied.length === present.length
+    ? [path]
+    : applied.map((name) => join(path, name))
 }

@@ -31,6 +31,10 @@ export interface Survey {
   readonly readyAt: number
   /** Whether a program has ended with an error, or has connected to another server. */
   readonly hasActed: boolean
+  /** Whether an SQL server has answered that a table does not exist. */
+  readonly lacksTable: boolean
+  /** The programs that have ended without an error. */
+  readonly finished: ReadonlySet<string>
   /** Whether a program has ended with an error. */
   readonly hasFailed: boolean
   /** The last line of each program that has written any. */
@@ -69,6 +73,9 @@ function portOfOtherProtocol({ id = '', up, n, data }: Partial<Opening>): string
   return mayBeHttp ? undefined : portOf({ id })
 }
 
+/** Matches the error for an unknown table in the protocols of PostgreSQL and MySQL. */
+const NO_TABLE = /C42P01\W|#42S02/
+
 /** The time that programs have to open their ports, ms. */
 const PATIENCE = seconds(60)
 /** The time that the visits may take in addition, ms. */
@@ -101,6 +108,7 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
   const calls = new Map<string, number>()
   const [notHttp, calledPorts] = [new Set<string | undefined>(), new Set<string | undefined>()]
   let [hasStarted, hasVisited] = [false, visit === undefined]
+  let lacksTable = false
   let visits: Promise<void> | undefined
   const visitAll = async (): Promise<void> => {
     do await new Promise((resolve) => void setTimeout(resolve, 1000))
@@ -136,6 +144,7 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
         if (from !== to && (body as { readonly data?: string }).data)
           calls.set(from, (calls.get(from) ?? 0) + 1)
         notHttp.add(portOfOtherProtocol(body as Partial<Opening>))
+        lacksTable ||= NO_TABLE.test((body as Partial<Opening>).data ?? '')
         calledPorts.add(portOf(body as Partial<Opening>))
         if (from !== to) callers.add(from)
         if (from === to || contacted.has(to)) return undefined
@@ -201,6 +210,8 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
     atLocalhost,
     readyAt,
     hasActed,
+    finished,
+    lacksTable,
     hasFailed: failures.size > 0,
     lastLines,
     complaints: new Map(

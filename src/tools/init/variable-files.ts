@@ -14,6 +14,15 @@ import {
 import { isFile, readText } from './files.js'
 import { PrivateValues } from './private-values.js'
 import type { Start } from './programs.js'
+import { type Listing, listOf } from './rules.js'
+
+export const FOLDERS_OF_VARIABLES: readonly Listing[] = [
+  {
+    name: 'folder-of-settings',
+    reason: 'A package without files of variables may have them in a folder.',
+    list: 'config configs env envs',
+  },
+]
 
 /** The variables of a program, as its files give them. Private values are masked. */
 export interface Given {
@@ -145,7 +154,10 @@ export class VariableFiles implements Environment {
 
   private filesIn(folder: string): string[] {
     if (this.chosen !== undefined) return [resolve(this.chosen)]
-    return [privateFileIn(folder), exampleIn(folder, this.hosts)].filter((file) => file !== undefined)
+    const found = ['.', ...listOf(FOLDERS_OF_VARIABLES).split(' ')]
+      .map((name) => join(folder, name))
+      .map((one) => [privateFileIn(one), exampleIn(one, this.hosts)].filter((file) => file !== undefined))
+    return found.find((files) => files.length > 0) ?? []
   }
 
   private merged(files: readonly string[]): Variables {

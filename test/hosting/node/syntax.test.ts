@@ -19,6 +19,8 @@ const others: Files = {
   'package.json': '{}',
   'data.json': '{ "a": 1 }',
   'add.mjs': 'export const add = (a, b) => a + b\nexport { add as "a + b" }',
+  'one.mjs': 'export var Object = 1',
+  'many.mjs': "export * from './add.mjs'\nexport function Object() { return 2 }\nexport const three = 3",
   'typed.ts': 'export const two: number = 2\nexport type Two = 2',
 }
 
@@ -37,6 +39,7 @@ const programs: Files = {
   'modifiers.mjs': `for (const text of ['Ab', 'AB']) console.log(/(?i:a)b/.test(text), /(?<x>A)|(?<x>B)/.exec(text).groups.x)`,
   'types.mts': `import { two, type Two } from './typed.ts'\nconsole.log(two satisfies number, import.meta.main)`,
   'requires.cjs': `console.log(require('./add.mjs')['a + b'](1, 2), process.mainModule === module)`,
+  'own-object.mjs': `import { Object } from './one.mjs'\nimport * as many from './many.mjs'\nconsole.log(Object, many.Object(), many.add(1, many.three))`,
   'meta.mjs': `console.log(import.meta.filename === import.meta.dirname + '/meta.mjs', process.mainModule)`,
   'detected-by-await.js': 'console.log(await Promise.resolve(1))',
   'detected-by-loop.js': 'for await (const one of [1]) console.log(one)',

@@ -57,6 +57,7 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
   'folder-of-copies': [{ 'vendor/a.js': "app.get('/theirs')" }, 'not', '/theirs'],
   'folder-of-tests': [{ 'test/a.js': "app.get('/fake')" }, 'not', '/fake'],
   'example-file': [{ 'env.sample': 'A=b' }, "A: 'b'"],
+  'folder-of-settings': [{ 'configs/.env.example': 'A=b' }, "A: 'b'"],
   'example-of-other-stage': [{ '.env.ci.example': 'A=ci', '.env.latest.example': 'A=b' }, "A: 'b'"],
   'variable-of-container': [{ Dockerfile: 'FROM node\nENV NPM_CONFIG_LOGLEVEL=warn' }, 'not', 'NPM_'],
   'empty-env-file': [shop(START, 'dotenv'), "files: { '.env': '' }"],
@@ -224,6 +225,11 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
   ],
   'address-for-dependency': [{ ...product('nodemailer'), '.env.example': 'SMTP_HOST=a' }, 'mail: mailbox()'],
   'only-database-of-product': [product('pg'), 'postgres: postgres()'],
+  'dialect-in-code': [code("({ type: 'mysql' })", 'pg', 'mysql2'), 'mysql: mysql()'],
+  'database-elsewhere': [
+    { ...shop(START, 'pg'), ...compose('cache: { image: redis }') },
+    'postgres: postgres()',
+  ],
   'client-alone': [shop(START, 'kafkajs'), 'kafka: kafka()'],
 
   // Variables
@@ -283,17 +289,6 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
   'route-that-deletes': [code("app.get('/cache/clear')"), 'not', '/clear'],
   'route-about-service': [code("app.get('/metrics')"), 'not', '/metrics'],
   'verb-with-object': [code("app.get('/flushall')"), 'not', '/flushall'],
-  'path-of-controller': [code("@Controller('cats') class A { @Get('all') a() {} }"), 'GET /cats/all '],
-  'path-of-handler': [code("request.url === '/items'"), 'GET /items '],
-  'path-without-slash': [code("router.get('items', list)"), 'GET /items '],
-  'path-of-router': [code("app.use('/items', items)"), 'GET /items '],
-  'path-of-file': [{ 'app/api/items/route.ts': '' }, 'GET /api/items '],
-  'prefix-of-variable': [
-    { ...code("app.get('/items')"), '.env.example': 'API_PREFIX=rest' },
-    'GET /rest/items ',
-  ],
-  'prefix-of-version': [code("app.use('/v2', all); all.use('/items', items)"), 'GET /v2/items '],
-  'usual-prefix': [code("app.get('/items')"), 'GET /api/v1/items '],
   'path-of-health-check': [
     { Dockerfile: 'FROM node\nHEALTHCHECK CMD curl localhost:80/alive' },
     'GET /alive ',

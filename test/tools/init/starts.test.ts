@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { InputError } from '../../../src/engine/input/index.js'
+import { PLACEHOLDER } from '../../../src/tools/init/env-files.js'
 import { afterFailedStep, withMissingVariables } from '../../../src/tools/init/repairs.js'
 import { folderWith, read, shop, START, written } from './written.js'
 
@@ -66,4 +67,77 @@ it('invents a value only for a variable that a failed program names, and only on
   expect(repaired.programs.shop.env).toEqual({ NODE_ENV: 'development', UI_URL: 'http://localhost:3000' })
   expect(repaired.notes).toContain('shop has failed without UI_URL, so `env` has invented values')
   expect(withMissingVariables(repaired, complaints)).toBeUndefined()
+})
+
+it.each([
+  [
+    '',
+    `"path": [ "STAGE" ], "message": "Invalid enum value. Expected 'local' | 'dev', received 'x'"`,
+    'local',
+  ],
+  ['', `STAGE: [ 'Invalid option: expected one of "dev"|"prod"' ]`, 'dev'],
+  ['', '"STAGE" must be one of [test, live]', 'test'],
+  ['', "STAGE: [ 'Invalid URL' ]", 'http://localhost:3000'],
+  ['', 'STAGE: Expected number, received nan', '10'],
+  ['', 'STAGE is wrong, OTHER must be a number', PLACEHOLDER],
+  ['short', 'env/STAGE must NOT have fewer than 34 characters', `${PLACEHOLDER}00`],
+  ['own', 'STAGE must be a number', 'own'],
+])('answers the complaint about STAGE=%s, %s', async (given, output, wanted) => {
+  let [project] = await read(
+    folderWith({ '.env.example': `STAGE=${given}`, 'server.js': 'process.env.STAGE' }),
+  )
+  for (let next; (next = withMissingVariables(project, new Map([['shop', output]])));) project = next
+  expect(project.programs.shop.env!.STAGE).toBe(wanted)
+})
+
+it('takes the SQL migrations if their script fails, and keeps the seed script', async () => {
+  const files = { 'a.js': '', 'b.js': '', 'migrations/1.sql': '' }
+  const [project] = await read(
+    folderWith({ ...shop({ ...START, migrate: 'node a.js', seed: 'node b.js' }, 'pg'), ...files }),
+  )
+  const { companions, programs } = afterFailedStep(
+    project,
+    new InputError('programs.shop.setUp[0]', 'failed'),
+  )!
+  expect([project.companions[0].text, companions[0].text]).toEqual([
+    'postgres()',
+    "postgres({ schema: 'migrations' })",
+  ])
+  expect(programs.shop.setUp).toMatchObject([{ file: expect.stringMatching(/b\.js$/) as string }])
+})
+
+it('takes only the migrations in the journal of Drizzle', async () => {
+  const text = await written({
+    ...shop(START, 'pg'),
+    ...Object.fromEntries(['0_b', '0_a', '1_c'].map((name) => [`drizzle/${name}.sql`, ''])),
+    'drizzle/meta/_journal.json': { entries: [{ tag: '0_b' }, { tag: '1_c' }] },
+  })
+  expect(text).toContain("schema: ['drizzle/0_b.sql', 'drizzle/1_c.sql']")
+  expect(text).toContain('has only those files of')
+})
+
+it.each([
+  [{}, "postgres({ schema: 'packages/db/migrations' })"],
+  [{ migrate: 'node up.js' }, "setUp: [{ file: 'packages/db/up.js', cwd: 'packages/db' }]"],
+])(
+  'finds the migrations of a workspace that the program depends on, with the scripts %j',
+  async (scripts, line) => {
+    const text = await written({
+      'package.json': { workspaces: ['packages/*'] },
+      'packages/api/package.json': { scripts: START, dependencies: { pg: '1', logic: '1' } },
+      'packages/api/server.js': '',
+      'packages/apart/package.json': { name: 'apart' },
+      'packages/apart/migrations/1.sql': '',
+      'packages/logic/package.json': { name: 'logic', dependencies: { db: '1' } },
+      'packages/db/package.json': { name: 'db', scripts },
+      'packages/db/up.js': '',
+      'packages/db/migrations/1.sql': '',
+    })
+    expect(text).toContain(line)
+  },
+)
+
+it('makes valid names of the name of a package', async () => {
+  const text = await written({ 'package.json': { name: 'My_Shop.API', scripts: START } })
+  expect(text).toContain("name: 'my-shop-api', servers: programs({ 'my_shop.api': {")
 })

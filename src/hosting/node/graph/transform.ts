@@ -128,9 +128,19 @@ function esm(unit: Unit, text: string): Transformed {
   const numbered = result.code.replace(MARKED, (call, number: string) =>
     call.replace(number, String(imports.push(all[Number(number)]) - 1)),
   )
-  const code = withImportVariable(numbered, true)
+  const code = withImportVariable(withGlobalObject(numbered), true)
   return { kind: 'esm', code, moved: result.moved, awaits: awaitsOutside(code), imports }
 }
+
+/** Matches `Object` in the code that swc adds for exports. */
+const OF_EXPORTS =
+  /\bObject(?=\.(?:defineProperty\((?:exports,|target,name,|to,k,)|getOwnPropertyDescriptor\(all,name\)|keys\(from\)|prototype\.hasOwnProperty\.call\(to,k\)))/g
+
+/** Lets that code use the global if the module declares its own `Object`, as those of TypeBox do. */
+const withGlobalObject = (code: string): string =>
+  /\b(?:var|let|const|function|class)\s+Object\b/.test(code)
+    ? code.replace(OF_EXPORTS, 'globalThis.Object')
+    : code
 
 function refuseAssert(file: string, source: string, offset: number): void {
   if (ACCEPTS_ASSERT || !/^[ \t]*assert\s*\{/.test(source.slice(offset, offset + 80))) return

@@ -22,6 +22,8 @@ import {
   WebCalls,
   withMailHosts,
   withMissingVariables,
+  withOtherStart,
+  withSqlInstead,
 } from '../../init/index.js'
 import { isInputError } from '../bad-input.js'
 import { Exit } from '../exit-code.js'
@@ -47,7 +49,11 @@ export interface InitArguments {
 }
 
 /** A scenario before it is written. */
-interface Draft extends System, Visits {}
+interface Draft extends System, Visits {
+  readonly lacksTable?: boolean
+  /** Whether its visitors have only requests that are refused without a login. */
+  readonly needsLogin?: boolean
+}
 
 /** Writes a scenario for the project in the working directory, and runs its smoke test. */
 export async function init(given: readonly string[], options: InitArguments): Promise<Exit> {
@@ -63,7 +69,9 @@ export async function init(given: readonly string[], options: InitArguments): Pr
   if (out !== undefined) checkOut(out)
   const file = out ?? fileFor(project.name, text)
   writeWhole(file, text)
-  const added = draft.companions.filter(({ name }) => !project.companions.some((one) => one.name === name))
+  const added = draft.companions.filter(
+    ({ name, text }) => !project.companions.some((one) => one.name === name && one.text === text),
+  )
   show([
     ...serverLines(added),
     `${label('scenario')}${file}`,
@@ -197,8 +205,15 @@ async function tried(project: Project, trial?: Trial | null): Promise<Draft> {
       ? { ...guessedVisits(project), ...issuer.end(project) }
       : tried(shorter, trial)
   }
-  const changed = withMissingVariables(project, found.complaints) ?? withForwards(project, found)
+  const changed =
+    withMissingVariables(project, found.complaints) ??
+    withOtherStart(project, found) ??
+    withForwards(project, found)
   if (changed !== undefined) return tried(changed, trial)
+  if (found.lacksTable && project.withSql !== undefined) {
+    const other = await tried(withSqlInstead(project), trial)
+    return other.lacksTable === false ? other : tried({ ...project, withSql: undefined }, trial)
+  }
   if (issuer.isInVain) return tried(trial!.before, null)
   const withIssuer = trial === undefined ? issuer.begin(project) : undefined
   if (withIssuer !== undefined) return tried(...withIssuer)
@@ -213,7 +228,13 @@ function draftOf(project: Project, found: Survey, finder: RequestFinder): Draft 
   const successful = [...finder.found.values()].flat()
   const roots = [...ports].flatMap(([name, at]) => at.map((port) => ({ url: `http://${name}:${port}/` })))
   // Without a success, a failing request lets the smoke test show the cause.
-  const choices = [successful, finder.failing, roots, isDown ? guessedVisits(project).requests : []]
+  const choices = [
+    successful,
+    finder.refused,
+    finder.failing,
+    roots,
+    isDown ? guessedVisits(project).requests : [],
+  ]
   const requests = choices.find((some) => some.length > 0) ?? []
   const unset = [...project.hints].flatMap(([name, { unset: names }]) =>
     (hasFailed || finder.failing.length > 0) && names.length > 0
@@ -233,6 +254,8 @@ function draftOf(project: Project, found: Survey, finder: RequestFinder): Draft 
   return {
     ...project,
     requests,
+    lacksTable: found.lacksTable,
+    needsLogin: requests === finder.refused,
     atLocalhost: atLocalhost || hasFailed,
     duration: DURATION + Math.floor(readyAt / 1000),
     notes,
@@ -261,7 +284,7 @@ function withForwards(project: Project, { allPorts }: Survey): Project | undefin
 
 async function smokeTest(
   file: string,
-  { programs }: System,
+  { programs, needsLogin = false }: Draft,
 ): Promise<{ lines: string[]; json: object; exit: Exit }> {
   const lacksStep = Object.values(programs).some(({ setUp }) =>
     setUp?.some(({ isDisabled, isOptional }) => isDisabled && !isOptional),
@@ -270,15 +293,19 @@ async function smokeTest(
   const result = (await keepSmokeTest(job))!
   const next = `npx seedbed run ${quoted(file)}`
   const isPass = result.verdict === 'pass'
+  const races = `${label('races')}npx seedbed races ${quoted(file)}`
+  const isLocked = needsLogin && result.verdict === 'undecided'
   const verdict =
     isPass && lacksStep
       ? `${colour.yellow('works in part')}: a set-up step has failed · edit ${file}, then: ${next}`
       : isPass
-        ? `${colour.green('works')} without faults\n${label('faults')}${next}\n${label('races')}npx seedbed races ${quoted(file)}`
-        : `${colour.red('does not work yet')} · edit ${file}, then: ${next}`
+        ? `${colour.green('works')} without faults\n${label('faults')}${next}\n${races}`
+        : isLocked
+          ? `${colour.yellow('starts')}, but visitors need a login\n${label('faults')}edit ${file}, then: ${next}\n${races}`
+          : `${colour.red('does not work yet')} · edit ${file}, then: ${next}`
   const lines = [
     ...trafficLines(result.traffic, smokeWarnings(result)),
-    ...(isPass ? [] : ['', ...smokeFailureLines(result)]),
+    ...(isPass || isLocked ? [] : ['', ...smokeFailureLines(result)]),
     '',
     `${colour.bold(job.scenario.name)} · ${verdict}`,
   ]

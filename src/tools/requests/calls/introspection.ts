@@ -24,7 +24,7 @@ const INTROSPECTION = `query IntrospectionQuery { __schema { queryType { name } 
  * @param schemaAt - looks for the schema in the program, if introspection is refused
  */
 export async function endpointsAmong(
-  session: Session,
+  session: Pick<Session, 'send'>,
   origin: string,
   paths: readonly string[],
   schemaAt: (path: string) => Promise<SchemaCalls | undefined>,

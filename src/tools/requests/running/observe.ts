@@ -30,7 +30,7 @@ const METHODS = ['POST', 'GET', 'PUT', 'PATCH', 'DELETE']
  * @param named - more URLs at which GraphQL is tried
  */
 export async function observe(
-  session: Session,
+  session: Pick<Session, 'origins' | 'send'>,
   inspect: Inspect | undefined,
   options: RequestOptions,
   files: readonly string[],
