@@ -15,6 +15,7 @@ import { projectOf } from './graph/packages.js'
 import { nodeName } from './graph/resolve.js'
 import { begin, Idleness, type Incarnation } from './incarnation.js'
 import { graphFor } from './native/add-ons.js'
+import { variablesOfNext } from './next-start.js'
 import { OwnBuiltIns } from './own-built-ins.js'
 import { modulesOfNode, OwnGlobals } from './own-globals.js'
 import { consoleOf, processOf } from './process.js'
@@ -138,7 +139,8 @@ class NodeRuntime implements Runtime, Incarnation {
   }
 
   start(): unknown {
-    const { file, main, preload = [] } = this.options
+    const { file, main, preload = [], args = [] } = this.options
+    Object.assign(this.process.env, variablesOfNext(file ?? '', args, this.cwd ?? '.'))
     this.loop.wake('timers')
     for (const one of preload) this.graph.preload(one)
     const exports = file === undefined ? main?.() : this.graph.start(path.resolve(file))

@@ -290,18 +290,14 @@ function missingForNext(name: string, folder: string): string[] {
     folder,
     ['js', 'mjs', 'ts'].map((ending) => `next.config.${ending}`),
   )
+  const isBuilt = isFile(join(folder, '.next/BUILD_ID'))
+  // With next.config.ts, `next start` takes its configuration from any build.
+  if (isBuilt && config?.endsWith('.ts')) return []
   if (
     [config, firstFile(folder, ['Dockerfile'])].some((file) => file && /\bstandalone\b/.test(readText(file)))
   )
     return [
       `${name} needs its standalone build: run npx next build with output: 'standalone', and init again`,
     ]
-  return [
-    ...(isFile(join(folder, '.next/BUILD_ID')) ? [] : [`${name} needs a build: run npx next build`]),
-    ...(config?.endsWith('.ts')
-      ? [
-          "Next.js compiles next.config.ts with native code: convert it to next.config.mjs, or build with output: 'standalone'",
-        ]
-      : []),
-  ]
+  return isBuilt ? [] : [`${name} needs a build: run npx next build`]
 }

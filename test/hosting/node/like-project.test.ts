@@ -161,3 +161,21 @@ it('joins an error that a program has printed with one word in each line', () =>
     '  - APP_KEY',
   ])
 })
+
+it.each([
+  ['next.config.ts', '{"basePath":"/shop"}'],
+  ['next.config.mjs', 'undefined'],
+])('gives `next start` with %s this configuration of the build: %s', async (config, expected) => {
+  const file = 'node_modules/next/dist/bin/next'
+  const cwd = project({
+    [file]: 'throw new Error(`found ${process.env.__NEXT_PRIVATE_STANDALONE_CONFIG}`)',
+    [config]: '',
+    '.next/required-server-files.json': '{ "config": { "basePath": "/shop" } }',
+  })
+  const servers = programs({ web: { file: join(cwd, file), args: ['start'], cwd } })
+  const { violations } = await run(scenario({ name: 'next', servers, duration: 10, checks: [] }), {
+    seed: 1,
+    quiet: true,
+  })
+  expect(violations[0].message).toContain(`found ${expected}`)
+})
