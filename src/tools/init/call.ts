@@ -24,6 +24,10 @@ export interface Call extends Shell {
   readonly file: string | undefined
   readonly args: readonly string[]
   readonly preload: readonly string[]
+  /** Whether this command of a tool runs in a simulation, unlike its others. */
+  readonly isSimulated?: boolean
+  /** The parts of its lines that give no call, such as a build or an alternative after `||`. */
+  readonly dropped?: readonly string[]
 }
 
 /** One command of a line. */

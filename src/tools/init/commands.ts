@@ -128,26 +128,36 @@ export const COMMANDS: readonly (Listing & { readonly calls: (command: Command) 
 ]
 
 const DEEPEST = 12
+/** Commands that only print, wait or belong to the syntax of a shell. Nothing is lost without them. */
+const SILENT =
+  'echo printf set sleep true exit wait* ./wait* nc pg_isready if then else fi while until do done [ [['
 
 /** Returns the programs that a line of a shell would start, in order. Nothing is run. */
 export function callsOf(command: string, start: Shell): Call[] {
   if (start.scripts.length > DEEPEST) return []
   let shell = start
   const calls: Call[] = []
-  for (const words of command.split('\n').flatMap((line) => commandsIn(line, start))) {
-    if (words[0] === 'cd') {
+  const dropped: string[] = []
+  for (const { words, isAlternative } of command.split('\n').flatMap((line) => commandsIn(line, start))) {
+    const text = isAmong(words[0], SILENT) || words[0].includes('=') ? [] : [words.join(' ')]
+    if (isAlternative) dropped.push(...text)
+    else if (words[0] === 'cd') {
       const folder = resolve(shell.folder, words[1] ?? '.')
       if (isFolder(folder) && !words[1]?.startsWith('/')) shell = { ...shell, folder }
     } else if (isAmong(words[0].toLowerCase(), 'export set'))
       shell = withAssignments(words.slice(1), shell)[1]
-    else calls.push(...follow(words, shell))
+    else {
+      const own = follow(words, shell)
+      calls.push(...own)
+      if (own.length === 0) dropped.push(...text)
+    }
   }
-  return calls
+  return calls.map((call) => ({ ...call, dropped: [...dropped, ...(call.dropped ?? [])] }))
 }
 
-/** Splits a line into the words of its commands. Alternatives after `||`, pipes and redirections are left out. */
-function commandsIn(line: string, { env, outer }: Shell): string[][] {
-  const commands: string[][] = [[]]
+/** Splits a line into the words of its commands. Pipes and redirections are left out. */
+function commandsIn(line: string, { env, outer }: Shell): { words: string[]; isAlternative: boolean }[] {
+  const commands = [{ words: [] as string[], isAlternative: false }]
   let isSkipped = false
   let parts: ReturnType<typeof parse> = []
   try {
@@ -163,13 +173,14 @@ function commandsIn(line: string, { env, outer }: Shell): string[][] {
   for (const part of parts) {
     const word = typeof part === 'string' ? part : 'pattern' in part ? part.pattern : undefined
     if (word !== undefined) {
-      if (!isSkipped) commands.at(-1)!.push(word)
+      if (!isSkipped) commands.at(-1)!.words.push(word)
     } else {
-      isSkipped = !(typeof part === 'object' && 'op' in part && ['&&', ';', '&'].includes(part.op))
-      commands.push([])
+      const operator = typeof part === 'object' && 'op' in part ? part.op : ''
+      isSkipped = !['&&', ';', '&', '||'].includes(operator)
+      commands.push({ words: [], isAlternative: operator === '||' })
     }
   }
-  return commands.filter((words) => words.length > 0)
+  return commands.filter(({ words }) => words.length > 0)
 }
 
 /** Moves the assignments at the beginning of a command into its surroundings. */

@@ -129,7 +129,7 @@ export async function projectIn(
     const unshared = before.filter(
       ({ text }) => !all.slice(0, i).some((other) => other.before.some((one) => one.text === text)),
     )
-    const ofSteps = [...(preparation?.notes ?? leftOut(unshared)), ...leftOut(program.after ?? [])]
+    const ofSteps = [...(preparation?.notes ?? leftOut(unshared)), ...leftOut(othersOf(program))]
     notes.push(...ofSteps.map((note) => privates.hidden(note, used)))
     if (preparation !== undefined) preparations.push(preparation)
     const env = environmentOf(program, all, { kinds, servers })
@@ -225,6 +225,12 @@ export async function projectIn(
     ),
   }
 }
+
+/** Returns the parts of a program's line that are neither before it nor the program. */
+const othersOf = ({ call, after = [] }: Program): Pick<Call, 'text'>[] => [
+  ...(call.dropped ?? []).map((text) => ({ text })),
+  ...after,
+]
 
 /** @param hide - replaces private values by references */
 const commandOf = ({ file, args, preload }: Call, hide: (text: string) => string): Step => ({

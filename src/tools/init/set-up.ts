@@ -17,7 +17,7 @@ import { isDatabase, isSql, type Kind } from './kinds.js'
 import { decided, type Decision, hasWord, isAmong, type Listing, listOf, wordsIn } from './rules.js'
 import type { Found } from './servers.js'
 import { isNative, isOtherWork, isRunnable, isStep, MIGRATES, OTHER_WORK, says, SEEDS } from './steps.js'
-import { type Folder, UNSCRIPTED_SEEDS, USUAL_COMMANDS, usualCalls } from './usual-steps.js'
+import { type Folder, PUSHES, UNSCRIPTED_SEEDS, USUAL_COMMANDS, usualCalls } from './usual-steps.js'
 
 /** How the database of a program gets its tables and its first rows. */
 export interface Preparation {
@@ -177,37 +177,55 @@ function preparationOf(site: Site, before: readonly Call[]): Preparation {
       notes: leftOut(before.filter((call) => !steps.includes(call))),
     }
   }
-  const migrations =
-    [stated, scripted(site, MIGRATES), usualCalls(site, USUAL_COMMANDS)].find((calls) => calls.length > 0) ??
-    []
+  const files = sqlIn(sources)
+  const applied = servers.some(({ kind }) => isSql(kind)) ? files.flatMap(inJournal) : []
+  const migrations = migrationsOf(site, stated, files.length > 0, applied.length > 0)
   const seeds = given.some((call) => says(call, SEEDS)) ? [] : seedsOf(site)
-  const calls = [...(migrations === stated ? [] : migrations), ...given, ...seeds].filter(
+  const ordered =
+    migrations === stated ? given : [...migrations, ...given.filter((one) => !stated.includes(one))]
+  const calls = [...ordered, ...seeds].filter(
     (call, i, all) => all.findIndex(({ text }) => text === call.text) === i,
   )
   const isMigrated = migrations.some(isRunnable) || migratesItself(sources)
-  const files = servers.some(({ kind }) => isSql(kind)) ? sqlIn(sources) : []
-  const sql = isMigrated ? [] : files.flatMap(inJournal)
+  const sql = isMigrated ? [] : applied
   const notes = [
     ...leftOut(before.filter((call) => !given.includes(call))),
     ...unusable(site, calls, isMigrated || sql.length > 0),
-    ...(isMigrated ? [] : files.filter((one) => !sql.includes(one))).map(
-      (folder) => `\`schema\` has only those files of ${nameOf(folder)} that its meta/_journal.json lists`,
-    ),
+    ...files
+      .filter((one) => sql.length > 0 && !sql.includes(one))
+      .map(
+        (folder) => `\`schema\` has only those files of ${nameOf(folder)} that its meta/_journal.json lists`,
+      ),
     ...(lacksPrismaClient(site) ? ['the Prisma client may be missing: run npx prisma generate'] : []),
   ]
   return {
     steps: calls.filter(isRunnable).map(withDirection),
     migrations: migrations.map(withDirection),
     sql,
-    spareSql: migrations.some(isRunnable) ? files.flatMap(inJournal) : [],
+    spareSql: migrations.some(isRunnable) ? applied : [],
     notes,
   }
+}
+
+/**
+ * Returns the commands that create the tables.
+ *
+ * @param hasSql - whether the package has SQL migrations
+ * @param isSchema - whether a server can take them as its `schema`
+ */
+function migrationsOf(site: Site, stated: Call[], hasSql: boolean, isSchema: boolean): Call[] {
+  const found =
+    [stated, scripted(site, MIGRATES), usualCalls(site, USUAL_COMMANDS)].find((calls) => calls.length > 0) ??
+    []
+  if (hasSql && (isSchema || found.some(isRunnable) || migratesItself(site.sources))) return found
+  const pushes = decided(PUSHES, site) ?? []
+  return pushes.length > 0 ? pushes : found
 }
 
 const runsBeside = ({ scripts }: Call): boolean => scripts.some((name) => isAmong(name, 'concurrently run-p'))
 
 /** Returns the notes about commands of a program's line that the scenario lacks. */
-export const leftOut = (calls: readonly Call[]): string[] =>
+export const leftOut = (calls: readonly Pick<Call, 'text'>[]): string[] =>
   calls.map(({ text }) => `"${text}" is left out of the command that starts the program`)
 
 function seedsOf(site: Site): Call[] {
@@ -217,11 +235,6 @@ function seedsOf(site: Site): Call[] {
 
 /** The commands that write the SQL for a schema in code. */
 export const WITHOUT_MIGRATIONS: readonly Decision<Site, string>[] = [
-  {
-    name: 'drizzle-without-migrations',
-    reason: 'Projects that use `drizzle-kit push` commit no SQL.',
-    decide: ({ own }) => (own.installed.includes('drizzle-kit') ? 'npx drizzle-kit generate' : undefined),
-  },
   {
     name: 'prisma-without-migrations',
     reason: 'Projects that use `prisma db push` commit no SQL. Version 7 has renamed the option.',

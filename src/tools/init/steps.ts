@@ -83,7 +83,7 @@ export const isNative = ({ text }: Call): boolean =>
   ) || text.startsWith('migrate -')
 
 export const isRunnable = (call: Call): boolean =>
-  call.file !== undefined && !isNative(call) && !isNoService(call)
+  call.file !== undefined && (call.isSimulated ?? !isNative(call)) && !isNoService(call)
 
 /** Options and paths may contain any word. */
 export const isOtherWork = (argument: string): boolean =>

@@ -114,6 +114,22 @@ export const usualCalls = ({ own, sources, shell }: Folder, commands: readonly U
 
 const some = (calls: Call[]): Call[] | undefined => (calls.length > 0 ? calls : undefined)
 
+/** The commands that create the tables of a schema in code, for a package without SQL migrations. */
+export const PUSHES: readonly Decision<Folder, Call[]>[] = [
+  {
+    name: 'drizzle-without-migrations',
+    reason: 'Projects that use `drizzle-kit push` commit no SQL.',
+    decide({ own, sources: { files }, shell }) {
+      const config = files.find((file) => /[\\/]drizzle\.config\.([cm]?[jt]s|json)$/.test(file))
+      if (config === undefined || !own.installed.includes('drizzle-kit')) return undefined
+      const words = ['drizzle-kit', 'push', '--force', '--config', relative(own.folder, config)]
+      return callsOf(quote(words), shell).flatMap((call) =>
+        call.file === undefined ? [] : { ...call, isSimulated: true },
+      )
+    },
+  },
+]
+
 /** The seed scripts of a package in whose scripts there is none. */
 export const UNSCRIPTED_SEEDS: readonly Decision<Folder, Call[]>[] = [
   {

@@ -179,3 +179,13 @@ it.each([
   })
   expect(violations[0].message).toContain(`found ${expected}`)
 })
+
+it('lets drizzle-kit load a schema in TypeScript through its hook for esbuild', async () => {
+  const exported = await exportsOf({
+    'main.cjs': `require('drizzle-kit'); exports.table = require('./schema.ts').table`,
+    'schema.ts': '',
+    'node_modules/drizzle-kit/index.js': `require.extensions['.ts'] = (module, file) =>
+      module._compile(require('esbuild').transformSync("export const table: string = 'users'").code, file)`,
+  })
+  expect(exported).toEqual({ table: 'users' })
+})

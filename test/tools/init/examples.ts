@@ -182,8 +182,8 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
   'seed-of-tool': [{ ...scripts({}, 'knex'), 'db/seeds/index.js': '' }, "args: ['seed:run']"],
   'seed-file': [{ ...scripts({}), 'prisma/seed.ts': '' }, "setUp: ['prisma/seed.ts']"],
   'drizzle-without-migrations': [
-    scripts({ 'db:push': 'drizzle-kit push' }, 'drizzle-kit'),
-    'npx drizzle-kit generate',
+    { ...scripts({ migrate: 'node a.js' }, 'drizzle-kit'), 'drizzle.config.ts': '' },
+    "setUp: [ { file: 'node_modules/drizzle-kit/cli.js', args: ['push', '--force', '--config', 'drizzle.config.ts'] } ]",
   ],
   'prisma-without-migrations': [
     { ...scripts({}), 'prisma/schema.prisma': 'provider = "postgresql"' },

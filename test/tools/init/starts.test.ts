@@ -12,6 +12,12 @@ it('runs the commands before a product as steps, and notes each one that it leav
   expect(text).toMatch(/"vault login" is left out.*"serve public" is left out/)
 })
 
+it('notes builds and alternatives, but no command that only prints or waits', async () => {
+  const start = 'echo hello && sleep 1 && npm run build && npm run go || node other.js || exit 1'
+  const text = await written(shop({ start, build: 'tsc', go: 'cp -r a b && node server.js | pino-pretty' }))
+  expect(text.match(/(?<=Note: )"[^"]*"/g)).toEqual(['"npm run build"', '"node other.js"', '"cp -r a b"'])
+})
+
 it('takes no program that runs beside another one for a step', async () => {
   const text = await written({
     ...shop({ start: 'concurrently "node jobs.js" "node server.js"' }),

@@ -30,6 +30,12 @@ const finders = new Map<string, (binding: () => object) => unknown>([
   ['node-pre-gyp', preGyp],
 ])
 
+/** drizzle-kit loads a schema through esbuild, which is a native program. The simulation compiles TypeScript itself, so the code passes unchanged. */
+const esbuildOfLoader = (): object => ({
+  version: '0.25.0',
+  transformSync: (code: string) => ({ code, map: '{"version":3,"sources":[],"mappings":""}', warnings: [] }),
+})
+
 interface ModuleClass {
   readonly _cache: Record<string, { readonly loaded: boolean } | undefined>
   _load: (id: string, parent?: { readonly filename?: string }, isMain?: boolean) => unknown
@@ -73,6 +79,12 @@ export function graphFor(
         ...(load.call(this, id, parent, isMain) as object),
         realImport: importerOf(graph, parent.filename),
       }
+    if (
+      id === 'esbuild' &&
+      packageOf(parent?.filename ?? '') === 'drizzle-kit' &&
+      !Object.hasOwn(replaced, id)
+    )
+      return esbuildOfLoader()
     const finder = finders.get(id)
     const isNative = (finder !== undefined || id.endsWith('.node')) && !Object.hasOwn(replaced, id)
     const make = isNative ? bindings.get(packageOf(parent?.filename ?? '')) : undefined
