@@ -40,7 +40,12 @@ const NAMES: readonly (readonly [RegExp, string])[] = [
 ]
 
 /** Searches a copy of a service, in a folder without documents from which its packages are found. */
-function search(file: string, names: typeof NAMES, options: RacesOptions = {}): Promise<RacesResult> {
+function search(
+  file: string,
+  names: typeof NAMES,
+  options: RacesOptions = {},
+  files: Readonly<Record<string, string>> = {},
+): Promise<RacesResult> {
   const build = fileURLToPath(new URL('../../../build/', import.meta.url))
   mkdirSync(build, { recursive: true })
   const folder = mkdtempSync(join(build, 'stack-'))
@@ -52,6 +57,7 @@ function search(file: string, names: typeof NAMES, options: RacesOptions = {}): 
       names.reduce((all, [word, name]) => all.replace(word, name), text),
     )
   }
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
   const servers = programs({ api: join(folder, file), cache: redis() })
   const service = scenario({ name: 'shop', servers, duration: 1000, checks: [] })
   return findRaces(service, { folder, interrupt: false, pairs: 0, ...options })
@@ -62,6 +68,7 @@ const reached = ({ routes }: RacesResult): number => routes.filter(({ state }) =
 describe.each([
   ['express.cjs', 'POST /v2/orders'],
   ['fastify.cjs', 'POST /v2/orders'],
+  ['koa.cjs', 'POST /v2/orders'],
   ['hono.cjs', 'POST /v2/orders'],
   ['nest.cjs', 'POST /v2/orders'],
   ['trpc.mjs', 'mutation orders.create'],
@@ -77,5 +84,60 @@ describe.each([
   test('with meaningless names', async () => {
     const result = await search(file, NAMES, { only: ['nothing'] })
     expect([reached(result), result.routes.length]).toEqual([7, 7])
+  })
+})
+
+describe('all routes are reached', { timeout: 120_000 }, () => {
+  const nothing = { only: ['nothing'] }
+  const expectAll = (result: RacesResult): void =>
+    expect([reached(result), result.routes.length]).toEqual([7, 7])
+
+  test('in the routers and apps that Express 4 mounts', async () => {
+    const handled = '(req, res, next) => handle(req).then((body) => res.json(body), next)'
+    const changes: typeof NAMES = [
+      [/'express'/, "'express-4'"],
+      [/async \(req, res\) => res.json\(await handle\(req\)\)/, handled],
+      [/\.then\(next\)/, '.then(next, next)'],
+      [
+        /async \(req, res\) => \{([^]*?)\n {2}\}/g,
+        'async (req, res, next) => { try {$1 } catch (error) { next(error) } }',
+      ],
+    ]
+    expectAll(await search('express.cjs', changes, nothing))
+  })
+
+  test('in tRPC 10', async () => {
+    const changes: typeof NAMES = [
+      [/@trpc\/server/g, 'trpc-10'],
+      [/orders: (\{[^]*?\n {2}\})/, 'orders: t.router($1)'],
+      [/basePath: '.*?', /, ''],
+    ]
+    expectAll(await search('trpc.mjs', changes, nothing))
+  })
+
+  test('with an OpenAPI document whose bodies have no fields', async () => {
+    const post = { requestBody: { content: { 'application/json': { schema: { type: 'object' } } } } }
+    const paths = Object.fromEntries(
+      ['/register', '/login', '/products', '/orders'].map((path) => [path, { post }]),
+    )
+    const document = JSON.stringify({ openapi: '3.0.0', servers: [{ url: '/v2' }], paths })
+    const result = await search('express.cjs', [], nothing, { 'openapi.json': document })
+    expectAll(result)
+    expect(result.routes.map(({ route }) => route)).toContain('POST /products')
+  })
+
+  test('at the URL of a GraphQL endpoint', async () => {
+    expectAll(await search('graphql.cjs', [], { ...nothing, requests: 'http://api:3000/v2' }))
+  })
+
+  test('with a GraphQL file, if the program neither tells nor keeps its schema', async () => {
+    const source = readFileSync(new URL('programs/stacks/graphql.cjs', import.meta.url), 'utf8')
+    const changes: typeof NAMES = [
+      [/const schema = (?=buildSchema)/, 'const build = () => '],
+      [/(?=const document =)/, 'const schema = build();'],
+    ]
+    const without = await search('graphql.cjs', changes, nothing)
+    expect(without.routes).toMatchObject([{ reason: expect.stringContaining('schema is unknown') as string }])
+    expectAll(await search('graphql.cjs', changes, nothing, { 'schema.graphql': source.split('`')[1] }))
   })
 })
