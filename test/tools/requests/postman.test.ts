@@ -64,6 +64,11 @@ describe('a request', () => {
     expect(await sentFor(request, { empty: '' })).toMatchObject({ path, headers: { authorization } })
   })
 
+  it('takes the type of its credentials in any case', async () => {
+    const { headers } = await sentFor({ auth: { type: ' Bearer', bearer: { token: 'a' } } })
+    expect(headers.authorization).toBe('Bearer a')
+  })
+
   it('escapes values in an operation of GraphQL', async () => {
     const body = { mode: 'graphql', graphql: { query: 'mutation { a(x: {{x}}) }', variables: '{"n":{{n}}}' } }
     const sent = await sentFor({ body }, { x: '"b"', n: 1 })

@@ -190,7 +190,7 @@ function tokenOf(
  * @param hasHeader - whether the request has an `Authorization`, which stays if there is no token
  */
 function credentialsOf(auth: Fields, hasHeader: boolean, unsupported: Set<string>): Credentials {
-  const type = textIn(auth.type)
+  const type = textIn(auth.type).trim().toLowerCase()
   // Version 2.1 has a list, and 2.0 an object.
   const settings = Array.isArray(auth[type]) ? Object.fromEntries(pairsIn(auth[type])) : fieldsOf(auth[type])
   const { username, password, key, value } = settings

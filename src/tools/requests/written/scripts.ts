@@ -4,7 +4,7 @@ import type { HttpAnswer, HttpRequest } from '../source.js'
 import { builtIns, type Callable, isUnknown, pure, UNKNOWN } from './built-ins.js'
 import { Evaluation, type Program } from './expressions.js'
 
-/** What a script can read and change. */
+/** The variables, headers and answer to which a script has access. */
 export interface Surroundings {
   get(name: string): unknown
   /** @param value - may be unknown */
