@@ -107,6 +107,8 @@ export interface ServerState {
   readonly inCore: boolean
   /** Whether its process reports that it is the leader, with the value `leader` in its field `role`. */
   readonly leads: boolean
+  /** Set if the fault `remove` has taken it away. */
+  readonly isRemoved?: true
   /** The reason why it is down: the fault that crashed it, or the error that ended its process. */
   readonly stopped?: string
   /** The time at which it went down, ms. */

@@ -93,8 +93,13 @@ function describe(recovery: Recovery, waiting: readonly RecoveryRequest[], withi
   const refused = waiting.every(
     ({ operation }) => operation?.output !== undefined && operation.outcome !== undefined,
   )
+  const removed = servers.filter(({ isRemoved }) => isRemoved).map(({ id }) => id)
+  const when =
+    removed.length > 0
+      ? `as long as ${list(removed)} was away, for ${within} ms after`
+      : `within ${within} ms after the faults had ended at`
   return [
-    `${clients} ${refused ? 'got nothing but errors' : 'got nothing done'} within ${within} ms after the faults had ended at ${from} ms` +
+    `${clients} ${refused ? 'got nothing but errors' : 'got nothing done'} ${when} ${from} ms` +
       (running.length === 0 ? '' : `, though ${list(running)} ${able}`),
     ...stopped.map(({ id, stopped, since }) => `${id} had stopped at ${since} ms: ${stopped}`),
     ...(leaders.length === 0 ? [] : [`${list(leaders)} led`]),

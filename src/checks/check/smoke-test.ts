@@ -78,6 +78,8 @@ export const PROGRAM_RECORD = 'seedbed/program'
 export interface ProgramRecord {
   /** Whether it runs a file of the user, unlike a stub or a client. */
   readonly isFile: boolean
+  /** The long delays of its timers, ms. */
+  readonly delays: ReadonlySet<number>
   /** Whether its options allow it to end with an error. */
   readonly mayFail: boolean
   /** The ports at which it has listened. */

@@ -17,6 +17,8 @@ export interface FaultModel {
    * `mostDown` does not strike. Default: a server is up as soon as it has restarted.
    */
   readonly isRecovering?: (process: any) => boolean
+  /** Whether some seeds have an incident in place of the faults of a nemesis. Copies of a model lack it. @internal */
+  readonly hasIncidents?: boolean
 }
 
 /**

@@ -116,6 +116,11 @@ export class Injector {
     return this.site.lost
   }
 
+  /** The lost nodes without which the others must recover. @internal */
+  get removed(): readonly string[] {
+    return [...(this.site.removed ?? [])]
+  }
+
   /** Returns how often each fault was injected, and how often it had an effect. */
   counts(): FaultCounts {
     const counts: Record<string, { injected: number; effective: number; notApplied?: number }> = {}

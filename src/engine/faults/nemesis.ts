@@ -24,6 +24,8 @@ export interface Nemesis {
   readonly mostDown?: number
   /** Whether it leaves the servers that recovery needs. Otherwise it leaves only a majority. @internal */
   readonly keepsQuorum?: boolean
+  /** Whether it is a `nemesis()` without options, alone. Only then may incidents replace its faults. @internal */
+  readonly isPlain?: boolean
   /** The nemeses in it whose faults a strategy may draw during the run instead. @internal */
   readonly open?: readonly OpenNemesis[]
 }
@@ -158,6 +160,7 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
     [...drawBuiltIn(site), ...drawCustom(options, site)].sort((a, b) => a.at - b.at)
   return Object.assign(draw, {
     mixes: true,
+    isPlain: Object.keys(options).length === 0,
     keepsQuorum,
     ...((options.most ?? Infinity) > DEFAULT_MOST && { open: [open] }),
     ...(choosesNodes && { choosesNodes }),

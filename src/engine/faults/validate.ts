@@ -87,6 +87,7 @@ function isObject(value: unknown): value is object {
 
 function* nodesIn(fault: Fault): Iterable<[path: string, id: string]> {
   if ('node' in fault) yield ['node', fault.node]
+  if ('client' in fault && fault.client !== undefined) yield ['client', fault.client]
   if ('groups' in fault) {
     for (const [i, group] of fault.groups.entries())
       for (const [j, id] of group.entries()) yield [`groups[${i}][${j}]`, id]

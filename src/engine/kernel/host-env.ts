@@ -44,6 +44,14 @@ export interface NodeDefaults {
   readonly bufferPoolSize?: number
 }
 
+/** Lets faults act on the open connections of a machine. Each method returns the number that it has affected. @internal */
+export interface ConnectionFaults {
+  /** Closes those that it has accepted and on which it owes no answer. */
+  closeIdle(client: NodeId | undefined): number
+  /** Lets those to a server lose all segments from now on: the nth, or all. */
+  silence(server: NodeId, nth: number | undefined): number
+}
+
 /** Callbacks for the host of a program. @public */
 export interface HostHooks {
   /** The defaults of Node with which the program has started. @internal */
@@ -80,6 +88,8 @@ export interface HostHooks {
   killed?(): ExitOptions['whileDown']
   /** Called when a fault resets all connections. Returns their number. */
   resetConnections?(): number
+  /** @internal */
+  readonly connectionFaults?: ConnectionFaults | undefined
   /** Called when the program has an uncaught error or an unhandled rejection. Without this hook, that violates `no-uncaught-errors`. */
   uncaught?(
     error: unknown,

@@ -13,7 +13,14 @@ export { isCallMessage } from './calls.js'
 export { CRASH_SIGNAL } from './host-env.js'
 export { hosting, isHosting } from './process.js'
 export { queued, type TurnTaken } from './env.js'
-export type { ExitOptions, HostEnv, HostHooks, NodeDefaults, ProgramStatus } from './host-env.js'
+export type {
+  ConnectionFaults,
+  ExitOptions,
+  HostEnv,
+  HostHooks,
+  NodeDefaults,
+  ProgramStatus,
+} from './host-env.js'
 export {
   createProcess,
   type ClientFactory,

@@ -208,6 +208,11 @@ export class Program implements Machine, HostHooks, ClientProcess {
     return whileDown
   }
 
+  /** @internal */
+  get connectionFaults(): HostHooks['connectionFaults'] {
+    return this.#tcp.mishaps
+  }
+
   resetConnections(): number {
     return this.#tcp.cut()
   }

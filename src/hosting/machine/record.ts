@@ -19,6 +19,7 @@ export class RecordOfProgram implements ProgramRecord {
   readonly httpPorts = new Set<number>()
   readonly http2Ports = new Set<number>()
   readonly unknownHosts = new Set<string>()
+  readonly delays = new Set<number>()
   refused: string | undefined
   private readonly lines: string[] = []
   /** Returns the text that the latest incarnation has written without a line break after it. */
@@ -41,6 +42,11 @@ export class RecordOfProgram implements ProgramRecord {
 
   wrote(line: string): void {
     if (this.lines.push(line) > 3 * KEPT) this.lines.splice(KEPT, KEPT)
+  }
+
+  /** Notes the delay of a timer, ms. Short ones say nothing about outages, and many have a random part. */
+  waits(ms: number): void {
+    if (ms >= 2000 && ms <= 3_600_000 && this.delays.size < 100) this.delays.add(Number(ms.toPrecision(2)))
   }
 
   lastOutput(): readonly string[] {

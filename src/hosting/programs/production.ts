@@ -2,7 +2,8 @@ import { onlyFaults, type FaultModel } from '../../engine/faults/index.js'
 
 /**
  * The faults that programs meet in production: lost machines and processes, broken connections, failed lookups of names, corrected clocks and slow disks. Use it
- * as the `faultModel` of a scenario, whose nemesis then draws these faults.
+ * as the `faultModel` of a scenario, whose nemesis then draws these faults. With a `nemesis()` without options, two seeds in five have an incident
+ * instead: a long outage, a closed or silent connection, errors of HTTP, a repeated fault, or a replica that stays away.
  *
  * @example
  * ```typescript
@@ -21,8 +22,13 @@ import { onlyFaults, type FaultModel } from '../../engine/faults/index.js'
  * ```
  * @public
  */
-export const inProduction: FaultModel = onlyFaults(
-  ...(['crash', 'exit', 'stop', 'pause', 'new-address'] as const),
-  ...(['partition', 'loss', 'latency', 'reset-connections', 'refuse-connections', 'dns-failure'] as const),
-  ...(['clock-jump', 'disk-slow'] as const),
+export const inProduction: FaultModel = Object.defineProperty(
+  onlyFaults(
+    ...(['crash', 'exit', 'stop', 'pause', 'new-address'] as const),
+    ...(['partition', 'loss', 'latency', 'reset-connections', 'refuse-connections', 'dns-failure'] as const),
+    ...(['clock-jump', 'disk-slow'] as const),
+  ),
+  // A model that is derived from this one keeps its own faults, because it does not get this property.
+  'hasIncidents',
+  { value: true },
 )

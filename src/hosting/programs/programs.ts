@@ -57,6 +57,8 @@ export function programs(
   const folder = callersFolder()
   const steps: ReturnType<typeof stepsOf> = []
   const stopped: string[] = []
+  /** The nodes of each program with the same options. */
+  const equal = new Map<string, string[]>()
   const processes = Object.entries(files).flatMap(([name, given]) => {
     if (typeof given === 'function' && 'definition' in given)
       throw new InputError(
@@ -75,13 +77,23 @@ export function programs(
     if (isReplicated(own)) {
       const nodes = replicated(name, { ...own, ...(file && { file }) }, options, folder)
       stopped.push(...Object.keys(nodes))
+      equal.set(
+        name,
+        Object.keys(nodes).filter((id) => /-\d+$/.test(id.slice(name.length))),
+      )
       return Object.entries(nodes)
     }
     refuseUnknownFields(`programs.${name}`, own, { ...known, setUp: true })
     stopped.push(name)
     const program = prepared(`programs.${name}`, file!, folder, options, own)
+    const key = JSON.stringify([program.file, own])
+    equal.set(key, [...(equal.get(key) ?? []), name])
     return [[name, hosting((env: HostEnv) => new Program(env, program))] as const]
   })
-  const servers = services(withNeighbours(Object.fromEntries(processes)))
+  const replicas = [...equal.values()].filter(({ length }) => length > 1)
+  const servers = {
+    ...services(withNeighbours(Object.fromEntries(processes))),
+    ...(replicas.length > 0 && { replicas }),
+  }
   return steps.length === 0 ? servers : { ...servers, setUp: setUpOf(steps, stopped) }
 }

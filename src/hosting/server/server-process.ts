@@ -174,6 +174,11 @@ export abstract class ServerProcess implements Process, HostHooks {
   }
 
   /** @internal */
+  get connectionFaults(): HostHooks['connectionFaults'] {
+    return this.#tcp.mishaps
+  }
+
+  /** @internal */
   resetConnections(): number {
     return this.#tcp.cut()
   }

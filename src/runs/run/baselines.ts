@@ -16,7 +16,7 @@ export async function withBaselines(
   plan: Plan,
   simulate: (plan: Plan, adapt: Adapt) => Promise<Outcome>,
 ): Promise<Adapt> {
-  const { faults, operations, software, nodeDefaults, startDate } = fieldsOf(plan)
+  const { faults, operations, software, nodeDefaults, startDate, duration = 0 } = fieldsOf(plan)
   const prepared = new Map<number, (check: Check) => Check['monitor']>()
   for (const [index, { baseline }] of checks.entries()) {
     if (baseline === undefined) continue
@@ -30,7 +30,12 @@ export async function withBaselines(
         ...(nodeDefaults && { nodeDefaults }),
         ...(startDate !== undefined && { startDate }),
       }),
-      (parts) => ({ ...parts, checks: [observer], sometimes: [] }),
+      (parts) => ({
+        ...parts,
+        duration: Math.max(duration, parts.duration),
+        checks: [observer],
+        sometimes: [],
+      }),
     )
     const where = 'in the run for comparison, '
     prepared.set(index, (check) => (run) => {

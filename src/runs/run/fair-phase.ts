@@ -100,7 +100,14 @@ export class FairPhaseRun {
   private serverStates(core: readonly string[]): ServerState[] {
     return serverIds(this.site.parts).map((id) => {
       const { up, process, stopped } = this.site.world.nodeNamed(id)
-      const state = { id, up, inCore: core.includes(id), leads: leads(process) }
+      const isRemoved = this.site.injector.removed.includes(id)
+      const state = {
+        id,
+        up,
+        inCore: core.includes(id),
+        leads: leads(process),
+        ...(isRemoved && { isRemoved }),
+      }
       return up || stopped === null ? state : { ...state, stopped: stopped.why, since: toMillis(stopped.at) }
     })
   }
@@ -111,7 +118,8 @@ export class FairPhaseRun {
 
   /** Draws a quorum, or more, of the servers that can recover. */
   private drawCore(): string[] {
-    const quorum = quorumOf(this.site.parts)!
+    const { parts, injector } = this.site
+    const quorum = Math.min(quorumOf(parts)!, serverIds(parts).length - injector.removed.length)
     const candidates = this.survivors()
     if (candidates.length < quorum) return []
     const random = this.site.streams.get('plan/core')

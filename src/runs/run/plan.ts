@@ -18,7 +18,7 @@ export interface Plan {
   /** More than 10,000 operations of a workload with `onDemand` are generated when this field is first read. A run does not read it. */
   readonly operations: readonly PlannedOperation[]
   /**
-   * The time during which faults strike and clients send requests, ms. Default and maximum: the duration of the scenario. Delays and losses
+   * The time during which faults strike and clients send requests, ms. Default and maximum: the duration of the scenario; with programs, up to two hours more. Delays and losses
    * of messages that are sent later have no effect.
    */
   readonly duration?: number

@@ -7,6 +7,7 @@ import type { States, Trace } from '../../engine/trace/index.js'
 import type { Plan } from './plan.js'
 import type { Parameters } from '../scenario/index.js'
 import type { SmokeFindings } from './smoke/smoke-test.js'
+import type { Survey } from './incidents/survey.js'
 import type { Traffic } from './smoke/traffic.js'
 import { thrownAt } from '../../engine/input/index.js'
 
@@ -40,6 +41,8 @@ export interface RunResult {
   readonly loadedModules?: number
   /** The answers by route and status, and the servers that no request reached; absent if no server is a program. */
   readonly traffic?: Traffic
+  /** @internal */
+  readonly survey?: Survey
   /** The further findings of a plan with `smoke`. @internal */
   readonly smoke?: SmokeFindings
   readonly faults: FaultCounts

@@ -4,7 +4,10 @@ import { drawPlan, fieldsOf, type Plan, planOf } from './plan.js'
 import { checkSeed, simulate, type SimulateOptions, type Subject, subjectOf } from './simulate.js'
 import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from './strategies/index.js'
 import { hostsPrograms } from './programs.js'
-import { fitted } from './strategies/portfolio.js'
+import { hasTargets } from './strategies/incidents.js'
+import { fitted, portfolio, portfolioOfPrograms } from './strategies/portfolio.js'
+import type { Survey } from './incidents/survey.js'
+import { surveyOf } from './incidents/survey-run.js'
 import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import type { StateWindow } from '../../engine/trace/index.js'
@@ -158,6 +161,7 @@ const REMEMBERED = 64
 export class Runner {
   private readonly lessons = new Map<number, Lesson>()
   private fitted: Strategy | undefined
+  private survey: Survey | undefined
 
   constructor(
     /** Creates the subject anew for each run, so that no run can affect another. */
@@ -191,7 +195,14 @@ export class Runner {
     return this.planOf(this.subject(), seed, lessons)
   }
 
+  /** Makes the runs that the plan of a seed depends on. */
   private async lessonsFor(seed: number): Promise<Lesson[]> {
+    if (memberOf(this.strategy, seed).needsSurvey === true) {
+      this.survey ??= await surveyOf(this.subject())
+      // The two differ only in the seeds of incidents.
+      if (this.fitted === portfolioOfPrograms && !(this.survey && hasTargets(this.survey)))
+        this.fitted = portfolio
+    }
     const lessons: Lesson[] = []
     for (const earlier of this.strategy.learnsFrom?.(seed) ?? []) lessons.push(await this.lesson(earlier))
     return lessons
@@ -225,6 +236,7 @@ export class Runner {
       parts,
       draw: (of, evenly) => drawPlan(parts, of, evenly),
       lessons,
+      survey: this.survey,
     }
     const plan = this.strategy.plan(seed, site)
     return allowsLiveFaults(parts) ? planOf({ live: {}, ...fieldsOf(plan) }) : plan

@@ -49,18 +49,26 @@ function withMutant(parts: ScenarioOptions, mutant: Mutant, scenario: string): S
   }
 }
 
+/** The time by which a plan of programs may be longer than its scenario, ms. */
+const MOST_ADDED = 2 * 3_600_000
+
 /**
  * Returns the parts of a scenario with the duration of a plan.
  *
- * @throws InputError if the duration of the plan is 0, or longer than that of the scenario
+ * @throws InputError if the duration of the plan is 0, or too long
  */
-export function shortened(parts: ScenarioOptions, { duration }: Plan, field = 'duration'): ScenarioOptions {
+export function withDurationOf(
+  parts: ScenarioOptions,
+  { duration }: Plan,
+  field = 'duration',
+): ScenarioOptions {
   if (duration === undefined) return parts
-  if (typeof duration === 'number' && duration > 0 && duration <= parts.duration)
+  const added = hostsPrograms(parts) ? MOST_ADDED : 0
+  if (typeof duration === 'number' && duration > 0 && duration <= parts.duration + added)
     return { ...parts, duration }
   throw new InputError(
     field,
-    `found ${shown(duration)}; expected a number of ms above 0, at most the scenario's ${parts.duration}`,
+    `found ${shown(duration)}; expected a number of ms above 0, at most ${added > 0 ? 'two hours more than ' : ''}the scenario's ${parts.duration}`,
   )
 }
 
@@ -76,6 +84,7 @@ export interface SimulateOptions {
   readonly guard?: boolean
   readonly quiet?: boolean
   readonly steering?: Steering
+  readonly surveys?: boolean
   /** Whether a failure with real servers counts only if it occurs again. Other programs of the machine may disturb such servers. */
   readonly confirms?: boolean
 }
@@ -266,7 +275,7 @@ function simulationOf(
 ): Simulation {
   const { trace = false, states, decisions = false, coverage = false, outsideModel = false } = options
   const { quiet = false, placesOfCalls = false, traceAround } = options
-  return new Simulation(shortened(options.adapt?.(parts) ?? parts, plan), plan, seed, {
+  return new Simulation(withDurationOf(options.adapt?.(parts) ?? parts, plan), plan, seed, {
     trace,
     ...(traceAround && { traceAround }),
     ...(states && { states }),
@@ -279,6 +288,7 @@ function simulationOf(
     placesOfCalls,
     findsWaiting: options.findsWaiting === true,
     steering: options.steering,
+    surveys: options.surveys,
     beginning: options.beginning,
   })
 }

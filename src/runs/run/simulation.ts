@@ -34,6 +34,7 @@ import { Situations } from '../../engine/trace/situations.js'
 import { addNodes } from './add-nodes.js'
 import { ClientDriver } from './client-driver.js'
 import { FairPhaseRun } from './fair-phase.js'
+import { type Survey, watchSurvey } from './incidents/survey.js'
 import { LiveFaults } from './live-faults.js'
 import { Monitors } from './monitors.js'
 import { OtherLayout, clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js'
@@ -68,6 +69,8 @@ export interface SimulationOptions {
   readonly placesOfCalls: boolean
   /** Whether to find out what programs wait for at the end. This takes a stack trace for each promise. */
   readonly findsWaiting: boolean
+  /** Whether to observe what programs depend on. */
+  readonly surveys?: boolean | undefined
   readonly steering?: Steering | undefined
   /** The result of the scenario's set-up steps. */
   readonly beginning?: Beginning | undefined
@@ -103,6 +106,7 @@ export class Simulation implements WorldListener {
   private readonly connections: Connections | undefined
   private readonly smokeTest: SmokeTest | undefined
   private readonly findWaiting: (() => Waiting) | undefined
+  private readonly survey: (() => Survey) | undefined
   private waiting: Waiting | undefined
   private recovery: Recovery | undefined
   sent: WorldListener['sent']
@@ -162,6 +166,7 @@ export class Simulation implements WorldListener {
         heldDown: new Map(),
         killed: new Set(),
         lost: new Set(),
+        removed: new Set(),
         duration,
       },
       faultModel,
@@ -171,6 +176,8 @@ export class Simulation implements WorldListener {
     if (isHosting(parts.servers.process)) this.connections = new Connections(this.world)
     this.findWaiting =
       this.connections && watchWaiting(this.world, this.connections, parts, options.findsWaiting)
+    if (options.surveys === true)
+      this.survey = watchSurvey(this.world, this.connections!, this.history, parts)
     if (plan.smoke === true && this.connections !== undefined)
       this.smokeTest = new SmokeTest(this.world, this.connections, this.history, expectationsOf(parts.checks))
     this.layout = new OtherLayout(parts, () => serverIds(parts).flatMap((id) => [...disks.get(id)!.opened]))
@@ -201,7 +208,7 @@ export class Simulation implements WorldListener {
   async run(): Promise<Outcome> {
     await this.guard.attend(() => this.drive())
     const smoke = this.smokeTest?.judge(this.monitors, this.parts.duration)
-    const traffic = this.traffic()
+    const [traffic, survey] = [this.traffic(), this.survey?.()]
     const { hasRealServers, doubted } = realServersOf(this.world.nodes)
     this.world.end()
     const { reached, unusable } = this.monitors
@@ -232,6 +239,7 @@ export class Simulation implements WorldListener {
       ...factsOfPrograms(this.world.nodes, startDateOf(this.parts, this.plan)),
       ...(traffic && { traffic }),
       ...(smoke && { smoke }),
+      ...(survey && { survey }),
       outsideModel: this.outside,
       reached: [...reached],
       ...(optionalStates.length > 0 && { optionalStates }),

@@ -20,6 +20,8 @@ export interface Servers {
   readonly groups?: Readonly<Record<string, NodeId | readonly NodeId[]>>
   /** The steps from whose result every run begins. `programs` sets them. @internal */
   readonly setUp?: SetUp
+  /** The groups of servers that run one program with the same options. `programs` sets them. @internal */
+  readonly replicas?: readonly (readonly NodeId[])[]
 }
 
 /** The clients of a scenario: nodes c1, c2, … of the role `client`. Faults of nodes strike them only if the faults name them. @public */

@@ -37,6 +37,7 @@ const fieldsOfServers: Record<keyof Servers, true> = {
   quorum: true,
   groups: true,
   setUp: true,
+  replicas: true,
 }
 const fieldsOfClients: Record<keyof Clients, true> = { count: true, process: true, workload: true }
 const fieldsOfNetwork: Record<keyof NonNullable<ScenarioOptions['network']>, true> = {

@@ -7,7 +7,7 @@ import { validateOperations, type Plan, type RunResult } from '../run/index.js'
 import { clientIds, configure, type Mutant, type Scenario } from '../scenario/index.js'
 import { planBounds } from '../scenario/node-ids.js'
 import { PARTS_OF_PLANS, planSchema, validateDecisions } from '../run/plan.js'
-import { shortened } from '../run/simulate.js'
+import { withDurationOf } from '../run/simulate.js'
 import { run } from '../run/run.js'
 
 /** The version of the failure file. Files of other versions are rejected. @public */
@@ -186,7 +186,7 @@ export function validateFailure(failure: Failure, scenario: Scenario): void {
 
 function validateAgainst(failure: Failure, scenario: Scenario): void {
   const whole = scenario.options(configure(scenario, failure.parameters))
-  const parts = shortened(whole, failure.plan, 'plan.duration')
+  const parts = withDurationOf(whole, failure.plan, 'plan.duration')
   const clients = clientIds(parts)
   const bounds = planBounds(parts)
   validateFaults(failure.plan.faults, bounds, 'plan.faults')

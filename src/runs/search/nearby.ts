@@ -37,7 +37,7 @@ export async function searchNearby(failure: Failure, scenario: Scenario, mutant?
   const options = { seed, parameters, outsideModel: true, quiet: true, ...(mutant && { mutant }) }
   let runs = 0
   for (let attempt = 0, work = 0; runs < MOST_RUNS && work < WORK && attempt < 10 * MOST_RUNS; attempt++) {
-    const plan = varied(stored, parts.duration, attempt)
+    const plan = varied(stored, Math.max(parts.duration, stored.duration ?? 0), attempt)
     if (!isFair(plan)) continue
     const result = await run(scenario, { ...options, plan }).catch(ignoreMisfit)
     if (result === undefined) continue

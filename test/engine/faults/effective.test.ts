@@ -149,6 +149,14 @@ const cases: Record<FaultKind, { felt?: (Fault | Written)[]; vacuous?: (Fault | 
     'refuse-connections': { vacuous: [at(100).fault('refuse-connections', { node: 'n1' })] },
     'dns-failure': { vacuous: [at(100).fault('dns-failure', { node: 'n1' })] },
     'bad-certificate': { vacuous: [at(100).fault('bad-certificate', { node: 'n1', problem: 'expired' })] },
+    'close-connections': { vacuous: [at(100).fault('close-connections', { node: 'n1' })] },
+    'cut-answers': { vacuous: [at(100).fault('cut-answers', { node: 'n1', by: 'close' })] },
+    'silence-connections': { vacuous: [at(100).fault('silence-connections', { node: 'n1' })] },
+    'http-error': { vacuous: [at(100).fault('http-error', { node: 'n1', answer: 503 })] },
+    remove: {
+      felt: [at(100).fault('remove', { node: 'n1' })],
+      vacuous: [at(50).kill('n1'), at(100).fault('remove', { node: 'n1' })],
+    },
     replay: {
       felt: [at(100).fault('replay', { node: 'n1', rate: 0.5 }).until(200)],
       vacuous: [at(100).fault('replay', { node: 'n1', rate: 0 }).until(200)],

@@ -1,5 +1,6 @@
 import * as v from 'valibot'
 import { toMicros, type SimNode } from '../../kernel/index.js'
+import { type ConnectionFault, connectionFaults } from './connections.js'
 import { inMs, logUniform, onNode, time, type FaultRecord, type FaultRecords, type OnNode } from './kind.js'
 import { holdDown, restartIfFree, type Site } from './site.js'
 
@@ -21,6 +22,9 @@ export type MachineFault =
   | (OnNode & { readonly fault: 'new-address'; readonly restartAfter?: number })
   /** Clients reject the certificate of the node. */
   | (OnNode & { readonly fault: 'bad-certificate'; readonly problem: (typeof PROBLEMS)[number] })
+  /** The machine is lost for good. Unlike after `kill`, the other servers must recover without it, as they should without one of several replicas. */
+  | (OnNode & { readonly fault: 'remove' })
+  | ConnectionFault
 
 const restartAfter = v.optional(time)
 
@@ -128,6 +132,21 @@ export const machineFaults: FaultRecords<MachineFault> = {
       world.nodeNamed(node).impose('bad-certificate', problem, () => touch.touched++),
     isNew: true,
   },
+  remove: {
+    fields: onNode,
+    describe: ({ node }) => `remove ${node} for good`,
+    draw: (_random, { span, node }) => [{ at: span.at, fault: 'remove', node }],
+    inject(site, fault, touch) {
+      const node = site.world.nodeNamed(fault.node)
+      if (!site.killed.has(node.id)) touch.touched++
+      for (const nodes of [site.killed, site.lost, site.removed]) nodes?.add(node.id)
+      site.world.lifecycle.crash(node, 'the fault "remove"')
+    },
+    stopsNode: 'for good',
+    losesNode: true,
+    isNew: true,
+  },
+  ...connectionFaults,
 }
 
 const PROBLEM_TEXTS: Readonly<Record<(typeof PROBLEMS)[number], string>> = {

@@ -13,6 +13,8 @@ export interface Site {
   readonly killed: Set<string>
   /** The nodes that are not available for recovery: killed, or with damaged records on their disks. */
   readonly lost: Set<string>
+  /** The lost nodes without which the others must recover. @internal */
+  readonly removed?: Set<string>
   /** The time at which all faults end, ms. */
   readonly duration?: number
 }

@@ -36,6 +36,11 @@ export interface ConnectionHost {
   background(ms: number, act: () => void): void
   /** See `HostEnv.contact`. */
   contact(): number | undefined
+  /** Is told when a request begins to arrive at the server's end, and when its answer begins. */
+  readonly mishaps: {
+    isAsked(connection: Connection, data: string): void
+    answers(connection: Connection): void
+  }
   /** Removes the connection. Later segments for it are answered with a reset. */
   forget(): void
 }
@@ -48,6 +53,8 @@ type State = 'opening' | 'accepting' | 'open' | 'lost'
 /** One end of a TCP connection, as in an operating system. The network may lose, duplicate and delay segments. */
 export class Connection {
   user: User | undefined
+  /** Whether the other side has sent data since this side has last written. */
+  owes = false
   private state: State = 'opening'
   private readonly incoming = new Incoming()
   private readonly outgoing: Outgoing
@@ -70,6 +77,8 @@ export class Connection {
   private error: string | undefined
   /** Whether the program has closed its socket. */
   private closed = false
+  /** Set if a proxy has closed it. After its own answer, a proxy reads and drops the rest of the request. */
+  private dismissal: 'closed' | 'answered' | undefined
 
   constructor(
     readonly id: string,
@@ -117,10 +126,18 @@ export class Connection {
   /** Accepts data to send. Returns whether the send buffer has space for more, or an error code. */
   write(data: string): boolean | string {
     if (this.state === 'lost') return this.takeError() ?? 'EPIPE'
+    if (this.owes && !this.up && this.isOpen) this.host.mishaps.answers(this)
+    this.owes = false
+    if (this.dismissal !== undefined || this.error !== undefined) return true
     this.outgoing.write(data)
     this.host.flushLater(this)
     this.full = !this.outgoing.hasRoom
     return !this.full
+  }
+
+  /** Whether it is established, and nobody has closed this end. */
+  get isOpen(): boolean {
+    return this.state === 'open' && !this.closed && this.dismissal === undefined
   }
 
   /** Whether the program has closed it, but some data has not been acknowledged. */
@@ -176,6 +193,15 @@ export class Connection {
     if (this.state === 'lost') return
     this.refuse()
     this.lose('ECONNRESET')
+  }
+
+  /** Closes both ends in order, as a proxy does, perhaps after an answer of its own. The program reads the end of the data. */
+  dismiss(answer?: string): void {
+    this.dismissal = answer === undefined ? 'closed' : 'answered'
+    this.incoming.drop()
+    this.outgoing.write(answer ?? '')
+    this.end()
+    this.offer()
   }
 
   /** Sends the data that was written during the last event. */
@@ -234,17 +260,12 @@ export class Connection {
   }
 
   private transferred(segment: Transfer): void {
-    const { incoming, outgoing } = this
+    const { outgoing } = this
     this.confirms = false
     this.alive.heard()
     outgoing.acknowledged(segment, segment.type === 'tcp ack')
     if (segment.type === 'tcp probe') this.acknowledge()
-    else if ('n' in segment) {
-      // Like Linux, answer new data for a closed socket with a reset.
-      if (this.closed && segment.type === 'tcp data' && segment.n >= incoming.count) return this.reset()
-      incoming.take(segment)
-      this.acknowledge()
-    }
+    else if ('n' in segment && !this.takes(segment)) return
     if (outgoing.waiting > 0) outgoing.flush()
     if (this.full && outgoing.hasRoom) {
       this.full = false
@@ -252,6 +273,25 @@ export class Connection {
     }
     this.host.flushLater(this)
     this.offer()
+  }
+
+  /** Returns false if the segment ends the connection. */
+  private takes(segment: Numbered): boolean {
+    const { incoming } = this
+    if (segment.data !== undefined && segment.n >= incoming.count) {
+      // Like Linux, answer new data for a closed socket with a reset.
+      if (this.closed || this.dismissal === 'closed') {
+        if (this.closed) this.reset()
+        else this.cut()
+        return false
+      }
+      if (!this.owes && !this.up && this.isOpen) this.host.mishaps.isAsked(this, segment.data)
+      this.owes = true
+    }
+    incoming.take(segment)
+    if (this.dismissal !== undefined) incoming.drop()
+    this.acknowledge()
+    return true
   }
 
   /** Requests a call of `handOver` if the program reads and there is something to read. */
@@ -264,7 +304,8 @@ export class Connection {
 
   /** Whether a read finds the end of the data. As in Linux, it also does after a write has returned the error of a lost connection. */
   private get hasEnded(): boolean {
-    return !this.endRead && (this.incoming.ended || (this.state === 'lost' && this.error === undefined))
+    const isOver = this.incoming.ended || this.dismissal !== undefined
+    return !this.endRead && (isOver || (this.state === 'lost' && this.error === undefined))
   }
 
   /** Passes one piece of received data to the program, or its end, or an error. */

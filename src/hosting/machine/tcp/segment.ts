@@ -94,6 +94,11 @@ export class Incoming {
     return data
   }
 
+  /** Removes the data that the program has not read. */
+  drop(): void {
+    while (this.read() !== undefined);
+  }
+
   private takeUp(): void {
     for (let next; this.room > 0 && (next = this.early.get(this.count)) !== undefined;) {
       this.early.delete(this.count++)

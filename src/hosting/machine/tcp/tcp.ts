@@ -4,6 +4,7 @@ import type { Loop } from '../loop.js'
 import type { Timers } from '../timers.js'
 import { Connection, type ConnectionHost } from './connection.js'
 import type { Localhost } from './localhost.js'
+import { Mishaps } from './mishaps.js'
 import type { Clock } from './retry.js'
 import { isSegment, type Segment } from './segment.js'
 import { TAP, type Tap } from './tap.js'
@@ -39,6 +40,7 @@ export class Tcp {
   }>()
   /** Set while the sockets of this program are watched, as by `seedbed races`. */
   readonly tap: Tap | undefined
+  readonly mishaps: Mishaps
   private readonly connections = new Map<string, Connection>()
   private readonly listeners = new Set<Listener>()
   private readonly toFlush = new Set<Connection>()
@@ -65,6 +67,11 @@ export class Tcp {
     }
     this.clock = { now: () => effects.uptime(), after }
     this.tap = effects.env.belongingsOf(effects.env.id).get(TAP) as Tap | undefined
+    this.mishaps = new Mishaps(effects, {
+      connections: this.connections,
+      behindProgram: (act) => this.behindProgram(act),
+      flush: () => this.flush(),
+    })
     this.entropy = effects.env.random('tcp')
     // Connections of an earlier incarnation must not get the same numbers.
     this.nextNumber = Math.floor(this.entropy.next() * 2 ** 32)
@@ -144,6 +151,7 @@ export class Tcp {
 
   private route(segment: Segment, from: NodeId): void {
     const { id, up, type } = segment
+    if (this.mishaps.isSilent(id)) return
     const known = this.connections.get(keyOf(id, !up))
     if (known !== undefined) return known.receive(segment)
     const { from: remotePort, to: port } = portsOf(id)
@@ -176,12 +184,19 @@ export class Tcp {
   }
 
   private actAlone(act: () => void): void {
+    this.behindProgram(() => {
+      act()
+      this.flush()
+    })
+  }
+
+  private behindProgram(act: () => void): void {
+    const { alone } = this
     this.alone = true
     try {
       act()
-      this.flush()
     } finally {
-      this.alone = false
+      this.alone = alone
     }
   }
 
@@ -218,12 +233,13 @@ export class Tcp {
   }
 
   private make(id: string, up: boolean, peer: NodeId, loop: Loop | undefined): Connection {
-    const { effects, clock } = this
+    const { effects, clock, mishaps } = this
     const key = keyOf(id, up)
     const host: ConnectionHost = {
       clock,
       number: this.nextNumber++,
-      send: (segment) => effects.send(peer, segment),
+      mishaps,
+      send: (segment) => void (mishaps.loses(segment, peer) || effects.send(peer, segment)),
       random: () => effects.attempt(() => this.entropy.next(), 0.5),
       flushLater: (connection) => this.toFlush.add(connection),
       soon: (act, isNext) => {
@@ -234,7 +250,7 @@ export class Tcp {
       isAlone: () => this.alone,
       callProgram: (act) => this.callProgram(act, loop),
       background: (ms, act) => effects.background(ms, () => this.actAlone(act)),
-      contact: () => effects.contact(peer),
+      contact: () => (mishaps.isSilent(id) ? undefined : effects.contact(peer)),
       forget: () => void this.connections.delete(key),
     }
     const connection = new Connection(id, up, peer, host)

@@ -26,6 +26,9 @@ export interface Link {
   askedAt?: number
   /** Whether the server has sent data other than an HTTP error from 500 on. */
   isAnswered: boolean
+  /** The number of times that the server has begun to send, and whether a client has sent an HTTP/1 request. */
+  answers: number
+  isHttp: boolean
   /** The last error that PostgreSQL, MySQL, Redis or RabbitMQ has answered. */
   error?: string
   /** Whether RabbitMQ has closed a channel with an error, and has accepted no command since then. */
@@ -166,6 +169,8 @@ export class Connections {
         port,
         isConnected: false,
         isAnswered: false,
+        answers: 0,
+        isHttp: false,
       }
       this.linksByKey.set(key, link)
     }
@@ -209,6 +214,7 @@ class Exchange {
     const direction = up ? 'up' : 'down'
     if (n < this.next[direction]) return
     this.next[direction] = n + 1
+    if (!up && this.unansweredSince !== undefined) this.link.answers++
     if (up) this.unansweredSince ??= this.now()
     else if (!this.http2?.open.size) this.unansweredSince = undefined
     if (up && n === 0 && http2Format()?.recognises(data) === true)
@@ -257,7 +263,7 @@ class Exchange {
   }
 
   private asked(line: string): boolean {
-    this.isHttp = true
+    this.isHttp = this.link.isHttp = true
     this.pending.push(routeOf(line))
     return true
   }

@@ -1,4 +1,5 @@
 import { guided, guidedBy } from './guided.js'
+import { incidentsBy } from './incidents.js'
 import { live } from './live.js'
 import { pct, pos, random, swarm } from './scheduled.js'
 import type { Strategy } from './strategy.js'
@@ -49,15 +50,33 @@ const firstPortfolio = inTurn('portfolio-1', sparse)
 /** Uses all strategies in turn, because none of them finds every bug first. @public */
 export const portfolio: Strategy = inTurn('portfolio', [...sparse, ...dense])
 
+/** The seeds among each twenty that have an incident. The seeds from which others learn are not among them. */
+const WITH_INCIDENT = [3, 5, 7, 11, 13, 15, 17, 18]
+
+const incidentOfSeed = incidentsBy(
+  (seed) => Math.floor(seed / 20) * WITH_INCIDENT.length + WITH_INCIDENT.indexOf(seed % 20),
+)
+
+/** The default for programs that depend on servers. */
+export const portfolioOfPrograms = inTurn(
+  'portfolio',
+  [...sparse, ...dense].map((usual, i) => (WITH_INCIDENT.includes(i) ? incidentOfSeed : usual)),
+)
+
 /** Returns the strategy for a scenario. If no generator can draw its faults, the portfolio uses all seeds for the other strategies. */
 export function fitted(strategy: Strategy, parts: ScenarioOptions): Strategy {
-  return strategy === portfolio && openNemeses(parts).length === 0 ? firstPortfolio : strategy
+  if (strategy !== portfolio) return strategy
+  const { faults, faultModel } = parts
+  if (openNemeses(parts).length === 0) return firstPortfolio
+  const isDefault =
+    typeof faults === 'function' && faults.isPlain === true && faultModel?.hasIncidents === true
+  return isDefault ? portfolioOfPrograms : portfolio
 }
 
 /** All strategies that the command line knows by name. @public */
 export const strategies: readonly Strategy[] = [
   ...[portfolio, random, swarm, pct, pos, guided],
-  ...[links, storm, reactive, outages, firstPortfolio],
+  ...[links, storm, reactive, outages, incidentsBy((seed) => seed), firstPortfolio],
 ]
 
 /** Returns the strategy of that name. @throws InputError for an unknown name @public */

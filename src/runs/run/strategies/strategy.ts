@@ -1,3 +1,4 @@
+import type { Survey } from '../incidents/survey.js'
 import type { Plan } from '../plan.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
 
@@ -20,6 +21,8 @@ export interface StrategySite {
   draw(seed: number, evenly?: boolean): Plan
   /** The runs that the strategy requested with `learnsFrom`, in the order of seeds. */
   readonly lessons: readonly Lesson[]
+  /** Set if the strategy needs it, and the servers are programs. @internal */
+  readonly survey?: Survey | undefined
 }
 
 /**
@@ -38,6 +41,8 @@ export interface Strategy {
    * Default: true for every seed that does not learn from others, if the strategy has `learnsFrom`.
    */
   teaches?(seed: number): boolean
+  /** Whether its plans depend on a run without faults. @internal */
+  readonly needsSurvey?: boolean
   plan(seed: number, site: StrategySite): Plan
 }
 

@@ -55,6 +55,11 @@ export function nodeCommand(done: (exit: Exit) => void): Command {
       `servers beside the programs, separated by commas: ${Object.keys(entriesByWord).join(', ')}, or a file or package that exports a server`,
       collect,
     )
+    .option(
+      '--duration <time>',
+      'the time during which faults strike, such as 30s or 2m (default: 10s after the start)',
+      budget('--duration'),
+    )
     .option('--seeds <n>', 'number of seeds', wholeNumber('--seeds', 1, 1e9), NODE_SEEDS)
     .option('--from <n>', 'the first seed', wholeNumber('--from', 0, 1e9), 0)
     .option('--workers <n>', 'number of threads', wholeNumber('--workers', 1, MOST_WORKERS))

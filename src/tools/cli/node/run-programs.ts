@@ -96,7 +96,8 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
       : { requests: ask.map(asked), atLocalhost: true, duration: DURATION, notes: [] }
   const [first] = Object.keys(files)
   const requests = visits.requests.map((request) => ({ ...request, ...(headers && { headers }) }))
-  const parts = { ...system, ...visits, command: 'node', name: first, requests, expected }
+  const duration = options.duration === undefined ? visits.duration : options.duration / 1000
+  const parts = { ...system, ...visits, duration, command: 'node', name: first, requests, expected }
   const text = scenarioText(parts, (path) => fromFolder(out, path))
   const file = fileFor(join(out, first), text)
   writeWhole(file, text)
@@ -198,6 +199,8 @@ export interface NodeArguments {
   readonly expect?: readonly string[]
   readonly optional?: readonly string[]
   readonly with?: readonly string[]
+  /** ms. */
+  readonly duration?: number
   readonly seeds: number
   readonly from: number
   readonly workers?: number

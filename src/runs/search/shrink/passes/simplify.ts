@@ -28,6 +28,14 @@ export function* simplerFaults(fault: Fault, customFaults: readonly FaultDefinit
           if (fewer > 0 && fewer < fault.afterEffects) yield { ...fault, afterEffects: fewer }
       }
       break
+    case 'cut-answers':
+      for (const field of ['times', 'nth'] as const) {
+        const value = fault[field] ?? 1
+        if (value > 1) yield without(fault, field)
+        for (const fewer of new Set([Math.ceil(value / 2), value - 1]))
+          if (fewer > 1) yield { ...fault, [field]: fewer }
+      }
+      break
     case 'flap': {
       const { node, at, down } = fault
       yield { fault: 'crash', node, at, until: at + down }

@@ -10,7 +10,7 @@ function timesOf({ faults, operations }: Plan): number[] {
 }
 
 /** The remaining times to try between two events, ms. */
-const GAPS = [0, 10, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000]
+const GAPS = [0, 10, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 40_000, 60_000, 120_000]
 
 /** Removes periods without planned events: all later events move forward. */
 export async function moveCloser(reduction: Reduction): Promise<void> {

@@ -61,7 +61,7 @@ export class Walk {
     private readonly original: Plan,
     private readonly mostWorkWithoutGain: number,
   ) {
-    this.longest = reduction.parts.duration
+    this.longest = Math.max(reduction.parts.duration, reduction.duration)
   }
 
   /** Replaces the current plan if the walk finds a smaller one. */

@@ -1,0 +1,153 @@
+/** The standard outages: the same ones for every scenario of programs, one in each run. */
+import { at, type Fault, type Written } from '../../../engine/faults/index.js'
+import { type ScenarioOptions, serverIds } from '../../scenario/index.js'
+import { drawPlan, type Plan } from '../plan.js'
+import * as plans from './incidents.js'
+import type { Survey } from './survey.js'
+
+/** A disturbance of one node that every service should survive. */
+interface Outage {
+  readonly name: string
+  /** Returns its faults. `time` is a quarter of the run, ms. */
+  readonly faults: (node: string, time: number, others: readonly string[]) => readonly (Fault | Written)[]
+}
+
+/** The time that an outage lasts, ms. */
+const LASTING = 2000
+
+/** Open connections would outlast a refusal and a failed lookup, so these begin with a reset. */
+const reset = (node: string, time: number): Fault | Written => at(time).fault('reset-connections', { node })
+
+const OF_EACH_NODE: readonly Outage[] = [
+  { name: 'is down at the start', faults: (node) => [at(0).fault('exit', { node, restartAfter: LASTING })] },
+  {
+    name: 'is killed and restarted',
+    faults: (node, time) => [at(time).fault('exit', { node, restartAfter: 500 })],
+  },
+  {
+    name: 'is stopped and restarted',
+    faults: (node, time) => [at(time).fault('stop', { node, grace: 1000, restartAfter: 100 })],
+  },
+  { name: 'loses its machine', faults: (node, time) => [at(time).crash(node, { restartAfter: LASTING })] },
+  {
+    name: 'restarts with an empty disk',
+    faults: (node, time) => [at(time).fault('new-disk', { node }).lasting(LASTING)],
+  },
+  {
+    name: 'moves to another address',
+    faults: (node, time) => [at(time).fault('new-address', { node, restartAfter: 500 })],
+  },
+  {
+    name: 'has its connections reset',
+    faults: (node, time) => [1, 2, 3].map((n) => reset(node, n * time)),
+  },
+  {
+    name: 'refuses connections',
+    faults: (node, time) => [
+      at(time).fault('refuse-connections', { node }).lasting(LASTING),
+      reset(node, time),
+    ],
+  },
+  {
+    name: 'is cut off',
+    faults: (node, time, others) =>
+      others.length === 0 ? [] : [at(time).partition([node], others).lasting(LASTING)],
+  },
+  {
+    name: 'answers slowly',
+    faults: (node, time) => [
+      { at: time, until: 3 * time, fault: 'latency', from: [node], extra: { model: 'constant', ms: 1000 } },
+    ],
+  },
+  {
+    name: 'cannot look up names',
+    faults: (node, time) => [at(time).fault('dns-failure', { node }).lasting(LASTING), reset(node, time)],
+  },
+  {
+    name: 'has its clock set back',
+    faults: (node, time) => [at(time).fault('clock-jump', { node, by: -60_000 })],
+  },
+  {
+    name: 'has a slow disk',
+    faults: (node, time) => [at(time).fault('disk-slow', { node, by: 200 }).lasting(LASTING)],
+  },
+]
+
+/** An outage of a server on which programs depend. Returns undefined if it does not apply. */
+type Incident = readonly [name: string, plan: (scene: plans.Scene) => Plan | undefined]
+
+const [SHORT, MIDDLE, LONG] = plans.LENGTHS
+
+const httpError = (name: string, answer: Parameters<typeof plans.httpErrors>[1]): Incident => [
+  `answers with ${name}`,
+  (scene) => {
+    const links = scene.links.filter(({ isHttp }) => isHttp)
+    return links.length === 0 ? undefined : plans.httpErrors({ ...scene, links }, answer, [0, 2 * scene.at])
+  },
+]
+
+const OF_DEPENDENCIES: readonly Incident[] = [
+  ['is down for 10 s', (scene) => plans.longOutage(scene, SHORT, 'exit')],
+  ['is cut off for a minute', (scene) => plans.longOutage(scene, MIDDLE, 'partition')],
+  ['is down for five minutes', (scene) => plans.longOutage(scene, LONG, 'exit')],
+  [
+    'is down for longer than any timer',
+    (scene) => {
+      const { delays, idleTimeOfRun } = scene.survey
+      const length = Math.max(0, ...delays) + plans.MINUTE
+      // Programs that poll would make this run take longer than the seeds.
+      const isCheap = length <= Math.min(plans.LONGEST, 10 * idleTimeOfRun)
+      return length > LONG + plans.MINUTE && isCheap ? plans.longOutage(scene, length, 'exit') : undefined
+    },
+  ],
+  ['closes idle connections', plans.idleCloses],
+  [
+    'closes connections before answers',
+    (scene) =>
+      plans.cutAnswers(scene, { by: 'close', nth: plans.answersOf(scene), times: plans.answersOf(scene) }),
+  ],
+  ['resets connections again and again', (scene) => plans.repeatedCuts(scene, 'reset')],
+  ['has connections that go silent', (scene) => plans.silence(scene)],
+  httpError('status 429', 429),
+  httpError('status 500', 500),
+  httpError('status 503', 503),
+  httpError('a page of HTML', 'page'),
+]
+
+/** Returns the plans of the standard outages, with the requests of seed 0. The first fault of each is the one that must have an effect. */
+export function standardOutages(
+  parts: ScenarioOptions,
+  survey: Survey,
+): { readonly outage: string; readonly node: string; readonly plan: Plan }[] {
+  const { operations } = drawPlan(parts, 0)
+  const { duration } = parts
+  const nodes = serverIds(parts)
+  const short = OF_EACH_NODE.flatMap(({ name, faults }) =>
+    nodes.map((node) => {
+      const all = faults(
+        node,
+        duration / 4,
+        nodes.filter((other) => other !== node),
+      ) as readonly Fault[]
+      return { outage: name, node, plan: { faults: all.filter((fault) => fault.at < duration), operations } }
+    }),
+  )
+  const sceneOf = (server: string): plans.Scene => ({
+    ...{ parts, survey, operations, server, seed: 0 },
+    links: survey.dependencies.filter((one) => one.server === server),
+    at: Math.round(Math.min(0.45 * duration, Math.max(duration / 4, survey.readyAt))),
+  })
+  const used = nodes.map(sceneOf).filter(({ links }) => links.length > 0)
+  const incidents = OF_DEPENDENCIES.flatMap(([outage, planOf]) =>
+    used.flatMap((scene) => {
+      const plan = planOf(scene)
+      return plan === undefined ? [] : { outage, node: scene.server, plan }
+    }),
+  )
+  const removals = survey.replicas.map((node) => ({
+    outage: 'stays away',
+    node,
+    plan: plans.removal(sceneOf(node)),
+  }))
+  return [...short, ...incidents, ...removals]
+}
