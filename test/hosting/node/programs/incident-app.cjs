@@ -41,7 +41,10 @@ async function order() {
   if (JSON.parse(rate).rate !== 2) throw new Error('no rate')
   const path = `/${crypto.randomUUID()}`
   const isHangUp = ({ message }) => FLAW === 'repeats' && message === 'socket hang up'
-  await get(path).catch((error) => (isHangUp(error) ? get(path) : Promise.reject(error)))
+  await get(path).catch((error) => {
+    if (!isHangUp(error)) throw error
+    return get(path)
+  })
 }
 
 http
