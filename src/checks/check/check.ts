@@ -156,6 +156,8 @@ export interface Monitor {
   sent?(message: MessageView): Finding
   /** Called before a node handles a message. */
   received?(message: MessageView): Finding
+  /** Called when an operation of a client begins, and when it ends. @internal */
+  operates?(isBegun: boolean): void
   /** Returns whether an expected event is still missing in the fair phase. Without this function, the phase lasts as long as the check requests. */
   waits?(): boolean
   /** Called at the end of the run. */

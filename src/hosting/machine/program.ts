@@ -7,6 +7,7 @@ import {
   type NodeId,
 } from '../../engine/kernel/index.js'
 import { Addresses } from './addresses.js'
+import { CensusOfProgram } from './census.js'
 import { Effects } from './effects.js'
 import { FileSystem } from './files/file-system.js'
 import { WatchedVolume } from './files/watched-volume.js'
@@ -48,6 +49,7 @@ export class Program implements Machine, HostHooks, ClientProcess {
   readonly #threads: Threads
   readonly #addresses: Addresses
   readonly #tcp: Tcp
+  readonly #census: CensusOfProgram
   readonly #output: Machine['output']
   readonly #record: RecordOfProgram
   readonly #runtime: Runtime
@@ -68,6 +70,7 @@ export class Program implements Machine, HostHooks, ClientProcess {
     this.#threads = new Threads(effects, timers, this.#loop)
     this.#addresses = new Addresses(env)
     this.#tcp = new Tcp(effects, timers, localhostOf(effects, options))
+    this.#census = new CensusOfProgram(this.#tcp, timers)
     const stdout = new Output((text) => this.line('stdout', text))
     const stderr = new Output((text) => this.line('stderr', text))
     this.#output = { stdout, stderr }
@@ -141,6 +144,11 @@ export class Program implements Machine, HostHooks, ClientProcess {
 
   get tcp(): Tcp {
     return this.#tcp
+  }
+
+  /** @internal */
+  get census(): CensusOfProgram {
+    return this.#census
   }
 
   get output(): Machine['output'] {

@@ -1,6 +1,7 @@
 /** The boundary between a machine and the code of a language. Node and Go each implement `Runtime`, and act only through `Machine`. */
 import type { HostHooks, NodeId } from '../../engine/kernel/index.js'
 import type { Addresses } from './addresses.js'
+import type { CensusOfProgram } from './census.js'
 import type { Effects } from './effects.js'
 import type { FileSystem } from './files/file-system.js'
 import type { WatchedVolume } from './files/watched-volume.js'
@@ -29,6 +30,7 @@ export interface Machine {
   readonly fileSystem: FileSystem
   readonly volume: WatchedVolume
   readonly record: RecordOfProgram
+  readonly census: CensusOfProgram
   /** Its standard output and standard error. */
   readonly output: Readonly<Record<'stdout' | 'stderr', Output>>
   /** Logs a line that the program has written. */

@@ -116,6 +116,11 @@ export class Timers {
     this.effects.attempt(() => this.effects.env.setTimer(known, ms), undefined)
   }
 
+  /** The running timers. */
+  get all(): Iterable<Timeout> {
+    return this.running.values()
+  }
+
   /** Whether a timer keeps the program running. */
   get keepRunning(): boolean {
     for (const timer of this.running.values()) if (timer.hasRef()) return true

@@ -16,6 +16,7 @@ export interface Incarnation extends Pick<
   | 'tcp'
   | 'volume'
   | 'record'
+  | 'census'
   | 'exit'
 > {
   /** The main thread of the program. */

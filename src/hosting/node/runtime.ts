@@ -55,6 +55,7 @@ class NodeRuntime implements Runtime, Incarnation {
   readonly addresses
   readonly tcp
   readonly record
+  readonly census
   readonly handles = new Set<object>()
   readonly leftovers = new Set<{ disable(): void }>()
   readonly globals: Record<string, unknown>
@@ -80,6 +81,7 @@ class NodeRuntime implements Runtime, Incarnation {
     this.addresses = machine.addresses
     this.tcp = machine.tcp
     this.record = machine.record
+    this.census = machine.census
     const { env } = machine.effects
     this.ownGlobals = new OwnGlobals(env)
     const process = (this.process = processOf({

@@ -30,6 +30,8 @@ export class ClientDriver {
     private readonly history: HistoryRecorder,
     private readonly node: SimNode,
     private operations: Iterator<PlannedOperation, void>,
+    /** Is called when an operation begins, and when it ends. */
+    private readonly operates: (isBegun: boolean) => void,
   ) {
     this.advance()
     this.next()
@@ -59,6 +61,7 @@ export class ClientDriver {
     const { now } = this.world
     this.history.complete(this.open, outcome, output, toMillis(now))
     this.open = null
+    this.operates(false)
     if (outcome === 'info') this.incarnations++
     if (outcome === 'ok' && this.probing) {
       this.answered = toMillis(now)
@@ -108,6 +111,7 @@ export class ClientDriver {
     this.probing = operation === undefined
     const input = operation === undefined ? this.nextProbe!() : operation.input
     this.begun = world.now
+    this.operates(true)
     this.open = this.history.invoke(this.process, input, toMillis(world.now))
     world.invoke(node, world.now, input, operation?.id ?? this.probeId++)
   }

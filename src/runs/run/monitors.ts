@@ -87,6 +87,7 @@ export class Monitors {
     received: [],
   }
   private waiting: CheckHook<'waits'>[] = []
+  private readonly operating: ((isBegun: boolean) => void)[] = []
   private readonly ending: CheckHook<'end'>[] = []
   private stateChanged: NamedCall<NodePredicate>[] = []
   private stateWrote: NamedCall<NodePredicate>[] = []
@@ -122,6 +123,7 @@ export class Monitors {
       if (monitor.received) this.messages.received.push({ name, call: monitor.received.bind(monitor) })
       const waits = waitsOf(check, monitor, run)
       if (waits) this.waiting.push({ name, call: waits })
+      if (monitor.operates) this.operating.push(monitor.operates.bind(monitor))
       if (monitor.end) this.ending.push({ name, call: monitor.end.bind(monitor) })
     }
     for (const state of sometimes) {
@@ -244,6 +246,11 @@ export class Monitors {
   /** Called when faults have ended. */
   beginFairPhase(phase: FairPhase): void {
     this.fairPhase = phase
+  }
+
+  /** Is called when an operation of a client begins, and when it ends. */
+  readonly operates = (isBegun: boolean): void => {
+    for (const call of this.operating) call(isBegun)
   }
 
   /** Returns whether a check waits for an event. */

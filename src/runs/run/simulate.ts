@@ -12,6 +12,7 @@ import {
 import { lightWatchWorks } from '../../engine/kernel/guard/index.js'
 import type { Fault } from '../../engine/faults/index.js'
 import type { Violation } from '../../checks/check/index.js'
+import { NO_LEAKS } from '../../checks/check/leaks.js'
 import { SMOKE_TEST } from '../../checks/check/smoke-test.js'
 import type { Watch } from '../../engine/kernel/index.js'
 import type { StateWindow } from '../../engine/trace/index.js'
@@ -178,7 +179,7 @@ async function runWithErrorLines(
 }
 
 /**
- * Runs programs. If a run with a trace fails because something never happened, and a request has no answer, it is repeated to find the requests and their lines.
+ * Runs programs. If a run with a trace fails because something never happened, and a request has no answer, or because of a leak, it is repeated to find the lines.
  * So other runs need no stack traces.
  */
 async function runWithWaiting(
@@ -188,19 +189,23 @@ async function runWithWaiting(
   options: GuardOptions,
 ): Promise<Outcome> {
   const outcome = await runWithGuard(subject, plan, seed, options)
-  const [first, ...others] = outcome.violations
-  if (options.trace !== true || outcome.waiting === undefined || first === undefined) return outcome
+  const [first] = outcome.violations
+  if (options.trace !== true || first === undefined) return outcome
   const isLiveness = subject.parts.checks.some(({ name, fairPhase }) => name === first.check && fairPhase)
-  if (!isLiveness && first.check !== SMOKE_TEST) return outcome
+  const waits = outcome.waiting !== undefined && (isLiveness || first.check === SMOKE_TEST)
+  if (!waits && !outcome.violations.some(({ check }) => check === NO_LEAKS)) return outcome
   const { trace: _, states: __, ...same } = options
   const again = subjectOf(subject.scenario, subject)
-  const { digest, waiting } = await runWithGuard(again, plan, seed, {
+  const { digest, waiting, violations } = await runWithGuard(again, plan, seed, {
     ...same,
     quiet: true,
     findsWaiting: true,
   })
-  if (digest !== outcome.digest || !waiting?.length) return outcome
-  return { ...outcome, violations: [{ ...first, waiting }, ...others] }
+  if (digest !== outcome.digest) return outcome
+  const explained = outcome.violations.map((one, i) =>
+    one.check === NO_LEAKS ? violations[i] : i === 0 && waits && waiting?.length ? { ...one, waiting } : one,
+  )
+  return { ...outcome, violations: explained }
 }
 
 /**

@@ -192,7 +192,13 @@ export class Simulation implements WorldListener {
     for (const [i, id] of clientIds(parts).entries())
       this.drivers.set(
         id,
-        new ClientDriver(this.world, this.history, this.world.nodeNamed(id), operations[i]),
+        new ClientDriver(
+          this.world,
+          this.history,
+          this.world.nodeNamed(id),
+          operations[i],
+          this.monitors.operates,
+        ),
       )
   }
 

@@ -1,4 +1,5 @@
 import { sometimes, sometimesFault, type Check, type Sometimes } from '../../checks/check/index.js'
+import { NO_LEAKS, noLeaks } from '../../checks/check/leaks.js'
 import { recoversWithin } from '../../checks/check/recovers.js'
 import { GOROUTINE_DELAYS } from '../../engine/faults/kinds/settings.js'
 import type { ScenarioOptions } from './options.js'
@@ -46,10 +47,13 @@ export function withDefaultChecks(options: ScenarioOptions): ScenarioOptions {
   }
   return {
     ...options,
-    checks: checksOf(options),
+    checks: [...checksOf(options), ...(judgesLeaks(options) ? [noLeaks()] : [])],
     sometimes: [...statesOf(options), ...customFaultStates(options)],
   }
 }
+
+const judgesLeaks = ({ faultModel, clients, checks }: ScenarioOptions): boolean =>
+  faultModel?.hasIncidents === true && clients !== undefined && !checks.some(({ name }) => name === NO_LEAKS)
 
 function checksOf({ clients, checks }: ScenarioOptions): readonly Check[] {
   const livenessIsJudged = checks.some(({ fairPhase }) => fairPhase !== undefined)

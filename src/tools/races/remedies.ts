@@ -7,6 +7,8 @@ import type { Visit } from './walk.js'
 export interface Failed extends Pick<Visit, 'request' | 'answer' | 'statements'> {
   /** Whether any route has answered with another status than 404. */
   readonly hasRoutes: boolean
+  /** Whether the scenario has an `oidcIssuer`. */
+  readonly hasIssuer?: boolean
   /** The names that programs have looked up, and that no node has. */
   readonly unknownHosts: readonly string[]
 }
@@ -65,6 +67,15 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
       when(answer.status === 401, {
         advice: 'The login of a user is not enough. Give the key that this route wants',
         line: "--header 'NAME: KEY'",
+      }),
+  },
+  {
+    name: 'missing claim',
+    reason: 'The rights of a user from an issuer are in its token.',
+    decide: ({ answer, hasIssuer }) =>
+      when(answer.status === 403 && hasIssuer === true, {
+        advice: 'The token lacks a right. Add it to the options of oidcIssuer',
+        line: "claims: { NAME: 'VALUE' },",
       }),
   },
   {

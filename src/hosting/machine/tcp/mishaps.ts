@@ -77,7 +77,10 @@ export class Mishaps implements ConnectionFaults {
   answers(connection: Connection): void {
     const by = this.faultFor<'close' | 'reset'>('cut-answers', connection)
     if (by === undefined) return
-    this.effects.attempt(() => this.effects.env.note('seedbed/cut', { client: connection.peer }), undefined)
+    this.effects.attempt(
+      () => this.effects.env.note('seedbed/cut', { client: connection.peer, connection: connection.id }),
+      undefined,
+    )
     this.machine.behindProgram(() => (by === 'reset' ? connection.cut() : connection.dismiss()))
   }
 

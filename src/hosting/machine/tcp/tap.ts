@@ -24,6 +24,8 @@ export interface TappedLine extends User {
 export interface Tap {
   /** @param scope - the asynchronous resource in which the callbacks of the socket run */
   attach(program: Tapped, connection: Connection, socket: User, scope: object): TappedLine
+  /** Returns the line of the service that has started the running code. */
+  line?(): string | undefined
   /** An event of a program ends. */
   rested(): void
   /** Reports that a program has ended. With this method, an uncaught error violates no check. */

@@ -41,6 +41,8 @@ export class Tcp {
   /** Set while the sockets of this program are watched, as by `seedbed races`. */
   readonly tap: Tap | undefined
   readonly mishaps: Mishaps
+  /** Is told about the segments of the connections that this machine has opened. */
+  onSegment: ((segment: Segment, peer: NodeId) => void) | undefined
   private readonly connections = new Map<string, Connection>()
   private readonly listeners = new Set<Listener>()
   private readonly toFlush = new Set<Connection>()
@@ -124,6 +126,11 @@ export class Tcp {
     return false
   }
 
+  /** The connections that the program has opened, and has not closed. */
+  get opened(): readonly Connection[] {
+    return [...this.connections.values()].filter(({ up, lingers }) => up && !lingers)
+  }
+
   /** The ports at which servers listen. */
   get ports(): readonly number[] {
     return [...new Set([...this.listeners].map(({ port }) => port))]
@@ -152,6 +159,7 @@ export class Tcp {
   private route(segment: Segment, from: NodeId): void {
     const { id, up, type } = segment
     if (this.mishaps.isSilent(id)) return
+    if (!up) this.onSegment?.(segment, from)
     const known = this.connections.get(keyOf(id, !up))
     if (known !== undefined) return known.receive(segment)
     const { from: remotePort, to: port } = portsOf(id)
@@ -239,7 +247,10 @@ export class Tcp {
       clock,
       number: this.nextNumber++,
       mishaps,
-      send: (segment) => void (mishaps.loses(segment, peer) || effects.send(peer, segment)),
+      send: (segment) => {
+        if (up) this.onSegment?.(segment, peer)
+        if (!mishaps.loses(segment, peer)) effects.send(peer, segment)
+      },
       random: () => effects.attempt(() => this.entropy.next(), 0.5),
       flushLater: (connection) => this.toFlush.add(connection),
       soon: (act, isNext) => {

@@ -11,6 +11,7 @@ import { routeContexts, routeGlobals, routeObjectUrls } from './globals.js'
 import { routeFiles, routeFolder } from './files.js'
 import { routeKeys } from './keys.js'
 import { routeLanguage } from './language.js'
+import { routeListeners } from './listeners.js'
 import { routeMachine } from './machine.js'
 import { routeMeasurements } from './measurements.js'
 import { routeNames } from './names.js'
@@ -73,6 +74,7 @@ export function standIn(): void {
   routeObjectUrls()
   routePorts()
   routeChannels()
+  routeListeners()
   routeRefusals()
   // Also updates named imports, such as `import { randomUUID } from 'node:crypto'`.
   syncBuiltinESMExports()

@@ -91,6 +91,7 @@ function start(
     run,
     repeats,
   )
+  incarnation.census.sets(timer)
   incarnation.record.waits(Number(ms))
   // A timer with the longest possible delay only keeps the program running. grpc-js sets one for each channel.
   if (Number(ms) >= LONG && Number(ms) < 2 ** 31 - 1)

@@ -102,6 +102,7 @@ export class SocketHandle implements User {
       return 0
     }
     const { connection, localPort } = incarnation.tcp.connect(to, port, this.boundTo, incarnation.loop)
+    incarnation.census.uses(connection.id)
     const family = net.isIPv6(address) ? 'IPv6' : 'IPv4'
     const here = to === incarnation.node ? address : incarnation.addresses.of(incarnation.node)
     this.use(connection, { address: here, family, port: localPort }, { address, family, port })
@@ -140,6 +141,7 @@ export class SocketHandle implements User {
       typeof data === 'string' || data instanceof Uint8Array
         ? latin1(data, encoding)
         : data.map((one) => latin1(one.chunk, one.encoding)).join('')
+    this.incarnation.census.uses(this.connection!.id)
     const taken = (this.line ?? this.connection!).write(bytes)
     if (typeof taken === 'string') return callback(systemError('write', taken))
     this.bytesWritten += bytes.length

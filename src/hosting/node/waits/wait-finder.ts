@@ -24,6 +24,10 @@ export class WaitFinder implements Tap, FinderOfWaits {
     return line
   }
 
+  line(): string | undefined {
+    return this.owners.current()?.stack.slice(0, 2).join(', called at ') || undefined
+  }
+
   rested(): void {
     this.owners.endEvent()
   }

@@ -151,6 +151,10 @@ export class Thread implements Incarnation {
     return this.main.addresses
   }
 
+  get census(): Incarnation['census'] {
+    return this.main.census
+  }
+
   get record(): Incarnation['record'] {
     return this.main.record
   }

@@ -1,0 +1,137 @@
+/** Finds resources that a program loses with each fault. It counts them in the pauses between rounds of requests, which repeated faults bring. */
+import { type Check, type CheckResult, type NodeView, PASS, type RunEnd, type RunView } from './check.js'
+
+export const NO_LEAKS = 'no-leaks'
+
+/** The resources of one kind that a program holds. */
+export interface Holding {
+  readonly count: number
+  /** The line that has taken most of them. It is known only in a run that looks for lines. */
+  readonly line: string | undefined
+}
+
+/** The view of a program's machine for this check. */
+export interface Census {
+  /** Returns the resources by their names, such as `open connections to db`. Some kinds are counted only from the first call on. */
+  count(): ReadonlyMap<string, Holding>
+  /** Returns the line that has last used a connection. */
+  lineOf(connection: string): string | undefined
+  /** Returns whether the program has called a server since the last count. */
+  hasCalled(server: string): boolean
+}
+
+/** The time without requests after which time limits have ended and retries are over, ms. Longer timers are not counted. */
+export const QUIET = 30_000
+/** The numbers of cuts that make a round count, and of resources that may be left in it by chance. */
+const [LEAST_CUTS, CHANCE] = [4, 2]
+/** Is a mistake in any number, because it holds locks. */
+export const TRANSACTIONS = 'open transactions'
+
+interface Cut {
+  readonly server: string
+  readonly at: number
+  readonly line: string | undefined
+}
+
+/** The time from one count to the next. */
+interface Round {
+  readonly operations: number
+  readonly cuts: readonly Cut[]
+  readonly before: ReadonlyMap<string, Holding>
+  readonly after: ReadonlyMap<string, Holding>
+}
+
+/** One incarnation of a program. */
+interface Watched {
+  readonly census: Census
+  readonly rounds: Round[]
+  last: ReadonlyMap<string, Holding>
+  cuts: Cut[]
+}
+
+const censusOf = ({ role, process }: NodeView): Census | undefined =>
+  role === 'server' ? (process as { readonly census?: Census } | null)?.census : undefined
+
+/** Returns the default check of programs in production. It judges only runs in which faults are repeated without a restart. */
+export const noLeaks = (): Check => ({
+  name: NO_LEAKS,
+  monitor(run) {
+    const programs = new Map<string, Watched>()
+    let [lastActive, operations] = [0, 0]
+    const count = (): void => {
+      for (const node of run.nodes) {
+        const [census, known] = [censusOf(node), programs.get(node.id)]
+        if (census === undefined) continue
+        const after = census.count()
+        const rounds =
+          known?.census === census
+            ? [...known.rounds, { operations, cuts: known.cuts, before: known.last, after }]
+            : []
+        programs.set(node.id, { census, rounds, last: after, cuts: [] })
+      }
+      operations = 0
+    }
+    return {
+      operates(isBegun) {
+        if (isBegun && run.now() - lastActive >= QUIET) count()
+        lastActive = run.now()
+        operations += Number(isBegun)
+      },
+      kinds: ['seedbed/cut'],
+      noted({ id: server }, _kind, { client, connection }: Record<string, string>) {
+        const watched = programs.get(client)
+        watched?.cuts.push({ server, at: run.now(), line: watched.census.lineOf(connection) })
+        return undefined
+      },
+      end: (end): CheckResult => {
+        const message = [...programs].flatMap(
+          ([id, one]) => growthIn(id, one.rounds) ?? exhaustionIn(id, one, run, end) ?? [],
+        )[0]
+        return message === undefined ? PASS : { verdict: 'fail', message }
+      },
+    }
+  },
+})
+
+const takenAt = (line: string | undefined): string =>
+  line === undefined ? '' : ` They were taken at ${line}`
+
+/** A resource leaks if it grows in two rounds with faults, by more than in a round without them. One that approaches a limit grows less and less. */
+function growthIn(id: string, rounds: readonly Round[]): string | undefined {
+  const calm = rounds.find(({ cuts }) => cuts.length === 0)
+  const [first, second] = rounds.filter(({ cuts }) => cuts.length >= LEAST_CUTS).slice(-2)
+  if (calm === undefined || second === undefined) return undefined
+  for (const [name, { count, line }] of second.after) {
+    const countIn = (all: Round['after']): number => all.get(name)?.count ?? 0
+    const growth = ({ before, after }: Round): number => countIn(after) - countIn(before)
+    const usual = Math.max(0, growth(calm)) / Math.max(1, calm.operations)
+    const [a, b] = [first, second].map((round) => growth(round) - usual * round.operations)
+    const isSteady = Math.min(a, b) > CHANCE && b / second.cuts.length >= a / first.cuts.length / 2
+    const isLeftOpen =
+      name === TRANSACTIONS && countIn(calm.after) === 0 && countIn(first.after) > 0 && count > 0
+    if (!isSteady && !isLeftOpen) continue
+    const counts = `${countIn(first.before)} before the faults, ${countIn(first.after)} after ${first.cuts.length} lost answers of ${first.cuts[0].server}, and ${count} after ${second.cuts.length} more`
+    return `${id} does not give back its ${name} after a fault: ${counts}.${takenAt(line)}`
+  }
+  return undefined
+}
+
+/** A pool has lost a place with each fault if its program has survived the first faults, and in the end no longer even calls the server. */
+function exhaustionIn(
+  id: string,
+  watched: Watched,
+  run: RunView,
+  { history, recovery }: RunEnd,
+): string | undefined {
+  const cuts = watched.rounds.flatMap((round) => round.cuts)
+  const isSame = run.nodes.some((node) => node.id === id && censusOf(node) === watched.census)
+  const isStuck =
+    recovery?.requests.length && recovery.requests.every(({ answered }) => answered === undefined)
+  if (cuts.length < LEAST_CUTS || !isSame || !isStuck || watched.census.hasCalled(cuts[0].server))
+    return undefined
+  const { invoked = 0 } = history.findLast(({ outcome }) => outcome === 'ok') ?? {}
+  const survived = cuts.filter(({ at }) => at < invoked).length
+  if (survived <= CHANCE) return undefined
+  const line = cuts.findLast((cut) => cut.line !== undefined)?.line
+  return `${id} does not give back its places in a pool after a fault: it survived ${survived} lost answers of ${cuts[0].server}, and after ${cuts.length} it no longer calls that server.${takenAt(line)}`
+}
