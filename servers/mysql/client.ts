@@ -21,6 +21,8 @@ export class Client {
   status: number
   /** Whether it may have locks that outlast a transaction. */
   locksTables = false
+  /** Whether it may have locks of `GET_LOCK`. */
+  locksNames = false
   /** Whether the server has woken a statement of its transaction. The number of its locks then depends on the server's threads. */
   wasWoken = false
   /** `max_allowed_packet`. The server would close the connection after a request of this size. */
@@ -83,6 +85,7 @@ export class Client {
     this.status = answer.status ?? this.connection.ask(Buffer.of(COMMAND.ping)).status ?? 0
     this.wasWoken &&= this.isInTransaction
     this.locksTables ||= /\b(lock tables?|flush|handler|call|backup)\b/.test(code)
+    this.locksNames ||= /\bget_lock\b/.test(code)
     const ownTime = SETS_TIME.exec(code)?.[1]
     if (ownTime !== undefined) {
       // A variable may contain a time that the client has saved, and the clock must then go on.

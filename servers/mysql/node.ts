@@ -29,6 +29,8 @@ export interface NodeSettings extends Contents {
 /** The name of a file on the simulated disk. Without that file, the server begins with its first data. */
 const FILE = 'mysql'
 
+const KILLED = failure(1053, '08S01', 'Server shutdown in progress')
+
 /** The servers of this thread, by their program. */
 const pools = new Map<string, ServerPool<RealServer>>()
 const databases = new WeakMap<RealServer, Database>()
@@ -38,6 +40,7 @@ export class MysqlNode extends ServerProcess {
   readonly #settings: NodeSettings
   #database: Database | undefined
   #template = ''
+  readonly #sessions = new Map<number, Session>()
 
   constructor(env: HostEnv, settings: NodeSettings) {
     super(env, 'mysql')
@@ -75,7 +78,7 @@ export class MysqlNode extends ServerProcess {
       ...{ database, after, doubt, now },
       gate: database.restart({ after, doubt }, now),
       pauses: new Pauses(env, 'mysql'),
-      sessions: new Map(),
+      sessions: this.#sessions,
       random: () => this.random(),
       note: (kind, data) => this.note(kind, data),
     }
@@ -90,6 +93,16 @@ export class MysqlNode extends ServerProcess {
       })
     if (isNew) listen()
     else this.after(env.random('mysql recovery').between(500, 2000), listen)
+  }
+
+  refusesFailover(): undefined {}
+
+  /** Leaves the open connections to the old writer of a failover. */
+  demote(): void {
+    const lost = [...this.#sessions.values()].filter((session) => !session.handOver())
+    // Statements that wait end first, so that none of them continues when a lock is released.
+    for (const session of lost) session.interrupt(KILLED)
+    for (const session of lost) session.close()
   }
 
   /** Returns the template from which runs begin after set-up steps with this digest. */

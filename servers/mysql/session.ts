@@ -5,6 +5,14 @@ import { Client } from './client.js'
 import type { Database } from './database.js'
 import { type Gate, INTERRUPTED, type Surroundings } from './gate.js'
 import { withoutMachine } from './machine.js'
+import {
+  answerOfOldWriter,
+  beginsToWrite,
+  keepReadOnly,
+  prepareAgain,
+  readOnlyError,
+  sqlOfOldWriter,
+} from './old-writer.js'
 import { type Login, type Request, Requests } from './requests.js'
 import { standard } from './sql.js'
 import { refusedWith, type Statement, statementOf } from './statement.js'
@@ -53,7 +61,7 @@ export class Session implements PeerHandler {
   /** The prepared statements by the number that the client knows: their real number, and the parameters that were sent ahead. */
   private readonly prepared = new Map<
     number,
-    { readonly id: number; readonly statement: Statement; readonly long: Buffer[] }
+    { id: number; readonly statement: Statement; readonly long: Buffer[] }
   >()
   /** The number of the first packet of the next answer. */
   private sequence = 0
@@ -67,6 +75,8 @@ export class Session implements PeerHandler {
   private wake: ((error: Buffer) => void) | undefined
   private previous = ''
   private hasWritten = false
+  /** Whether it leads to the old writer that a failover has left behind. */
+  private isDemoted = false
 
   constructor(
     private readonly host: Host,
@@ -101,6 +111,17 @@ export class Session implements PeerHandler {
     else if (this.client !== undefined) this.host.gate.interrupt(this.client, error)
   }
 
+  /** Leaves it to the old writer. Returns false if it must end, because it has a transaction, a running statement or locks. */
+  handOver(): boolean {
+    const { client } = this
+    if (client === undefined || this.isDemoted || this.peer.isToOldWriter !== true) return true
+    if (this.isBusy || client.isInTransaction || client.locksTables || client.locksNames) return false
+    this.isDemoted = true
+    keepReadOnly(client)
+    for (const prepared of this.prepared.values()) prepareAgain(client, prepared)
+    return true
+  }
+
   private read(): void {
     if (this.isReading) return
     this.isReading = true
@@ -127,7 +148,7 @@ export class Session implements PeerHandler {
     this.read()
   }
 
-  private close(...payloads: readonly Buffer[]): void {
+  close(...payloads: readonly Buffer[]): void {
     this.write(payloads)
     this.input = Buffer.alloc(0)
     this.peer.close()
@@ -146,7 +167,7 @@ export class Session implements PeerHandler {
     }
     if (command === COMMAND.query || command === COMMAND.prepare) {
       const statement = statementOf(payload.toString('latin1', 1))
-      const request = bytesOf([command], statement.sql)
+      const request = bytesOf([command], this.isDemoted ? sqlOfOldWriter(statement) : statement.sql)
       if (text !== undefined) return this.execute(statement, [request], text)
       return this.prepare(statement, request, number!)
     }
@@ -175,6 +196,8 @@ export class Session implements PeerHandler {
   private begin(client: Client): void {
     client.begin(this.id, () => this.host.random())
     this.watchIdleness(client.limitOf('wait_timeout'))
+    this.isDemoted = this.peer.isToOldWriter === true
+    if (this.isDemoted) keepReadOnly(client)
   }
 
   private watchIdleness(ms: number): void {
@@ -315,7 +338,19 @@ export class Session implements PeerHandler {
   ): void {
     const { host } = this
     const waits = (kind: string): void => host.note('mysql/waits', { connection: this.id, kind })
-    host.gate.submit({ client: this.client!, statement, requests, time: host.now(), waits, done })
+    const client = this.client!
+    const { isMariaDb } = host.database.server.edition
+    if (this.isDemoted && beginsToWrite(statement)) return done(readOnlyError(isMariaDb))
+    const asOldWriter = (answer: Answer): void =>
+      done(answerOfOldWriter(answer, statement, client, isMariaDb))
+    host.gate.submit({
+      client,
+      statement,
+      requests,
+      time: host.now(),
+      waits,
+      done: this.isDemoted ? asOldWriter : done,
+    })
   }
 
   private kill(id: number, onlyStatement: boolean): Buffer {

@@ -37,6 +37,12 @@ export abstract class Database {
   /** Makes a replica a primary. */
   promote(): void {}
 
+  /** Returns why the fault of `failover` does not fit this database, if it does not. */
+  refusesFailover(old: string): string | undefined {
+    if (old === 'away') return undefined
+    return "PGlite has no read-only connections; install PostgreSQL, or use failover(…, { old: 'away' })"
+  }
+
   abstract directAccess(): DirectAccess
 
   /** Returns the template from which runs begin after set-up steps with this digest. The database cannot be used afterwards. */

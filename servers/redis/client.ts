@@ -36,6 +36,8 @@ export class Client {
     readonly address: string,
     private readonly write: (data: string) => void,
     readonly close: () => void,
+    /** Returns whether it is connected to the old writer that a failover has left behind. */
+    readonly isDemoted: () => boolean = () => false,
   ) {}
 
   get subscriptions(): number {
@@ -73,9 +75,11 @@ export class Channels {
   }
 
   /** Sends a message to all subscribers. Returns how often it was sent: a client receives it once per matching subscription. */
-  publish(channel: string, message: string): number {
+  publish(channel: string, message: string, isOfOldWriter = false): number {
     let count = 0
     for (const client of this.listeners) {
+      // Messages go from a master to its replicas, but not back.
+      if (isOfOldWriter && !client.isDemoted()) continue
       if (client.channels.has(channel)) {
         client.push('message', channel, message)
         count++

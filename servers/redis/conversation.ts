@@ -4,7 +4,7 @@ import { keyIn, type Client } from './client.js'
 import type { Instance } from './instance.js'
 import { remarkOn } from './missing.js'
 import { Requests } from './resp/format.js'
-import { noReplicas } from './store.js'
+import { noReplicas, READONLY } from './store.js'
 import { NO_LIST, OK, RedisError, Status, type Reply } from './resp/reply.js'
 import { ANSWERED, Later, type SessionCommands } from './session/command.js'
 import { sessionCommands } from './session/index.js'
@@ -92,11 +92,16 @@ export class Conversation {
   }
 
   private attempt(act: () => Answer): Answer {
+    const { server } = this
+    const { isOldWriter } = server
+    server.isOldWriter = this.client.isDemoted()
     try {
       return act()
     } catch (error) {
       if (!(error instanceof RedisError)) throw error
       return error
+    } finally {
+      server.isOldWriter = isOldWriter
     }
   }
 
@@ -133,7 +138,7 @@ export class Conversation {
         `ERR Can't execute '${name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
       )
     if (session !== undefined || !commands[name].writes) return
-    if (server.isReplica) throw new RedisError("READONLY You can't write against a read only replica.")
+    if (server.isReplica) throw new RedisError(READONLY)
     const { hasFailed, points } = server.snapshots
     if (hasFailed && points.length > 0)
       throw new RedisError(
@@ -257,6 +262,8 @@ export class Conversation {
     client.endTransaction()
     if (transaction.isBroken)
       throw new RedisError('EXECABORT Transaction discarded because of previous errors.')
+    if (server.isOldWriter && transaction.commands.some(([name]) => commands[name.toLowerCase()]?.writes))
+      throw new RedisError(`EXECABORT Transaction discarded because of: ${READONLY}`)
     if (isStale) return NO_LIST
     return transaction.commands.map((words): Reply => {
       const answer = this.attempt(() => this.carryOut(words[0].toLowerCase(), words, false))

@@ -40,6 +40,8 @@ export interface Machine {
 
 /** The settings of `redis.conf`. */
 export interface RedisSettings {
+  /** The name of its node. */
+  readonly node?: string
   readonly port: number
   readonly savePoints: readonly SavePoint[]
   readonly appendonly: boolean
@@ -51,6 +53,11 @@ export interface RedisSettings {
   /** The ports of all Redis servers, by the names of their nodes. */
   readonly ports: Readonly<Record<string, number>>
 }
+
+const unblocked = (): RedisError =>
+  new RedisError(
+    'UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)',
+  )
 
 /** One incarnation of a server. */
 export class Instance implements StoreHost {
@@ -74,6 +81,8 @@ export class Instance implements StoreHost {
   )
   /** The connection to its master, for a replica. */
   master: MasterLink | undefined
+  /** Whether the running command was sent to the old writer that a failover has left behind. It sees a replica. */
+  isOldWriter = false
   /** Unknown commands that have been logged. */
   private readonly unknown = new Set<string>()
   /** The cluster to which this server belongs, if there is one. */
@@ -114,7 +123,22 @@ export class Instance implements StoreHost {
   }
 
   get isReplica(): boolean {
-    return this.master !== undefined
+    return this.master !== undefined || this.isOldWriter
+  }
+
+  /** The master that `ROLE` and `INFO` name. */
+  get shownMaster(): Pick<MasterLink, 'host' | 'port' | 'isUp' | 'silence' | 'lostFor'> | undefined {
+    if (this.master !== undefined || !this.isOldWriter) return this.master
+    return { host: this.settings.node ?? '', port: this.port, isUp: true, silence: 0, lostFor: 0 }
+  }
+
+  /** Ends the connections of the old writer that wait for a key, as Redis does when it becomes a replica. */
+  demote(): void {
+    for (const client of this.clients.values()) {
+      if (client.unblock === undefined || !client.isDemoted()) continue
+      client.send(unblocked())
+      client.close()
+    }
   }
 
   get hashSeed(): number {
@@ -130,6 +154,7 @@ export class Instance implements StoreHost {
   }
 
   publish(channel: string, message: string): number {
+    if (this.isOldWriter) return this.channels.publish(channel, message, true)
     // Replicas receive the message with the other changes of their master.
     if (!this.store.repeats) this.cluster?.publish(channel, message)
     if (!this.store.repeats && !channel.startsWith('__sentinel__'))
@@ -194,11 +219,7 @@ export class Instance implements StoreHost {
     this.master = undefined
     if (master === undefined) return this.machine.log('MASTER MODE enabled')
     this.machine.log(`REPLICAOF ${master.host}:${master.port} enabled`)
-    this.waiters.refuse(
-      new RedisError(
-        'UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)',
-      ),
-    )
+    this.waiters.refuse(unblocked())
     this.link(master)
   }
 

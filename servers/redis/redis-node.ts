@@ -40,7 +40,7 @@ export class RedisNode extends ServerProcess implements Machine {
       },
       settings.savePoints,
     )
-    this.#server = new Instance(this, settings, snapshots)
+    this.#server = new Instance(this, { ...settings, node: env.id }, snapshots)
   }
 
   /** The data, for `seedbed races`. */
@@ -69,6 +69,22 @@ export class RedisNode extends ServerProcess implements Machine {
   operate(command: string, given: unknown): Promise<void> {
     this.#server.operate(command, given)
     return Promise.resolve()
+  }
+
+  /** Returns why the fault of `failover` does not fit this server, if it does not. */
+  refusesFailover(): string | undefined {
+    if (this.#settings.cluster === undefined && this.commands.hasTransactions) return undefined
+    return 'Redis Cluster and Sentinel choose a new master themselves; crash the old one instead'
+  }
+
+  get replicaNodes(): readonly string[] {
+    return this.#server.replicas.all.flatMap(
+      ({ replica }) => this.nodeAt(replica.address.split(':')[0]) ?? [],
+    )
+  }
+
+  demote(): void {
+    this.#server.demote()
   }
 
   /** Writes the data of set-up steps to the disk, whatever the save points are. */
@@ -127,8 +143,9 @@ export class RedisNode extends ServerProcess implements Machine {
     this.after(100 * this.random(), tick)
   }
 
-  #accept({ address, write, close }: Peer): PeerHandler {
-    const client = new Client(++this.#clients, address, write, close)
+  #accept(peer: Peer): PeerHandler {
+    const { address, write, close } = peer
+    const client = new Client(++this.#clients, address, write, close, () => peer.isToOldWriter === true)
     const conversation = new Conversation(this.#server, client, this.commands)
     this.#server.clients.set(client.id, client)
     return { received: (data) => conversation.received(data), closed: () => conversation.end() }

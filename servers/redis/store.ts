@@ -26,6 +26,8 @@ export interface Change {
 /** Returns whether a step only publishes a message. Such steps are not written to files. */
 export const isMessage = ([, name]: Change['steps'][number]): boolean => /^s?publish$/i.test(name)
 
+export const READONLY = "READONLY You can't write against a read only replica."
+
 export const noReplicas = (): RedisError => new RedisError('NOREPLICAS Not enough good replicas to write.')
 
 const DATABASES = 16
@@ -94,8 +96,7 @@ export class Store implements Surroundings {
   run(db: number, words: readonly string[]): Reply | typeof WAITS {
     const [name, ...given] = words
     const { act, writes } = commands[name.toLowerCase()]
-    if (writes && this.host.isReplica && !this.repeats)
-      throw new RedisError("READONLY You can't write against a read only replica.")
+    if (writes && this.host.isReplica && !this.repeats) throw new RedisError(READONLY)
     if (writes && !this.repeats && !this.host.hasEnoughReplicas) throw noReplicas()
     this.isToRepeat = false
     this.repeated = undefined

@@ -9,6 +9,7 @@ export {
 } from './programs/deployment/deployment.js'
 export type { ProgramVersion, ReplicatedProgram } from './programs/deployment/replicated.js'
 export type { DeploymentStrategy } from './programs/deployment/rollout.js'
+export { failover } from './programs/failover.js'
 export {
   maelstrom,
   type MaelstromOptions,

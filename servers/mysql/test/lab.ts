@@ -27,8 +27,9 @@ export async function simulated<T>(
   {
     checks = [],
     faults = [],
+    customFaults = [],
     ...options
-  }: MysqlOptions & { checks?: Check[]; faults?: ScenarioOptions['faults'] } = {},
+  }: MysqlOptions & { checks?: Check[] } & Pick<ScenarioOptions, 'faults' | 'customFaults'> = {},
 ): Promise<{ value: T; result: RunResult }> {
   let outcome: { value?: T; error?: unknown } | undefined
   const runs = client(
@@ -50,6 +51,7 @@ export async function simulated<T>(
       workload: { draw: () => [{ at: 10, input: false }], probe: () => true },
     },
     faults,
+    customFaults,
     duration: 3_000_000,
     checks,
   })

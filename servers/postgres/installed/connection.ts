@@ -60,6 +60,8 @@ export class Connection {
   /** `I` for no transaction, `T` for an open one, `E` for a failed one. */
   status = 'I'
   isClosed = false
+  /** Whether the last request has ended its batch. Otherwise an implicit transaction may be open. */
+  isSynced = true
   /** Whether the client listens for notifications. */
   listens = false
   /** The lock for which the backend waits. */
@@ -135,6 +137,7 @@ export class Connection {
   }
 
   private expect(type: string): void {
+    this.isSynced = type === 'S' || type === 'Q'
     if (type === 'S') this.skips = false
     if (type in LAST) this.isSimple = type === 'Q'
     if (this.afterCopy !== undefined) {

@@ -169,6 +169,19 @@ export class Gate {
     })
   }
 
+  connectionOf(id: number): Connection | undefined {
+    return this.clients.get(id)?.connection
+  }
+
+  /** Ends the connections of these clients, as a shutdown does. */
+  end(ids: readonly number[]): readonly Delivery[] {
+    const all = ids.map((id) => this.clients.get(id)!)
+    // Those that wait get their signal first, so that none of them continues when a lock is released.
+    for (const client of all) if (client.connection.wait !== undefined) this.terminate(client)
+    for (const client of all) if (client.connection.wait === undefined) this.terminate(client)
+    return this.settled()
+  }
+
   /** Returns whether a client can be asked now. */
   isFree(id: number): boolean {
     const { connection, reportsAt } = this.clients.get(id) ?? {}

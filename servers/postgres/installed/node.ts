@@ -87,6 +87,16 @@ class InstalledDatabase extends Database {
     this.receiver?.promote()
   }
 
+  override refusesFailover(): undefined {}
+
+  get replicaNodes(): readonly string[] {
+    return [...this.server.replicas]
+  }
+
+  demote(): void {
+    this.server.demote()
+  }
+
   directAccess(): DirectAccess {
     const { gate, server } = this
     return {

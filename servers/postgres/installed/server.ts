@@ -17,6 +17,7 @@ import { ENCRYPTION, firstIn, startupIn } from '../startup.js'
 import type { Admission } from '../admission.js'
 import { FILE } from './cluster.js'
 import type { Delivery, Gate } from './gate.js'
+import { greetingOfStandby, handOver, keepReadOnly, onStandby } from './old-writer.js'
 import { pauseBefore, type Statement } from './pauses.js'
 import { LogSender } from './replication.js'
 import { translatedMessage } from './translate.js'
@@ -38,6 +39,8 @@ class Session {
   /** Requests that wait until the backend has answered the previous one. */
   readonly requests: (readonly Message[])[] = []
   isPaused = false
+  /** Whether it leads to the old writer that a failover has left behind. */
+  isDemoted = false
   /** Its last statement. */
   previous: Statement | undefined
   /** The statement that PostgreSQL has not answered yet. */
@@ -55,6 +58,8 @@ class Session {
 
 /** Carries the messages of simulated connections to an installed PostgreSQL server and back. */
 export class Server {
+  /** The nodes that have asked for the log. */
+  readonly replicas = new Set<string>()
   private readonly sessions = new Map<number, Session>()
   private readonly pauses: Pauses
   private readonly sender: LogSender
@@ -92,6 +97,22 @@ export class Server {
     for (const { socket } of this.sessions.values()) socket.write(SHUTDOWN)
   }
 
+  /** Leaves the open connections to the old writer of a failover. */
+  demote(): void {
+    const lost: number[] = []
+    for (const session of this.sessions.values()) {
+      const connection = this.gate.connectionOf(session.id)
+      if (session.isDemoted || connection === undefined || !this.isToOldWriter(session)) continue
+      session.isDemoted = true
+      if (!handOver(connection)) lost.push(session.id)
+    }
+    this.deliver(this.gate.end(lost))
+  }
+
+  private isToOldWriter({ socket }: Session): boolean {
+    return this.host.addresses.isOld(this.host.node, (socket.localAddress ?? '').replace(/^::ffff:/, ''))
+  }
+
   private accept(socket: Socket): void {
     const address = (socket.remoteAddress ?? '').replace(/^::ffff:/, '')
     const id = ++this.count
@@ -118,6 +139,7 @@ export class Server {
         session.socket.end()
         return false
       } else if (first.kind === 'replication') {
+        this.replicas.add(session.by)
         this.sender.add(session.socket, first.bytes)
         return false
       } else {
@@ -131,7 +153,12 @@ export class Server {
         }
         session.hasBegun = true
         this.sessions.set(session.id, session)
-        this.deliver(this.gate.connect(session.id, startup))
+        session.isDemoted = this.isToOldWriter(session)
+        const [own, ...others] = this.gate.connect(session.id, startup)
+        this.deliver([
+          session.isDemoted ? { ...own, messages: greetingOfStandby(own.messages) } : own,
+          ...others,
+        ])
         return true
       }
     }
@@ -173,7 +200,12 @@ export class Server {
 
   private ask(session: Session, request: readonly Message[], statement: Statement | undefined): void {
     if (statement !== undefined) session.running = session.previous = statement
-    const deliveries = this.gate.ask(session.id, request.map(translatedMessage), statement)
+    const connection = session.isDemoted ? this.gate.connectionOf(session.id) : undefined
+    if (connection?.status === 'I' && connection.isIdle && connection.isSynced) keepReadOnly(connection)
+    const messages = request.map((one) =>
+      translatedMessage(session.isDemoted ? translatedMessage(one, onStandby) : one),
+    )
+    const deliveries = this.gate.ask(session.id, messages, statement)
     const blocked = this.gate.blockedOf(session.id)
     if (blocked !== undefined) this.note('waits', { connection: session.id, by: blocked.by })
     this.deliver(deliveries)

@@ -107,10 +107,10 @@ function endOf(words: readonly string[], from: number, end: RegExp): number {
 }
 
 /** Translates the statement in a message. */
-export function translatedMessage(one: Message): Message {
+export function translatedMessage(one: Message, translate: (sql: string) => string = translated): Message {
   const { name, sql } = textIn(one.type, one.bytes)
   if (sql === undefined) return one
-  const own = translated(sql)
+  const own = translate(sql)
   if (own === sql) return one
   if (one.type === 'Q') return messagesIn(query(own)).messages[0]
   // The types of the parameters follow the SQL.

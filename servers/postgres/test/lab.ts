@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module'
-import { run, type RunResult, scenario } from 'seedbed'
+import { run, type RunResult, scenario, type ScenarioOptions } from 'seedbed'
 import { client, programs } from 'seedbed/node'
 import { postgres, type PostgresOptions } from 'seedbed/postgres'
 
@@ -33,6 +33,7 @@ export async function simulated<T>(
   script: () => Promise<T>,
   options: PostgresOptions = {},
   seed = 1,
+  faults: Pick<ScenarioOptions, 'faults' | 'customFaults'> = {},
 ): Promise<{ value: T; result: RunResult }> {
   let outcome: { value?: T; error?: unknown } | undefined
   const runs = client(
@@ -53,6 +54,7 @@ export async function simulated<T>(
       process: runs,
       workload: { draw: () => [{ at: 10, input: false }], probe: () => true },
     },
+    ...faults,
     duration: 3_000_000,
     checks: [],
   })

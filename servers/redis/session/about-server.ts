@@ -121,7 +121,7 @@ function information({
   waiters,
   file,
   replicas,
-  master,
+  shownMaster: master,
   port,
   snapshots,
   cluster,

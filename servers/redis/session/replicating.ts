@@ -29,7 +29,7 @@ export const replicating: SessionCommands = {
   slaveof: follow,
   role: {
     arity: 1,
-    act({ master, replicas }): Reply {
+    act({ shownMaster: master, replicas }): Reply {
       if (master === undefined) {
         const all = replicas.all.map(({ replica, offset }) => [...addressOf(replica), String(offset)])
         return ['master', replicas.offset, all]

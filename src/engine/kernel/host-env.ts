@@ -50,6 +50,8 @@ export interface ConnectionFaults {
   closeIdle(client: NodeId | undefined): number
   /** Lets those to a server lose all segments from now on: the nth, or all. */
   silence(server: NodeId, nth: number | undefined): number
+  /** Calls `move`, which leaves those that it has accepted to an old writer. Ends them here if that one is away. */
+  failOver(move: () => void): number
 }
 
 /** Callbacks for the host of a program. @public */
@@ -147,6 +149,8 @@ export interface HostEnv<M = any> extends Env<M> {
   readonly nodeDefaults: NodeDefaults | undefined
   /** Returns how often a node has moved to another address. */
   movesOf(node: NodeId): number
+  /** Gives this node another address, without a restart. @internal */
+  move(): void
   /**
    * Returns the resources of the host that belong to a node's machine and outlive its processes, by name, such as the files of a real server. `release` is
    * called at the end of the run.

@@ -247,6 +247,13 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
     return this.nodeNamed(node).moves
   }
 
+  move(): void {
+    this.guard()
+    this.node.moves++
+    // Keep-alive probes of idle connections may get another answer now.
+    this.node.troubles++
+  }
+
   choose(available: readonly string[]): string {
     this.guard()
     return this.world.software.choose(this.id, available)

@@ -184,7 +184,7 @@ function connect(machine: Machine, wake: () => void, remote: Address, fromPort: 
     machine.timers.after(UNREACHABLE, () => socket.failed('EHOSTUNREACH'))
     return socket
   }
-  const { connection, localPort } = tcp.connect(to, remote.port, fromPort || undefined)
+  const { connection, localPort } = tcp.connect(to, remote.port, fromPort || undefined, undefined, remote.ip)
   connection.open()
   return new Socket(wake, connection, { ip, port: localPort }, remote)
 }

@@ -1,4 +1,5 @@
 import type { HostEnv, NodeId, ProcessFactory } from '../../engine/kernel/index.js'
+import { oldWritersOf } from './failovers.js'
 
 const HERE = /^(localhost|127(\.\d+){3}|::1?|0\.0\.0\.0|)$/
 
@@ -16,9 +17,15 @@ export class Addresses {
   nodeAt(host: string): NodeId | undefined {
     if (HERE.test(host)) return this.own
     const node = this.nodes.find((id) => id === host || this.of(id) === host)
-    if (node !== undefined || /\.\d+$/.test(host)) return node
+    if (node !== undefined || /\.\d+$/.test(host))
+      return node ?? this.nodes.find((id) => this.isOld(id, host))
     // Host names ignore case, and a URL converts them to small letters.
     return this.nodes.find((id) => `.${host}`.toLowerCase().endsWith(`.${id}`.toLowerCase()))
+  }
+
+  /** Returns whether a failover has left an old writer of this node at an address. */
+  isOld(node: NodeId, address: string): boolean {
+    return oldWritersOf(this.env, node).some((writer) => writer.address === address)
   }
 
   of(node: NodeId): string {

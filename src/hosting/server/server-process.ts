@@ -11,6 +11,7 @@ import {
 } from '../../engine/kernel/index.js'
 import { Addresses } from '../machine/addresses.js'
 import { Effects } from '../machine/effects.js'
+import { oldWriterOf } from '../machine/failovers.js'
 import { beginServer } from '../node/incarnation.js'
 import { isSegment } from '../machine/tcp/segment.js'
 import { refusalOf, Tcp } from '../machine/tcp/tcp.js'
@@ -60,6 +61,8 @@ export interface Peer {
   readonly unsent: number
   /** Closes the connection after the data written so far. */
   readonly close: () => void
+  /** Whether the client is connected to the old writer that a failover has left behind. @internal */
+  readonly isToOldWriter?: boolean
 }
 
 /** Handles the data of one connection. @public */
@@ -242,6 +245,7 @@ export abstract class ServerProcess implements Process, HostHooks {
 
   /** Accepts connections at a port. After `close` of the result, new connections are refused; open ones stay. */
   protected listen(port: number, accept: (peer: Peer) => PeerHandler): { close(): void } {
+    const { env } = this.#effects
     this.#tcp.listen(port, '::', (connection, node, remotePort) => {
       let handler: PeerHandler | undefined
       const close = (): void => {
@@ -258,6 +262,9 @@ export abstract class ServerProcess implements Process, HostHooks {
           return connection.waiting
         },
         close,
+        get isToOldWriter() {
+          return oldWriterOf(env, connection.id) !== undefined
+        },
       })
       connection.user = {
         connected() {},
@@ -280,7 +287,7 @@ export abstract class ServerProcess implements Process, HostHooks {
   protected connectTo(host: string, port: number, handler: UplinkHandler): Uplink | undefined {
     const node = this.nodeAt(host)
     if (node === undefined) return undefined
-    const { connection } = this.#tcp.connect(node, port)
+    const { connection } = this.#tcp.connect(node, port, undefined, undefined, host)
     const closed = (): void => {
       connection.close()
       handler.closed()

@@ -13,6 +13,8 @@ export interface ServerHost {
   readonly addresses: {
     /** Returns the node with this host name or address, or undefined. */
     nodeAt(host: string): NodeId | undefined
+    /** Returns whether a failover has left an old writer of a node at this address. @internal */
+    isOld(node: NodeId, address: string): boolean
   }
   /** Resources outside the simulation. They are disabled when the server crashes or the run ends. */
   readonly leftovers: Set<{ disable(): void }>

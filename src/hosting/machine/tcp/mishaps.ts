@@ -1,6 +1,7 @@
 /** Carries out the faults of single connections at one machine. */
 import type { ConnectionFaults, NodeId } from '../../../engine/kernel/index.js'
 import type { Effects } from '../effects.js'
+import { oldWriterOf } from '../failovers.js'
 import type { Connection } from './connection.js'
 import type { Segment } from './segment.js'
 
@@ -59,8 +60,20 @@ export class Mishaps implements ConnectionFaults {
     return chosen.length
   }
 
+  failOver(move: () => void): number {
+    const isOld = ({ id }: Connection): boolean => oldWriterOf(this.effects.env, id) !== undefined
+    const current = [...this.machine.connections.values()].filter((one) => !one.up && !isOld(one))
+    move()
+    const left = current.filter(isOld)
+    // The new writer knows nothing of their transactions and locks. No reset reaches the client.
+    this.machine.behindProgram(() => {
+      for (const connection of left) if (this.isSilent(connection.id)) connection.cut()
+    })
+    return left.length
+  }
+
   isSilent(id: string): boolean {
-    return this.silent.has(id)
+    return this.silent.has(id) || oldWriterOf(this.effects.env, id)?.is === 'away'
   }
 
   /** Returns whether a segment that this machine sends is lost. A connection that a fault waits for goes silent with its first data. */
@@ -70,7 +83,7 @@ export class Mishaps implements ConnectionFaults {
       const silences = env.suffers(to, 'silence-connections') as ((peer: NodeId) => boolean) | undefined
       if (silences?.(env.id) === true) this.silent.add(id)
     }
-    return this.silent.has(id)
+    return this.isSilent(id)
   }
 
   /** Is called when a server begins an answer. */
@@ -102,7 +115,7 @@ export class Mishaps implements ConnectionFaults {
   private open(): Connection[] {
     const own = this.effects.env.id
     return [...this.machine.connections.values()].filter(
-      ({ isOpen, id, peer }) => isOpen && peer !== own && !this.silent.has(id),
+      ({ isOpen, id, peer }) => isOpen && peer !== own && !this.isSilent(id),
     )
   }
 }

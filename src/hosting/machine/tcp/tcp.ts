@@ -1,5 +1,6 @@
 import type { HostHooks, NodeId } from '../../../engine/kernel/index.js'
 import type { Effects } from '../effects.js'
+import { writerSuffix } from '../failovers.js'
 import type { Loop } from '../loop.js'
 import type { Timers } from '../timers.js'
 import { Connection, type ConnectionHost } from './connection.js'
@@ -83,18 +84,21 @@ export class Tcp {
    * Opens a connection to a port of a node, from the given local port or a free one.
    *
    * @param loop - the event loop that calls its user. Simulated servers and Go programs have none
+   * @param address - the address that the program has asked for. After a failover, it may be that of an old writer
    */
   connect(
     node: NodeId,
     port: number,
     from?: number,
     loop?: Loop,
+    address?: string,
   ): { readonly connection: Connection; readonly localPort: number } {
     const isVacant = node === this.effects.env.id && this.listenersAt(port).length === 0
     const to = (isVacant ? this.localhost.forward?.[port] : undefined) ?? node
     const number = this.nextNumber++
     const localPort = from ?? FIRST_PORT + (number % PORTS)
-    const id = `${this.effects.env.id}:${localPort}>${to}:${port} ${number.toString(36)}`
+    const { env } = this.effects
+    const id = `${env.id}:${localPort}>${to}:${port} ${number.toString(36)}${writerSuffix(env, to, address)}`
     return { connection: this.make(id, true, to, loop), localPort }
   }
 

@@ -101,7 +101,13 @@ export class SocketHandle implements User {
       incarnation.timers.after(UNREACHABLE, () => this.failed('EHOSTUNREACH'))
       return 0
     }
-    const { connection, localPort } = incarnation.tcp.connect(to, port, this.boundTo, incarnation.loop)
+    const { connection, localPort } = incarnation.tcp.connect(
+      to,
+      port,
+      this.boundTo,
+      incarnation.loop,
+      address,
+    )
     incarnation.census.uses(connection.id)
     const family = net.isIPv6(address) ? 'IPv6' : 'IPv4'
     const here = to === incarnation.node ? address : incarnation.addresses.of(incarnation.node)

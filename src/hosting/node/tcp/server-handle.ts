@@ -3,6 +3,7 @@ import net from 'node:net'
 import type { Incarnation } from '../incarnation.js'
 import { errnoOf } from '../../machine/errors.js'
 import { type Socket, SocketHandle } from './handle.js'
+import { oldWriterOf } from '../../machine/failovers.js'
 import type { Accept } from '../../machine/tcp/tcp.js'
 import { refusal } from '../../machine/refusal.js'
 
@@ -33,7 +34,8 @@ class ServerHandle {
         from === incarnation.node
           ? ['127.0.0.1', '127.0.0.1']
           : [incarnation.node, from].map((id) => incarnation.addresses.of(id))
-      const local = { address: shown(here), family, port: this.port }
+      const asked = oldWriterOf(incarnation.effects.env, connection.id)?.address ?? here
+      const local = { address: shown(asked), family, port: this.port }
       const remote = { address: shown(there), family, port: remotePort }
       const client = SocketHandle.of(incarnation, connection, local, remote)
       this.scope.runInAsyncScope(() => this.onconnection(0, client))

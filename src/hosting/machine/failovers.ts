@@ -1,0 +1,39 @@
+/** The old writers of a node. Each failover leaves one behind, at the address that the node had before. */
+import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
+
+export interface OldWriter {
+  readonly address: string
+  readonly is: 'read-only' | 'away'
+  /** The replicas of the node. They follow the new writer, so they keep their connections. */
+  readonly replicas: readonly NodeId[]
+}
+
+const KEY = 'old writers'
+const NONE: readonly OldWriter[] = []
+
+/** Returns the old writers of a node, oldest first. */
+export const oldWritersOf = (env: HostEnv, node: NodeId): readonly OldWriter[] =>
+  (env.belongingsOf(node).get(KEY) as { readonly all?: readonly OldWriter[] } | undefined)?.all ?? NONE
+
+/** Leaves an old writer behind, and gives the node a new address. */
+export function addOldWriter(env: HostEnv, writer: OldWriter): void {
+  const all = [...oldWritersOf(env, env.id), writer]
+  const belonging = { all, release() {} }
+  env.belongingsOf(env.id).set(KEY, belonging)
+  env.move()
+}
+
+/** Returns the end of the id of a new connection: the number of the writer at this address. The first writer has none. */
+export function writerSuffix(env: HostEnv, node: NodeId, address: string | undefined): string {
+  const all = oldWritersOf(env, node)
+  const old = all.findIndex((writer) => writer.address === address)
+  const number = old < 0 ? all.length : old
+  return number === 0 ? '' : `_${number}`
+}
+
+/** Returns the old writer to which the connection with this id leads, if it does. */
+export function oldWriterOf(env: HostEnv, id: string): OldWriter | undefined {
+  const [, client, server, number = 0] = /^(.*):\d+>(.*):\d+ [^_]*(?:_(\d+))?$/.exec(id)!
+  const writer = oldWritersOf(env, server).at(Number(number))
+  return client === server || writer?.replicas.includes(client) ? undefined : writer
+}
