@@ -7,7 +7,7 @@ export const TOO_MANY_REQUESTS = 429
 /** The usual windows of rate limits, ms. */
 const WINDOWS = [1000, 10_000, 60_000]
 /** The longest wait in all, ms: tokens often last 15 minutes, and the trials still need them. Then the largest number of restarts. */
-const MOST = { waited: 300_000, restarts: 8 }
+const MOST = { waited: 300_000, restarts: 24 }
 
 export class RateLimits {
   private waited = 0

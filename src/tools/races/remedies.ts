@@ -93,7 +93,9 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
     decide({ answer, request: { url, body = '' }, statements }) {
       const names = complaintsIn(answer).map(({ path }) => path.at(-1)!)
       const own = names.filter(
-        (name) => HARMLESS.test(name) && (statements.length === 0 || (url + body).includes(name)),
+        (name) =>
+          HARMLESS.test(name) &&
+          ((statements.length === 0 && answer.status < 500) || (url + body).includes(name)),
       )
       return when(own.length > 0, {
         advice: 'Give a value that the service accepts',

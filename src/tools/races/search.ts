@@ -56,6 +56,7 @@ export class Search {
   readonly notes = new Set<string>()
   visits: readonly Visit[] = []
   unknownHosts: readonly string[] = []
+  hasIssuer = false
   batches: readonly Batch[] = []
   isDone = false
   /** The routes that end the run, with the reason. */
@@ -142,6 +143,7 @@ export class Search {
     for (const note of walk.notes) this.notes.add(note)
     await tryOtherValues(walk)
     this.unknownHosts = service.unknownHosts
+    this.hasIssuer = service.issuer !== undefined
     this.counts.requests = walk.visits.length
     this.logs = logsIn(walk.visits, service.board.polled)
     for (const node of service.opaque)

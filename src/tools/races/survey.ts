@@ -41,7 +41,7 @@ export function surveyOf(sources: readonly Source[], search: Search, servers: Su
 
 function routesOf(
   sources: readonly Source[],
-  { visits, unsupported, unknownHosts }: Search,
+  { visits, unsupported, unknownHosts, hasIssuer }: Search,
   logins: Survey['logins'],
 ): RouteResult[] {
   const unsent = new Map(sources.flatMap((source) => [...(source.unsent ?? [])]))
@@ -61,10 +61,17 @@ function routesOf(
     if (last === undefined)
       return { route, state: 'failed', ...(unsent.has(route) && { reason: unsent.get(route)! }) }
     const { death } = last.outcome
+    const logged = last.logged === undefined ? '' : `the service logs "${last.logged.trim()}"`
     const text = death ? `${death.node} ends with "${death.reason}"` : last.answer.text
     const answer = shownAnswer({ ...last.answer, text })
     return successes.length === 0
-      ? { route, state: 'failed', answer, remedy: remedyFor({ ...last, hasRoutes, unknownHosts }) }
+      ? {
+          route,
+          state: 'failed',
+          answer,
+          ...(logged && { reason: logged }),
+          remedy: remedyFor({ ...last, hasRoutes, unknownHosts, hasIssuer }),
+        }
       : { route, state: 'skipped', reason: 'it has changed no data that the search can see', answer }
   })
 }

@@ -21,6 +21,8 @@ export interface Visit extends Sending {
   readonly outcome: Outcome
   /** Its statements. The last write also names the tables that triggers, cascades and workers have changed. */
   readonly statements: readonly DataStatement[]
+  /** The first error that programs have logged, if the status is from 500 on. */
+  readonly logged?: string | undefined
   readonly pace: Pace
   /** Whether programs have sent statements or messages long after the answer. */
   readonly hasPollers: boolean
@@ -164,6 +166,7 @@ export class Walk implements Session {
     const [base, earlier] = [await this.snapshot(), await service.sent()]
     const trial = await Trial.of(service, base.tables, [request], { patience: SHORT, linger: SHORT })
     const { tables, sent } = service.sender.hooks.length > 0 ? trial.before : { ...base, sent: earlier }
+    const findError = service.watchErrors()
     const early = await trial.alone(0)
     const answer = early.answers[0]!
     const patience = Math.ceil(2 * board.longestGap) + SHORT
@@ -190,6 +193,7 @@ export class Walk implements Session {
       base,
       outcome,
       statements: widened(outcome),
+      logged: answer.status >= 500 ? findError() : undefined,
       pace,
       hasPollers,
       committers: [...board.committers],

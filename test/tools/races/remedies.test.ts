@@ -11,6 +11,8 @@ it.each([
   [401, '', { request: { ...request, user: undefined } }, 'Authorization: Bearer TOKEN'],
   [401, '', {}, 'NAME: KEY'],
   [403, '', {}, '--value email=ADDRESS'],
+  [403, '', { hasIssuer: true }, 'claims: {'],
+  [500, 'Item.findAll is not a function', {}, '--save-har'],
   [400, '"size" must be even', {}, '--value size=VALUE'],
   [404, 'no such cart', {}, '--save-har'],
 ])('gives a line for status %i %s %j', (status, text, more, line) => {

@@ -19,6 +19,8 @@ interface Host {
   readonly refuseNative: (file: string, parent: string | undefined) => Error
   /** Returns the exports that replace a module whose loading has thrown. Without them, its importer gets the error. */
   readonly inPlaceOf: (file: string, parent: string | undefined) => object | undefined
+  /** Returns the exports that a program gets of a loaded module, if they are not its own. */
+  readonly faster?: (file: string, exports: unknown) => object | undefined
   /** Modules to load instead of others, by the name that the program imports. */
   readonly replaced: Readonly<Record<string, string>>
   /** The folders of its variable NODE_PATH. */
@@ -92,6 +94,8 @@ export class Graph {
       this.esmExports.add(exports)
       Module._cache[file] = Object.assign(module, { exports, loaded: true })
     }
+    const faster = this.host.faster?.(file, module.exports)
+    if (faster !== undefined) this.esmExports.add((module.exports = faster))
     return module.exports
   }
 

@@ -4,6 +4,7 @@ import { namespaceOf } from '../graph/module-class.js'
 import { resolve } from '../graph/resolve.js'
 import type { Incarnation } from '../incarnation.js'
 import { realCwd } from '../../machine/portable.js'
+import { withFastScrypt } from './hashes.js'
 import { argon2Binding, bcryptBinding, rustArgon2Binding, rustBcryptBinding } from './password-bindings.js'
 import { packageOf, whyNotNative } from './remedies.js'
 import { betterSqliteBinding } from './sqlite/better-sqlite3.js'
@@ -19,6 +20,8 @@ const bindings = new Map<string | undefined, (incarnation: Incarnation) => objec
   ['better-sqlite3', betterSqliteBinding],
   ['sqlite3', sqliteBinding],
 ])
+
+const NOBLE_SCRYPT = /[/\\]@noble[/\\]hashes[/\\](esm[/\\])?scrypt\.js$/
 
 const preGyp = (): object => ({ find: () => 'binding.node' })
 
@@ -68,6 +71,7 @@ export function graphFor(
         // The name of a native file depends on the machine and on the version of Node.
         'require of a native add-on',
       ),
+    faster: (file, exports) => (NOBLE_SCRYPT.test(file) ? withFastScrypt(exports as never) : undefined),
     inPlaceOf: (file, parent) => unusable.inPlaceOf(file, parent),
   })
   const modules = graph.load('node:module') as ModuleClass

@@ -1,3 +1,4 @@
+import { scryptSync } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import vm from 'node:vm'
@@ -19,6 +20,36 @@ function remembered(input: readonly (Uint8Array | number | string)[], compute: (
 /** See {@link bcrypt}. */
 export const bcryptHash = (key: Uint8Array, salt: Uint8Array, cost: number): string =>
   remembered(['bcrypt', key, salt, cost], () => bcrypt(key, salt, cost))
+
+type Scrypt = (
+  password: string | Uint8Array,
+  salt: string | Uint8Array,
+  options: Record<string, number>,
+) => unknown
+
+/**
+ * Returns the module `@noble/hashes/scrypt` with the same results from Node's own code. In JavaScript, one login of better-auth takes seconds. Invalid
+ * options and reports of progress are left to the package.
+ */
+export function withFastScrypt(exports: Readonly<Record<'scrypt' | 'scryptAsync', Scrypt>>): object {
+  const fast: Scrypt = (password, salt, { N, r, p, dkLen = 32, maxmem = 2 ** 30, onProgress }) => {
+    const isUsual =
+      onProgress === undefined && N > 1 && r > 0 && p > 0 && dkLen > 0 && 128 * r * (N + p + 1) <= maxmem
+    try {
+      const [key, seed] = [password, salt].map((one) => Buffer.from(one))
+      const compute = (): string =>
+        scryptSync(key, seed, dkLen, { N, r, p, maxmem: 2 * maxmem }).toString('hex')
+      return isUsual
+        ? new Uint8Array(Buffer.from(remembered(['scrypt', key, seed, N, r, p, dkLen], compute), 'hex'))
+        : undefined
+    } catch {
+      return undefined
+    }
+  }
+  const scrypt: Scrypt = (...given) => fast(...given) ?? exports.scrypt(...given)
+  const scryptAsync: Scrypt = (...given) => Promise.resolve(fast(...given) ?? exports.scryptAsync(...given))
+  return Object.defineProperty({ ...exports, scrypt, scryptAsync }, '__esModule', { value: true })
+}
 
 /** The variants of Argon2, by their numbers. */
 export const ARGON2 = ['argon2d', 'argon2i', 'argon2id'] as const

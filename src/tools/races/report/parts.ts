@@ -95,7 +95,11 @@ export function untested({
     .map(({ route, answer, reason, remedy }) => {
       const last =
         answer && (answer.status === 0 ? 'no answer' : withStatus(answer, brief(answerText(answer), 600)))
-      return { route, why: [reason, last].filter(Boolean).join(': ') || 'never sent', remedy }
+      return {
+        route,
+        why: [reason && brief(reason, 600), last].filter(Boolean).join(': ') || 'never sent',
+        remedy,
+      }
     })
 }
 

@@ -110,19 +110,38 @@ export class Service {
         'programs',
         `${inGo()} is a Go program; the search for races supports only Node programs. Test it with \`seedbed node\` or a scenario`,
       )
-    if (this.origins.length === 0) {
-      const output = this.files.flatMap((node) =>
-        this.recordOf(node)!
-          .lastOutput()
-          .map((line) => `  ${node}: ${line}`),
-      )
-      const advice = 'no program listens for HTTP requests; `seedbed run` shows why they do not start'
-      throw new InputError('', [advice, ...output].join('\n'))
-    }
+    if (this.origins.length === 0) throw this.notStarted('no program listens for HTTP requests')
     // Other programs may be slower.
     await sleep(2000)
+    await this.refuseLoop()
     await this.ready()
     await this.atServers('prepare', ({ data }, server) => data?.prepare?.(server, FIRST_ID))
+  }
+
+  /** @throws InputError when a program listens, and then ends again and again */
+  private async refuseLoop(): Promise<void> {
+    const { deaths } = this.board
+    const first = deaths.findLast(({ node }) => this.recordOf(node)!.httpPorts.size > 0)
+    if (first === undefined) return
+    const count = (): number => deaths.filter(({ node }) => node === first.node).length
+    const before = count()
+    await sleep(6000)
+    if (count() >= before + 4) throw this.notStarted(`${first.node} ends again and again`)
+  }
+
+  private notStarted(what: string): InputError {
+    const output = this.files.flatMap((node) =>
+      this.recordOf(node)!
+        .lastOutput()
+        .map((line) => `  ${node}: ${line}`),
+    )
+    return new InputError('', [`${what}; \`seedbed run\` shows why they do not start`, ...output].join('\n'))
+  }
+
+  /** Returns a function that finds the first error which programs have logged since this call. */
+  watchErrors(): () => string | undefined {
+    const readers = this.files.map((node) => this.recordOf(node)!.readOn())
+    return () => readers.flatMap((read) => read()).find((line) => /error|exception/i.test(line))
   }
 
   /** Returns a request as it is sent now. The statements of a login in a hook are neither held nor work in the background. */

@@ -142,7 +142,10 @@ function shapesFor(
 /** Returns the values that columns with the name of a field allow, and the texts beside it in the code that the refusal quotes. */
 function choicesFor({ data, refusal }: Stuck, name: string): string[] {
   if (data === undefined) return []
-  const allowed = Object.keys(data.tables).flatMap((table) => data.column(table, name)?.choices ?? [])
+  const read = refusal.statements.flatMap(({ reads }) => reads).toReversed()
+  const allowed = [...new Set([...read, ...Object.keys(data.tables)])].flatMap(
+    (table) => data.column(table, name)?.choices ?? [],
+  )
   const quoted = refusal.answer.text.slice(0, 1000)
   const inCode = literalsOnLinesWith(data.inside.code, name).filter(
     (text) => /^[\w-]+$/.test(text) && text !== name && quoted.includes(text),
