@@ -30,6 +30,19 @@ describe('password hashes', () => {
     return [...trace!].filter(({ kind }) => kind === 'log').map(({ payload }) => payload)
   }
 
+  it('of @noble/hashes are those of the package, and invalid options still fail', async () => {
+    const folder = fileURLToPath(new URL('../../../node_modules/@noble/hashes', import.meta.url))
+    const lines = await linesOf({
+      'app.cjs': `import(${JSON.stringify(`${folder}/scrypt.js`)}).then(async ({ scrypt, scryptAsync }) => {
+        const options = { N: 16, r: 2, p: 1, dkLen: 16 }
+        const own = await scryptAsync('ü', 'salt', { ...options, onProgress() {} })
+        console.log(String(own) === String(scrypt('ü', 'salt', options)))
+        await scryptAsync('a', 'salt', { ...options, N: 3 }).catch(() => console.log('refused'))
+      })`,
+    })
+    expect(lines).toEqual(['true', 'refused'])
+  })
+
   it('have salts from the seed, and never arrive in a later run', async () => {
     const first = await hashes(1)
     expect(first).toEqual([expect.stringMatching(/^\$2b\$04\$\S{53} \$argon2id\$/)])

@@ -131,3 +131,27 @@ describe('findRaces', { timeout: 60_000 }, () => {
     await expect(findRaces(plain)).rejects.toThrow('expected the result of programs')
   })
 })
+
+describe('a broken service', () => {
+  function findIn(code: string) {
+    const [file, requests] = [join(folder, `broken-${code.length}.cjs`), join(folder, 'broken.http')]
+    writeFileSync(
+      file,
+      `require('node:http').createServer((_, response) => answer(response)).listen(3000)\n${code}`,
+    )
+    writeFileSync(requests, 'POST /a')
+    const broken = scenario({ name: 'broken', servers: programs({ api: file }), duration: 1000, checks: [] })
+    return findRaces(broken, { requests })
+  }
+
+  test('is refused if it ends again and again', async () => {
+    await expect(findIn('setTimeout(() => process.exit(1), 100)')).rejects.toThrow('api ends again and again')
+  })
+
+  test('has its logged error beside status 500', async () => {
+    const { routes } = await findIn(
+      `answer = (response) => (console.error('Error: no table'), response.writeHead(500).end())`,
+    )
+    expect(routes[0].reason).toBe('the service logs "Error: no table"')
+  })
+})
