@@ -47,7 +47,7 @@ export const greetingOfStandby = (messages: readonly Message[]): Message[] =>
     one.type === 'S' && one.bytes.includes('in_hot_standby\0') ? tagged('S', 'in_hot_standby\0on\0') : one,
   )
 
-/** Makes the next transaction of an idle connection read-only, whatever its client has set or reset. */
+/** Makes the next transaction of an idle connection read-only, even if the client has changed the setting. */
 export function keepReadOnly(connection: Connection): void {
   connection.quietly(['SET default_transaction_read_only = on'])
 }

@@ -50,7 +50,7 @@ export interface ConnectionFaults {
   closeIdle(client: NodeId | undefined): number
   /** Lets those to a server lose all segments from now on: the nth, or all. */
   silence(server: NodeId, nth: number | undefined): number
-  /** Calls `move`, which leaves those that it has accepted to an old writer. Ends them here if that one is away. */
+  /** Calls `move`, which leaves the accepted connections to an old writer. If the old writer is away, they end here. */
   failOver(move: () => void): number
 }
 

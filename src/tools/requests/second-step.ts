@@ -7,7 +7,7 @@ import type { User } from './user.js'
 
 /** The largest numbers of routes that are tried, and of fields that they may have. */
 const MOST = { routes: 6, fields: 4 }
-/** Matches a code that stands alone, whatever words are around it. */
+/** Matches a separate number of four to eight digits, in a mail of any language. */
 const BARE_CODE = /(?<![\w#.:/=-])\d{4,8}(?![\w%:/-]|\.\d)/g
 
 /** A route, and its field for the code. */

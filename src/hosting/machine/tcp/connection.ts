@@ -36,7 +36,7 @@ export interface ConnectionHost {
   background(ms: number, act: () => void): void
   /** See `HostEnv.contact`. */
   contact(): number | undefined
-  /** Is told when a request begins to arrive at the server's end, and when its answer begins. */
+  /** The connection calls these when a request begins to arrive at the server's end, and when its answer begins. */
   readonly mishaps: {
     isAsked(connection: Connection, data: string): void
     answers(connection: Connection): void
@@ -135,7 +135,7 @@ export class Connection {
     return !this.full
   }
 
-  /** Whether it is established, and nobody has closed this end. */
+  /** Whether the connection is established, and this end is not closed. */
   get isOpen(): boolean {
     return this.state === 'open' && !this.closed && this.dismissal === undefined
   }

@@ -42,7 +42,7 @@ export class Tcp {
   /** Set while the sockets of this program are watched, as by `seedbed races`. */
   readonly tap: Tap | undefined
   readonly mishaps: Mishaps
-  /** Is told about the segments of the connections that this machine has opened. */
+  /** Receives the segments of the connections that this machine has opened. */
   onSegment: ((segment: Segment, peer: NodeId) => void) | undefined
   private readonly connections = new Map<string, Connection>()
   private readonly listeners = new Set<Listener>()

@@ -41,7 +41,7 @@ export class StepVariables {
     unknown: new Set<string>(),
   }
 
-  /** @param user - returns the user who has logged in last */
+  /** @param user - returns the user of the latest login */
   constructor(
     private readonly player: Player,
     private readonly options: RequestOptions,
@@ -138,7 +138,7 @@ export class StepVariables {
       : when(TOKEN_VARIABLE.is(word), this.user().token)
   }
 
-  /** Returns a declared value. It keeps its random part, so that a login finds the user who has signed up. */
+  /** Returns a declared value. Its random part stays the same, so that a login matches the sign-up. */
   private fixed(declared: string, step: Prepared): string {
     const kept =
       this.kept.get(declared) ??
