@@ -44,7 +44,7 @@ export function unknownWord(
 ): InputError {
   const near = typeof found === 'string' ? nearest(found, allowed) : undefined
   const hint = near === undefined ? '' : `; did you mean "${near}"?`
-  const problem = `${shown(found)} is not ${what}${hint} (allowed: ${listed(allowed, near === undefined ? 40 : 16)})`
+  const problem = `${shown(found)} is not ${what}${hint} (allowed: ${listed(allowed, near === undefined ? 50 : 16)})`
   return new InputError(field, problem, withoutLast(field, found))
 }
 

@@ -148,7 +148,7 @@ describe('a script', () => {
     ['pm.variables.set("v", "u" + Date.now())', 'u1896084000000'],
     ['pm.variables.set("v", "{{base}}!") /* pm.variables.set("v", 2) */', 'b!'],
   ])('sets its variable in %s', async (code, value) => {
-    vi.setSystemTime('2030-01-31T10:00:00Z')
+    vi.useFakeTimers({ now: Date.parse('2030-01-31T10:00:00Z'), toFake: ['Date'] })
     onTestFinished(() => void vi.useRealTimers())
     const { sent, notes } = await after(code)
     expect(sent[1].body).toBe(value)

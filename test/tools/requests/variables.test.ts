@@ -8,7 +8,7 @@ it.each([
   ['$timestamp -30 s', '1896083970'],
   ['$isoTimestamp', '2030-01-31T10:00:00.000Z'],
 ])('gives {{%s}} its offset and format', async (name, text) => {
-  vi.setSystemTime('2030-01-31T10:00:00Z')
+  vi.useFakeTimers({ now: Date.parse('2030-01-31T10:00:00Z'), toFake: ['Date'] })
   onTestFinished(() => void vi.useRealTimers())
   const files = { 'a.http': `POST /a\nContent-Type: text/plain\n\n{{${name}}}` }
   expect(await sentFor(files, { 'POST /a': () => [200] })).toBe(`POST /a ${text} 200`)
