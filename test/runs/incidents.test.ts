@@ -6,10 +6,15 @@ import { describe, expect, it } from 'vitest'
 
 function service(FLAW = '', count = 1, faults: Nemesis = nemesis(), faultModel: FaultModel = inProduction) {
   const names = count === 1 ? ['store'] : Array.from({ length: count }, (_, i) => `store-${i + 1}`)
-  const stores = Object.fromEntries(names.map((name) => [name, './programs/store.cjs']))
+  const stores = Object.fromEntries(
+    names.map((name) => [name, '../hosting/node/programs/incident-store.cjs']),
+  )
   return scenario({
     name: 'orders',
-    servers: programs({ app: './programs/app.cjs', ...stores }, { env: { FLAW, STORES: names.join() } }),
+    servers: programs(
+      { app: '../hosting/node/programs/incident-app.cjs', ...stores },
+      { env: { FLAW, STORES: names.join() } },
+    ),
     clients: visitors(['http://app:3000/'], { mustSucceed: true }),
     ...{ faults, faultModel, duration: 10_000 },
     checks: [answersEveryRequest(), recovers({ within: 10_000 })],
