@@ -1,5 +1,5 @@
 /** The old writers of a node. Each failover leaves one behind, at the address that the node had before. */
-import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
+import { CRASH_SIGNAL, type HostEnv, type NodeId } from '../../engine/kernel/index.js'
 
 export interface OldWriter {
   readonly address: string
@@ -11,9 +11,17 @@ export interface OldWriter {
 const KEY = 'old writers'
 const NONE: readonly OldWriter[] = []
 
-/** Returns the old writers of a node, oldest first. */
-export const oldWritersOf = (env: HostEnv, node: NodeId): readonly OldWriter[] =>
-  (env.belongingsOf(node).get(KEY) as { readonly all?: readonly OldWriter[] } | undefined)?.all ?? NONE
+/** Returns the old writers of a node, oldest first. A machine that has crashed in this event still flushes its connections, and then finds none. */
+export function oldWritersOf(env: HostEnv, node: NodeId): readonly OldWriter[] {
+  try {
+    return (
+      (env.belongingsOf(node).get(KEY) as { readonly all?: readonly OldWriter[] } | undefined)?.all ?? NONE
+    )
+  } catch (error) {
+    if (error !== CRASH_SIGNAL) throw error
+    return NONE
+  }
+}
 
 /** Leaves an old writer behind, and gives the node a new address. */
 export function addOldWriter(env: HostEnv, writer: OldWriter): void {

@@ -80,7 +80,7 @@ export class Mishaps implements ConnectionFaults {
   loses({ id, up, type }: Segment, to: NodeId): boolean {
     if (up && type === 'tcp data' && !this.silent.has(id)) {
       const { env } = this.effects
-      const silences = this.faultAt(to, 'silence-connections') as ((peer: NodeId) => boolean) | undefined
+      const silences = env.suffers(to, 'silence-connections') as ((peer: NodeId) => boolean) | undefined
       if (silences?.(env.id) === true) this.silent.add(id)
     }
     return this.isSilent(id)
@@ -100,19 +100,14 @@ export class Mishaps implements ConnectionFaults {
   /** Is called when a request begins to arrive at a server. */
   isAsked(connection: Connection, data: string): void {
     const { env } = this.effects
-    if (this.faultAt(env.id, 'http-error') === undefined || !HTTP_REQUEST.test(data)) return
+    if (env.suffers(env.id, 'http-error') === undefined || !HTTP_REQUEST.test(data)) return
     const error = this.faultFor<HttpError>('http-error', connection)
     if (error !== undefined) this.machine.behindProgram(() => connection.dismiss(responseOf(error, data)))
   }
 
-  /** The machine may have crashed earlier in this event. Its connections still flush, and must not throw. */
-  private faultAt(node: NodeId, kind: string): unknown {
-    return this.effects.attempt(() => this.effects.env.suffers(node, kind), undefined)
-  }
-
   private faultFor<T>(kind: string, { peer }: Connection): T | undefined {
     const { env } = this.effects
-    const decide = this.faultAt(env.id, kind) as ((peer: NodeId) => T | undefined) | undefined
+    const decide = env.suffers(env.id, kind) as ((peer: NodeId) => T | undefined) | undefined
     // No proxy stands between the programs of one machine.
     return peer === env.id ? undefined : decide?.(peer)
   }
