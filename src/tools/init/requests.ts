@@ -64,7 +64,7 @@ export class RequestFinder {
   readonly found = new Map<string, VisitorRequest[]>()
   /** Requests that get a server error or no answer. */
   readonly failing: VisitorRequest[] = []
-  /** A request that needs a login, for each port at which more routes need one than fail. */
+  /** One request that needs a login per port. A port counts if more of its routes need a login than fail. */
   readonly refused: VisitorRequest[] = []
   readonly notes: string[] = []
   private readonly known = new Map<string, Known>()

@@ -1,4 +1,4 @@
-/** Follows the `links` of OpenAPI. A link states the values that one route takes from another. */
+/** Follows the `links` of OpenAPI. A link states which values of an answer another route uses. */
 import type { Built } from './builder.js'
 import { fieldsOf, isScalar, type Operation, type Scalar, textIn } from './operation.js'
 import type { HttpAnswer } from './source.js'
