@@ -6,8 +6,8 @@ import { availableParallelism } from 'node:os'
 import { mutants } from 'seedbed/scenarios'
 import { groupFailures, type RunSummary, seedRunner } from 'seedbed/search'
 import { findCauses, type Sample } from '../src/tools/cli/causes/find-causes.js'
-import { parseReference } from '../src/tools/cli/load/reference.js'
-import { loadScenario } from '../src/tools/cli/load/scenario.js'
+import { parseReference } from '../src/tools/files/reference.js'
+import { loadScenario } from '../src/tools/load/scenario.js'
 import { table } from '../src/tools/cli/output/table.js'
 
 const [name = 'flash-sale', each = '300'] = process.argv.slice(2)

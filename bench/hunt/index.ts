@@ -4,7 +4,7 @@ import { fileOf, type KeptFailure, keptFailures, replayed } from '../../test/fam
 import { failureOf, scenarioOf } from '../shrink/row.js'
 import { parseArgs } from 'node:util'
 import { mutants } from 'seedbed/scenarios'
-import { writeWhole } from '../../src/tools/cli/files/write-whole.js'
+import { writeWhole } from '../../src/tools/files/write-whole.js'
 
 /** The work that may be spent on a mutant. */
 interface Budget {

@@ -1,6 +1,6 @@
 import type { Scenario } from 'seedbed'
 import { seedRunner } from 'seedbed/search'
-import { loadScenario, scenarioIn } from '../../src/tools/cli/load/scenario.js'
+import { loadScenario, scenarioIn } from '../../src/tools/load/scenario.js'
 
 let active = 0
 const reached = new Set<number>()

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { writeWhole } from '../../src/tools/cli/files/write-whole.js'
+import { writeWhole } from '../../src/tools/files/write-whole.js'
 import type { Measurement, Search } from './tasks.js'
 
 export const RANGES = 5

@@ -5,7 +5,7 @@ import { keptFailures } from '../../test/families/kept-failures.js'
 import { cpuSeconds } from '../cpu-seconds.js'
 import { APART, keyOf, measuredCells } from '../strategies/cell.js'
 import { existsSync, readFileSync } from 'node:fs'
-import { writeWhole } from '../../src/tools/cli/files/write-whole.js'
+import { writeWhole } from '../../src/tools/files/write-whole.js'
 
 /** The result of shrinking the first failure of a mutant. */
 export interface Row {

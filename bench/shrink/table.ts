@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import type { PlanSize } from 'seedbed/search'
-import { writeWhole } from '../../src/tools/cli/files/write-whole.js'
+import { writeWhole } from '../../src/tools/files/write-whole.js'
 import type { Row } from './row.js'
 
 const DOCS = 'docs/explanations/shrinking.md'

@@ -2,7 +2,7 @@ import { mutants, scenarios } from 'seedbed/scenarios'
 import { seedRunner } from 'seedbed/search'
 import type { Mutant } from 'seedbed'
 import { existsSync, readFileSync } from 'node:fs'
-import { writeWhole } from '../../src/tools/cli/files/write-whole.js'
+import { writeWhole } from '../../src/tools/files/write-whole.js'
 
 /** The measurements of one strategy for one mutant. */
 export interface Cell {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import type { Difficulty, Mutant } from 'seedbed'
 import type { PlanSize } from 'seedbed/search'
-import { writeWhole } from '../../src/tools/cli/files/write-whole.js'
+import { writeWhole } from '../../src/tools/files/write-whole.js'
 import { measuredRows } from '../shrink/row.js'
 import { type Cell, keyOf, medianOf } from './cell.js'
 

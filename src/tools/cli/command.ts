@@ -1,10 +1,10 @@
 /** Runs one command: in a thread that `main.ts` supervises, or in the main thread for `list`, `check` and a process that is debugged. */
 import { thrownAt, withPlace } from '../../engine/input/index.js'
-import { errorText } from './error-text.js'
+import { errorText } from '../files/error-text.js'
 import type { Exit } from './exit-code.js'
-import { leftOpen } from './load/left-open.js'
+import { leftOpen } from '../load/left-open.js'
 import { safeText } from '../report/text/safe-text.js'
-import { sharePulse } from './supervised/pulse.js'
+import { sharePulse } from '../campaign/threads/pulse.js'
 import { supervision } from './supervised/supervision.js'
 import { writeAtOnce } from './supervised/output-streams.js'
 

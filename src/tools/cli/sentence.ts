@@ -1,6 +1,6 @@
 import { CommanderError } from 'commander'
-import { isInputError } from './bad-input.js'
-import { BLOCK, errorText } from './error-text.js'
+import { isInputError } from '../files/bad-input.js'
+import { BLOCK, errorText } from '../files/error-text.js'
 import { oneLine, safeText } from '../report/text/safe-text.js'
 
 /** Returns an error as one sentence on one line. `SEEDBED_STACK=1` adds the stack trace. */

@@ -1,5 +1,5 @@
 /** The tasks of worker threads, by name. */
-import { sharePulse } from './supervised/pulse.js'
+import { sharePulse } from '../campaign/threads/pulse.js'
 
 export {
   huntMutant,
@@ -8,7 +8,7 @@ export {
   runFirst,
   runSeedsInWorker,
   shrinkFailureInWorker,
-} from './threads/tasks.js'
+} from '../campaign/threads/tasks.js'
 export { confirmRace, searchBatch } from './races/worker-tasks.js'
 export { runGoTest } from './go/worker-tasks.js'
 export { recordCoverage } from './causes/coverage.js'

@@ -3,7 +3,7 @@ import { campaign, parseShard, seedPlanner, seedsOfShard, unjudged, unreached } 
 import { fileURLToPath } from 'node:url'
 import { configure, type Mutant, type Parameters, type RunOptions, type Scenario } from 'seedbed'
 import { resolve } from 'node:path'
-import { readFailure } from '../cli/load/failure.js'
+import { readFailure } from '../files/read-failure.js'
 import { describeSkipped } from '../../runs/scenario/index.js'
 import type { Home } from './home.js'
 import { judgeStored } from './judge-stored.js'

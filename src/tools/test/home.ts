@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Reference } from '../cli/load/reference.js'
+import type { Reference } from '../files/reference.js'
 
 /** The module that exports a scenario, as a path or `import.meta.url`, and the name of the export if there are several. @public */
 export type Home = string | { readonly file: string; readonly export?: string }

@@ -1,7 +1,7 @@
 import { relative } from 'node:path'
 import { configure, type Mutant, type Parameters, type Scenario } from 'seedbed'
 import { type Failure, searchNearby, validateFailure } from 'seedbed/search'
-import { isInputError } from '../cli/bad-input.js'
+import { isInputError } from '../files/bad-input.js'
 import { InputError } from '../../engine/input/index.js'
 import { readRegressions, regressionsFile } from './regressions.js'
 import { type TestContext, runOf, reportFailure } from './report-failure.js'

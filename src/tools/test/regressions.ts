@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { writeWhole } from '../cli/files/write-whole.js'
+import { writeWhole } from '../files/write-whole.js'
 import { InputError } from '../../engine/input/index.js'
 import { parseFailure, type Failure } from 'seedbed/search'
 

@@ -1,6 +1,6 @@
 import inspector from 'node:inspector'
 import { Worker } from 'node:worker_threads'
-import { CHECKS, eventTimeout, KEY, noVerdict } from '../cli/supervised/pulse.js'
+import { CHECKS, eventTimeout, KEY, noVerdict } from '../campaign/threads/pulse.js'
 
 /** The code of the thread that watches. Only a signal can end a process whose main thread is blocked. */
 const WATCH = `

@@ -2,7 +2,7 @@ import { relative } from 'node:path'
 import { test } from 'vitest'
 import type { Scenario } from 'seedbed'
 import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
-import { quotedPath, quotedPattern } from '../cli/output/quoted.js'
+import { quotedPath, quotedPattern } from '../files/quoted.js'
 import { refuseUnknownFields } from '../../engine/input/index.js'
 
 /** Options of `simTest`. @public */

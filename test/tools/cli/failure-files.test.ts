@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { parseFailure, type Failure } from 'seedbed/search'
-import { failurePath, keepFailure } from '../../../src/tools/cli/files/failure-files.js'
+import { failurePath, keepFailure } from '../../../src/tools/files/failure-files.js'
 
 const failure: Failure = {
   seedbed: 'failure',

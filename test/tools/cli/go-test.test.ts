@@ -3,7 +3,7 @@ import { Rhythm } from '../../../src/hosting/go/tests/rhythm.js'
 import { withGoFlags } from '../../../src/tools/cli/go/command.js'
 import { levelsOf } from '../../../src/tools/cli/go/select-tests.js'
 import { Turns } from '../../../src/tools/cli/go/turns.js'
-import { parseReference, parseRunnable, writeReference } from '../../../src/tools/cli/load/reference.js'
+import { parseReference, parseRunnable, writeReference } from '../../../src/tools/files/reference.js'
 
 describe("Go's flags", () => {
   const rewritten = (line: string): string =>

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { scenario } from 'seedbed'
 import { validateFailure } from 'seedbed/search'
-import { readFailure } from '../../../src/tools/cli/load/failure.js'
+import { readFailure } from '../../../src/tools/files/read-failure.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'seedbed-'))
 const file = join(folder, 'f.json')

@@ -7,10 +7,10 @@ import { transactionJudge, transactionModels } from './judge-transactions.js'
 import { aboutInitialValue, aboutTypes, forKeys, stockModel, withInitial } from './stock-model.js'
 import { colour, print, printJson } from '../output/print.js'
 import { table } from '../output/table.js'
-import { isInputError } from '../bad-input.js'
+import { isInputError } from '../../files/bad-input.js'
 import { Exit } from '../exit-code.js'
 import { Progress } from '../output/progress.js'
-import { optimiseLater } from '../threads/engine-settings.js'
+import { optimiseLater } from '../../campaign/threads/engine-settings.js'
 import { assertHistoryFiles, readHistoryFile, sourceOf } from './read-history-file.js'
 
 /**

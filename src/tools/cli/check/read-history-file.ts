@@ -2,7 +2,7 @@ import { createReadStream, readFileSync } from 'node:fs'
 import { TextDecoder } from 'node:util'
 import { HistoryFormatError, HistoryReader, type HistoryReaderOptions, type Operation } from 'seedbed/history'
 import { InputError } from '../../../engine/input/index.js'
-import { statOf } from '../files/write-whole.js'
+import { statOf } from '../../files/write-whole.js'
 
 /** The name of stdin among the files. */
 const STDIN = '-'

@@ -6,12 +6,12 @@ import type { Scenario } from 'seedbed'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { Exit } from '../exit-code.js'
 import { attempt } from '../files/unwritten.js'
-import { assertWritableFile, writeWhole } from '../files/write-whole.js'
+import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
 import { Interrupt } from '../supervised/supervision.js'
-import { parseRunnable } from '../load/reference.js'
-import { loadScenario, settings } from '../load/scenario.js'
+import { parseRunnable } from '../../files/reference.js'
+import { loadScenario, settings } from '../../load/scenario.js'
 import { Progress } from '../output/progress.js'
-import { refused } from '../bad-input.js'
+import { refused } from '../../files/bad-input.js'
 
 /** The width of the timeline of a run, in characters. */
 const STRETCHES = 60

@@ -1,6 +1,6 @@
 /** Runs the seeds of Go tests in worker threads. The results do not depend on the number of threads. */
 import type { Parameters } from 'seedbed'
-import { keepFailure, type Kept, keepShrunk } from '../files/failure-files.js'
+import { keepFailure, type Kept, keepShrunk } from '../../files/failure-files.js'
 import { shrinkIn, startThreads, type Threads } from '../threads/pool.js'
 import type { Selected } from './select-tests.js'
 import { Turns } from './turns.js'

@@ -25,15 +25,15 @@ import {
   withOtherStart,
   withSqlInstead,
 } from '../../init/index.js'
-import { isInputError } from '../bad-input.js'
+import { isInputError } from '../../files/bad-input.js'
 import { Exit } from '../exit-code.js'
-import { assertWritableFile, writeWhole } from '../files/write-whole.js'
+import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
 import { requestedIn, serversOfPackage } from '../node/companions.js'
 import { DURATION, fileFor, fromFolder, named } from '../node/run-programs.js'
 import { FAILURES } from '../options.js'
 import { label } from '../output/layout.js'
 import { colour, print, printJson } from '../output/print.js'
-import { quoted } from '../output/quoted.js'
+import { quoted } from '../../files/quoted.js'
 import { prepare } from '../run/prepare.js'
 import { keepSmokeTest, smokeFailureLines, smokeJson, smokeWarnings } from '../run/smoke-test.js'
 import { trafficLines } from '../run/traffic-output.js'

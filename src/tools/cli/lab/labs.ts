@@ -3,8 +3,8 @@ import type { Lab } from 'seedbed/lab'
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { builtFile } from '../../../hosting/machine/own-package.js'
-import { statOf } from '../files/write-whole.js'
-import { exported, loadModule } from '../load/module.js'
+import { statOf } from '../../files/write-whole.js'
+import { exported, loadModule } from '../../load/module.js'
 
 const own = resolve(builtFile(''), '..', 'labs')
 

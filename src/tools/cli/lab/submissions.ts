@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs'
 import { basename, dirname, join, parse, relative } from 'node:path'
 import type { Lab } from 'seedbed/lab'
 import { InputError } from '../../../engine/input/index.js'
-import { statOf } from '../files/write-whole.js'
+import { statOf } from '../../files/write-whole.js'
 import { Unloadable } from './judging.js'
 
 export const isSource = (name: string): boolean => /\.[cm]?[jt]s$/i.test(name)

@@ -1,6 +1,6 @@
 import type { Parameters } from 'seedbed'
 import { DEFAULTS, type Given } from '../../../hosting/maelstrom/parameters.js'
-import { quoted, quotedPath } from '../output/quoted.js'
+import { quoted, quotedPath } from '../../files/quoted.js'
 
 /** Returns the command that runs a program with these parameters and further options. */
 export function commandFor(program: string, parameters: Parameters, more: string): string {

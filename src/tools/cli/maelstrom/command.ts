@@ -126,7 +126,7 @@ async function runProgram(words: readonly string[], options: Arguments): Promise
   const [path, ...args] = programIn(words, options.bin)
   const parameters = parametersIn(options, args)
   const reference = { program: resolve(path) }
-  const { loadScenario } = await import('../load/scenario.js')
+  const { loadScenario } = await import('../../load/scenario.js')
   // Errors name the options here. Later they would be reported as errors of --set.
   ;(await loadScenario(reference, 'program')).options(parameters)
   const { fullRun } = await import('./full-run.js')

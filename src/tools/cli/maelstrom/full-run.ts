@@ -9,7 +9,7 @@ import { count } from '../output/table.js'
 import type { Addition } from '../run/campaign-output.js'
 import { runOne } from '../run/one.js'
 import type { Job } from '../run/prepare.js'
-import { cannotRun } from '../threads/tasks.js'
+import { cannotRun } from '../../campaign/threads/tasks.js'
 import { allRequests, type Given, SETTLE } from '../../../hosting/maelstrom/parameters.js'
 
 /** Returns the figures of the run. If it does not pass, prints it and returns the exit code. */

@@ -12,7 +12,7 @@ import {
   serversIn,
   wordOf,
 } from '../../init/index.js'
-import { loadModule } from '../load/module.js'
+import { loadModule } from '../../load/module.js'
 
 /**
  * Loads the servers of `--with`, such as `postgres=schema.sql,redis,./nats.ts`.

@@ -1,5 +1,5 @@
-import type { NotedSummary } from '../threads/tasks.js'
-import { difference, type FileState, keyOf, localState } from './file-states.js'
+import type { NotedSummary } from '../../campaign/threads/tasks.js'
+import { difference, type FileState, keyOf, localState } from '../../load/file-states.js'
 import { type Order, type Sample, sampleOf, subjectOf } from './order.js'
 
 /**

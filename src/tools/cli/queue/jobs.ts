@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { jsonText } from '../output/print.js'
-import type { ShrinkTask } from '../threads/tasks.js'
+import type { ShrinkTask } from '../../campaign/threads/tasks.js'
 import type { Order } from './order.js'
 
 /** A job: consecutive seeds to run, or a failure to shrink. */

@@ -2,9 +2,9 @@ import { readdirSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
 import { builtFile, version } from '../../../hosting/machine/own-package.js'
-import { parseReference, writeReference } from '../load/reference.js'
+import { parseReference, writeReference } from '../../files/reference.js'
 import { probeOf } from '../threads/pool.js'
-import type { Subject } from '../threads/tasks.js'
+import type { Subject } from '../../campaign/threads/tasks.js'
 import {
   difference,
   type FileState,
@@ -13,7 +13,7 @@ import {
   keyOf,
   relativePath,
   localState,
-} from './file-states.js'
+} from '../../load/file-states.js'
 
 /** A run that each worker must repeat with the same files and the same result. */
 export interface Sample {

@@ -2,14 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { RunSummary, Signal } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import { printNote } from '../output/print.js'
-import type { LimitedShrunk, ShrinkWatch } from '../shrink/shrink-within.js'
+import type { LimitedShrunk, ShrinkWatch } from '../../campaign/shrink-within.js'
 import {
   type Executor,
   recordSeed,
   type NotedSummary,
   type SeedsTask,
   type ShrinkTask,
-} from '../threads/tasks.js'
+} from '../../campaign/threads/tasks.js'
 import { Audit } from './audit.js'
 import type { QueueStore } from './queue-store.js'
 import { batchesFrom, batchOf, idOf, unpacked, type Work } from './jobs.js'

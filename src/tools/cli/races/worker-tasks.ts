@@ -3,9 +3,9 @@ import type { MessagePort } from 'node:worker_threads'
 import type { RaceRunner, RacesOptions } from 'seedbed/races'
 import type { Attempt } from '../../races/candidates.js'
 import type { Confirmed, Searched } from '../../races/runner.js'
-import { refused } from '../bad-input.js'
-import type { Reference } from '../load/reference.js'
-import { loadScenario } from '../load/scenario.js'
+import { refused } from '../../files/bad-input.js'
+import type { Reference } from '../../files/reference.js'
+import { loadScenario } from '../../load/scenario.js'
 
 /** A search, as plain data for another thread, which loads the code itself. */
 export interface RacesSubject {

@@ -1,11 +1,11 @@
 import { dirname, resolve } from 'node:path'
 import { run } from 'seedbed'
 import { type Failure, searchNearby } from 'seedbed/search'
-import { keepFailureAs, type Kept, keptJson } from '../files/failure-files.js'
-import { parseReference } from '../load/reference.js'
+import { keepFailureAs, type Kept, keptJson } from '../../files/failure-files.js'
+import { parseReference } from '../../files/reference.js'
 import { keptLines } from '../output/describe.js'
 import { label } from '../output/layout.js'
-import { replayCommand } from '../output/quoted.js'
+import { replayCommand } from '../../files/quoted.js'
 import { count } from '../output/table.js'
 import type { Played } from '../run/write-report.js'
 
@@ -22,7 +22,7 @@ export async function tryNearby(file: string, stored: Failure, { scenario, mutan
   if (failed === undefined) return { runs }
   const { seed, parameters, plan } = failed
   const options = { seed, parameters, plan, trace: true, outsideModel: true, quiet: true }
-  const { recordOf } = await import('../output/story.js')
+  const { recordOf } = await import('../../campaign/story.js')
   const result = await run(scenario, { ...options, ...(mutant && { mutant }) })
   if (result.verdict !== 'fail') return { runs }
   const recorded = recordOf(result)

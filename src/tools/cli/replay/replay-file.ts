@@ -4,12 +4,12 @@ import { InputError, shown } from '../../../engine/input/index.js'
 import { type Failure, replay, type Replay } from 'seedbed/search'
 import { describeSkipped } from '../../../runs/scenario/index.js'
 import { Exit } from '../exit-code.js'
-import { readFailure } from '../load/failure.js'
+import { readFailure } from '../../files/read-failure.js'
 import { exportFiles, observationFiles } from '../run/prepare.js'
-import { assertWritableFile } from '../files/write-whole.js'
-import { parseReference, writeReference } from '../load/reference.js'
-import { loadMutant } from '../load/mutant.js'
-import { loadScenario } from '../load/scenario.js'
+import { assertWritableFile } from '../../files/write-whole.js'
+import { parseReference, writeReference } from '../../files/reference.js'
+import { loadMutant } from '../../load/mutant.js'
+import { loadScenario } from '../../load/scenario.js'
 import { colour, jsonText, print, printable, printJson } from '../output/print.js'
 import {
   exitOfRun,
@@ -20,10 +20,10 @@ import {
   violationLines,
 } from '../output/describe.js'
 import { label, storyLines } from '../output/layout.js'
-import { quoted, quotedPath } from '../output/quoted.js'
+import { quoted, quotedPath } from '../../files/quoted.js'
 import type { Played } from '../run/write-report.js'
 import { saveInterimResult } from '../supervised/known.js'
-import { refused } from '../bad-input.js'
+import { refused } from '../../files/bad-input.js'
 import { watchThisThread } from '../threads/watch.js'
 import { nearbyJson, nearbyLines, tryNearby } from './nearby-plans.js'
 
@@ -82,7 +82,7 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
     }
     printReplay(file, failure, again, withoutMutant)
     if (trace === undefined && !hasSecrets) {
-      const { storyIn, withExperiments } = await import('../output/story.js')
+      const { storyIn, withExperiments } = await import('../../campaign/story.js')
       const story = storyIn(result, undefined, options.allSteps === true ? Infinity : undefined)
       for (const line of storyLines(await withExperiments(story, result, played))) print(line)
     }

@@ -1,11 +1,11 @@
 import { type CampaignResult, type FailureKind, groupFailures } from 'seedbed/search'
 import type { Cause } from '../causes/find-causes.js'
 import { colour } from '../output/print.js'
-import { replayCommand } from '../output/quoted.js'
+import { replayCommand } from '../../files/quoted.js'
 import { count } from '../output/table.js'
 import { sizeText } from '../shrink/shrunk-line.js'
-import type { Kept } from '../files/failure-files.js'
-import { type FoundFailures, MOST_KINDS } from './found-failures.js'
+import type { Kept } from '../../files/failure-files.js'
+import { type FoundFailures, MOST_KINDS } from '../../campaign/found-failures.js'
 import type { Job } from './prepare.js'
 
 /** The most characters of a message, and the most seeds, that are printed for a kind. */

@@ -14,7 +14,7 @@ import { Progress } from '../output/progress.js'
 import { ShownShrinking } from '../shrink/shrunk-line.js'
 import { printResult, announceFailure, saveInterimResult } from '../supervised/known.js'
 import { defaultWorkers, gather } from '../threads/pool.js'
-import type { Executor } from '../threads/tasks.js'
+import type { Executor } from '../../campaign/threads/tasks.js'
 import {
   type Addition,
   campaignJson,
@@ -25,11 +25,11 @@ import {
   firstKept,
   progressLine,
 } from './campaign-output.js'
-import type { Kept } from '../files/failure-files.js'
-import { FoundFailures } from './found-failures.js'
-import { addAccepted } from '../files/accepted.js'
+import type { Kept } from '../../files/failure-files.js'
+import { FoundFailures } from '../../campaign/found-failures.js'
+import { addAccepted } from '../../files/accepted.js'
 import { attempt } from '../files/unwritten.js'
-import { type Findings, judged, newFindings } from '../findings/findings.js'
+import { type Findings, judged, newFindings } from '../../campaign/findings/findings.js'
 import { countsOutages, failedOutages, keepOutages } from './outages.js'
 import { Journal } from './journal.js'
 import type { Job } from './prepare.js'

@@ -10,7 +10,7 @@ import {
   type KeptShrunk,
   notYetShrunk,
   shrunkPath,
-} from '../files/failure-files.js'
+} from '../../files/failure-files.js'
 import { Interrupt } from '../supervised/supervision.js'
 import { colour, jsonText, print, printable } from '../output/print.js'
 import {
@@ -25,14 +25,14 @@ import {
   verdictWord,
 } from '../output/describe.js'
 import { label, traceWidth } from '../output/layout.js'
-import type { Recorded } from '../output/story.js'
+import type { Recorded } from '../../campaign/story.js'
 import { describeSkipped } from '../../../runs/scenario/index.js'
 import { count } from '../output/table.js'
-import { type LimitedShrunk, timeToShrink } from '../shrink/shrink-within.js'
+import { type LimitedShrunk, timeToShrink } from '../../campaign/shrink-within.js'
 import { ShownShrinking } from '../shrink/shrunk-line.js'
 import { hostsPrograms } from '../../../runs/run/programs.js'
-import { printCostly, sampled } from '../threads/costly-package.js'
-import { cannotRun, shrinkFailure } from '../threads/tasks.js'
+import { printCostly, sampled } from '../../campaign/threads/costly-package.js'
+import { cannotRun, shrinkFailure } from '../../campaign/threads/tasks.js'
 import { watchThisThread } from '../threads/watch.js'
 import { printResult, announceFailure, saveInterimResult } from '../supervised/known.js'
 import type { Job } from './prepare.js'
@@ -128,7 +128,7 @@ async function withWholeStory({ scenario, mutant }: Job, found: RunResult, kept:
   const result = await run(scenario, { ...options, ...(mutant && { mutant }) })
   // The result may differ if runs depend on those before them.
   if (result.digest !== digest) return kept
-  const { recordOf } = await import('../output/story.js')
+  const { recordOf } = await import('../../campaign/story.js')
   return { ...kept, story: recordOf(result).story }
 }
 
@@ -152,7 +152,7 @@ async function keep(
     const failure = { ...recorded.failure, scenario: scenario.name }
     return { ...recorded, failure, file: keepFailure(failure, subject.reference, out) }
   }
-  const whole = store((await import('../output/story.js')).recordOf(found))
+  const whole = store((await import('../../campaign/story.js')).recordOf(found))
   const { failure, file } = whole
   if (found.verdict === 'undecided') return { result: found, kept: whole }
   announceFailure(failure, file)

@@ -1,12 +1,12 @@
 import { type OutageResult, runOutages } from 'seedbed/search'
 import { fitted, portfolio, portfolioOfPrograms } from '../../../runs/run/strategies/portfolio.js'
-import { keepFailureAs } from '../files/failure-files.js'
-import type { FailedOutage } from '../findings/findings.js'
-import type { Recorded } from '../output/story.js'
+import { keepFailureAs } from '../../files/failure-files.js'
+import type { FailedOutage } from '../../campaign/findings/findings.js'
+import type { Recorded } from '../../campaign/story.js'
 import { label } from '../output/layout.js'
 import { colour } from '../output/print.js'
 import type { Progress } from '../output/progress.js'
-import { replayCommand } from '../output/quoted.js'
+import { replayCommand } from '../../files/quoted.js'
 import { table } from '../output/table.js'
 import type { Job } from './prepare.js'
 import { join } from 'node:path'
@@ -45,8 +45,8 @@ export async function keepOutages(
     onRun: ({ outage, node }) => progress.show(() => `standard outages: ${node} ${outage}`),
     async onFailed(result, run) {
       if (!counts || run.outsideModel.some((kind) => !OF_INCIDENTS.includes(kind))) return
-      const { causesIn } = await import('../findings/causes-in.js')
-      const { recordOf } = await import('../output/story.js')
+      const { causesIn } = await import('../../campaign/findings/causes-in.js')
+      const { recordOf } = await import('../../campaign/story.js')
       const { node, outage } = result
       const causes = await causesIn(run, scenario, mutant)
       failures.set(result, { node, outage, violations: run.violations, causes, recorded: recordOf(run) })

@@ -3,8 +3,8 @@ import { basename } from 'node:path'
 import { colour, print, printJson } from '../output/print.js'
 import { verdictWord } from '../output/describe.js'
 import { label } from '../output/layout.js'
-import { importAgain } from '../load/module.js'
-import { scenarioIn } from '../load/scenario.js'
+import { importAgain } from '../../load/module.js'
+import { scenarioIn } from '../../load/scenario.js'
 import type { Job } from './prepare.js'
 
 /** The maximum number of seeds to compare. */

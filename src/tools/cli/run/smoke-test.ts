@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import type { RunResult } from 'seedbed'
 import { failureOf, looksEmpty, runSmokeTest, type SmokeResult } from 'seedbed/search'
-import { refused } from '../bad-input.js'
-import { keepFailureAs, type Kept } from '../files/failure-files.js'
+import { refused } from '../../files/bad-input.js'
+import { keepFailureAs, type Kept } from '../../files/failure-files.js'
 import { fileLines, withRelativePaths, keptLines } from '../output/describe.js'
 import { label } from '../output/layout.js'
 import { watchThisThread } from '../threads/watch.js'
@@ -30,7 +30,7 @@ export async function keepSmokeTest({
   if (result?.run === undefined) return result
   const failure = failureOf(result.run, scenario.name)
   const file = keepFailureAs(join(out, `${scenario.name}-smoke-test.json`), failure, subject.reference)
-  const { recordOf } = await import('../output/story.js')
+  const { recordOf } = await import('../../campaign/story.js')
   return { ...result, kept: { failure, file, story: recordOf(result.run).story } }
 }
 

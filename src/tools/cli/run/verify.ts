@@ -6,7 +6,7 @@ import { label } from '../output/layout.js'
 import { Progress } from '../output/progress.js'
 import { count } from '../output/table.js'
 import { runFirstOf } from '../threads/pool.js'
-import { cannotRun, type Subject } from '../threads/tasks.js'
+import { cannotRun, type Subject } from '../../campaign/threads/tasks.js'
 import type { Job } from './prepare.js'
 
 /** Runs each seed twice, with another one in between, and once more in a new thread. Reports whether the results are the same. */

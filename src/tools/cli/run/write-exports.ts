@@ -1,7 +1,7 @@
 import { run, type RunResult } from 'seedbed'
 import { toMermaid, toPerfetto, toShiViz } from 'seedbed/report'
 import { attempt } from '../files/unwritten.js'
-import { writeWhole } from '../files/write-whole.js'
+import { writeWhole } from '../../files/write-whole.js'
 import { exportFormat } from '../options.js'
 import type { Played, RunInput } from './write-report.js'
 

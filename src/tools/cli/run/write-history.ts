@@ -2,7 +2,7 @@ import { extname } from 'node:path'
 import type { RunResult } from 'seedbed'
 import { historyLines, type Operation } from 'seedbed/history'
 import { attempt } from '../files/unwritten.js'
-import { writeWhole } from '../files/write-whole.js'
+import { writeWhole } from '../../files/write-whole.js'
 
 /**
  * Writes the operations of the clients in one run, as JSON if the file name ends in `.json`, else as EDN.

@@ -10,7 +10,7 @@ import {
 } from 'seedbed/report'
 import type { ObservationFiles } from './prepare.js'
 import { attempt } from '../files/unwritten.js'
-import { isDevice, writeWhole } from '../files/write-whole.js'
+import { isDevice, writeWhole } from '../../files/write-whole.js'
 import { colour } from '../output/print.js'
 import { table } from '../output/table.js'
 import type { Played } from './write-report.js'

@@ -1,7 +1,7 @@
 import type { PlanSize, ShrinkProgress } from 'seedbed/search'
-import { quotedPath } from '../output/quoted.js'
+import { quotedPath } from '../../files/quoted.js'
 import { amount, count } from '../output/table.js'
-import type { Stopped } from './shrink-within.js'
+import type { Stopped } from '../../campaign/shrink-within.js'
 import { Progress } from '../output/progress.js'
 
 /** Returns the progress of shrinking as a line that fits a terminal. */

@@ -3,9 +3,9 @@ import { isatty } from 'node:tty'
 import { SHARE_ENV, Worker } from 'node:worker_threads'
 import { Exit } from '../exit-code.js'
 import { oneLine, safeText } from '../../report/text/safe-text.js'
-import { resourceLimits } from '../threads/engine-settings.js'
+import { resourceLimits } from '../../campaign/threads/engine-settings.js'
 import { COMMAND, overdue, type Activity, type Given, type Known, type Report } from './supervision.js'
-import { endThreads, watchPulses } from './pulse.js'
+import { endThreads, watchPulses } from '../../campaign/threads/pulse.js'
 import { writeWhole } from './output-streams.js'
 
 /** Clears the progress line of a terminal. */

@@ -6,10 +6,10 @@ import { Tinypool } from 'tinypool'
 import { InputError } from '../../../engine/input/index.js'
 import { builtFile } from '../../../hosting/machine/own-package.js'
 import { traceWidth } from '../output/layout.js'
-import type { LimitedShrunk, ShrinkWatch } from '../shrink/shrink-within.js'
-import { endThreads, watchPulses } from '../supervised/pulse.js'
+import type { LimitedShrunk, ShrinkWatch } from '../../campaign/shrink-within.js'
+import { endThreads, watchPulses } from '../../campaign/threads/pulse.js'
 import { supervision } from '../supervised/supervision.js'
-import { resourceLimits } from './engine-settings.js'
+import { resourceLimits } from '../../campaign/threads/engine-settings.js'
 import type {
   Executor,
   FirstRun,
@@ -20,7 +20,7 @@ import type {
   ShrinkTask,
   ShrinkUpdate,
   Subject,
-} from './tasks.js'
+} from '../../campaign/threads/tasks.js'
 import { watchAnother, watched } from './watch.js'
 
 export interface Threads {
@@ -134,7 +134,7 @@ export async function gather(size: number): Promise<LocalExecutor> {
 }
 
 async function alone(): Promise<LocalExecutor> {
-  const { runSeeds, recordSeed, huntMutant, shrinkFailure } = await import('./tasks.js')
+  const { runSeeds, recordSeed, huntMutant, shrinkFailure } = await import('../../campaign/threads/tasks.js')
   const { watched, watchThisThread } = await import('./watch.js')
   /** Lets signals and timers be handled between runs. A run with synchronous handlers never yields the thread. */
   const breathing =

@@ -1,8 +1,8 @@
 import { commandFor } from '../maelstrom/command-line.js'
 import { wholeNumber } from '../options.js'
 import { overdue, supervision } from '../supervised/supervision.js'
-import { printCostly } from './costly-package.js'
-import type { Executor } from './tasks.js'
+import { printCostly } from '../../campaign/threads/costly-package.js'
+import type { Executor } from '../../campaign/threads/tasks.js'
 
 const DEFAULT = 30_000
 const DAY = 86_400_000

@@ -2,7 +2,7 @@ import { closeSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { openToAppend } from '../../../src/tools/cli/files/write-whole.js'
+import { openToAppend } from '../../../src/tools/files/write-whole.js'
 
 it('truncates a file, appends to it, and creates a missing one', () => {
   const folder = mkdtempSync(join(tmpdir(), 'seedbed-append-'))

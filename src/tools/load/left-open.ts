@@ -1,5 +1,5 @@
 import { createHook } from 'node:async_hooks'
-import { thrownAt } from '../../../engine/input/index.js'
+import { thrownAt } from '../../engine/input/index.js'
 
 /** Types of resources that keep a process alive, as `async_hooks` names them, with their descriptions. */
 const kinds: readonly (readonly [RegExp, what: string])[] = [

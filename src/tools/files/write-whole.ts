@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { InputError } from '../../../engine/input/index.js'
+import { InputError } from '../../engine/input/index.js'
 
 /** Returns the stats of a path, or undefined if it does not exist or cannot be accessed. */
 export function statOf(path: string): Stats | undefined {

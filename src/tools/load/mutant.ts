@@ -1,7 +1,7 @@
 import type { Check, Mutant, Scenario } from 'seedbed'
-import { InputError, shown, unknownWord } from '../../../engine/input/index.js'
+import { InputError, shown, unknownWord } from '../../engine/input/index.js'
 import { loadModule } from './module.js'
-import { parseReference, type Reference } from './reference.js'
+import { parseReference, type Reference } from '../files/reference.js'
 import { loadScenario, scenarioIn, settings } from './scenario.js'
 
 /**
@@ -11,7 +11,7 @@ import { loadScenario, scenarioIn, settings } from './scenario.js'
  */
 export async function loadMutant(name: string, reference: Reference, field: string): Promise<Mutant> {
   const own = reference.file === undefined ? [] : mutantsIn(await loadModule(reference.file, field))
-  const { mutantNamed } = await import('../../../../scenarios/by-name.js')
+  const { mutantNamed } = await import('../../../scenarios/by-name.js')
   const found = own.find((mutant) => mutant.name === name) ?? (await mutantNamed(name, reference.name))
   if (found !== undefined) return found
   const { mutants } = await import('seedbed/scenarios')

@@ -1,16 +1,16 @@
-import { InputError, shown, thrownAt, unknownWord, withPlace } from '../../../engine/input/index.js'
-import { supervision } from '../supervised/supervision.js'
+import { InputError, shown, thrownAt, unknownWord, withPlace } from '../../engine/input/index.js'
+import { supervision } from '../cli/supervised/supervision.js'
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { Jiti, JitiOptions, TransformOptions, TransformResult } from 'jiti'
-import { errorText } from '../error-text.js'
+import { errorText } from '../files/error-text.js'
 import { statOf } from '../files/write-whole.js'
-import { withSteps } from '../../../hosting/node/graph/loops.js'
-import { builtFile, cacheFolder, entryNames, version } from '../../../hosting/machine/own-package.js'
-import { oneLine } from '../../report/text/safe-text.js'
+import { withSteps } from '../../hosting/node/graph/loops.js'
+import { builtFile, cacheFolder, entryNames, version } from '../../hosting/machine/own-package.js'
+import { oneLine } from '../report/text/safe-text.js'
 import { countingSteps } from './counting.js'
 import { notingWhatStarts } from './left-open.js'
 
@@ -66,7 +66,7 @@ export async function loadModule(file: string, field: string): Promise<Record<st
  */
 async function importModule(file: string, byNode = true): Promise<Record<string, unknown>> {
   // Scenarios of the package do not need the compiler.
-  const { createJiti } = await import('../../../hosting/node/jiti.js')
+  const { createJiti } = await import('../../hosting/node/jiti.js')
   const entries = await ownEntries()
   // Node's functions must be replaced before a package of the user stores references to them.
   if (readFileSync(file, 'utf8').includes('seedbed/node')) void entries['seedbed/node']

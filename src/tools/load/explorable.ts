@@ -1,9 +1,9 @@
 import { buildModel, explorable, type BuiltModel, type Explorable, type Model } from 'seedbed/explore'
-import { InputError, unknownWord } from '../../../engine/input/index.js'
-import { isInputError } from '../bad-input.js'
-import { errorText } from '../error-text.js'
+import { InputError, unknownWord } from '../../engine/input/index.js'
+import { isInputError } from '../files/bad-input.js'
+import { errorText } from '../files/error-text.js'
 import { exported, loadModule } from './module.js'
-import type { Reference } from './reference.js'
+import type { Reference } from '../files/reference.js'
 
 /**
  * Finds a model by its reference, in the package or in a file.
@@ -18,7 +18,7 @@ export async function loadExplorable(reference: Reference, field: string): Promi
     const found = exported(wanted, await loadModule(file, field), file, member, field)
     return isModel(found) ? explorable({ name: found.name, model: () => found }) : found
   }
-  const { explorableNamed } = await import('../../../../scenarios/by-name.js')
+  const { explorableNamed } = await import('../../../scenarios/by-name.js')
   const found = await explorableNamed(name ?? '')
   if (found !== undefined) return found
   const { explorables } = await import('seedbed/scenarios')

@@ -12,19 +12,19 @@ import {
   tracingRunner,
 } from 'seedbed/search'
 import type { RunCause } from '../findings/causes-of-run.js'
-import { usersModules } from '../load/module.js'
-import { loadMutant } from '../load/mutant.js'
-import { loadScenario } from '../load/scenario.js'
-import type { FileState } from '../queue/file-states.js'
-import type { Reference } from '../load/reference.js'
-import type { Recorded } from '../output/story.js'
+import { usersModules } from '../../load/module.js'
+import { loadMutant } from '../../load/mutant.js'
+import { loadScenario } from '../../load/scenario.js'
+import type { FileState } from '../../load/file-states.js'
+import type { Reference } from '../../files/reference.js'
+import type { Recorded } from '../story.js'
 import {
   type LimitedShrunk,
   type ShrinkLimits,
   type ShrinkWatch,
   shrinkWithin,
-} from '../shrink/shrink-within.js'
-import { refused } from '../bad-input.js'
+} from '../shrink-within.js'
+import { refused } from '../../files/bad-input.js'
 import { hostsPrograms } from '../../../runs/run/programs.js'
 import { type CostlyPackage, sampledIfSlow } from './costly-package.js'
 
@@ -101,7 +101,7 @@ export async function runSeeds(
   // The code of seedbed's own scenarios is part of its version.
   const recorder =
     notesFiles && file !== undefined
-      ? new (await import('../queue/file-states.js')).FileRecorder()
+      ? new (await import('../../load/file-states.js')).FileRecorder()
       : undefined
   try {
     const { scenario, ...options } = await loaded(subject)
@@ -159,7 +159,7 @@ export async function runSeedsInWorker({
 /** Returns the record of a run with a trace; undefined if it has passed. */
 async function record(result: RunResult, width: number | undefined): Promise<Recorded | undefined> {
   // Campaigns without a failure do not load the code that describes events.
-  return result.verdict === 'pass' ? undefined : (await import('../output/story.js')).recordOf(result, width)
+  return result.verdict === 'pass' ? undefined : (await import('../story.js')).recordOf(result, width)
 }
 
 /** Runs one seed again with a trace and returns its record. Returns undefined if it passes. */

@@ -7,7 +7,7 @@ import {
   type TracedShrunk,
 } from 'seedbed/search'
 import type { Mutant, Scenario } from 'seedbed'
-import type { Story } from '../output/layout.js'
+import type { Story } from '../cli/output/layout.js'
 
 /**
  * Returns the time that shrinking may take, ms. The rest of the time for a failure is for running the small plan in a new thread, which takes as long
@@ -94,7 +94,7 @@ export async function shrinkWithin(
   { interrupt, onRun, onSmaller }: ShrinkWatch,
 ): Promise<LimitedShrunk | null> {
   const limit = new ShrinkLimit(time, interrupt)
-  const { recordOf, withExperiments } = await import('../output/story.js')
+  const { recordOf, withExperiments } = await import('./story.js')
   const described = ({ shrunk, result }: TracedShrunk): LimitedShrunk =>
     limit.withStop({ ...recordOf(result, width), ...shrunk })
   let reported: Failure['plan'] | undefined

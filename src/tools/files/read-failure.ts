@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { getHeapStatistics } from 'node:v8'
 import { type Failure, parseFailure } from 'seedbed/search'
-import { InputError } from '../../../engine/input/index.js'
-import { lineAt } from '../../../engine/input/json-text.js'
-import { refused } from '../bad-input.js'
-import { statOf } from '../files/write-whole.js'
+import { InputError } from '../../engine/input/index.js'
+import { lineAt } from '../../engine/input/json-text.js'
+import { refused } from './bad-input.js'
+import { statOf } from './write-whole.js'
 
 const MB = 2 ** 20
 /** The size of the largest failure file, in bytes. It has room for about a million operations. */

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
-import { quoted, quotedPath, quotedPattern } from '../../../src/tools/cli/output/quoted.js'
+import { quoted, quotedPath, quotedPattern } from '../../../src/tools/files/quoted.js'
 
 /** What a POSIX shell makes of an argument. */
 const read = (argument: string): string =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseReference, writeReference } from '../../../src/tools/cli/load/reference.js'
+import { parseReference, writeReference } from '../../../src/tools/files/reference.js'
 
 describe('a reference to a scenario', () => {
   it.each([

@@ -1,9 +1,9 @@
 import { configure, type Parameters, type Scenario } from 'seedbed'
-import { InputError, unknownWord } from '../../../engine/input/index.js'
-import { isInputError } from '../bad-input.js'
-import { errorText } from '../error-text.js'
+import { InputError, unknownWord } from '../../engine/input/index.js'
+import { isInputError } from '../files/bad-input.js'
+import { errorText } from '../files/error-text.js'
 import { exported, loadModule } from './module.js'
-import type { Reference } from './reference.js'
+import type { Reference } from '../files/reference.js'
 
 const wanted = {
   what: 'scenario',
@@ -26,7 +26,7 @@ export async function loadScenario({ isRaces, ...reference }: Reference, field: 
   if (goPackage !== undefined) return (await import('seedbed/node')).goTestScenario(goPackage)
   if (program !== undefined) return (await import('seedbed/node')).maelstromScenario(program)
   if (file !== undefined) return scenarioIn(await loadModule(file, field), file, member, field)
-  const { scenarioNamed } = await import('../../../../scenarios/by-name.js')
+  const { scenarioNamed } = await import('../../../scenarios/by-name.js')
   const found = await scenarioNamed(name!)
   if (found !== undefined) return found
   const { scenarios } = await import('seedbed/scenarios')

@@ -1,8 +1,8 @@
 import type { RunSummary } from 'seedbed/search'
 import { expect, it, vi } from 'vitest'
-import { FoundFailures } from '../../../src/tools/cli/run/found-failures.js'
+import { FoundFailures } from '../../../src/tools/campaign/found-failures.js'
 import type { Job } from '../../../src/tools/cli/run/prepare.js'
-import type { Executor } from '../../../src/tools/cli/threads/tasks.js'
+import type { Executor } from '../../../src/tools/campaign/threads/tasks.js'
 
 it('a failure is reported as soon as its run ends, even while lower seeds still run', () => {
   const job = { scenario: { name: 'shop' } } as Job

@@ -1,6 +1,6 @@
 import { relative, resolve, sep } from 'node:path'
-import { InputError } from '../../../engine/input/index.js'
-import { quotedPath } from '../output/quoted.js'
+import { InputError } from '../../engine/input/index.js'
+import { quotedPath } from './quoted.js'
 
 /** Identifies a scenario: by its name in the package, or by a file and optionally the name of an export. */
 export interface Reference {

@@ -1,11 +1,11 @@
 import { readFileSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
-import { InputError } from '../../../engine/input/index.js'
-import { visible } from '../../report/text/safe-text.js'
-import { refused } from '../bad-input.js'
+import { InputError } from '../../engine/input/index.js'
+import { visible } from '../report/text/safe-text.js'
+import { refused } from './bad-input.js'
 import { assertWritableFile, statOf, writeWhole } from './write-whole.js'
-import { decoded } from '../load/failure.js'
-import type { Reference } from '../load/reference.js'
+import { decoded } from './read-failure.js'
+import type { Reference } from './reference.js'
 
 const OPTION = '--accepted'
 const LARGEST = 10_000_000

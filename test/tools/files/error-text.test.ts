@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { InputError } from '../../../src/engine/input/index.js'
-import { refused } from '../../../src/tools/cli/bad-input.js'
+import { refused } from '../../../src/tools/files/bad-input.js'
 import { sentence } from '../../../src/tools/cli/sentence.js'
 
 const printed = (error: unknown): string =>

@@ -9,8 +9,8 @@ import {
   type ShrinkProgress,
   type Signal,
 } from 'seedbed/search'
-import type { Cause } from '../causes/find-causes.js'
-import { type Finding, findingsOf, isAccepted } from '../findings/findings.js'
+import type { Cause } from '../cli/causes/find-causes.js'
+import { type Finding, findingsOf, isAccepted } from './findings/findings.js'
 import {
   keepFailure,
   keepFailureAs,
@@ -19,15 +19,15 @@ import {
   notYetShrunk,
   shrunkPath,
 } from '../files/failure-files.js'
-import { traceWidth } from '../output/layout.js'
-import type { Progress } from '../output/progress.js'
-import type { Recorded } from '../output/story.js'
-import { count } from '../output/table.js'
-import { type LimitedShrunk, type ShrinkLimits, timeToShrink } from '../shrink/shrink-within.js'
-import type { Executor, FirstRun, NotedSummary } from '../threads/tasks.js'
-import { again, isSame, runFirstOf } from '../threads/pool.js'
-import { failedOutages, type KeptOutage } from './outages.js'
-import type { Job } from './prepare.js'
+import { traceWidth } from '../cli/output/layout.js'
+import type { Progress } from '../cli/output/progress.js'
+import type { Recorded } from './story.js'
+import { count } from '../cli/output/table.js'
+import { type LimitedShrunk, type ShrinkLimits, timeToShrink } from './shrink-within.js'
+import type { Executor, FirstRun, NotedSummary } from './threads/tasks.js'
+import { again, isSame, runFirstOf } from '../cli/threads/pool.js'
+import { failedOutages, type KeptOutage } from '../cli/run/outages.js'
+import type { Job } from '../cli/run/prepare.js'
 
 /** The number of failures that get a file. After them, only the first failure of each kind does. */
 export const MOST_FILES = 20
@@ -208,7 +208,7 @@ export class FoundFailures {
     await Promise.all(this.working)
     const { fail, pass } = this.sample
     if (fail.length === 0) return
-    const { findCauses } = await import('../causes/find-causes.js')
+    const { findCauses } = await import('../cli/causes/find-causes.js')
     const runs = [...fail, ...pass].sort((a, b) => a.seed - b.seed)
     const onProgress = (done: number, all: number): void =>
       progress.show(() => `looking for causes: ${count(done)} of ${count(all)} runs repeated`)
@@ -273,7 +273,7 @@ export class FoundFailures {
   private async showsRival(key: Key, failure: LimitedShrunk['failure']): Promise<boolean> {
     const rivals = this.rivals.get(key) ?? []
     if (rivals.length === 0 || this.signal.aborted) return false
-    return (await import('../findings/causes-in.js')).showsOthers(failure, rivals, this.job)
+    return (await import('./findings/causes-in.js')).showsOthers(failure, rivals, this.job)
   }
 
   /** Returns the limits for shrinking. By default, the second failure gets half of the work of the first one, the third a third, and so on. */
