@@ -117,9 +117,18 @@ const modulesOf = {
       'report',
       'requests',
     ],
+    // Reads and writes the files of users.
+    files: ['input', 'search', 'report'],
+    // Loads the modules of users.
+    load: ['input', 'machine', 'node', 'report', 'files'],
+    // Runs a campaign and gives its verdict. The command and the adapters display it.
+    campaign: [
+      ...['input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
+      ...['machine', 'report', 'files', 'load'],
+    ],
+    test: ['input', 'search', 'report', 'files', 'campaign'],
+    vitest: ['input', 'files', 'campaign', 'test'],
     cli: null,
-    test: null,
-    vitest: null,
   },
 }
 const modules = layers.flatMap((layer) =>
@@ -143,7 +152,13 @@ const shared = [
 ]
 const publicSources = entries().map(({ source }) => `^${source.replace('.', '\\.')}$`)
 /** The files that a module may import besides other modules. `init` runs scenarios and loads servers as a user would. @type {Record<string, string[]>} */
-const alsoImported = { init: [...publicSources, '^servers/by-word\\.ts$'] }
+const alsoImported = {
+  init: [...publicSources, '^servers/by-word\\.ts$'],
+  load: [...publicSources, '^scenarios/by-name\\.ts$'],
+  campaign: publicSources,
+  test: publicSources,
+  vitest: publicSources,
+}
 
 /** @type {import('dependency-cruiser').IForbiddenRuleType[]} */
 const forbidden = [

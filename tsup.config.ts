@@ -14,6 +14,7 @@ const atRoot = entries().filter(({ source }) => /^(protocols|scenarios)\//.test(
 const started = ['main', 'command', 'worker']
   .map((name) => ({ name, source: `src/tools/cli/${name}.ts` }))
   .concat({ name: 'lab-worker', source: 'src/tools/cli/lab/worker.ts' })
+  .concat({ name: 'campaign-worker', source: 'src/tools/campaign/threads/worker.ts' })
   .concat({ name: 'overview', source: 'src/tools/cli/list/overview.ts' })
   .filter(({ source }) => existsSync(source))
 
@@ -64,7 +65,8 @@ const mapped: Options = {
   sourcemap: true,
   esbuildOptions: (options) => void (options.sourcesContent = false),
 }
-const cjs: Options = { format: 'cjs' }
+// The package finds its own files with `createRequire`, which takes a path as well as a URL.
+const cjs: Options = { format: 'cjs', define: { ...shared.define, 'import.meta.url': '__filename' } }
 
 const files = (list: { name: string; source: string }[]) =>
   Object.fromEntries(list.map(({ name, source }) => [name, source]))

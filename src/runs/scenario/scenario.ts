@@ -1,3 +1,4 @@
+import { withOrigin } from './origin.js'
 import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
 import { withChosenRules } from './conformance.js'
 import { withDefaultChecks } from './default-checks.js'
@@ -78,17 +79,17 @@ export function scenario<const P extends Parameters>(
   if ('build' in definition) {
     refuseUnknownFields(name, definition, fieldsOfParametric)
     const { parameters = {} as P, build, shrinks, choices } = definition
-    return {
+    return withOrigin<Scenario>({
       name,
       summary,
       parameters,
       ...(shrinks && { shrinks: leastValues(shrinks, parameters, name) }),
       ...(choices && { choices: checkedChoices(choices, parameters, name) }),
       options: (given) => checked({ ...build({ ...parameters, ...given }) }, name),
-    }
+    })
   }
   const options = checked(definition, name, { name: true, summary: true })
-  return { name, summary, parameters: {}, options: () => options }
+  return withOrigin({ name, summary, parameters: {}, options: () => options })
 }
 
 /** Checks external parameters against those of the scenario, and converts them to their types. @public */

@@ -1,3 +1,4 @@
+import { withOrigin } from './origin.js'
 import type { Sometimes } from '../../checks/check/index.js'
 import { InputError, refuseUnknownFields } from '../../engine/input/index.js'
 import type { ClientFactory, ProcessFactory } from '../../engine/kernel/index.js'
@@ -74,7 +75,7 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
   refuseUnknownFields('variant', replacement, known)
   const { name = scenario.name } = replacement
   const parameters = configure(scenario, replacement.parameters ?? {})
-  return {
+  return withOrigin<Scenario>({
     ...scenario,
     name,
     parameters,
@@ -94,7 +95,7 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
       if ((server ?? client) === undefined) return parts
       return { ...parts, sometimes: (parts.sometimes ?? []).map(withOptionalNotes) }
     },
-  }
+  })
 }
 
 /** Replaces the custom faults, and the states that require their effects. New `faults` alone need not contain the scenario's custom faults. */

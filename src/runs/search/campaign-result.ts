@@ -42,6 +42,8 @@ export interface CampaignResult {
   smokeTest?: SmokeResult
   /** The states without which a check of programs has judged nothing. @internal */
   statesOfChecks?: readonly string[]
+  /** Groups of servers, of each of which requests must reach one. @internal */
+  databases?: readonly (readonly string[])[]
   /** The number of runs that each strategy planned, and the number of failures among them. */
   readonly strategies: Record<string, { runs: number; failures: number }>
   /**

@@ -2,6 +2,7 @@ import { refuseUnknownFields } from '../../engine/input/index.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import { subjectOf } from '../run/simulate.js'
 import { addRun, addSmokeTest, emptyResult, type CampaignResult } from './campaign-result.js'
+import { databasesOf } from './databases.js'
 import { OrderedRuns } from './ordered-runs.js'
 import type { RunSummary } from '../run/run-result.js'
 import { run, seedRunner } from '../run/run.js'
@@ -155,13 +156,14 @@ export async function campaign(scenario: Scenario, options: CampaignOptions): Pr
     for (const one of earlier) if (one.seed >= begin && one.seed < end && !ordered.has(one.seed)) ended(one)
     const stretches = stretchesOf(begin, count, (seed) => ordered.has(seed))
     await Promise.all(Array.from({ length: concurrency }, () => lane(stretches)))
-    count = result.runs < end - from ? 0 : (options.more?.(result) ?? 0)
+    count = result.runs < end - from || last < Infinity ? 0 : (options.more?.(result) ?? 0)
   }
   const final = await ordered.result(confirm)
   final.interrupted = final.runs < end - from
   if (smokeTest === undefined) return final
   addSmokeTest(final, smokeTest)
   final.statesOfChecks = subject.parts.checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name))
+  final.databases = databasesOf(subject.parts)
   return final
 }
 

@@ -6,6 +6,7 @@ import type { RunResult } from '../run/run-result.js'
 import { subjectOf } from '../run/simulate.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import { type Failure, failureOf } from './failure.js'
+import type { Shard } from './shard.js'
 
 /** The result of an outage of one node. @public */
 export interface OutageResult {
@@ -38,18 +39,21 @@ export async function runOutages(
     readonly mutant?: Mutant
     /** Ends the remaining runs. */
     readonly signal?: { readonly aborted: boolean }
+    /** Selects a part of the outages. @internal */
+    readonly shard?: Shard | undefined
     /** Called before each run. */
     readonly onRun?: (of: { readonly outage: string; readonly node: string }) => void
     /** Called with the traced run of each outage that fails. @internal */
     readonly onFailed?: (result: OutageResult, run: RunResult) => Promise<void>
   } = {},
 ): Promise<readonly OutageResult[]> {
-  const { mutant, signal, onRun, onFailed } = options
+  const { mutant, signal, onRun, onFailed, shard = { index: 1, count: 1 } } = options
   const subject = subjectOf(scenario, options)
   const { parameters, parts } = subject
   const survey = await surveyOf(subject)
   const results: OutageResult[] = []
-  for (const { outage, node, plan } of survey === undefined ? [] : standardOutages(parts, survey)) {
+  const all = survey === undefined ? [] : [...standardOutages(parts, survey)]
+  for (const { outage, node, plan } of all.filter((_, i) => i % shard.count === shard.index - 1)) {
     if (signal?.aborted) break
     onRun?.({ outage, node })
     const kept = { seed: 0, parameters, plan, outsideModel: true, quiet: true, ...(mutant && { mutant }) }

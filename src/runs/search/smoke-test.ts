@@ -18,6 +18,8 @@ export interface SmokeResult {
   readonly endsCampaign: boolean
   /** Sentences about parts of the system that the campaign tests little or not at all. */
   readonly warnings: readonly string[]
+  /** The servers that have answered only before the first request of a client. @internal */
+  readonly usedOnlyAtStart?: readonly string[]
   readonly traffic?: Traffic
   /** The run with its last events, if it did not pass. `failureOf` makes its failure file. */
   readonly run?: RunResult

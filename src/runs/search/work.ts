@@ -29,7 +29,7 @@ export function workOf(result: RunResult, hasPrograms: boolean): number {
   return Math.min(runWork + history.length ** 2 / 8, MOST_WORK / FEWEST_RUNS)
 }
 
-/** The work of the default campaign of the command. It takes about 20 CPU seconds with a typical protocol. */
+/** The work of the default campaign. */
 const DEFAULT_WORK = 6_000_000
 
 /** The number of seeds to which the size of the default campaign is rounded. */
@@ -37,13 +37,14 @@ const STEP = 20
 
 /**
  * Returns the number of seeds that the default campaign adds: none after a run that did not pass, or when its work is done. It at most doubles,
- * so that it ends soon after a failure.
+ * because few runs give a poor estimate of the work of a run.
  */
-export function furtherSeeds({
-  runs,
-  passed,
-  events,
-}: Pick<CampaignResult, 'runs' | 'passed' | 'events'>): number {
+export function furtherSeeds(result: Pick<CampaignResult, 'runs' | 'passed' | 'events'>): number {
+  return result.passed < result.runs ? 0 : Math.min(result.runs, defaultSeeds(result) - result.runs)
+}
+
+/** Estimates the number of seeds of the default campaign from its first runs. */
+export function defaultSeeds({ runs, events }: Pick<CampaignResult, 'runs' | 'events'>): number {
   const possible = (runs * DEFAULT_WORK) / (events + START * runs)
-  return passed < runs ? 0 : Math.max(0, Math.min(runs, STEP * Math.floor((possible - runs) / STEP)))
+  return runs + Math.max(0, STEP * Math.floor((possible - runs) / STEP))
 }

@@ -6,28 +6,17 @@ import {
   type Failure,
   type Outliving,
   type RunSummary,
-  type ShrinkProgress,
   type Signal,
 } from 'seedbed/search'
-import type { Cause } from '../cli/causes/find-causes.js'
+import { shrunkPath } from '../files/failure-files.js'
 import { type Finding, findingsOf, isAccepted } from './findings/findings.js'
-import {
-  keepFailure,
-  keepFailureAs,
-  keepShrunk,
-  type Kept,
-  notYetShrunk,
-  shrunkPath,
-} from '../files/failure-files.js'
-import { traceWidth } from '../cli/output/layout.js'
-import type { Progress } from '../cli/output/progress.js'
-import type { Recorded } from './story.js'
-import { count } from '../cli/output/table.js'
+import type { Examination } from './job.js'
+import { type Kept, notYetShrunk } from './kept.js'
+import { failedOutages, type KeptOutage } from './outages.js'
+import { type FirstRun, type NotedSummary, again, isSame, recordSeed } from './runs.js'
 import { type LimitedShrunk, type ShrinkLimits, timeToShrink } from './shrink-within.js'
-import type { Executor, FirstRun, NotedSummary } from './threads/tasks.js'
-import { again, isSame, runFirstOf } from '../cli/threads/pool.js'
-import { failedOutages, type KeptOutage } from '../cli/run/outages.js'
-import type { Job } from '../cli/run/prepare.js'
+import { traceWidth } from './story-layout.js'
+import type { Recorded } from './story.js'
 
 /** The number of failures that get a file. After them, only the first failure of each kind does. */
 export const MOST_FILES = 20
@@ -44,23 +33,14 @@ function keyOf({ example, violation }: Finding): Key {
   return violation.check === example.violations[0].check ? run : `${run} ${violation.check}`
 }
 
-/** Callbacks for news about the failures of a running campaign. */
-interface Listener {
-  /** A run has failed. Its file is written later. */
-  readonly onFound: (found: Pick<Failure, 'scenario' | 'seed' | 'violation'>) => void
-  /** There is new information about a stored failure. */
-  readonly onKept: () => void
-  readonly onShrinking: (partial: ShrinkProgress) => void
-}
-
 /**
  * Writes the runs that did not pass to files, with their lists of events, and then shrinks them. A run without a complete trace is repeated for
  * this. It waits until all lower seeds have finished. So the seeds that get a file do not depend on the order in which runs finish.
  */
 export class FoundFailures {
   readonly kept = new Map<Key, Kept>()
-  /** The likely causes of the first failures, once `findCauses` has found them. */
-  causes: readonly Cause[] | undefined
+  /** Whether runs have turned out to depend on those before them. */
+  areDependent = false
   /** The first runs with each verdict. */
   private readonly sample: Record<RunSummary['verdict'], RunSummary[]> = { fail: [], pass: [], undecided: [] }
   /** The failures that are stored and shrunk for a kind or a cause. */
@@ -85,23 +65,19 @@ export class FoundFailures {
   private allRun = Infinity
   /** How many failures were reported before the end of the campaign. */
   private reported = 0
+  /** Whether a run has ended the campaign. Threads may have run later seeds. */
+  isOver = false
 
-  /**
-   * @param next - the first seed of the campaign
-   * @param signal - ends shrinking with the smallest plan so far when it is aborted
-   */
+  /** @param next - the first seed of the campaign */
   constructor(
-    private readonly job: Job,
-    private readonly executor: Executor,
+    private readonly job: Examination,
     private next: number,
-    private readonly signal: Signal,
-    private readonly listener: Listener,
   ) {}
 
   /** The time after which the command must end, ms; undefined while no time limit applies. */
   get timeLeft(): number | undefined {
     const left = this.allRun + (this.job.shrinkFor ?? Infinity) - performance.now()
-    return left === Infinity || this.executor.remote ? undefined : left
+    return left === Infinity || this.job.executor.remote ? undefined : left
   }
 
   /** Returns the stored failure that shows a cause. */
@@ -110,6 +86,13 @@ export class FoundFailures {
   /** Returns whether a run has failed only by accepted causes. */
   readonly isAccepted = (summary: RunSummary): boolean => isAccepted(summary, this.job.accepted?.ids ?? [])
 
+  /** Returns whether no later seed counts after this run. */
+  readonly endsCampaign = (summary: RunSummary): boolean => {
+    const { stopsAt } = this.job
+    const isBad = summary.verdict === 'fail' || (summary.verdict === 'undecided' && stopsAt === 'any')
+    return stopsAt !== undefined && isBad && !this.isAccepted(summary)
+  }
+
   /** Lets the executor run seeds. It keeps the records of their failures as long as each failure gets a file. */
   runSeeds(seeds: readonly number[], onRun: (summary: RunSummary) => void, signal: Signal): Promise<void> {
     const records = this.working.length < MOST_FILES && { records: { width: traceWidth() } }
@@ -117,10 +100,15 @@ export class FoundFailures {
       if (recorded !== undefined) this.records.set(summary.seed, recorded)
       onRun(summary)
     }
-    return this.executor.runSeeds({ ...this.job.subject, seeds, ...records }, received, signal)
+    return this.job.executor.runSeeds(
+      { seeds, notesCauses: this.job.accepted !== undefined, ...records },
+      received,
+      signal,
+    )
   }
 
-  look(summary: RunSummary): void {
+  look(summary: RunSummary, recorded?: Recorded): void {
+    if (recorded !== undefined) this.records.set(summary.seed, recorded)
     this.untilFirstRun ||= performance.now()
     if (!this.isAccepted(summary)) this.report(summary)
     this.ended.set(summary.seed, summary)
@@ -130,9 +118,9 @@ export class FoundFailures {
 
   /** Reports a failure as soon as its run has ended: its file may have to wait for other runs. */
   private report({ verdict, seed, violations }: RunSummary): void {
-    if (verdict !== 'fail' || this.reported === MOST_FILES) return
+    if (verdict !== 'fail' || this.reported === MOST_FILES || this.isOver) return
     this.reported++
-    this.listener.onFound({ scenario: this.job.scenario.name, seed, violation: violations[0] })
+    this.job.listener.onFound?.({ scenario: this.job.code.scenario.name, seed, violation: violations[0] })
   }
 
   /** Resolves when all failures found so far are on disk. Does not wait for unfinished seeds. */
@@ -145,10 +133,11 @@ export class FoundFailures {
     const recorded = this.records.get(summary.seed)
     this.records.delete(summary.seed)
     this.ended.delete(summary.seed)
-    if (this.isAccepted(summary)) return
+    if (this.isOver || this.isAccepted(summary)) return
+    this.isOver = this.endsCampaign(summary)
     const alike = this.sample[summary.verdict]
     if (alike.length < MOST_REPEATED[summary.verdict]) alike.push(summary)
-    if (summary.verdict === 'pass' || (this.job.bail && this.working.length > 0)) return
+    if (summary.verdict === 'pass') return
     const failed = summary.verdict === 'fail'
     const isNewKind =
       failed &&
@@ -156,7 +145,10 @@ export class FoundFailures {
       this.kinds.add(summary) &&
       this.kinds.all.length <= MOST_KINDS
     if (!isNewKind && this.working.length >= MOST_FILES) return
-    if (failed) this.first ??= summary.seed
+    if (failed && this.first === undefined) {
+      this.first = summary.seed
+      this.job.source.prepareFirst()
+    }
     this.store(summary, isNewKind, recorded)
   }
 
@@ -181,7 +173,7 @@ export class FoundFailures {
     ;[this.first] = keys
     for (const key of keys) {
       this.examples.add(key)
-      if (shrink) this.await(this.shrinkInTurn(Promise.resolve(this.kept.get(key)), key))
+      if (shrink !== 0) this.await(this.shrinkInTurn(Promise.resolve(this.kept.get(key)), key))
     }
   }
 
@@ -198,30 +190,26 @@ export class FoundFailures {
     const { details: _, ...stored } = violation
     const own = { ...run.failure, violation: stored }
     const path = run.file?.replace(/\.json$/, () => `-${violation.check.replace(/[^\w-]+/g, '-')}.json`)
-    const written = path && keepFailureAs(path, own, this.job.subject.reference)
+    const written = path && this.job.files?.keepAs(path, own)
     this.kept.set(keyOf(finding), { ...run, failure: own, file: written })
   }
 
-  /** Groups the failures by their likely causes, and stores an example of each. Call it after all runs have ended. */
-  async findCauses(processes: number, progress: Progress): Promise<void> {
+  /** Returns the first runs that have failed or passed, when all failures have been shrunk. Call it after all runs have ended. */
+  async sampled(): Promise<RunSummary[]> {
     await this.written()
     await Promise.all(this.working)
-    const { fail, pass } = this.sample
-    if (fail.length === 0) return
-    const { findCauses } = await import('../cli/causes/find-causes.js')
-    const runs = [...fail, ...pass].sort((a, b) => a.seed - b.seed)
-    const onProgress = (done: number, all: number): void =>
-      progress.show(() => `looking for causes: ${count(done)} of ${count(all)} runs repeated`)
-    const sample = { subject: this.job.subject, runs }
-    this.causes = await findCauses([sample], { processes, signal: this.signal, onProgress })
-    for (const { failures } of this.causes?.slice(0, MOST_KINDS) ?? [])
-      if (!failures.some(({ seed }) => this.examples.has(seed))) this.store(failures[0], true)
+    return [...this.sample.fail, ...this.sample.pass].sort((a, b) => a.seed - b.seed)
+  }
+
+  /** Stores and shrinks the first of these failures, unless one of them is an example already. */
+  keepOneOf(failures: readonly RunSummary[]): void {
+    if (!failures.some(({ seed }) => this.examples.has(seed))) this.store(failures[0], true)
   }
 
   private store(summary: RunSummary, isExample: boolean, recorded?: Recorded): void {
     if (isExample) this.examples.add(summary.seed)
     const kept = this.keep(summary, recorded)
-    const keeping = isExample && this.job.shrink ? this.shrinkInTurn(kept, summary.seed) : kept
+    const keeping = isExample && this.job.shrink !== 0 ? this.shrinkInTurn(kept, summary.seed) : kept
     this.writing.push(kept)
     this.await(keeping)
   }
@@ -233,37 +221,35 @@ export class FoundFailures {
   }
 
   private async keep({ seed }: Pick<RunSummary, 'seed'>, given?: Recorded): Promise<Kept | undefined> {
-    const recorded =
-      given ?? (await this.executor.recordSeed({ ...this.job.subject, seed, width: traceWidth() }))
+    const recorded = given ?? (await recordSeed(this.job.code, seed))
     if (recorded === undefined) return undefined
     const kept = this.keepFile(recorded)
     this.kept.set(seed, kept)
-    this.listener.onKept()
+    this.job.listener.onKept?.(kept)
     return kept
   }
 
   /** Shrinks the latest example. On this machine it waits for those before it, so that the first failure has all the time that it needs. */
   private shrinkInTurn(keeping: Promise<Kept | undefined>, key: Key): Promise<unknown> {
     const rank = this.examples.size
-    const turn = this.executor.remote ? undefined : this.shrinking
+    const turn = this.job.executor.remote ? undefined : this.shrinking
     this.shrinking = Promise.all([keeping, turn]).then(([kept]) => kept && this.shrink(key, kept, rank))
     return this.shrinking
   }
 
   private async shrink(key: Key, kept: Kept, rank: number): Promise<void> {
-    const { reference, mutant } = this.job.subject
     const { failure, file } = kept
     const keepSmall = (shrunk: LimitedShrunk): void => {
-      this.kept.set(key, { ...kept, shrunk: keepShrunk(shrunk, kept, reference) })
-      this.listener.onKept()
+      const written = file && this.job.files?.keepAs(shrunkPath(file), shrunk.failure)
+      this.kept.set(key, { ...kept, shrunk: { ...shrunk, ...(written !== undefined && { file: written }) } })
+      this.job.listener.onKept?.(this.kept.get(key))
     }
     const limits = this.limitsOf(rank)
-    if (rank > 1 && (limits.time === 0 || this.signal.aborted)) return
-    const task = { reference, failure, limits, ...(mutant !== undefined && { mutant }) }
+    if (rank > 1 && (limits.time === 0 || this.job.signal.aborted)) return
     keepSmall(notYetShrunk(kept))
-    if (this.signal.aborted) return
-    const watch = { interrupt: this.signal, onRun: this.listener.onShrinking, onSmaller: keepSmall }
-    const shrunk = await this.executor.shrinkFailure(task, watch)
+    if (this.job.signal.aborted) return
+    const watch = { interrupt: this.job.signal, onRun: this.job.listener.onShrinking, onSmaller: keepSmall }
+    const shrunk = await this.job.executor.shrinkFailure({ failure, limits }, watch)
     const isOther = shrunk !== null && (await this.showsRival(key, shrunk.failure))
     if (shrunk !== null && !isOther) return keepSmall(shrunk)
     this.kept.set(key, isOther ? { ...kept, unshrunk: 'its smaller plan fails by another cause' } : kept)
@@ -272,25 +258,24 @@ export class FoundFailures {
 
   private async showsRival(key: Key, failure: LimitedShrunk['failure']): Promise<boolean> {
     const rivals = this.rivals.get(key) ?? []
-    if (rivals.length === 0 || this.signal.aborted) return false
-    return (await import('./findings/causes-in.js')).showsOthers(failure, rivals, this.job)
+    if (rivals.length === 0 || this.job.signal.aborted) return false
+    return (await import('./findings/causes-in.js')).showsOthers(failure, rivals, this.job.code)
   }
 
   /** Returns the limits for shrinking. By default, the second failure gets half of the work of the first one, the third a third, and so on. */
   private limitsOf(rank: number): ShrinkLimits {
-    const { shrinkFor } = this.job
-    const width = traceWidth()
-    if (shrinkFor === undefined) return { share: 1 / rank, width }
-    if (this.executor.remote) return { time: shrinkFor, width }
+    const { shrinkFor, shrink: runs } = this.job
+    const always = { width: traceWidth(), ...(runs !== undefined && { runs }) }
+    if (shrinkFor === undefined) return { share: 1 / rank, ...always }
+    if (this.job.executor.remote) return { time: shrinkFor, ...always }
     // On this machine, all kinds share the time limit once the runs have ended.
     const used = rank === 1 ? 0 : Math.max(0, performance.now() - this.allRun)
-    return { time: Math.max(0, timeToShrink(shrinkFor, this.untilFirstRun) - used), width }
+    return { time: Math.max(0, timeToShrink(shrinkFor, this.untilFirstRun) - used), ...always }
   }
 
   private keepFile(recorded: Recorded): Kept {
-    const { subject, scenario, out } = this.job
-    const failure: Failure = { ...recorded.failure, scenario: scenario.name }
-    return { ...recorded, failure, file: keepFailure(failure, subject.reference, out) }
+    const failure: Failure = { ...recorded.failure, scenario: this.job.code.scenario.name }
+    return { ...recorded, failure, file: this.job.files?.keep(failure) }
   }
 
   /**
@@ -302,33 +287,31 @@ export class FoundFailures {
   async confirmed(found: readonly RunSummary[]): Promise<readonly RunSummary[]> {
     await this.written()
     this.allRun = performance.now()
-    this.listener.onKept()
+    this.job.listener.onKept?.()
     await Promise.all(this.working)
     if (this.first === undefined) return found
-    // Stop the idle threads first, so that their memory is free for the new one.
-    await this.executor.dismiss()
     const shown = this.kept.get(this.first)
-    const { subject } = this.job
+    const { source } = this.job
     if (shown !== undefined) {
       const failure = shown.shrunk?.failure ?? shown.failure
-      const [alone] = await runFirstOf([again(failure, subject)])
+      const [alone] = await source.runFirst([again(failure)], failure)
       const same = isSame(failure, alone)
-      if (same && alone.outliving.length === 0) return found
+      if (same && alone!.outliving.length === 0) return found
       // Other small plans may depend on earlier runs too.
       for (const [key, kept] of this.kept)
-        if (kept.shrunk !== undefined && (kept !== shown || !same)) this.keepWhole(key, kept, alone.outliving)
+        if (kept.shrunk !== undefined && (kept !== shown || !same))
+          this.keepWhole(key, kept, alone?.outliving ?? source.outliving())
     }
-    // Runs that depend on each other cannot be compared.
-    this.causes = undefined
+    this.areDependent = true
     const failed = found.filter((one) => one.verdict === 'fail' && !this.isAccepted(one))
-    const tried = failed.slice(0, this.signal.aborted ? 1 : MOST_FILES)
-    const runs = await runFirstOf(
+    const tried = failed.slice(0, this.job.signal.aborted ? 1 : MOST_FILES)
+    const runs = await source.runFirst(
       tried.map(({ seed }) => {
         const kept = this.kept.get(seed)
-        return kept === undefined ? { ...subject, seed, width: traceWidth() } : again(kept.failure, subject)
+        return kept === undefined ? { seed, width: traceWidth() } : again(kept.failure)
       }),
     )
-    const outliving = runs.find((run) => run.outliving.length > 0)?.outliving ?? []
+    const outliving = runs.find((run) => run?.outliving.length)?.outliving ?? source.outliving()
     for (const [i, summary] of tried.entries()) this.keepFirst(summary, runs[i])
     return found.map((summary) => {
       if (summary.verdict !== 'fail' || this.isAccepted(summary)) return summary
@@ -341,13 +324,13 @@ export class FoundFailures {
   }
 
   /** Replaces the failure of a seed by its result in a new thread. */
-  private keepFirst({ seed, strategy }: RunSummary, first: FirstRun): void {
+  private keepFirst({ seed, strategy }: RunSummary, first: FirstRun | undefined): void {
     const kept = this.kept.get(seed)
     if (kept !== undefined && isSame(kept.failure, first)) return
     if (kept?.file !== undefined) rmSync(kept.file, { force: true })
     this.kept.delete(seed)
-    const { recorded } = first
-    if (recorded === undefined || first.summary.verdict !== 'fail') return
+    const recorded = first?.recorded
+    if (recorded === undefined || first?.summary.verdict !== 'fail') return
     const failure = { ...recorded.failure, ...(strategy !== undefined && { strategy }) }
     this.kept.set(seed, {
       ...this.keepFile({ ...recorded, failure }),

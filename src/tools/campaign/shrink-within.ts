@@ -1,3 +1,4 @@
+import type { Mutant, Scenario } from 'seedbed'
 import {
   type Failure,
   type ShrinkProgress,
@@ -6,8 +7,8 @@ import {
   type Signal,
   type TracedShrunk,
 } from 'seedbed/search'
-import type { Mutant, Scenario } from 'seedbed'
-import type { Story } from '../cli/output/layout.js'
+import { macrotask } from '../../engine/kernel/macrotask.js'
+import type { Story } from './story-layout.js'
 
 /**
  * Returns the time that shrinking may take, ms. The rest of the time for a failure is for running the small plan in a new thread, which takes as long
@@ -107,7 +108,7 @@ export async function shrinkWithin(
     async onRun(partial, record) {
       onRun?.(partial)
       // Let signals and the rest of the campaign be handled between runs.
-      await new Promise((resolve) => setImmediate(resolve))
+      await macrotask()
       const { plan } = partial.smallest!
       reported ??= plan
       if (onSmaller === undefined || plan === reported || performance.now() < due || limit.aborted) return

@@ -3,7 +3,7 @@ import { decisiveLines, raceLines } from 'seedbed/report'
 import { type Failure, failureOf } from 'seedbed/search'
 import { GO_TEST, type GoTestDetails } from '../../engine/faults/kinds/settings.js'
 import { turningPoints } from '../report/causes/turning-points.js'
-import { INDENT, type Story, traceWidth } from '../cli/output/layout.js'
+import { INDENT, type Story, traceWidth } from './story-layout.js'
 
 /** A run that did not pass, as plain data that can be sent to another thread. */
 export interface Recorded {

@@ -3,6 +3,7 @@ import { thrownAt, withPlace } from '../../engine/input/index.js'
 import { errorText } from '../files/error-text.js'
 import type { Exit } from './exit-code.js'
 import { leftOpen } from '../load/left-open.js'
+import { superviseLoading } from '../load/supervised.js'
 import { safeText } from '../report/text/safe-text.js'
 import { sharePulse } from '../campaign/threads/pulse.js'
 import { supervision } from './supervised/supervision.js'
@@ -15,6 +16,7 @@ else void run().then((exit) => supervision!.report({ exit, open: leftOpen() }))
 async function run(): Promise<Exit> {
   if (supervision !== undefined) {
     sharePulse()
+    superviseLoading(supervision)
     writeAtOnce(supervision.columns)
     process.on('uncaughtException', (error: unknown) => supervision!.report({ thrown: thrownText(error) }))
   }

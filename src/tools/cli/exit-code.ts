@@ -12,3 +12,6 @@ export const Exit = {
 } as const
 
 export type Exit = (typeof Exit)[keyof typeof Exit]
+
+/** The exit code of each verdict. */
+export const EXIT_OF = { pass: Exit.passed, fail: Exit.failed, undecided: Exit.undecided } as const

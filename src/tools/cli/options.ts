@@ -60,9 +60,6 @@ export function headerIn(text: string): [name: string, value: string] {
   return [name, value]
 }
 
-/** The largest number of worker threads. */
-export const MOST_WORKERS = 256
-
 const units = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 } as const
 const LONGEST = 30 * 24 * units.h
 
@@ -75,9 +72,6 @@ export function budget(option: string): (text: string) => number {
     throw new InputError(option, `${shown(text)} is not a duration such as 30s, 5m or 2h, at most 30 days`)
   }
 }
-
-/** The default folder for failure files. */
-export const FAILURES = 'seedbed-failures'
 
 /** The default number of seeds of `seedbed node`. Shorter campaigns skip the standard outages. */
 export const NODE_SEEDS = 50

@@ -1,16 +1,13 @@
-/** The tasks of worker threads, by name. */
-import { sharePulse } from '../campaign/threads/pulse.js'
+/** The tasks of the worker threads of commands, by name. Campaigns have their own. */
+import { serve } from '../campaign/threads/thread.js'
+import { runGoTest } from './go/worker-tasks.js'
+import { confirmRace, searchBatch } from './races/worker-tasks.js'
+import * as ofScenarios from './threads/tasks.js'
 
-export {
-  huntMutant,
-  probe,
-  recordSeed,
-  runFirst,
-  runSeedsInWorker,
-  shrinkFailureInWorker,
-} from '../campaign/threads/tasks.js'
-export { confirmRace, searchBatch } from './races/worker-tasks.js'
-export { runGoTest } from './go/worker-tasks.js'
+// `--causes` loads this file in processes.
 export { recordCoverage } from './causes/coverage.js'
 
-sharePulse()
+export const tasks = { ...ofScenarios, confirmRace, searchBatch, runGoTest }
+export type Tasks = typeof tasks
+
+serve(tasks)

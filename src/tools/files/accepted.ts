@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
-import { InputError } from '../../engine/input/index.js'
+import { InputError, shown } from '../../engine/input/index.js'
 import { visible } from '../report/text/safe-text.js'
 import { refused } from './bad-input.js'
 import { assertWritableFile, statOf, writeWhole } from './write-whole.js'
@@ -48,21 +48,32 @@ export function checkAcceptedFile(
 }
 
 /** Returns the ids in a file of accepted findings; none if it does not exist. @throws InputError */
-export function readAccepted(file: string): string[] {
-  return textIn(file)
+export function readAccepted(file: string, option = OPTION): string[] {
+  return textIn(file, option)
     .split(/\r\n?|\n/)
     .map((line) => line.trim())
     .flatMap((line, i) => {
       if (line === '' || line.startsWith('#')) return []
       const place = `${file}, line ${i + 1}`
       if (/^(<{7}|={7}$|>{7})/.test(line))
-        throw new InputError(OPTION, `${place} is the marker of a merge conflict; resolve it`)
+        throw new InputError(option, `${place} is the marker of a merge conflict; resolve it`)
       try {
         return [line.startsWith('"') ? (JSON.parse(line) as string) : line]
       } catch {
-        throw new InputError(OPTION, `${place} begins with a quote, but is not a JSON string`)
+        throw new InputError(option, `${place} begins with a quote, but is not a JSON string`)
       }
     })
+}
+
+/** Does the same as `readAccepted` for the causes of failures of programs. @throws InputError for a line that is no such id */
+export function readAcceptedCauses(file: string, option = OPTION): string[] {
+  const ids = readAccepted(file, option)
+  const invalid = ids.find((id) => !/^\S.*?: \S/.test(id))
+  if (invalid === undefined) return ids
+  throw new InputError(
+    option,
+    `${file} has the line ${shown(invalid)}, which is not the id of a cause; an id begins with a check and a colon, as --accept writes it`,
+  )
 }
 
 /** Appends the ids that the file lacks. Its other lines stay. */
@@ -88,11 +99,11 @@ function lineOf(id: string): string {
   return isPlain ? id : visible(JSON.stringify(id))
 }
 
-function textIn(file: string): string {
+function textIn(file: string, option = OPTION): string {
   const stats = statOf(file)
   if (stats === undefined) return ''
-  if (!stats.isFile()) throw new InputError(OPTION, `${file} is not a file`)
-  if (stats.size > LARGEST) throw new InputError(OPTION, `${file} has more than 10 MB`)
+  if (!stats.isFile()) throw new InputError(option, `${file} is not a file`)
+  if (stats.size > LARGEST) throw new InputError(option, `${file} has more than 10 MB`)
   try {
     return decoded(readFileSync(file))
   } catch (error) {

@@ -22,3 +22,10 @@ export function refused(error: unknown, doing: string, place = ''): InputError {
   if (error instanceof Error && error.stack !== undefined) sentence.stack = error.stack
   return sentence
 }
+
+/** Returns a handler that converts errors of the simulation itself to an InputError. Failures of a run are not thrown. */
+export function cannotRun(seed: number): (error: unknown) => never {
+  return (error) => {
+    throw refused(error, `seed ${seed} cannot be run`)
+  }
+}

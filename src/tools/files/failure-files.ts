@@ -1,24 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { type Failure, planSize } from 'seedbed/search'
+import type { Failure } from 'seedbed/search'
 import { refuseTooLarge } from './read-failure.js'
 import { type Reference, writeReference } from './reference.js'
 import { statOf, writeWhole } from './write-whole.js'
-import { attempt } from '../cli/files/unwritten.js'
-import { replayCommand } from './quoted.js'
-import type { Recorded } from '../campaign/story.js'
-import type { LimitedShrunk } from '../campaign/shrink-within.js'
-
-/** Writes a failure to a file in a folder and returns its path. Returns undefined if that fails: the command reports it at the end. */
-export function keepFailure(failure: Failure, reference: Reference, folder: string): string | undefined {
-  return keepFailureAs(failurePath(failure, reference, folder), failure, reference)
-}
-
-/** Writes a failure to this file and returns its path. Returns undefined if that fails: the command reports it at the end. */
-export function keepFailureAs(path: string, failure: Failure, reference: Reference): string | undefined {
-  return attempt('--out', path, () => writeFailure(path, failure, reference)) ? path : undefined
-}
 
 /** Writes a failure to this file. Throws the error of the operating system. */
 export function writeFailure(path: string, failure: Failure, reference: Reference): void {
@@ -77,56 +63,4 @@ function failureText(failure: Failure): string {
   const fields = Object.entries(rest).map(([key, value]) => `  "${key}": ${JSON.stringify(value)}`)
   const trail = fields.pop()!
   return `{\n${[...fields, `  "plan": {\n${parts.join(',\n')}\n  }`, trail].join(',\n')}\n}\n`
-}
-
-/** A failure, and its file if it could be written. */
-export interface Kept extends Recorded {
-  readonly failure: Failure
-  readonly file?: string | undefined
-  /** The shrunk failure. Only the first failure of each kind is shrunk, and only if this was requested. */
-  readonly shrunk?: KeptShrunk
-  /** The reason why the result of shrinking was discarded. */
-  readonly unshrunk?: string
-}
-
-/** A shrunk failure, and its file if it could be written. */
-export interface KeptShrunk extends LimitedShrunk {
-  readonly file?: string
-}
-
-/** Writes a shrunk failure next to the original file, which is not changed. */
-export function keepShrunk(
-  shrunk: LimitedShrunk,
-  kept: { readonly failure: Failure; readonly file?: string | undefined },
-  reference: Reference,
-): KeptShrunk {
-  const file = kept.file && keepFailureAs(shrunkPath(kept.file), shrunk.failure, reference)
-  return { ...shrunk, ...(file !== undefined && { file }) }
-}
-
-/** Returns a failure without a smaller plan, in the form of a shrinking result that was interrupted at once. */
-export function notYetShrunk({ failure, story }: Pick<Kept, 'failure' | 'story'>): LimitedShrunk {
-  const size = planSize(failure.plan)
-  const stop = { by: 'interrupt', afterMs: 0 } as const
-  const ending = { minimal: false, exhausted: true, stopped: true, runs: 0, stop }
-  return { failure, story, before: size, after: size, ...ending }
-}
-
-/** Returns the fields that `--json` prints about the files and the events of a failure. */
-export function keptJson(kept: Kept | undefined): object {
-  if (kept === undefined) return { file: null }
-  const { file, shrunk } = kept
-  const { waiting } = (shrunk ?? kept).failure.violation
-  return {
-    file: file ?? null,
-    ...(shrunk && { shrunk: shrunkJson(shrunk) }),
-    ...(waiting && { waiting }),
-    happened: (shrunk ?? kept).story.happened,
-    ...(file !== undefined && { replay: replayCommand(shrunk?.file ?? file) }),
-  }
-}
-
-/** Returns the fields that `--json` prints for a shrunk failure. */
-export function shrunkJson({ file, before, after, minimal, exhausted, runs, stop }: KeptShrunk): object {
-  return { file: file ?? null, before, after, minimal, exhausted, runs, ...(stop && { stopped: stop.by }) }
 }

@@ -16,6 +16,9 @@ export interface Reference {
   readonly goPackage?: string
 }
 
+/** The default folder for failure files. */
+export const FAILURES = 'seedbed-failures'
+
 const RACES = 'races:'
 const MAELSTROM = 'maelstrom:'
 const GO_TEST = 'go-test:'

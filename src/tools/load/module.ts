@@ -1,5 +1,4 @@
-import { InputError, shown, thrownAt, unknownWord, withPlace } from '../../engine/input/index.js'
-import { supervision } from '../cli/supervised/supervision.js'
+import { InputError, thrownAt, unknownWord, withPlace } from '../../engine/input/index.js'
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -11,34 +10,9 @@ import { statOf } from '../files/write-whole.js'
 import { withSteps } from '../../hosting/node/graph/loops.js'
 import { builtFile, cacheFolder, entryNames, version } from '../../hosting/machine/own-package.js'
 import { oneLine } from '../report/text/safe-text.js'
+import { asLoading, refuseEndings } from './supervised.js'
 import { countingSteps } from './counting.js'
 import { notingWhatStarts } from './left-open.js'
-
-let refused = false
-
-/** Makes calls that would end this process throw an error, so that a scenario cannot end the command before it prints its verdict. */
-function refuseEndings(): void {
-  if (refused) return
-  refused = true
-  for (const name of ['exit', 'reallyExit', 'abort'] as const)
-    Object.assign(process, { [name]: (...given: unknown[]) => refuse(name, given) })
-  const kill = process.kill.bind(process)
-  process.kill = (pid, signal) => {
-    const own = Number(pid) === process.pid && signal !== 0
-    if (own && signal !== 'SIGINT')
-      refuse(
-        'kill',
-        ['process.pid', signal].filter((part) => part !== undefined),
-      )
-    // Interrupts the command, as Ctrl-C does.
-    if (own) supervision?.interrupt()
-    return kill(pid, signal)
-  }
-}
-
-function refuse(name: string, given: readonly unknown[]): never {
-  throw new Error(`process.${name}(${given.map(shown).join(', ')}) was called, which would end seedbed`)
-}
 
 /**
  * Loads a TypeScript or JavaScript module of the user from any folder. Its imports of `seedbed` and `seedbed/…` always refer to
@@ -53,7 +27,7 @@ export async function loadModule(file: string, field: string): Promise<Record<st
   refuseEndings()
   const load = (): Promise<Record<string, unknown>> => notingWhatStarts(() => importModule(resolve(file)))
   try {
-    return await (supervision?.during({ what: `loading ${file}` }, load) ?? load())
+    return await asLoading(file, load)
   } catch (error) {
     throw new InputError(field, `${file} cannot be loaded: ${reason(error)}`)
   }

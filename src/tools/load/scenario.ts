@@ -69,7 +69,7 @@ export function settings(
   }
 }
 
-function isScenario(value: unknown): value is Scenario {
+export function isScenario(value: unknown): value is Scenario {
   const { name, parameters, options } = (value ?? {}) as Partial<Scenario>
   return typeof name === 'string' && typeof parameters === 'object' && typeof options === 'function'
 }

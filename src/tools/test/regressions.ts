@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { writeWhole } from '../files/write-whole.js'
 import { InputError } from '../../engine/input/index.js'
 import { parseFailure, type Failure } from 'seedbed/search'
@@ -41,8 +41,14 @@ function withoutSlips(text: string): string {
 
 /** Adds a failure if it is new. The file is sorted and has one line per failure, so that its versions merge well. The trail is omitted: it is long, and the plan is sufficient. */
 export function keepRegression(testFile: string, regression: Regression): void {
+  writeRegressions(testFile, [...readRegressions(testFile), regression])
+}
+
+/** Replaces all stored failures of a test file. */
+export function writeRegressions(testFile: string, regressions: readonly Regression[]): void {
+  if (regressions.length === 0) return rmSync(regressionsFile(testFile), { force: true })
   const kept = new Map<string, string>()
-  for (const { test, failure } of [...readRegressions(testFile), regression]) {
+  for (const { test, failure } of regressions) {
     kept.set(
       `${test}\n${failure.violation.check}\n${String(failure.seed).padStart(16, '0')}`,
       JSON.stringify({ test, failure: { ...failure, trail: '' } }),

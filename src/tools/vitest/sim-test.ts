@@ -1,3 +1,4 @@
+import { OPTIONS_OF_TESTS } from '../campaign/options.js'
 import { relative } from 'node:path'
 import { test } from 'vitest'
 import type { Scenario } from 'seedbed'
@@ -12,26 +13,20 @@ export interface SimTestOptions extends Omit<AssertPassesOptions, 'file' | 'name
 }
 
 const known: Record<keyof SimTestOptions, true> = {
-  seeds: true,
-  from: true,
-  parameters: true,
-  strategy: true,
-  mutant: true,
-  module: true,
-  shrink: true,
-  shrinkFor: true,
+  ...OPTIONS_OF_TESTS,
+  report: true,
   timeout: true,
 }
 
 /**
- * Defines a test that runs a scenario with many seeds. The test fails at the first run that does not pass, with a small plan and the
+ * Defines a test that runs the campaign of `seedbed run`. The test fails unless the campaign passes, with a small plan and the
  * command that replays it. Failures are stored in `<test file>.seedbed.json`. Later test runs begin with them.
  *
  * @throws InputError (in the test) when an option or an environment variable is invalid
  *
  * @example
  * ```ts
- * simTest(raftKv, { seeds: 200 }) // from 'seedbed/vitest'
+ * simTest(raftKv, { seeds: 'auto' }) // from 'seedbed/vitest'
  * ```
  * @public
  */

@@ -1,6 +1,5 @@
 // @module-tag long
 import { readFileSync } from 'node:fs'
-import { describe, expect, it } from 'vitest'
 import { type ProcessFactory, recovers, run, scenario } from 'seedbed'
 import { mysql } from 'seedbed/mysql'
 import { programs, visitors } from 'seedbed/node'
@@ -8,10 +7,11 @@ import { postgres } from 'seedbed/postgres'
 import { redis } from 'seedbed/redis'
 import { runReport } from 'seedbed/report'
 import { campaign, failureOf, parseFailure } from 'seedbed/search'
+import { describe, expect, it } from 'vitest'
 import { installation as ofMysql } from '../../../servers/mysql/test/installation.js'
 import { installation } from '../../../servers/postgres/test/installation.js'
 import { violationLines } from '../../../src/tools/cli/output/describe.js'
-import { failureMessage } from '../../../src/tools/test/report-failure.js'
+import { failureMessage } from '../../../src/tools/test/failure-message.js'
 
 const FILE = 'test/hosting/node/programs/hangs.mjs'
 const source = readFileSync(FILE, 'utf8').split('\n')

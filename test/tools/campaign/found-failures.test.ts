@@ -1,13 +1,10 @@
 import type { RunSummary } from 'seedbed/search'
 import { expect, it, vi } from 'vitest'
 import { FoundFailures } from '../../../src/tools/campaign/found-failures.js'
-import type { Job } from '../../../src/tools/cli/run/prepare.js'
-import type { Executor } from '../../../src/tools/campaign/threads/tasks.js'
 
 it('a failure is reported as soon as its run ends, even while lower seeds still run', () => {
-  const job = { scenario: { name: 'shop' } } as Job
-  const listener = { onFound: vi.fn(), onKept: vi.fn(), onShrinking: vi.fn() }
-  const found = new FoundFailures(job, {} as Executor, 0, { aborted: false }, listener)
+  const listener = { onFound: vi.fn() }
+  const found = new FoundFailures({ code: { scenario: { name: 'shop' } }, listener } as never, 0)
   const violations = [{ check: 'sold-once', message: 'a book was sold twice' }]
   found.look({ seed: 4, verdict: 'pass', violations: [] } as unknown as RunSummary)
   found.look({ seed: 5, verdict: 'fail', violations } as unknown as RunSummary)

@@ -1,9 +1,10 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { parseFailure, type Failure } from 'seedbed/search'
-import { failurePath, keepFailure } from '../../../src/tools/files/failure-files.js'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { keepFailure } from '../../../src/tools/cli/files/keep-failures.js'
+import { failurePath } from '../../../src/tools/files/failure-files.js'
 
 const failure: Failure = {
   seedbed: 'failure',

@@ -12,10 +12,10 @@ describe('the environment variables of a test', () => {
   })
 
   it('select one seed, a number of seeds, a part of them, or a replay', () => {
-    expect(asked(given, { SEEDBED_SEED: '7' })).toEqual({ from: 7, seeds: 1 })
+    expect(asked(given, { SEEDBED_SEED: '7' })).toEqual({ from: 7, seeds: 1, outages: false })
     expect(asked(given, { SEEDBED_SEEDS: '40' })).toEqual({ from: 10, seeds: 40 })
-    expect(asked(given, { SEEDBED_SHARD: '2/4' })).toEqual({ from: 35, seeds: 25 })
-    expect(asked(given, { SEEDBED_SEEDS: '8', SEEDBED_SHARD: '1/4' })).toEqual({ from: 10, seeds: 2 })
+    expect(asked(given, { SEEDBED_SHARD: '2/4' })).toEqual({ ...given, shard: { index: 2, count: 4 } })
+    expect(asked(given, { SEEDBED_SEEDS: 'auto' })).toEqual({ from: 10, seeds: 'auto' })
     expect(asked(given, { SEEDBED_REPLAY: 'x.json' })).toMatchObject({ replay: 'x.json' })
   })
 

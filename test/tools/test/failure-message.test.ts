@@ -1,8 +1,8 @@
-import { expect, it } from 'vitest'
 import { run, scenario, type Env } from 'seedbed'
 import { runReport } from 'seedbed/report'
 import { campaign, failureOf, parseFailure } from 'seedbed/search'
-import { failureMessage } from '../../../src/tools/test/report-failure.js'
+import { expect, it } from 'vitest'
+import { failureMessage } from '../../../src/tools/test/failure-message.js'
 import { shop } from '../../runs/run/shop.js'
 
 class Counter {

@@ -24,6 +24,8 @@ export interface Link {
   isConnected: boolean
   /** The time of the first request, ms. The handshake of a database is not a request. */
   askedAt?: number
+  /** The time at which the server has last sent data, ms. */
+  answeredAt?: number
   /** Whether the server has sent data other than an HTTP error from 500 on. */
   isAnswered: boolean
   /** The number of times that the server has begun to send, and whether a client has sent an HTTP/1 request. */
@@ -161,6 +163,15 @@ export class Connections {
     })
   }
 
+  /** Returns the servers that have answered programs only before the first request of a client, such as for migrations. */
+  usedOnlyAtStart(): string[] {
+    const times = this.links.flatMap(({ from, askedAt }) => (from.role === 'client' ? (askedAt ?? []) : []))
+    if (times.length === 0) return []
+    const links = this.links.filter(({ from, answeredAt }) => answeredAt !== undefined && !isPassive(from))
+    const later = links.filter(({ answeredAt }) => answeredAt! >= Math.min(...times)).map(({ to }) => to)
+    return [...new Set(links.flatMap(({ to }) => (later.includes(to) ? [] : to.id)))]
+  }
+
   private link(from: number, to: number, port: number): Link {
     const key = `${from} ${to} ${port}`
     let link = this.linksByKey.get(key)
@@ -217,6 +228,7 @@ class Exchange {
     const direction = up ? 'up' : 'down'
     if (n < this.next[direction]) return
     this.next[direction] = n + 1
+    if (!up) this.link.answeredAt = this.now()
     if (!up && this.unansweredSince !== undefined) this.link.answers++
     if (!up && (this.unansweredSince !== undefined || n === 0)) this.answers++
     if (up) this.unansweredSince ??= this.now()

@@ -12,6 +12,8 @@ export interface SmokeFindings {
   readonly endsCampaign: boolean
   /** Sentences about parts of the system that the campaign tests little or not at all. */
   readonly warnings: readonly string[]
+  /** The servers that have answered only before the first request of a client. @internal */
+  readonly usedOnlyAtStart?: readonly string[]
 }
 
 /** The times that a program has ended by itself. */
@@ -102,7 +104,12 @@ export class SmokeTest {
     // A limit of the scenario has ended the run, which is undecided already.
     if (this.now < duration) return { endsCampaign: false, warnings: [] }
     const problems = this.problems()
-    if (problems.length === 0) return { endsCampaign: false, warnings: this.warnings(duration) }
+    if (problems.length === 0)
+      return {
+        endsCampaign: false,
+        warnings: this.warnings(duration),
+        usedOnlyAtStart: this.connections.usedOnlyAtStart(),
+      }
     const message = this.describe(problems)
     const node = problems[0].programs?.[0]
     if (isFailure(problems[0])) violations.push({ check: SMOKE_TEST, message, ...(node && { node }) })

@@ -12,6 +12,10 @@ interface Inspector {
   }
 }
 
+interface Vm {
+  runInThisContext(code: 'globalThis'): Record<symbol, unknown>
+}
+
 interface Script {
   readonly scriptId: string
   readonly url: string
@@ -53,7 +57,8 @@ class Scopes {
     const inspector = builtinModule<Inspector>('node:inspector')
     if (inspector === undefined) return undefined
     const scopes = new Scopes(inspector)
-    const shared = globalThis as Record<symbol, unknown>
+    // The inspector works in the main context. jest runs tests in another one.
+    const shared = builtinModule<Vm>('node:vm')!.runInThisContext('globalThis')
     shared[Symbol.for(EXCHANGE)] = exchange
     try {
       scopes.session.connect()
@@ -207,6 +212,17 @@ export class OuterState {
       }),
     )
     return found ?? [...changed.keys()].map((name) => ({ name }))
+  }
+
+  /** Returns the original numbers, texts and booleans, each with the name of its variable or field. */
+  values(): (readonly [name: string, value: unknown])[] {
+    const fields = [...this.holders.values()].flatMap(({ name, contents }) =>
+      contents.entries.flatMap(([key, value]) =>
+        typeof key === 'string' ? [[`${name}.${key}`, value] as const] : [],
+      ),
+    )
+    const variables = [...this.variables.values()].flatMap((some) => Object.entries(some))
+    return [...variables, ...fields].filter(([, value]) => !isObject(value) && typeof value !== 'symbol')
   }
 
   /** Restores the original contents of all objects, does some work, and then restores their current contents. */

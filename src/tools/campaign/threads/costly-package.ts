@@ -83,15 +83,3 @@ export function costlyPackage(
       return { name, share: count / all }
   return undefined
 }
-
-const named = new Set<string>()
-
-/** Prints the hint, once for each package. */
-export function printCostly(costly: CostlyPackage | undefined, seed: number): void {
-  if (costly === undefined || named.has(costly.name)) return
-  named.add(costly.name)
-  process.stderr.write(
-    `hint: the package ${costly.name} took ${Math.round(100 * costly.share)} % of the time of seed ${seed}. For faster seeds, give it less work ` +
-      `(such as a lower cost of password hashes), or load another module with the option replace of programs\n`,
-  )
-}

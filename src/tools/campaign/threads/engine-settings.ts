@@ -17,3 +17,6 @@ export const saveBackgroundWork = (): void =>
 
 /** The limits of threads that run seeds. Most objects live until their run ends, so with more room they die before they are copied. */
 export const resourceLimits = { maxYoungGenerationSizeMb: 192 }
+
+/** The largest number of worker threads. */
+export const MOST_WORKERS = 256

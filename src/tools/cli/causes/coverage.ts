@@ -2,7 +2,8 @@ import type { Profiler } from 'node:inspector'
 import { Session } from 'node:inspector/promises'
 import { type Check, run, type Scenario } from 'seedbed'
 import { seedPlanner } from 'seedbed/search'
-import { cannotRun, loaded, type Subject } from '../../campaign/threads/tasks.js'
+import { cannotRun } from '../../files/bad-input.js'
+import { loaded, type Subject } from '../../load/subject.js'
 import { Script } from './scripts.js'
 
 /** A run to repeat. */

@@ -1,8 +1,10 @@
 import { Command } from 'commander'
 import { InputError, shown } from '../../../engine/input/index.js'
 import { TEST_DEFAULTS } from '../../../hosting/go/tests/parameters.js'
+import { MOST_WORKERS } from '../../campaign/threads/engine-settings.js'
+import { FAILURES } from '../../files/reference.js'
 import type { Exit } from '../exit-code.js'
-import { budget, FAILURES, MOST_WORKERS, pair, wholeNumber } from '../options.js'
+import { budget, pair, wholeNumber } from '../options.js'
 import type { GoTestArguments } from './test-packages.js'
 
 const SEEDS = 20

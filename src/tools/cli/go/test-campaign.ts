@@ -1,7 +1,8 @@
 /** Runs the seeds of Go tests in worker threads. The results do not depend on the number of threads. */
 import type { Parameters } from 'seedbed'
-import { keepFailure, type Kept, keepShrunk } from '../../files/failure-files.js'
-import { shrinkIn, startThreads, type Threads } from '../threads/pool.js'
+import type { Kept } from '../../campaign/kept.js'
+import { keepFailure, keepShrunk } from '../files/keep-failures.js'
+import { startThreads, type Threads } from '../threads/pool.js'
 import type { Selected } from './select-tests.js'
 import { Turns } from './turns.js'
 import type { GoTestTask, TestedSeed } from './worker-tasks.js'
@@ -113,7 +114,7 @@ export class TestCampaign {
     if (!shrink || failure.plan.faults.length === 0) return
     const task = { reference, failure, limits: { ...(shrinkFor !== undefined && { time: shrinkFor }) } }
     const shrunk = await this.turns.take([-1, 0], () =>
-      shrinkIn(this.threads, task, { onRun: ({ runs }) => this.onProgress(outcome, runs) }),
+      this.threads.ask('shrink', task, { onNews: ({ runs }) => this.onProgress(outcome, runs) }),
     )
     if (shrunk !== null) outcome.kept = { ...kept, shrunk: keepShrunk(shrunk, kept, reference) }
   }

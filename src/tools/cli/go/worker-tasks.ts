@@ -3,9 +3,9 @@ import { type Parameters, run, type Scenario } from 'seedbed'
 import type { Check } from 'seedbed/check'
 import type { TestFacts } from '../../../hosting/go/tests/test-run.js'
 import type { Program } from '../../../hosting/machine/program.js'
-import { loadScenario } from '../../load/scenario.js'
 import { type Recorded, recordOf } from '../../campaign/story.js'
-import { cannotRun } from '../../campaign/threads/tasks.js'
+import { cannotRun } from '../../files/bad-input.js'
+import { loadScenario } from '../../load/scenario.js'
 
 export interface GoTestTask {
   readonly folder: string

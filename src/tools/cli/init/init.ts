@@ -1,6 +1,11 @@
 import { existsSync, lstatSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { InputError, shown } from '../../../engine/input/index.js'
+import { keepSmokeTest, smokeWarnings } from '../../campaign/smoke-test.js'
+import { isInputError } from '../../files/bad-input.js'
+import { quoted } from '../../files/quoted.js'
+import { FAILURES } from '../../files/reference.js'
+import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
 import {
   afterFailedStep,
   type ExportedServer,
@@ -25,17 +30,14 @@ import {
   withOtherStart,
   withSqlInstead,
 } from '../../init/index.js'
-import { isInputError } from '../../files/bad-input.js'
 import { Exit } from '../exit-code.js'
-import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
 import { requestedIn, serversOfPackage } from '../node/companions.js'
 import { DURATION, fileFor, fromFolder, named } from '../node/run-programs.js'
-import { FAILURES } from '../options.js'
 import { label } from '../output/layout.js'
 import { colour, print, printJson } from '../output/print.js'
-import { quoted } from '../../files/quoted.js'
+import { examinationOf } from '../run/examination.js'
 import { prepare } from '../run/prepare.js'
-import { keepSmokeTest, smokeFailureLines, smokeJson, smokeWarnings } from '../run/smoke-test.js'
+import { smokeFailureLines, smokeJson } from '../run/smoke-test.js'
 import { trafficLines } from '../run/traffic-output.js'
 
 /** The options of `seedbed init`. */
@@ -309,7 +311,7 @@ async function smokeTest(
     setUp?.some(({ isDisabled, isOptional }) => isDisabled && !isOptional),
   )
   const job = await prepare(resolve(file), { strategy: 'portfolio', out: FAILURES, shrink: false })
-  const result = (await keepSmokeTest(job))!
+  const result = (await keepSmokeTest(examinationOf(job)))!
   const next = `npx seedbed run ${quoted(file)}`
   const isPass = result.verdict === 'pass'
   const races = `${label('races')}npx seedbed races ${quoted(file)}`

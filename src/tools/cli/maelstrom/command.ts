@@ -38,7 +38,7 @@ const OPTIONS: Readonly<Record<Exclude<keyof Given, 'args' | 'workload'>, readon
 
 /** The options that it shares with `seedbed run`. */
 const SHARED =
-  /^--(seed|from|workers|budget|out|report|history|export|trace|no-shrink|shrink-for|verify|json)$/
+  /^--(seed|from|workers|budget|out|report|junit|stats|history|export|trace|no-shrink|shrink-for|verify|json)$/
 
 const LOG = 'to see messages and the output of nodes, give --seed 0 --trace, or --report report.html'
 

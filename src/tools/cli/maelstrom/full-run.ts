@@ -2,6 +2,8 @@
 import { type Check, run, type RunResult, type Scenario } from 'seedbed'
 import type { Operation } from '../../../checks/history/index.js'
 import type { Asked } from '../../../hosting/maelstrom/client.js'
+import { allRequests, type Given, SETTLE } from '../../../hosting/maelstrom/parameters.js'
+import { cannotRun } from '../../files/bad-input.js'
 import type { Exit } from '../exit-code.js'
 import { label } from '../output/layout.js'
 import { Progress } from '../output/progress.js'
@@ -9,8 +11,6 @@ import { count } from '../output/table.js'
 import type { Addition } from '../run/campaign-output.js'
 import { runOne } from '../run/one.js'
 import type { Job } from '../run/prepare.js'
-import { cannotRun } from '../../campaign/threads/tasks.js'
-import { allRequests, type Given, SETTLE } from '../../../hosting/maelstrom/parameters.js'
 
 /** Returns the figures of the run. If it does not pass, prints it and returns the exit code. */
 export async function fullRun(job: Job, seed: number): Promise<Addition | Exit> {

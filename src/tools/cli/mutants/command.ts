@@ -1,6 +1,7 @@
 import { Command } from 'commander'
+import { MOST_WORKERS } from '../../campaign/threads/engine-settings.js'
 import type { Exit } from '../exit-code.js'
-import { MOST_WORKERS, wholeNumber } from '../options.js'
+import { wholeNumber } from '../options.js'
 import type { MutantsArguments } from './hunt-mutants.js'
 
 const help = `

@@ -1,19 +1,19 @@
+import { availableParallelism } from 'node:os'
 import type { Check, Mutant } from 'seedbed'
 import { type Failure, type PlanSize, type Signal, strategyNamed } from 'seedbed/search'
-import type { LocalExecutor, HuntOutcome } from '../../campaign/threads/tasks.js'
-import { colour, print, printJson } from '../output/print.js'
-import { count, table } from '../output/table.js'
-import { keepFailure, keepShrunk } from '../../files/failure-files.js'
+import { InputError, unknownWord } from '../../../engine/input/index.js'
+import type { LimitedShrunk } from '../../campaign/shrink-within.js'
+import { assertWritableFolder } from '../../files/write-whole.js'
 import { kindOfCatcher, loadMutants, type Target } from '../../load/mutant.js'
 import { loadScenario } from '../../load/scenario.js'
-import type { LimitedShrunk } from '../../campaign/shrink-within.js'
-import { availableParallelism } from 'node:os'
-import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { Exit } from '../exit-code.js'
-import { assertWritableFolder } from '../../files/write-whole.js'
-import { Interrupt } from '../supervised/supervision.js'
+import { keepFailure, keepShrunk } from '../files/keep-failures.js'
+import { colour, print, printJson } from '../output/print.js'
 import { Progress } from '../output/progress.js'
-import { gather } from '../threads/pool.js'
+import { count, table } from '../output/table.js'
+import { Interrupt } from '../supervised/supervision.js'
+import { startThreads, thisThread, type Threads } from '../threads/pool.js'
+import type { HuntOutcome } from '../threads/tasks.js'
 
 /** A mutant, the results of its campaigns, and the stored failure of the first one that caught it. */
 export interface Hunted extends KeptHunt {
@@ -96,19 +96,19 @@ interface Catch extends Target {
 
 /** Runs the seed that caught a mutant again, shrinks the failure if `shrink` is true, and writes both to `out` if it is given. */
 export async function keepHunt(
-  executor: LocalExecutor,
+  threads: Threads,
   { mutant, reference, strategy, seed }: Catch,
   { out, shrink, signal }: { readonly out?: string; readonly shrink: boolean; readonly signal: Signal },
 ): Promise<KeptHunt> {
   if (out === undefined && !shrink) return {}
   const { name: scenario, parameters } = await loadScenario(reference, 'scenario')
-  const recorded = await executor.recordSeed({ reference, parameters, mutant: mutant.name, strategy, seed })
+  const recorded = await threads.ask('record', { reference, parameters, mutant: mutant.name, strategy, seed })
   if (recorded === undefined) return {}
   const failure: Failure = { ...recorded.failure, scenario }
   const file = out === undefined ? undefined : keepFailure(failure, reference, out)
   if (!shrink || signal.aborted) return { ...(file !== undefined && { file }) }
   const task = { reference, mutant: mutant.name, failure: caughtBy(mutant, failure) }
-  const shrunk = await executor.shrinkFailure(task, { interrupt: signal })
+  const shrunk = await threads.ask('shrink', task, { signal })
   if (file !== undefined && shrunk !== null) keepShrunk(shrunk, { failure, file }, reference)
   return { ...(file !== undefined && { file }), ...(shrunk && { shrunk }) }
 }
@@ -128,7 +128,7 @@ export async function huntMutants(file: string | undefined, options: MutantsArgu
   if (out !== undefined) assertWritableFolder(out, '--out')
   const size =
     options.workers ?? Math.min(availableParallelism(), MOST_WORKERS_BY_DEFAULT, chosen.length * campaigns)
-  const executor = await gather(size)
+  const threads = size === 1 ? thisThread : startThreads(size)
   const interrupt = new Interrupt()
   const progress = new Progress()
   const hunted: Hunted[] = []
@@ -136,12 +136,12 @@ export async function huntMutants(file: string | undefined, options: MutantsArgu
   const progressText = (): string =>
     `${done}/${chosen.length * campaigns} campaigns · ${hunted.length} mutants finished`
   try {
-    const hunts = new Lanes(executor.size, interrupt)
+    const hunts = new Lanes(threads.size, interrupt)
     const work = chosen.map(async ({ mutant, reference }) => {
       const outcomes = await Promise.all(
         Array.from({ length: campaigns }, (_, k) =>
           hunts.next(async () => {
-            const outcome = await executor.huntMutant({
+            const outcome = await threads.ask('huntMutant', {
               mutant: mutant.name,
               reference,
               strategy,
@@ -159,7 +159,7 @@ export async function huntMutants(file: string | undefined, options: MutantsArgu
       const seed = complete.find((outcome) => outcome.seed !== undefined)?.seed
       const keeping = { shrink, signal: interrupt, ...(out !== undefined && { out }) }
       const kept =
-        seed === undefined ? {} : await keepHunt(executor, { mutant, reference, strategy, seed }, keeping)
+        seed === undefined ? {} : await keepHunt(threads, { mutant, reference, strategy, seed }, keeping)
       const kind = await kindOfCatcher({ mutant, reference })
       const one: Hunted = { mutant, kind, outcomes: complete, ...kept }
       hunted.push(one)
@@ -176,7 +176,7 @@ export async function huntMutants(file: string | undefined, options: MutantsArgu
   } finally {
     progress.clear()
     interrupt.release()
-    await executor.dismiss()
+    await threads.destroy()
   }
 }
 

@@ -1,7 +1,10 @@
 import { Command } from 'commander'
 import { entriesByWord } from '../../../../servers/by-word.js'
+import { MOST_WORKERS } from '../../campaign/threads/engine-settings.js'
+import { FAILURES } from '../../files/reference.js'
+import { junitOption, statsOption } from '../campaign-options.js'
 import type { Exit } from '../exit-code.js'
-import { budget, FAILURES, MOST_WORKERS, NODE_SEEDS, pair, wholeNumber } from '../options.js'
+import { budget, NODE_SEEDS, pair, wholeNumber } from '../options.js'
 import type { NodeArguments } from './run-programs.js'
 
 const help = `
@@ -67,6 +70,8 @@ export function nodeCommand(done: (exit: Exit) => void): Command {
     .option('--workers <n>', 'number of threads', wholeNumber('--workers', 1, MOST_WORKERS))
     .option('--out <dir>', 'the folder for the scenario and failure files', FAILURES)
     .option('--report <file>', 'write a report as one HTML file')
+    .addOption(junitOption())
+    .addOption(statsOption())
     .option(
       '--accepted <file>',
       'the file with accepted causes (default: <first program>.accepted-causes.txt in this folder)',

@@ -108,6 +108,8 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
     out,
     shrink,
     json,
+    junit: options.junit,
+    stats: options.stats,
     defaultAccepted: `${first}.accepted-causes.txt`,
     ...(options.accept && { accept: true }),
     ...(options.accepted !== undefined && { accepted: options.accepted }),
@@ -209,6 +211,8 @@ export interface NodeArguments {
   readonly workers?: number
   readonly out: string
   readonly report?: string
+  readonly junit?: string
+  readonly stats?: boolean
   readonly shrink: boolean
   readonly shrinkFor?: number
   readonly accept?: boolean

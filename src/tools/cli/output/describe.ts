@@ -1,14 +1,15 @@
-import type { FaultCounts } from 'seedbed/faults'
 import type { Plan, RunResult, RunVerdict, ThrownError, Violation } from 'seedbed'
+import type { FaultCounts } from 'seedbed/faults'
 import { describePlan } from 'seedbed/search'
-import { formatTime } from '../../report/text/times.js'
-import type { Kept, KeptShrunk } from '../../files/failure-files.js'
-import { continueCommand, shrunkLine } from '../shrink/shrunk-line.js'
-import { label, type Story, storyLines } from './layout.js'
-import { colour } from './print.js'
+import type { Kept, KeptShrunk } from '../../campaign/kept.js'
+import type { Story } from '../../campaign/story-layout.js'
 import { replayCommand } from '../../files/quoted.js'
+import { formatTime } from '../../report/text/times.js'
+import { type Exit, EXIT_OF } from '../exit-code.js'
+import { continueCommand, shrunkLine } from '../shrink/shrunk-line.js'
+import { label, storyLines } from './layout.js'
+import { colour } from './print.js'
 import { count, table } from './table.js'
-import { Exit } from '../exit-code.js'
 
 /** Returns a table of faults: how often each was injected, and how often it had an effect. */
 export function faultsTable(faults: FaultCounts): string {
@@ -162,6 +163,5 @@ export function verdictWord(verdict: RunVerdict): string {
 
 /** Returns the exit code for the verdict of one run. */
 export function exitOfRun({ verdict }: RunResult): Exit {
-  if (verdict === 'fail') return Exit.failed
-  return verdict === 'undecided' ? Exit.undecided : Exit.passed
+  return EXIT_OF[verdict]
 }

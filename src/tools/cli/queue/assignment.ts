@@ -1,14 +1,14 @@
 import type { Job, Worker } from 'bullmq'
+import type { NotedSummary } from '../../campaign/runs.js'
+import { keyOf } from '../../load/file-states.js'
 import { printNote } from '../output/print.js'
 import { storable } from '../run/journal.js'
 import { sentence } from '../sentence.js'
-import { pool } from '../threads/pool.js'
-import type { Executor, NotedSummary } from '../../campaign/threads/tasks.js'
-import { overdueAfter } from '../threads/watch.js'
-import type { QueueStore } from './queue-store.js'
-import { keyOf } from '../../load/file-states.js'
+import { startThreads, type Threads } from '../threads/pool.js'
+import { overdueAfter, watched } from '../threads/watch.js'
 import { packed, type Work } from './jobs.js'
 import { type Order, subjectOf } from './order.js'
+import type { QueueStore } from './queue-store.js'
 
 /** A job fails when this many workers have died with it, because it is then the likely cause. */
 const MOST_DEATHS = 5
@@ -23,17 +23,17 @@ export class Assignment {
   private ended = false
 
   static async begin(store: QueueStore, order: Order, threads: number): Promise<Assignment> {
-    return new Assignment(store, order, await pool(threads))
+    return new Assignment(store, order, startThreads(threads))
   }
 
   private constructor(
     private readonly store: QueueStore,
     readonly order: Order,
-    private readonly executor: Executor,
+    private readonly threads: Threads,
   ) {
     this.worker = new store.bullmq.Worker<Work, string>(order.id, (job, token) => this.take(job, token), {
       ...store.options,
-      concurrency: executor.size,
+      concurrency: threads.size,
       // This thread runs no seeds, so it renews its locks also during a long run.
       lockDuration: overdueAfter(),
       stalledInterval: Math.ceil(overdueAfter() / 3),
@@ -49,7 +49,7 @@ export class Assignment {
     this.ended = true
     await this.worker.pause(true)
     await Promise.allSettled([...this.taken].map(([job, token]) => job.moveToWait(token)))
-    await Promise.all([this.worker.close(true), this.executor.dismiss()])
+    await Promise.all([this.worker.close(true), this.threads.destroy()])
   }
 
   private async take(job: Job<Work, string>, token: string | undefined): Promise<string> {
@@ -66,7 +66,7 @@ export class Assignment {
 
   private async resultOf(work: Work): Promise<object | null> {
     const subject = subjectOf(this.order)
-    if ('failure' in work) return this.executor.shrinkFailure({ ...subject, ...work }, {})
+    if ('failure' in work) return this.threads.ask('shrink', { ...subject, ...work })
     const seeds = Array.from({ length: work.seeds }, (_, i) => work.from + i)
     const summaries: NotedSummary[] = []
     // The files of the first seed are part of the campaign's id. Only other files need a check.
@@ -75,7 +75,12 @@ export class Assignment {
       const others = files.filter((file) => !known.has(keyOf(file)))
       summaries.push({ ...storable(summary), ...(others.length > 0 && { files: others }) })
     }
-    await this.executor.runSeeds({ ...subject, seeds, notesFiles: true }, keep, { aborted: false })
+    const runSeeds = watched(
+      subject,
+      (task, onNews) => this.threads.ask('seedsWithFiles', { ...subject, ...task }, { onNews }),
+      false,
+    )
+    await runSeeds({ seeds }, keep, { aborted: false })
     this.runs += seeds.length
     return summaries
   }

@@ -1,4 +1,4 @@
-import type { NotedSummary } from '../../campaign/threads/tasks.js'
+import type { NotedSummary } from '../../campaign/runs.js'
 import { difference, type FileState, keyOf, localState } from '../../load/file-states.js'
 import { type Order, type Sample, sampleOf, subjectOf } from './order.js'
 

@@ -1,6 +1,7 @@
 import { Command } from 'commander'
+import { MOST_WORKERS } from '../../campaign/threads/engine-settings.js'
 import type { Exit } from '../exit-code.js'
-import { budget, MOST_WORKERS, wholeNumber } from '../options.js'
+import { budget, wholeNumber } from '../options.js'
 import { QUEUE_VARIABLE, queueAddress } from './address.js'
 import type { WorkerArguments } from './serve.js'
 import type { CampaignsArguments } from './show-queue.js'

@@ -1,10 +1,10 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
+import type { ShrinkTask } from '../../campaign/executor.js'
 import { jsonText } from '../output/print.js'
-import type { ShrinkTask } from '../../campaign/threads/tasks.js'
 import type { Order } from './order.js'
 
 /** A job: consecutive seeds to run, or a failure to shrink. */
-export type Work = Batch | Pick<ShrinkTask, 'failure' | 'limits'>
+export type Work = Batch | ShrinkTask
 
 export interface Batch {
   readonly from: number

@@ -2,9 +2,8 @@ import { readdirSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
 import { builtFile, version } from '../../../hosting/machine/own-package.js'
+import type { NotedSummary } from '../../campaign/runs.js'
 import { parseReference, writeReference } from '../../files/reference.js'
-import { probeOf } from '../threads/pool.js'
-import type { Subject } from '../../campaign/threads/tasks.js'
 import {
   difference,
   type FileState,
@@ -14,6 +13,8 @@ import {
   relativePath,
   localState,
 } from '../../load/file-states.js'
+import type { Subject } from '../../load/subject.js'
+import { startThreads } from '../threads/pool.js'
 
 /** A run that each worker must repeat with the same files and the same result. */
 export interface Sample {
@@ -124,4 +125,14 @@ function ownBuild(): string {
   )
   const hashes = files.map((name) => hashOfFile(join(folder, name))).sort()
   return (build = `${version()} (${hashOf(hashes.join()).slice(0, 8)})`)
+}
+
+/** Runs a seed in a new thread, and returns its result and the files that it has used. @throws InputError when it cannot be run */
+async function probeOf({ seed, ...subject }: Subject & { readonly seed: number }): Promise<NotedSummary> {
+  const thread = startThreads(1)
+  const summaries: NotedSummary[] = []
+  await thread
+    .ask('seedsWithFiles', { ...subject, seeds: [seed] }, { onNews: (summary) => summaries.push(summary) })
+    .finally(() => thread.destroy())
+  return summaries[0]
 }

@@ -1,19 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { RunSummary, Signal } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { printNote } from '../output/print.js'
+import type { Executor, ShrinkTask } from '../../campaign/executor.js'
+import type { NotedSummary, SeedsTask } from '../../campaign/runs.js'
 import type { LimitedShrunk, ShrinkWatch } from '../../campaign/shrink-within.js'
-import {
-  type Executor,
-  recordSeed,
-  type NotedSummary,
-  type SeedsTask,
-  type ShrinkTask,
-} from '../../campaign/threads/tasks.js'
+import { printNote } from '../output/print.js'
 import { Audit } from './audit.js'
-import type { QueueStore } from './queue-store.js'
 import { batchesFrom, batchOf, idOf, unpacked, type Work } from './jobs.js'
 import type { Order } from './order.js'
+import type { QueueStore } from './queue-store.js'
 
 const POLL_MS = 200
 /** The number of jobs that are added with one request. */
@@ -30,7 +25,6 @@ const MOST_REJECTIONS = 5
 export class RemoteExecutor implements Executor {
   readonly size = 1
   readonly remote = true
-  readonly recordSeed = recordSeed
   /** The results of the batch that was read last, by seed. */
   private results = new Map<number, RunSummary>()
   private readonly audit: Audit
@@ -79,8 +73,6 @@ export class RemoteExecutor implements Executor {
     const work = { failure, limits }
     return (await this.resultOf<LimitedShrunk | null>(work, () => [work], interrupt)) ?? null
   }
-
-  async dismiss(): Promise<void> {}
 
   /**
    * Waits for the runs of the batch that contains a seed. If a worker has used other files than this machine has, the batch runs again.

@@ -1,6 +1,8 @@
 import { Command } from 'commander'
+import { MOST_WORKERS } from '../../campaign/threads/engine-settings.js'
+import { FAILURES } from '../../files/reference.js'
 import type { Exit } from '../exit-code.js'
-import { FAILURES, MOST_WORKERS, pair, wholeNumber } from '../options.js'
+import { pair, wholeNumber } from '../options.js'
 import type { RacesArguments } from './search-races.js'
 
 const help = `

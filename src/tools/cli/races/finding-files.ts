@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import type { Parameters } from 'seedbed'
+import { quotedPath, replayCommand } from '../../files/quoted.js'
+import { type Reference, writeReference } from '../../files/reference.js'
+import { writeWhole } from '../../files/write-whole.js'
 import type { Commands } from '../../races/report/parts.js'
 import { originsOf, raceScript } from '../../races/report/script.js'
 import type { RaceFinding } from '../../races/result.js'
-import { keepFailureAs } from '../../files/failure-files.js'
+import { keepFailureAs } from '../files/keep-failures.js'
 import { attempt } from '../files/unwritten.js'
-import { writeWhole } from '../../files/write-whole.js'
-import { type Reference, writeReference } from '../../files/reference.js'
-import { quotedPath, replayCommand } from '../../files/quoted.js'
 
 /** The files of a finding that could be written, and the commands that use them. */
 export interface KeptFinding extends Commands {

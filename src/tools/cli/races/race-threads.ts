@@ -35,7 +35,7 @@ export class RaceThreads implements Runners {
     })
     const task: BatchTask = { ...this.subject, batch, port, aborted: this.aborted }
     try {
-      return await this.threads.ask<Searched>('searchBatch', task, [port])
+      return await this.threads.ask('searchBatch', task, { transfer: [port] })
     } finally {
       localPort.removeAllListeners('message').close()
       clearTimeout(waiting)
@@ -45,7 +45,7 @@ export class RaceThreads implements Runners {
   confirm(attempts: readonly Attempt[]): Promise<Confirmed | string> {
     const task: ConfirmTask = { ...this.subject, attempts }
     const waiting = this.watch('confirming a finding')
-    return this.threads.ask<Confirmed | string>('confirmRace', task).finally(() => clearTimeout(waiting))
+    return this.threads.ask('confirmRace', task).finally(() => clearTimeout(waiting))
   }
 
   dismiss(): Promise<void> {

@@ -1,13 +1,14 @@
 import { dirname, resolve } from 'node:path'
 import { run } from 'seedbed'
 import { type Failure, searchNearby } from 'seedbed/search'
-import { keepFailureAs, type Kept, keptJson } from '../../files/failure-files.js'
+import type { Kept } from '../../campaign/kept.js'
+import type { Played } from '../../campaign/with-states.js'
+import { replayCommand } from '../../files/quoted.js'
 import { parseReference } from '../../files/reference.js'
+import { keepFailureAs, keptJson } from '../files/keep-failures.js'
 import { keptLines } from '../output/describe.js'
 import { label } from '../output/layout.js'
-import { replayCommand } from '../../files/quoted.js'
 import { count } from '../output/table.js'
-import type { Played } from '../run/write-report.js'
 
 /** The result of `replay --nearby`. */
 interface Tried {

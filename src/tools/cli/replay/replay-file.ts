@@ -1,16 +1,17 @@
 import { dirname, resolve } from 'node:path'
 import type { RunResult, RunVerdict, Violation } from 'seedbed'
-import { InputError, shown } from '../../../engine/input/index.js'
 import { type Failure, replay, type Replay } from 'seedbed/search'
+import { InputError, shown } from '../../../engine/input/index.js'
 import { describeSkipped } from '../../../runs/scenario/index.js'
-import { Exit } from '../exit-code.js'
+import type { Played } from '../../campaign/with-states.js'
+import { refused } from '../../files/bad-input.js'
+import { quoted, quotedPath } from '../../files/quoted.js'
 import { readFailure } from '../../files/read-failure.js'
-import { exportFiles, observationFiles } from '../run/prepare.js'
-import { assertWritableFile } from '../../files/write-whole.js'
 import { parseReference, writeReference } from '../../files/reference.js'
+import { assertWritableFile } from '../../files/write-whole.js'
 import { loadMutant } from '../../load/mutant.js'
 import { loadScenario } from '../../load/scenario.js'
-import { colour, jsonText, print, printable, printJson } from '../output/print.js'
+import { Exit } from '../exit-code.js'
 import {
   exitOfRun,
   fileLines,
@@ -20,10 +21,9 @@ import {
   violationLines,
 } from '../output/describe.js'
 import { label, storyLines } from '../output/layout.js'
-import { quoted, quotedPath } from '../../files/quoted.js'
-import type { Played } from '../run/write-report.js'
+import { colour, jsonText, print, printable, printJson } from '../output/print.js'
+import { exportFiles, observationFiles } from '../run/prepare.js'
 import { saveInterimResult } from '../supervised/known.js'
-import { refused } from '../../files/bad-input.js'
 import { watchThisThread } from '../threads/watch.js'
 import { nearbyJson, nearbyLines, tryNearby } from './nearby-plans.js'
 

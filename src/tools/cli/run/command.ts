@@ -1,15 +1,16 @@
 import { Command } from 'commander'
 import type { Shard } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
+import { DEFAULT_SEEDS, hasOutages } from '../../campaign/job.js'
+import { MOST_WORKERS, optimiseLater, saveBackgroundWork } from '../../campaign/threads/engine-settings.js'
+import { type Reference, FAILURES } from '../../files/reference.js'
+import { junitOption, statsOption } from '../campaign-options.js'
 import type { Exit } from '../exit-code.js'
-import type { Reference } from '../../files/reference.js'
-import { budget, exclude, exportFile, FAILURES, MOST_WORKERS, pair, wholeNumber } from '../options.js'
+import { budget, exclude, exportFile, pair, wholeNumber } from '../options.js'
 import { QUEUE_VARIABLE, queueAddress } from '../queue/address.js'
-import { optimiseLater, saveBackgroundWork } from '../../campaign/threads/engine-settings.js'
 import type { Seeds } from './many.js'
 import type { RunArguments } from './prepare.js'
 
-const DEFAULT_SEEDS = 100
 /** The default number of events to list. Most runs have fewer. */
 const LISTED = 1000
 /** The most seeds of a campaign in a queue. Redis holds all its jobs and results in memory. */
@@ -18,7 +19,7 @@ const LARGEST_SEED = Number.MAX_SAFE_INTEGER
 
 const help = `
 Examples:
-  seedbed run raft-kv                        seeds from 0 on, for about 20 CPU seconds or until one fails
+  seedbed run raft-kv                        seeds from 0 on, until one fails or a fixed amount of work is done
   seedbed run raft-kv --seed 7               one seed, with full details
   seedbed run raft-kv --seed 7 --trace       its events as text, even if it passes
   seedbed run raft-kv --seeds 3000 --workers 4
@@ -30,7 +31,7 @@ Examples:
   seedbed run raft-kv --seeds 10 --verify    checks that each run depends only on its seed
   seedbed run raft-kv --set servers=3 --set seconds=10
   seedbed run raft-kv --mutant votes-twice   a protocol with a known mistake
-  seedbed run ./my-scenario.ts --seeds 500 --report report.html
+  seedbed run ./my-scenario.ts --seeds 500 --report report.html --junit junit.xml
   seedbed run raft-kv --seed 7 --history history.edn
   seedbed run shop --seed 7 --metrics shop.om --traces shop.json
   seedbed run raft-kv --export failure.mmd   a sequence diagram of the first failure
@@ -46,13 +47,13 @@ export function runCommand(done: (exit: Exit) => void): Command {
     .option('--seed <n>', 'run only this seed', wholeNumber('--seed', 0, LARGEST_SEED))
     .option(
       '--seeds <n>',
-      `number of seeds (default: as many as --budget allows; without it ${DEFAULT_SEEDS}, and for protocols more until a fixed amount of work is done)`,
-      wholeNumber('--seeds', 1, 1e9),
+      `number of seeds, or auto: a fixed amount of work (default: auto; ${DEFAULT_SEEDS} with --shard; as many as --budget allows)`,
+      (text) => (text === 'auto' ? text : wholeNumber('--seeds', 1, 1e9)(text)),
     )
     .option('--from <n>', 'the first seed (default: 0)', wholeNumber('--from', 0, LARGEST_SEED - 1e9))
     .option('--workers <n>', 'number of threads', wholeNumber('--workers', 1, MOST_WORKERS))
     .option('--strategy <name>', 'strategy that generates faults and message order', 'portfolio')
-    .option('--shard <i/n>', 'run only one of n parts of the seeds, such as 2/5')
+    .option('--shard <i/n>', 'run only one of n parts of the seeds and outages, such as 2/5')
     .option('--budget <time>', 'time limit, such as 30s or 5m', budget('--budget'))
     .option('--resume <path>', 'keep a journal in this file or folder, and skip the runs that it already has')
     .option(
@@ -63,6 +64,8 @@ export function runCommand(done: (exit: Exit) => void): Command {
     .option('--mutant <name>', 'run a mutant instead of the correct protocol')
     .option('--out <dir>', 'the folder for failure files', FAILURES)
     .option('--report <file>', 'write a report as one HTML file')
+    .addOption(junitOption())
+    .addOption(statsOption())
     .option(
       '--around <ms>',
       'time in a long run that the report of one seed shows (default: the time of the violation)',
@@ -121,41 +124,40 @@ export async function runScenario(
     ...others,
     ...(trace !== undefined && { trace: trace === true ? LISTED : trace }),
   }
-  const { seed, seeds = DEFAULT_SEEDS, from = 0, shard, budget } = options
+  const { seed, shard } = options
   const queue = options.queue === undefined ? undefined : queueAddress(options.queue)
   refuseConflicts(options)
   const part = shard === undefined ? undefined : await readShard(shard)
   const { prepare } = await import('./prepare.js')
   const job = await prepare(scenario, options)
-  const isSized =
-    [seed, options.seeds, shard, budget, queue].some((one) => one !== undefined) || options.verify
-  const grows = !isSized && !job.hasPrograms
-  if (!grows && budget === undefined && seeds <= DEFAULT_SEEDS) optimiseLater()
+  const many = seedsOf(options, job.hasPrograms)
+  if (typeof many.seeds === 'number' && many.seeds <= DEFAULT_SEEDS) optimiseLater()
   else if (!job.hasPrograms) saveBackgroundWork()
   if (options.verify) {
     const { verifySeeds } = await import('./verify.js')
-    return seed === undefined ? verifySeeds(job, from, seeds) : verifySeeds(job, seed, 1)
+    return seed === undefined ? verifySeeds(job, many.from, Number(many.seeds)) : verifySeeds(job, seed, 1)
   }
   if (seed !== undefined) return (await import('./one.js')).runOne(job, seed)
-  const many = seedsOf(options, part, afterPass)
-  if (queue === undefined) return (await import('./many.js')).runMany(job, { ...many, grows })
-  return (await import('../queue/watch-campaign.js')).runOnQueue(job, queue, { ...many, seeds })
+  if (queue === undefined)
+    return (await import('./many.js')).runMany(job, { ...many, shard: part, afterPass })
+  return (await import('../queue/watch-campaign.js')).runOnQueue(job, queue, {
+    ...many,
+    seeds: Number(many.seeds),
+  })
 }
 
-function seedsOf(options: RunArguments, part: Shard | undefined, afterPass: Seeds['afterPass']): Seeds {
-  const { seeds, from, workers, budget, resume, causes } = options
-  const asked = seeds ?? (budget === undefined ? DEFAULT_SEEDS : undefined)
-  const isWhole = from === undefined && part === undefined
+function seedsOf(options: RunArguments, hasPrograms: boolean): Seeds {
+  const { seed, shard, queue, verify, from = 0, workers, budget, resume, causes } = options
+  const isFixed = hasPrograms || [seed, shard, queue, verify].some((one) => one !== undefined)
+  const seeds = options.seeds ?? (budget !== undefined ? undefined : isFixed ? DEFAULT_SEEDS : 'auto')
   return {
-    ...(asked !== undefined && { seeds: asked }),
-    from: from ?? 0,
-    outages: options.outages === true && isWhole && (seeds ?? DEFAULT_SEEDS) >= DEFAULT_SEEDS,
-    ...(workers !== undefined && { workers }),
-    ...(part !== undefined && { shard: part }),
-    ...(budget !== undefined && { budget }),
-    ...(resume !== undefined && { resume }),
-    ...(causes && { causes }),
-    ...(afterPass && { afterPass }),
+    seeds,
+    from,
+    outages: options.outages === true && hasOutages({ seeds, from }),
+    workers,
+    budget,
+    resume,
+    causes,
   }
 }
 
@@ -163,8 +165,9 @@ function refuseConflicts(options: RunArguments): void {
   const { seed, seeds, from, workers, shard, budget, resume, bail, verify, causes, queue, trace, around } =
     options
   const { accept, accepted } = options
+  exclude(seeds === 'auto', '--seeds auto', { queue, verify })
   exclude(queue, '--queue', { seed, workers, shard, budget, resume, bail, verify })
-  if (queue !== undefined && seeds !== undefined && seeds > MOST_QUEUED)
+  if (queue !== undefined && typeof seeds === 'number' && seeds > MOST_QUEUED)
     throw new InputError(
       '--seeds',
       `${seeds} is too many for --queue; give at most ${MOST_QUEUED}, and divide the rest with --from`,
@@ -187,7 +190,16 @@ function refuseConflicts(options: RunArguments): void {
     throw new InputError('--trace', 'it lists the events of one run; give --seed as well')
   exclude(options.json, '--json, which prints one object', { trace })
   const { report, history, metrics, traces, shrinkFor } = options
-  const outputs = { report, around, history, metrics, traces, export: options.export, trace }
+  const outputs = {
+    report,
+    junit: options.junit,
+    around,
+    history,
+    metrics,
+    traces,
+    export: options.export,
+    trace,
+  }
   exclude(verify, '--verify', { ...ofCampaigns, ...outputs, 'shrink-for': shrinkFor })
   exclude(bail, '--bail, which stops at the first failure', { causes, accept })
   exclude(!options.shrink, '--no-shrink', { 'shrink-for': shrinkFor })

@@ -1,11 +1,13 @@
-import { oneLine } from '../../report/text/safe-text.js'
-import { type Kept, keptJson } from '../../files/failure-files.js'
-import { INDENT, label, traceWidth } from '../output/layout.js'
-import { colour } from '../output/print.js'
+import { type Finding, type Findings, newFindings, runsOf } from '../../campaign/findings/findings.js'
+import type { Kept } from '../../campaign/kept.js'
+import { INDENT, traceWidth } from '../../campaign/story-layout.js'
 import { replayCommand } from '../../files/quoted.js'
+import { oneLine } from '../../report/text/safe-text.js'
+import { keptJson } from '../files/keep-failures.js'
+import { label } from '../output/layout.js'
+import { colour } from '../output/print.js'
 import { count } from '../output/table.js'
 import { sizeText } from '../shrink/shrunk-line.js'
-import { type Finding, type Findings, newFindings, runsOf } from '../../campaign/findings/findings.js'
 
 /** Returns the stored example of a cause. */
 type ExampleOf = (finding: Finding) => Kept | undefined

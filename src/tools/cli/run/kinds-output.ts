@@ -1,11 +1,11 @@
 import { type CampaignResult, type FailureKind, groupFailures } from 'seedbed/search'
+import { type FoundFailures, MOST_KINDS } from '../../campaign/found-failures.js'
+import type { Kept } from '../../campaign/kept.js'
+import { replayCommand } from '../../files/quoted.js'
 import type { Cause } from '../causes/find-causes.js'
 import { colour } from '../output/print.js'
-import { replayCommand } from '../../files/quoted.js'
 import { count } from '../output/table.js'
 import { sizeText } from '../shrink/shrunk-line.js'
-import type { Kept } from '../../files/failure-files.js'
-import { type FoundFailures, MOST_KINDS } from '../../campaign/found-failures.js'
 import type { Job } from './prepare.js'
 
 /** The most characters of a message, and the most seeds, that are printed for a kind. */
@@ -37,7 +37,7 @@ export function kindsJson(result: CampaignResult): object[] {
 export function kindLines(
   { out }: Job,
   result: CampaignResult,
-  { kept }: FoundFailures,
+  { kept }: Pick<FoundFailures, 'kept'>,
   full: Kept | undefined,
 ): string[] {
   if (result.failed < 2) return []
@@ -65,7 +65,11 @@ export function causesJson(causes: readonly Cause[]): object[] {
 }
 
 /** Lists the likely causes, each with its frequency, its suspect, its seeds and its smallest plan. */
-export function causeLines({ failed }: CampaignResult, { causes, kept }: FoundFailures): string[] {
+export function causeLines(
+  { failed }: CampaignResult,
+  causes: readonly Cause[] | undefined,
+  { kept }: Pick<FoundFailures, 'kept'>,
+): string[] {
   if (causes === undefined) return []
   const examined = causes.reduce((sum, { failures }) => sum + failures.length, 0)
   const which = `${examined < failed ? 'the first ' : ''}${count(examined)} ${examined === 1 ? 'failure' : 'failures'}`

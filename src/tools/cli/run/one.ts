@@ -1,18 +1,15 @@
-import { rmSync } from 'node:fs'
-import { afresh, outlives, summarize } from 'seedbed/search'
 import { run, type RunResult } from 'seedbed'
+import { summarize } from 'seedbed/search'
+import { hostsPrograms } from '../../../runs/run/programs.js'
+import { describeSkipped } from '../../../runs/scenario/index.js'
+import { reasonsOfRuns } from '../../../runs/search/verdict.js'
+import { judgeRun, type JudgedRun } from '../../campaign/judge-run.js'
+import type { Kept } from '../../campaign/kept.js'
+import { traceWidth } from '../../campaign/story-layout.js'
+import { sampled } from '../../campaign/threads/costly-package.js'
+import { cannotRun } from '../../files/bad-input.js'
 import { Exit } from '../exit-code.js'
-import {
-  keepFailure,
-  keepShrunk,
-  type Kept,
-  keptJson,
-  type KeptShrunk,
-  notYetShrunk,
-  shrunkPath,
-} from '../../files/failure-files.js'
-import { Interrupt } from '../supervised/supervision.js'
-import { colour, jsonText, print, printable } from '../output/print.js'
+import { keptJson } from '../files/keep-failures.js'
 import {
   exitOfRun,
   faultsTable,
@@ -23,22 +20,20 @@ import {
   thrownTable,
   timerLines,
   verdictWord,
+  violationLines,
 } from '../output/describe.js'
-import { label, traceWidth } from '../output/layout.js'
-import type { Recorded } from '../../campaign/story.js'
-import { describeSkipped } from '../../../runs/scenario/index.js'
+import { label } from '../output/layout.js'
+import { colour, jsonText, print, printable } from '../output/print.js'
 import { count } from '../output/table.js'
-import { type LimitedShrunk, timeToShrink } from '../../campaign/shrink-within.js'
 import { ShownShrinking } from '../shrink/shrunk-line.js'
-import { hostsPrograms } from '../../../runs/run/programs.js'
-import { printCostly, sampled } from '../../campaign/threads/costly-package.js'
-import { cannotRun, shrinkFailure } from '../../campaign/threads/tasks.js'
-import { watchThisThread } from '../threads/watch.js'
 import { printResult, announceFailure, saveInterimResult } from '../supervised/known.js'
+import { Interrupt } from '../supervised/supervision.js'
+import { printCostly, watchThisThread } from '../threads/watch.js'
+import { examinationOf } from './examination.js'
 import type { Job } from './prepare.js'
-import { reportSharedVariables } from './shared-variables.js'
-import { reasonLines, unlessEmpty } from './smoke-test.js'
-import { trafficLines } from './traffic-output.js'
+import { reasonLines } from './smoke-test.js'
+import { trafficLines, warningLines } from './traffic-output.js'
+import { writeJunit } from './write-junit.js'
 
 /** Runs one seed and prints all details. */
 export async function runOne(job: Job, seed: number): Promise<Exit> {
@@ -63,16 +58,15 @@ export async function runOne(job: Job, seed: number): Promise<Exit> {
   const [found, costly] = hostsPrograms(scenario.options(parameters)) ? await sampled(runIt) : [await runIt()]
   if (found.verdict !== 'fail') printCostly(costly, seed)
   if (job.trace !== undefined) await printTrace(found, job.trace)
-  if (found.verdict === 'pass' && (await reportSharedVariables(job, seed, 1))) return Exit.failed
   const wallMs = Math.round(performance.now() - begun)
   const textOf = (result: RunResult, kept?: Kept): string =>
     job.json ? jsonText(asJson(result, wallMs, kept)) : printable(runText(job, result, kept))
-  const { result, kept } =
-    found.verdict === 'pass' ? await unlessEmpty(job, found) : await keep(job, found, textOf)
+  const { result, kept } = await judged(job, found, textOf)
   const exit = exitOfRun(result)
   saveInterimResult(textOf(result, kept), exit)
   const described = kept && (await withWholeStory(job, found, kept))
   const files = await writeFiles(job, result, kept)
+  writeJunit(job, `seed ${seed}`, reasonsOfRuns([result]), () => runText(job, result, described))
   printResult(textOf(result, described), exit)
   if (!job.json) for (const line of files) print(`\n${line}`)
   return exit
@@ -132,88 +126,31 @@ async function withWholeStory({ scenario, mutant }: Job, found: RunResult, kept:
   return { ...kept, story: recordOf(result).story }
 }
 
-interface Judged {
-  readonly result: RunResult
-  /** Absent if the run fails only after other runs. */
-  readonly kept?: Kept
-}
-
-/**
- * Stores a run that did not pass, and shrinks it. The printed failure must also occur in a new thread, because the strategy and shrinking have
- * run other plans in this one.
- */
-async function keep(
+/** Judges a run, and shows the progress of shrinking. */
+async function judged(
   job: Job,
   found: RunResult,
   textOf: (result: RunResult, kept?: Kept) => string,
-): Promise<Judged> {
-  const { scenario, subject, out, shrinkFor } = job
-  const store = (recorded: Recorded): Kept => {
-    const failure = { ...recorded.failure, scenario: scenario.name }
-    return { ...recorded, failure, file: keepFailure(failure, subject.reference, out) }
-  }
-  const whole = store((await import('../../campaign/story.js')).recordOf(found))
-  const { failure, file } = whole
-  if (found.verdict === 'undecided') return { result: found, kept: whole }
-  announceFailure(failure, file)
-  const end = shrinkFor === undefined ? undefined : performance.now() + shrinkFor
-  const saveInterim = (shrunk?: KeptShrunk): void =>
-    saveInterimResult(
-      textOf(found, { ...whole, ...(shrunk && { shrunk }) }),
-      Exit.failed,
-      end && end - performance.now(),
-    )
-  saveInterim()
-  const interrupt = new Interrupt()
-  const shrunk = job.shrink ? await shrinkOne(job, whole, interrupt, saveInterim) : undefined
-  interrupt.release()
-  const kept: Kept = { ...whole, ...(shrunk && { shrunk }) }
-  // Its thread had not run anything before.
-  const wasFirst = shrunk === undefined && found.strategy !== 'guided'
-  if (wasFirst || interrupt.aborted) return { result: found, kept }
-  const { again, isSame, runFirstOf } = await import('../threads/pool.js')
-  const smallest = shrunk?.failure ?? failure
-  const [first] = await runFirstOf([again(smallest, subject)])
-  if (isSame(smallest, first)) return { result: found, kept }
-  if (file !== undefined) rmSync(shrunkPath(file), { force: true })
-  const [alone] = shrunk === undefined ? [first] : await runFirstOf([again(failure, subject)])
-  if (isSame(failure, alone))
-    return { result: found, kept: { ...whole, unshrunk: outlives(first.outliving) } }
-  if (file !== undefined) rmSync(file)
-  const { verdict, violations, undecided } = afresh(summarize(found), alone.summary, alone.outliving)
-  const { digest, events, virtualMs, faults, reached } = alone.summary
-  const result = { ...found, verdict, violations, undecided, digest, events, virtualMs, faults, reached }
-  return verdict === 'fail' ? { result, kept: store(alone.recorded!) } : { result }
-}
-
-async function shrinkOne(
-  job: Job,
-  whole: Kept,
-  interrupt: Interrupt,
-  saveInterim: (partial: KeptShrunk) => void,
-): Promise<KeptShrunk | undefined> {
-  const { reference, mutant } = job.subject
-  const { failure, file } = whole
-  const progress = new ShownShrinking()
-  const keepSmall = (shrunk: LimitedShrunk): KeptShrunk => {
-    const kept = keepShrunk(shrunk, whole, reference)
-    saveInterim(kept)
-    return kept
-  }
-  keepSmall(notYetShrunk(whole))
+): Promise<JudgedRun> {
+  const [interrupt, progress] = [new Interrupt(), new ShownShrinking()]
+  const end = job.shrinkFor && performance.now() + job.shrinkFor
+  let isAnnounced = false
+  const examination = examinationOf(job, interrupt, {
+    onFound: undefined,
+    onKept(kept) {
+      if (kept === undefined || found.verdict !== 'fail') return
+      if (!isAnnounced) announceFailure(kept.failure, kept.file)
+      isAnnounced = true
+      saveInterimResult(textOf(found, kept), Exit.failed, end && end - performance.now())
+    },
+    onShrinking: (partial) => progress.show(partial),
+  })
   try {
-    const limits = job.shrinkFor === undefined ? {} : { time: timeToShrink(job.shrinkFor, performance.now()) }
-    const task = { reference, failure, limits, ...(mutant !== undefined && { mutant }) }
-    const shrunk = await shrinkFailure(task, {
-      interrupt,
-      onRun: (partial) => progress.show(partial),
-      onSmaller: keepSmall,
-    })
-    if (shrunk !== null) return keepSmall(shrunk)
-    if (file !== undefined) rmSync(shrunkPath(file), { force: true })
-    return undefined
+    return await judgeRun(examination, found)
   } finally {
     progress.clear()
+    interrupt.release()
+    await examination.source.close()
   }
 }
 
@@ -277,18 +214,18 @@ function runText(job: Job, result: RunResult, kept: Kept | undefined): string {
   for (const line of softwareLines(result.plan.software)) print(line)
   if (verdict !== 'fail') for (const line of timerLines(result.longTimers)) print(line)
   if (result.skippedRules) print(`${label('skipped')}${describeSkipped(result.skippedRules)}`)
-  print()
-  print(faultsTable(faults))
-  for (const line of trafficLines(result.traffic)) print(line)
-  if (thrown.length > 0) print(`\n${thrownTable(thrown)}`)
-  if (states.length > 0) print(`\n  states reached: ${reached.length} of ${states.length}`)
-  for (const name of states)
+  const hasStatistics = verdict !== 'fail' || job.stats
+  if (hasStatistics) print(`\n${faultsTable(faults)}`)
+  for (const line of (hasStatistics ? trafficLines : warningLines)(result.traffic)) print(line)
+  if (hasStatistics && thrown.length > 0) print(`\n${thrownTable(thrown)}`)
+  if (hasStatistics && states.length > 0) print(`\n  states reached: ${reached.length} of ${states.length}`)
+  for (const name of hasStatistics ? states : [])
     print(reached.includes(name) ? `  ${colour.green('✓')} ${name}` : `  ${colour.dim(`· ${name}`)}`)
   if (outsideModel.length > 0)
     print(`\n  beyond what the protocol claims to survive: ${outsideModel.join(', ')}`)
   for (const reason of undecided) print(`\n${reasonLines(reason).join('\n')}`)
   if (verdict === 'undecided' && kept?.file !== undefined)
     for (const line of fileLines(kept.file)) print(line)
-  if (kept === undefined || verdict !== 'fail') return lines.join('\n')
-  return [...lines, '', ...keptLines(kept)].join('\n')
+  if (verdict !== 'fail') return lines.join('\n')
+  return [...lines, '', ...(kept ? keptLines(kept) : violationLines(result.violations[0]))].join('\n')
 }

@@ -1,16 +1,15 @@
-import { InputError, shown } from '../../../engine/input/index.js'
-import { hostsPrograms } from '../../../runs/run/programs.js'
-import { acceptedFileOf, checkAcceptedFile, readAccepted } from '../../files/accepted.js'
-import type { Accepted } from '../../campaign/findings/findings.js'
-import { assertWritableFile, assertWritableFolder } from '../../files/write-whole.js'
+import { resolve } from 'node:path'
 import type { Mutant, Scenario } from 'seedbed'
 import { strategyNamed } from 'seedbed/search'
-import { leftOpen } from '../../load/left-open.js'
-import { parseRunnable, type Reference } from '../../files/reference.js'
+import { InputError } from '../../../engine/input/index.js'
+import { hostsPrograms } from '../../../runs/run/programs.js'
+import type { Accepted } from '../../campaign/findings/findings.js'
+import { acceptedFileOf, checkAcceptedFile, readAcceptedCauses } from '../../files/accepted.js'
+import { parseRunnable, type Reference, FAILURES } from '../../files/reference.js'
+import { assertWritableFile, assertWritableFolder } from '../../files/write-whole.js'
 import { loadMutant } from '../../load/mutant.js'
 import { loadScenario, settings } from '../../load/scenario.js'
-import { FAILURES } from '../options.js'
-import type { Subject } from '../../campaign/threads/tasks.js'
+import type { Subject } from '../../load/subject.js'
 
 /** The files of one run for tools that watch live systems. */
 export interface ObservationFiles {
@@ -51,17 +50,34 @@ export function exportFiles({
   return paths
 }
 
+/** @throws InputError when the file of `--junit` cannot be written, or would replace another one */
+function junitFile(
+  { junit, report, history, metrics, traces, resume, export: exports = [] }: RunArguments,
+  { file }: Reference,
+): string | undefined {
+  if (junit === undefined) return undefined
+  assertWritableFile(junit, '--junit')
+  if (
+    [file, report, history, metrics, traces, resume, ...exports].some(
+      (path) => path && resolve(path) === resolve(junit),
+    )
+  )
+    throw new InputError('--junit', `${junit} is already used by this command; give another file`)
+  return junit
+}
+
 /** A run or a campaign whose input has been checked. */
 export interface Job {
   readonly hasPrograms: boolean
   readonly scenario: Scenario
   readonly subject: Subject
   readonly mutant?: Mutant
-  /** Whether the modules of the scenario can be loaded only once, because they have started real timers, servers or other resources. */
-  readonly loadsOnce: boolean
   /** The folder for failure files. */
   readonly out: string
   readonly report?: string
+  readonly junit: string | undefined
+  /** Whether to print the statistics also after a violation. */
+  readonly stats: boolean
   /** The time that the report shows, ms. */
   readonly around?: number
   /** The file for the history of one run. */
@@ -101,15 +117,12 @@ function acceptedOf(
     )
   }
   const file = accepted ?? options.defaultAccepted ?? acceptedFileOf(reference, 'causes')
-  checkAcceptedFile(file, options, [reference.file, resume], { '--report': report, '--history': history })
-  const ids = readAccepted(file)
-  const invalid = ids.find((id) => !/^\S.*?: \S/.test(id))
-  if (invalid !== undefined)
-    throw new InputError(
-      '--accepted',
-      `${file} has the line ${shown(invalid)}, which is not the id of a cause; an id begins with a check and a colon, as --accept writes it`,
-    )
-  return { accepted: { file, ids }, accept }
+  checkAcceptedFile(file, options, [reference.file, resume], {
+    '--report': report,
+    '--history': history,
+    '--junit': options.junit,
+  })
+  return { accepted: { file, ids: readAcceptedCauses(file) }, accept }
 }
 
 /**
@@ -134,7 +147,6 @@ export async function prepare(named: string | Reference, options: RunArguments):
   } = options
   const reference = typeof named === 'string' ? parseRunnable(named) : named
   const scenario = await loadScenario(reference, 'scenario')
-  const loadsOnce = leftOpen().length > 0
   const parameters = settings(scenario, set)
   const mutant =
     options.mutant === undefined ? undefined : await loadMutant(options.mutant, reference, '--mutant')
@@ -152,7 +164,8 @@ export async function prepare(named: string | Reference, options: RunArguments):
     subject: { reference, parameters, strategy, ...(mutant && { mutant: mutant.name }) },
     ...(mutant && { mutant }),
     hasPrograms,
-    loadsOnce,
+    junit: junitFile(options, reference),
+    stats: options.stats === true,
     out,
     ...(report !== undefined && { report }),
     ...(around !== undefined && { around }),
@@ -171,7 +184,7 @@ export async function prepare(named: string | Reference, options: RunArguments):
 /** The options of `seedbed run`. */
 export interface RunArguments {
   readonly seed?: number
-  readonly seeds?: number
+  readonly seeds?: number | 'auto'
   readonly from?: number
   readonly workers?: number
   readonly strategy: string
@@ -184,6 +197,8 @@ export interface RunArguments {
   readonly mutant?: string
   readonly out: string
   readonly report?: string
+  readonly junit?: string
+  readonly stats?: boolean
   /** ms of virtual time. */
   readonly around?: number
   readonly history?: string

@@ -1,4 +1,5 @@
 import type { RouteAnswers, Traffic } from 'seedbed/search'
+import { trafficWarnings } from '../../campaign/warnings.js'
 import { visible } from '../../report/text/safe-text.js'
 import { label } from '../output/layout.js'
 import { colour } from '../output/print.js'
@@ -16,26 +17,25 @@ const MOST_REASONS = 5
  * @param others - further warnings
  */
 export function trafficLines(traffic: Traffic | undefined, others: readonly string[] = []): string[] {
-  const { answers = [], unreached = [], endedInErrors = 0 } = traffic ?? {}
+  return [...answerLines(traffic), ...warningLines(traffic, others)]
+}
+
+export function answerLines(traffic: Traffic | undefined): string[] {
+  const { answers = [], reasons = [] } = traffic ?? {}
   const rows = answers.slice(0, MOST_ROWS).map(rowOf)
   const more = answers.length - rows.length
-  const runs = `${count(endedInErrors)} ${endedInErrors === 1 ? 'run' : 'runs'}`
-  const warnings = [
-    ...(unreached.length > 0 ? [`no request reached ${unreached.join(', ')}`] : []),
-    ...(endedInErrors > 0
-      ? [
-          `${runs} ended with a status from 500 on for every client; visitors with \`mustSucceed: true\` require a recovery`,
-        ]
-      : []),
-    ...others,
-  ]
   return [
     ...(rows.length > 0 ? ['', table(['server', 'route', 'from', 'answers'], rows)] : []),
     ...(more > 0 ? [`  and ${more} more ${more === 1 ? 'route' : 'routes'}; --json lists all`] : []),
-    ...reasonLines(traffic?.reasons ?? []),
-    ...(warnings.length > 0 ? [''] : []),
-    ...warnings.map((text) => `${label('warning')}${colour.yellow(text)}`),
+    ...reasonLines(reasons),
   ]
+}
+
+export function warningLines(traffic: Traffic | undefined, others: readonly string[] = []): string[] {
+  const lines = [...trafficWarnings(traffic), ...others].map(
+    (text) => `${label('warning')}${colour.yellow(text)}`,
+  )
+  return lines.length === 0 ? [] : ['', ...lines]
 }
 
 function reasonLines(reasons: NonNullable<Traffic['reasons']>): string[] {

@@ -1,12 +1,13 @@
 import { verifyRun, type Verification } from 'seedbed/search'
+import { ModuleSource } from '../../campaign/source.js'
+import { cannotRun } from '../../files/bad-input.js'
+import type { Subject } from '../../load/subject.js'
 import { Exit } from '../exit-code.js'
-import { Interrupt } from '../supervised/supervision.js'
-import { colour, print, printJson } from '../output/print.js'
 import { label } from '../output/layout.js'
+import { colour, print, printJson } from '../output/print.js'
 import { Progress } from '../output/progress.js'
 import { count } from '../output/table.js'
-import { runFirstOf } from '../threads/pool.js'
-import { cannotRun, type Subject } from '../../campaign/threads/tasks.js'
+import { Interrupt } from '../supervised/supervision.js'
 import type { Job } from './prepare.js'
 
 /** Runs each seed twice, with another one in between, and once more in a new thread. Reports whether the results are the same. */
@@ -40,8 +41,8 @@ async function comparedWithFirst(
   verified: readonly Verification[],
   subject: Subject,
 ): Promise<Verification[]> {
-  const tasks = verified.map(({ result: { seed, plan } }) => ({ ...subject, seed, plan }))
-  const first = await runFirstOf(tasks)
+  const tasks = verified.map(({ result: { seed, plan } }) => ({ seed, plan }))
+  const first = await new ModuleSource(subject).runFirst(tasks)
   return verified.map((one, i) =>
     !one.deterministic || first[i].summary.digest === one.result.digest
       ? one

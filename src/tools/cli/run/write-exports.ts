@@ -1,9 +1,9 @@
 import { run, type RunResult } from 'seedbed'
 import { toMermaid, toPerfetto, toShiViz } from 'seedbed/report'
-import { attempt } from '../files/unwritten.js'
+import type { Played, RunInput } from '../../campaign/with-states.js'
 import { writeWhole } from '../../files/write-whole.js'
+import { attempt } from '../files/unwritten.js'
 import { exportFormat } from '../options.js'
-import type { Played, RunInput } from './write-report.js'
 
 const formats = {
   Mermaid: { what: 'sequence diagram for Mermaid', text: toMermaid },

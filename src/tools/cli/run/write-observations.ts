@@ -8,12 +8,12 @@ import {
   toTraces,
   type ServiceLaws,
 } from 'seedbed/report'
-import type { ObservationFiles } from './prepare.js'
-import { attempt } from '../files/unwritten.js'
+import type { Played } from '../../campaign/with-states.js'
 import { isDevice, writeWhole } from '../../files/write-whole.js'
+import { attempt } from '../files/unwritten.js'
 import { colour } from '../output/print.js'
 import { table } from '../output/table.js'
-import type { Played } from './write-report.js'
+import type { ObservationFiles } from './prepare.js'
 
 /** Runs the plan of a result again with a full trace. */
 export function tracedAgain(

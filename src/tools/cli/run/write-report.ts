@@ -1,15 +1,17 @@
-import { writeReference } from '../../files/reference.js'
-import { commandFor } from '../maelstrom/command-line.js'
+import { run, type RunResult } from 'seedbed'
+import { campaignReport, runReport, type RunReportOptions } from 'seedbed/report'
+import type { RunSummary } from 'seedbed/search'
+import { runsOf } from '../../campaign/findings/findings.js'
+import type { Judgement } from '../../campaign/judge.js'
+import type { Kept } from '../../campaign/kept.js'
+import { type Played, type RunInput, withStates } from '../../campaign/with-states.js'
 import { quoted, quotedPath } from '../../files/quoted.js'
-import type { Kept } from '../../files/failure-files.js'
-import { type Findings, runsOf } from '../../campaign/findings/findings.js'
-import type { Job } from './prepare.js'
-import { type Mutant, type Plan, run, type RunResult, type Scenario } from 'seedbed'
-import { campaignReport, focusOf, momentsOf, runReport, type RunReportOptions } from 'seedbed/report'
-import type { CampaignResult, RunSummary } from 'seedbed/search'
-import { attemptLater } from '../files/unwritten.js'
+import { writeReference } from '../../files/reference.js'
 import { writeWhole } from '../../files/write-whole.js'
+import { attemptLater } from '../files/unwritten.js'
+import { commandFor } from '../maelstrom/command-line.js'
 import { studioFor } from '../studio/studio-page.js'
+import type { Job } from './prepare.js'
 
 /** Returns the command that writes the report of one run again, from its failure file if there is one. */
 export function reportCommand(job: Job, seed: number, kept: Kept | undefined): string {
@@ -34,24 +36,6 @@ export function reportCommand(job: Job, seed: number, kept: Kept | undefined): s
   ].join(' ')
 }
 
-/** The input that determines a run. */
-export interface RunInput {
-  readonly seed: number
-  readonly parameters: RunResult['parameters']
-  readonly plan: Plan
-}
-
-/** The scenario of a run, and its mutant if there is one. */
-export interface Played {
-  readonly scenario: Scenario
-  readonly mutant?: Mutant | undefined
-}
-
-/** The maximum number of events for which all states are stored. Longer runs store only those around the selected time. */
-const SHORT = 20_000
-/** The maximum number of events for which the whole trace of a failure is stored. Its steps are selected from no more. */
-const WHOLE = 100_000
-
 /**
  * Runs a plan again and writes its report, with the state of each node.
  *
@@ -66,7 +50,7 @@ export async function writeRunReport(
   return attemptLater('--report', path, async () =>
     writeWhole(
       path,
-      runReport(await withStates(played, input, options.around), {
+      runReport(asJudged(await withStates(played, input, options.around), input), {
         ...options,
         ...(await studioFor(played.scenario, path)),
       }),
@@ -74,70 +58,63 @@ export async function writeRunReport(
   )
 }
 
-async function withStates(
-  { scenario, mutant }: Played,
-  input: RunInput | RunResult,
-  around?: number,
-): Promise<RunResult> {
-  const { seed, parameters, plan } = input
-  const options = {
-    seed,
-    parameters,
-    plan,
-    outsideModel: true,
-    quiet: true,
-    ...(mutant && { mutant }),
-  }
-  // If there is already a result, it gives the length of the run.
-  const first = 'events' in input ? input : await run(scenario, options)
-  if (first.events <= SHORT)
-    return run(scenario, { ...options, states: { from: 0, to: Infinity }, trace: true })
-  // The steps of a violation are those of the terminal only if they come from the same events.
-  const fails = first.violations.length > 0
-  const traceAround = [...momentsOf(first, around), ...(fails ? momentsOf(first) : [])]
-  const kept = { states: focusOf(first, around), ...(!(fails && first.events <= WHOLE) && { traceAround }) }
-  return run(scenario, { ...options, ...kept, trace: true })
+/** Gives a repeated run the verdict that later steps have found for it, such as the test for shared state. */
+function asJudged(
+  repeated: RunResult,
+  {
+    verdict,
+    violations,
+    undecided,
+  }: Partial<Pick<RunResult, 'seed' | 'verdict' | 'violations' | 'undecided'>>,
+): RunResult {
+  return verdict && violations && undecided && verdict !== repeated.verdict
+    ? { ...repeated, verdict, violations, undecided }
+    : repeated
 }
 
-interface Found {
-  readonly kept: ReadonlyMap<number | string, Kept>
-  /** The causes in a campaign of programs, and the failure of the worst one. */
-  readonly findings: Findings | undefined
-  readonly worst: Kept | undefined
-}
-
-/** Writes the report of a campaign. It begins with the shrunk worst or first failure, or else with the most eventful run. */
+/**
+ * Writes the report of a campaign. It begins with the shrunk worst or first failure, or else with the most eventful run.
+ *
+ * @param ran - the runs of this command
+ */
 export async function writeCampaignReport(
   path: string,
   job: Job,
-  result: CampaignResult,
-  summaries: readonly RunSummary[],
-  found: Found,
+  judgement: Judgement,
+  ran: readonly RunSummary[],
 ): Promise<boolean> {
+  const { result, ended, known, smoke } = judgement
+  if (ended === 'smoke-test') return writeRunReport(path, job, smoke!.run!)
+  const judged = new Map(result.failures.map((run) => [run.seed, run]))
+  // Threads may have run seeds beyond the one that ended the campaign.
+  const counted = [...known, ...ran].filter(
+    ({ seed }) => ended !== 'bail' || seed < result.from + result.runs,
+  )
+  const summaries = counted.map((run) => judged.get(run.seed) ?? run)
   return attemptLater('--report', path, async () =>
-    writeWhole(path, await campaignPage(job, result, summaries, found, path)),
+    writeWhole(path, await campaignPage(job, judgement, summaries, path)),
   )
 }
 
 async function campaignPage(
   job: Job,
-  result: CampaignResult,
+  { result, reasons, findings, found, worst }: Judgement,
   summaries: readonly RunSummary[],
-  found: Found,
   path: string,
 ): Promise<string> {
   const { scenario, mutant, subject } = job
   const { parameters } = subject
   const example = mostEventful(summaries)
-  const kept = (found.findings && found.worst) ?? (example && found.kept.get(example.seed))
+  const kept = worst ?? (example && found.kept.get(example.seed))
   const shrunk = kept?.shrunk?.failure
   const plan = shrunk ?? kept?.failure ?? (example && (await planned(job, example.seed)))
-  const story = plan && (await withStates({ scenario, mutant }, plan))
+  const story = plan && asJudged(await withStates({ scenario, mutant }, plan), kept ? {} : example!)
   return campaignReport({
     result,
+    reasons,
     summaries,
     parameters,
-    causes: (found.findings?.all ?? []).map((one) => ({
+    causes: (findings?.all ?? []).map((one) => ({
       ids: [...one.ids],
       runs: runsOf(one),
       isAccepted: one.isAccepted,

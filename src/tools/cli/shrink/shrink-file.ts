@@ -2,20 +2,28 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { type Failure, outlives } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { Exit } from '../exit-code.js'
-import { keepFailureAs, notYetShrunk, shrunkPath } from '../../files/failure-files.js'
+import { notYetShrunk } from '../../campaign/kept.js'
+import { again, isSame } from '../../campaign/runs.js'
+import {
+  type LimitedShrunk,
+  type ShrinkLimits,
+  type ShrinkWatch,
+  shrinkWithin,
+} from '../../campaign/shrink-within.js'
+import { ModuleSource } from '../../campaign/source.js'
+import { refused } from '../../files/bad-input.js'
+import { shrunkPath } from '../../files/failure-files.js'
 import { readFailure } from '../../files/read-failure.js'
-import { assertWritableFile, isDevice, statOf } from '../../files/write-whole.js'
-import { Interrupt } from '../supervised/supervision.js'
 import { parseReference, type Reference } from '../../files/reference.js'
+import { assertWritableFile, isDevice, statOf } from '../../files/write-whole.js'
 import { loadMutant } from '../../load/mutant.js'
 import { loadScenario } from '../../load/scenario.js'
-import { colour, jsonText, printable } from '../output/print.js'
+import { Exit } from '../exit-code.js'
+import { keepFailureAs } from '../files/keep-failures.js'
 import { failureLines, continueLine } from '../output/describe.js'
+import { colour, jsonText, printable } from '../output/print.js'
 import { printResult, saveInterimResult } from '../supervised/known.js'
-import { again, isSame, runFirstOf } from '../threads/pool.js'
-import { refused } from '../../files/bad-input.js'
-import { type LimitedShrunk, type ShrinkLimits, type ShrinkWatch, shrinkWithin } from '../../campaign/shrink-within.js'
+import { Interrupt } from '../supervised/supervision.js'
 import { ShownShrinking, shrunkLine } from './shrunk-line.js'
 
 /** Shrinks a failure file and writes the result to another file. */
@@ -100,8 +108,13 @@ async function assertFailsAlone(
   reference: Reference,
   file: string,
 ): Promise<void> {
-  const subject = { reference, strategy: '', ...(mutant !== undefined && { mutant }) }
-  const [alone] = await runFirstOf([again(small, subject)])
+  const subject = {
+    reference,
+    parameters: small.parameters,
+    strategy: '',
+    ...(mutant !== undefined && { mutant }),
+  }
+  const [alone] = await new ModuleSource(subject).runFirst([again(small)])
   if (isSame(small, alone)) return
   const why = outlives(alone.outliving)
   throw new InputError('', `${file} cannot be shrunk, as runs depend on those before them: ${why}`)

@@ -1,8 +1,9 @@
+import type { RunSeeds } from '../../campaign/executor.js'
+import type { CostlyPackage } from '../../campaign/threads/costly-package.js'
+import type { Subject } from '../../load/subject.js'
 import { commandFor } from '../maelstrom/command-line.js'
 import { wholeNumber } from '../options.js'
 import { overdue, supervision } from '../supervised/supervision.js'
-import { printCostly } from '../../campaign/threads/costly-package.js'
-import type { Executor } from '../../campaign/threads/tasks.js'
 
 const DEFAULT = 30_000
 const DAY = 86_400_000
@@ -31,7 +32,7 @@ export function watchThisThread(scenario: string): Watch {
 }
 
 /** Watches runs of another thread from this one. */
-export function watchAnother(scenario: string, commandOf: (seed: number) => string): Watch {
+function watchAnother(scenario: string, commandOf: (seed: number) => string): Watch {
   const asked = overdueAfter()
   let waiting: NodeJS.Timeout | undefined
   return (seed) => {
@@ -44,9 +45,10 @@ export function watchAnother(scenario: string, commandOf: (seed: number) => stri
 }
 
 /** Returns `runSeeds` with a watch on each seed, and with a hint if one package takes most of a seed. */
-export function watched(runSeeds: Executor['runSeeds'], watch: typeof watchAnother): Executor['runSeeds'] {
+export function watched({ reference, parameters }: Subject, runSeeds: RunSeeds, isHere: boolean): RunSeeds {
+  const watch: typeof watchAnother = isHere ? watchThisThread : watchAnother
   return async (task, onRun, signal) => {
-    const { seeds, reference, parameters } = task
+    const { seeds } = task
     const { name, file, program } = reference
     const scenario = name ?? file ?? program!
     const watching = watch(scenario, (seed) =>
@@ -70,4 +72,16 @@ export function watched(runSeeds: Executor['runSeeds'], watch: typeof watchAnoth
       watching(null)
     }
   }
+}
+
+const named = new Set<string>()
+
+/** Prints the hint, once for each package. */
+export function printCostly(costly: CostlyPackage | undefined, seed: number): void {
+  if (costly === undefined || named.has(costly.name)) return
+  named.add(costly.name)
+  process.stderr.write(
+    `hint: the package ${costly.name} took ${Math.round(100 * costly.share)} % of the time of seed ${seed}. For faster seeds, give it less work ` +
+      `(such as a lower cost of password hashes), or load another module with the option replace of programs\n`,
+  )
 }

@@ -1,5 +1,8 @@
 import type { RunResult, RunVerdict } from '../../../runs/run/index.js'
-import { type CampaignResult, type RunSummary, unreached } from '../../../runs/search/index.js'
+import type { Parameters } from '../../../runs/scenario/index.js'
+import type { CampaignResult, RunSummary } from '../../../runs/search/index.js'
+import { type Reason, reasonsOf, verdictOf } from '../../../runs/search/verdict.js'
+import { brief } from '../values.js'
 import {
   counted,
   escape,
@@ -12,8 +15,6 @@ import {
   tile,
   verdictBadge,
 } from './page.js'
-import type { Parameters } from '../../../runs/scenario/index.js'
-import { brief } from '../values.js'
 import { runSection, type RunReportOptions } from './run-report.js'
 
 const WIDTH = 1240
@@ -74,6 +75,8 @@ export interface CampaignStory {
   readonly command?: string
   /** The address of the studio, as for `runReport`. */
   readonly studio?: string
+  /** The reasons of `judgeCampaign`, which determine the verdict. Default: those that `result` shows. */
+  readonly reasons?: readonly Reason[]
   /** The causes of the failed seeds and standard outages of programs. @internal */
   readonly causes?: readonly ListedCause[]
 }
@@ -92,6 +95,7 @@ export function campaignReport({
   command,
   studio,
   causes = [],
+  reasons = reasonsOf(result),
 }: CampaignStory): string {
   const {
     scenario,
@@ -108,10 +112,7 @@ export function campaignReport({
     operations,
     strategies,
   } = result
-  const missing = unreached(result)
-  const hasFailed = failed > 0 || causes.some(({ isAccepted }) => !isAccepted)
-  const verdict: RunVerdict =
-    hasFailed || missing.length > 0 ? 'fail' : undecided > 0 || result.interrupted ? 'undecided' : 'pass'
+  const verdict = verdictOf(reasons)
   const set = Object.entries(parameters).map(([key, value]) => `${key}=${value}`)
   const seeds =
     runs === 0
@@ -119,17 +120,20 @@ export function campaignReport({
       : runs === 1
         ? `seed ${grouped(from)}`
         : `seeds ${grouped(from)} to ${grouped(from + runs - 1)}`
-  const never =
-    missing.length === 0
-      ? ''
-      : `<div class="card broken"><b>never reached</b><p>${escape(missing.join('; '))}</p></div>`
-  const body = `<h1>${escape(scenario)}${verdictBadge(verdict, result.interrupted && !hasFailed ? 'interrupted' : undefined)}</h1>
+  // The story and the tables below show the failed runs.
+  const cards = reasons
+    .filter(({ kind }) => kind !== 'violation' && kind !== 'outage')
+    .map(
+      ({ verdict, message }) =>
+        `<div class="card broken"><b>${verdict === 'fail' ? 'never reached' : 'undecided'}</b><p>${escape(message)}</p></div>`,
+    )
+  const body = `<h1>${escape(scenario)}${verdictBadge(verdict)}</h1>
 <p class="sub">${[escape(seeds), ...(mutant === undefined ? [] : [`with the mutant <b>${escape(mutant)}</b>`]), ...(set.length === 0 ? [] : [escape(set.join(' '))])].join(' · ')}</p>
 <div class="tiles">
 ${tile(runs, runs === 1 ? 'run' : 'runs')}${tile(passed, 'passed')}${tile(failed, 'failed')}${tile(undecided, 'undecided')}
 ${tile(events, 'events')}${tile(`${grouped(virtualMs / 1000)} s`, 'virtual time')}${tile(operations.ok, 'operations answered')}
 </div>
-${never}${causesTable(causes)}
+${cards.join('')}${causesTable(causes)}
 ${story === undefined ? '' : storySection(story, shrunk, { ...(command !== undefined && { command }), ...(studio !== undefined && { studio }) })}
 <h2>Runs</h2>
 ${summaries.length === 0 ? '' : seedsChart(summaries)}

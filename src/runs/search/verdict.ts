@@ -1,0 +1,99 @@
+/** The rules for the verdict of a campaign. Exit codes, tests and reports only display their result. */
+import type { RunSummary, RunVerdict } from '../run/run-result.js'
+import { type CampaignResult, unjudged, unreached } from './campaign-result.js'
+import { unreachedDatabases } from './databases.js'
+
+/** A reason why a campaign has not passed. @public */
+export interface Reason {
+  readonly kind:
+    | 'violation'
+    | 'outage'
+    | 'unreached-state'
+    | 'undecided-run'
+    | 'idle-check'
+    | 'unreached-database'
+    | 'cut-short'
+  readonly verdict: 'fail' | 'undecided'
+  readonly message: string
+}
+
+/** The facts about a campaign that its runs do not show. */
+export interface Circumstances {
+  /** The standard outages that have failed by causes that are not accepted, each as `db is cut off`. */
+  readonly outages?: readonly string[]
+  /** The reason why requested seeds have not run. */
+  readonly cutShort?: string | undefined
+  /** The runs that must have reached the states and databases. Absent if the campaign has ended too early to tell. */
+  readonly coverage?: CampaignResult | undefined
+}
+
+/** Returns the reasons why a campaign has not passed, those for a failure first. */
+export function reasonsOf(
+  result: CampaignResult,
+  { outages = [], cutShort, coverage }: Circumstances = result.interrupted
+    ? { cutShort: 'the campaign ended before all its seeds had run' }
+    : { coverage: result },
+): Reason[] {
+  const failures = [
+    ...reasonsOfRuns(result.failures),
+    ...outages.map((outage) => failed('outage', `the service fails when ${outage}`)),
+  ]
+  const all = [
+    ...failures,
+    // Failed runs end early, so they may lack states for that reason alone.
+    ...(coverage === undefined || verdictOf(failures) === 'fail' ? [] : gapsOf(coverage)),
+    ...(cutShort === undefined ? [] : [undecided('cut-short', cutShort)]),
+  ]
+  return all.sort((a, b) => Number(b.verdict === 'fail') - Number(a.verdict === 'fail'))
+}
+
+export function verdictOf(reasons: readonly Reason[]): RunVerdict {
+  if (reasons.length === 0) return 'pass'
+  return reasons.some(({ verdict }) => verdict === 'fail') ? 'fail' : 'undecided'
+}
+
+/** Returns a reason for the first run that violates each check, and for the first undecided run. */
+export function reasonsOfRuns(
+  runs: readonly Pick<RunSummary, 'seed' | 'verdict' | 'violations' | 'undecided'>[],
+): Reason[] {
+  const byCheck = new Map<string | undefined, Reason>()
+  for (const {
+    seed,
+    verdict,
+    violations,
+    undecided: [why],
+  } of runs) {
+    const violation = verdict === 'fail' ? violations[0] : undefined
+    if (verdict === 'pass' || byCheck.has(violation?.check)) continue
+    byCheck.set(
+      violation?.check,
+      violation === undefined
+        ? undecided('undecided-run', `seed ${seed}: ${why}`)
+        : failed('violation', `seed ${seed} violates ${violation.check}: ${violation.message}`),
+    )
+  }
+  return [...byCheck.values()]
+}
+
+/** Returns what the runs have left untested. */
+export function gapsOf(result: CampaignResult): Reason[] {
+  const states = unreached(result)
+  const never = (state: string): string => `none of ${result.runs} runs reached ${state}`
+  const idle = unjudged(result).filter((state) => !states.includes(state))
+  return [
+    ...states.map((state) =>
+      failed('unreached-state', `${never(state)}: the campaign does not test what it claims to`),
+    ),
+    ...idle.map((state) => undecided('idle-check', `${never(state)}: a check had nothing to judge`)),
+    ...unreachedDatabases(result).map((node) =>
+      undecided(
+        'unreached-database',
+        `no request reached ${node}, so its faults tested nothing. Send requests that use it, with a login if they need one. ` +
+          `If this is expected, add smokeTest({ optional: ['${node}'] }) to the checks, or use seedbed node --optional ${node}`,
+      ),
+    ),
+  ]
+}
+
+const failed = (kind: Reason['kind'], message: string): Reason => ({ kind, verdict: 'fail', message })
+const undecided = (kind: Reason['kind'], message: string): Reason => ({ kind, verdict: 'undecided', message })

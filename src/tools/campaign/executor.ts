@@ -1,0 +1,78 @@
+import { availableParallelism } from 'node:os'
+import { performance } from 'node:perf_hooks'
+import type { Failure, Signal } from 'seedbed/search'
+import { cannotRun } from '../files/bad-input.js'
+import { type Code, type NotedSummary, runSeeds, type SeedsTask } from './runs.js'
+import { type LimitedShrunk, type ShrinkLimits, type ShrinkWatch, shrinkWithin } from './shrink-within.js'
+import type { Source } from './source.js'
+import { Slots } from './threads/slots.js'
+
+export interface ShrinkTask {
+  readonly failure: Omit<Failure, 'scenario'>
+  readonly limits?: ShrinkLimits
+}
+
+export type RunSeeds = (
+  task: SeedsTask,
+  onRun: (summary: NotedSummary) => void,
+  signal: Signal,
+) => Promise<void>
+
+/** Does the work of a campaign in one or more threads, or on other machines. The results do not depend on their number. */
+export interface Executor {
+  /** The number of calls of `runSeeds` that it works on at once. */
+  readonly size: number
+  /** Whether other machines do the work. It then waits in a queue, for a time that no limit covers. */
+  readonly remote?: true
+  readonly runSeeds: RunSeeds
+  /** Returns null if the same violation does not occur any more. */
+  shrinkFailure(task: ShrinkTask, watch: ShrinkWatch): Promise<LimitedShrunk | null>
+}
+
+/** Returns the number of threads for large work. */
+export const defaultWorkers = (): number => Math.min(availableParallelism(), 4)
+
+/** The time after which further threads start, ms. Shorter work would end before they have loaded the scenario. */
+const ALONE_MS = 500
+
+/** Works in this thread, and in worker threads from the moment at which they are ready. */
+export class ThisMachine implements Executor {
+  private readonly runners: Slots<RunSeeds>
+  private startAt = performance.now() + ALONE_MS
+
+  /** @param watched - wraps the work of this thread or another one */
+  constructor(
+    private readonly code: Code,
+    private readonly source: Source,
+    readonly size: number,
+    private readonly watched = (work: RunSeeds, _isHere: boolean): RunSeeds => work,
+  ) {
+    this.runners = new Slots([watched((...given) => runSeeds(code, ...given), true)])
+  }
+
+  readonly runSeeds: RunSeeds = (task, onRun, signal) => {
+    const ran = (summary: NotedSummary): void => {
+      onRun(summary)
+      if (!signal.aborted) this.startWorkers()
+    }
+    return this.runners.use(async (runner) => (signal.aborted ? undefined : runner(task, ran, signal)))
+  }
+
+  shrinkFailure({ failure, limits = {} }: ShrinkTask, watch: ShrinkWatch): Promise<LimitedShrunk | null> {
+    const { scenario, mutant } = this.code
+    return shrinkWithin(failure, scenario, mutant, limits, watch).catch(cannotRun(failure.seed))
+  }
+
+  private startWorkers(): void {
+    if (performance.now() < this.startAt) return
+    this.startAt = Infinity
+    // Some modules can be loaded only once, such as one that listens at a port. This thread then does all the work.
+    for (let i = 1; i < this.size; i++) this.addWorker().catch(() => undefined)
+  }
+
+  private async addWorker(): Promise<void> {
+    const ask = await this.source.startWorker()
+    if (ask === undefined) return
+    this.runners.add(this.watched((task, onNews, signal) => ask('seeds', task, { onNews, signal }), false))
+  }
+}

@@ -1,0 +1,94 @@
+import type { RunVerdict, Scenario, Violation } from 'seedbed'
+import { type CampaignResult, type Failure, groupFailures } from 'seedbed/search'
+import { refuseUnknownFields } from '../../engine/input/index.js'
+import type { Reason } from '../../runs/search/verdict.js'
+import { callingFile } from './home.js'
+import { Judge, type Judgement } from './judge.js'
+import type { Kept } from './kept.js'
+import { jobOf, type JudgeOptions, OPTIONS_OF_TESTS } from './options.js'
+import { warningsOf } from './warnings.js'
+
+/** One kind of failure of a protocol, or one cause of failures of programs. @public */
+export interface CampaignFinding {
+  readonly violation: Violation
+  readonly seeds: readonly number[]
+  /** The standard outages that it has failed, each as `db is cut off`. */
+  readonly outages: readonly string[]
+  /** The ids with which the option `accepted` accepts it. Only causes of programs have them. */
+  readonly ids: readonly string[]
+  readonly accepted: boolean
+  /** Its shrunk example, for `replay`. Absent for accepted causes and shared state, and after twenty findings. */
+  readonly failure?: Failure
+  /** The steps of that example that led to the violation. */
+  readonly happened?: readonly string[]
+}
+
+/** The result of `judgeCampaign`. @public */
+export interface JudgedCampaign {
+  readonly verdict: RunVerdict
+  /** The reasons why it has not passed, those for a failure first. */
+  readonly reasons: readonly Reason[]
+  readonly findings: readonly CampaignFinding[]
+  /** Sentences about what it has tested little or not at all. They do not change the verdict. */
+  readonly warnings: readonly string[]
+  /** The statistics of its runs. */
+  readonly result: CampaignResult
+}
+
+const known: Record<keyof JudgeOptions, true> = { ...OPTIONS_OF_TESTS, shard: true, bail: true, signal: true }
+
+/**
+ * Runs the campaign of `seedbed run`, and returns its verdict. Its steps are the smoke test, the standard outages, the seeds, shrinking, confirmation, the
+ * test for shared state, and acceptance. It prints nothing and writes no file.
+ *
+ * @throws InputError when an option is invalid, or a seed cannot be run
+ *
+ * @example
+ * ```ts
+ * import { judgeCampaign } from 'seedbed/campaign'
+ * import { raftKv } from 'seedbed/scenarios'
+ * const { verdict } = await judgeCampaign(raftKv, { seeds: 3 })
+ * verdict // => 'pass'
+ * ```
+ * @public
+ */
+export async function judgeCampaign(scenario: Scenario, options: JudgeOptions = {}): Promise<JudgedCampaign> {
+  refuseUnknownFields('judgeCampaign', options, known)
+  const job = await jobOf(scenario, options, callingFile(judgeCampaign))
+  try {
+    const judgement = await (await Judge.of(job)).run()
+    const { verdict, reasons, result } = judgement
+    return {
+      verdict,
+      reasons,
+      findings: findingsIn(judgement),
+      warnings: warningsOf(scenario.name, result, job.source.warnings),
+      result,
+    }
+  } finally {
+    await job.source.close()
+  }
+}
+
+function findingsIn({ findings, result, found, smoke }: Judgement): CampaignFinding[] {
+  const plain = { outages: [], ids: [], accepted: false }
+  if (findings === undefined)
+    return groupFailures(result.failures).map(({ violation, seeds }) => ({
+      ...plain,
+      violation,
+      seeds,
+      ...exampleIn(found.kept.get(seeds[0])),
+    }))
+  const causes = findings.all.map((finding) => {
+    const { violation, seeds, outages, ids, isAccepted: accepted } = finding
+    const example = exampleIn(accepted ? undefined : found.exampleOf(finding))
+    return { violation, seeds: [...seeds], outages: [...outages], ids: [...ids], accepted, ...example }
+  })
+  if (smoke?.verdict !== 'fail') return causes
+  return [{ ...plain, violation: smoke.run!.violations[0], seeds: [], ...exampleIn(smoke.kept) }, ...causes]
+}
+
+function exampleIn(kept: Kept | undefined): Pick<CampaignFinding, 'failure' | 'happened'> {
+  const example = kept?.shrunk ?? kept
+  return example === undefined ? {} : { failure: example.failure, happened: example.story.happened }
+}

@@ -1,0 +1,27 @@
+import type { RunResult } from 'seedbed'
+import { summarize } from 'seedbed/search'
+import { FoundFailures } from './found-failures.js'
+import type { Examination } from './job.js'
+import type { Kept } from './kept.js'
+import { record } from './runs.js'
+import { failedBySharing } from './shared-state.js'
+import { unlessEmpty } from './smoke-test.js'
+
+export interface JudgedRun {
+  readonly result: RunResult
+  /** Absent if the run has passed, or has no failure that would replay. */
+  readonly kept?: Kept | undefined
+}
+
+/** Judges a single run that has a trace, with the steps of a campaign. A failure is stored, shrunk and confirmed. */
+export async function judgeRun(job: Examination, run: RunResult): Promise<JudgedRun> {
+  if (run.verdict === 'pass') {
+    const shared = await failedBySharing(job.source, [run])
+    return shared === undefined ? unlessEmpty(job, run) : { result: shared }
+  }
+  const found = new FoundFailures({ ...job, accepted: undefined }, run.seed)
+  const summary = summarize(run)
+  found.look(summary, await record(run))
+  const [{ operations: _, ...confirmed }] = await found.confirmed([summary])
+  return { result: { ...run, ...confirmed }, kept: found.kept.get(run.seed) }
+}

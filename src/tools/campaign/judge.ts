@@ -1,0 +1,249 @@
+import { performance } from 'node:perf_hooks'
+import type { RunVerdict } from 'seedbed'
+import { campaign, type CampaignResult, type RunSummary, seedsOfShard } from 'seedbed/search'
+import { hostsPrograms } from '../../runs/run/programs.js'
+import { type Reason, reasonsOf, verdictOf } from '../../runs/search/verdict.js'
+import { furtherSeeds } from '../../runs/search/work.js'
+import { type Findings, judged, newFindings } from './findings/findings.js'
+import { FoundFailures } from './found-failures.js'
+import { type CampaignJob, DEFAULT_SEEDS } from './job.js'
+import type { Kept } from './kept.js'
+import { type KeptOutage, countsOutages, endsAtOutage, failedOutages, keepOutages } from './outages.js'
+import { coverageOfAllShards, seedsOfAllShards } from './shards.js'
+import { failedBySharing, MOST_COMPARED } from './shared-state.js'
+import { keepSmokeTest, type KeptSmokeTest } from './smoke-test.js'
+
+/** Everything that is known about a campaign. Commands, tests and reports display it. */
+export interface Judgement {
+  readonly verdict: RunVerdict
+  readonly reasons: readonly Reason[]
+  /** The runs, without the failures that are accepted. */
+  readonly result: CampaignResult
+  readonly ended: 'seeds' | 'budget' | 'interrupt' | 'bail' | 'smoke-test'
+  /** The requested number of seeds. Absent if only the budget limits it. */
+  readonly seeds: number | undefined
+  /** The earlier runs that count. */
+  readonly known: readonly RunSummary[]
+  readonly outages: readonly KeptOutage[]
+  /** The causes of the failures, in a campaign of programs. */
+  readonly findings: Findings | undefined
+  /** The smoke test, if it is among the failures. */
+  readonly smoke: KeptSmokeTest | undefined
+  /** The failure to show in full: that of the worst cause, or else the one with the lowest seed. */
+  readonly worst: Kept | undefined
+  readonly found: Pick<FoundFailures, 'kept' | 'exampleOf'>
+  readonly wallMs: number
+}
+
+/** More seeds than any budget allows. */
+const ENDLESS = 1e9
+
+/** Runs all steps of a campaign, and gives its verdict. It prints nothing. */
+export class Judge {
+  readonly found: FoundFailures
+  private readonly begun = performance.now()
+  private readonly from: number
+  /** The number of seeds of this shard. That of a default campaign grows. */
+  private seeds: number
+  private readonly known: RunSummary[] = []
+  /** The runs that the test for shared state may repeat. */
+  private readonly firstRuns: RunSummary[] = []
+  private outages: readonly KeptOutage[] = []
+  private partial: CampaignResult | undefined
+  private addedIds: readonly string[] = []
+  private isOver = false
+
+  static async of(job: CampaignJob): Promise<Judge> {
+    const { seeds = ENDLESS, shard, code } = job
+    if (seeds !== 'auto') return new Judge(job, seeds)
+    // Events say little about the cost of a run of programs.
+    if (hostsPrograms(code.scenario.options(code.parameters))) return new Judge(job, DEFAULT_SEEDS)
+    return shard === undefined
+      ? new Judge(job, DEFAULT_SEEDS, true)
+      : new Judge(job, await seedsOfAllShards(job))
+  }
+
+  private constructor(
+    private readonly job: CampaignJob,
+    private readonly allSeeds: number,
+    private readonly grows = false,
+  ) {
+    const own = seedsOfShard(job.shard ?? { index: 1, count: 1 }, { from: job.from, seeds: allSeeds })
+    this.from = own.from
+    this.seeds = own.seeds
+    this.found = new FoundFailures(job, own.from)
+  }
+
+  /** The time since the start, ms. */
+  get elapsed(): number {
+    return performance.now() - this.begun
+  }
+
+  get requested(): number | undefined {
+    return this.job.seeds === undefined ? undefined : this.seeds
+  }
+
+  /** Whether no further seed may begin. */
+  get aborted(): boolean {
+    return this.isOver || this.job.signal.aborted || this.elapsed >= (this.job.budget ?? Infinity)
+  }
+
+  async run(): Promise<Judgement> {
+    const { job } = this
+    const smokeTest = await keepSmokeTest(job)
+    if (smokeTest?.endsCampaign) return this.judgement(await this.runSeeds(0, smokeTest), 'smoke-test')
+    // Earlier runs include no outages, so those that count run again.
+    if (job.outages && (!job.known?.length || countsOutages(job))) this.outages = await keepOutages(job)
+    if (endsAtOutage(job, failedOutages(this.outages)))
+      return this.judgement(await this.runSeeds(0, smokeTest), 'bail')
+    this.takeKnown(this.from)
+    const whole = await this.withSharing(await this.runSeeds(this.seeds, smokeTest))
+    this.acceptCauses(whole)
+    const ended = this.endOf(whole)
+    const ofRuns = this.judgement(whole, ended)
+    if (ofRuns.verdict === 'fail' || ended === 'bail' || ended === 'interrupt') return ofRuns
+    if (job.shard === undefined || ended === 'budget') return this.judgement(whole, ended, whole)
+    const coverage = await coverageOfAllShards(job, whole, this.allSeeds)
+    return job.signal.aborted ? this.judgement(whole, 'interrupt') : this.judgement(whole, ended, coverage)
+  }
+
+  /** Returns the judgement for the case that the campaign is ended now, which is never a pass; undefined before the first run. */
+  sofar(): Judgement | undefined {
+    const { partial } = this
+    if (partial === undefined) return undefined
+    const hasAll = partial.runs >= this.seeds
+    const complete = this.judgement(partial, hasAll ? 'seeds' : 'bail')
+    const isFinal = complete.verdict === 'fail' && (hasAll || this.job.stopsAt !== undefined)
+    return isFinal ? complete : this.judgement(partial, 'interrupt')
+  }
+
+  private runSeeds(seeds: number, smokeTest: KeptSmokeTest | undefined): Promise<CampaignResult> {
+    const { code, executor, listener, known = [] } = this.job
+    const { found } = this
+    return campaign(code.scenario, {
+      seeds,
+      from: this.from,
+      parameters: code.parameters,
+      known,
+      more: this.grows ? (result) => this.grow(result) : undefined,
+      bail: true,
+      tolerates: (summary) => !found.endsCampaign(summary),
+      smokeTest,
+      runner: (these, onRun, signal) => found.runSeeds(these, onRun, signal),
+      concurrency: executor.size,
+      signal: this,
+      onRun: (summary, all) => {
+        this.partial = all
+        listener.onRun?.(summary, all)
+        this.look(summary)
+      },
+      confirm: async (failures) => {
+        await found.keepExamples(failures, this.outages)
+        await listener.afterRuns?.()
+        return found.confirmed(failures)
+      },
+      // After an error in one thread, the others must stop too.
+    }).finally(() => (this.isOver = true))
+  }
+
+  private look(summary: RunSummary): void {
+    if (summary.seed < this.from + MOST_COMPARED) this.firstRuns.push(summary)
+    this.found.look(summary)
+  }
+
+  private grow(result: CampaignResult): number {
+    const more = furtherSeeds(result)
+    this.seeds += more
+    this.takeKnown(this.from + result.runs)
+    return more
+  }
+
+  private takeKnown(first: number): void {
+    for (const summary of this.job.known ?? []) {
+      if (summary.seed < first || summary.seed >= this.from + this.seeds) continue
+      this.known.push(summary)
+      this.look(summary)
+    }
+  }
+
+  /** Fails a run if its servers depend on shared variables. */
+  private async withSharing(whole: CampaignResult): Promise<CampaignResult> {
+    if (whole.failed > 0 || this.job.signal.aborted) return whole
+    const runs = this.firstRuns
+      .filter(({ seed }) => seed < this.from + whole.runs)
+      .sort((a, b) => a.seed - b.seed)
+    const shared = await failedBySharing(this.job.source, runs)
+    if (shared === undefined) return whole
+    this.found.kept.delete(shared.seed)
+    const others = whole.failures.filter(({ seed }) => seed !== shared.seed)
+    const failures = [shared, ...others].sort((a, b) => a.seed - b.seed)
+    return { ...whole, failures, failed: 1, undecided: others.length, passed: whole.runs - failures.length }
+  }
+
+  private acceptCauses(whole: CampaignResult): void {
+    if (this.job.accept === undefined) return
+    const ids = new Set(newFindings(this.withCauses(whole).findings).flatMap(({ ids }) => [...ids]))
+    if (ids.size > 0 && this.job.accept([...ids])) this.addedIds = [...ids]
+  }
+
+  private withCauses(whole: CampaignResult): Pick<Judgement, 'result' | 'findings'> {
+    const {
+      job: { accepted },
+      addedIds,
+    } = this
+    if (accepted === undefined) return { result: whole, findings: undefined }
+    const { result, findings } = judged(whole, failedOutages(this.outages), {
+      ...accepted,
+      ids: [...accepted.ids, ...addedIds],
+    })
+    return { result, findings: addedIds.length === 0 ? findings : { ...findings, added: addedIds.length } }
+  }
+
+  private endOf({ interrupted }: CampaignResult): Judgement['ended'] {
+    if (interrupted && this.found.isOver) return 'bail'
+    if (this.job.signal.aborted && (interrupted || this.found.kept.size === 0)) return 'interrupt'
+    return interrupted ? 'budget' : 'seeds'
+  }
+
+  /** Returns the reason if seeds are missing from a campaign that might have passed with them. */
+  private cutShort({ runs, failures }: CampaignResult, ended: Judgement['ended']): string | undefined {
+    const after = `after ${runs}${this.requested === undefined ? '' : ` of ${this.requested}`} runs`
+    if (ended === 'interrupt') return `the campaign was interrupted ${after}`
+    if (ended === 'budget' && (this.requested !== undefined || runs === 0))
+      return `the time limit was reached ${after}`
+    // In a new thread, the last run may have failed by an accepted cause.
+    return ended === 'bail' && runs > 0 && failures.length === 0 ? `the campaign ended ${after}` : undefined
+  }
+
+  private judgement(whole: CampaignResult, ended: Judgement['ended'], coverage?: CampaignResult): Judgement {
+    const { result, findings } = this.withCauses(whole)
+    const { found, known, outages, requested: seeds } = this
+    const fresh = newFindings(findings)
+    const reasons = reasonsOf(result, {
+      outages: [...new Set(fresh.flatMap((one) => [...one.outages]))],
+      cutShort: this.cutShort(result, ended),
+      coverage,
+    })
+    const smokeRun = result.failures.find(
+      ({ digest, strategy }) => digest === result.smokeTest?.run?.digest && strategy === undefined,
+    )
+    const recorded = result.failures.filter(
+      (run) => run !== smokeRun && run.verdict === 'fail' && found.kept.has(run.seed),
+    )
+    const worst =
+      fresh.map(found.exampleOf).find(Boolean) ??
+      found.kept.get(Math.min(...recorded.map(({ seed }) => seed)))
+    return {
+      ...{
+        verdict: verdictOf(reasons),
+        reasons,
+        result,
+        findings,
+        worst,
+        found,
+        smoke: smokeRun && result.smokeTest,
+      },
+      ...{ ended, seeds, known, outages, wallMs: Math.round(this.elapsed) },
+    }
+  }
+}

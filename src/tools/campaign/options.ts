@@ -1,0 +1,170 @@
+import { readdirSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import { configure, type Mutant, type Parameters, type RunOptions, type Scenario } from 'seedbed'
+import { chosen, parseShard, type Shard, type Signal, strategies } from 'seedbed/search'
+import { InputError, shown } from '../../engine/input/index.js'
+import { hostsPrograms } from '../../runs/run/programs.js'
+import { acceptedFileOf, readAcceptedCauses } from '../files/accepted.js'
+import { statOf } from '../files/write-whole.js'
+import { defaultWorkers, ThisMachine } from './executor.js'
+import type { Accepted } from './findings/findings.js'
+import { GivenSource } from './given-source.js'
+import { type Home, homeOf, plainPath } from './home.js'
+import { type CampaignJob, hasOutages, type Listener } from './job.js'
+import { countsOutages } from './outages.js'
+import { MOST_WORKERS } from './threads/engine-settings.js'
+import { servesTasks } from './threads/thread.js'
+
+/** Options of `judgeCampaign`. @public */
+export interface JudgeOptions {
+  /** The number of seeds. `'auto'` does the work of a plain `seedbed run`. Default: `'auto'`. */
+  readonly seeds?: number | 'auto'
+  /** The first seed. Default: 0. */
+  readonly from?: number
+  readonly parameters?: Parameters
+  readonly strategy?: RunOptions['strategy']
+  /** A mutant to run instead of the correct protocol. */
+  readonly mutant?: Mutant
+  /**
+   * The module that exports the scenario, as a path relative to the calling file or as `import.meta.url`. Other threads and `seedbed replay` load it.
+   * Default: the module that has created the scenario.
+   */
+  readonly module?: Home
+  /** The number of threads, with the calling one. Default: with `seeds: 'auto'`, one for each core and at most 4; else 1. */
+  readonly workers?: number
+  /** Whether programs get the standard outages first. Default: with `seeds: 'auto'` or at least 100 seeds, if the first seed is 0. */
+  readonly outages?: boolean
+  /** The accepted causes of failures of programs: their ids, or their file relative to the calling one. Default: the file that `seedbed run --accept` writes. */
+  readonly accepted?: string | readonly string[]
+  /** The maximum number of runs for shrinking a failure. 0 turns shrinking off. Default: as many as a fixed amount of work allows. */
+  readonly shrink?: number
+  /** The time limit for shrinking, ms. After it, the smallest plan so far is used. Default: none. */
+  readonly shrinkFor?: number
+  /** One part of the seeds and outages. The campaign has passed if all its shards have. */
+  readonly shard?: Shard
+  /** Whether the first failure ends the campaign. Default: true. */
+  readonly bail?: boolean
+  /** Ends the campaign after the current runs. It is then undecided, unless it has failed. */
+  readonly signal?: Signal
+}
+
+/** The options that tests have too. */
+export const OPTIONS_OF_TESTS = {
+  seeds: true,
+  from: true,
+  parameters: true,
+  strategy: true,
+  mutant: true,
+  module: true,
+  workers: true,
+  outages: true,
+  accepted: true,
+  shrink: true,
+  shrinkFor: true,
+} as const
+
+/** A campaign of the library. Its caller must close its source. */
+export type GivenJob = CampaignJob & { readonly source: GivenSource }
+
+/**
+ * Checks the options of a campaign, and prepares it.
+ *
+ * @param caller - the file to which paths are relative
+ * @throws InputError
+ */
+export async function jobOf(
+  scenario: Scenario,
+  options: JudgeOptions,
+  caller: string | undefined,
+  listener: Listener = {},
+): Promise<GivenJob> {
+  if (servesTasks)
+    throw new InputError(
+      'module',
+      'it starts a campaign when it is loaded; move the scenario into a module of its own',
+    )
+  const { seeds, from, workers, ...limits } = checkedNumbers(options)
+  checkTypes(options)
+  const { mutant, bail = true, signal = { aborted: false }, outages = hasOutages({ seeds, from }) } = options
+  const strategy = chosen(options.strategy)
+  const code = {
+    scenario,
+    parameters: configure(scenario, options.parameters ?? {}),
+    strategy: strategies.includes(strategy) ? strategy.name : strategy,
+    ...(mutant && { mutant }),
+  }
+  const hasPrograms = hostsPrograms(scenario.options(code.parameters))
+  if (!hasPrograms && options.accepted !== undefined)
+    throw new InputError('accepted', 'only a scenario with programs has causes that can be accepted')
+  const source = new GivenSource(code, await homeOf(code, options.module, caller), caller, workers > 1)
+  const job: Omit<GivenJob, 'outages'> = {
+    ...{ code, source, seeds, from, signal, ...limits },
+    executor: new ThisMachine(code, source, workers),
+    accepted: hasPrograms
+      ? await acceptedOf(options, source, caller).finally(() => source.endThreads())
+      : undefined,
+    stopsAt: bail ? 'failure' : undefined,
+    listener: { ...listener, onRun: (summary) => source.witness(summary) },
+  }
+  if (options.outages === true && !countsOutages(job))
+    throw new InputError(
+      'outages',
+      'only programs with a plain nemesis() and the fault model inProduction claim to survive them; leave the option out',
+    )
+  return { ...job, outages: outages && countsOutages(job) }
+}
+
+function checkedNumbers({ seeds = 'auto', from = 0, workers, shrink, shrinkFor, shard }: JudgeOptions): Pick<
+  CampaignJob,
+  'seeds' | 'from' | 'shrink' | 'shrinkFor' | 'shard'
+> & {
+  readonly workers: number
+} {
+  return {
+    seeds: seedsIn('seeds', seeds),
+    from: wholeNumber('from', from, 0, Number.MAX_SAFE_INTEGER),
+    workers: wholeNumber('workers', workers ?? (seeds === 'auto' ? defaultWorkers() : 1), 1, MOST_WORKERS),
+    shrink: shrink === undefined ? undefined : wholeNumber('shrink', shrink, 0, 1e9),
+    shrinkFor: shrinkFor === undefined ? undefined : wholeNumber('shrinkFor', shrinkFor, 1, 1e9),
+    shard: shard && parseShard(`${shard.index}/${shard.count}`),
+  }
+}
+
+function checkTypes({ outages = true, bail = true, accepted = '', module = '' }: JudgeOptions): void {
+  for (const [name, value] of Object.entries({ outages, bail }))
+    if (typeof value !== 'boolean') throw new InputError(name, `${shown(value)} is not true or false`)
+  if (![accepted].flat().every((text) => typeof text === 'string'))
+    throw new InputError('accepted', `${shown(accepted)} is not the path of a file, nor a list of ids`)
+  if (typeof module !== 'string' && typeof module?.file !== 'string')
+    throw new InputError('module', `${shown(module)} is not the path of a file, nor { file, export }`)
+}
+
+async function acceptedOf({ accepted }: JudgeOptions, source: GivenSource, caller = '.'): Promise<Accepted> {
+  if (typeof accepted === 'object') return { file: '', ids: accepted }
+  if (accepted !== undefined) {
+    const file = resolve(dirname(caller), plainPath(accepted))
+    if (statOf(file) === undefined) throw new InputError('accepted', `there is no file ${file}`)
+    return { file, ids: readAcceptedCauses(file, 'accepted') }
+  }
+  // The name of the file depends on the export, which costs a thread to find.
+  const module = source.guess?.file
+  const mayExist =
+    module &&
+    statOf(module) &&
+    readdirSync(dirname(module)).some((name) => name.endsWith('.accepted-causes.txt'))
+  const reference = mayExist && (await source.reference())
+  const file = reference ? acceptedFileOf(reference, 'causes') : ''
+  return { file, ids: readAcceptedCauses(file, 'accepted') }
+}
+
+/** @throws InputError when it is neither a number of seeds nor `auto` */
+export const seedsIn = (name: string, found: unknown): number | 'auto' =>
+  found === 'auto' ? found : wholeNumber(name, found, 1, 1e9, ', nor "auto"')
+
+/** @throws InputError when it is not a whole number within these bounds */
+export function wholeNumber(name: string, found: unknown, least: number, most: number, others = ''): number {
+  const value = typeof found === 'string' && /^\d+$/.test(found) ? Number(found) : found
+  if (Number.isSafeInteger(value) && (value as number) >= least && (value as number) <= most)
+    return value as number
+  throw new InputError(name, `${shown(found)} is not a whole number from ${least} to ${most}${others}`)
+}

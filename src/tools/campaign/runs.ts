@@ -1,0 +1,138 @@
+/** The work of a campaign on code that this thread has loaded. Tasks and results are plain data, so that other threads can request the work. */
+import { type Mutant, type Parameters, type Plan, run, type RunResult, type Scenario } from 'seedbed'
+import {
+  type Failure,
+  type Outliving,
+  runAlone,
+  type RunSummary,
+  type Signal,
+  type Strategy,
+  summarize,
+  tracingRunner,
+} from 'seedbed/search'
+import { macrotask } from '../../engine/kernel/macrotask.js'
+import { hostsPrograms } from '../../runs/run/programs.js'
+import { cannotRun } from '../files/bad-input.js'
+import type { FileState } from '../load/file-states.js'
+import type { RunCause } from './findings/causes-of-run.js'
+import { traceWidth } from './story-layout.js'
+import type { Recorded } from './story.js'
+import { type CostlyPackage, sampledIfSlow } from './threads/costly-package.js'
+
+/** Everything that determines a run, except its seed. */
+export interface Code {
+  readonly scenario: Scenario
+  readonly mutant?: Mutant
+  readonly parameters: Parameters
+  readonly strategy: Strategy | string
+}
+
+export interface SeedsTask {
+  readonly seeds: readonly number[]
+  /** Whether the result of a failed run of programs has its causes. */
+  readonly notesCauses?: boolean
+  /** Whether a result may name a package that took most of its run. */
+  readonly notesCostly?: true
+  /** Requests the records of runs that do not pass, for a terminal of this width. Only runs with a complete trace have one. */
+  readonly records?: { readonly width: number }
+}
+
+export interface NotedSummary extends RunSummary {
+  readonly files?: readonly FileState[]
+  readonly recorded?: Recorded
+  readonly costly?: CostlyPackage
+  readonly causes?: readonly RunCause[]
+}
+
+/** Runs seeds one after the other. Reports each result immediately. */
+export async function runSeeds(
+  { scenario, ...options }: Code,
+  { seeds, notesCauses, notesCostly, records }: SeedsTask,
+  onRun: (summary: NotedSummary) => void,
+  signal: Signal,
+): Promise<void> {
+  const runSeed = tracingRunner(scenario, options)
+  const hasPrograms = hostsPrograms(scenario.options(options.parameters))
+  for (const seed of seeds) {
+    // Let signals and timers be handled between runs. A run with synchronous handlers never yields the thread.
+    await macrotask()
+    if (signal.aborted) return
+    const runIt = (): Promise<RunResult> => runSeed(seed).catch(cannotRun(seed))
+    const [result, costly] = notesCostly && hasPrograms ? await sampledIfSlow(runIt) : [await runIt()]
+    const recorded = records && result.trace?.gaps.length === 0 && (await record(result, records.width))
+    const causes =
+      notesCauses &&
+      hasPrograms &&
+      result.verdict === 'fail' &&
+      (await (await import('./findings/causes-in.js')).causesIn(result, scenario, options.mutant))
+    onRun({
+      ...summarize(result),
+      ...(causes && { causes }),
+      ...(recorded && { recorded }),
+      ...(costly && { costly }),
+    })
+  }
+}
+
+/** Returns the record of a run with a trace; undefined if it has passed. */
+export async function record(result: RunResult, width?: number): Promise<Recorded | undefined> {
+  // Campaigns without a failure do not load the code that describes events.
+  return result.verdict === 'pass' ? undefined : (await import('./story.js')).recordOf(result, width)
+}
+
+/** Runs one seed again with a trace and returns its record. Returns undefined if it passes. */
+export async function recordSeed(
+  { scenario, ...options }: Code,
+  seed: number,
+): Promise<Recorded | undefined> {
+  return record(await run(scenario, { ...options, seed, trace: true, quiet: true }).catch(cannotRun(seed)))
+}
+
+export interface FirstTask {
+  readonly seed: number
+  /** Default: those of the campaign. */
+  readonly parameters?: Parameters
+  /** Default: the strategy makes one from the seed. */
+  readonly plan?: Plan
+  /** The width of the terminal, for the list of events. */
+  readonly width?: number
+}
+
+/** The result of a run that no earlier run has affected. */
+export interface FirstRun {
+  readonly plan: Plan
+  readonly summary: RunSummary
+  /** Absent if it passed. */
+  readonly recorded?: Recorded
+  /** Variables outside the run that it changed, which affects later runs. */
+  readonly outliving: readonly Outliving[]
+}
+
+/** Runs a seed or a plan as if it were the first run. Returns undefined if the changes of earlier runs cannot be undone in this thread. */
+export async function runAsFirst(
+  { scenario, strategy, ...options }: Code,
+  { plan, width, ...task }: FirstTask,
+): Promise<FirstRun | undefined> {
+  const planned = plan === undefined ? { strategy } : { plan, outsideModel: true }
+  const all = { ...options, ...planned, ...task, trace: true, quiet: true }
+  const { result, outliving, alone } = await runAlone(scenario, all).catch(cannotRun(task.seed))
+  if (!alone) return undefined
+  const recorded = await record(result, width)
+  return { plan: result.plan, summary: summarize(result), ...(recorded && { recorded }), outliving }
+}
+
+/** Returns the task that repeats a failure. */
+export function again({ seed, parameters, plan }: Pick<Failure, 'seed' | 'parameters' | 'plan'>): FirstTask {
+  return { seed, parameters, plan, width: traceWidth() }
+}
+
+/** Returns whether a first run is the same failure that was found after other runs. */
+export function isSame(
+  { digest, violation }: Omit<Failure, 'scenario'>,
+  first: FirstRun | undefined,
+): boolean {
+  return (
+    first?.summary.digest === digest &&
+    first.summary.violations.some(({ check }) => check === violation.check)
+  )
+}

@@ -1,0 +1,54 @@
+/** Lets the shards of a campaign reach its verdict without talking to each other. Each runs seeds of the others where it needs their results. */
+import { campaign, type CampaignOptions, type CampaignResult, type RunSummary } from 'seedbed/search'
+import { addTraffic } from '../../runs/run/smoke/traffic.js'
+import { gapsOf } from '../../runs/search/verdict.js'
+import { defaultSeeds } from '../../runs/search/work.js'
+import { type CampaignJob, DEFAULT_SEEDS } from './job.js'
+
+/** The most seeds that a shard runs to find what its own seeds have not reached. */
+const MOST_BORROWED = 10_000
+
+/** Returns the number of seeds that all shards of a default campaign divide. Each estimates it from the same first runs. */
+export async function seedsOfAllShards(job: CampaignJob): Promise<number> {
+  const sample = await unjudgedRuns(job, { from: job.from, seeds: DEFAULT_SEEDS, signal: job.signal })
+  return sample.passed < DEFAULT_SEEDS ? DEFAULT_SEEDS : defaultSeeds(sample)
+}
+
+/**
+ * Returns a result with the states and servers that the whole campaign reaches, as far as they decide its verdict.
+ *
+ * @param own - the result of this shard
+ * @param seeds - the number of seeds of all shards
+ */
+export async function coverageOfAllShards(
+  job: CampaignJob,
+  own: CampaignResult,
+  seeds: number,
+): Promise<CampaignResult> {
+  const all = { ...own, runs: Math.min(seeds, own.runs + MOST_BORROWED), reached: { ...own.reached } }
+  const onRun = ({ reached, traffic, optionalStates }: RunSummary): void => {
+    for (const state of reached) all.reached[state]++
+    if (traffic) all.traffic = addTraffic(all.traffic, traffic)
+    if (optionalStates) all.optionalStates ??= optionalStates
+  }
+  const signal = {
+    get aborted() {
+      return job.signal.aborted || gapsOf(all).length === 0
+    },
+  }
+  const before = Math.min(own.from - job.from, MOST_BORROWED)
+  const same = { onRun, signal, smokeTest: own.smokeTest }
+  await unjudgedRuns(job, { ...same, from: job.from, seeds: before })
+  await unjudgedRuns(job, { ...same, from: own.from + own.runs, seeds: all.runs - own.runs - before })
+  return all
+}
+
+/** Runs seeds whose failures another shard reports. */
+function unjudgedRuns({ code, executor }: CampaignJob, options: CampaignOptions): Promise<CampaignResult> {
+  return campaign(code.scenario, {
+    ...options,
+    parameters: code.parameters,
+    concurrency: executor.size,
+    runner: (seeds, onRun, signal) => executor.runSeeds({ seeds }, onRun, signal),
+  })
+}

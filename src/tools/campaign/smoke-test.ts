@@ -1,0 +1,57 @@
+import type { RunResult } from 'seedbed'
+import { failureOf, looksEmpty, runSmokeTest, type SmokeResult } from 'seedbed/search'
+import { refused } from '../files/bad-input.js'
+import type { Examination } from './job.js'
+import type { Kept } from './kept.js'
+
+/** The result of a smoke test, and its stored run if it did not pass. */
+export interface KeptSmokeTest extends SmokeResult {
+  readonly kept?: Kept
+}
+
+/** Runs the smoke test of a scenario with programs, and writes its failure file unless it passes. */
+export async function keepSmokeTest({
+  code,
+  files,
+  listener,
+}: Pick<Examination, 'code' | 'files' | 'listener'>): Promise<KeptSmokeTest | undefined> {
+  const { scenario } = code
+  listener.onSmokeTest?.(0)
+  const result = await runSmokeTest(scenario, code)
+    .catch((error: unknown) => {
+      throw refused(error, 'the smoke test cannot be run')
+    })
+    .finally(() => listener.onSmokeTest?.(null))
+  if (result?.run === undefined) return result
+  const failure = failureOf(result.run, scenario.name)
+  const file = files?.keep(failure, 'smoke-test')
+  const { recordOf } = await import('./story.js')
+  return { ...result, kept: { failure, file, story: recordOf(result.run).story } }
+}
+
+/**
+ * Judges a single seed whose checks have passed. If its programs seem to have done nothing, the smoke test runs and gives the verdict. A
+ * seed in which no request succeeded is undecided at best.
+ */
+export async function unlessEmpty(
+  job: Examination,
+  result: RunResult,
+): Promise<{ readonly result: RunResult; readonly kept?: Kept }> {
+  const emptiness = looksEmpty(job.code.scenario, result)
+  if (emptiness === undefined) return { result }
+  const { run, kept, endsCampaign } = (await keepSmokeTest(job))!
+  if (run !== undefined && endsCampaign) {
+    const { verdict, violations, undecided } = run
+    return { result: { ...result, verdict, violations, undecided }, kept: kept! }
+  }
+  if (emptiness === 'partly') return { result }
+  const undecided = ['no request succeeded in this run, although requests succeed without faults']
+  return { result: { ...result, verdict: 'undecided', undecided } }
+}
+
+/** Returns the warnings of a smoke test, or says that there was none. */
+export function smokeWarnings(smokeTest: SmokeResult | undefined): string[] {
+  if (smokeTest?.verdict === 'skipped')
+    return ['the smoke test is skipped, so programs that do nothing may pass']
+  return (smokeTest?.warnings ?? []).map((text) => `without faults, ${text}`)
+}

@@ -1,0 +1,113 @@
+/** Calls functions in a worker thread. Pools such as tinypool cannot address one thread, and jest cannot load them. */
+import inspector from 'node:inspector'
+import { parentPort, type Transferable, Worker, workerData } from 'node:worker_threads'
+import type { Signal } from 'seedbed/search'
+import { InputError } from '../../../engine/input/index.js'
+import { builtFile } from '../../../hosting/machine/own-package.js'
+import { resourceLimits } from './engine-settings.js'
+import { endThreads, sharePulse, watchPulses } from './pulse.js'
+
+/** A function that a thread offers. It may send news while it works. */
+type Task = (task: never, onNews: (news: unknown) => void, signal: Signal) => Promise<unknown>
+
+export interface AskOptions<News = never> {
+  readonly onNews?: (news: News) => void
+  /** Reaches the task after its next news. */
+  readonly signal?: Signal | undefined
+  readonly transfer?: readonly Transferable[]
+}
+
+interface Request {
+  readonly id: number
+  readonly name: string
+  readonly task: never
+  /** Contains 1 when the task should end. */
+  readonly aborted?: Int32Array
+}
+
+type Answer = { readonly news: never } | { readonly result: unknown } | { readonly error: string }
+
+const MARK = 'seedbed tasks'
+
+/** Whether this thread does the tasks of another one. */
+export const servesTasks = workerData === MARK
+
+export class Thread {
+  private readonly worker: Worker
+  private readonly open = new Map<number, (answer: Answer) => void>()
+  private readonly endWatch: () => void
+  private requests = 0
+  /** The reason why it takes no more tasks. */
+  private ended: string | undefined
+
+  /**
+   * @param file - the built module that calls `serve`
+   * @param where - says how the user finds the position of a blocked thread
+   */
+  constructor(file: string, where = (seed: number): string => `\`--seed ${seed}\` shows its position`) {
+    this.endWatch = watchPulses(1, (seed, text) => {
+      // A debugger may have paused the thread.
+      if (inspector.url() === undefined) void this.end(`${text}: ${where(seed)}`)
+    })
+    // In jest, `process.env` is a copy that threads do not inherit.
+    this.worker = new Worker(builtFile(file), { resourceLimits, workerData: MARK, env: { ...process.env } })
+      .on('message', ([id, answer]: [number, Answer]) => this.open.get(id)?.(answer))
+      .on('error', (error: unknown) => this.refuse(messageOf(error)))
+      .on('exit', () => this.refuse('a worker thread has ended'))
+  }
+
+  /** Calls a task by its name. @throws InputError with the message of its error, because errors lose their class between threads */
+  ask<Result, News = never>(
+    name: string,
+    task: object,
+    { onNews, signal, transfer = [] }: AskOptions<News> = {},
+  ): Promise<Result> {
+    const id = this.requests++
+    const aborted = signal && new Int32Array(new SharedArrayBuffer(4))
+    return new Promise<Result>((resolve, reject: (error: Error) => void) => {
+      if (this.ended !== undefined) throw new InputError('', this.ended)
+      this.open.set(id, (answer) => {
+        if ('result' in answer) return resolve(answer.result as Result)
+        if ('error' in answer) return reject(new InputError('', answer.error))
+        try {
+          onNews?.(answer.news)
+        } catch (error) {
+          reject(error as Error)
+        }
+        if (signal?.aborted) Atomics.store(aborted!, 0, 1)
+      })
+      this.worker.postMessage({ id, name, task, aborted }, transfer)
+    }).finally(() => this.open.delete(id))
+  }
+
+  /** Ends the thread at once. Its open tasks fail. */
+  async end(reason?: string): Promise<void> {
+    this.ended ??= reason
+    await endThreads([this.worker])
+  }
+
+  private refuse(reason: string): void {
+    this.ended ??= reason
+    this.endWatch()
+    for (const settle of this.open.values()) settle({ error: this.ended })
+  }
+}
+
+const messageOf = (error: unknown): string => String((error as Error | null)?.message ?? error)
+
+/** Does the tasks that a `Thread` requests. */
+export function serve(tasks: Readonly<Record<string, Task>>): void {
+  if (!servesTasks) return
+  sharePulse()
+  parentPort!.on('message', ({ id, name, task, aborted }: Request) => {
+    const answer = (content: object): void => parentPort!.postMessage([id, content])
+    const signal = {
+      get aborted() {
+        return aborted !== undefined && Atomics.load(aborted, 0) === 1
+      },
+    }
+    tasks[name](task, (news) => answer({ news }), signal)
+      .then((result) => answer({ result }))
+      .catch((error: unknown) => answer({ error: messageOf(error) }))
+  })
+}

@@ -1,0 +1,46 @@
+import { type Mutant, type Plan, run, type RunResult, type Scenario } from 'seedbed'
+import { focusOf, momentsOf } from 'seedbed/report'
+
+/** The input that determines a run. */
+export interface RunInput {
+  readonly seed: number
+  readonly parameters: RunResult['parameters']
+  readonly plan: Plan
+}
+
+/** The scenario of a run, and its mutant if there is one. */
+export interface Played {
+  readonly scenario: Scenario
+  readonly mutant?: Mutant | undefined
+}
+
+/** The maximum number of events for which all states are stored. Longer runs store only those around the selected time. */
+const SHORT = 20_000
+/** The maximum number of events for which the whole trace of a failure is stored. Its steps are selected from no more. */
+const WHOLE = 100_000
+
+/** Runs a plan again, with the trace and the states of nodes that a report shows. */
+export async function withStates(
+  { scenario, mutant }: Played,
+  input: RunInput | RunResult,
+  around?: number,
+): Promise<RunResult> {
+  const { seed, parameters, plan } = input
+  const options = {
+    seed,
+    parameters,
+    plan,
+    outsideModel: true,
+    quiet: true,
+    ...(mutant && { mutant }),
+  }
+  // If there is already a result, it gives the length of the run.
+  const first = 'events' in input ? input : await run(scenario, options)
+  if (first.events <= SHORT)
+    return run(scenario, { ...options, states: { from: 0, to: Infinity }, trace: true })
+  // The steps of a violation are those of the terminal only if they come from the same events.
+  const fails = first.violations.length > 0
+  const traceAround = [...momentsOf(first, around), ...(fails ? momentsOf(first) : [])]
+  const kept = { states: focusOf(first, around), ...(!(fails && first.events <= WHOLE) && { traceAround }) }
+  return run(scenario, { ...options, ...kept, trace: true })
+}

@@ -1,0 +1,58 @@
+import { join } from 'node:path'
+import type { Failure } from 'seedbed/search'
+import type { FailureFiles, Kept, KeptShrunk } from '../../campaign/kept.js'
+import type { LimitedShrunk } from '../../campaign/shrink-within.js'
+import { failurePath, shrunkPath, writeFailure } from '../../files/failure-files.js'
+import { replayCommand } from '../../files/quoted.js'
+import type { Reference } from '../../files/reference.js'
+import { attempt } from './unwritten.js'
+
+/** Writes a failure to a file in a folder and returns its path. Returns undefined if that fails: the command reports it at the end. */
+export function keepFailure(failure: Failure, reference: Reference, folder: string): string | undefined {
+  return keepFailureAs(failurePath(failure, reference, folder), failure, reference)
+}
+
+/** Writes a failure to this file and returns its path. Returns undefined if that fails: the command reports it at the end. */
+export function keepFailureAs(path: string, failure: Failure, reference: Reference): string | undefined {
+  return attempt('--out', path, () => writeFailure(path, failure, reference)) ? path : undefined
+}
+
+/** Returns the writer of a campaign's failures into a folder. */
+export function filesIn(folder: string, reference: Reference): FailureFiles {
+  return {
+    keep: (failure, name) =>
+      name === undefined
+        ? keepFailure(failure, reference, folder)
+        : keepFailureAs(join(folder, `${failure.scenario}-${name}.json`), failure, reference),
+    keepAs: (path, failure) => keepFailureAs(path, failure, reference),
+  }
+}
+
+/** Writes a shrunk failure next to the original file, which is not changed. */
+export function keepShrunk(
+  shrunk: LimitedShrunk,
+  kept: { readonly failure: Failure; readonly file?: string | undefined },
+  reference: Reference,
+): KeptShrunk {
+  const file = kept.file && keepFailureAs(shrunkPath(kept.file), shrunk.failure, reference)
+  return { ...shrunk, ...(file !== undefined && { file }) }
+}
+
+/** Returns the fields that `--json` prints about the files and the events of a failure. */
+export function keptJson(kept: Kept | undefined): object {
+  if (kept === undefined) return { file: null }
+  const { file, shrunk } = kept
+  const { waiting } = (shrunk ?? kept).failure.violation
+  return {
+    file: file ?? null,
+    ...(shrunk && { shrunk: shrunkJson(shrunk) }),
+    ...(waiting && { waiting }),
+    happened: (shrunk ?? kept).story.happened,
+    ...(file !== undefined && { replay: replayCommand(shrunk?.file ?? file) }),
+  }
+}
+
+/** Returns the fields that `--json` prints for a shrunk failure. */
+export function shrunkJson({ file, before, after, minimal, exhausted, runs, stop }: KeptShrunk): object {
+  return { file: file ?? null, before, after, minimal, exhausted, runs, ...(stop && { stopped: stop.by }) }
+}

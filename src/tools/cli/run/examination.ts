@@ -1,0 +1,40 @@
+import type { Sharing, Signal } from 'seedbed/search'
+import { ThisMachine } from '../../campaign/executor.js'
+import type { Examination, Listener } from '../../campaign/job.js'
+import { ModuleSource } from '../../campaign/source.js'
+import { sharing } from '../../campaign/threads/tasks.js'
+import { filesIn } from '../files/keep-failures.js'
+import { announceFailure } from '../supervised/known.js'
+import { watched, watchThisThread } from '../threads/watch.js'
+import type { Job } from './prepare.js'
+
+class CommandSource extends ModuleSource {
+  /** The thread of the command can load modules itself. */
+  override findSharing(seeds: readonly number[]): Promise<Sharing | undefined> {
+    return sharing({ ...this.subject, seeds })
+  }
+}
+
+/** Returns the means with which the command runs a scenario. Close its source after any seed has run. */
+export function examinationOf(
+  job: Job,
+  signal: Signal = { aborted: false },
+  listener: Listener = {},
+  workers = 1,
+): Examination {
+  const { scenario, mutant, subject, accepted, shrinkFor } = job
+  const code = {
+    scenario,
+    parameters: subject.parameters,
+    strategy: subject.strategy,
+    ...(mutant && { mutant }),
+  }
+  const source = new CommandSource(subject)
+  return {
+    ...{ code, source, accepted, shrinkFor, signal },
+    executor: new ThisMachine(code, source, workers, (work, isHere) => watched(subject, work, isHere)),
+    files: filesIn(job.out, subject.reference),
+    shrink: job.shrink ? undefined : 0,
+    listener: { onSmokeTest: watchThisThread(scenario.name), onFound: announceFailure, ...listener },
+  }
+}

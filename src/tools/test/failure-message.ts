@@ -1,0 +1,117 @@
+import type { RunResult } from 'seedbed'
+import { describePlan, type Failure } from 'seedbed/search'
+import type { TraceEvent } from 'seedbed/trace'
+import { shown } from '../../engine/input/index.js'
+import type { Story } from '../campaign/story-layout.js'
+import { storyIn } from '../campaign/story.js'
+import { messageContent, messageName } from '../report/messages.js'
+import { brief } from '../report/values.js'
+
+/** A failure with everything that its message contains. */
+interface FailureDetails {
+  readonly failure: Failure
+  /** Its run with a trace. Absent if this thread cannot repeat it. */
+  readonly result?: RunResult | undefined
+  /** Default: that of the run. */
+  readonly story?: Story
+  /** The failure file. Absent if it could not be written. */
+  readonly file?: string
+  /** The command that replays it. */
+  readonly command: string
+  /** Whether the plan is minimal: without any of its parts, the run passes. */
+  readonly minimal: boolean
+  /** The time after which shrinking was stopped, ms. Absent if it was complete. */
+  readonly shrunkMs?: number
+  /** Further lines at the end, by their headings. */
+  readonly notes?: Notes
+}
+
+export type Notes = Readonly<Record<string, string | readonly string[] | undefined>>
+
+/** Returns the message of a failing test: the violated check, the first bad event, the seed, the plan, the events before it, and the command that replays it. */
+export function failureMessage(details: FailureDetails): string {
+  const { failure, result, story = storyIn(result!), file, command, minimal, shrunkMs, notes } = details
+  const { violation, plan, seed, verdict, scenario, mutant } = failure
+  const what = verdict === 'undecided' ? 'is undecided' : `violates ${violation.check}`
+  const lines = describePlan(plan, violation.at === undefined ? {} : { until: violation.at })
+  return [
+    `${result?.scenario ?? scenario}${mutant === undefined ? '' : ` with the mutant ${mutant}`} ${what}`,
+    `  ${violation.message.replaceAll('\n', '\n  ')}`,
+    ...(violation.stack === undefined ? [] : [`    ${violation.stack.replaceAll('\n', '\n    ')}`]),
+    '',
+    ...withHeadings({
+      event: badEvent(failure, result?.trace ?? null),
+      waiting: violation.waiting,
+      seed: String(seed),
+      plan: [
+        ...(lines.length > 0 ? lines : ['empty: no faults and no operations']),
+        ...(minimal && plan.faults.length + plan.operations.length > 0
+          ? ['(without any one of these, it passes)']
+          : []),
+        ...(shrunkMs === undefined ? [] : [`(${stoppedAfter(shrunkMs, file, command)})`]),
+      ],
+      ...story,
+      replay: command,
+      file,
+      ...notes,
+    }),
+  ].join('\n')
+}
+
+const withHeadings = (parts: Notes): string[] =>
+  Object.entries(parts).flatMap(([heading, lines = []]) =>
+    [lines].flat().map((line, i) => `  ${(i === 0 ? heading : '').padEnd(9)}${line}`),
+  )
+
+/** Returns the note about stopped shrinking. If `seedbed replay` can load the scenario, `seedbed shrink` can continue. */
+function stoppedAfter(ms: number, file: string | undefined, command: string): string {
+  const replays = 'npx seedbed replay '
+  const howToContinue =
+    file !== undefined && command.startsWith(replays)
+      ? `\`${command.replace(replays, 'npx seedbed shrink ')}\` continues`
+      : 'a larger `shrinkFor` or `timeout` allows more'
+  return `shrinking was stopped after ${Math.round(ms / 100) / 10} s; ${howToContinue}`
+}
+
+/** Returns the event during which the check was first violated. */
+function badEvent({ violation }: Failure, trace: RunResult['trace']): string {
+  const { at, node } = violation
+  if (at === undefined) return 'found at the end of the run'
+  const when = `at ${at} ms${node === undefined ? '' : `, on ${node}`}`
+  const event = trace === null || node === undefined ? undefined : lastBegun([...trace], at, node)
+  return event === undefined ? when : `${when}: ${describeEvent(event)}`
+}
+
+const beginnings: ReadonlySet<TraceEvent['kind']> = new Set([
+  'start',
+  'deliver',
+  'timeout',
+  'wake',
+  'invoke',
+  'crash',
+])
+
+function lastBegun(events: readonly TraceEvent[], at: number, node: string): TraceEvent | undefined {
+  return events.findLast((event) => event.node === node && event.at <= at && beginnings.has(event.kind))
+}
+
+function describeEvent({ kind, peer, payload }: TraceEvent): string {
+  switch (kind) {
+    case 'deliver':
+      return `${message(payload)} from ${peer}`
+    case 'timeout':
+      return `its timer ${shown(payload)}`
+    case 'invoke':
+      return `asked for ${shown(payload)}`
+    case 'wake':
+      return 'what it had waited for'
+    default:
+      return `its ${kind}`
+  }
+}
+
+/** Returns a message as text, without the envelope of `env.call`. */
+function message(payload: unknown): string {
+  const content = messageContent(payload)
+  return content === undefined ? messageName(payload) : `${messageName(payload)} ${brief(content, 160)}`
+}
