@@ -15,6 +15,7 @@ const benchmarks = {
     does: 'measures events per second of services that call each other',
   },
   search: { file: 'bench/search/index.ts', does: 'measures how soon the search finds published flaws' },
+  campaigns: { file: 'bench/campaigns.mjs', does: 'compares the command, simTest and fast-check on published flaws' },
   strategies: {
     file: 'bench/strategies/index.ts',
     does: 'measures how soon each strategy finds each mutant',

@@ -215,8 +215,9 @@ export default scenario({ name: 'rare', servers: { count: 1, process }, duration
     )
     const result = async (...args: string[]) =>
       objects(await warm(['run', 'rare.mjs', '--no-shrink', '--json', ...args], cwd))[0]
-    const { runs, digests } = await result('--workers', '1')
-    expect([200, 400, 800, 1600]).toContain(runs)
+    const { runs, digests, failures } = await result('--workers', '1')
+    expect(runs).toBeGreaterThan(100)
+    expect(failures).toMatchObject([{ seed: runs - 1 }])
     expect(await result('--seeds', '150', '--resume', 'rare.journal')).toMatchObject({ runs: 150 })
     expect(await result('--workers', '2', '--resume', 'rare.journal')).toMatchObject({
       runs,

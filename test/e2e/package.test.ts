@@ -85,13 +85,13 @@ describe('the packed library in an empty project', () => {
       published.filter(
         (file) =>
           /^dist.*\.c?js$/.test(file) &&
-          !/^dist.(cli|test|chunk-)/.test(file) &&
+          !/^dist.(cli|test|campaign|[\w-]+-\w{8}\.)/.test(file) &&
           !forNode.some((name) => file.startsWith(join('dist', name))),
       ),
     )
     expect(loaded.size).toBeGreaterThan(0)
     for (const file of loaded)
-      for (const [, target] of text(file).matchAll(/(?:from|import|require\()\s*["'](\.[^"']+)["']/g))
+      for (const [, target] of text(file).matchAll(/(?:from|import\(?|require\()\s*["'](\.[^"']+)["']/g))
         loaded.add(join(dirname(file), target))
     expect([...loaded].filter((file) => builtin.test(text(file)))).toEqual([])
   })

@@ -1,0 +1,106 @@
+// Compares the default campaigns of the command, of `simTest` and of fast-check on the flaws of `bench -- search`. Each runs in a new process, in a project
+// outside the checkout. `--with DIR` adds the command of another built checkout. `--only NAME` selects a flaw, and `--skip simTest` or `--skip fast-check`
+// leaves out a column; both may be repeated. It needs bash, for the CPU time of all processes.
+import { spawnSync } from 'node:child_process'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
+import { createJiti } from 'jiti'
+import { root } from '../scripts/entries.mjs'
+
+const { values } = parseArgs({
+  options: { with: { type: 'string' }, only: { type: 'string', multiple: true }, skip: { type: 'string', multiple: true } },
+})
+const folder = mkdtempSync(join(tmpdir(), 'seedbed-campaigns-'))
+process.on('exit', () => rmSync(folder, { recursive: true, force: true }))
+
+/** Returns a project with the flaws, in which a checkout is installed. @param {string} checkout */
+function projectWith(checkout) {
+  const project = mkdtempSync(join(folder, 'project-'))
+  const modules = join(project, 'node_modules')
+  cpSync(`${root}bench/search/flaws`, project, { recursive: true })
+  writeFileSync(join(project, 'package.json'), '{ "type": "module" }')
+  mkdirSync(modules)
+  for (const name of readdirSync(`${root}node_modules`))
+    if (!name.startsWith('.')) symlinkSync(`${root}node_modules/${name}`, join(modules, name))
+  for (const name of ['dist', 'package.json']) cpSync(resolve(checkout, name), join(modules, 'seedbed', name), { recursive: true })
+  return project
+}
+
+/** Runs Node, and returns its output and its times, s. @param {string} cwd @param {string[]} args */
+function timed(cwd, ...args) {
+  const script = 'TIMEFORMAT="%R %U %S"; time "$@"'
+  const env = { ...process.env, NO_COLOR: '1', LC_ALL: 'C', NODE_EXTRA_CA_CERTS: undefined }
+  const { stdout, stderr } = spawnSync('bash', ['-c', script, '-', process.execPath, ...args], { cwd, env, encoding: 'utf8' })
+  const [wall, user, system] = stderr.trim().split(/\s/).slice(-3).map(Number)
+  return { stdout, stderr, wall, cpu: user + system }
+}
+
+/** @param {string} project @param {string} file @param {string} name */
+function command(project, file, name) {
+  const args = ['node_modules/seedbed/dist/cli/main.js', 'run', file, '--set', `bug=${name}`, '--json']
+  // This fills the cache of compiled files.
+  timed(project, ...args, '--seed', '0', '--no-shrink')
+  const { stdout, ...times } = timed(project, ...args)
+  /** @type {{ runs: number, events: number, failures: { seed: number }[] }} */
+  const result = JSON.parse(stdout)
+  return { ...times, ...result, seed: result.failures.at(0)?.seed }
+}
+
+/** @param {string} project @param {string} file @param {string} name */
+function simTest(project, file, name) {
+  const test = `import { simTest } from 'seedbed/vitest'\nimport flawed from './${file}'\nsimTest(flawed, { seeds: 'auto', parameters: { bug: '${name}' } })`
+  writeFileSync(join(project, `test-${name}.test.ts`), test)
+  const { stderr, ...times } = timed(project, 'node_modules/vitest/vitest.mjs', 'run', `test-${name}.test.ts`)
+  for (const warning of stderr.match(/^seedbed: .*/gm) ?? []) console.error(warning)
+  return { ...times, seed: /^ +seed +(\d+)$/m.exec(stderr)?.[1] }
+}
+
+/** Returns the number of runs until the first failure. @param {string} project @param {string} file @param {string} name @param {number} numRuns */
+function fastCheck(project, file, name, numRuns) {
+  const code = `import fc from 'fast-check'
+import { createJiti } from 'jiti'
+import { holds, planFor } from 'seedbed/fast-check'
+const flawed = await createJiti(import.meta.url).import('./${file}', { default: true })
+const end = await fc.check(fc.asyncProperty(planFor(flawed, { bug: '${name}' }), holds), { numRuns: ${numRuns}, seed: 1, endOnFailure: true })
+console.log(end.failed ? end.numRuns + ' (' + end.errorInstance.message.split(':')[0] + ')' : 'none')`
+  const { stdout, stderr } = timed(project, '--input-type=module', '--eval', code)
+  return stdout.trim() || stderr
+}
+
+const own = projectWith(root)
+const other = values.with && projectWith(values.with)
+const jiti = createJiti(import.meta.url)
+/** @type {typeof import('./search/flaws/index.js')} */
+const { flaws } = await jiti.import(join(own, 'index.ts'))
+/** @type {typeof import('../src/runs/search/work.js')} */
+const { defaultSeeds } = await jiti.import('../src/runs/search/work.ts')
+/** @type {Map<unknown, string>} */
+const files = new Map()
+for (const file of readdirSync(own).filter((name) => name.endsWith('.ts'))) files.set(await jiti.import(join(own, file), { default: true }), file)
+
+/** @typedef {{ wall: number, cpu: number, seed?: number | string | undefined }} Measured */
+/** @param {Measured | undefined} one */
+const cell = (one) => (one ? `${one.seed ?? 'none'} · ${one.wall.toFixed(1)} · ${one.cpu.toFixed(1)}` : '')
+/** @type {Partial<Record<'before' | 'now' | 'test', Measured>>[]} */
+const rows = []
+console.log('| flaw | other command: seed · wall s · CPU s | command | simTest | fast-check: runs, of at most |\n|---|---|---|---|---|')
+for (const { name, scenario } of flaws.filter(({ name }) => values.only?.includes(name) ?? true)) {
+  const file = files.get(scenario) ?? ''
+  const before = other ? command(other, file, name) : undefined
+  const now = command(own, file, name)
+  const test = values.skip?.includes('simTest') ? undefined : simTest(own, file, name)
+  const most = defaultSeeds(now)
+  const drawn = values.skip?.includes('fast-check') ? '' : `${fastCheck(own, file, name, most)}, of ${most}`
+  console.log(`| ${name} | ${cell(before)} | ${cell(now)} | ${cell(test)} | ${drawn} |`)
+  if (now.seed !== undefined) rows.push({ before, now, test })
+}
+
+/** @param {'before' | 'now' | 'test'} column @param {'wall' | 'cpu'} time */
+const sum = (column, time) => rows.reduce((all, row) => all + (row[column]?.[time] ?? NaN), 0)
+console.log(`\nSums of the ${rows.length} flaws that the command finds:`)
+for (const time of /** @type {const} */ (['wall', 'cpu'])) {
+  const ratios = { 'command / other command': sum('now', time) / sum('before', time), 'simTest / command': sum('test', time) / sum('now', time) }
+  for (const [name, ratio] of Object.entries(ratios)) if (ratio > 0) console.log(`- ${time}, ${name}: ${ratio.toFixed(2)}`)
+}
