@@ -179,8 +179,8 @@ export interface HostEnv<M = any> extends Env<M> {
 }
 
 /**
- * The error that unwinds a handler whose node has crashed during the handler. Each further effect of the crashed incarnation throws it
- * again, so a handler that catches all errors cannot act after its crash. All crashes share one object, because a stack trace would cost
+ * The error that unwinds a handler whose node has crashed during the handler. A handler that catches it cannot act after its
+ * crash: see `Remains`. All crashes share one object, because a stack trace would cost
  * more than the crash. @internal
  */
 export const CRASH_SIGNAL: Error = Object.freeze(

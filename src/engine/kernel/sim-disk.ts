@@ -8,8 +8,8 @@ import type { Turn } from './turn.js'
 
 /** The environment that a disk belongs to. */
 interface Owner {
-  /** Throws unless its incarnation is running and the current event is its own. */
-  guard(): void
+  /** Returns true if its incarnation is running and the current event is its own. Otherwise it throws, or returns false. */
+  mayAct(): boolean
   /** Called after each effect, because the node may crash at this point. */
   effect(): void
 }
@@ -17,6 +17,8 @@ interface Owner {
 /** The disk of a node for one incarnation. Each write is an effect. The disk cannot be used after the incarnation has ended. */
 export class SimDisk implements HostDisk {
   private writeBack: Micros = Infinity
+  /** Copies of files for a crashed process that retries until it reads what it has written. */
+  private readonly scratchFiles = new Map<string, unknown[]>()
 
   constructor(
     private readonly world: { readonly turn: Turn; readonly now: Micros },
@@ -25,22 +27,22 @@ export class SimDisk implements HostDisk {
   ) {}
 
   read<R>(file: string): readonly R[] {
-    this.env.guard()
+    if (!this.env.mayAct()) return [...this.scratch(file)] as R[]
     return this.node.disk.read<R>(file).map(handedOver)
   }
 
   recover<R>(file: string): readonly R[] {
-    this.env.guard()
+    if (!this.env.mayAct()) return [...this.scratch(file)] as R[]
     return this.node.disk.recover<R>(file).map(handedOver)
   }
 
   readUnchecked<R>(file: string): readonly R[] {
-    this.env.guard()
+    if (!this.env.mayAct()) return [...this.scratch(file)] as R[]
     return this.node.disk.readUnchecked<R>(file).map(handedOver)
   }
 
   append(file: string, record: unknown, needsSpace?: boolean): void {
-    this.env.guard()
+    if (!this.env.mayAct()) return void this.scratch(file).push(record)
     const hash = seal(record)
     const kept = handedOver(record)
     this.node.disk.append(file, kept, this.safeFrom, needsSpace)
@@ -48,13 +50,13 @@ export class SimDisk implements HostDisk {
   }
 
   truncate(file: string, length: number): void {
-    this.env.guard()
+    if (!this.env.mayAct()) return void this.scratch(file).splice(length)
     this.node.disk.truncate(file, length, this.safeFrom)
     this.wrote('truncate', file, length, length)
   }
 
   replace(file: string, records: readonly unknown[]): void {
-    this.env.guard()
+    if (!this.env.mayAct()) return void this.scratchFiles.set(file, [...records])
     const hash = seal(records)
     const kept = handedOver(records)
     this.node.disk.replace(file, kept, this.safeFrom)
@@ -73,12 +75,17 @@ export class SimDisk implements HostDisk {
     this.flushThese(files)
   }
 
+  private scratch(file: string): unknown[] {
+    if (!this.scratchFiles.has(file)) this.scratchFiles.set(file, this.node.disk.peek(file).map(handedOver))
+    return this.scratchFiles.get(file)!
+  }
+
   private get safeFrom(): Micros {
     return this.world.now + this.node.elapsed + this.writeBack
   }
 
   private flushThese(files?: readonly string[]): void {
-    this.env.guard()
+    if (!this.env.mayAct()) return
     const { node, world } = this
     const begun = world.now + node.elapsed
     const done = node.disk.flush(begun, files)

@@ -21,6 +21,7 @@ import { hashString, mix } from './hash.js'
 import { OpenCall, type OperatorCommand, type SimNode, type WorldListener } from './sim-node.js'
 import { EventKind, NONE } from './observer.js'
 import type { RandomStream, RandomStreams } from './random.js'
+import { forever, Remains } from './remains.js'
 import type { Roster } from './roster.js'
 import { handedOver, seal } from './seal.js'
 import type { SettingsOfRun, VaryingEnv } from './settings.js'
@@ -76,6 +77,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   /** The start of the incarnation by the monotonic clock of the node. */
   private readonly startedAt: Micros
   private readonly streams = new Map<string, RandomStream>()
+  private remains: Remains | undefined
 
   constructor(
     private readonly world: Surroundings,
@@ -93,7 +95,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   }
 
   send(to: NodeId, message: unknown): void {
-    this.guard()
+    if (!this.mayAct()) return
     const { world, node } = this
     const hash = seal(message)
     const receiver = this.nodeNamed(to)
@@ -106,7 +108,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   }
 
   setTimer(name: string, ms: number): void {
-    this.guard()
+    if (!this.mayAct()) return
     if (typeof name === 'function')
       throw this.mistake(
         'env.setTimer takes a name and ms, and calls the method timeout(name); found a function',
@@ -117,7 +119,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   }
 
   cancelTimer(name: string): void {
-    this.guard()
+    if (!this.mayAct()) return
     const timer = this.node.timers.get(name)
     if (timer !== undefined) timer.armed = false
   }
@@ -133,7 +135,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   }
 
   random(stream: string): RandomStream {
-    this.guard()
+    if (!this.mayAct()) return this.remains!.random
     let known = this.streams.get(stream)
     if (known === undefined) {
       known = this.world.streams.get(`node/${this.node.id}/${this.incarnation}/${stream}`)
@@ -143,7 +145,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   }
 
   log(text: string, data?: unknown): void {
-    this.guard()
+    if (!this.mayAct()) return
     const hash = data === undefined ? hashString(text) : mix(hashString(text), seal(data))
     this.world.turn.record(
       EventKind.log,
@@ -155,7 +157,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   }
 
   note(kind: string, data?: unknown): void {
-    this.guard()
+    if (!this.mayAct()) return
     const { turn, listener } = this.world
     turn.record(EventKind.note, this.node.index, NONE, mix(hashString(kind), seal(data)), { kind, data })
     outsideHandlers(() => listener.noted?.(this.node, kind, data))
@@ -174,7 +176,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   }
 
   sleep(ms: number): Promise<void> {
-    this.guard()
+    if (!this.mayWait()) return forever()
     this.refuseUnless(ms, 'sleep')
     return new Promise((resolve) =>
       this.world.timers.wakeAfter(this.node, this.node.clock.duration(ms), () => {
@@ -185,7 +187,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   }
 
   call<R>(to: NodeId, request: unknown, options: CallOptions): Promise<R> {
-    this.guard()
+    if (!this.mayWait()) return forever()
     const timeout = (options as Partial<CallOptions> | null | undefined)?.timeout
     if (timeout === undefined)
       throw this.mistake(
@@ -214,8 +216,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   }
 
   settings(): SettingsOfRun | undefined {
-    this.guard()
-    return this.world.listener.settings
+    return this.mayAct() ? this.world.listener.settings : undefined
   }
 
   hosts(hooks: HostHooks): void {
@@ -328,16 +329,33 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
 
   /** Lets checks read clocks as well, because reading changes nothing. */
   private guardClock(): void {
-    if (this.world.turn.node?.env !== this && !this.world.turn.watched) this.refuse()
+    if (this.world.turn.node?.env !== this && !this.world.turn.watched) this.mayAct()
+  }
+
+  /** Does the same as `guard`, but returns false if a crashed process keeps catching the error. See `Remains`. */
+  mayAct(): boolean {
+    const { turn } = this.world
+    if (turn.node?.env === this) return true
+    if (!this.hasEnded() || (this.remains ??= new Remains()).throwsIn(turn.cause)) this.refuse()
+    return false
+  }
+
+  /** Does the same as `mayAct`, but returns false at once to a handler that has crashed: waiting stops it better than an error. */
+  private mayWait(): boolean {
+    return !(this.hasEnded() && this.world.turn.node !== null) && this.mayAct()
+  }
+
+  /** Returns whether the caller is code of an incarnation that has ended, and not a check. */
+  private hasEnded(): boolean {
+    return (this.node.incarnation !== this.incarnation || !this.node.up) && !this.world.turn.watched
   }
 
   private refuse(): never {
-    const { node } = this
     if (this.world.turn.watched)
       throw new Error(
         `a check must not make ${this.id} act: of its env, checks may call now() and uptime() alone; they may read the fields of its process, and its disk with readDisk(file) of the node`,
       )
-    if (node.incarnation !== this.incarnation || !node.up) throw CRASH_SIGNAL
+    if (this.hasEnded()) throw CRASH_SIGNAL
     throw this.world.guard.actedOutside(this.id)
   }
 
@@ -369,7 +387,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   }
 
   private complete(outcome: 'ok' | 'fail' | 'info', output: unknown): void {
-    this.guard()
+    if (!this.mayAct()) return
     const { turn, listener } = this.world
     const hash = mix(hashString(outcome), seal(output))
     turn.record(EventKind.complete, this.node.index, NONE, hash, { outcome, output })
