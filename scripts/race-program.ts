@@ -5,13 +5,20 @@ import { root } from './entries.mjs'
 const textOf = (file: string): string =>
   readFileSync(`${root}src/tools/${file}`, 'utf8').replaceAll('\r\n', '\n')
 
-const included = ['requests/calls/status.ts', 'requests/recording/answer-text.ts'].map(textOf).join('\n')
+const included = [
+  'requests/calls/status.ts',
+  'requests/recording/answer-text.ts',
+  'requests/recording/references.ts',
+]
+  .map(textOf)
+  .join('\n')
 const { code } = transformSync(included.replace(/^export /gm, ''), { loader: 'ts' })
 const text = textOf('races/report/race-program.mjs')
   .replace(/^import \{ effectiveStatus.*\n/m, '')
   .replace(
     /^function say\(/m,
-    (start) => `// Tells refusals from successes, and finds values in pages.\n${code}\n${start}`,
+    (start) =>
+      `// Tells refusals from successes, finds values in pages, and fills in those of a recording.\n${code}\n${start}`,
   )
 
 /** Replaces the constant in `src/tools/races/report/script.ts` by the text of the program that tries a finding. */

@@ -48,7 +48,7 @@ it('shows no recorded secret, even if the service needs it, stores it and answer
   const found = await seedbed([...options, '--report', 'out/races.html', '--junit', 'out/races.xml'], cwd)
   expect(found.code).toBe(1)
   const json = await seedbed([...options, '--json', '--workers', '2'], cwd)
-  expect(json.stdout).toContain('ann@example.com with recorded-secret-')
+  expect(json.stdout).toContain('@example.com with recorded-secret-')
   const [file, script] = [/npx seedbed replay (\S+)/, /try it +node (\S+)/].map(
     (one) => one.exec(found.stdout)![1],
   )
@@ -65,5 +65,5 @@ it('shows no recorded secret, even if the service needs it, stores it and answer
   const printed = [found, json, replayed, traced, tried].map(({ stdout, stderr }) => stdout + stderr)
   const written = readdirSync(join(cwd, 'out')).map((name) => text(cwd, `out/${name}`))
   expect(written.length).toBeGreaterThanOrEqual(4)
-  for (const output of [...printed, ...written]) expect(output).not.toMatch(/Wombat|c00c1e|9fQ2xL7/)
+  for (const output of [...printed, ...written]) expect(output).not.toMatch(/ann@|Wombat|c00c1e|9fQ2xL7/)
 })

@@ -3,10 +3,11 @@ import { thrownAt, withPlace } from '../../engine/input/index.js'
 import { errorText } from './error-text.js'
 import type { Exit } from './exit-code.js'
 import { leftOpen } from './load/left-open.js'
+import { publicMessage } from '../report/text/private-text.js'
 import { safeText } from '../report/text/safe-text.js'
 import { sharePulse } from './supervised/pulse.js'
 import { supervision } from './supervised/supervision.js'
-import { writeAtOnce } from './supervised/output-streams.js'
+import { filterOutput, writeAtOnce } from './supervised/output-streams.js'
 
 // Otherwise Node prints its own warning about an unsettled top-level `await` in place of the main thread's message.
 if (supervision === undefined) process.exitCode = await run()
@@ -18,6 +19,7 @@ async function run(): Promise<Exit> {
     writeAtOnce(supervision.columns)
     process.on('uncaughtException', (error: unknown) => supervision!.report({ thrown: thrownText(error) }))
   }
+  filterOutput()
   // Imported only now, because colours depend on where the output goes.
   const { afterOutput, handleOutputErrors: outliveReaders } = await import('./supervised/output-streams.js')
   const { main } = await import('./program.js')
@@ -27,5 +29,7 @@ async function run(): Promise<Exit> {
 
 /** Reports an uncaught error, such as a rejected promise of the scenario file. */
 function thrownText(error: unknown): string {
-  return safeText(withPlace(`an error was thrown outside of all runs: ${errorText(error)}`, thrownAt(error)))
+  return safeText(
+    withPlace(`an error was thrown outside of all runs: ${publicMessage(errorText(error))}`, thrownAt(error)),
+  )
 }

@@ -15,6 +15,8 @@ export type SingleFinding = Omit<RaceFinding, 'isAccepted' | 'also'>
 export interface Attempt {
   readonly script: RaceFinding['script']
   readonly test: TestInput
+  /** The HAR files whose private values it may have. */
+  readonly recordings: readonly string[]
 }
 
 export interface Candidate {
@@ -57,13 +59,16 @@ export function byCause<T extends Pick<Candidate, 'rank' | 'position' | 'cause'>
   return [...causes.values()]
 }
 
-interface Context {
+interface Context extends Pick<Attempt, 'recordings'> {
   readonly all: boolean
   readonly formats: ReadonlyMap<string, MessageFormat>
   readonly formerNames: ReadonlyMap<string, string>
 }
 
-export function candidatesOf(search: Search, { all, formats, formerNames }: Context): Candidate[] {
+export function candidatesOf(
+  search: Search,
+  { all, formats, formerNames, recordings }: Context,
+): Candidate[] {
   const ranked = search.suspects.map((suspect) => {
     const { difference, how, position } = suspect
     return { suspect, position, rank: rankOf(difference), cause: causeOf(difference, how) }
@@ -86,7 +91,7 @@ export function candidatesOf(search: Search, { all, formats, formerNames }: Cont
       isShown,
     }
     if (!first.has(one)) return candidate
-    if (isShown) return { ...candidate, attempts: attemptsOf(suspect) }
+    if (isShown) return { ...candidate, attempts: attemptsOf(suspect, recordings) }
     const finding = findingOf(difference, { requests, reads: experiment.reads }, how, formats)
     return { ...candidate, unconfirmed: { ...finding, script: { setUp: [], requests, reads: [] } } }
   })
@@ -98,7 +103,7 @@ function tablesOf({ difference }: Suspect): Pick<Candidate, 'tables'> {
 }
 
 /** Returns the runs of a suspect: after the requests on which it seems to depend, and after all. */
-function attemptsOf(suspect: Suspect): Attempt[] {
+function attemptsOf(suspect: Suspect, recordings: readonly string[]): Attempt[] {
   const { how, experiment } = suspect
   const { pace, restarts, logs, noise } = experiment.setting
   // A finding that does not need the edits of data should not state them.
@@ -109,6 +114,7 @@ function attemptsOf(suspect: Suspect): Attempt[] {
     .filter(({ setUp }, i) => i === 0 || setUp.length > scripts[i - 1].setUp.length)
     .map((script) => ({
       script,
+      recordings,
       test: {
         test: script.requests.slice(0, experiment.isSame ? 1 : 2),
         how,

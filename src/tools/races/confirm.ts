@@ -24,11 +24,13 @@ const request = v.strictObject({
   redirect: v.exactOptional(v.string()),
   recording: v.exactOptional(v.string()),
 })
+/** The HAR files that have the values for the references in an operation. */
+const recordings = v.exactOptional(v.array(v.string()))
 const turn = v.strictObject({ by: v.picklist([0, 1]), statements: count, pause: v.optional(ms) })
 const interruption = v.strictObject({ statement: count, when: v.picklist(['before', 'after']) })
 
 /** An operation that prepares data. Links name it by `n`. */
-export const setUpSchema = v.strictObject({ n: count, send: request })
+export const setUpSchema = v.strictObject({ n: count, send: request, recordings })
 
 /** The last operation of a failure file. One request is sent twice; two are sent once each. */
 export const testSchema = v.strictObject({
@@ -46,6 +48,7 @@ export const testSchema = v.strictObject({
   logs: v.exactOptional(v.array(v.strictObject({ table: v.string(), mayRepeat: v.boolean() }))),
   patience: ms,
   restarts: v.boolean(),
+  recordings,
   /** Present if B is work in the background. Each trial then sends the set-up requests itself. */
   work: v.exactOptional(v.strictObject({ setUp: v.array(request), ...workFields })),
 })

@@ -1,5 +1,6 @@
 import type { Scenario } from '../../runs/scenario/index.js'
 import { parseShard, type Shard } from '../../runs/search/index.js'
+import { keepPrivate } from '../report/text/private-text.js'
 import { byCause, type Candidate, rankOf, type SingleFinding, TRIED } from './candidates.js'
 import { longerIdsOf, withDistinctIds } from './distinct-ids.js'
 import { checkOptions, type RacesOptions } from './options.js'
@@ -9,6 +10,7 @@ import { type Confirmed, RaceRunner, REFUTED, type Runners, type Searched } from
 import type { Watch } from './search.js'
 import { Part } from './shard.js'
 import type { Survey } from './survey.js'
+import { withoutPrivate } from './trials/private-data.js'
 import { doubtsOf, verdictOf } from './verdict.js'
 
 /**
@@ -144,6 +146,7 @@ class Finder {
       isAborted: () => this.isAborted,
       handsOver,
     })
+    keepPrivate(searched.privateValues)
     this.searched.push(searched)
     this.searched.sort((a, b) => a.batch - b.batch)
     const last = this.progress.get(batch)
@@ -174,7 +177,7 @@ class Finder {
       })
       results[done] = await this.confirm(same)
     })
-    const found = new Map<string, { readonly finding: SingleFinding; readonly same: Candidate[] }>()
+    const found = new Map<string, Confirmed & { readonly same: Candidate[] }>()
     const [unjudged, notes] = [new Map<string, string>(), [] as string[]]
     for (const [i, same] of causes.entries()) {
       const [result, { subject, raced, batch }] = [results[i], same[0]]
@@ -183,11 +186,11 @@ class Finder {
         if (result !== REFUTED && raced !== undefined)
           unjudged.set(raced, 'its race could not be judged; see the note')
       } else if (found.has(result.cause)) found.get(result.cause)!.same.push(...same)
-      else found.set(result.cause, { finding: result.finding, same: [...same] })
+      else found.set(result.cause, { ...result, same: [...same] })
     }
     const all = [...found.values()]
     const findings = withDistinctIds(
-      all.map(({ finding, same }) => this.completed(finding, same)),
+      all.map(({ finding, same, ids }) => this.completed(finding, same, ids)),
       this.options.accepted ?? [],
     ).filter((_, i) => this.part.owns(all[i].same[0].batch))
     return { findings: findings.sort((a, b) => rankOf(a) - rankOf(b)), unjudged, notes }
@@ -203,8 +206,12 @@ class Finder {
     return result
   }
 
-  private completed(finding: SingleFinding, same: readonly Candidate[]): RaceFinding {
-    const ids = [finding.id, ...same.flatMap((candidate) => candidate.ids)]
+  private completed(
+    finding: SingleFinding,
+    same: readonly Candidate[],
+    own: readonly string[] = [],
+  ): RaceFinding {
+    const ids = [finding.id, ...own, ...same.flatMap((candidate) => candidate.ids)]
     const subjects = new Set(same.map(({ subject }) => subject))
     return {
       ...finding,
@@ -244,16 +251,15 @@ class Finder {
     const whole = this.tested(judged)
     const undecided = doubtsOf({ ...whole, isComplete, survey })
     const { routes, share } = this.ownPartOf(whole)
-    const confirmed = [...this.confirmed.values()].flatMap((one) =>
-      typeof one === 'string' ? [] : one.finding,
-    )
+    const confirmed = [...this.confirmed.values()].filter((one) => typeof one !== 'string')
     const ids = new Set([
       ...candidates.flatMap((candidate) => candidate.ids),
-      ...confirmed.flatMap(longerIdsOf),
-      ...[...confirmed, ...findings].map(({ id }) => id),
+      ...confirmed.flatMap((one) => [...one.ids, ...longerIdsOf(one.finding)]),
+      ...findings.map(({ id }) => id),
       ...share.notRaced.flatMap(({ route }) => idsOfUnraced(route, survey.formerNames)),
     ])
     const isUnused = (id: string): boolean => isComplete && this.options.only === undefined && !ids.has(id)
+    const hidden = <T>(data: T): T => withoutPrivate(data, this.searched[0].privateValues)
     return {
       scenario,
       verdict: verdictOf(findings, undecided),
@@ -263,12 +269,12 @@ class Finder {
       findings,
       minor: byCause(candidates.filter(({ isShown }) => !isShown))
         .filter(([{ batch }]) => part.owns(batch))
-        .map((same) => this.completed(same[0].unconfirmed!, same)),
+        .map((same) => hidden(this.completed(same[0].unconfirmed!, same))),
       unusedAccepted: part.acceptedIn(survey).filter(isUnused),
       sources: survey.sources.map(({ name }) => name),
-      routes,
+      routes: hidden(routes),
       counts: countsOf(own),
-      notes: [...this.notesOf(own), ...judged.notes],
+      notes: hidden([...this.notesOf(own), ...judged.notes]),
     }
   }
 

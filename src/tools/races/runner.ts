@@ -6,16 +6,27 @@ import { formatsOf } from '../../runs/run/programs.js'
 import { configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import type { Services } from '../../runs/scenario/services.js'
 import { failureOf } from '../../runs/search/index.js'
-import { type Inspect, type Session, type Source, sourcesOf } from '../requests/index.js'
+import type { PrivateValue } from '../report/text/private-text.js'
+import {
+  type Inspect,
+  REFERENCE,
+  type Session,
+  type Source,
+  sourcesOf,
+  substituteFor,
+  withValues,
+} from '../requests/index.js'
 import { type Attempt, type Candidate, candidatesOf, type SingleFinding } from './candidates.js'
 import { requestsOfClients } from './client-requests.js'
 import type { SetUpInput } from './confirm.js'
+import { longerIdsOf } from './distinct-ids.js'
 import { causeOf, findingOf } from './findings.js'
 import type { RacesOptions } from './options.js'
 import { CHECK, type Link, linkedRacesOf } from './scenario.js'
 import { Search, type Watch } from './search.js'
 import { type Survey, surveyOf } from './survey.js'
 import { inspectorOf } from './trials/inspect.js'
+import { mapTexts, withReferences } from './trials/private-data.js'
 import { Sender } from './trials/sender.js'
 import { isEdit } from './trials/edits.js'
 import { DRIVER, type Service } from './trials/service.js'
@@ -29,12 +40,19 @@ export interface Searched extends Pick<
   readonly survey: Survey
   readonly candidates: readonly Candidate[]
   readonly notes: readonly string[]
+  /** The values that must be removed from the other fields before they are shown. */
+  readonly privateValues: readonly PrivateValue[]
 }
 
 export interface Confirmed {
   readonly finding: SingleFinding
   readonly cause: string
+  /** The ids that it has with the recorded values. They accept it, and are never shown. */
+  readonly ids: readonly string[]
 }
+
+/** The largest number of runs that try a finding with substitutes. */
+const MOST_SUBSTITUTIONS = 5
 
 export const REFUTED = 'a new run ends like a serial order'
 
@@ -70,6 +88,8 @@ export class RaceRunner implements Runners {
     const sources = (this.sources ??= await this.readSources())
     const { sender } = this.link
     sender.begin()
+    const recordings = sources.filter(({ isRecording }) => isRecording).map(({ name }) => name)
+    sender.secrets.use(sender.secrets.privateIn(recordings))
     const search = new Search(sources, this.options, batch, watch)
     const software: Record<string, string> = {}
     while (!search.isDone) {
@@ -77,15 +97,20 @@ export class RaceRunner implements Runners {
       Object.assign(software, result.plan.software)
       if (result.verdict === 'pass' || search.survive(reasonOf(result))) continue
       if (search.visits.length === 0)
-        throw new InputError('', `the service does not run: ${reasonOf(result)}`)
+        throw new InputError('', `the service does not run: ${sender.secrets.hidden(reasonOf(result))}`)
       search.notes.add(reasonOf(result))
       break
     }
     const { isDone, counts, raced, skipped, noise, notes } = search
     const survey = surveyOf(sources, search, this.servers(software))
     const { all = false } = this.options
-    const candidates = candidatesOf(search, { all, formats: this.formats, formerNames: survey.formerNames })
-    return sender.secrets.hidden({
+    const candidates = candidatesOf(search, {
+      all,
+      formats: this.formats,
+      formerNames: survey.formerNames,
+      recordings,
+    })
+    const searched = sender.secrets.withPlaceholders({
       batch,
       isDone,
       counts,
@@ -96,29 +121,70 @@ export class RaceRunner implements Runners {
       candidates,
       notes: [...notes],
     })
+    return { ...searched, privateValues: sender.secrets.all }
   }
 
   async confirm(attempts: readonly Attempt[]): Promise<Confirmed | string> {
-    const { sender } = this.link
-    let reason = ''
-    for (const { script, test } of attempts) {
-      sender.begin()
-      const setUp = test.work ? [] : script.setUp.map((send, n): SetUpInput => ({ n, send }))
-      const result = await this.run([...setUp, test])
-      const { judged } = this.link
-      reason = result.verdict === 'pass' ? REFUTED : sender.secrets.hidden(reasonOf(result))
-      if (judged?.difference === undefined || result.violations[0]?.check !== CHECK) continue
-      const failure = failureOf(result, `races:${this.scenario.name}`)
-      const edits = script.setUp.filter(isEdit).map(({ route }) => route)
-      const finding = {
-        ...(edits.length > 0 && { edits }),
-        ...findingOf(judged.difference, judged, test.how, this.formats),
-        script: { ...script, ...(sender.isHooked && { needsHook: true }) },
-        failure,
-      }
-      return sender.secrets.hidden({ finding, cause: causeOf(judged.difference, test.how) })
+    let result: Confirmed | string = ''
+    for (const given of attempts) {
+      const values = this.link.sender.secrets.privateIn(given.recordings)
+      const attempt = withReferences(given, values)
+      result = await this.tried(attempt)
+      if (typeof result !== 'string')
+        return { ...result, finding: await this.withSubstitutes(attempt, result, values) }
     }
-    return reason
+    return result
+  }
+
+  /** Replaces the private values without which the same race occurs: all at once, or else by halves. If none is left, the finding needs no recording. */
+  private async withSubstitutes(
+    given: Attempt,
+    confirmed: Confirmed,
+    values: readonly PrivateValue[],
+  ): Promise<SingleFinding> {
+    let [attempt, { finding }] = [given, confirmed]
+    const names = referencesIn(attempt)
+    const groups = names.size === 0 ? [] : [values.filter(({ name }) => names.has(name))]
+    for (let n = 0; n < Math.min(groups.length, MOST_SUBSTITUTIONS); n++) {
+      const group = groups[n]
+      const substitutes = new Map(group.map(({ name, value }) => [name, substituteFor(value, name)]))
+      const next = mapTexts(attempt, (text) => withValues(text, (name) => substitutes.get(name)))
+      // A hook may throw for a value that it does not know.
+      const result = await this.tried(next).catch((error: unknown) => {
+        if (error instanceof InputError) return error.message
+        throw error
+      })
+      if (typeof result !== 'string' && courseOf(result) === courseOf(confirmed))
+        [attempt, finding] = [next, result.finding]
+      else if (group.length > 1)
+        groups.push(group.slice(0, group.length >> 1), group.slice(group.length >> 1))
+    }
+    return finding
+  }
+
+  private async tried({ script, test, recordings }: Attempt): Promise<Confirmed | string> {
+    const { sender } = this.link
+    const { secrets } = sender
+    sender.begin()
+    const setUp = test.work ? [] : script.setUp.map((send, n): SetUpInput => ({ n, send }))
+    const result = await this.run(
+      [...setUp, test].map((input) => (referencesIn(input).size > 0 ? { ...input, recordings } : input)),
+    )
+    const { judged } = this.link
+    if (judged?.difference === undefined || result.violations[0]?.check !== CHECK)
+      return result.verdict === 'pass' ? REFUTED : secrets.hidden(reasonOf(result))
+    const edits = script.setUp.filter(isEdit).map(({ route }) => route)
+    const finding = {
+      ...(edits.length > 0 && { edits }),
+      ...findingOf(judged.difference, judged, test.how, this.formats),
+      script: { ...script, ...(sender.isHooked && { needsHook: true }) },
+      failure: failureOf(result, `races:${this.scenario.name}`),
+    }
+    return {
+      finding: secrets.hidden(finding),
+      cause: secrets.withPlaceholders(causeOf(judged.difference, test.how)),
+      ids: longerIdsOf(secrets.withPlaceholders(finding)),
+    }
   }
 
   private async readSources(): Promise<Source[]> {
@@ -168,5 +234,12 @@ export class RaceRunner implements Runners {
     return found.value
   }
 }
+
+const referencesIn = (data: object): Set<string> =>
+  new Set(Array.from(JSON.stringify(data).matchAll(REFERENCE), ([, name]) => name))
+
+/** Returns a text that is equal for runs in which the same lines cause the same finding. */
+const courseOf = ({ ids: [id], finding: { steps, outcome } }: Confirmed): string =>
+  JSON.stringify([id, steps.map(({ place }) => place), outcome.answers.map((answer) => answer?.status)])
 
 const reasonOf = ({ violations, undecided }: RunResult): string => violations[0]?.message ?? undecided[0]

@@ -57,7 +57,9 @@ function partsOf({ servers, startDate, beforeRequest = [] }: ScenarioOptions, li
   const process = hosting((env: HostEnv) => hosted(env, () => createProcess(servers.process, env)))
   let undecided: string | undefined = 'the plan has no operation with the field "test"'
   const driver = hosting((env: ClientEnv & HostEnv) =>
-    hosted(env, () => driverOf(env, service!, link, (reason) => (undecided = reason))),
+    hosted(env, () =>
+      driverOf(env, service!, link, (reason) => (undecided = link.sender.secrets.hidden(reason))),
+    ),
   )
   const check: Check = {
     name: CHECK,
@@ -87,18 +89,20 @@ function driverOf(
   decide: (undecided: string | undefined) => void,
 ): Program {
   const confirmation = new Confirmation(service)
+  const { secrets } = link.sender
   let started: Promise<void> | undefined
   let idle: NodeJS.Timeout | undefined
   const endWhenIdle = (): void => void (idle = setTimeout(() => env.endRun(), 1))
   const carryOut = async (input: unknown): Promise<unknown> => {
     await (started ??= service.start())
     if (link.job !== undefined) return link.job(service).then(() => decide(undefined))
-    if ('send' in Object(input)) return { status: await confirmation.prepare(parsed(setUpSchema, input)) }
-    const test = parsed(testSchema, input)
+    if ('send' in Object(input))
+      return { status: await confirmation.prepare(secrets.resolved(parsed(setUpSchema, input))) }
+    const test = secrets.resolved(parsed(testSchema, input))
     const judged = (link.judged = await confirmation.test(test))
     decide(judged.undecided)
     if (judged.difference !== undefined)
-      env.note(DIFFERS, link.sender.secrets.hidden(summaryOf(judged.difference, judged.requests, test.how)))
+      env.note(DIFFERS, secrets.hidden(summaryOf(judged.difference, judged.requests, test.how)))
     return null
   }
   return new Program(

@@ -92,6 +92,8 @@ export interface Session {
 export interface Source {
   /** The file or the URL from which they come. */
   readonly name: string
+  /** Whether `name` is a HAR file, whose values may be private. Default: false. */
+  readonly isRecording?: boolean
   /** All its routes, in the form of `HttpRequest.route`. */
   readonly routes: readonly string[]
   /** Routes that may write and are not sent, each with the reason. Default: none. */

@@ -12,6 +12,7 @@ import {
 } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
+import { publicOutput } from '../../report/text/private-text.js'
 
 /** Returns the stats of a path, or undefined if it does not exist or cannot be accessed. */
 export function statOf(path: string): Stats | undefined {
@@ -24,9 +25,11 @@ export function statOf(path: string): Stats | undefined {
 
 /**
  * Writes a file atomically: under a temporary name, which is then changed. Creates missing folders. Writes directly to devices such as
- * `/dev/stdout`.
+ * `/dev/stdout`. Removes the private values of recordings.
  */
-export function writeWhole(path: string, text: string): void {
+export function writeWhole(path: string, given: string): void {
+  // A failure file has references in their place, and any other change would spoil its replay.
+  const text = /^\{\s*"seedbed":\s*"failure"/.test(given) ? given : publicOutput(given)
   if (isDevice(path)) return writeFileSync(path, text)
   const folder = dirname(path)
   mkdirSync(folder, { recursive: true })

@@ -1,5 +1,6 @@
 import pc from 'picocolors'
 import { Progress } from './progress.js'
+import { publicOutput } from '../../report/text/private-text.js'
 import { safeText } from '../../report/text/safe-text.js'
 
 const wanted = pc.isColorSupported && (process.stdout.isTTY || 'FORCE_COLOR' in process.env)
@@ -25,7 +26,7 @@ export function printJson(value: object): void {
 
 /** Returns text that is safe to print, even if it contains text of a scenario. */
 export function printable(text: string): string {
-  return safeText(text, colour.isColorSupported)
+  return safeText(publicOutput(text), colour.isColorSupported)
 }
 
 /** Prints text that `printable` or `jsonText` returned. */
@@ -38,8 +39,9 @@ export function jsonText(value: object): string {
   return JSON.stringify(value, plain)
 }
 
-/** Converts recorded values that JSON does not support: sets and large integers. */
+/** Removes private values, and converts those that JSON does not support: sets and large integers. */
 function plain(_key: string, value: unknown): unknown {
+  if (typeof value === 'string') return publicOutput(value)
   if (value instanceof Set) return [...(value as Set<unknown>)]
   return typeof value === 'bigint' ? String(value) : value
 }

@@ -3,6 +3,7 @@ import type { RunResult, RunVerdict, Violation } from 'seedbed'
 import { InputError, shown } from '../../../engine/input/index.js'
 import { type Failure, replay, type Replay } from 'seedbed/search'
 import { describeSkipped } from '../../../runs/scenario/index.js'
+import { publicMessage, usesRecording } from '../../report/text/private-text.js'
 import { Exit } from '../exit-code.js'
 import { readFailure } from '../load/failure.js'
 import { exportFiles, observationFiles } from '../run/prepare.js'
@@ -33,7 +34,7 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
   if (around !== undefined && report === undefined)
     throw new InputError('--around', 'it selects what the report shows; give --report as well')
   const failure = readFailure(file)
-  const hasSecrets = JSON.stringify(failure.plan.operations).includes('"recording":')
+  const hasSecrets = usesRecording(failure)
   if (hasSecrets) refuseTraces(options)
   const search = searchOfGoTest(failure, file)
   if (search !== undefined && options.nearby)
@@ -152,9 +153,21 @@ async function load(failure: Failure, file: string, withoutMutant: boolean): Pro
 
 async function rerun(failure: Failure, file: string, { scenario, mutant }: Played): Promise<Replay> {
   try {
-    return await replay(failure, scenario, mutant)
+    const again = await replay(failure, scenario, mutant)
+    return usesRecording(failure) ? withoutMessages(again) : again
   } catch (error) {
     throw refused(error, `${file} cannot be run`, file)
+  }
+}
+
+/** Returns a replay without the parts that may have values of a recording. */
+function withoutMessages({ divergence, result, ...rest }: Replay): Replay {
+  const violations = result.violations.map((one) => ({ ...one, message: publicMessage(one.message) }))
+  const event = divergence?.event && { ...divergence.event, payload: 'not shown' }
+  return {
+    ...rest,
+    result: { ...result, violations },
+    ...(divergence && { divergence: { ...divergence, ...(event && { event }) } }),
   }
 }
 

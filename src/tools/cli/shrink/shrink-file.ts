@@ -2,6 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { type Failure, outlives } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
+import { usesRecording } from '../../report/text/private-text.js'
 import { Exit } from '../exit-code.js'
 import { keepFailureAs, notYetShrunk, shrunkPath } from '../files/failure-files.js'
 import { readFailure } from '../load/failure.js'
@@ -12,11 +13,14 @@ import { loadMutant } from '../load/mutant.js'
 import { loadScenario } from '../load/scenario.js'
 import { colour, jsonText, printable } from '../output/print.js'
 import { failureLines, continueLine } from '../output/describe.js'
+import type { Story } from '../output/layout.js'
 import { printResult, saveInterimResult } from '../supervised/known.js'
 import { again, isSame, runFirstOf } from '../threads/pool.js'
 import { refused } from '../bad-input.js'
 import { type LimitedShrunk, type ShrinkLimits, type ShrinkWatch, shrinkWithin } from './shrink-within.js'
 import { ShownShrinking, shrunkLine } from './shrunk-line.js'
+
+const NO_STORY: Story = { race: [], happened: [] }
 
 /** Shrinks a failure file and writes the result to another file. */
 export async function shrinkFile(file: string, options: ShrinkArguments): Promise<Exit> {
@@ -49,10 +53,7 @@ export async function shrinkFile(file: string, options: ShrinkArguments): Promis
     ...(!isDevice(out) && { onSmaller: keep }),
   }
   try {
-    saveInterimResult(
-      textOf(notYetShrunk({ failure, story: { race: [], happened: [] } }), file),
-      Exit.interrupted,
-    )
+    saveInterimResult(textOf(notYetShrunk({ failure, story: NO_STORY }), file), Exit.interrupted)
     const shrunk = await shrinkLoaded(
       failure,
       reference,
@@ -158,7 +159,7 @@ function shrunkText(failure: Failure, shrunk: LimitedShrunk | null, file: string
   const lines = [
     `${title} · ${shrunkLine(shrunk)}`,
     '',
-    ...failureLines({ ...shrunk.failure, story: shrunk.story, file }),
+    ...failureLines({ ...shrunk.failure, story: usesRecording(failure) ? NO_STORY : shrunk.story, file }),
   ]
   return [...lines, ...(shrunk.stop === undefined || file === undefined ? [] : [continueLine(file)])].join(
     '\n',

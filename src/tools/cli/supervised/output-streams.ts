@@ -1,5 +1,6 @@
 import { writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
+import { publicMessage, publicOutput } from '../../report/text/private-text.js'
 import { Exit } from '../exit-code.js'
 import { supervision } from './supervision.js'
 
@@ -24,6 +25,19 @@ export function writeAtOnce(columns: number | undefined): void {
         }
       },
     })
+}
+
+/** Removes the private values of recordings from all that is printed, also by scenarios and their programs. */
+export function filterOutput(): void {
+  for (const stream of [process.stdout, process.stderr]) {
+    const filtered = stream === process.stdout ? publicOutput : publicMessage
+    const write = stream.write.bind(stream) as (...all: unknown[]) => boolean
+    stream.write = (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
+      const text = typeof chunk === 'string' ? chunk : Buffer.from(chunk).toString()
+      const shown = filtered(text)
+      return write(shown === text ? chunk : shown, ...rest)
+    }
+  }
 }
 
 const RETRY_MS = 5

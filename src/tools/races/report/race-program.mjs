@@ -11,7 +11,7 @@ import net from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import tls from 'node:tls'
-import { effectiveStatus, isCall, redirectedStatus, valueInText } from '../../requests/index.js'
+import { effectiveStatus, isCall, redirectedStatus, valueInText, withValues } from '../../requests/index.js'
 import { LINK } from '../links.js'
 import { ORIGIN } from './parts.js'
 
@@ -73,6 +73,12 @@ if (unset.length > 0)
     2,
     'This script does not contain the secrets of the recording. Set these variables:',
     ...unset.map(({ placeholder, use }) => '  ' + variableOf(placeholder) + ': ' + use),
+  )
+
+for (const request of [...race.setUp, ...race.requests, ...race.reads].filter((one) => one !== null))
+  Object.assign(
+    request,
+    mapped(request, (text) => withValues(text, (name) => process.env[variableOf(name)])),
   )
 
 /** @type {(request: Request) => Request} */

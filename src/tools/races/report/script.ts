@@ -1,5 +1,5 @@
 import { visible } from '../../report/text/safe-text.js'
-import { OF_ISSUER, PLACEHOLDER } from '../../requests/index.js'
+import { OF_ISSUER } from '../../requests/index.js'
 import { identifiersIn } from '../judge/normalise.js'
 import { LINK } from '../links.js'
 import type { LinkedRequest, RaceFinding, RaceOutcome } from '../result.js'
@@ -92,7 +92,7 @@ function secretsIn(requests: readonly LinkedRequest[]): Race['secrets'] {
   const uses = new Map<string, string>()
   for (const request of requests) {
     const text = JSON.stringify(request)
-    for (const { 0: placeholder, index } of text.matchAll(PLACEHOLDER)) {
+    for (const { 1: placeholder, index } of text.matchAll(/(?:\{\{)?(recorded-(?:secret|value)-\d+)/g)) {
       const name = /([\w-]+)\\?"?(?:[=:/]\\?"?(?:\w+ )?|(?:\\r\\n)+)$/.exec(
         text.slice(0, index).slice(-80),
       )?.[1]

@@ -1,28 +1,70 @@
 import { InputError } from '../../../engine/input/index.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
+import { keepPrivate, PrivateText, type PrivateValue } from '../../report/text/private-text.js'
 import {
   type HttpRequest,
   PLACEHOLDER,
-  quotedForPattern,
-  recordedSecrets,
-  type Secret,
+  recordedValues,
+  type RecordedValues,
+  withValues,
 } from '../../requests/index.js'
-
-/** The fields of results that hold no data of the service. */
-const FIXED = new Set(['kind', 'state', 'change', 'route', 'method', 'place', 'when', 'reset', 'recording'])
+import { mapTexts, withoutPrivate } from './private-data.js'
 
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1)
 const inBytes = (text: string): string => Buffer.from(text).toString('latin1')
 
-/** The secrets of recordings. Requests and results have placeholders; only the connection gets the values. */
+/**
+ * The values of recordings that no output may show. Passwords and tokens are placeholders until a request is sent. Other private values are real
+ * during a run, because the search compares them with rows and varies them.
+ */
 export class Secrets {
-  private readonly files = new Map<string, ReadonlyMap<string, Secret>>()
-  /** The values that the service has received, in the forms in which it may show them. */
-  private readonly sent = new Map<string, { readonly placeholder: string; readonly recording: string }>()
+  private readonly files = new Map<string, RecordedValues>()
+  /** The passwords and tokens that the service has received. */
+  private readonly sent = new Map<string, PrivateValue & { readonly recording: string }>()
+  /** The other private values of the run. */
+  private readonly used = new Map<string, PrivateValue>()
 
   /** Begins a search or a confirmation, whose result must not depend on earlier ones. */
   forget(): void {
     this.sent.clear()
+    this.used.clear()
+  }
+
+  /** Returns the private values of these recordings, without passwords and tokens. */
+  privateIn(recordings: readonly string[]): PrivateValue[] {
+    return recordings
+      .flatMap((recording) => this.read(recording).values)
+      .flatMap(({ value, isPrivate }, n) =>
+        isPrivate ? { name: `recorded-value-${n + 1}`, value, mayVary: true } : [],
+      )
+  }
+
+  /** The private values of the run, of all kinds. */
+  get all(): PrivateValue[] {
+    return [...this.sent.values(), ...this.used.values()]
+  }
+
+  /** Notes that the run has these values. */
+  use(values: readonly PrivateValue[]): void {
+    for (const one of values) this.used.set(one.name, one)
+    outsideHandlers(() => keepPrivate(values))
+  }
+
+  /**
+   * Returns an operation with values in place of its references.
+   *
+   * @throws InputError when a recording is gone or has changed
+   */
+  resolved<T extends { readonly recordings?: readonly string[] }>(operation: T): T {
+    const { recordings } = operation
+    if (recordings === undefined) return operation
+    const all = this.privateIn(recordings)
+    const valueOf = (name: string): string => {
+      const { value } = all.find((one) => one.name === name) ?? lacking(recordings.join(', '), name)
+      this.use(all.filter((one) => value.includes(one.value)))
+      return value
+    }
+    return mapTexts(operation, (text) => withValues(text, valueOf))
   }
 
   /** @throws InputError when the recording is gone or has changed */
@@ -42,67 +84,53 @@ export class Secrets {
     }
   }
 
-  /** Returns plain data with placeholders in place of the secrets that were sent. */
+  /** Returns plain data without any private value of the run. */
   hidden<T>(data: T): T {
-    if (this.sent.size === 0) return data
-    const forms = [...this.sent.keys()].sort((a, b) => b.length - a.length).map(quotedForPattern)
-    const pattern = new RegExp(
-      String.raw`(?<![a-zA-Z\d](?<!%..|\\.))(?:${forms.join('|')})(?![a-zA-Z\d])`,
-      'g',
-    )
-    let found: string | undefined
-    const hide = (value: unknown): unknown => {
-      if (typeof value === 'string')
-        return value.replace(pattern, (form) => {
-          found = this.sent.get(form)!.recording
-          return this.sent.get(form)!.placeholder
-        })
-      if (Array.isArray(value)) return value.map(hide)
-      if (value instanceof Set) return new Set([...value].map(hide))
-      if (value instanceof Map) return new Map([...value].map(([key, one]) => [key, hide(one)]))
-      if (typeof value !== 'object' || value === null) return value
-      const isRequest = 'route' in value && 'url' in value
-      if (isRequest) found = undefined
-      const isFixed = (key: string, one: unknown): boolean =>
-        key === 'failure' || (FIXED.has(key) && typeof one === 'string')
-      const entries = Object.entries(value).map(
-        ([key, one]: [string, unknown]) => [key, isFixed(key, one) ? one : hide(one)] as const,
-      )
-      return { ...(isRequest && found !== undefined && { recording: found }), ...Object.fromEntries(entries) }
-    }
-    return hide(data) as T
+    return withoutPrivate(this.withPlaceholders(data), [...this.used.values()])
   }
 
-  private valueOf(placeholder: string, recording: string): string {
+  /** Returns plain data with placeholders in place of the passwords and tokens that were sent. */
+  withPlaceholders<T>(data: T): T {
+    if (this.sent.size === 0) return data
+    const [exact, all] = [true, false].map((isExact) => new PrivateText([...this.sent.values()], isExact))
+    const added = new Map<object, object>()
+    const inRequest = (text: string, request: object): string =>
+      exact.hidden(text, ({ name, value }) => {
+        added.set(request, { recording: this.sent.get(value)!.recording })
+        return name
+      })
+    return mapTexts(
+      data,
+      (text, request) => (request ? inRequest(text, request) : all.hidden(text)),
+      (request) => added.get(request) ?? {},
+    )
+  }
+
+  private valueOf(name: string, recording: string): string {
+    const { value, isPublic } = this.read(recording).secrets.get(name) ?? lacking(recording, name)
+    if (isPublic) return value
+    this.sent.set(value, { name, value, recording })
+    outsideHandlers(() => keepPrivate([{ name, value }]))
+    return value
+  }
+
+  private read(recording: string): RecordedValues {
     if (!this.files.has(recording))
       this.files.set(
         recording,
-        outsideHandlers(() => secretsOf(recording)),
+        outsideHandlers(() => valuesIn(recording)),
       )
-    const secret = this.files.get(recording)!.get(placeholder)
-    if (secret === undefined)
-      throw new InputError(recording, `it has changed, and has no value for ${placeholder}`)
-    const { value, isPublic } = secret
-    const inHtml = value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
-    const inForm = String(new URLSearchParams({ x: value })).slice(2)
-    const forms = [
-      value,
-      inJson(value),
-      inJson(inJson(value)),
-      inBytes(value),
-      inHtml,
-      inForm,
-      encodeURIComponent(value),
-      value.replaceAll("'", "''"),
-    ]
-    for (const form of isPublic ? [] : forms) this.sent.set(form, { placeholder, recording })
-    return value
+    return this.files.get(recording)!
   }
 }
 
-function secretsOf(recording: string): Map<string, Secret> {
+function lacking(recording: string, name: string): never {
+  throw new InputError(recording, `it has changed, and has no value for ${name}`)
+}
+
+function valuesIn(recording: string): RecordedValues {
   try {
-    return recordedSecrets(recording)
+    return recordedValues(recording)
   } catch (error) {
     if (!(error instanceof InputError)) throw error
     throw new InputError(

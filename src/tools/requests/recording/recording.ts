@@ -2,12 +2,13 @@ import { resolve } from 'node:path'
 import { isReading, isSuccess } from '../operation.js'
 import type { RequestOptions, Source } from '../source.js'
 import { readFlow } from './flow.js'
+import { valuesOf, wordsOf } from './private-values.js'
 import { isLogout, replay } from './replay.js'
 
 export const isRecordingFile = (file: string): boolean => /\.har(\.zip|\.json)?$/i.test(file)
 
 /** A value that a recording has, and that no output may show. */
-export interface Secret {
+interface Secret {
   readonly value: string
   /** Whether it is also a word of a path or the name of a field, such as the password `admin`. Hiding it there would give it away. */
   readonly isPublic: boolean
@@ -30,6 +31,7 @@ export function recordingSource(file: string, options: RequestOptions): Source {
   const tested = sent.filter((step) => isSuccess(step.answer) || !isReading(step))
   return {
     name,
+    isRecording: true,
     routes: [...new Set(tested.map(({ operation }) => operation.route))],
     notes:
       leftOut.length === 0
@@ -39,20 +41,19 @@ export function recordingSource(file: string, options: RequestOptions): Source {
   }
 }
 
-/**
- * Returns the secrets of a recording by their placeholders.
- *
- * @throws InputError
- */
-export function recordedSecrets(name: string): Map<string, Secret> {
-  const { steps, secrets } = readFlow(resolve(name))
-  const words = new Set(
-    steps.flatMap(({ operation, slots }) => [
-      ...operation.route.split(/[ /]/),
-      ...slots.flatMap(({ place, name }) => (place === 'path' ? [] : name)),
-    ]),
+/** The values of a recording that results refer to. */
+export interface RecordedValues {
+  /** The passwords and tokens, by their placeholders. */
+  readonly secrets: ReadonlyMap<string, Secret>
+  readonly values: ReturnType<typeof valuesOf>
+}
+
+/** @throws InputError */
+export function recordedValues(name: string): RecordedValues {
+  const flow = readFlow(resolve(name))
+  const words = wordsOf(flow.steps)
+  const secrets = new Map(
+    [...flow.secrets].map(([value, { placeholder }]) => [placeholder, { value, isPublic: words.has(value) }]),
   )
-  return new Map(
-    [...secrets].map(([value, { placeholder }]) => [placeholder, { value, isPublic: words.has(value) }]),
-  )
+  return { secrets, values: valuesOf(flow) }
 }

@@ -1,4 +1,7 @@
-/** Tells which values of a recording may be secret. A wrong yes only hides a value, so each sign is enough. */
+/**
+ * Tells which values of a recording are replaced before the search sends them. `private-values.ts` covers all others.
+ * Failure files name these secrets by their positions, so a change of the rules would break stored files.
+ */
 import { isReading, plain } from '../operation.js'
 import type { HttpAnswer } from '../source.js'
 import { PASSWORD, TOKEN } from '../words/fields.js'

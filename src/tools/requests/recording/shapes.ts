@@ -43,6 +43,16 @@ export function standInFor(value: string, seed: string): string {
     : text
 }
 
+/** Returns a value that most checks of a form take for this one. It keeps only its length and its punctuation. */
+export function substituteFor(value: string, seed: string): string {
+  if (DATE.test(value)) return `1990-01-01${value.slice(10).replace(/\d/g, '0')}`
+  const text = standInFor(
+    /[\p{L}\d]/u.test(value) ? value.replace(/[^\s!-~]/gu, 'x') : 'x'.repeat(value.length),
+    seed,
+  )
+  return isEmail(value) ? text.replace(/@.*/, '@example.com') : text
+}
+
 /** Returns the name, the address or the number of a second user. */
 export const ofSecondUser = (value: string): string =>
   /^[\d +()-]+\d$/.test(value)
