@@ -66,7 +66,8 @@ function patternOf(text: string, mayVary: boolean): string {
   const at = text.search(/@|$/)
   const ending = mayVary && /\p{L}/u.test(text) ? String.raw`(b?\d{0,3})` : '()'
   const whole = spelled(text.slice(0, at)) + ending + spelled(text.slice(at))
-  if (isDistinctive(text)) return whole
+  // A digit after `recorded-secret-1` would name another secret.
+  if (isDistinctive(text)) return mayVary ? whole : String.raw`${whole}(?!\d)`
   const sign = /^\d{6,}$/.test(text) ? String.raw`\d` : String.raw`[a-zA-Z\d]`
   return String.raw`(?<!${sign}(?<!%..|\\.|\\u....|\[\d+m))${whole}(?!${sign})`
 }
