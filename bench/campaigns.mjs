@@ -10,7 +10,11 @@ import { createJiti } from 'jiti'
 import { root } from '../scripts/entries.mjs'
 
 const { values } = parseArgs({
-  options: { with: { type: 'string' }, only: { type: 'string', multiple: true }, skip: { type: 'string', multiple: true } },
+  options: {
+    with: { type: 'string' },
+    only: { type: 'string', multiple: true },
+    skip: { type: 'string', multiple: true },
+  },
 })
 const folder = mkdtempSync(join(tmpdir(), 'seedbed-campaigns-'))
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }))
@@ -24,7 +28,8 @@ function projectWith(checkout) {
   mkdirSync(modules)
   for (const name of readdirSync(`${root}node_modules`))
     if (!name.startsWith('.')) symlinkSync(`${root}node_modules/${name}`, join(modules, name))
-  for (const name of ['dist', 'package.json']) cpSync(resolve(checkout, name), join(modules, 'seedbed', name), { recursive: true })
+  for (const name of ['dist', 'package.json'])
+    cpSync(resolve(checkout, name), join(modules, 'seedbed', name), { recursive: true })
   return project
 }
 
@@ -32,7 +37,11 @@ function projectWith(checkout) {
 function timed(cwd, ...args) {
   const script = 'TIMEFORMAT="%R %U %S"; time "$@"'
   const env = { ...process.env, NO_COLOR: '1', LC_ALL: 'C', NODE_EXTRA_CA_CERTS: undefined }
-  const { stdout, stderr } = spawnSync('bash', ['-c', script, '-', process.execPath, ...args], { cwd, env, encoding: 'utf8' })
+  const { stdout, stderr } = spawnSync('bash', ['-c', script, '-', process.execPath, ...args], {
+    cwd,
+    env,
+    encoding: 'utf8',
+  })
   const [wall, user, system] = stderr.trim().split(/\s/).slice(-3).map(Number)
   return { stdout, stderr, wall, cpu: user + system }
 }
@@ -78,14 +87,17 @@ const { flaws } = await jiti.import(join(own, 'index.ts'))
 const { defaultSeeds } = await jiti.import('../src/runs/search/work.ts')
 /** @type {Map<unknown, string>} */
 const files = new Map()
-for (const file of readdirSync(own).filter((name) => name.endsWith('.ts'))) files.set(await jiti.import(join(own, file), { default: true }), file)
+for (const file of readdirSync(own).filter((name) => name.endsWith('.ts')))
+  files.set(await jiti.import(join(own, file), { default: true }), file)
 
 /** @typedef {{ wall: number, cpu: number, seed?: number | string | undefined }} Measured */
 /** @param {Measured | undefined} one */
 const cell = (one) => (one ? `${one.seed ?? 'none'} · ${one.wall.toFixed(1)} · ${one.cpu.toFixed(1)}` : '')
 /** @type {Partial<Record<'before' | 'now' | 'test', Measured>>[]} */
 const rows = []
-console.log('| flaw | other command: seed · wall s · CPU s | command | simTest | fast-check: runs, of at most |\n|---|---|---|---|---|')
+console.log(
+  '| flaw | other command: seed · wall s · CPU s | command | simTest | fast-check: runs, of at most |\n|---|---|---|---|---|',
+)
 for (const { name, scenario } of flaws.filter(({ name }) => values.only?.includes(name) ?? true)) {
   const file = files.get(scenario) ?? ''
   const before = other ? command(other, file, name) : undefined
@@ -101,6 +113,10 @@ for (const { name, scenario } of flaws.filter(({ name }) => values.only?.include
 const sum = (column, time) => rows.reduce((all, row) => all + (row[column]?.[time] ?? NaN), 0)
 console.log(`\nSums of the ${rows.length} flaws that the command finds:`)
 for (const time of /** @type {const} */ (['wall', 'cpu'])) {
-  const ratios = { 'command / other command': sum('now', time) / sum('before', time), 'simTest / command': sum('test', time) / sum('now', time) }
-  for (const [name, ratio] of Object.entries(ratios)) if (ratio > 0) console.log(`- ${time}, ${name}: ${ratio.toFixed(2)}`)
+  const ratios = {
+    'command / other command': sum('now', time) / sum('before', time),
+    'simTest / command': sum('test', time) / sum('now', time),
+  }
+  for (const [name, ratio] of Object.entries(ratios))
+    if (ratio > 0) console.log(`- ${time}, ${name}: ${ratio.toFixed(2)}`)
 }

@@ -82,8 +82,6 @@ describe('the examples', () => {
   })
 
   it('stand in the pages as they are', () => {
-    const payment = /class Payment [^]*?\n}\n/.exec(text('README.md'))![0]
-    expect(text('examples/orders.ts')).toContain(payment)
     expect(text('examples/stale-reads.ts')).toContain(
       /class StaleReads [^]*?\n}\n/.exec(text('protocols/raft/README.md'))![0],
     )

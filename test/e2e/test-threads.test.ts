@@ -28,19 +28,24 @@ project.write('luck.js', 'export const isLucky = (luck) => luck >= 0')
 const SEED = 1470
 
 async function vitest(name: string, code: string, env = {}): Promise<string> {
-  const imports = "import { simTest } from 'seedbed/vitest'\nimport { vi } from 'vitest'\nimport rare, { limits } from './rare.js'"
+  const imports =
+    "import { simTest } from 'seedbed/vitest'\nimport { vi } from 'vitest'\nimport rare, { limits } from './rare.js'"
   project.write(`${name}.test.js`, `${imports}\n${code}`)
   return (await project.shell(`node_modules/.bin/vitest run ${name}.test.js`, env)).text
 }
 
 it('SEEDBED_SEEDS=auto finds the failure of the command, in several threads, and writes its report', async () => {
-  const text = await vitest('auto', 'simTest(rare, { parameters: { least: 1 }, workers: 2 })', { SEEDBED_SEEDS: 'auto' })
+  const text = await vitest('auto', 'simTest(rare, { parameters: { least: 1 }, workers: 2 })', {
+    SEEDBED_SEEDS: 'auto',
+  })
   expect(text).toContain(`seed     ${SEED}\n`)
   expect(text).not.toContain('one thread')
   expect(new Set(project.read('threads.txt').split('\n').slice(0, SEED)).size).toBe(2)
   expect(project.read(/^ +report +(.*)$/m.exec(text)![1])).toMatch(/<h1>rare.*failed/)
   const command = await project.shell('node_modules/.bin/seedbed run rare.js --set least=1 2>/dev/null')
-  expect(command.text).toMatch(new RegExp(`^  violated  lucky\n.*${SEED} of ${SEED + 1} runs passed, 1 failed`, 's'))
+  expect(command.text).toMatch(
+    new RegExp(`^  violated  lucky\n.*${SEED} of ${SEED + 1} runs passed, 1 failed`, 's'),
+  )
 })
 
 it.each([
@@ -54,7 +59,10 @@ it.each([
 })
 
 it('the test at the top of the README finds its fault', async () => {
-  project.write('readme.test.ts', /```typescript\n(.*?)```/s.exec(readFileSync(`${root}README.md`, 'utf8'))![1])
+  project.write(
+    'readme.test.ts',
+    /```typescript\n(.*?)```/s.exec(readFileSync(`${root}README.md`, 'utf8'))![1],
+  )
   const { text } = await project.shell('node_modules/.bin/vitest run readme')
   expect(text).toContain('election violates one-leader')
   expect(text.match(/ fault: /g)).toHaveLength(1)

@@ -11,6 +11,7 @@ import {
   shrinkWithin,
 } from '../../campaign/shrink-within.js'
 import { ModuleSource } from '../../campaign/source.js'
+import type { Story } from '../../campaign/story-layout.js'
 import { refused } from '../../files/bad-input.js'
 import { shrunkPath } from '../../files/failure-files.js'
 import { readFailure } from '../../files/read-failure.js'
@@ -18,6 +19,7 @@ import { parseReference, type Reference } from '../../files/reference.js'
 import { assertWritableFile, isDevice, statOf } from '../../files/write-whole.js'
 import { loadMutant } from '../../load/mutant.js'
 import { loadScenario } from '../../load/scenario.js'
+import { usesRecording } from '../../report/text/private-text.js'
 import { Exit } from '../exit-code.js'
 import { keepFailureAs } from '../files/keep-failures.js'
 import { failureLines, continueLine } from '../output/describe.js'
@@ -25,6 +27,8 @@ import { colour, jsonText, printable } from '../output/print.js'
 import { printResult, saveInterimResult } from '../supervised/known.js'
 import { Interrupt } from '../supervised/supervision.js'
 import { ShownShrinking, shrunkLine } from './shrunk-line.js'
+
+const NO_STORY: Story = { race: [], happened: [] }
 
 /** Shrinks a failure file and writes the result to another file. */
 export async function shrinkFile(file: string, options: ShrinkArguments): Promise<Exit> {
@@ -57,10 +61,7 @@ export async function shrinkFile(file: string, options: ShrinkArguments): Promis
     ...(!isDevice(out) && { onSmaller: keep }),
   }
   try {
-    saveInterimResult(
-      textOf(notYetShrunk({ failure, story: { race: [], happened: [] } }), file),
-      Exit.interrupted,
-    )
+    saveInterimResult(textOf(notYetShrunk({ failure, story: NO_STORY }), file), Exit.interrupted)
     const shrunk = await shrinkLoaded(
       failure,
       reference,
@@ -171,7 +172,7 @@ function shrunkText(failure: Failure, shrunk: LimitedShrunk | null, file: string
   const lines = [
     `${title} · ${shrunkLine(shrunk)}`,
     '',
-    ...failureLines({ ...shrunk.failure, story: shrunk.story, file }),
+    ...failureLines({ ...shrunk.failure, story: usesRecording(failure) ? NO_STORY : shrunk.story, file }),
   ]
   return [...lines, ...(shrunk.stop === undefined || file === undefined ? [] : [continueLine(file)])].join(
     '\n',
