@@ -17,7 +17,7 @@ export interface StubRequest {
   readonly body: unknown
 }
 
-/** A response of a stub with a status and headers. @public */
+/** A response of a stub. An object with other fields, or without a status from 200 to 599, is sent as a body instead. @public */
 export interface StubResponse {
   readonly status: number
   readonly headers?: Readonly<Record<string, string>>
@@ -138,9 +138,15 @@ export function serve(
 const NOT_FOUND: StubResponse = { status: 404, body: { error: 'the stub has no such route' } }
 
 const asResponse = (answer: unknown): StubResponse =>
-  typeof (answer as StubResponse | null)?.status === 'number'
-    ? (answer as StubResponse)
-    : { status: 200, body: answer }
+  isResponse(answer) ? answer : { status: 200, body: answer }
+
+function isResponse(answer: unknown): answer is StubResponse {
+  const { status, headers = {}, body: _, ...others } = Object(answer) as Readonly<Record<string, unknown>>
+  const isStatus = typeof status === 'number' && Number.isInteger(status) && status >= 200 && status < 600
+  return (
+    isStatus && typeof headers === 'object' && !Array.isArray(headers) && Object.keys(others).length === 0
+  )
+}
 
 function parsed(text: string): unknown {
   try {
