@@ -37,8 +37,10 @@ export interface Workload {
   readonly body: (asked: Asked, places: Places) => Body
   /** The field of the answer that contains the output, by the type of the request. Other answers only confirm the request. */
   readonly answers: Readonly<Record<string, string>>
-  /** Returns whether the value of that field has the right type. Default: every value is valid. */
-  readonly fits?: (value: unknown, type: string) => boolean
+  /** Returns whether the value of that field fits the request. Default: every value is valid. */
+  readonly fits?: (value: unknown, type: string, asked: Asked) => boolean
+  /** Descriptions of the values that fit, by the type of the request. */
+  readonly forms?: Readonly<Record<string, string>>
   /** Returns the output for the history. Default: the value of that field. */
   readonly shows?: (value: unknown, asked: Asked, places: Places) => unknown
   /** Returns the output for an error that is a valid answer, such as a missing key. Returns undefined for other errors. */
@@ -137,10 +139,13 @@ export class MaelstromClient implements ClientProcess<Body, Asked> {
     const isAnswer = answer.type === `${type}_ok`
     if (isAnswer && field === undefined) return true
     const value = field === undefined ? undefined : answer[field]
-    if (isAnswer && value !== undefined && fits(value, type))
+    if (isAnswer && value !== undefined && fits(value, type, asked))
       return shows === undefined ? value : shows(value, asked, this.places)
     const expected = `${type}_ok${field === undefined ? '' : ` with "${field}"`}`
-    throw new Error(`${node} answered ${shown(type)} with ${shown(answer)}; expected ${expected}`)
+    const form = workload.forms?.[type]
+    throw new Error(
+      `${node} answered ${shown(type)} with ${shown(answer)}; expected ${expected}${form === undefined ? '' : `: ${form}`}`,
+    )
   }
 
   private ask(): void {

@@ -1,5 +1,5 @@
 /** The workload `kafka`: logs of messages, one for each key. */
-import { checkLogOffsets } from '../../checks/check/index.js'
+import { checkLogOffsets, structureKey } from '../../checks/check/index.js'
 import {
   type DomainResult,
   domainResult,
@@ -43,13 +43,15 @@ function body(asked: Asked, { next, polled }: Places): Body {
 /** Go writes an empty list as null, which Maelstrom accepts. */
 const areEntries = (list: unknown): boolean =>
   list === null ||
-  (Array.isArray(list) && list.every((entry) => Array.isArray(entry) && Number.isInteger(entry[0])))
+  (Array.isArray(list) &&
+    list.every((entry) => Array.isArray(entry) && entry.length === 2 && Number.isInteger(entry[0])))
 
-function fits(value: unknown, type: string): boolean {
+function fits(value: unknown, type: string, asked: Asked): boolean {
   if (type === 'send') return Number.isInteger(value)
-  if (typeof value !== 'object' || value === null) return false
-  return Object.values(value).every(
-    type === 'poll' ? areEntries : (one) => one === null || Number.isInteger(one),
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false
+  if (type !== 'poll') return Object.values(value).every((one) => one === null || Number.isInteger(one))
+  return Object.entries(value as Record<string, Entries | null>).every(
+    ([key, list]) => areEntries(list) && (keysOf(asked).includes(key) || (list ?? []).length === 0),
   )
 }
 
@@ -171,10 +173,35 @@ function missed(history: readonly LogOperation[]): Problem[] {
   return problems
 }
 
+/** Finds polled messages that lie before the requested offset, or that no client has added to that log. */
+function unrequested(history: readonly LogOperation[]): Problem[] {
+  const sends = new Map(
+    history
+      .filter(({ input }) => input.f === 'send')
+      .map((send) => [structureKey([send.input.key, send.input.value]), send]),
+  )
+  const objection = ({ key, from }: Polled, [offset, message]: Entries[number]): string | undefined => {
+    if (offset < from) return `it had polled from ${from}`
+    const send = sends.get(structureKey([key, message]))
+    if (send === undefined) return 'no client has sent it to that key'
+    return send.outcome === 'fail' ? `operation ${send.id}, which sent it, has failed` : undefined
+  }
+  return history.flatMap((by) =>
+    pollsOf(by).flatMap((polled) =>
+      polled.entries.flatMap((entry): Problem[] => {
+        const but = objection(polled, entry)
+        if (but === undefined) return []
+        const description = `unexpected: operation ${by.id} got ${shown(entry[1])} at offset ${entry[0]} of ${polled.key}, but ${but}`
+        return [{ kind: 'unexpected', operations: [by], description }]
+      }),
+    ),
+  )
+}
+
 /** Judges the sends, polls and committed offsets of a run. */
 export function checkLogs(history: readonly LogOperation[]): DomainResult {
   const { verdict, problems } = checkLogOffsets(readingOn(history))
-  return domainResult([...problems, ...missed(history)], verdict !== 'unknown')
+  return domainResult([...problems, ...missed(history), ...unrequested(history)], verdict !== 'unknown')
 }
 
 /** Three logs. Each request has one key. Clients continue at their last offset or after the committed one. */
@@ -187,6 +214,11 @@ export const kafka: Workload = {
   body,
   answers: { send: 'offset', poll: 'msgs', list_committed_offsets: 'offsets' },
   fits,
+  forms: {
+    send: 'an integer',
+    poll: 'an object with lists of [offset, message] for the requested keys',
+    list_committed_offsets: 'an object with an integer for each key',
+  },
   shows,
   checks: [historyCheck({ name: 'log-offsets', judge: checkLogs, telling: ['poll'] }, {})],
 }

@@ -104,6 +104,8 @@ export class MaelstromNode extends Program {
     const [asked] = this.#greetings
     if (asked === undefined || this.#waited !== undefined || answer.in_reply_to !== asked.msg_id) return
     if (answer.type === 'error') return this.#wrong(`answered ${shown(asked.type)} with ${errorText(answer)}`)
+    if (answer.type !== `${asked.type}_ok`)
+      return this.#wrong(`answered ${shown(asked.type)} with ${shown(answer)}; expected ${asked.type}_ok`)
     this.#greetings.shift()
     this.#startUp.answered(this.node)
     if (this.#greetings.length > 0) return this.#greetAfterOthers(asked.msg_id!, 0)

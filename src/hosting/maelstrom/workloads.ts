@@ -52,7 +52,8 @@ const counter = (delta: (random: RandomStream) => number): Workload => ({
   request: ({ random }) => (random.chance(0.5) ? { f: 'add', value: delta(random) } : { f: 'read' }),
   body: ({ f, value }) => (f === 'add' ? { type: 'add', delta: value } : { type: 'read' }),
   answers: { read: 'value' },
-  fits: (value) => typeof value === 'number',
+  fits: Number.isInteger,
+  forms: { read: 'an integer' },
   agreesInTheEnd: true,
   checks: [counterBounds({ view: finalReads })],
 })
@@ -76,6 +77,7 @@ const common = {
   request: (site) => (site.random.chance(0.5) ? { f: 'add', value: unique(site) } : { f: 'read' }),
   // Go writes an empty list as null, which Maelstrom accepts.
   fits: (value) => value === null || Array.isArray(value),
+  forms: { read: 'a list' },
   shows: (value) => value ?? [],
   agreesInTheEnd: true,
   checks: [setFull({ linearizable: true, view: finalReads })],
@@ -142,7 +144,9 @@ export const transactions = (
   },
   body: ({ value }) => ({ type: 'txn', txn: value }),
   answers: { txn: 'txn' },
+  // The checkers compare the steps with those of the request.
   fits: Array.isArray,
+  forms: { txn: 'a list of steps' },
 })
 
 /** Transactions over lists to which elements are appended. */
@@ -156,6 +160,8 @@ const ids: Workload = {
   request: () => ({ f: 'generate' }),
   body: () => ({ type: 'generate' }),
   answers: { generate: 'id' },
+  fits: (value) => value !== null,
+  forms: { generate: 'any value except null' },
   checks: [uniqueIds()],
 }
 

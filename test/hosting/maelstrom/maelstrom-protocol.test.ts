@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { at, onlyFaults, run, scenario, seconds } from 'seedbed'
 import { maelstrom, type MaelstromOptions } from 'seedbed/node'
+import { checkLogs } from '../../../src/hosting/maelstrom/kafka.js'
 import { type MaelstromTopology, neighbours } from '../../../src/hosting/maelstrom/maelstrom.js'
 
 const wrong = (way: string) =>
@@ -98,5 +99,62 @@ describe('options of maelstrom', () => {
     expect(() => maelstrom('../node/programs/maelstrom-echo.cjs', options as MaelstromOptions)).toThrow(
       sentence,
     )
+  })
+})
+
+describe('an answer that does not fit its request', () => {
+  const polling = (msgs: unknown) => ({
+    send: { type: 'error', code: 11 },
+    list_committed_offsets: { offsets: {} },
+    poll: { msgs },
+  })
+
+  it.each<[MaelstromOptions['workload'], object, string]>([
+    ['echo', { init: { type: 'echo_ok' } }, 'expected init_ok'],
+    ['broadcast', { topology: { type: 'topology' } }, 'expected topology_ok'],
+    ['g-set', { read: { value: {} } }, 'with "value": a list'],
+    ['g-counter', { read: { value: 0.5 } }, 'with "value": an integer'],
+    ['unique-ids', { generate: { id: null } }, 'any value except null'],
+    ['txn-list-append', { txn: { txn: [] } }, 'expected one step for each step of the request'],
+    ['txn-rw-register', { txn: { txn: [['r', 99, null]] } }, 'and was answered'],
+    ['kafka', polling([]), 'lists of [offset, message]'],
+    ['kafka', polling({ other: [[0, 1]] }), 'for the requested keys'],
+  ])('fails in %s: %j', async (workload, answers, sentence) => {
+    const parts = maelstrom('../node/programs/maelstrom-fixed.cjs', {
+      workload,
+      nodes: 1,
+      args: [JSON.stringify(answers)],
+      requests: 10,
+    })
+    const { violations } = await run(scenario({ name: 'fixed', ...parts, duration: seconds(1) }), { seed: 1 })
+    expect(violations[0].message).toContain(sentence)
+  })
+
+  it.each([
+    ['ok', 'a', 1, 'it had polled from 1'],
+    ['ok', 'b', 0, 'no client has sent it to that key'],
+    ['fail', 'a', 0, 'which sent it, has failed'],
+  ] as const)('is a polled message whose send was %s, in %s from %i', (outcome, key, from, sentence) => {
+    const { problems } = checkLogs([
+      {
+        id: 0,
+        process: 'c1',
+        invoked: 0,
+        completed: 1,
+        outcome,
+        input: { f: 'send', key: 'a', value: 7 },
+        output: 0,
+      },
+      {
+        id: 1,
+        process: 'c1',
+        invoked: 2,
+        completed: 3,
+        outcome: 'ok',
+        input: { f: 'poll', key },
+        output: { from, entries: [[0, 7]] },
+      },
+    ])
+    expect(problems[0].description).toContain(sentence)
   })
 })

@@ -133,7 +133,8 @@ it.each([...modelNames, ...transactionModels, ...domainChecks])(
   '%s: a history in violation, and the same with a correct answer',
   async (model) => {
     const [violation, wrong, right] = violations[model]
-    const correct = violation.replace(wrong, right)
+    const correct =
+      model === 'cas-register' ? violation.replaceAll(wrong, right) : violation.replace(wrong, right)
     expect(correct).not.toBe(violation)
     expect((await check(file(violation), { model })).verdict).toBe('violation')
     expect((await check(file(correct), { model })).verdict).toBe('ok')
@@ -182,5 +183,148 @@ describe('hints about options', () => {
     const { verdict, story } = await check(file(write(1), write(2), read), { model: 'register' })
     expect(verdict).toBe('violation')
     expect(story?.lines.join(' ')).not.toContain('--initial')
+  })
+})
+
+/** Returns a file from events such as `invoke write 1; ok write 1`. Further fields may follow a value. */
+const events = (text: string): string =>
+  file(
+    text
+      .split('; ')
+      .map((event) =>
+        event.replace(
+          /^(\S+) (\S+)( .*)?$/,
+          (_, type, f, value) => `{:process 0 :type :${type} :f :${f}${value ? ` :value${value}` : ''}}`,
+        ),
+      )
+      .join('\n'),
+  )
+
+/** Returns the verdict, or the message of the error. */
+const outcome = (path: string, options: CheckArguments): Promise<string> =>
+  check(path, options).then(
+    ({ verdict }) => verdict,
+    ({ message }: Error) => message,
+  )
+
+describe('an answer must fit its request', () => {
+  it.each([
+    ['register', 'write', '1', '2', 'expected the same value'],
+    ['register', 'read', '[1 nil]', '[2 nil]', 'expected the same key'],
+    ['register', 'write', '[1 5]', '[2 5]', 'expected the same value'],
+    ['register', 'write', '[1 5]', '[1 6]', 'expected the same value'],
+    ['cas-register', 'cas', '[nil 1]', '[nil 2]', 'expected the same value'],
+    ['cas-register', 'cas', '[7 [nil 1]]', '[8 [nil 1]]', 'expected the same value'],
+    ['cas-register', 'cas', '[7 [nil 1]]', '[7 false]', 'violation'],
+    ['kv', 'get', 'nil :key "a"', 'nil :key "b"', 'expected the same key'],
+    ['kv', 'append', '"x" :key 1', '"y" :key 1', 'expected the same value'],
+    ['counter', 'add', '1', '2', 'expected the same value'],
+    ['set', 'add', '1', '2', 'expected the same value'],
+    ['set', 'read', 'nil', '""', 'violation'],
+    ['set', 'contains', '1', '1', 'violation'],
+    ['queue', 'enqueue', '1', '2', 'expected the same value'],
+    ['unordered-queue', 'enqueue', '{:a 1}', '{:a 2}', 'expected the same value'],
+    ['stack', 'push', '1', '2', 'expected the same value'],
+    ['priority-queue', 'insert', '1', '2', 'expected the same value'],
+    ['mutex', 'acquire', 'nil :owner 1', 'nil :owner 2', 'expected the same owner'],
+    ['fenced-lock', 'acquire', 'nil', 'nil', 'expected a token'],
+    ['append-log', 'read', 'nil :from 0', '[] :from 1', 'expected the same from'],
+    ['append-log', 'append', '"a"', '"b"', 'expected the same value'],
+    ['bank', 'read', 'nil', '7', 'expected the balance of each account'],
+    ['bank', 'read', 'nil', '{0 5, 1 nil}', 'violation'],
+    ['counter-bounds', 'read', 'nil', 'nil', 'expected a number'],
+    ['fencing', 'acquire', 'nil', '"1"', 'expected a token'],
+    ['fencing', 'write', '1 :token 1', '1 :token 2', 'expected the same token'],
+    ['log-offsets', 'send', '[[:send 1 5]]', '[[:send 2 [0 5]]]', 'violation'],
+    ['log-offsets', 'send', '[[:send 1 5]]', '[[:send 1 [0 6]]]', 'violation'],
+    ['log-offsets', 'poll', 'nil :key 1', '[1 2]', 'expected a list of [offset value]'],
+    ['long-fork', 'read', '[[:r 0 nil] [:r 1 nil]]', '[[:r 0 nil]]', 'violation'],
+    ['no-stale-read', 'write', '1', '2', 'expected the same value'],
+    ['set-full', 'read', 'nil', '""', 'expected a list'],
+    ['total-queue', 'drain', 'nil', '"a"', 'expected a list'],
+    ['unique-ids', 'generate', 'nil', 'nil', 'expected an id'],
+  ])('%s rejects %s %s with the answer %s', async (model, f, asked, answer, expected) => {
+    expect(await outcome(events(`invoke ${f} ${asked}; ok ${f} ${answer}`), { model })).toContain(expected)
+  })
+
+  it.each([
+    ['register', 'write', '1', 'nil'],
+    ['register', 'write', '"a"', '"OK"'],
+    ['register', 'write', '[1 5]', '[1 true]'],
+    ['register', 'write', '{:a 1 :b 2}', '{:b 2 :a 1}'],
+    ['counter', 'add', '1', '1 :output 8'],
+    ['kv', 'put', '"a" :key 1', '""'],
+    ['set', 'add', '1', 'true'],
+    ['append-log', 'append', '7', '0'],
+  ])('%s accepts %s %s with the answer %s', async (model, f, asked, answer) => {
+    expect(await outcome(events(`invoke ${f} ${asked}; ok ${f} ${answer}`), { model })).toBe('ok')
+  })
+
+  describe.each(['list-append', 'rw-register', 'multi-register'])('%s', (model) => {
+    it.each([
+      ['another kind of step', ' [[:w 1 5] [:w 2 6]]'],
+      ['another key', ' [[:w 1 5] [:r 3 nil]]'],
+      ['another written value', ' [[:w 1 6] [:r 2 nil]]'],
+      ['another order', ' [[:r 2 nil] [:w 1 5]]'],
+      ['fewer steps', ' [[:w 1 5]]'],
+      ['more steps', ' [[:w 1 5] [:r 2 nil] [:r 3 nil]]'],
+      ['a read without a value', ' [[:w 1 5] [:r 2]]'],
+      ['nil', ' nil'],
+      ['no answer', ''],
+    ])('rejects %s', async (_what, answer) => {
+      const text = `invoke txn [[:w 1 5] [:r 2 nil]]; ok txn${answer}`
+      const path = events(model === 'list-append' ? text.replaceAll(':w', ':append') : text)
+      expect(await outcome(path, { model })).toMatch(
+        /^violation$|expected (the same step|one step|its steps|a transaction)/,
+      )
+    })
+  })
+
+  it('compares the keys of --independent', async () => {
+    const path = events('invoke read [1 nil]; ok read [2 nil]')
+    expect(await outcome(path, { model: 'register', independent: true })).toContain('expected the same key')
+  })
+
+  it('takes a read without a value for nil', async () => {
+    const read = 'invoke read; ok read'
+    expect(await outcome(events(read), { model: 'register' })).toBe('ok')
+    expect(await outcome(events(`invoke write 1; ok write; ${read}`), { model: 'register' })).toBe(
+      'violation',
+    )
+  })
+
+  it('accepts any answer to a write in the history of a run', async () => {
+    const event = (index: number, type: string, value: number) =>
+      `${JSON.stringify({ index, time: index, type, process: 'c1', f: 'write', value })}\n`
+    expect(await outcome(file(event(0, 'invoke', 1), event(1, 'ok', 9)), { model: 'register' })).toBe('ok')
+  })
+})
+
+describe('advice hides no bug', () => {
+  const story = async (model: string, text: string) =>
+    (await check(events(text), { model })).story!.lines.join(' ')
+
+  it.each([
+    ['register', 'write 8', 'invoke read nil; ok read 8'],
+    ['register', 'write 0', 'invoke read nil; ok read 0'],
+    ['cas-register', 'cas [1 8]', 'invoke read nil; ok read 8'],
+    ['cas-register', 'write 8', 'invoke cas [8 1]; ok cas [8 1]'],
+    ['kv', 'append "x" :key 1', 'invoke get nil :key 1; ok get "x"'],
+    ['counter', 'add 8', 'invoke read nil; ok read 8'],
+    ['multi-register', 'txn [[:w 1 8]]', 'invoke txn [[:r 1 nil]]; ok txn [[:r 1 8]]'],
+    ['queue', 'enqueue 8', 'invoke dequeue nil; ok dequeue 8'],
+    ['set', 'add 8', 'invoke read nil; ok read [8]'],
+  ])('%s names the failed %s', async (model, write, read) => {
+    const text = await story(model, `invoke ${write}; fail ${write}; ${read}`)
+    expect(text).toMatch(/reported as failed: \w+ of \S+ \(lines 1 and 2\)/)
+    expect(text).not.toContain('--initial')
+  })
+
+  it.each([
+    ['a later write', 'invoke read nil; ok read 8; invoke write 8; ok write 8'],
+    ['another key', 'invoke write [1 8]; ok write [1 8]; invoke read [2 nil]; ok read [2 8]'],
+    ['nowhere, after a read of nil', 'invoke read nil; ok read nil; invoke read nil; ok read 8'],
+  ])('a value from %s is no initial value', async (_what, text) => {
+    expect(await story('register', text)).not.toContain('--initial')
   })
 })

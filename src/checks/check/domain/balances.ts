@@ -53,11 +53,13 @@ export function checkBank(
       continue
     }
     const sum = sumOf(read.output ?? {})
-    if (sum !== total) add('wrong-total', `that is ${sum}, not ${total}`)
+    const strange = balances.find(([, balance]) => typeof balance !== 'number')
+    if (strange) add('wrong-total', `the balance of ${strange[0]} is not a number`)
+    else if (sum !== total) add('wrong-total', `that is ${sum}, not ${total}`)
     const below = balances.find(([, balance]) => balance < 0)
     if (below && !overdraft) add('negative-balance', `${below[0]} is below zero`)
   }
-  return domainResult(problems, reads.length > 0)
+  return domainResult(problems, reads.length > 0 && expected.size > 0)
 }
 
 function sumOf(balances: Readonly<Record<string, number>>): number {
@@ -84,6 +86,12 @@ export function bank(options: HistoryCheckOptions & BankOptions = {}): Check {
     },
     options,
   )
+}
+
+/** Returns whether an answer stands for a number. Stores such as Redis return digits as text, and null for a counter that does not exist yet. */
+function isCount(output: unknown): boolean {
+  if (typeof output === 'string') return /\d/.test(output)
+  return output === null || typeof output === 'number' || typeof output === 'bigint'
 }
 
 type CounterOperation = Operation<{ f: string; value?: number | null }, number>
@@ -139,11 +147,11 @@ export function checkCounterBounds(
       const to = highest.get(operation)!
       lowest.delete(operation)
       highest.delete(operation)
-      if (output! >= from && output! <= to) continue
+      if (isCount(output) && output! >= from && output! <= to) continue
       problems.push({
         kind: 'out-of-bounds',
         operations: [operation],
-        description: `out-of-bounds: operation ${id} read ${output}, when the counter was at least ${from} and at most ${to}`,
+        description: `out-of-bounds: operation ${id} read ${showValue(output)}, when the counter was at least ${from} and at most ${to}`,
       })
     }
   }

@@ -1,6 +1,6 @@
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { showValue, structureKey } from '../values.js'
+import { isCollection, showValue, structureKey } from '../values.js'
 import {
   domainResult,
   type DomainResult,
@@ -42,9 +42,9 @@ export function checkSetFull(
   )
   reads.sort((a, b) => a.invoked - b.invoked)
   const contents = reads.map(({ id, output }) => {
-    if (typeof (output as Partial<Iterable<unknown>> | null)?.[Symbol.iterator] !== 'function')
+    if (!isCollection(output))
       throw new TypeError(`operation ${id} read ${showValue(output)}; expected a list of all elements`)
-    return new Map([...output!].map((value) => [structureKey(value), value]))
+    return new Map([...output].map((value) => [structureKey(value), value]))
   })
   const additions = new Map<string, SetOperation>()
   for (const operation of history)
@@ -61,7 +61,7 @@ export function checkSetFull(
       problems.push({
         kind: 'unexpected',
         operations: [read],
-        description: `unexpected: operation ${read.id} read ${showValue(value)}, which was never added`,
+        description: `unexpected: operation ${read.id} read ${showValue(value)}, ${addition?.outcome === 'fail' ? `whose addition by operation ${addition.id} had failed` : 'which was never added'}`,
       })
     }
   })
@@ -163,9 +163,13 @@ export function checkTotalQueue(
       element.attempts.push(operation)
       if (outcome === 'ok') element.acknowledged++
     } else if (outcome !== 'ok') unknownTakes++
-    else if (input.f === 'drain')
-      for (const value of output as Iterable<unknown>) of(value).taken.push(operation)
-    else if (output !== null && output !== undefined) of(output).taken.push(operation)
+    else if (input.f === 'drain') {
+      if (!isCollection(output))
+        throw new TypeError(
+          `operation ${operation.id} drained ${showValue(output)}; expected a list of elements`,
+        )
+      for (const value of output) of(value).taken.push(operation)
+    } else if (output !== null && output !== undefined) of(output).taken.push(operation)
   }
   const problems: Problem<'lost' | 'duplicated' | 'unexpected'>[] = []
   const missing: Problem<'lost'>[] = []

@@ -1,4 +1,5 @@
 import type { Operation } from '../../history/operation.js'
+import { areSteps, misfitOfSteps } from '../answered-steps.js'
 import { type Check, type CheckResult, PASS, sometimes } from '../check.js'
 import { statusOf } from '../confirmed.js'
 import { unknownOperation } from '../model.js'
@@ -96,6 +97,31 @@ export function domainResult<K extends string>(
   observed: boolean,
 ): DomainResult<K> {
   return { verdict: problems.length > 0 ? 'violation' : observed ? 'ok' : 'unknown', problems }
+}
+
+/** Returns a problem for each request of several steps whose answer has other steps. */
+export function wrongAnswers(
+  history: readonly Operation[],
+  fits?: Parameters<typeof misfitOfSteps>[2],
+): Problem<'wrong-answer'>[] {
+  return history.flatMap((operation: Operation<{ value?: unknown }, unknown>): Problem<'wrong-answer'>[] => {
+    const {
+      id,
+      input: { value },
+      outcome,
+      output,
+    } = operation
+    const hasSteps = outcome === 'ok' && Array.isArray(output) && areSteps(value) && value.length > 0
+    const misfit = hasSteps ? misfitOfSteps(value, output, fits) : undefined
+    if (misfit === undefined) return []
+    return [
+      {
+        kind: 'wrong-answer',
+        operations: [operation],
+        description: `wrong-answer: operation ${id} ${misfit}`,
+      },
+    ]
+  })
 }
 
 /**

@@ -1,15 +1,16 @@
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { showValue, structureKey } from '../values.js'
+import { sameValue, showValue, structureKey } from '../values.js'
 import {
   domainResult,
   type DomainResult,
   historyCheck,
   type HistoryCheckOptions,
   type Problem,
+  wrongAnswers,
 } from './history-check.js'
 
-type Kind = 'inconsistent-offset' | 'duplicate' | 'lost' | 'reordered'
+type Kind = 'inconsistent-offset' | 'duplicate' | 'lost' | 'reordered' | 'wrong-answer'
 
 type LogOperation = Operation<any, unknown>
 
@@ -18,7 +19,7 @@ type LogOperation = Operation<any, unknown>
  * of `[offset, value]`. Each offset has only one value (`inconsistent-offset`). A value that was sent once has only one offset
  * (`duplicate`). Offsets increase within a poll, and from one poll of a process to its next (`reordered`). An acknowledged entry is in
  * every poll that covers its offset (`lost`). Offsets may have gaps. The operations of Jepsen's and Maelstrom's workload for Kafka, which
- * are lists of such steps, are judged as well.
+ * are lists of such steps, are judged as well. Their answers must repeat these steps (`wrong-answer`).
  *
  * @example
  * ```ts
@@ -27,7 +28,8 @@ type LogOperation = Operation<any, unknown>
  * @public
  */
 export function checkLogOffsets(history: readonly LogOperation[]): DomainResult<Kind> {
-  const problems: Problem<Kind>[] = []
+  const problems: Problem<Kind>[] = wrongAnswers(history, repeatsStep)
+  if (problems.length > 0) return domainResult(problems, true)
   const logs = new Map<
     string | number,
     {
@@ -196,6 +198,15 @@ function stepsOf(operation: Operation): readonly LogStep[] | 'moved' {
   if (f === 'poll' && Array.isArray(output))
     return [{ f, key, entries: output as LogStep['entries'], by: operation }]
   return []
+}
+
+/** Returns whether a step of an answer in Jepsen's form repeats that of the request. */
+function repeatsStep([f, key, value]: readonly unknown[], [done, first, sent]: readonly unknown[]): boolean {
+  if (done !== f) return false
+  if (f === 'poll') return typeof first === 'object'
+  return (
+    sameValue(first, key) && (sameValue(sent, value) || (Array.isArray(sent) && sameValue(sent[1], value)))
+  )
 }
 
 function stepsOfJepsen([f, ...given]: readonly unknown[], by: Operation): LogStep[] {

@@ -8,6 +8,7 @@ import {
   historyCheck,
   type HistoryCheckOptions,
   type Problem,
+  wrongAnswers,
 } from './history-check.js'
 
 const reads: readonly string[] = ['read', 'get']
@@ -121,7 +122,9 @@ type Step = readonly [f: string, key: string | number, value: unknown]
  * ```
  * @public
  */
-export function checkLongFork(history: readonly ForkRead[]): DomainResult<'long-fork'> {
+export function checkLongFork(history: readonly ForkRead[]): DomainResult<'long-fork' | 'wrong-answer'> {
+  const wrong = wrongAnswers(history)
+  if (wrong.length > 0) return domainResult(wrong, true)
   const groups = new Map<string, { read: ForkRead; shows: Set<string> }[]>()
   for (const read of history) {
     const values = read.outcome === 'ok' ? valuesOf(read) : undefined

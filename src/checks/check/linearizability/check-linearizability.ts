@@ -1,6 +1,7 @@
 import type { Operation } from '../../history/operation.js'
 import { assertKnownOperations, isUnknownOperation, type Model, nondeterministic } from '../model.js'
 import { decide } from './decide.js'
+import { withEmptyAnswers } from './empty-answers.js'
 import { explained } from './explain.js'
 import type { Counterexample, LinearizabilityResult, PartitionResult } from './result.js'
 import { Work } from './shrinking.js'
@@ -156,7 +157,7 @@ export function linearizable<S, I, O>(model: Model<S, I, O>, options: Linearizab
     throw new InputError('linearizable', `${shown(model)} is not a model, such as kv() or register()`)
   const judge = (history: RunEnd['history']): LinearizabilityResult | CheckResult => {
     try {
-      return checkLinearizability(history as never, model, options)
+      return checkLinearizability(withEmptyAnswers(history, model) as never, model, options)
     } catch (error) {
       if (!isUnknownOperation(error)) throw error
       return { verdict: 'fail', message: `the history cannot be judged: ${error.message}` }

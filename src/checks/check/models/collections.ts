@@ -168,6 +168,7 @@ export function set(): Model<readonly string[], SetInput, unknown> {
     step(elements, input, output) {
       if (input.f === 'read') {
         if (output === undefined) return elements
+        if (typeof output === 'string') return undefined
         const read = [...new Set([...(output as Iterable<unknown>)].map(structureKey))].sort()
         return read.length === elements.length && read.every((key, i) => key === elements[i])
           ? elements

@@ -59,6 +59,8 @@ export function fencedLock(): Model<FencedLockState, FencedLockInput, number> {
       if (held) return undefined
       // An unknown token is assumed to be the smallest possible one, which leaves the most possibilities for others.
       if (output === undefined) return { held: true, token: token + 1 }
+      // `null`, booleans and lists would be compared as numbers.
+      if (typeof output === 'object' || typeof output === 'boolean') return undefined
       return output > token ? { held: true, token: output } : undefined
     },
     identity: ({ held, token }) => (held ? `held ${token}` : `free ${token}`),

@@ -1,3 +1,4 @@
+import { misfitOfSteps } from '../answered-steps.js'
 import { type Model, unknownOperation } from '../model.js'
 import { sameValue, showValue } from '../values.js'
 import { proven } from './collections.js'
@@ -147,11 +148,10 @@ export function multiRegister({ initial = null }: { initial?: unknown } = {}): M
         if (f !== 'r' && f !== 'w')
           throw unknownOperation('multi-register', f, ['transactions of the steps r and w'])
         const answer = output?.[i]
-        if (output && (answer?.[0] !== f || answer[1] !== key)) return undefined
         if (f === 'w') next = { ...next, [key]: value }
         else if (answer && !sameValue(key in next ? next[key] : initial, answer[2])) return undefined
       }
-      return next
+      return output === undefined || misfitOfSteps(input.value, output) === undefined ? next : undefined
     },
     pure: (input) => input.value.every(([f]) => f === 'r'),
   }

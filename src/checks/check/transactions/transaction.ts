@@ -1,4 +1,5 @@
 import type { Operation } from '../../history/operation.js'
+import { areSteps, misfitOfSteps } from '../answered-steps.js'
 import { sameValue, showValue, structureKey } from '../values.js'
 
 /** The key of an object that a transaction accesses. @public */
@@ -39,7 +40,7 @@ type Writes = 'append' | 'w'
 /**
  * Returns the transactions of a history.
  *
- * @throws TransactionError if an operation is not a list of steps, or has a step that the checker does not know
+ * @throws TransactionError if an operation is not a list of steps, has a step that the checker does not know, or has an answer that does not fit its request
  */
 export function transactionsOf(
   history: readonly Operation<TransactionInput, readonly Step[]>[],
@@ -57,12 +58,11 @@ export function transactionsOf(
       )
     }
     const status = outcome === 'ok' ? 'committed' : outcome === 'fail' ? 'aborted' : 'unknown'
-    return {
-      index,
-      operation,
-      status,
-      steps: steps.map((step: Step) => known(step, writes, operation, intern)),
-    }
+    const checked = steps.map((step: Step) => known(step, writes, operation, intern))
+    const asked = (input as TransactionInput | undefined)?.value
+    const misfit = steps !== asked && areSteps(asked) ? misfitOfSteps(asked, steps) : undefined
+    if (misfit !== undefined) throw new TransactionError(`operation ${id} ${misfit}`, [operation])
+    return { index, operation, status, steps: checked }
   })
 }
 

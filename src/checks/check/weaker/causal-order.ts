@@ -1,6 +1,6 @@
 import type { Operation } from '../../history/operation.js'
 import { askStep, assertKnownOperations, type Model } from '../model.js'
-import { showValue } from '../values.js'
+import { sameValue, showValue, structureKey } from '../values.js'
 
 /**
  * The causal order of a history: the transitive closure of the order of each process and "read from" (Ahamad et al. 1995). It is stored as
@@ -125,7 +125,7 @@ export function sessionOrder(history: readonly Operation<unknown, unknown>[], mo
     const kind = view.kind(input) as Access['kind']
     if (kind === 'read' && (outcome !== 'ok' || output === undefined)) continue
     const key = model.partition?.(input) ?? 0
-    const value = `${typeof key} ${key} ${showValue(view.value(input, output))}`
+    const value = `${typeof key} ${key} ${structureKey(view.value(input, output))}`
     if (kind === 'read') readValues.add(value)
     else {
       const other = written.get(value)
@@ -133,7 +133,7 @@ export function sessionOrder(history: readonly Operation<unknown, unknown>[], mo
         throw new Error(
           `operations ${other.id} and ${id} write the same value; every write to a key must write another value`,
         )
-      if (view.value(input, output) === initial)
+      if (sameValue(view.value(input, output), initial))
         throw new Error(
           `operation ${id} writes the initial value; every write to a key must write another value`,
         )
@@ -157,7 +157,11 @@ export function sessionOrder(history: readonly Operation<unknown, unknown>[], mo
     const access: Access = { operation, kind, key, process, position: processes[process].length }
     processes[process].push(access)
     if (kind === 'read')
-      reads.push({ access, value, initial: view.value(operation.input, operation.output) === initial })
+      reads.push({
+        access,
+        value,
+        initial: sameValue(view.value(operation.input, operation.output), initial),
+      })
     else {
       writes.set(value, access)
       const same = writesByKey.get(key)

@@ -1,6 +1,7 @@
 import { toEDNString, toKeyword } from 'edn-data'
 import type { EDNVal } from 'edn-data/dist/types'
 import { stringify } from 'lossless-json'
+import { namesOtherValue } from '../import/completion-fit.js'
 import type { Operation } from '../operation.js'
 
 /** The formats in which a history can be written; see `HistoryReader` for reading them. @public */
@@ -75,14 +76,15 @@ function eventFields(
   const cas = f === 'cas'
   const asked = cas ? [others.from, others.to] : (value ?? null)
   const answered = !invoke && outcome === 'ok' && output !== undefined
+  // The value of a compare-and-set is its request, so its answer needs a separate field. So does one that looks like another written value.
+  const isApart = cas || (answered && namesOtherValue(String(f), asked, output))
   const known = {
     type: invoke ? 'invoke' : outcome,
     process,
     f,
     ...(key !== undefined && { key }),
-    value: answered && !cas ? output : asked,
-    // The value of a compare-and-set is its request, so its answer needs a separate field.
-    ...(!invoke && cas && (answered || output === false) && { output }),
+    value: answered && !isApart ? output : asked,
+    ...(!invoke && isApart && (answered || output === false) && { output }),
     ...(!invoke && outcome !== 'ok' && output !== undefined && output !== false && { error: output }),
   }
   if (cas || !invoke) return known

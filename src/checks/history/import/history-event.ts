@@ -10,6 +10,8 @@ export interface HistoryEvent {
   readonly value: unknown
   /** The answer, if the format separates it from `value`. */
   readonly output: unknown
+  /** Whether it has the form in which the history of a run is written. The `value` of its completions may be any answer. */
+  readonly isOfRun: boolean
   /** The process that requests a mutex. */
   readonly owner: unknown
   /** The fencing token that a write carries. */
@@ -51,6 +53,7 @@ export function eventOf(fields: unknown): HistoryEvent | undefined {
     key: plainKey ?? undefined,
     value,
     output,
+    isOfRun: 'index' in fields && 'time' in fields && typeof process === 'string',
     owner: owner ?? undefined,
     token: token ?? undefined,
     from: from ?? undefined,

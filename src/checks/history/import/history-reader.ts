@@ -1,8 +1,13 @@
 import type { Operation } from '../operation.js'
 import { parseEdn, parseJson } from './edn.js'
-import { eventOf, type HistoryEvent } from './history-event.js'
+import { eventOf, type HistoryEvent, show } from './history-event.js'
 import { FormCutter, HistoryFormatError } from './form-cutter.js'
-import { haveIndependentKeys, OperationPairs, withIndependentKeys } from './operation-pairs.js'
+import {
+  answersOtherKey,
+  haveIndependentKeys,
+  OperationPairs,
+  withIndependentKeys,
+} from './operation-pairs.js'
 import { JepsenLog } from './jepsen-log.js'
 import { OperationNames } from './operation-names.js'
 
@@ -80,7 +85,7 @@ export class HistoryReader {
     this.source = options.source ?? 'history'
     this.format = options.format
     this.names = options.model === undefined ? undefined : new OperationNames(options.model)
-    this.pairs = new OperationPairs(options.independent === true)
+    this.pairs = new OperationPairs(options.independent ?? false, options.model)
   }
 
   /**
@@ -144,7 +149,15 @@ export class HistoryReader {
         history[0].invoked,
         'every value is a pair, which may be [key value] of independent keys or a value as it is; independent decides it (--independent or --no-independent)',
       )
-    return independent === 'yes' ? withIndependentKeys(history) : history
+    if (independent === 'no') return history
+    const wrong = history.find(answersOtherKey)
+    if (wrong === undefined) return withIndependentKeys(history)
+    const { process, input, output, completed } = wrong
+    throw new HistoryFormatError(
+      this.source,
+      completed!,
+      `process ${process} completes ${input.f} with ${show(output)}, but invoked it with ${show(input.value)}; expected the same key`,
+    )
   }
 
   /** Whether times are sequence numbers of events, because a line has several events. Otherwise they are lines. */

@@ -45,7 +45,7 @@ const sameNames: Readonly<Record<string, string>> = {
 
 /** Operations whose completion always carries an answer, even if the invocation carries the same value. */
 const answering = new Set([
-  ...['read', 'r', 'get', 'load', 'txn', 'add-and-get', 'acquire'],
+  ...['read', 'r', 'get', 'load', 'txn', 'add-and-get', 'acquire', 'contains'],
   ...[
     'dequeue',
     'deq',

@@ -1,4 +1,6 @@
 import { type Operation, type Outcome, UNNAMED_PROCESS as UNNAMED } from '../operation.js'
+import { sameValue } from '../same-value.js'
+import { namesOtherValue } from './completion-fit.js'
 import { type HistoryEvent, show } from './history-event.js'
 import { answers } from './operation-names.js'
 
@@ -36,8 +38,14 @@ export class OperationPairs {
   private readonly refused: number[] = []
   private unexplained = false
 
-  /** @param independent - whether values are pairs `[key value]` */
-  constructor(private readonly independent: boolean) {}
+  /**
+   * @param independent - whether values are pairs `[key value]`; with `auto`, they stay pairs here
+   * @param model - the stock model. Other models may give any meaning to the value of a completion
+   */
+  constructor(
+    private readonly independent: boolean | 'auto',
+    private readonly model?: string,
+  ) {}
 
   /** Whether times are sequence numbers of events, because a line has several events. */
   get countsEvents(): boolean {
@@ -49,7 +57,7 @@ export class OperationPairs {
     return this.uninvoked.size > 0
   }
 
-  /** @throws Error if the event completes no operation, or invokes one while its process has another one open */
+  /** @throws Error if the event completes no operation, contradicts its invocation, or invokes an operation while its process has another one open */
   add(event: HistoryEvent, place: Place): void {
     if (event.type === 'invoke') this.invoke(event, place)
     else this.complete(event, event.type, place)
@@ -104,6 +112,13 @@ export class OperationPairs {
       throw new Error(
         `process ${process} completes ${f}, but invoked ${input.f} on ${this.at(open.place)}; expected the completion of ${input.f}`,
       )
+    const misfit = this.misfitOf(event, input)
+    if (misfit !== undefined) {
+      const [field, asked, found] = misfit
+      throw new Error(
+        `process ${process} completes ${f} with the ${field} ${show(found)}, but invoked it with ${show(asked)} on ${this.at(open.place)}; expected the same ${field}`,
+      )
+    }
     const unexplained = event.unexplained && f === 'cas'
     // Some tools report in the failure that the comparison failed.
     const refused = unexplained || (f === 'cas' && outcome === 'fail' && event.output === false)
@@ -120,6 +135,40 @@ export class OperationPairs {
         : { id, process, input, invoked, outcome, completed, output }
     this.numbers[2 * open.id + 1] = place.number
     this.open.delete(process)
+  }
+
+  /** Returns the field in which a completion contradicts its invocation. */
+  private misfitOf(
+    event: HistoryEvent,
+    input: RecordedInput,
+  ): [field: string, asked: unknown, found: unknown] | undefined {
+    // The value of a failure may be its reason.
+    const isAnswer = event.type === 'ok' && (event.output === undefined || Array.isArray(event.value))
+    const { key, value } = isAnswer ? this.keyed(event) : event
+    const differ = (asked: unknown, found: unknown): boolean =>
+      asked !== undefined && found !== undefined && !sameValue(asked, found)
+    if (differ(input.key, key)) return ['key', input.key, key]
+    if (event.type !== 'ok') return undefined
+    const asked = askedValue(input)
+    const [written, completed] = this.withoutSameKey(input, value)
+    if (input.f === 'cas')
+      return Array.isArray(completed) && differ(written, completed) ? ['value', asked, value] : undefined
+    if (this.model === undefined) return undefined
+    const fields = input.f === 'acquire' ? (['owner'] as const) : (['owner', 'token', 'from'] as const)
+    const field = fields.find((name) => differ(input[name], event[name]))
+    if (field !== undefined) return [field, input[field], event[field]]
+    return !event.isOfRun && namesOtherValue(input.f, written, completed, this.model)
+      ? ['value', asked, value]
+      : undefined
+  }
+
+  /** Returns the values of a request and its completion. If they may be pairs `[key value]` with one key, it is removed. */
+  private withoutSameKey(input: RecordedInput, value: unknown): [asked: unknown, completed: unknown] {
+    const asked = askedValue(input)
+    const mayHaveKey = this.independent === 'auto' && (input.f !== 'cas' || Array.isArray(input.to))
+    return mayHaveKey && isPair(asked) && isPair(value) && asked[0] === value[0]
+      ? [asked[1], value[1]]
+      : [asked, value]
   }
 
   /** Adds an operation without an invocation. Its invocation can only be placed after the previous operation of the same process. */
@@ -161,14 +210,17 @@ export class OperationPairs {
     if (event.output !== undefined) return event.output
     const { value } = this.keyed(event)
     // In most histories, a failed compare-and-set has the type :fail. In some, the answer is whether it succeeded.
-    if (input.f === 'cas') return typeof value === 'boolean' ? value : true
+    if (input.f === 'cas') return this.withoutSameKey(input, value)[1] !== false
+    // A missing field is nil, as in Jepsen. An undefined output would fit every state. Some tools write the answer into the invocation.
+    if (value === undefined && answers(input.f) && input.f !== 'acquire' && input.f !== 'txn')
+      return input.value ?? null
     if (input.value === undefined || answers(input.f)) return value
     // Most clients repeat the written value in the completion. That is not an answer.
-    return value === input.value || show(value) === show(input.value) ? undefined : value
+    return sameValue(value, input.value) ? undefined : value
   }
 
   private keyed(event: HistoryEvent): Pick<HistoryEvent, 'key' | 'value'> {
-    if (!this.independent) return event
+    if (this.independent !== true) return event
     const { value } = event
     if (!Array.isArray(value) || value.length !== 2)
       throw new Error(`independent: expected a value of [key value], found ${show(value)}`)
@@ -212,17 +264,21 @@ type Recorded = Operation<RecordedInput, unknown>
 export function haveIndependentKeys(history: readonly Recorded[]): 'yes' | 'no' | 'unclear' {
   let asked = false
   let filled = false
-  for (const { input, output } of history) {
+  for (const { input } of history) {
     const pair = askedValue(input)
     if (input.key !== undefined || !isPair(pair)) return 'no'
-    if (Array.isArray(output) && output[0] !== pair[0]) return 'no'
     if (input.f === 'cas' || input.f === 'txn') {
       if (!Array.isArray(pair[1])) return 'no'
       asked = true
     } else if (pair[1] === null) asked = true
     else if (answers(input.f)) filled = true
   }
-  return asked ? 'yes' : filled ? 'unclear' : 'no'
+  return asked ? 'yes' : filled && !history.some(answersOtherKey) ? 'unclear' : 'no'
+}
+
+/** Returns whether the answer to a request `[key value]` begins with another key. */
+export function answersOtherKey({ input, output }: Recorded): boolean {
+  return Array.isArray(output) && output[0] !== (askedValue(input) as unknown[])[0]
 }
 
 /** Returns the same operations with the keys separated from their values. */

@@ -1,10 +1,12 @@
-import { type ConsistencyLevel, consistencyLevels, modelNames } from 'seedbed/check'
+import { type ConsistencyLevel, consistencyLevels, type Counterexample, modelNames } from 'seedbed/check'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { type CheckArguments, type Judge, type Judged, noted, type Refused } from './judged.js'
 import { domainChecks, domainJudge } from './judge-domain.js'
 import { linearizabilityJudge } from './judge-linearizability.js'
 import { transactionJudge, transactionModels } from './judge-transactions.js'
-import { aboutInitialValue, aboutTypes, forKeys, stockModel, withInitial } from './stock-model.js'
+import { assertAnswers } from './answer-forms.js'
+import { aboutFailedWrites, aboutInitialValue, aboutTypes } from './hints.js'
+import { forKeys, stockModel, withInitial } from './stock-model.js'
 import { colour, print, printJson } from '../output/print.js'
 import { table } from '../output/table.js'
 import { isInputError } from '../bad-input.js'
@@ -33,7 +35,11 @@ export function chooseJudge(options: CheckArguments): Judge {
   const asked = { every: every ?? false, verify: verify ?? false, ...(steps !== undefined && { steps }) }
   return (source, history) => {
     const judged = linearizabilityJudge(forKeys(stock, history, source), asked)(source, history)
-    if (judged.verdict !== 'violation' || !withInitial.includes(model)) return judged
+    if (judged.verdict !== 'violation') return judged
+    const { blocked } = (judged.counterexample ?? {}) as Partial<Counterexample>
+    const failed = blocked && aboutFailedWrites(history, blocked, model)
+    if (failed !== undefined) return noted(judged, source, failed)
+    if (!withInitial.includes(model)) return judged
     const hint = aboutTypes(history) ?? (initial === undefined ? aboutInitialValue(history) : undefined)
     return hint === undefined ? judged : noted(judged, source, hint)
   }
@@ -132,6 +138,7 @@ export async function judgeFile(judge: Judge, file: string, options: CheckArgume
       source,
       `expected invocations, without which the model ${model} cannot tell what overlapped`,
     )
+  assertAnswers(model, history, source)
   try {
     const judged = judge(source, history)
     if (judged.verdict === 'ok' || !countsEvents) return judged

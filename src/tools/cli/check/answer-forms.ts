@@ -1,0 +1,67 @@
+import type { Operation } from 'seedbed/history'
+import { areSteps } from '../../../checks/check/answered-steps.js'
+import { isCollection } from '../../../checks/check/values.js'
+import { InputError, shown } from '../../../engine/input/index.js'
+
+/** The description of a valid answer, and its test. `asked` is the value of the request. */
+type Form = readonly [expected: string, fits: (output: unknown, asked: unknown) => boolean]
+
+const isNumber = (value: unknown): boolean => typeof value === 'number' || typeof value === 'bigint'
+const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null
+const isEntry = (value: unknown): boolean => Array.isArray(value) && value.length > 1 && isNumber(value[0])
+
+const LIST: Form = ['a list of elements', isCollection]
+/** A completion needs no steps if its invocation leaves no read open. */
+const STEPS: Form = [
+  'its steps, with the values that were read',
+  (output, asked) =>
+    output !== undefined ||
+    !areSteps(asked) ||
+    asked.every(([f, , value]) => f !== 'r' || (value ?? null) !== null),
+]
+
+/** The answers that a model would skip or misread if they had another form, by model and operation. */
+const forms: Readonly<Record<string, Readonly<Record<string, Form | undefined>> | undefined>> = {
+  bank: { read: ['the balance of each account', isObject] },
+  'counter-bounds': { read: ['a number', isNumber] },
+  'fenced-lock': { acquire: ['a token, which is a number', isNumber] },
+  fencing: {
+    acquire: ['a token, which is a number, or false', (output) => isNumber(output) || output === false],
+  },
+  'list-append': { txn: STEPS },
+  'log-offsets': {
+    // The output is undefined if the completion repeats the value.
+    send: [
+      'its offset',
+      (output, asked) => output === undefined || (areSteps(asked) ? areSteps(output) : isNumber(output)),
+    ],
+    poll: [
+      'a list of [offset value]',
+      (output, asked) =>
+        areSteps(asked)
+          ? areSteps(output)
+          : output === null || (Array.isArray(output) && output.every(isEntry)),
+    ],
+  },
+  'long-fork': { read: ['the value of each key', isObject], txn: STEPS },
+  'multi-register': { txn: STEPS },
+  'rw-register': { txn: STEPS },
+  'set-full': { read: LIST },
+  'total-queue': { drain: LIST },
+  'unique-ids': { generate: ['an id', (output) => output !== undefined && output !== null] },
+}
+
+/** @throws InputError that names the line of an answer which is missing, or has the wrong type for its request */
+export function assertAnswers(model: string, history: readonly Operation[], source: string): void {
+  for (const { input, output, outcome, completed } of history as readonly Operation<
+    { f: string; value?: unknown },
+    unknown
+  >[]) {
+    const form = forms[model]?.[input.f]
+    if (outcome !== 'ok' || !Array.isArray(form)) continue
+    const [expected, fits] = form as Form
+    if (fits(output, input.value)) continue
+    const found = output === undefined ? 'has no answer' : `was answered ${shown(output)}`
+    throw new InputError(`${source}:${completed}`, `${input.f} ${found}; expected ${expected}`)
+  }
+}

@@ -1,0 +1,164 @@
+/** Sentences about the likely reason of a violation. */
+import { sameValue } from 'seedbed/check'
+import type { Operation } from 'seedbed/history'
+import { areSteps } from '../../../checks/check/answered-steps.js'
+import { isCollection } from '../../../checks/check/values.js'
+import { answers } from '../../../checks/history/import/operation-names.js'
+import { shown } from '../../../engine/input/index.js'
+
+interface Write {
+  /** Undefined if it depends on the previous value. */
+  readonly value: unknown
+  readonly invoked: number
+  readonly completed: number
+}
+
+interface Read extends Write {
+  readonly key: unknown
+}
+
+/**
+ * Returns a hint to use `--initial` if a history reads a value that nothing has written, and always the same one. It was
+ * probably there from the beginning. There is no hint if the value may come from a failed write, a later one, or another key.
+ */
+export function aboutInitialValue(history: readonly Operation[]): string | undefined {
+  const reads: Read[] = []
+  /** By key, in order of invocation. */
+  const writes = new Map<unknown, Write[]>()
+  for (const operation of history) {
+    for (const { key, reads: isRead, value } of accessesOf(operation)) {
+      const { invoked, completed = Infinity, outcome } = operation
+      const access = { key, value, invoked, completed: outcome === 'ok' ? completed : Infinity }
+      if (isRead) reads.push(access)
+      else if (!writes.get(key)?.push(access)) writes.set(key, [access])
+    }
+  }
+  const first = reads.filter(({ key, value, invoked, completed }) => {
+    if (value === undefined || completed === Infinity) return false
+    for (const write of writes.get(key) ?? []) {
+      if (write.invoked > completed) return true
+      if (write.completed < invoked || write.value === undefined || write.value === value) return false
+    }
+    return true
+  })
+  const [value] = first.map((read) => read.value)
+  if (value === undefined || typeof value === 'object' || first.some((read) => read.value !== value))
+    return undefined
+  // Workloads often write the usual initial values too.
+  const isUsual = value === 0 || value === '' || value === false
+  if (!isUsual && history.flatMap(effectsOf).some((effect) => effect.value === value)) return undefined
+  return `${shown(value)} is read before anything writes it. That is a bug, unless the test began with this value: then add --initial ${typed(value)}`
+}
+
+const hasFailed = ({ input, outcome, output }: Operation<{ f: string }>): boolean =>
+  outcome === 'fail' || (input.f === 'cas' && output === false)
+
+/** The largest number of failed operations that a hint names. */
+const MOST_NAMED = 3
+
+/**
+ * Names the failed writes whose values appear in an answer. A counterexample omits them, because they must have no effect.
+ *
+ * @param blocked - the operation whose answer no order explains
+ */
+export function aboutFailedWrites(
+  history: readonly Operation[],
+  blocked: Operation,
+  model: string,
+): string | undefined {
+  const effects = history.filter(({ invoked }) => invoked <= blocked.completed!).flatMap(effectsOf)
+  for (const { key, value } of observationsOf(blocked)) {
+    const own = effects.filter((effect) => effect.key === key)
+    const [failed, others] = [true, false].map((wanted) =>
+      own.filter(({ operation }) => hasFailed(operation) === wanted),
+    )
+    const sumOf = (some: readonly Effect[]): number => some.reduce((sum, one) => sum + Number(one.value), 0)
+    const surplus = Number(value) - sumOf(others)
+    const all = sumOf(failed)
+    const isSource = (effect: Effect): boolean =>
+      model === 'counter'
+        ? effect.value === surplus || all === surplus
+        : appearsIn(value, effect) && !others.some((other) => sameValue(other.value, effect.value))
+    const named = failed.filter(isSource).slice(-MOST_NAMED).map(describeEffect)
+    if (named.length > 0)
+      return `The answer in line ${blocked.completed} shows what was reported as failed: ${named.join(', ')}. A failed operation must have no effect.`
+  }
+  return undefined
+}
+
+/** A value that an operation writes or adds. */
+interface Effect {
+  readonly operation: Operation<{ f: string }>
+  readonly key: unknown
+  readonly value: unknown
+}
+
+function effectsOf(operation: Operation): Effect[] {
+  const { f, value } = operation.input as { f: string; value?: unknown }
+  if (f === 'remove' || (answers(f) && f !== 'txn' && f !== 'add-and-get')) return []
+  return accessesOf(operation)
+    .filter(({ reads }) => !reads)
+    .map((access) => ({
+      operation,
+      key: access.key,
+      value: access.value === undefined ? value : access.value,
+    }))
+    .filter((effect) => effect.value !== undefined)
+}
+
+/** Returns the values that an operation has found. */
+function observationsOf(operation: Operation<any, unknown>): { key: unknown; value: unknown }[] {
+  const { f, key, value, from } = operation.input as Readonly<Record<string, unknown>>
+  if (f === 'txn') return accessesOf(operation).filter(({ reads }) => reads)
+  if (f !== 'cas' && f !== 'contains') return [{ key, value: operation.output }]
+  return operation.output === true ? [{ key, value: f === 'cas' ? from : value }] : []
+}
+
+function appearsIn(answer: unknown, { operation, value }: Effect): boolean {
+  if (sameValue(answer, value)) return true
+  if (isCollection(answer)) return [...answer].some((element) => sameValue(element, value))
+  return operation.input.f === 'append' && typeof answer === 'string' && answer.includes(String(value))
+}
+
+function describeEffect({ operation: { input, invoked, completed }, value }: Effect): string {
+  return `${input.f} of ${shown(value)} (lines ${invoked} and ${completed})`
+}
+
+/** Returns a hint if a value was written as a number and read as text, or vice versa. */
+export function aboutTypes(history: readonly Operation[]): string | undefined {
+  const accesses = history.flatMap(accessesOf)
+  const written = new Set(accesses.filter(({ reads }) => !reads).map(({ value }) => value))
+  const names: Readonly<Record<string, string>> = { number: 'a number', bigint: 'a number', string: 'text' }
+  for (const { reads, value } of accesses) {
+    if (!reads || !((typeof value) in names) || written.has(value)) continue
+    const other = [...written].find((one) => (typeof one) in names && String(one) === String(value))
+    if (other === undefined) continue
+    return `${String(value)} was written as ${names[typeof other]} and read as ${names[typeof value]}: the two are different values`
+  }
+  return undefined
+}
+
+function accessesOf({ input, output, outcome }: Operation<any, unknown>): {
+  key: unknown
+  reads: boolean
+  value: unknown
+}[] {
+  const { f, key, value, to } = input as { f: string; key?: unknown; value?: unknown; to?: unknown }
+  if (f === 'txn') {
+    const steps = outcome === 'ok' && areSteps(output) ? output : (value as unknown[][])
+    return steps.map(([step, name, found]) => ({ key: name, reads: step === 'r', value: found }))
+  }
+  if (f === 'read' || f === 'get') return [{ key, reads: true, value: output }]
+  return [{ key, reads: false, value: f === 'cas' ? to : f === 'write' || f === 'put' ? value : undefined }]
+}
+
+/** Returns a value as it must be typed after `--initial`. */
+function typed(value: unknown): string {
+  if (typeof value !== 'string') return shown(value)
+  try {
+    JSON.parse(value)
+    return `'${JSON.stringify(value)}'`
+  } catch {
+    return /^[\w.-]+$/.test(value) ? value : `'${value}'`
+  }
+}
