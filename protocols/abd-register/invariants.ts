@@ -11,7 +11,7 @@ import {
 import { type AbdMessage, NEVER, showTimestamp, type StampedValue, type Timestamp } from './messages.js'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { requestsAreAnswered as answersTo } from '../common/answers.js'
-import type { RegisterInput } from 'seedbed/check'
+import { type RegisterInput, sameValue } from 'seedbed/check'
 import { noted } from '../common/noted.js'
 import { nodeOf } from '../common/nodes.js'
 
@@ -181,8 +181,6 @@ export const oneValuePerTimestamp: Check = {
     }
   },
 }
-
-const sameValue = (a: Json, b: Json): boolean => JSON.stringify(a) === JSON.stringify(b)
 
 const show = ({ timestamp, value }: StampedValue): string =>
   `${JSON.stringify(value)}, written as ${showTimestamp(timestamp)}`

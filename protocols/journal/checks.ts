@@ -1,6 +1,7 @@
 import type { Check, CheckResult, Disk, NodeView } from 'seedbed'
 import type { Operation } from 'seedbed/history'
 import type { Json } from 'seedbed/protocols/state-machines'
+import { structureKey } from 'seedbed/check'
 
 /** Options of `settles`. @public */
 export interface SettlesOptions {
@@ -98,11 +99,15 @@ export function doneAsAsked<I, O>(name: string, options: DoneAsAskedOptions<I, O
             for (const change of options.done(node)) tallyOf(changes, node.id, change).done++
         // Without a fair phase, or without a quorum in it, a successful operation may still be under way.
         const settled = recovery !== undefined && recovery.core.length > 0
-        for (const [change, tally] of changes) {
+        for (const tally of changes.values()) {
           const wrong = difference(tally, settled)
           if (wrong === undefined) continue
-          const { operations } = tally
-          return { verdict: 'fail', message: `${change} ${wrong}`, details: { operations } }
+          const { node, change, operations } = tally
+          return {
+            verdict: 'fail',
+            message: `${node}: the change ${JSON.stringify(change)} ${wrong}`,
+            details: { operations },
+          }
         }
         return { verdict: 'pass' }
       },
@@ -112,6 +117,8 @@ export function doneAsAsked<I, O>(name: string, options: DoneAsAskedOptions<I, O
 
 /** How often a change was requested, and how often it was made. */
 interface Tally {
+  readonly node: string
+  readonly change: Json
   /** The number of successful operations with this change. */
   certain: number
   /** The number of operations with an unknown outcome. */
@@ -121,9 +128,10 @@ interface Tally {
 }
 
 function tallyOf(changes: Map<string, Tally>, node: string, change: Json): Tally {
-  const key = `${node}: the change ${JSON.stringify(change)}`
+  const key = structureKey([node, change])
   let tally = changes.get(key)
-  if (tally === undefined) changes.set(key, (tally = { certain: 0, possible: 0, done: 0, operations: [] }))
+  if (tally === undefined)
+    changes.set(key, (tally = { node, change, certain: 0, possible: 0, done: 0, operations: [] }))
   return tally
 }
 

@@ -1,5 +1,6 @@
 import type { Check, CheckResult, MessageView, NodeId, NodeView } from 'seedbed'
 import type { ClientReply, LogEntry, RaftMessage } from 'seedbed/protocols/raft'
+import { sameValue } from 'seedbed/check'
 import { reportedAtEnd } from '../common/reported-at-end.js'
 import { majorityOf, OPLOG, serversOf } from './invariants.js'
 import type { OpTime, ReplicaSetAnswer, ReplicaSetCommand } from './member.js'
@@ -23,8 +24,6 @@ const inputOf = (entry?: LogEntry) => entry?.command?.input as ReplicaSetCommand
 
 const answerOf = ({ result }: ClientReply) => result as unknown as ReplicaSetAnswer
 
-const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
-
 /**
  * Checks each answer against the oplog of its member. A write has the time of its entry. A read has the value at its time, and that time suits its
  * concern and its session.
@@ -47,12 +46,12 @@ export const answersMatchOplog: Check = conformance(
       const oplog = oplogOf(node)
       if (!has(node, time)) return 'its oplog has no such entry'
       if (command.f === 'put')
-        return !isSame(inputOf(oplog[time.index - 1]), command) && 'that is another entry'
+        return !sameValue(inputOf(oplog[time.index - 1]), command) && 'that is another entry'
       const last = inputOf(
         oplog.findLast((one) => one.index <= time.index && inputOf(one)?.key === command.key),
       )
       const expected = last?.f === 'put' ? last.value : null
-      if (!isSame(value, expected))
+      if (!sameValue(value, expected))
         return `the value was ${JSON.stringify(expected)}, not ${JSON.stringify(value)}`
       const { afterClusterTime = START, readConcern } = command
       if (isEarlier(time, afterClusterTime)) return `the session has seen ${shown(afterClusterTime)}`

@@ -2,6 +2,7 @@ import { type Check, invariant, type NodeView } from 'seedbed'
 import { describe, nameOf, readingInvariant, Unreadable } from 'seedbed/protocols/view'
 import type { LogCommand, ReplicatedLog } from './replicated-log.js'
 import { sameJson, type StateMachine } from 'seedbed/protocols/state-machines'
+import { sameJsonText } from '../common/same-json-text.js'
 import { guarantee } from '../common/kinds.js'
 
 /** Returns the log of a running server. */
@@ -132,7 +133,7 @@ export function integrity(stateMachine: () => StateMachine): Check {
         looked.set(id, { incarnation, appliedIndex })
         const should = states.after(appliedIndex)
         const is = JSON.stringify(process.stateMachine.snapshot())
-        if (should !== undefined && should !== is)
+        if (should !== undefined && !sameJsonText(should, is))
           return `${id} has applied the log up to index ${appliedIndex} and is in state ${is}; the chosen commands result in ${should}`
       }
     }),
@@ -189,7 +190,7 @@ export const replicasAgree = guarantee(
       const state = JSON.stringify([stateMachine.snapshot(), sessions.snapshot()])
       const other = states.get(appliedIndex)
       if (other === undefined) states.set(appliedIndex, { node: id, state })
-      else if (other.state !== state) {
+      else if (!sameJsonText(other.state, state)) {
         return `${other.node} and ${id} have applied the log up to index ${appliedIndex}, and are in states ${other.state} and ${state}`
       }
     }

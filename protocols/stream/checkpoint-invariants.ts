@@ -1,4 +1,5 @@
 import type { Check, MessageView, RunView } from 'seedbed'
+import { sameValue } from 'seedbed/check'
 import { replies } from '../common/replies.js'
 import type { Checkpoint, CoordinatorEntry } from './coordinator.js'
 import type { ResultsRequest, ResultsTransaction } from './results.js'
@@ -41,8 +42,7 @@ export const checkpointsAreOfOneAttempt: Check = {
         const snapshot = snapshots.get(`${to} ${attempt} ${checkpoint}`)
         if (snapshot === undefined) return `${complete} without a snapshot of ${to} from this attempt`
         const stored = lastCheckpoint(run)
-        const isStored =
-          stored?.checkpoint === checkpoint && JSON.stringify(stored.states[to]) === JSON.stringify(snapshot)
+        const isStored = stored?.checkpoint === checkpoint && sameValue(stored.states[to], snapshot)
         return !isStored && `${complete}, but this snapshot of ${to} is not on disk`
       },
     }
@@ -93,7 +93,7 @@ export const attemptsBeginAnew: Check = {
         const log = nodeOf(run.nodes, COORDINATOR).readDisk<CoordinatorEntry>('checkpoints')
         if (!log.some((entry) => 'attempt' in entry && entry.attempt >= attempt))
           return `attempt ${attempt} begins, but its number is not on disk`
-        const isLast = JSON.stringify(state) === JSON.stringify(lastCheckpoint(run)?.states[to] ?? null)
+        const isLast = sameValue(state, lastCheckpoint(run)?.states[to] ?? null)
         return (
           !isLast && `${to} begins attempt ${attempt} with a state that is not that of the last checkpoint`
         )

@@ -9,6 +9,7 @@ import {
 } from '../replica.js'
 import type { VectorClock } from '../vector-clock.js'
 import { structureKey } from 'seedbed/check'
+import { sameJsonText } from '../../common/same-json-text.js'
 import { guarantee } from '../../common/kinds.js'
 import { pairCalls } from '../../common/replies.js'
 import { nodeOf } from '../../common/nodes.js'
@@ -165,7 +166,7 @@ export const strongConvergence: Check = guarantee(
       const value = JSON.stringify(process.value)
       const other = shown.get(updates) ?? { id, value }
       shown.set(updates, other)
-      if (other.value !== value)
+      if (!sameJsonText(other.value, value))
         return `${other.id} and ${id} know the same updates, but one shows ${other.value} and the other ${value}`
     }
   }),

@@ -8,6 +8,7 @@ import {
 } from 'seedbed'
 import type { Replica } from '../primary-backup.js'
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
+import { sameJsonText } from '../../common/same-json-text.js'
 import type { Position, PrimaryBackupMessage } from '../messages.js'
 import type { ViewService } from '../view-service.js'
 import { compareBy } from '../../common/compare-by.js'
@@ -29,7 +30,7 @@ export const copiesAgree = guarantee(
       const state = JSON.stringify(machine.snapshot())
       const other = states.get(position)
       if (other === undefined) states.set(position, { state, id })
-      else if (other.state !== state)
+      else if (!sameJsonText(other.state, state))
         return `at index ${last.index}, written in view ${last.view}, ${id} is in state ${state}, and ${other.id} in ${other.state}`
     }
   }),

@@ -109,18 +109,33 @@ async function perform(device: Device, operation: Operation, site: Site): Promis
 }
 
 /** Returns a copy of a state as JSON data. Maps become objects, and sets sorted lists, because their order may differ between replicas. */
-function plainData(state: unknown): unknown {
+export function plainData(state: unknown): unknown {
   const text = JSON.stringify(state ?? null, (_name, value: unknown) => {
-    if (value instanceof Map)
-      return Object.fromEntries(
-        [...value].map(([key, one]) => [typeof key === 'string' ? key : JSON.stringify(key), one]),
-      )
+    if (value instanceof Map) return objectOf(value)
     if (value instanceof Set)
       return [...value]
-        .map((one) => JSON.stringify(plainData(one)))
+        .map(sortedText)
         .sort()
         .map((one): unknown => JSON.parse(one))
     return typeof value === 'bigint' ? String(value) : value
   })
   return JSON.parse(text)
+}
+
+function objectOf(map: ReadonlyMap<unknown, unknown>): object {
+  const plain = Object.fromEntries(
+    [...map].map(([key, one]) => [typeof key === 'string' ? key : sortedText(key), one]),
+  )
+  if (Object.keys(plain).length === map.size) return plain
+  // Keys such as 1 and '1' have one name, and the order of insertion would decide which stays.
+  return plainData(new Set(map)) as object
+}
+
+/** Returns JSON text that does not depend on the order of fields. */
+function sortedText(value: unknown): string {
+  return JSON.stringify(plainData(value), (_name, part: unknown) =>
+    typeof part === 'object' && part !== null && !Array.isArray(part)
+      ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : part,
+  )
 }
