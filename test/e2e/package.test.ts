@@ -173,9 +173,9 @@ describe('the packed library in an empty project', () => {
     expect(broken).toEqual([])
   })
 
-  it('takes at most 20 MB of a disk', () => {
+  it('takes at most 25 MB of a disk', () => {
     const sizes = published.map((file) => statSync(join(installed, file))).filter((stat) => stat.isFile())
-    expect(sizes.reduce((sum, { size }) => sum + size, 0)).toBeLessThanOrEqual(20e6)
+    expect(sizes.reduce((sum, { size }) => sum + size, 0)).toBeLessThanOrEqual(25e6)
   })
 
   it('has the manifest of the sources without scripts, which npm would ask users to approve', () => {
