@@ -136,20 +136,23 @@ function filesForUsers(): string[] {
 describe('what was released', () => {
   type Names = Record<string, Record<'values' | 'types', readonly string[]>>
 
-  it.each(['exports.json', 'exports-5c578f8.json', 'exports-5a2f816d.json', 'exports-86e310b9.json'])(
-    'each name in %s is still exported',
-    (file) => {
-      const released = JSON.parse(read(`test/released/${file}`)) as Names
-      const missing = Object.entries(released).flatMap(([specifier, { values, types }]) => {
-        const names = exported.get(specifier)
-        return [
-          ...values.filter((name) => names?.get(name)?.isValue !== true),
-          ...types.filter((name) => names?.has(name) !== true),
-        ].map((name) => `${specifier}: ${name}`)
-      })
-      expect(missing).toEqual([])
-    },
-  )
+  it.each([
+    'exports.json',
+    'exports-5c578f8.json',
+    'exports-5a2f816d.json',
+    'exports-86e310b9.json',
+    'exports-924e5bdf.json',
+  ])('each name in %s is still exported', (file) => {
+    const released = JSON.parse(read(`test/released/${file}`)) as Names
+    const missing = Object.entries(released).flatMap(([specifier, { values, types }]) => {
+      const names = exported.get(specifier)
+      return [
+        ...values.filter((name) => names?.get(name)?.isValue !== true),
+        ...types.filter((name) => names?.has(name) !== true),
+      ].map((name) => `${specifier}: ${name}`)
+    })
+    expect(missing).toEqual([])
+  })
 
   it('subclasses can still use each protected member', () => {
     type Members = Record<string, Record<string, string>>

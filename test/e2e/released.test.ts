@@ -1,8 +1,9 @@
-import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeEach, describe, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
 import { folder, objects, warm } from './command.js'
+import { UserProject } from './user-project.js'
 
 const released = join(root, 'test/released')
 const read = (...path: string[]) => readFileSync(join(released, ...path), 'utf8')
@@ -10,13 +11,13 @@ const read = (...path: string[]) => readFileSync(join(released, ...path), 'utf8'
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-describe('released: the command', () => {
-  const commands = readdirSync(join(released, 'help')).map((file) => file.replace(/\.txt$/, ''))
+describe.each(['help', 'help-924e5bdf'])('released: the command in %s', (pages) => {
+  const commands = readdirSync(join(released, pages)).map((file) => file.replace(/\.txt$/, ''))
 
   it.concurrent.each(commands)('%s still has every option', async (command) => {
     const optionsOf = (help: string) => help.match(/^ {2}(?:-\w, )?--[\w-]+/gm) ?? []
-    const { stdout } = await warm(command === 'seedbed' ? ['--help'] : [command, '--help'], cwd)
-    expect(optionsOf(stdout)).toEqual(expect.arrayContaining(optionsOf(read('help', `${command}.txt`))))
+    const { stdout } = await warm(command === 'seedbed' ? ['--help'] : [...command.split('-'), '--help'], cwd)
+    expect(optionsOf(stdout)).toEqual(expect.arrayContaining(optionsOf(read(pages, `${command}.txt`))))
   })
 })
 
@@ -31,11 +32,44 @@ describe('released: stored files (`sim-test.test.ts` runs a regression file)', (
     expect(last).toMatchObject({ seed: 51, strategy: 'swarm' })
   })
 
+  it.concurrent('a journal of 924e5bdf continues', async () => {
+    copyFileSync(join(released, 'journal-924e5bdf'), join(cwd, 'third'))
+    const printed = await warm(['run', 'raft-kv', '--seeds', '42', '--resume', 'third', '--json'], cwd)
+    expect(objects(printed)[0]).toMatchObject({ runs: 42, known: 40, passed: 42 })
+  })
+
   it.concurrent('a journal of the second portfolio continues with it', async () => {
     const [header] = readFileSync(join(released, 'journal'), 'utf8').split('\n')
     writeFileSync(join(cwd, 'second'), `${JSON.stringify({ ...JSON.parse(header), portfolio: 2 })}\n`)
     const args = ['run', 'raft-kv', '--from', '23', '--seeds', '1', '--resume', 'second', '--json']
     expect(objects(await warm(args, cwd))[0]).toMatchObject({ passed: 1, strategy: 'portfolio-2' })
     expect(readFileSync(join(cwd, 'second'), 'utf8')).toContain('"digest":"4c3ed389e72c6ee7"')
+  })
+})
+
+describe('released: a project of 924e5bdf', () => {
+  const project = new UserProject()
+  afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
+  beforeEach(() => cpSync(join(released, 'fixtures/project'), project.folder, { recursive: true }))
+  const seedbed = (args: string) => project.shell(`node_modules/.bin/seedbed ${args}`)
+  const acceptNothing = () => rmSync(join(project.folder, 'app.accepted-causes.txt'))
+  const failed = { code: 1, text: expect.stringContaining('time went backwards') }
+
+  it('its failure file replays', async () => {
+    expect(await seedbed('replay seedbed-failures/app-seed-0.json')).toMatchObject(failed)
+  })
+
+  it('its accepted cause still matches', async () => {
+    const campaign = 'run app.scenario.mjs --seeds 2 --workers 1 --no-shrink'
+    expect(await seedbed(campaign)).toMatchObject({ code: 0 })
+    acceptNothing()
+    expect(await seedbed(campaign)).toMatchObject(failed)
+  })
+
+  it('its regression file fails its test', async () => {
+    acceptNothing()
+    const shown = await project.shell('node check.mjs')
+    expect(shown).toMatchObject(failed)
+    expect(shown.text).toContain('check.mjs.seedbed.json')
   })
 })
