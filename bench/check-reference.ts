@@ -1,5 +1,5 @@
-// Measures the checkers on the histories whose times for Porcupine 1.3.0 are in ../shared/histories/README.md: the median of five
-// warm runs without parsing, and the ratio to those times. The reference times come from an idle machine of the same class. To
+// Measures the checkers on generated histories, and on those of anishathalye/porcupine if `recordedHistories` finds them: the median of
+// five warm runs without parsing, and the ratio to the times of Porcupine 1.3.0 below. Those come from an idle machine with two cores. To
 // compensate, this benchmark uses CPU times of the process.
 //   npm run bench -- check
 import Table from 'cli-table3'

@@ -18,8 +18,6 @@ if (!/^[1-9]\d*$/.test(values.seeds)) {
 
 const [STARTS, MESSAGES] = [100, 20_000]
 const [ECHO, RAFT] = ['./go', '../examples/go-raft']
-/** The least virtual seconds per CPU second for three Raft servers. */
-const GOAL = 15
 
 /** Returns the CPU time of all threads, ms. */
 const cpu = () => (process.cpuUsage().user + process.cpuUsage().system) / 1000
@@ -90,7 +88,7 @@ async function seeds(count) {
     if (seed % Math.ceil(count / 4) === 0 || seed === count) sizes.push(`${memory()} MB after ${seed}`)
   }
   line('seed of three Raft servers', time / count, `ms, with ${Math.round(events / count)} events`)
-  line('virtual time per CPU second', virtual / time, `s (goal: ${GOAL})`)
+  line('virtual time per CPU second', virtual / time, 's')
   console.log(
     `  memory: ${sizes.join(', ')}; at most ${Math.round(process.resourceUsage().maxRSS / 1024)} MB`,
   )

@@ -181,16 +181,14 @@ async function compare(text) {
     }
   })
   const boot = median(rounds.map((one) => one.plain))
-  const line = (/** @type {string} */ name, /** @type {number} */ ms, goal = '') =>
-    console.log(
-      `  ${name.padEnd(34)}${ms.toFixed(0).padStart(6)} ms  ${(ms / boot).toFixed(2)}${goal && `  (goal: ${goal})`}`,
-    )
+  const line = (/** @type {string} */ name, /** @type {number} */ ms) =>
+    console.log(`  ${name.padEnd(34)}${ms.toFixed(0).padStart(6)} ms  ${(ms / boot).toFixed(2)}`)
   console.log(`${path.basename(service.folder)}: ${path.relative(service.folder, service.file)}`)
   line('plain Node', boot)
-  line('first start, empty cache', median(rounds.map(({ cold }) => cold.first)), '2')
-  line('first start in a second process', median(rounds.map(({ warm }) => warm.first)), '1')
+  line('first start, empty cache', median(rounds.map(({ cold }) => cold.first)))
+  line('first start in a second process', median(rounds.map(({ warm }) => warm.first)))
   const { restart, heaps } = rounds[0].warm
-  if (restart !== undefined) line('restart', restart, '0.3')
+  if (restart !== undefined) line('restart', restart)
   line('not included: Node and seedbed', median(rounds.map(({ warm }) => warm.library)))
   if (heaps !== undefined)
     console.log(

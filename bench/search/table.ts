@@ -97,7 +97,7 @@ and the runs from which a strategy learns. There are five ranges of seeds, from 
 - **s** and **runs** are medians of the five ranges. After three ranges without a failure, the median is over the limit and the others are skipped. \`?\` means that ranges are missing.
 - **found** counts the ranges with a failure, of those that were run.
 - **violated** is the check that failed most often.
-- **written** says whether the search was tuned with the flaw. It was tuned with those that were \`given\` or written \`before tuning\`, so the others are the better estimate for your protocol.
+- **written** says whether the search was tuned with the flaw. It was tuned with those that were written \`before tuning\`, so the others are the better estimate for your protocol.
 
 | option | meaning |
 | --- | --- |

@@ -29,20 +29,20 @@ export interface Flaw {
   readonly source: string
   readonly scenario: Scenario
   readonly parameters: Parameters
-  /** Whether the program existed before the benchmark, or was written before or after the default search was tuned. */
-  readonly written: 'given' | 'before tuning' | 'after tuning'
+  /** Whether the program was written before or after the default search was tuned. */
+  readonly written: 'before tuning' | 'after tuning'
   readonly proof: Proof
 }
 
 type Row = [name: string, protocol: string, Scenario, Proof, Flaw['written'], source: string]
 
 const rows: readonly Row[] = [
-  ['stuck', 'Raft', raft, stuck, 'given', 'scylladb/scylladb#9552'],
-  ['purged', 'Raft', raft, purged, 'given', 'databendlabs/openraft#511'],
-  ['figure8', 'Raft', raft, figure8, 'given', 'The Raft paper, figure 8'],
-  ['membership', 'Raft', raft, membership, 'given', 'Ongaro on raft-dev, July 2015'],
-  ['lease', 'Raft', raft, lease, 'given', "A misreading of Ongaro's dissertation, section 6.4.1"],
-  ['session', 'Raft', raft, session, 'given', "Ongaro's dissertation, section 6.3"],
+  ['stuck', 'Raft', raft, stuck, 'before tuning', 'scylladb/scylladb#9552'],
+  ['purged', 'Raft', raft, purged, 'before tuning', 'databendlabs/openraft#511'],
+  ['figure8', 'Raft', raft, figure8, 'before tuning', 'The Raft paper, figure 8'],
+  ['membership', 'Raft', raft, membership, 'before tuning', 'Ongaro on raft-dev, July 2015'],
+  ['lease', 'Raft', raft, lease, 'before tuning', "A misreading of Ongaro's dissertation, section 6.4.1"],
+  ['session', 'Raft', raft, session, 'before tuning', "Ongaro's dissertation, section 6.3"],
   ['accept', 'Paxos', paxos, accept, 'before tuning', 'Brooker, "The Bug in Paxos Made Simple", 2021'],
   ['transfer', 'VSR', vsr, transfer, 'before tuning', 'Vanlightly, "VR Revisited - State Transfer"'],
   ['recovery', 'VSR', vsr, recovery, 'before tuning', 'Michael, Ports, Sharma and Szekeres, DISC 2017'],

@@ -1,4 +1,4 @@
-import { Heap } from 'mnemonist'
+import Heap from 'mnemonist/heap.js'
 
 interface Waiting {
   readonly rank: readonly [number, number]
