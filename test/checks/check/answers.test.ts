@@ -44,6 +44,7 @@ it.each<[string, string, Model]>([
           count: 1,
           process: (env: ClientEnv) => ({ invoke: () => env.ok(undefined) }),
           workload: {
+            probe: () => ({ f: write, key: 'x', value: 1 }),
             draw: () => names.map((f, i) => ({ client: 'c1', at: 10 * i, input: { f, key: 'x', value: 1 } })),
           },
         },
