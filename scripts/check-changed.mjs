@@ -10,6 +10,10 @@ process.chdir(root)
 
 const CODE = /\.[cm]?[jt]s$/
 const SETTINGS = /(^|\/)tsconfig[\w.]*\.json$|^(oxlint|dependency-cruiser)\.config\.mjs$|^\.oxfmtrc\.json$/
+/** The programs of tests, which tsconfig.json excludes. */
+const UNTYPED =
+  /^(test\/hosting\/node(\/like-node)?|test\/tools\/races|servers\/[^/]+\/test)\/(programs|probes)\//
+const LINT = 'oxlint/bin/oxlint --config oxlint.config.mjs --no-error-on-unmatched-pattern'
 /** The largest number of unchanged files that are checked because they import a changed one. */
 const MOST_IMPORTERS = 100
 
@@ -70,11 +74,17 @@ if (importers.length > MOST_IMPORTERS)
   )
 
 check('format', 'oxfmt/bin/oxfmt --check --no-error-on-unmatched-pattern', changed)
+const linted = [...code, ...importers.slice(0, MOST_IMPORTERS)]
 // The linter computes the types anyway, so it reports their errors in less time than an incremental tsc.
 check(
   'lint and types',
-  'oxlint/bin/oxlint --config oxlint.config.mjs --type-check --no-error-on-unmatched-pattern',
-  [...code, ...importers.slice(0, MOST_IMPORTERS)],
+  `${LINT} --type-check`,
+  linted.filter((file) => !UNTYPED.test(file)),
+)
+check(
+  'lint of test programs',
+  LINT,
+  code.filter((file) => UNTYPED.test(file)),
 )
 // It parses only the files that it is given, so it needs all files of a cycle.
 check(
