@@ -1,4 +1,4 @@
-import { copyFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, cpSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeEach, describe, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
@@ -49,6 +49,8 @@ describe('released: stored files (`sim-test.test.ts` runs a regression file)', (
 
 describe('released: a project of 924e5bdf', () => {
   const project = new UserProject()
+  // Its program needs the compiler, which is an optional dependency.
+  symlinkSync(join(root, 'node_modules/@swc'), join(project.folder, 'node_modules/@swc'))
   afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
   beforeEach(() => cpSync(join(released, 'fixtures/project'), project.folder, { recursive: true }))
   const seedbed = (args: string) => project.shell(`node_modules/.bin/seedbed ${args}`)
