@@ -126,7 +126,7 @@ const modulesOf = {
       ...['input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
       ...['machine', 'report', 'files', 'load'],
     ],
-    test: ['input', 'search', 'report', 'files', 'campaign'],
+    test: ['input', 'run', 'search', 'report', 'files', 'load', 'campaign'],
     vitest: ['input', 'files', 'campaign', 'test'],
     cli: null,
   },

@@ -15,6 +15,7 @@ const started = ['main', 'command', 'worker']
   .map((name) => ({ name, source: `src/tools/cli/${name}.ts` }))
   .concat({ name: 'lab-worker', source: 'src/tools/cli/lab/worker.ts' })
   .concat({ name: 'campaign-worker', source: 'src/tools/campaign/threads/worker.ts' })
+  .concat({ name: 'test-worker', source: 'src/tools/test/worker.ts' })
   .concat({ name: 'overview', source: 'src/tools/cli/list/overview.ts' })
   .filter(({ source }) => existsSync(source))
 

@@ -5,6 +5,7 @@ import { isHosting } from '../../engine/kernel/index.js'
 import { OuterState } from '../../runs/search/verify/outer-state.js'
 import type { Reference } from '../files/reference.js'
 import { statOf } from '../files/write-whole.js'
+import type { Subject } from '../load/subject.js'
 import { differingSetting, outlineOf, REPLACES_CODE, type Settings, settingsOf } from './likeness.js'
 import { type Code, type FirstRun, type FirstTask, isSame, runAsFirst } from './runs.js'
 import { type Ask, ModuleSource, type Source } from './source.js'
@@ -51,9 +52,9 @@ export class GivenSource implements Source {
       })
   }
 
-  /** Returns the reference with which the command loads the scenario, if there is one. */
-  async reference(): Promise<Reference | undefined> {
-    return (await this.locate())?.subject.reference
+  /** Returns the subject with which other threads and the command load the scenario, if there is one. */
+  async subject(): Promise<Subject | undefined> {
+    return (await this.locate())?.subject
   }
 
   /** Call it after each run. */

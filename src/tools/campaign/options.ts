@@ -13,7 +13,8 @@ import { type Home, homeOf, plainPath } from './home.js'
 import { type CampaignJob, hasOutages, type Listener } from './job.js'
 import { countsOutages } from './outages.js'
 import { MOST_WORKERS } from './threads/engine-settings.js'
-import { servesTasks } from './threads/thread.js'
+import { WORKER } from './source.js'
+import { servedFile } from './threads/thread.js'
 
 /** Options of `judgeCampaign`. @public */
 export interface JudgeOptions {
@@ -78,7 +79,7 @@ export async function jobOf(
   caller: string | undefined,
   listener: Listener = {},
 ): Promise<GivenJob> {
-  if (servesTasks)
+  if (servedFile === WORKER)
     throw new InputError(
       'module',
       'it starts a campaign when it is loaded; move the scenario into a module of its own',
@@ -152,7 +153,7 @@ async function acceptedOf({ accepted }: JudgeOptions, source: GivenSource, calle
     module &&
     statOf(module) &&
     readdirSync(dirname(module)).some((name) => name.endsWith('.accepted-causes.txt'))
-  const reference = mayExist && (await source.reference())
+  const reference = mayExist && (await source.subject())?.reference
   const file = reference ? acceptedFileOf(reference, 'causes') : ''
   return { file, ids: readAcceptedCauses(file, 'accepted') }
 }

@@ -3,6 +3,9 @@ import type { Subject } from '../load/subject.js'
 import type { FirstRun, FirstTask } from './runs.js'
 import { type AskOptions, Thread } from './threads/thread.js'
 
+/** The built file of `threads/worker.ts`. */
+export const WORKER = 'cli/campaign-worker.js'
+
 /** Does a task of `threads/tasks.ts` in a thread that has loaded the scenario. */
 export type Ask = <Result, News = never>(
   name: string,
@@ -90,7 +93,7 @@ export class ModuleSource implements Source {
   }
 
   private take(): Thread {
-    const thread = this.unused ?? new Thread('cli/campaign-worker.js')
+    const thread = this.unused ?? new Thread(WORKER)
     if (thread !== this.unused) this.threads.push(thread)
     this.unused = undefined
     return thread

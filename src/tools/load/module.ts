@@ -62,7 +62,11 @@ async function importModule(file: string, byNode = true): Promise<Record<string,
     : (jiti(file) as Record<string, unknown>)
   // ES modules that were compiled to CommonJS have their exports one level deeper.
   const inner = found.default as Record<string, unknown> | null | undefined
-  return inner?.__esModule === true ? inner : found
+  if (inner?.__esModule === true) return inner
+  // Node finds the names that a CommonJS module exports only in simple assignments.
+  return inner && createRequire(import.meta.url).cache[file]?.exports === inner
+    ? { ...inner, ...found }
+    : found
 }
 
 /** Returns a loader that resolves the `paths` of the nearest `tsconfig.json`; undefined if that file cannot be read. */

@@ -1,7 +1,9 @@
 import { resolve } from 'node:path'
+import { runInThisContext } from 'node:vm'
 import type { Scenario } from 'seedbed'
 import { parseShard } from 'seedbed/search'
 import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { hostsPrograms } from '../../runs/run/programs.js'
 import { callingFile, plainPath } from '../campaign/home.js'
 import { DEFAULT_SEEDS } from '../campaign/job.js'
 import { Judge } from '../campaign/judge.js'
@@ -13,8 +15,10 @@ import {
   wholeNumber,
   OPTIONS_OF_TESTS,
 } from '../campaign/options.js'
+import { Thread } from '../campaign/threads/thread.js'
 import { warningsOf } from '../campaign/warnings.js'
 import { readFailure } from '../files/read-failure.js'
+import type { Subject } from '../load/subject.js'
 import { judgeStored } from './judge-stored.js'
 import { reportCampaign, type Outcome, type TestContext, reportReplay } from './report-failure.js'
 import { TestFiles } from './test-files.js'
@@ -161,11 +165,30 @@ async function judge(
   })
   const place: TestContext = { job, files, report, rerun }
   try {
+    const subject =
+      IS_SANDBOXED && hostsPrograms(scenario.options(job.code.parameters)) && (await job.source.subject())
+    if (subject && typeof job.code.strategy === 'string')
+      return await outsideSandbox(subject, { ...options, file: testFile })
     if (replay !== undefined) return await replayFile(replay, place, options)
     return (await judgeStored(place)) ?? (await search(place))
   } finally {
     await job.source.close()
   }
+}
+
+/** Whether the runner gives tests their own global object, as jest does. Programs need the real one, on which Node's own modules work. */
+const IS_SANDBOXED = runInThisContext('globalThis') !== globalThis
+
+function outsideSandbox(subject: Subject, given: AssertPassesOptions): Promise<Outcome | undefined> {
+  const options = { ...given, mutant: undefined, strategy: undefined, rerun: undefined, skip: undefined }
+  const thread = new Thread('cli/test-worker.js')
+  return thread
+    .ask<Outcome | undefined, string>(
+      'test',
+      { ...subject, options },
+      { onNews: (text) => console.warn(text) },
+    )
+    .finally(() => thread.end())
 }
 
 async function replayFile(

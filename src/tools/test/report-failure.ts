@@ -75,7 +75,7 @@ async function keepAndDescribe(
 ): Promise<string> {
   const { failure, story } = kept.shrunk ?? kept
   const { minimal = false, stop } = kept.shrunk ?? {}
-  const home = await job.source.reference()
+  const home = (await job.source.subject())?.reference
   const { file, isStored } = files.keep(failure, home)
   const command = home && file ? replayCommand(file) : (rerun?.(file) ?? runAgain(failure, isStored))
   const result = await repeated(failure, job)

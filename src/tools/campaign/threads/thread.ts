@@ -27,10 +27,8 @@ interface Request {
 
 type Answer = { readonly news: never } | { readonly result: unknown } | { readonly error: string }
 
-const MARK = 'seedbed tasks'
-
-/** Whether this thread does the tasks of another one. */
-export const servesTasks = workerData === MARK
+/** The module of this thread, if it does the tasks of another one. */
+export const servedFile = (workerData as { readonly servedFile?: string } | null)?.servedFile
 
 export class Thread {
   private readonly worker: Worker
@@ -50,7 +48,11 @@ export class Thread {
       if (inspector.url() === undefined) void this.end(`${text}: ${where(seed)}`)
     })
     // In jest, `process.env` is a copy that threads do not inherit.
-    this.worker = new Worker(builtFile(file), { resourceLimits, workerData: MARK, env: { ...process.env } })
+    this.worker = new Worker(builtFile(file), {
+      resourceLimits,
+      workerData: { servedFile: file },
+      env: { ...process.env },
+    })
       .on('message', ([id, answer]: [number, Answer]) => this.open.get(id)?.(answer))
       .on('error', (error: unknown) => this.refuse(messageOf(error)))
       .on('exit', () => this.refuse('a worker thread has ended'))
@@ -97,7 +99,7 @@ const messageOf = (error: unknown): string => String((error as Error | null)?.me
 
 /** Does the tasks that a `Thread` requests. */
 export function serve(tasks: Readonly<Record<string, Task>>): void {
-  if (!servesTasks) return
+  if (servedFile === undefined) return
   sharePulse()
   parentPort!.on('message', ({ id, name, task, aborted }: Request) => {
     const answer = (content: object): void => parentPort!.postMessage([id, content])
