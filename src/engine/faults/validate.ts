@@ -81,6 +81,22 @@ export function validateFault(given: unknown, bounds: PlanBounds, field: string)
   ) as unknown as Fault
 }
 
+/** Returns the same as `validateFault` for a fault that is known to be valid. A run may draw hundreds of these. */
+export function normalized(fault: Fault, bounds: PlanBounds): Fault {
+  const copy: Record<string, unknown> = { fault: fault.fault }
+  for (const field in recordOf(fault.fault).fields) {
+    const value: unknown = Reflect.get(fault, field)
+    if (Array.isArray(value)) copy[field] = copyOfList(value)
+    // Only the schema knows the order of nested fields.
+    else if (isObject(value)) return validateFault(fault, bounds, 'faults')
+    else if (value !== undefined) copy[field] = value
+  }
+  return copy as unknown as Fault
+}
+
+const copyOfList = (list: readonly unknown[]): unknown[] =>
+  list.map((item) => (Array.isArray(item) ? copyOfList(item) : item))
+
 function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null
 }

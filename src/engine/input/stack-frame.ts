@@ -30,3 +30,29 @@ function plainPath(name: string): string {
     return path
   }
 }
+
+interface CallSite {
+  getFileName(): string | null | undefined
+  getPosition(): number
+}
+
+/**
+ * Returns the file and offset at which an error was created, without formatting its stack. Returns undefined if the stack has been read
+ * before, or the engine is not V8.
+ */
+export function positionOf(error: unknown): string | undefined {
+  const before: unknown = Reflect.get(Error, 'prepareStackTrace')
+  let position: string | undefined
+  Reflect.set(Error, 'prepareStackTrace', (_error: Error, sites: readonly CallSite[]): never => {
+    const file = sites.at(0)?.getFileName()
+    if (file) position = `${file}:${sites[0].getPosition()}`
+    throw error
+  })
+  try {
+    void (error as Error).stack
+  } catch {
+    // V8 keeps any result of `prepareStackTrace`. After an exception, the next reader gets the usual stack.
+  }
+  Reflect.set(Error, 'prepareStackTrace', before)
+  return position
+}

@@ -18,11 +18,12 @@ const rangeOfEngine =
  */
 function isBug(error: unknown): boolean {
   if (Object.prototype.toString.call(error) !== '[object Error]') return false
-  const { name, message, stack = '' } = error as Error
+  const { name, message } = error as Error
   if (name !== 'RangeError') return bugs.has(name)
   if (rangeOfEngine.test(message)) return true
   // A program may throw a RangeError, for example for an amount that is too large. RangeErrors of the engine and of Node begin in their own
   // functions.
+  const { stack = '' } = error as Error
   const [innermost] = stack
     .slice(stack.indexOf(message) + message.length)
     .trimStart()

@@ -152,8 +152,14 @@ export class Scheduler {
 
   /** Changes the times of waiting events. Events that then have the same time keep the order of their insertion. */
   reschedule(timeOf: (event: WaitingEvent) => Micros): void {
-    const events = this.queue.toArray()
-    for (const event of events) event.time = timeOf(event)
-    this.queue = Heap.from(events, inOrder)
+    // `toArray` would sort the events.
+    const { items } = this.queue as unknown as { readonly items: QueuedEvent[] }
+    let hasChanged = false
+    for (const event of items) {
+      const time = timeOf(event)
+      hasChanged ||= time !== event.time
+      event.time = time
+    }
+    if (hasChanged) this.queue = Heap.from(items, inOrder)
   }
 }

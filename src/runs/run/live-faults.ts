@@ -6,7 +6,7 @@ import { Pace } from '../../engine/faults/live/pace.js'
 import { Scope } from '../../engine/faults/live/scope.js'
 import type { OpenNemesis } from '../../engine/faults/nemesis.js'
 import { Settings } from '../../engine/faults/settings.js'
-import { validateFault } from '../../engine/faults/validate.js'
+import { normalized, validateFault } from '../../engine/faults/validate.js'
 import { toMicros, toMillis, type World } from '../../engine/kernel/index.js'
 import { samplerOf, uniform } from '../../engine/network/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
@@ -48,7 +48,9 @@ export class LiveFaults {
     const bounds = { nodes: [...servers, ...clients], duration }
     // The digest depends on the order of fields, so faults take the form that they have when they are read from a plan.
     const add = (drawn: Fault): Fault => {
-      const fault = validateFault(drawn, bounds, 'faults')
+      // The values of settings come from the user's code.
+      const fault =
+        drawn.fault === 'setting' ? validateFault(drawn, bounds, 'faults') : normalized(drawn, bounds)
       this.added.push(fault)
       return fault
     }

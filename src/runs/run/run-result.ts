@@ -10,6 +10,7 @@ import type { SmokeFindings } from './smoke/smoke-test.js'
 import type { Survey } from './incidents/survey.js'
 import type { Traffic } from './smoke/traffic.js'
 import { thrownAt } from '../../engine/input/index.js'
+import { positionOf } from '../../engine/input/stack-frame.js'
 
 /** The verdict of a run. An undecided run never counts as passed. @public */
 export type RunVerdict = 'pass' | 'fail' | 'undecided'
@@ -185,9 +186,10 @@ const MOST = 100
 /** Counts errors by the line that threw them. */
 export class ThrownErrors {
   private readonly byFrame = new Map<string, { error: string; place?: string; times: number }>()
+  private readonly framesByPosition = new Map<string, string>()
 
   add(error: unknown): void {
-    const frame = innermostFrame(error)
+    const frame = this.frameOf(error)
     const known = this.byFrame.get(frame)
     if (known !== undefined) {
       known.times++
@@ -196,6 +198,15 @@ export class ThrownErrors {
     if (this.byFrame.size === MOST) return
     const place = thrownAt(error)?.place
     this.byFrame.set(frame, { error: errorText(error), ...(place !== undefined && { place }), times: 1 })
+  }
+
+  /** Formats one stack for each position in the code. Servers may refuse thousands of requests, and test runners apply source maps to each stack. */
+  private frameOf(error: unknown): string {
+    const position = positionOf(error)
+    if (position === undefined) return innermostFrame(error)
+    let frame = this.framesByPosition.get(position)
+    if (frame === undefined) this.framesByPosition.set(position, (frame = innermostFrame(error)))
+    return frame
   }
 
   /** The counts, with the most frequent line first. */

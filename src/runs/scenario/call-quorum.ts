@@ -54,8 +54,10 @@ export function callQuorum<R = any, M = any>(
     }
     const answered = (answer: R, from: NodeId): void => {
       if (!isOpen()) return
-      if (counts?.(answer, from) === false) failed(new RemoteError(from, 'its answer does not count'))
-      else if (answers.push(answer) === need) resolve(answers)
+      if (counts?.(answer, from) === false) {
+        // Only the deciding refusal gets an error, because its stack costs more than the call.
+        if (spare-- === 0) reject(new RemoteError(from, 'its answer does not count'))
+      } else if (answers.push(answer) === need) resolve(answers)
     }
     for (const [i, call] of calls.entries())
       call.then((answer) => {

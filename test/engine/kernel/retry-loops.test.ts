@@ -1,5 +1,14 @@
 import { describe, expect, it } from 'vitest'
-import { callers, callQuorum, type ClientEnv, type Env, run, scenario, services } from 'seedbed'
+import {
+  callers,
+  callQuorum,
+  type ClientEnv,
+  type ClientProcess,
+  type Env,
+  run,
+  scenario,
+  services,
+} from 'seedbed'
 import { Lab } from '../../lab.js'
 
 const ping = { type: 'ping' }
@@ -82,7 +91,7 @@ describe('a retry loop of a crashed process', () => {
 
   it('leaves the operation of a client with the outcome info', async () => {
     let errors = 0
-    const client = (env: ClientEnv) => ({
+    const client = (env: ClientEnv): ClientProcess => ({
       async invoke() {
         while (errors < ENDLESS)
           try {
