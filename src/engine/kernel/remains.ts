@@ -9,6 +9,7 @@ const PERIOD = 100_000
 /**
  * Ends the code of a process that has caught the error of its crash. JavaScript cannot stop such code from outside. Each use of its environment
  * throws again, which unwinds most handlers. A retry loop ends only with success, so later uses seem to succeed and have no effect.
+ * The same holds for code that acts outside of its handlers, whose first error has violated `determinism`.
  */
 export class Remains {
   /** A stream that is no part of the run. */

@@ -332,11 +332,11 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
     if (this.world.turn.node?.env !== this && !this.world.turn.watched) this.mayAct()
   }
 
-  /** Does the same as `guard`, but returns false if a crashed process keeps catching the error. See `Remains`. */
+  /** Does the same as `guard`, but returns false if the process keeps catching the error. See `Remains`. */
   mayAct(): boolean {
     const { turn } = this.world
     if (turn.node?.env === this) return true
-    if (!this.hasEnded() || (this.remains ??= new Remains()).throwsIn(turn.cause)) this.refuse()
+    if (turn.watched || (this.remains ??= new Remains()).throwsIn(turn.cause)) this.refuse()
     return false
   }
 

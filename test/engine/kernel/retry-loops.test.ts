@@ -114,3 +114,22 @@ describe('a retry loop of a crashed process', () => {
     expect([verdict, history[0].outcome, errors]).toEqual(['pass', 'info', 33])
   })
 })
+
+it('a retry loop outside of handlers ends, and violates determinism', async () => {
+  let errors = 0
+  const loop = async (env: Env): Promise<void> => {
+    await Promise.resolve()
+    while (errors < ENDLESS)
+      try {
+        await env.sleep(1)
+      } catch {
+        errors++
+      }
+  }
+  const servers = services({ poller: (env: Env) => ({ start: () => void loop(env) }) })
+  const { violations } = await run(scenario({ name: 'stray', servers, duration: 100, checks: [] }), {
+    seed: 1,
+  })
+  expect(violations[0].check).toBe('determinism')
+  expect(errors).toBeLessThan(ENDLESS)
+})
