@@ -1,5 +1,14 @@
 import { describe, expect, it } from 'vitest'
-import { callers, callQuorum, type ClientEnv, type Env, run, scenario, services } from 'seedbed'
+import {
+  callers,
+  callQuorum,
+  type ClientEnv,
+  type ClientProcess,
+  type Env,
+  run,
+  scenario,
+  services,
+} from 'seedbed'
 import { Lab } from '../../lab.js'
 
 const ping = { type: 'ping' }
@@ -82,7 +91,7 @@ describe('a retry loop of a crashed process', () => {
 
   it('leaves the operation of a client with the outcome info', async () => {
     let errors = 0
-    const client = (env: ClientEnv) => ({
+    const client = (env: ClientEnv): ClientProcess => ({
       async invoke() {
         while (errors < ENDLESS)
           try {
@@ -104,4 +113,23 @@ describe('a retry loop of a crashed process', () => {
     const { verdict, history } = await run(retrying, { seed: 1 })
     expect([verdict, history[0].outcome, errors]).toEqual(['pass', 'info', 33])
   })
+})
+
+it('a retry loop outside of handlers ends, and violates determinism', async () => {
+  let errors = 0
+  const loop = async (env: Env): Promise<void> => {
+    await Promise.resolve()
+    while (errors < ENDLESS)
+      try {
+        await env.sleep(1)
+      } catch {
+        errors++
+      }
+  }
+  const servers = services({ poller: (env: Env) => ({ start: () => void loop(env) }) })
+  const { violations } = await run(scenario({ name: 'stray', servers, duration: 100, checks: [] }), {
+    seed: 1,
+  })
+  expect(violations[0].check).toBe('determinism')
+  expect(errors).toBeLessThan(ENDLESS)
 })
