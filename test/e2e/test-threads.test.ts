@@ -11,14 +11,13 @@ afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
 project.write(
   'rare.js',
   `import { appendFileSync } from 'node:fs'
-import { threadId } from 'node:worker_threads'
 import { ensure, scenario } from 'seedbed'
 import { isLucky } from './luck.js'
 export const limits = { least: 0 }
 const server = (env) => ({ luck: env.random('luck').int(0, 999) })
 const slow = { name: 'slow', monitor: () => ({ end() {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5)
-  appendFileSync('threads.txt', threadId + '\\n')
+  appendFileSync('threads.txt', process.getBuiltinModule('node:worker_threads').threadId + '\\n')
   return { verdict: 'pass' }
 } }) }
 const build = ({ least }) => ({ servers: { count: 1, process: server }, duration: 10, checks: [slow, ensure('lucky', ({ n1 }) => isLucky(n1.luck - least - limits.least))] })

@@ -76,7 +76,8 @@ export class GivenSource implements Source {
   }
 
   async runFirst(tasks: readonly FirstTask[], expected?: Failure): Promise<(FirstRun | undefined)[]> {
-    const there = await (await this.locate())?.runFirst(tasks).catch(() => undefined)
+    const module = await this.locate()
+    const there = await module?.runFirst(tasks).catch(() => undefined)
     if (there !== undefined && (expected === undefined || isSame(expected, there[0]))) return there
     const here: (FirstRun | undefined)[] = []
     for (const task of tasks) {

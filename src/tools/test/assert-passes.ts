@@ -1,3 +1,4 @@
+import { saveBackgroundWork } from './?.js'
 import { resolve } from 'node:path'
 import { runInThisContext } from 'node:vm'
 import type { Scenario } from 'seedbed'
@@ -205,6 +206,7 @@ async function replayFile(
 
 async function search(place: TestContext): Promise<Outcome | undefined> {
   const { job, files } = place
+  if (job.seeds === 'auto' && job.accepted === undefined) saveBackgroundWork()
   const judgement = await (await Judge.of(job)).run()
   for (const warning of warningsOf(files.test, judgement.result, job.source.warnings))
     console.warn(`seedbed: ${warning}`)
