@@ -97,7 +97,7 @@ test('counts', () => assertPasses(counting, { file: '/dev/null/counting.test.mjs
     expect(text).toContain('counting violates few')
     expect(replayOf(text)).toBe('run this test again with SEEDBED_SEED=0')
     expect(text).toMatch(
-      /trouble +\/dev\/null\/\S+ cannot be written: .*\n +trouble +seedbed-failures\/\S+ cannot be written: /,
+      /trouble +\/dev\/null\/\S+ cannot be written: .*\n +seedbed-failures\/\S+ cannot be written: /,
     )
   })
 

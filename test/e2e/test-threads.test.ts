@@ -64,5 +64,5 @@ it('the test at the top of the README finds its fault', async () => {
   )
   const { text } = await project.shell('node_modules/.bin/vitest run readme')
   expect(text).toContain('election violates one-leader')
-  expect(text.match(/ fault: /g)).toHaveLength(1)
+  expect(text).toMatch(/plan +at .*\n +every latency/)
 })

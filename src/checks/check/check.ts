@@ -1,3 +1,5 @@
+import type { ErrorOrigin } from '../../engine/input/index.js'
+import type { OpenCall } from '../../engine/trace/wait-finder.js'
 import type { Operation } from '../history/index.js'
 
 /** A node, as checks see it. Checks may read its process, but must not change it. @public */
@@ -158,6 +160,8 @@ export interface Monitor {
   received?(message: MessageView): Finding
   /** Called when an operation of a client begins, and when it ends. @internal */
   operates?(isBegun: boolean): void
+  /** Returns the `details` of the violation that another function has just reported. @internal */
+  detailsOfFinding?(): unknown
   /** Returns whether an expected event is still missing in the fair phase. Without this function, the phase lasts as long as the check requests. */
   waits?(): boolean
   /** Called at the end of the run. */
@@ -240,6 +244,10 @@ export interface Violation {
   readonly stack?: string
   /** The requests and statements for whose answers programs still wait, as lines of text. Only a run with a trace has them. */
   readonly waiting?: readonly string[]
+  /** The calls among `waiting` that have got no answer at all. @internal */
+  readonly openCalls?: readonly OpenCall[]
+  /** The facts about an uncaught error that `message` and `stack` describe. @internal */
+  readonly origin?: ErrorOrigin
 }
 
 /** @public */

@@ -93,21 +93,39 @@ export const noLeaks = (): Check => ({
         return undefined
       },
       end: (end): CheckResult => {
-        const leaks = [...programs].flatMap(([id, one]) => [
+        const lost = [...programs].flatMap(([id, one]) => [
           ...growthIn(id, one.rounds),
           ...[exhaustionIn(id, one, run, end) ?? [], pileIn(id, one) ?? []].flat(),
         ])
-        return leaks.length === 0 ? PASS : { verdict: 'fail', message: leaks[0], details: { leaks } }
+        const leaks = lost.map(({ sentence }) => sentence)
+        return leaks.length === 0 ? PASS : { verdict: 'fail', message: leaks[0], details: { leaks, lost } }
       },
     }
   },
 })
 
-const takenAt = (line: string | undefined): string =>
-  line === undefined ? '' : ` They were taken at ${line}`
+/** A resource that a program loses. The `details` of a violation list them as `lost`. */
+export interface Leak {
+  readonly program: string
+  readonly resource: string
+  /** The server whose lost answers cause it. Absent if each request does. */
+  readonly server?: string
+  readonly line: string | undefined
+  readonly sentence: string
+}
+
+function leakOf(leak: Omit<Leak, 'sentence'>, evidence: string): Leak {
+  const { program, resource, server, line } = leak
+  const takenAt = line === undefined ? '' : ` They were taken at ${line}`
+  const after = server === undefined ? 'request' : 'fault'
+  return {
+    ...leak,
+    sentence: `${program} does not give back its ${resource} after a ${after}: ${evidence}.${takenAt}`,
+  }
+}
 
 /** A resource leaks if it grows in two rounds with faults, by more than in a round without them. One that approaches a limit grows less and less. */
-function* growthIn(id: string, rounds: readonly Round[]): Generator<string> {
+function* growthIn(id: string, rounds: readonly Round[]): Generator<Leak> {
   const calm = rounds.find(({ cuts }) => cuts.length === 0)
   const [first, second] = rounds.filter(({ cuts }) => cuts.length >= LEAST_CUTS).slice(-2)
   if (calm === undefined || second === undefined) return
@@ -121,18 +139,21 @@ function* growthIn(id: string, rounds: readonly Round[]): Generator<string> {
       name === TRANSACTIONS && countIn(calm.after) === 0 && countIn(first.after) > 0 && count > 0
     if (!isSteady && !isLeftOpen) continue
     const counts = `${countIn(first.before)} before the faults, ${countIn(first.after)} after ${first.cuts.length} lost answers of ${first.cuts[0].server}, and ${count} after ${second.cuts.length} more`
-    yield `${id} does not give back its ${name} after a fault: ${counts}.${takenAt(line)}`
+    yield leakOf({ program: id, resource: name, server: first.cuts[0].server, line }, counts)
   }
 }
 
 /** Listeners leak without a fault if they pile up with the requests, until Node warns, and stay in the pause. Only the round before repeated faults is known to have no outage. */
-function pileIn(id: string, { rounds, cuts }: Watched): string | undefined {
+function pileIn(id: string, { rounds, cuts }: Watched): Leak | undefined {
   const [calm, next] = rounds
   if (calm?.cuts.length !== 0 || (next?.cuts ?? cuts).length === 0) return undefined
   const [name, pile] = [...calm.after].find(([, { leftBy = 0 }]) => leftBy >= LEAST_OPERATIONS) ?? []
   return (
     pile &&
-    `${id} does not give back its ${name} after a request: one object has ${pile.count} after ${calm.operations} requests without a fault, and Node warns with MaxListenersExceededWarning.${takenAt(pile.line)}`
+    leakOf(
+      { program: id, resource: name!, line: pile.line },
+      `one object has ${pile.count} after ${calm.operations} requests without a fault, and Node warns with MaxListenersExceededWarning`,
+    )
   )
 }
 
@@ -142,7 +163,7 @@ function exhaustionIn(
   watched: Watched,
   run: RunView,
   { history, recovery }: RunEnd,
-): string | undefined {
+): Leak | undefined {
   const cuts = watched.rounds.flatMap((round) => round.cuts)
   const isSame = run.nodes.some((node) => node.id === id && censusOf(node) === watched.census)
   const isStuck =
@@ -153,5 +174,8 @@ function exhaustionIn(
   const survived = cuts.filter(({ at }) => at < invoked).length
   if (survived <= CHANCE) return undefined
   const line = cuts.findLast((cut) => cut.line !== undefined)?.line
-  return `${id} does not give back its places in a pool after a fault: it survived ${survived} lost answers of ${cuts[0].server}, and after ${cuts.length} it no longer calls that server.${takenAt(line)}`
+  return leakOf(
+    { program: id, resource: 'places in a pool', server: cuts[0].server, line },
+    `it survived ${survived} lost answers of ${cuts[0].server}, and after ${cuts.length} it no longer calls that server`,
+  )
 }

@@ -14,8 +14,8 @@ function errorHint(error: unknown, isHosted: boolean): string | undefined {
   try {
     const { name, message } = error as Error
     if (!isHosted && name === 'TypeError' && FROZEN.test(message)) return COPY
-    const emitter = emitterOf(error as object)
-    return emitter && `${emitter} emitted it as an 'error' event, for which it has no listener`
+    const emitter = emitterOf(error)
+    return emitter && `an instance of ${emitter} emitted it as an 'error' event, for which it has no listener`
   } catch {
     // Anything can be thrown: `null`, or an object whose getters throw.
     return undefined
@@ -23,13 +23,17 @@ function errorHint(error: unknown, isHosted: boolean): string | undefined {
 }
 
 /** Returns the class of the emitter that threw an error for lack of a listener. Node adds a method to such errors, with which it prints them. */
-function emitterOf(error: object): string | undefined {
-  const key = Object.getOwnPropertySymbols(error).find(({ description }) =>
-    description?.startsWith('kEnhanceStack'),
-  )
-  if (key === undefined) return undefined
-  const text = (error as Record<symbol, () => string>)[key]()
-  return `an instance of ${/Emitted 'error' event on (\S+) instance/.exec(text)?.[1] ?? 'EventEmitter'}`
+export function emitterOf(error: unknown): string | undefined {
+  try {
+    const key = Object.getOwnPropertySymbols(error).find(({ description }) =>
+      description?.startsWith('kEnhanceStack'),
+    )
+    if (key === undefined) return undefined
+    const text = (error as Record<symbol, () => string>)[key]()
+    return /Emitted 'error' event on (\S+) instance/.exec(text)?.[1] ?? 'EventEmitter'
+  } catch {
+    return undefined
+  }
 }
 
 /** Adds the hint for an uncaught error to a sentence, on a line of its own. */

@@ -9,10 +9,11 @@ export {
   throwingPackage,
   thrownAt,
   withPlace,
+  type ErrorOrigin,
   type ThrownAt,
 } from './thrown-at.js'
 export { frameOf, placeOf } from './stack-frame.js'
-export { withHint } from './error-hint.js'
+export { emitterOf, withHint } from './error-hint.js'
 export { parseJson, withLine } from './json-text.js'
 export { schemaError } from './schema-error.js'
 export { isObject } from './is-object.js'

@@ -34,8 +34,10 @@ export function thrownAt(error: unknown): ThrownAt | undefined {
   return { place: placeOf(frames[0]), stack: lines.join('\n') }
 }
 
-/** Returns the installed package that threw an error, as in `the package pg (lib/client.js:12)`; undefined if other code threw it. */
-export function throwingPackage(error: unknown): string | undefined {
+/** Returns the installed package that threw an error, with a text such as `the package pg (lib/client.js:12)`; undefined if other code threw it. */
+export function throwingPackage(
+  error: unknown,
+): { readonly name: string; readonly text: string } | undefined {
   const frames = allFramesOf(error).filter(({ path }) => !path.startsWith('node:'))
   const inPackage = ({ path }: Frame): RegExpExecArray | null =>
     isIn(path, ['src', 'dist']) ? null : IN_PACKAGE.exec(path)
@@ -45,7 +47,10 @@ export function throwingPackage(error: unknown): string | undefined {
     return undefined
   const [, name, file] = inPackage(frames[0])!
   const called = end > 0 ? inPackage(frames[end - 1])![1] : name
-  return `the package ${name} (${file}:${frames[0].line})${called === name ? '' : `, through ${called}`}`
+  return {
+    name,
+    text: `the package ${name} (${file}:${frames[0].line})${called === name ? '' : `, through ${called}`}`,
+  }
 }
 
 /** Returns the installed package of the innermost frame outside Node and seedbed; undefined if that frame is in other code. @internal */
@@ -64,14 +69,31 @@ export function keepLaterFrames(error: object, frames: () => readonly string[]):
   laterFrames.set(error, frames)
 }
 
-const remarks = new WeakMap<object, () => readonly string[]>()
-
-/** Keeps lines for the report of an error whose stack has no line of the user's code. @internal */
-export function keepRemarks(error: object, lines: () => readonly string[]): void {
-  remarks.set(error, lines)
+/** The facts that tell uncaught errors with the same words apart. */
+export interface ErrorOrigin {
+  /** The class that has emitted it without a listener. */
+  readonly emitter?: string | undefined
+  /** The package that has thrown it, or has opened its connection. */
+  readonly package?: string | undefined
+  /** The other end of its connection. */
+  readonly peer?: string
+  /** The line that has last used or opened that connection. */
+  readonly line?: string | undefined
 }
 
-export const remarksOn = (error: unknown): readonly string[] => remarks.get(error as object)?.() ?? []
+interface Remarks {
+  readonly lines: readonly string[]
+  readonly origin?: ErrorOrigin
+}
+
+const remarks = new WeakMap<object, () => Remarks>()
+
+/** Keeps lines and facts for the report of an error whose stack has no line of the user's code. @internal */
+export function keepRemarks(error: object, find: () => Remarks): void {
+  remarks.set(error, find)
+}
+
+export const remarksOn = (error: unknown): Remarks => remarks.get(error as object)?.() ?? { lines: [] }
 
 /** Adds the place of an error to the first line of a text that ends with its message. */
 export function withPlace(sentence: string, at: Pick<ThrownAt, 'place'> | undefined): string {

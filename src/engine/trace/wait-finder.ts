@@ -10,10 +10,28 @@ export interface WaitSite {
   readonly now: () => number
 }
 
+/** A call for whose answer a program waits. */
+export interface OpenCall {
+  readonly node: string
+  readonly server: string
+  /** ms */
+  readonly since: number
+  readonly request: string
+  /** The `file:line` that has sent it. */
+  readonly place: string | undefined
+  readonly needsLock: boolean
+}
+
+/** The waits at the end of a run, as lines for people and as data. */
+export interface Waits {
+  readonly waiting: readonly string[]
+  readonly openCalls: readonly OpenCall[]
+}
+
 /** Watches the sockets of programs from the start of a run, without an effect on it. */
 export interface FinderOfWaits {
   /** Describes the requests that have had no answer since this time, ms. */
-  lines(since: number): string[]
+  waits(since: number): Waits
 }
 
 type Create = (site: WaitSite) => FinderOfWaits

@@ -32,7 +32,9 @@ export function staysUp(): Check {
       // Without requests, nothing else keeps the phase going while the programs start again.
       const least = run.nodes.some(({ role }) => role === 'client') ? 0 : UP
       let withoutQuorum: string | undefined
+      let lastEnd: string | undefined
       return {
+        detailsOfFinding: () => ({ lastEnd }),
         kinds: ['seedbed/ended'],
         noted({ id, process }: NodeView<Partial<Program>>, _kind: string, { reason, finished }: Ended) {
           if (finished === true || (reason === 'exit with code 0' && process?.record?.ports.size === 0))
@@ -44,6 +46,7 @@ export function staysUp(): Check {
           const times = run.fairPhase === undefined ? 0 : earlier + 1
           ended.set(id, { times, last: now })
           if (times < ENDS) return undefined
+          lastEnd = reason
           const loop = `${id} has ended ${times} times in a row after the faults were over, the last time with: ${reason}`
           if (run.fairPhase!.core.length > 0) return loop
           withoutQuorum ??= `stays-up: a server that may be needed was gone for good, and ${loop}`
@@ -122,7 +125,7 @@ export function answersEveryRequest(): Check {
           if (found === undefined) return PASS
           const { request, host, at } = found
           const message = `${host} was up all the time but has not answered ${request} for ${FOR_EVER / 1000} s, since ${at} ms`
-          return { verdict: 'fail', message }
+          return { verdict: 'fail', message, details: { host, request, askedAt: at } }
         },
       }
     },

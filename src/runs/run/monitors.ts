@@ -1,4 +1,3 @@
-import { findingOf, holds, isWrongAnswer, resultOf } from '../../checks/check/moment.js'
 import type {
   Check,
   CheckResult,
@@ -13,6 +12,9 @@ import type {
   SometimesMonitor,
   Violation,
 } from '../../checks/check/index.js'
+import { findingOf, holds, isWrongAnswer, resultOf } from '../../checks/check/moment.js'
+import { InputError, runningPackage, thrownAt } from '../../engine/input/index.js'
+import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import {
   isCallMessage,
   type MissingHandlerError,
@@ -21,26 +23,16 @@ import {
   type World,
   type WorldListener,
 } from '../../engine/kernel/index.js'
-import {
-  InputError,
-  runningPackage,
-  remarksOn,
-  throwingPackage,
-  thrownAt,
-  withHint,
-  withPlace,
-} from '../../engine/input/index.js'
-import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import { CurrentNodeView } from './node-view.js'
-import { waitsOf } from './waits.js'
 import {
+  violationOfError,
   beginWatching,
-  errorText,
   judgeUnreachable,
   UNREACHABLE,
   type Unreachable,
   violationOfRun,
 } from './violations.js'
+import { waitsOf } from './waits.js'
 
 /** A function of a monitor, with the name of its check. */
 interface NamedCall<Call> {
@@ -107,6 +99,7 @@ export class Monitors {
   private stateEnding: StateHook<'end'>[] = []
   /** The receivers of each kind of fact. */
   private readonly receiversByKind = new Map<string, ReceiversOfKind>()
+  private readonly byName = new Map<string, Monitor>()
   private fairPhase: FairPhase | undefined
 
   constructor(
@@ -120,6 +113,7 @@ export class Monitors {
     for (const check of checks) {
       const { name } = check
       const monitor = beginWatching('checks', check, run)
+      this.byName.set(name, monitor)
       if (monitor.changed) {
         const entry = { name, call: monitor.changed.bind(monitor) }
         this.changed.push(entry)
@@ -278,7 +272,9 @@ export class Monitors {
 
   private found(check: string, answer: Finding, node: SimNode): void {
     const message = findingOf(answer)
-    if (message !== undefined) this.violated(check, message, node)
+    if (message === undefined) return
+    const details = this.byName.get(check)?.detailsOfFinding?.()
+    this.add({ check, message, ...(details !== undefined && { details }) }, node)
   }
 
   violated(check: string, message: string, node?: SimNode): void {
@@ -290,15 +286,10 @@ export class Monitors {
     // A ready-made fault has found that it does not fit its node.
     if (error instanceof Error && 'isUnusable' in error) this.unusable ??= error as unknown as InputError
     // If source maps are active, the first access to a stack runs code of the host.
-    const at = outsideHandlers(() => thrownAt(error))
-    const plain = withPlace(`${who} ${errorText(error)}`, at)
-    const message =
-      node === undefined ? plain : outsideHandlers(() => withHint(plain, error, Boolean(node.lastEnv?.host)))
-    // The package is no part of the message, because stored failures are recognised by their words.
-    const inside = outsideHandlers(() => throwingPackage(error))
-    const below = at ? [at.stack] : outsideHandlers(() => remarksOn(error))
-    const stack = [...(inside ? [`in ${inside}`] : []), ...below].join('\n')
-    this.add({ check, message, ...at, ...(stack && { stack }) }, node)
+    this.add(
+      outsideHandlers(() => violationOfError(check, who, error, node)),
+      node,
+    )
   }
 
   /** Reports a handler that does not return. The message names the line of its loop. */

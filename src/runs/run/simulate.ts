@@ -205,7 +205,11 @@ async function runWithWaiting(
   })
   if (digest !== outcome.digest) return outcome
   const explained = outcome.violations.map((one, i) =>
-    needsLine(one) ? violations[i] : i === first && waits && waiting?.length ? { ...one, waiting } : one,
+    needsLine(one)
+      ? violations[i]
+      : i === first && waits && waiting?.waiting?.length
+        ? { ...one, ...waiting }
+        : one,
   )
   return { ...outcome, violations: explained }
 }
@@ -213,7 +217,7 @@ async function runWithWaiting(
 /** Returns whether the last use of a connection or a resource explains a violation. It does not explain the lack of a listener for errors. */
 const needsLine = (violation: Violation): boolean =>
   violation.check === NO_LEAKS ||
-  (violation.stack?.includes('on a connection to ') === true && !violation.message.includes('no listener'))
+  (violation.origin?.peer !== undefined && violation.origin.emitter === undefined)
 
 /**
  * Returns whether a violation lacks the line of its error. Errors of failed calls have no stack. The line of their caller is determined

@@ -1,11 +1,35 @@
 import { reasonOf } from '../../engine/kernel/reason-of.js'
 import type { CheckResult, Monitor, RunView, Violation } from '../../checks/check/index.js'
-import { InputError, shown, thrownAt, unknownWord, withPlace } from '../../engine/input/index.js'
+import {
+  emitterOf,
+  InputError,
+  remarksOn,
+  shown,
+  throwingPackage,
+  thrownAt,
+  unknownWord,
+  withHint,
+  withPlace,
+} from '../../engine/input/index.js'
 import type { SimNode, World } from '../../engine/kernel/index.js'
 
 /** Formats a thrown value for a sentence. */
 export function errorText(error: unknown): string {
   return error instanceof Error ? `${error.name}: ${reasonOf(error)}` : reasonOf(error)
+}
+
+/** Returns the violation for an error of the user's code. The message names the line that threw. */
+export function violationOfError(check: string, who: string, error: unknown, node?: SimNode): Violation {
+  const at = thrownAt(error)
+  const plain = withPlace(`${who} ${errorText(error)}`, at)
+  const message = node === undefined ? plain : withHint(plain, error, Boolean(node.lastEnv?.host))
+  // The package is no part of the message, because stored failures are recognised by their words.
+  const inside = throwingPackage(error)
+  const below = at ? { lines: [at.stack] } : remarksOn(error)
+  const stack = [...(inside ? [`in ${inside.text}`] : []), ...below.lines].join('\n')
+  const emitter = node && emitterOf(error)
+  const origin = { ...below.origin, ...(inside && { package: inside.name }), ...(emitter && { emitter }) }
+  return { check, message, ...at, ...(stack && { stack }), ...(Object.keys(origin).length > 0 && { origin }) }
 }
 
 type Failed = Extract<CheckResult, { verdict: 'fail' }>

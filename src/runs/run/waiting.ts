@@ -1,12 +1,12 @@
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import { toMillis, type World } from '../../engine/kernel/index.js'
-import { waitFinder } from '../../engine/trace/wait-finder.js'
+import { waitFinder, type Waits } from '../../engine/trace/wait-finder.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import { formatsOf } from './programs.js'
 import type { Connections } from './smoke/connections.js'
 
-/** Lines about the requests for whose answers programs wait. It is empty if the run has not looked for them, and undefined if there are none. */
-export type Waiting = readonly string[] | undefined
+/** The requests for whose answers programs wait. It is empty if the run has not looked for them, and undefined if there are none. */
+export type Waiting = Partial<Waits> | undefined
 
 /** A request counts as waiting after this time without an answer, ms. Younger ones are probably on their way. */
 const LONG = 1000
@@ -23,8 +23,8 @@ export function watchWaiting(
   describes: boolean,
 ): () => Waiting {
   const now = (): number => toMillis(world.now)
-  if (!describes) return () => (connections.isUnansweredSince(now() - LONG) ? [] : undefined)
+  if (!describes) return () => (connections.isUnansweredSince(now() - LONG) ? {} : undefined)
   const servers = world.nodes.filter(({ role }) => role === 'server')
   const finder = waitFinder({ servers, formats: formatsOf(parts.servers), now })
-  return () => outsideHandlers(() => finder?.lines(now() - LONG))
+  return () => outsideHandlers(() => finder?.waits(now() - LONG))
 }

@@ -1,4 +1,3 @@
-import { saveBackgroundWork } from './?.js'
 import { resolve } from 'node:path'
 import { runInThisContext } from 'node:vm'
 import type { Scenario } from 'seedbed'
@@ -16,6 +15,7 @@ import {
   wholeNumber,
   OPTIONS_OF_TESTS,
 } from '../campaign/options.js'
+import { saveBackgroundWork } from '../campaign/threads/engine-settings.js'
 import { Thread } from '../campaign/threads/thread.js'
 import { warningsOf } from '../campaign/warnings.js'
 import { readFailure } from '../files/read-failure.js'

@@ -4,10 +4,11 @@ import { observedCauses } from '../../../src/tools/campaign/findings/causes-of-r
 import { findingsOf, isAccepted } from '../../../src/tools/campaign/findings/findings.js'
 import { neededFaults } from '../../../src/tools/campaign/findings/needed-faults.js'
 
-const hang = (place: string, request = 'SELECT 1') => ({
+const hang = (place: string, request = 'SELECT 1', since = 7) => ({
   check: 'answers-every-request',
-  message: 'app was up all the time but has not answered GET http://app/ for 60 s, since 5 ms',
-  waiting: ['app waits for db since 7 ms:', `  ${request}`, `  sent at ${place}`],
+  message: 'any words',
+  details: { host: 'app', request: 'GET http://app/', askedAt: 5 },
+  openCalls: [{ node: 'app', server: 'db', since, request, place, needsLock: false }],
 })
 const own = (message: string) => ({ check: 'paid-once', message })
 const known = 'answers-every-request: app waits for db (in a.js)'
@@ -49,20 +50,15 @@ it.each([
 
 it.each([
   ['a blocking command', hang('a.js:3', 'brpop jobs 0')],
-  [
-    'a call that is older than it',
-    { ...hang('a.js:3'), waiting: ['app waits for db since 2 ms:', '  GET /news'] },
-  ],
+  ['a call that is older than it', hang('a.js:3', 'GET /news', 2)],
 ])('does not explain a request by %s', (_, violation) => {
   const [{ id }] = observedCauses({ violations: [violation] })
   expect(id).toBe('answers-every-request: app does not answer GET /')
 })
 
 it('gives each leak of a run its own id', () => {
-  const leaks = ['timers', 'connections to db'].map(
-    (what) => `app does not give back its ${what} after a fault: 9 after 9 lost answers of db, and 20`,
-  )
-  const violations = [{ check: 'no-leaks', message: leaks[0], details: { leaks } }]
+  const lost = ['timers', 'connections to db'].map((resource) => ({ program: 'app', resource, server: 'db' }))
+  const violations = [{ check: 'no-leaks', message: 'any words', details: { lost } }]
   expect(observedCauses({ violations }).map(({ id }) => id)).toEqual([
     'no-leaks: app loses timers with answers of db',
     'no-leaks: app loses connections to db with answers of db',

@@ -1,3 +1,4 @@
+import type { OpenCall, Waits } from '../../../engine/trace/wait-finder.js'
 import { callersOf, placeOf, withoutValues } from './places.js'
 import type { Request } from './requests.js'
 
@@ -24,6 +25,8 @@ interface Entry {
   readonly request: Request
   readonly head: string
   readonly remark: string
+  /** Absent if the answer has begun. Streams stay open in healthy runs too. */
+  readonly call?: Pick<OpenCall, 'node' | 'server' | 'needsLock'>
 }
 
 /** The largest numbers of entries that are listed, and of characters of a request. */
@@ -34,7 +37,7 @@ const BEGINS = /^(?:begin|start transaction)\b/i
 const ENDS = /(?:^|; *)(?:commit|end|abort|rollback(?! +to\b))\b/i
 
 /** Describes the requests without an answer since this time, ms, the connections that block them, and the programs that owe an answer for another reason. */
-export function describeWaits(end: End, since: number): string[] {
+export function describeWaits(end: End, since: number): Waits {
   const { clients, silent } = end
   const waiting = clients.flatMap((client) => {
     const request = client.requests.find(({ lacks }) => lacks !== undefined)
@@ -51,9 +54,8 @@ export function describeWaits(end: End, since: number): string[] {
   const callers = callersOf(clients.flatMap(({ requests }) => requests))
   const shown = ({ text, cause }: Request): string[] => {
     const place = placeOf(cause.stack, callers)
-    const line = text.replace(/\s+/g, ' ')
     return [
-      `  ${line.length > LONGEST ? `${line.slice(0, LONGEST)}…` : line}`,
+      `  ${onOneLine(text)}`,
       ...(place.length === 0 ? [] : [`  sent at ${place.join(', called at ')}`]),
     ]
   }
@@ -82,14 +84,36 @@ export function describeWaits(end: End, since: number): string[] {
         ...shown(last.request),
       )
   }
-  return lines
+  const openCalls = groups
+    .slice(0, MOST)
+    .flatMap(([{ request, call }]) =>
+      call === undefined
+        ? []
+        : {
+            ...call,
+            since: Math.round(request.at),
+            request: onOneLine(request.text).trim(),
+            place: placeOf(request.cause.stack, callers).at(0),
+          },
+    )
+  return { waiting: lines, openCalls }
+}
+
+function onOneLine(text: string): string {
+  const line = text.replace(/\s+/g, ' ')
+  return line.length > LONGEST ? `${line.slice(0, LONGEST)}…` : line
 }
 
 function waitEntry({ node, server }: Client, request: Request, holders: readonly Client[]): Entry {
   const what = request.lacks === 'rest' ? `the rest of the answer of ${server}` : server
   const nodes = [...new Set(holders.map((holder) => holder.node))]
   const remark = nodes.length === 0 ? '' : ` (it needs a lock that ${nodes.join(' or ')} holds)`
-  return { request, head: `${node} waits for ${what}`, remark }
+  return {
+    request,
+    head: `${node} waits for ${what}`,
+    remark,
+    ...(request.lacks !== 'rest' && { call: { node, server, needsLock: nodes.length > 0 } }),
+  }
 }
 
 /** Returns the entry of a connection without a pending request, if it holds a needed lock or has left a transaction open. */

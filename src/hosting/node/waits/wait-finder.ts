@@ -1,5 +1,5 @@
 import { startsHttp } from '../../../engine/trace/http-format.js'
-import type { FinderOfWaits, WaitSite } from '../../../engine/trace/wait-finder.js'
+import type { FinderOfWaits, Waits, WaitSite } from '../../../engine/trace/wait-finder.js'
 import type { Connection, User } from '../../machine/tcp/connection.js'
 import { TAP, type Tap, type Tapped } from '../../machine/tcp/tap.js'
 import { type Client, describeWaits } from './describe-waits.js'
@@ -36,7 +36,7 @@ export class WaitFinder implements Tap, FinderOfWaits {
     this.owners.release()
   }
 
-  lines(since: number): string[] {
+  waits(since: number): Waits {
     const clients = this.all
       .filter(({ connection, isOpen }) => connection.up && isOpen)
       .map((line) => this.clientOf(line))

@@ -2,14 +2,14 @@
 import type { RunResult, Violation } from 'seedbed'
 import type { Operation } from '../../../checks/history/index.js'
 import type { Recovery } from '../../../checks/check/index.js'
-import { NO_LEAKS } from '../../../checks/check/leaks.js'
+import { type Leak, NO_LEAKS } from '../../../checks/check/leaks.js'
 import type { Fault } from '../../../engine/faults/index.js'
 import { firstStatement } from '../../../runs/search/failure-kinds.js'
 import { LogEntries } from '../../report/causes/log-entries.js'
 import { neededFaults } from './needed-faults.js'
 import { ofError } from './thrown.js'
 import { stuckCalls } from './waits.js'
-import { answerText, fileOf, routeIn, serviceOf, type Symptom, withoutValues } from './wording.js'
+import { answerText, fileOf, firstPlace, routeIn, serviceOf, type Symptom, withoutValues } from './wording.js'
 
 export const [RECOVERS, ANSWERS] = ['recovers', 'answers-every-request']
 
@@ -28,7 +28,7 @@ export interface RunCause {
 
 export const groupOf = (group: string, server: string | undefined): string => `${group} ${server ?? ''}`
 
-/** The observations of a run. Journals of earlier releases have only the violations. */
+/** The observations of a run. A summary has only the violations. */
 export type Observed = Pick<RunResult, 'violations'> &
   Partial<Pick<RunResult, 'history' | 'trace' | 'virtualMs'>>
 
@@ -38,39 +38,38 @@ const RECENT = 20_000
 /** Matches the leaked resources that run out, so that requests wait or fail. Timers and listeners only take memory. */
 const RUNS_OUT = /pool|connection|transaction/
 
-const leakIn = (message: string): RegExpExecArray | null =>
-  /^(\S+) does not give back its (.+?) after a (fault|request)/.exec(message)
+/** A check of the user may have the name of one of ours, without its details. */
+const detailsOf = <T>({ details }: Violation): Partial<T> => Object(details) as Partial<T>
 
-/** Returns a sentence for each leak of a violation. */
-const leaksOf = ({ message, details }: Violation): readonly string[] =>
-  (details as { readonly leaks?: readonly string[] } | undefined)?.leaks ?? [message]
+const leaksOf = (violation: Violation): readonly Leak[] | undefined =>
+  detailsOf<{ lost: Leak[] }>(violation).lost
 
 const isExhausted = ({ violations }: Observed): boolean =>
   violations.some(
-    (one) => one.check === NO_LEAKS && leaksOf(one).some((leak) => RUNS_OUT.test(leakIn(leak)?.[2] ?? '')),
+    (one) => one.check === NO_LEAKS && leaksOf(one)?.some(({ resource }) => RUNS_OUT.test(resource)),
   )
 
-function ofLeak(detail: string): Symptom {
-  const [, program, resource, after] = leakIn(detail) ?? []
-  if (program === undefined) return { text: withoutValues(detail) }
-  const place = /taken at ([^\s,]+:\d+)/.exec(detail)?.[1]
-  const server = /lost answers of ([\w.-]+)/.exec(detail)?.[1] ?? 'a server'
+function ofLeak({ program, resource, server, line, sentence: detail }: Leak): Symptom {
+  const place = firstPlace(line)?.match(/.+:\d+/)?.[0]
   const what = `${serviceOf(program)} loses ${resource.replace(/\S+$/, serviceOf)}`
-  const when = after === 'request' ? 'each request' : `answers of ${serviceOf(server)}`
+  const when = server === undefined ? 'each request' : `answers of ${serviceOf(server)}`
   const text = `${what} with ${when}${place === undefined ? '' : ` (in ${fileOf(place)})`}`
   return { text, group: `${serviceOf(program)} ${place ?? what}`, detail }
 }
 
-function ofRestarts({ message }: Violation): Symptom[] | undefined {
-  const [, program, reason] = /^(\S+) has ended .* the last time with: (.*)/.exec(message) ?? []
-  if (program === undefined) return undefined
+function ofRestarts(violation: Violation): Symptom[] | undefined {
+  const [program, reason] = [
+    violation.node!,
+    detailsOf<{ lastEnd: string }>(violation).lastEnd?.split('\n', 1)[0],
+  ]
+  if (reason === undefined) return undefined
   return [{ text: `${serviceOf(program)} ends again and again: ${withoutValues(reason)}`, logger: program }]
 }
 
 /** Returns the causes of a request without an answer. If a pool is empty and no call is stuck, the leak is the cause. */
 function ofSilence(run: Observed, program: string, request: string, from: number): Symptom[] {
-  const lines = run.violations.flatMap(({ waiting = [] }) => waiting)
-  const calls = stuckCalls(lines, program, { from, until: (run.virtualMs ?? Infinity) - RECENT })
+  const open = run.violations.flatMap(({ openCalls = [] }) => openCalls)
+  const calls = stuckCalls(open, program, { from, until: (run.virtualMs ?? Infinity) - RECENT })
   if (calls.length > 0 || isExhausted(run)) return calls
   return [
     {
@@ -81,10 +80,9 @@ function ofSilence(run: Observed, program: string, request: string, from: number
   ]
 }
 
-function ofUnanswered({ message }: Violation, run: Observed): Symptom[] | undefined {
-  const [, program, request, since] =
-    /^(\S+) was up all the time but has not answered (\S+ \S+) .* since (\S+) ms/.exec(message) ?? []
-  return program === undefined ? undefined : ofSilence(run, program, request, Number(since))
+function ofUnanswered(violation: Violation, run: Observed): Symptom[] | undefined {
+  const { host, request, askedAt } = detailsOf<{ host: string; request: string; askedAt: number }>(violation)
+  return askedAt === undefined ? undefined : ofSilence(run, host!, request!, askedAt)
 }
 
 /** Returns the HTTP request of an operation, if it is that of a visitor. */
@@ -121,7 +119,7 @@ function ofNoRecovery({ details }: Violation, run: Observed): Symptom[] | undefi
 }
 
 const BY_CHECK: Readonly<Record<string, (violation: Violation, run: Observed) => Symptom[] | undefined>> = {
-  [NO_LEAKS]: (violation) => leaksOf(violation).map(ofLeak),
+  [NO_LEAKS]: (violation) => leaksOf(violation)?.map(ofLeak),
   [ANSWERS]: ofUnanswered,
   [RECOVERS]: ofNoRecovery,
   'stays-up': ofRestarts,

@@ -7,7 +7,7 @@ import { ANSWERS, groupOf, observedCauses, RECOVERS, type RunCause } from './cau
 /** The violations of a failed run, and their causes. */
 export interface Explained {
   readonly violations: readonly Violation[]
-  /** Absent in journals of earlier releases. */
+  /** Absent if the run was repeated in a new thread. */
   readonly causes?: readonly RunCause[]
 }
 

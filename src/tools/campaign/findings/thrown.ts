@@ -1,7 +1,7 @@
 /** Describes an uncaught error by its words, the code that threw it and its connection, without line numbers. */
 import { readFileSync } from 'node:fs'
 import type { RunResult, Violation } from 'seedbed'
-import { fileOf, serviceOf, shortened, type Symptom, withoutValues } from './wording.js'
+import { fileOf, firstPlace, serviceOf, shortened, type Symptom, withoutValues } from './wording.js'
 
 /** Returns the file and the code of a line, which stays the same when lines move. If the file cannot be read, it returns the place. */
 function codeAt(place: string): string {
@@ -32,21 +32,27 @@ export function ofError(
   violation: Violation,
   { trace = null }: Partial<Pick<RunResult, 'trace'>>,
 ): Symptom[] {
-  const { message, node, place, stack = '' } = violation
-  const [line] = message.replace(` at ${place}`, '').split('\n', 1)
-  const error = node !== undefined && line.startsWith(`${node} `) ? line.slice(node.length) : line
-  const program = error === line ? '' : serviceOf(node!)
-  const emitter = /\nan instance of (\S+) emitted/.exec(message)?.[1]
-  const inPackage = /^(?:in|on .* opened by) (the package \S+)/m.exec(stack)?.[1]
-  const peer = /^on a connection to ([^\s,]+)/m.exec(stack)?.[1]
-  const ofConnection = /^last used at ([^\s,]+)/m.exec(stack) ?? /^on .* opened at (\S+)/m.exec(stack)
-  const own = place ?? ofConnection?.[1]
+  const { node, place, origin: { emitter, peer, ...found } = {} } = violation
+  const { program, error, call } = wordsOf(violation)
+  const inPackage = found.package && `the package ${found.package}`
+  const own = place ?? firstPlace(found.line)
   const path = place === undefined ? own : withFolders(place, node, trace)
   const code = own && `in ${path === undefined ? own : codeAt(path)}`
-  const call = /^at (?:async )?([^<]+) \(/.exec(/^at .*/m.exec(stack)?.[0] ?? '')?.[1]
   const server = peer && `connection to ${serviceOf(peer)}`
   const origin = [server, emitter && `no listener on ${emitter}`, inPackage, call, code].filter(Boolean)
   const text = `${program} ${withoutValues(error)}${origin.length === 0 ? '' : ` (${origin.join(', ')})`}`
   const source = own ?? emitter ?? inPackage
   return [{ text: text.trim(), ...(source !== undefined && { group: `${program} ${source} ${server}` }) }]
+}
+
+/** Returns the first line of an error without its node and place, and the innermost function of its stack. */
+function wordsOf({ message, node, place, stack = '' }: Violation): {
+  program: string
+  error: string
+  call: string | undefined
+} {
+  const [line] = message.replace(` at ${place}`, '').split('\n', 1)
+  const error = node !== undefined && line.startsWith(`${node} `) ? line.slice(node.length) : line
+  const call = /^at (?:async )?([^<]+) \(/.exec(/^at .*/m.exec(stack)?.[0] ?? '')?.[1]
+  return { program: error === line ? '' : serviceOf(node!), error, call }
 }

@@ -1,6 +1,7 @@
-/** Reads from `Violation.waiting` the calls that keep a program from answering. */
+/** Finds the calls that keep a program from answering. */
+import type { OpenCall } from '../../../engine/trace/wait-finder.js'
 import { routeOf } from '../../../runs/run/smoke/traffic.js'
-import { fileOf, serviceOf } from './wording.js'
+import { fileOf, firstPlace, serviceOf } from './wording.js'
 
 interface Wait {
   readonly node: string
@@ -16,28 +17,24 @@ interface Wait {
 /** Matches the commands of Redis that wait on purpose. Like streams of HTTP, they are open in healthy runs too, so they explain nothing. */
 const BLOCKING = /^(?:b[lr]pop|brpoplpush|blm(?:ove|pop)|bz(?:popm..|mpop)|xread(?:group)? .*\bblock)\b/i
 
-const HEAD = /^(\S+) waits for (\S+) since (\d+) ms(.*):$/
-
 /** Returns what tells calls to one server apart. An HTTP call has its own time limit, but the statements of a connection usually share one. */
 function callOf(request: string): string[] {
   if (request === 'a new connection') return [request]
   return /^[A-Z]+ \//.test(request) ? [routeOf(request)] : []
 }
 
-function waitsIn(lines: readonly string[]): Wait[] {
-  return lines.flatMap((line, i) => {
-    const [, node, server, since, remark] = HEAD.exec(line) ?? []
-    const request = lines[i + 1]?.trim()
-    if (node === undefined || BLOCKING.test(request)) return []
-    const place = /^ {2}sent at ([^\s,]+)/.exec(lines[i + 2] ?? '')?.[1]
-    const what = `${remark.includes('lock') ? 'a lock of ' : ''}${serviceOf(server)}`
+function waitsIn(calls: readonly OpenCall[]): Wait[] {
+  return calls.flatMap(({ node, server, since, request, needsLock, ...sent }) => {
+    if (BLOCKING.test(request)) return []
+    const place = firstPlace(sent.place)
+    const what = `${needsLock ? 'a lock of ' : ''}${serviceOf(server)}`
     const call = [...callOf(request), ...(place === undefined ? [] : [`in ${fileOf(place)}`])].join(' ')
     const group = `${serviceOf(node)} waits for ${what}`
     const text = `${group}${call === '' ? '' : ` (${call})`}`
     return {
       node,
       server,
-      since: Number(since),
+      since,
       text,
       group,
       detail: `${place ?? node} waits after ${request}`,
@@ -52,11 +49,11 @@ function waitsIn(lines: readonly string[]): Wait[] {
  * @param span - the time in which such a call has begun, ms. An earlier one may be a long poll, and a later one is not stuck
  */
 export function stuckCalls(
-  lines: readonly string[],
+  calls: readonly OpenCall[],
   program: string,
   span: Readonly<Record<'from' | 'until', number>>,
 ): Pick<Wait, 'text' | 'group' | 'detail'>[] {
-  const all = waitsIn(lines).filter(({ since }) => since >= Math.floor(span.from) && since <= span.until)
+  const all = waitsIn(calls).filter(({ since }) => since >= Math.floor(span.from) && since <= span.until)
   const reached = new Set([program])
   for (const node of reached) for (const wait of all) if (wait.node === node) reached.add(wait.server)
   // Behind a load balancer or another name, the program is not the host of the request.

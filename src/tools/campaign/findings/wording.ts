@@ -59,3 +59,6 @@ export const fileOf = (place: string): string => place.replace(/(:\d+)+$/, '')
 
 /** Returns the route of a request such as `GET http://shop:3000/orders/7`. */
 export const routeIn = (request: string): string => routeOf(request.replace(/ \w+:\/\/[^/]+\/?/, ' /'))
+
+/** Returns the innermost of some calls. It ends at a space, also within a path, because accepted ids have that form. */
+export const firstPlace = (calls: string | undefined): string | undefined => calls?.split(/[\s,]/, 1)[0]

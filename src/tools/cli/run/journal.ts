@@ -42,7 +42,10 @@ export class Journal {
     const job = keepsPortfolio ? { ...given, subject: { ...given.subject, strategy } } : given
     const header = headerOf(job)
     if (found !== undefined) refuseOther(found, header, file)
-    const known = runsOf(lines, file)
+    // Earlier releases stored failures of programs without their causes. These seeds run again.
+    const known = runsOf(lines, file).filter(
+      (run) => !job.accepted || run.verdict !== 'fail' || 'causes' in run,
+    )
     try {
       // Remove an incomplete last line, which was left when its process ended. Its seed runs again.
       const opened = openToAppend(file, length)
