@@ -1,24 +1,12 @@
 import { configure, type Mutant, type Parameters, type Scenario } from '../../scenario/index.js'
 import type { Violation } from '../../../checks/check/index.js'
-import type { FaultKind } from '../../../engine/faults/index.js'
-import { InputError } from '../../../engine/input/index.js'
-import type { Plan, RunResult } from '../../run/index.js'
+import type { RunResult } from '../../run/index.js'
 import { hostsPrograms } from '../../run/programs.js'
-import { simulate, subjectOf } from '../../run/simulate.js'
-import type { Steering } from '../../run/simulation.js'
 import { workOf } from '../work.js'
+import { type Attempt, type Candidate, type Findings, Judge } from './judge.js'
+import { type KeyedAttempt, type Others, OtherThreads } from './other-threads.js'
 import { sameViolation, stillFails } from './same-violation.js'
-
-/** Returns a scenario with only one of its checks. It has a fair phase only if that check requests one. */
-function judgedBy(scenario: Scenario, check: string): Scenario {
-  return {
-    ...scenario,
-    options: (parameters) => {
-      const parts = scenario.options(parameters)
-      return { ...parts, checks: parts.checks.filter(({ name }) => name === check), sometimes: [] }
-    },
-  }
-}
+import { lazily } from './upcoming.js'
 
 /** The factors of two hashes with 32 bits each. */
 const PRIMES = [0x9e3779b1, 0x85ebca6b] as const
@@ -58,6 +46,7 @@ interface AttemptsOptions {
   /** Called after each run. */
   readonly onRun: () => void | Promise<void> | undefined
   readonly signal?: { readonly aborted: boolean } | undefined
+  readonly others?: Others | undefined
 }
 
 /** The violation of a run, and its history. */
@@ -69,6 +58,9 @@ interface Failed extends Pick<RunResult, 'history'> {
 const WORK_OF_FAULT = 4
 /** The work for a steered candidate that does not fit the scenario. */
 const WORK_OF_MISFIT = 100
+
+/** The work of a run up to which its other checks cost less than the second run of each screened failure. */
+const WORK_OF_SHORT_RUN = 3_000
 
 /** Decides whether a candidate fails with the same violation. */
 export class Attempts {
@@ -88,8 +80,11 @@ export class Attempts {
   private readonly traces = new Map<string, RunResult>()
   private readonly whole: Judge
   private readonly screen: Judge
+  /** Whether only other checks request a fair phase. */
+  private readonly screenEndsEarlier: boolean
   /** The protocol without the mutant's mistake. If it passes the original plan, it must also pass each smaller plan. */
   private correct: Judge | null
+  private readonly threads: OtherThreads | undefined
   private isSame: (violation: Violation) => boolean
   /** The sizes of all candidates that were run. */
   private readonly sizes = new Set<string>()
@@ -104,13 +99,18 @@ export class Attempts {
   private isAllGranted = true
 
   constructor(private readonly options: AttemptsOptions) {
-    const { scenario, violation, mutant, parameters } = options
-    this.hasPrograms = hostsPrograms(scenario.options(configure(scenario, parameters)))
-    const same: Find = ({ violations }) => violations.find((found) => this.isSame(found))
+    const { scenario, violation, mutant, parameters, others } = options
+    const parts = scenario.options(configure(scenario, parameters))
+    const ownPhase = parts.checks.find(({ name }) => name === violation.check)?.fairPhase
+    this.screenEndsEarlier =
+      ownPhase === undefined && parts.checks.some(({ fairPhase }) => fairPhase !== undefined)
+    this.hasPrograms = hostsPrograms(parts)
     this.isSame = stillFails(violation)
-    this.whole = new Judge(scenario, mutant, same, this.hasPrograms)
-    this.screen = new Judge(judgedBy(scenario, violation.check), mutant, same)
-    this.correct = mutant === undefined ? null : new Judge(scenario, undefined, anyFailure)
+    this.whole = new Judge(scenario, mutant)
+    this.screen = new Judge(scenario, mutant, violation.check)
+    this.correct = mutant === undefined ? null : new Judge(scenario, undefined)
+    // Programs get few runs, of which many fail. Most runs of other threads would be wasted.
+    this.threads = others === undefined || this.hasPrograms ? undefined : new OtherThreads(others)
   }
 
   /** Limits the next passes to this share of the remaining budget. The rest is for later passes. */
@@ -177,11 +177,19 @@ export class Attempts {
     return found
   }
 
-  /** Returns the violation if it is the same, and null if there is none or a different one. */
-  async violationOf(candidate: Candidate, text = JSON.stringify(candidate)): Promise<Violation | null> {
+  /**
+   * Returns the violation if it is the same, and null if there is none or a different one.
+   *
+   * @param upcoming - the candidates that come next if the result is null
+   */
+  async violationOf(
+    candidate: Candidate,
+    upcoming: Iterable<Candidate>,
+    text = JSON.stringify(candidate),
+  ): Promise<Violation | null> {
     const key = textKey(text)
-    if (this.screening && !(await this.judged(this.screen, candidate, key))) return null
-    const violation = await this.judged(this.whole, candidate, key)
+    if (this.screening && !(await this.judged(this.screen, candidate, key, upcoming))) return null
+    const violation = await this.judged(this.whole, candidate, key, this.screening ? [] : upcoming)
     if (!violation) return null
     const isBug = this.correct === null || (await this.judged(this.correct, candidate, key)) === null
     return isBug ? violation : null
@@ -191,31 +199,39 @@ export class Attempts {
    * Runs a candidate whose random numbers are steered. Returns null unless it has the same violation. The result is not remembered.
    *
    * @param isTimed - whether the violation is expected before the faults end, so that the violated check alone can screen the candidate
+   * @param upcoming - the attempts that come next if the result is null. Their players may record nothing unless they fail
    */
-  async steered(candidate: Candidate, steering: Steering, isTimed: boolean): Promise<Failed | null> {
-    const failed = async (judge: Judge): Promise<Failed | null> => {
+  async steered(
+    attempt: Attempt,
+    isTimed: boolean,
+    upcoming: Iterable<Attempt> = [],
+  ): Promise<Failed | null> {
+    const keyed = (one: Attempt): KeyedAttempt => ({ ...one, key: one.player })
+    const failed = async (judge: Judge, next: Iterable<Attempt> = []): Promise<Judged | null> => {
       if (!this.left) return null
-      const { violation, result } = await judge.judge(candidate, false, steering)
+      const judged = await this.outcome(judge, keyed(attempt), lazily(next, keyed))
       this.runs++
-      this.work +=
-        (result ? workOf(result, false) : WORK_OF_MISFIT) + WORK_OF_FAULT * candidate.plan.faults.length
+      this.work += (judged.work ?? WORK_OF_MISFIT) + WORK_OF_FAULT * attempt.candidate.plan.faults.length
       await this.options.onRun()
-      return violation && { violation, history: result!.history }
+      return judged.violation && judged
     }
-    if ((isTimed || this.screening) && (await failed(this.screen)) === null) return null
+    const isScreened = this.screening || (isTimed && this.screenEndsEarlier) || this.correct !== null
+    const first = this.screening || isTimed ? this.screen : this.whole
+    if (isScreened && (await failed(first, upcoming)) === null) return null
     // The run with all checks comes last, because the caller keeps the random numbers of the last run.
     if (this.correct !== null && (await failed(this.correct)) !== null) return null
-    return failed(this.whole)
+    const last = await failed(this.whole, isScreened ? [] : upcoming)
+    return last && { violation: last.violation!, history: last.result!.history }
   }
 
   /** Returns the run of a failing candidate with its trace. It is repeated only if the attempt kept no trace. */
   async traced(candidate: Candidate): Promise<RunResult> {
-    return this.traces.get(textKey(JSON.stringify(candidate))) ?? this.whole.run(candidate, true)
+    return this.traces.get(textKey(JSON.stringify(candidate))) ?? this.whole.run({ candidate }, true)
   }
 
   /** Repeats the run of a failing candidate, to record its random numbers. */
-  recorded(candidate: Candidate, steering: Steering): Promise<RunResult> {
-    return this.whole.run(candidate, false, steering)
+  recorded(attempt: Attempt): Promise<RunResult> {
+    return this.whole.run(attempt, false)
   }
 
   /** Turns on screening if it saves work and the current failure also fails with the single check. */
@@ -224,6 +240,7 @@ export class Attempts {
     const { checks } = scenario.options(configure(scenario, candidate.parameters))
     this.screening = false
     if (this.hasPrograms || checks.every(({ name }) => name === violation.check)) return
+    if (!this.screenEndsEarlier && this.workOfFailure <= WORK_OF_SHORT_RUN) return
     this.screening = Boolean(await this.judged(this.screen, candidate, textKey(JSON.stringify(candidate))))
   }
 
@@ -232,6 +249,7 @@ export class Attempts {
     judge: Judge,
     candidate: Candidate,
     key: string,
+    upcoming: Iterable<Candidate> = [],
   ): Promise<Violation | null | undefined> {
     const known = judge.known.get(key)
     if (known !== undefined) return known
@@ -240,16 +258,46 @@ export class Attempts {
       this.refuse()
       return undefined
     }
-    const { violation, result } = await judge.judge(candidate, this.runs === 0)
+    const unknown = lazily(upcoming, (next) => {
+      const attempt = { candidate: next, key: textKey(JSON.stringify(next)) }
+      return judge.known.has(attempt.key) ? undefined : attempt
+    })
+    const { violation, result, work = 0 } = await this.outcome(judge, { candidate, key }, unknown)
     judge.known.set(key, violation)
     this.sizes.add(sizeOf(candidate))
     this.runs++
-    if (result !== undefined) this.work += workOf(result, this.hasPrograms)
-    if (violation !== null && judge === this.whole) this.workOfFailure = workOf(result!, this.hasPrograms)
+    this.work += work
+    if (violation !== null && judge === this.whole) this.workOfFailure = work
     if (violation !== null && result?.trace) this.traces.set(key, result)
     if (this.traces.size > KEPT_TRACES) this.traces.delete(this.traces.keys().next().value!)
     await this.options.onRun()
     return violation
+  }
+
+  /** Runs an attempt, unless another thread has done so. A failure with all checks is repeated here, because its details are needed. */
+  private async outcome(
+    judge: Judge,
+    attempt: KeyedAttempt,
+    upcoming: Iterable<KeyedAttempt>,
+  ): Promise<Judged> {
+    const answer = await this.threads?.answerOrSend(judge, attempt.key, upcoming)
+    if (answer) {
+      const violation = this.violationIn(answer, judge)
+      if (violation === null || judge === this.screen) return { violation, work: answer.work }
+    }
+    const trace = this.hasPrograms && judge === this.whole
+    // The original plan must fit the scenario.
+    const result = await (this.runs === 0 ? judge.run(attempt, trace) : judge.runIfValid(attempt, trace))
+    if (result === undefined) return { violation: null }
+    return { violation: this.violationIn(result, judge), result, work: workOf(result, this.hasPrograms) }
+  }
+
+  /** Returns the same violation. For the correct protocol, anything but a pass counts. */
+  private violationIn(findings: Findings, judge: Judge): Violation | null {
+    const { violations, undecided } = findings
+    if (!judge.allows(findings)) return null
+    if (judge !== this.correct) return violations.find(this.isSame) ?? null
+    return violations[0] ?? (undecided.length > 0 ? { check: 'undecided', message: undecided[0] } : null)
   }
 }
 
@@ -263,63 +311,10 @@ function sizeOf({ plan }: Candidate): string {
 interface Judged {
   readonly violation: Violation | null
   /** Absent if the candidate does not fit the scenario. */
+  readonly work?: number
+  /** Present if this thread has made the run. */
   readonly result?: RunResult
 }
 
-/** Returns what is wrong with a run. */
-type Find = (result: RunResult) => Violation | undefined
-
-const anyFailure: Find = ({ violations, undecided }) =>
-  violations[0] ?? (undecided.length > 0 ? { check: 'undecided', message: undecided[0] } : undefined)
-
 /** The number of traces to keep. The smallest failure is nearly always among the latest ones. */
 const KEPT_TRACES = 3
-
-/** Runs candidates of one scenario, each once. */
-class Judge {
-  /** The results, by the key of the candidate's text. */
-  readonly known = new Map<string, Violation | null>()
-  /** The faults outside of the fault model that the first candidate contained. Other candidates must not contain any more kinds. */
-  private outside: readonly FaultKind[] | null = null
-
-  constructor(
-    private readonly scenario: Scenario,
-    private readonly mutant: Mutant | undefined,
-    private readonly find: Find,
-    /** Whether each attempt keeps its trace. */
-    private readonly traces = false,
-  ) {}
-
-  run(candidate: Candidate, trace: boolean, steering?: Steering): Promise<RunResult> {
-    const { scenario, mutant } = this
-    const { seed, parameters, plan } = candidate
-    const subject = subjectOf(scenario, { parameters, ...(mutant && { mutant }) })
-    return simulate(subject, plan, seed, {
-      trace,
-      outsideModel: true,
-      quiet: true,
-      ...(steering && { steering }),
-    })
-  }
-
-  async judge(candidate: Candidate, given: boolean, steering?: Steering): Promise<Judged> {
-    try {
-      const result = await this.run(candidate, this.traces, steering)
-      const { outsideModel } = result
-      this.outside ??= outsideModel
-      if (outsideModel.some((kind) => !this.outside!.includes(kind))) return { violation: null, result }
-      return { violation: this.find(result) ?? null, result }
-    } catch (error) {
-      // A simplified plan may no longer fit the scenario, but the original one must.
-      if (error instanceof InputError && !given) return { violation: null }
-      throw error
-    }
-  }
-}
-
-/** A run that may fail like the one that is being shrunk: all data that determines it, except the code. */
-export interface Candidate {
-  readonly seed: number
-  readonly parameters: Parameters
-  readonly plan: Plan
-}

@@ -1,4 +1,5 @@
 export { describePlan, type DescribePlanOptions } from './describe-plan.js'
+export { runCandidate } from './other-threads.js'
 export { planSize, type PlanSize } from './plan-size.js'
 export {
   shrink,

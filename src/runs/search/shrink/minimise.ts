@@ -1,3 +1,11 @@
+import { firstOf, lazily, type Test } from './upcoming.js'
+
+/** A list without the piece that began at a position. */
+interface Removal<T> {
+  readonly start: number
+  readonly rest: readonly T[]
+}
+
 /**
  * Removes items from a list as long as the condition `holds` remains true: first large pieces, then smaller ones, then single items, until
  * no single item can be removed. This is the algorithm ddmin (Zeller & Hildebrandt, Simplifying and Isolating Failure-Inducing Input, IEEE
@@ -7,25 +15,38 @@
  * @param holds - returns whether a shorter list, in the same order, satisfies the condition
  * @param isWorthTrying - called before each finer pass with the number of pieces that could not be removed; returning false ends the work
  * @param whole - removes items from a shorter list that make no sense without the missing ones
- * @returns a list that satisfies the condition; no single item of it can be removed, unless `hopeful` ended the work
+ * @returns a list that satisfies the condition; no single item of it can be removed, unless `isWorthTrying` ended the work
  */
 export async function minimise<T>(
   items: readonly T[],
-  holds: (kept: readonly T[]) => Promise<boolean>,
+  holds: Test<readonly T[]>,
   isWorthTrying: (pieces: number) => boolean = () => true,
   whole: (kept: readonly T[]) => readonly T[] = (kept) => kept,
 ): Promise<readonly T[]> {
   const least = whole([])
-  if (items.length === least.length || (await holds(least))) return least
   let kept = items
   let size = Math.ceil(kept.length / 2)
-  for (;;) {
-    const before = kept.length
-    // Removal starts at the end, because later items have the fewest consequences.
-    for (let end = kept.length; end > 0; end -= size) {
+  // Removal starts at the end, because later items have the fewest consequences.
+  function* removals(from: number): Iterable<Removal<T>> {
+    for (let end = from; end > 0; end -= size) {
       const start = Math.max(0, end - size)
       const rest = whole([...kept.slice(0, start), ...kept.slice(end)])
-      if (rest.length > least.length && rest.length < kept.length && (await holds(rest))) kept = rest
+      if (rest.length > least.length && rest.length < kept.length) yield { start, rest }
+    }
+  }
+  const isPossible: Test<Removal<T>> = ({ rest }, upcoming) =>
+    holds(
+      rest,
+      lazily(upcoming, (next) => next.rest),
+    )
+  if (items.length === least.length || (await isPossible({ start: 0, rest: least }, removals(kept.length))))
+    return least
+  for (;;) {
+    const before = kept.length
+    let removal = await firstOf(removals(before), isPossible)
+    while (removal !== undefined) {
+      kept = removal.rest
+      removal = await firstOf(removals(removal.start), isPossible)
     }
     if (size === 1 && kept.length === before) return kept
     if (!isWorthTrying(Math.ceil(kept.length / size))) return kept

@@ -3,11 +3,13 @@ import type { Fault } from '../../../engine/faults/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import type { Plan } from '../../run/index.js'
 import { configure, type Mutant, type Scenario, type ScenarioOptions } from '../../scenario/index.js'
-import type { Attempts, Candidate } from './attempts.js'
+import type { Attempts } from './attempts.js'
+import type { Candidate } from './judge.js'
 import { run } from '../../run/run.js'
 import { disorderOf, isCommand, withCompanions } from './companions.js'
 import { minimise } from './minimise.js'
 import { planSize } from './plan-size.js'
+import { firstOf, lazily, type Test } from './upcoming.js'
 
 /** The number of other seeds to try when a schedule or random latencies are removed. */
 const SEEDS = 16
@@ -107,13 +109,17 @@ export class Reduction {
     }))
   }
 
-  /** Replaces the current candidate by another one, if it fails in the same way. */
-  async take(given: Candidate): Promise<boolean> {
-    const candidate = this.excludesProbes ? { ...given, plan: { ...given.plan, probes: false } } : given
-    if (this.attempts.refuses(candidate)) return false
-    if (disorderOf(candidate.plan.faults) > disorderOf(this.plan.faults)) return false
+  /**
+   * Replaces the current candidate by another one, if it fails in the same way.
+   *
+   * @param upcoming - the candidates that come next if it does not
+   */
+  async take(given: Candidate, upcoming: Iterable<Candidate> = []): Promise<boolean> {
+    const candidate = this.prepared(given)
+    if (this.attempts.refuses(candidate ?? given) || candidate === undefined) return false
     const text = JSON.stringify(candidate)
-    const violation = this.taken.has(text) ? null : await this.attempts.violationOf(candidate, text)
+    const next = lazily(upcoming, (one) => this.prepared(one))
+    const violation = this.taken.has(text) ? null : await this.attempts.violationOf(candidate, next, text)
     if (violation === null) return false
     if (this.isSeenAfter(candidate, violation) && (await this.excludeProbes())) return this.take(given)
     this.taken.add(text)
@@ -123,6 +129,12 @@ export class Reduction {
     if (eventsOf(candidate) <= eventsOf(this.smallest.current))
       this.smallest = { current: candidate, violation }
     return true
+  }
+
+  /** Returns a candidate as it is run; undefined if it disturbs the order of operator commands. */
+  private prepared(given: Candidate): Candidate | undefined {
+    if (disorderOf(given.plan.faults) > disorderOf(this.plan.faults)) return undefined
+    return this.excludesProbes ? { ...given, plan: { ...given.plan, probes: false } } : given
   }
 
   /** Returns whether a violation is seen only after the planned operations and faults. */
@@ -152,16 +164,16 @@ export class Reduction {
     }
   }
 
-  async takePlan(change: Change): Promise<boolean> {
+  async takePlan(change: Change, upcoming: Iterable<Change> = []): Promise<boolean> {
     if (this.attempts.refusesAll()) return false
-    return this.take({ ...this.current, plan: this.changed(change) })
+    const candidateOf = (one: Change): Candidate => ({ ...this.current, plan: this.changed(one) })
+    return this.take(candidateOf(change), lazily(upcoming, candidateOf))
   }
 
   /** Accepts the first plan that fails in the same way. Returns false if there is none. */
   async takeFirst(plans: Iterable<Change>): Promise<boolean> {
     if (this.attempts.refusesAll()) return false
-    for (const plan of plans) if (await this.takePlan(plan)) return true
-    return false
+    return (await firstOf(plans, (plan, upcoming) => this.takePlan(plan, upcoming))) !== undefined
   }
 
   /**
@@ -170,10 +182,8 @@ export class Reduction {
    */
   async takeWithSomeChance(change: Change, seeds = SEEDS): Promise<boolean> {
     const { chanceOf = this.current.seed } = this.plan
-    if (await this.takePlan(change)) return true
-    for (let seed = 0; seed < seeds; seed++)
-      if (seed !== chanceOf && (await this.takePlan({ ...change, chanceOf: seed }))) return true
-    return false
+    const others = Array.from({ length: seeds }, (_, seed) => seed).filter((seed) => seed !== chanceOf)
+    return this.takeFirst([change, ...others.map((seed) => ({ ...change, chanceOf: seed }))])
   }
 
   /**
@@ -181,14 +191,13 @@ export class Reduction {
    * count messages, and there are now fewer.
    */
   async takeFewer(change: Change, seeds: number): Promise<boolean> {
-    if (await this.takePlan(change)) return true
     const { overrides = [], delays = [], losses = [], calm = false } = this.plan
     const decided = calm || overrides.length + delays.length + losses.length > 0
-    for (let chanceOf = 0; chanceOf < seeds; chanceOf++) {
-      if (await this.takePlan({ ...change, chanceOf })) return true
-      if (decided && (await this.takePlan({ ...change, chanceOf, ...UNDECIDED }))) return true
-    }
-    return false
+    const reseeded = Array.from({ length: seeds }, (_, chanceOf): Change => ({ ...change, chanceOf }))
+    return this.takeFirst([
+      change,
+      ...reseeded.flatMap((one) => (decided ? [one, { ...one, ...UNDECIDED }] : one)),
+    ])
   }
 
   /** Returns these faults of the plan, without operator commands whose companions are missing. */
@@ -197,16 +206,23 @@ export class Reduction {
     return faults.some(isCommand) ? withCompanions(faults, kept, seenAt(this.violation)) : kept
   }
 
-  /** Removes unnecessary items from one list of the plan. */
+  /**
+   * Removes unnecessary items from one list of the plan.
+   *
+   * @param also - a change that is made with each removal
+   */
   async without(
     list: (typeof LISTS)[number],
-    take: (change: Change) => Promise<boolean> = (change) => this.takePlan(change),
+    also: Change = {},
     isWorthTrying?: (pieces: number) => boolean,
   ): Promise<void> {
     const items = this.plan[list]
     if (items === undefined) return
     const whole = list === 'faults' ? (kept: readonly unknown[]) => this.whole(kept as Fault[]) : undefined
-    await minimise<unknown>(items, (kept) => take({ [list]: kept }), isWorthTrying, whole)
+    const changeOf = (kept: readonly unknown[]): Change => ({ [list]: kept, ...also })
+    const take: Test<readonly unknown[]> = (kept, upcoming) =>
+      this.takePlan(changeOf(kept), lazily(upcoming, changeOf))
+    await minimise(items, take, isWorthTrying, whole)
   }
 
   /** Returns the plan with a change. Optional fields without content are removed. */

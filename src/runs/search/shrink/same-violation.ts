@@ -37,6 +37,17 @@ export function stillFails(known: Violation): (other: Violation) => boolean {
   return sameViolation({ check, message: isError(known) ? message : '' })
 }
 
+/** Returns the fields that `sameViolation` compares, as plain data. */
+export function comparedParts(violation: Violation): Violation {
+  const { check, place, stack } = violation
+  return {
+    check,
+    message: messageOf(violation),
+    ...(place !== undefined && { place }),
+    ...(stack !== undefined && { stack }),
+  }
+}
+
 /** Returns the server whose connection has caused an error. */
 const peerOf = ({ stack = '' }: Violation): string | undefined =>
   /^on a connection to ([^\s,]+)/m.exec(stack)?.[1]

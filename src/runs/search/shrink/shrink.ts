@@ -9,6 +9,7 @@ import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
 import { failureOf, type Failure, storedPlan } from '../failure.js'
 import { MOST_WORK } from '../work.js'
 import { Attempts } from './attempts.js'
+import type { Others } from './other-threads.js'
 import { cutAfter, isLong, largePieces, largePiecesOfPrograms, withMoreTime } from './passes/large-pieces.js'
 import { calmer, fewerDecisions, reseed } from './passes/decisions.js'
 import { fewerLinesWithDelays } from './passes/go-delays.js'
@@ -55,6 +56,8 @@ export interface ShrinkOptions {
   readonly onRun?: (progress: ShrinkProgress) => void | Promise<void>
   /** Cancels the work, with the smallest plan so far. It is read before each run. For a time limit, use `shrinkFor`. */
   readonly signal?: { readonly aborted: boolean }
+  /** Further threads that run candidates. The result is the same for any number of them. @internal */
+  readonly others?: Others | undefined
 }
 
 /** The result of shrinking. @public */
@@ -157,6 +160,7 @@ export async function shrinkTraced(
     work: runs === undefined ? MOST_WORK * share : Infinity,
     isRenewable: runs === undefined,
     signal,
+    others: options.others,
     onRun: () => {
       const known = smallest()
       const progress = { runs: attempts.runs, size: planSize(known.current.plan), smallest: known.current }

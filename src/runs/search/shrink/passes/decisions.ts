@@ -52,12 +52,8 @@ async function withoutSchedule(reduction: Reduction): Promise<void> {
 async function takeFew(reduction: Reduction, list: 'delays' | 'overrides', plan: Plan): Promise<void> {
   const before = reduction.checkpoint()
   if (!(await reduction.takeWhole(plan))) return
-  const left = await minimise<unknown>(
-    reduction.plan[list]!,
-    (kept) => reduction.takePlan({ [list]: kept }),
-    (pieces) => pieces <= MOST_DECISIONS,
-  )
-  if (left.length > MOST_DECISIONS) before.restore()
+  await reduction.without(list, {}, (pieces) => pieces <= MOST_DECISIONS)
+  if ((reduction.plan[list]?.length ?? 0) > MOST_DECISIONS) before.restore()
 }
 
 async function useMedianLatencies(reduction: Reduction): Promise<void> {

@@ -1,10 +1,12 @@
 import type { Operation } from '../../../../checks/history/index.js'
 import { type Override, RandomStreams } from '../../../../engine/kernel/index.js'
 import type { Plan } from '../../../run/index.js'
-import type { Attempts, Candidate } from '../attempts.js'
+import type { Attempts } from '../attempts.js'
+import type { Candidate } from '../judge.js'
 import { minimise } from '../minimise.js'
 import { planSize } from '../plan-size.js'
 import type { Reduction } from '../reduction.js'
+import { lazily } from '../upcoming.js'
 import { isLatency, Player, Tape } from '../walk/tape.js'
 
 /** A failing plan, and the random numbers with which it fails. */
@@ -33,7 +35,7 @@ async function withoutIdle(
 ): Promise<void> {
   const { current, plan, duration } = reduction
   const player = new Player(new Tape(), duration, false)
-  const { history } = await attempts.recorded(current, player.steering)
+  const { history } = await attempts.recorded({ candidate: current, player })
   if (!dependsOnCounts(plan, player.recorded)) return
   const operations = list === 'operations' ? asInvoked(plan.operations, history) : plan.operations
   let best: Recording = { plan: { ...plan, operations }, tape: player.recorded, overrides: player.overrides }
@@ -50,10 +52,13 @@ async function withoutIdle(
   // An override is easier to read than an idle operation, so each operation may get one. A fault is replaced by at most one.
   const most = (plan.overrides?.length ?? 0) + (list === 'operations' ? items.length : removed)
   const smaller = { ...current, plan: best.plan }
+  const keeping = (kept: readonly Override[]): Candidate => ({
+    ...current,
+    plan: { ...best.plan, overrides: kept },
+  })
   const overrides = await minimise(
     unlikeSeed(best.overrides, smaller),
-    async (kept) =>
-      (await attempts.violationOf({ ...current, plan: { ...best.plan, overrides: kept } })) !== null,
+    async (kept, upcoming) => (await attempts.violationOf(keeping(kept), lazily(upcoming, keeping))) !== null,
     (pieces) => pieces <= 2 * most,
   )
   if (overrides.length <= most) await reduction.takePlan({ ...best.plan, overrides })
@@ -89,7 +94,7 @@ async function played(
   const attempt = async (plan: Plan, tape: Tape): Promise<Recording | undefined> => {
     if (!attempts.left) return void attempts.refuse()
     const player = new Player(tape, duration, false)
-    const failed = await attempts.steered({ ...current, plan }, player.steering, shownAt !== undefined)
+    const failed = await attempts.steered({ candidate: { ...current, plan }, player }, shownAt !== undefined)
     latest = player.recorded
     return failed === null ? undefined : { plan, tape: latest, overrides: player.overrides }
   }

@@ -139,36 +139,32 @@ const STRETCHES = [
  * is faster than removing events one by one.
  */
 async function lastStretch(reduction: Reduction, turns: number): Promise<void> {
-  while (isLong(reduction.plan) && (await takeStretch(reduction, turns)));
+  while (isLong(reduction.plan) && (await reduction.takeFirst(lastStretches(reduction, turns))));
 }
 
-async function takeStretch(reduction: Reduction, turns: number): Promise<boolean> {
-  const { plan, duration, shownAt: at } = reduction
-  if (at === undefined) return false
+function* lastStretches({ plan, duration, shownAt: at }: Reduction, turns: number): Iterable<Plan> {
+  if (at === undefined) return
   const fitting = STRETCHES.filter(({ length }) => length + LEAD < at * 0.75)
   for (let turn = 0; turn < turns; turn++)
     for (const { length, seeds } of fitting) {
       const stretch = stretchOf(plan, Math.floor(at) - length, Math.min(at + length / 4, duration), at)
-      for (let seed = turn * seeds; seed < (turn + 1) * seeds; seed++)
-        if (await reduction.takeWhole({ ...stretch, chanceOf: seed })) return true
+      for (let seed = turn * seeds; seed < (turn + 1) * seeds; seed++) yield { ...stretch, chanceOf: seed }
     }
-  return false
 }
 
 const LENGTHS = [500, 1_000, 2_000, 4_000]
 
 /**
- * Searches the whole of a long plan for a short part that fails by itself with one of several seeds. This is for violations that are found
+ * Yields the short parts of a long plan, each with several seeds. This is for violations that are found
  * only at the end of the run.
  */
-async function shortStretch(reduction: Reduction, seeds: number): Promise<void> {
-  const { plan, duration, shownAt } = reduction
+function* shortStretches({ plan, duration, shownAt }: Reduction, seeds: number): Iterable<Plan> {
   if (!isLong(plan) || shownAt !== undefined) return
   for (let seed = 0; seed < seeds; seed++)
     for (const length of LENGTHS.filter((length) => length + LEAD <= duration / 2))
       for (let end = duration; end > 0; end -= length) {
         const stretch = stretchOf(plan, Math.max(0, end - length), end)
-        if (await reduction.takeWhole({ ...stretch, chanceOf: seed })) return
+        yield { ...stretch, chanceOf: seed }
       }
 }
 
@@ -180,7 +176,7 @@ export async function largePieces(reduction: Reduction): Promise<void> {
   await lastStretch(reduction, 2)
   await takeOutPieces(reduction, 4)
   await lastStretch(reduction, 30)
-  await shortStretch(reduction, 8)
+  await reduction.takeFirst(shortStretches(reduction, 8))
   reduction.backToSmallest()
 }
 
@@ -228,6 +224,5 @@ async function wholeClients(reduction: Reduction): Promise<void> {
 export async function withMoreTime(reduction: Reduction): Promise<void> {
   const duration = Math.min(reduction.parts.duration, 2 * reduction.duration + LEAD)
   if (duration <= reduction.duration || isLong(reduction.plan)) return
-  for (const list of LISTS)
-    await reduction.without(list, (change) => reduction.takePlan({ ...change, duration }))
+  for (const list of LISTS) await reduction.without(list, { duration })
 }

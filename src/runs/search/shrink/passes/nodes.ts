@@ -1,7 +1,7 @@
 import type { Fault } from '../../../../engine/faults/index.js'
 import type { Plan } from '../../../run/index.js'
 import { clientIds, serverIds } from '../../../scenario/index.js'
-import type { Candidate } from '../attempts.js'
+import type { Candidate } from '../judge.js'
 import type { Reduction } from '../reduction.js'
 
 /** Returns the new name of a node, if it has one. */

@@ -1,6 +1,7 @@
 import type { Plan } from '../../../run/index.js'
 import type { Reduction } from '../reduction.js'
 import { rounderTimes } from '../minimise.js'
+import { lazily } from '../upcoming.js'
 
 /** Returns all times at which faults or operations of a plan begin or end, ms, in ascending order. */
 function timesOf({ faults, operations }: Plan): number[] {
@@ -22,10 +23,6 @@ export async function moveCloser(reduction: Reduction): Promise<void> {
     const gaps = GAPS.filter((gap) => gap < time - before && before + gap > 0)
     await reduction.takeFirst(lazily(gaps, (gap) => earlier(reduction, time, time - before - gap)))
   }
-}
-
-function* lazily<T, R>(items: readonly T[], make: (item: T) => R): Iterable<R> {
-  for (const item of items) yield make(item)
 }
 
 function earlier({ plan, duration }: Reduction, from: number, by: number): Plan {

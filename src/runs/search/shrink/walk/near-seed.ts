@@ -1,6 +1,7 @@
 import { type Override, RandomStreams } from '../../../../engine/kernel/index.js'
 import type { Plan } from '../../../run/index.js'
 import { minimise } from '../minimise.js'
+import { firstOf, lazily, type Test } from '../upcoming.js'
 import { isLatency } from './tape.js'
 
 /** The number of seeds whose numbers are compared with the overrides. A comparison costs about a hundredth of a short run. */
@@ -20,15 +21,15 @@ const MOST_COMPARED = 16
  * @param fails - returns whether a plan fails in the same way; false when the budget is spent
  * @param isOver - returns whether the budget is spent
  */
-export async function withNearSeed(
-  plan: Plan,
-  fails: (plan: Plan) => Promise<boolean>,
-  isOver: () => boolean,
-): Promise<Plan> {
+export async function withNearSeed(plan: Plan, fails: Test<Plan>, isOver: () => boolean): Promise<Plan> {
   const fewest = async (base: Plan, all: readonly Override[]): Promise<readonly Override[]> =>
     minimise(
       all,
-      (overrides) => fails({ ...base, overrides }),
+      (overrides, upcoming) =>
+        fails(
+          { ...base, overrides },
+          lazily(upcoming, (next) => ({ ...base, overrides: next })),
+        ),
       () => !isOver(),
     )
   const all = plan.overrides!.toSorted((a, b) => (a.stream < b.stream ? -1 : Number(a.stream > b.stream)))
@@ -41,14 +42,16 @@ export async function withNearSeed(
   for (let turn = 1; turn < TURNS && best.overrides.length > latencies.length && !isOver(); turn++) {
     seeds.add(needed.filter(({ stream }) => !isLatency(stream)))
     const nearest = seeds.take(TRIED)
-    for (const chanceOf of nearest)
-      if (await fails({ ...plan, chanceOf, overrides: latencies }))
-        return { ...plan, chanceOf, overrides: latencies }
+    const matching = await firstOf(
+      nearest.map((chanceOf): Plan => ({ ...plan, chanceOf, overrides: latencies })),
+      fails,
+    )
+    if (matching !== undefined) return matching
     const base = { ...plan, chanceOf: nearest[0] }
     needed = []
     for (const start of [seeds.compared, seeded]) {
       const overrides = [...start, ...latencies]
-      if (!(await fails({ ...base, overrides }))) continue
+      if (!(await fails({ ...base, overrides }, []))) continue
       needed = await fewest(base, overrides)
       if (needed.length < best.overrides.length) best = { ...base, overrides: needed }
       break

@@ -1,0 +1,83 @@
+import type { Violation } from '../../../checks/check/index.js'
+import type { FaultKind } from '../../../engine/faults/index.js'
+import { InputError } from '../../../engine/input/index.js'
+import type { Plan, RunResult } from '../../run/index.js'
+import { simulate, subjectOf } from '../../run/simulate.js'
+import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
+import type { Player } from './walk/tape.js'
+
+/** A run that may fail like the one that is being shrunk: all data that determines it, except the code. */
+export interface Candidate {
+  readonly seed: number
+  readonly parameters: Parameters
+  readonly plan: Plan
+}
+
+/** A candidate to run. A player replaces the random numbers of its seed. */
+export interface Attempt {
+  readonly candidate: Candidate
+  readonly player?: Player | undefined
+}
+
+/** The parts of a run that decide whether it counts. */
+export type Findings = Pick<RunResult, 'violations' | 'undecided' | 'outsideModel'>
+
+/** The scenarios with a single check. The guard remembers what it has learnt about each of these objects. */
+const narrowed = new WeakMap<Scenario, Map<string, Scenario>>()
+
+/** Returns a scenario with only one of its checks. It has a fair phase only if that check requests one. */
+function judgedBy(scenario: Scenario, check: string): Scenario {
+  const known = narrowed.get(scenario) ?? new Map<string, Scenario>()
+  const options: Scenario['options'] = (parameters) => {
+    const parts = scenario.options(parameters)
+    return { ...parts, checks: parts.checks.filter(({ name }) => name === check), sometimes: [] }
+  }
+  if (!known.has(check)) narrowed.set(scenario, known.set(check, { ...scenario, options }))
+  return known.get(check)!
+}
+
+/** Runs candidates of one scenario. */
+export class Judge {
+  /** The results, by the key of the candidate's text. */
+  readonly known = new Map<string, Violation | null>()
+  /** The faults outside of the fault model that the first candidate contained. */
+  private outside: readonly FaultKind[] | null = null
+  private readonly scenario: Scenario
+
+  /** @param only - the name of the only check to use. Default: all checks */
+  constructor(
+    scenario: Scenario,
+    private readonly mutant: Mutant | undefined,
+    readonly only?: string,
+  ) {
+    this.scenario = only === undefined ? scenario : judgedBy(scenario, only)
+  }
+
+  run({ candidate, player }: Attempt, trace: boolean): Promise<RunResult> {
+    const { scenario, mutant } = this
+    const { seed, parameters, plan } = candidate
+    const subject = subjectOf(scenario, { parameters, ...(mutant && { mutant }) })
+    return simulate(subject, plan, seed, {
+      trace,
+      outsideModel: true,
+      quiet: true,
+      ...(player && { steering: player.steering }),
+    })
+  }
+
+  /** Does the same as `run`, but returns undefined if a simplified plan no longer fits the scenario. */
+  async runIfValid(attempt: Attempt, trace: boolean): Promise<RunResult | undefined> {
+    try {
+      return await this.run(attempt, trace)
+    } catch (error) {
+      if (error instanceof InputError) return undefined
+      throw error
+    }
+  }
+
+  /** Returns whether a run has no more kinds of faults outside of the fault model than the first one. */
+  allows({ outsideModel }: Findings): boolean {
+    const outside = (this.outside ??= outsideModel)
+    return outsideModel.every((kind) => outside.includes(kind))
+  }
+}
