@@ -199,8 +199,10 @@ function signalOf({
 
 /** The largest number of faults in a plan that is not dense. */
 const SPARSE = 24
-/** The share of the budget of the rounds that a dense plan gets before a walk. */
+/** The share of the budget of the rounds that a dense or long plan gets before a walk. */
 const QUICK_PASS_SHARE = 0.15
+/** The number of needed pieces of a list above which the rest is left to a walk. */
+const QUICK_PIECES = 8
 /** The budgets of the first walk and of a second one, as multiples of the budget of the rounds. */
 const WALKS = [3, 2]
 /** The smallest limit of runs that is enough for a walk. */
@@ -221,11 +223,12 @@ async function reduce(reduction: Reduction, attempts: Attempts): Promise<Ending>
     !attempts.hasPrograms && attempts.workOfFailure <= MOST_WORK_FOR_WALK && !attempts.stopped
   const isDense = mayWalk() && hasDensePlan(reduction)
   const { plan: whole } = reduction
-  if (isDense) await quickPass(reduction, attempts)
-  const skipsRounds = isDense && mayWalk() && !isReadable(reduction.plan)
-  let ending = skipsRounds ? undefined : await reduceFully(reduction, attempts)
   const isSmall = async (): Promise<boolean> =>
     isReadable(isDense ? await withDefiniteFaults(reduction, attempts) : reduction.plan)
+  const isLarge = isDense || (mayWalk() && isLong(whole))
+  if (isLarge) await quickPass(reduction, attempts)
+  const skipsRounds = isLarge && mayWalk() && !(await isSmall())
+  let ending = skipsRounds ? undefined : await reduceFully(reduction, attempts)
   for (const factor of WALKS) {
     if (ending !== undefined && (!mayWalk() || (await isSmall()))) return ending
     const before = reduction.plan
@@ -255,8 +258,9 @@ async function tidy(reduction: Reduction, attempts: Attempts): Promise<Ending> {
 async function quickPass(reduction: Reduction, attempts: Attempts): Promise<void> {
   attempts.grant(QUICK_PASS_SHARE)
   await attempts.screenIfUseful(reduction.current)
-  await largePieces(reduction)
-  await fewerEvents(reduction)
+  await largePieces(reduction, true)
+  await cutAfter(reduction)
+  for (const list of LISTS) await reduction.without(list, {}, (pieces) => pieces <= QUICK_PIECES)
 }
 
 /** The share of the budget that is added for idle events if the rounds have used it up. */

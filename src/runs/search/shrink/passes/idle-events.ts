@@ -94,7 +94,9 @@ async function played(
   const attempt = async (plan: Plan, tape: Tape): Promise<Recording | undefined> => {
     if (!attempts.left) return void attempts.refuse()
     const player = new Player(tape, duration, false)
-    const failed = await attempts.steered({ candidate: { ...current, plan }, player }, shownAt !== undefined)
+    const steered = { candidate: { ...current, plan }, player }
+    const screened = await attempts.steered(steered, shownAt !== undefined)
+    const failed = screened && (await attempts.confirmed(steered, screened))
     latest = player.recorded
     return failed === null ? undefined : { plan, tape: latest, overrides: player.overrides }
   }

@@ -22,7 +22,11 @@ const MOST_COMPARED = 16
  * @param isOver - returns whether the budget is spent
  */
 export async function withNearSeed(plan: Plan, fails: Test<Plan>, isOver: () => boolean): Promise<Plan> {
-  const fewest = async (base: Plan, all: readonly Override[]): Promise<readonly Override[]> =>
+  const fewest = async (
+    base: Plan,
+    all: readonly Override[],
+    mostPieces = Infinity,
+  ): Promise<readonly Override[]> =>
     minimise(
       all,
       (overrides, upcoming) =>
@@ -30,7 +34,7 @@ export async function withNearSeed(plan: Plan, fails: Test<Plan>, isOver: () => 
           { ...base, overrides },
           lazily(upcoming, (next) => ({ ...base, overrides: next })),
         ),
-      () => !isOver(),
+      (pieces) => pieces <= mostPieces && !isOver(),
     )
   const all = plan.overrides!.toSorted((a, b) => (a.stream < b.stream ? -1 : Number(a.stream > b.stream)))
   let needed = await fewest(plan, all)
@@ -52,8 +56,10 @@ export async function withNearSeed(plan: Plan, fails: Test<Plan>, isOver: () => 
     for (const start of [seeds.compared, seeded]) {
       const overrides = [...start, ...latencies]
       if (!(await fails({ ...base, overrides }, []))) continue
-      needed = await fewest(base, overrides)
-      if (needed.length < best.overrides.length) best = { ...base, overrides: needed }
+      // A seed that needs more pieces than the best one has overrides cannot win.
+      const left = await fewest(base, overrides, best.overrides.length + 1)
+      if (left.length <= MOST_COMPARED || left.length < best.overrides.length) needed = left
+      if (left.length < best.overrides.length) best = { ...base, overrides: left }
       break
     }
   }

@@ -1,0 +1,83 @@
+import { describe, expect, it } from 'vitest'
+import { type Mutant, type Plan, run, type Scenario } from 'seedbed'
+import { type Failure, failureOf, runCandidate, shrink, type ShrinkOptions } from 'seedbed/search'
+import { adding, forgetful } from '../broken.js'
+import { densePlan, DURATION, elections } from './elections.js'
+
+/** Threads that clone tasks and results, and answer out of order. */
+class FakeThreads {
+  readonly tasks: unknown[] = []
+  mostOpen = 0
+  private open = 0
+
+  constructor(
+    readonly size: number,
+    private readonly scenario: Scenario,
+    private readonly mutant?: Mutant,
+  ) {}
+
+  async run(task: unknown): Promise<unknown> {
+    const copy = structuredClone(task)
+    const turns = (this.tasks.push(copy) * 7) % 11
+    this.mostOpen = Math.max(this.mostOpen, ++this.open)
+    const result = await runCandidate(this.scenario, this.mutant, copy)
+    for (let i = 0; i < turns; i++) await new Promise((resolve) => setImmediate(resolve))
+    this.open--
+    return structuredClone(result)
+  }
+}
+
+async function firstFailure(
+  scenario: Scenario,
+  options: (seed: number) => { plan?: Plan; mutant?: Mutant },
+  after = 0,
+): Promise<Failure> {
+  for (let seed = 0; ; seed++) {
+    const result = await run(scenario, { seed, trace: true, ...options(seed) })
+    if (result.verdict === 'fail' && result.virtualMs > after) return failureOf(result, scenario.name)
+  }
+}
+
+describe('shrinking with other threads', () => {
+  const mutant = forgetful
+  const shrunk = async (options: ShrinkOptions): Promise<unknown> =>
+    shrink(await firstFailure(adding, () => ({ mutant })), adding, { mutant, ...options })
+
+  it.each([{}, { runs: 25 }])(
+    'has the same result and progress for any number of them: %o',
+    async (limit) => {
+      const course = async (others?: FakeThreads): Promise<unknown[]> => {
+        const steps: unknown[] = []
+        return [steps, await shrunk({ ...limit, others, onRun: (step) => void steps.push(step) })]
+      }
+      const alone = await course()
+      for (const size of [0, 1, 3]) {
+        const others = new FakeThreads(size, adding, mutant)
+        expect(await course(others)).toEqual(alone)
+        expect(Math.sign(others.tasks.length)).toBe(Math.sign(size))
+        expect(others.mostOpen).toBeLessThanOrEqual(size)
+      }
+    },
+  )
+
+  it('has the same walk', { tags: ['long'], timeout: 120_000 }, async () => {
+    const failure = await firstFailure(elections, (seed) => ({ plan: densePlan(seed) }), DURATION / 2)
+    const alone = await shrink(failure, elections)
+    for (const size of [1, 4]) {
+      const others = new FakeThreads(size, elections)
+      expect(await shrink(failure, elections, { others })).toEqual(alone)
+      expect(others.tasks.some((task) => (task as { player: unknown }).player)).toBe(true)
+    }
+  })
+
+  it('goes on alone if a thread fails', async () => {
+    const others = { size: 2, run: () => Promise.reject(new Error('the thread has ended')) }
+    expect(await shrunk({ others })).toEqual(await shrunk({}))
+  })
+
+  it('rejects an invalid number of threads', async () => {
+    await expect(shrunk({ others: new FakeThreads(-1, adding) })).rejects.toThrow(
+      'others.size: -1 is not a whole number from 0 on',
+    )
+  })
+})
