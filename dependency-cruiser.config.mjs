@@ -93,7 +93,7 @@ const modulesOf = {
   },
   tools: {
     report: ['input', 'network', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
-    'fast-check': ['input', 'faults', 'scenario', 'run', 'search'],
+    'fast-check': ['input', 'kernel', 'faults', 'scenario', 'run', 'search'],
     // Exercises for courses.
     lab: ['input', 'kernel', 'network', 'faults', 'check', 'scenario', 'run', 'search'],
     // Reads OpenAPI documents, Postman collections and .http files, and makes requests from them.

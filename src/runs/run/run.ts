@@ -17,7 +17,13 @@ import { surveyOf } from './incidents/survey-run.js'
 import { usageOf } from './usage-run.js'
 import { serversTalk, type Usage } from '../../engine/faults/usage.js'
 import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
-import { type Mutant, type Parameters, type Scenario, serverIds } from '../scenario/index.js'
+import {
+  type Mutant,
+  type Parameters,
+  type Scenario,
+  type ScenarioOptions,
+  serverIds,
+} from '../scenario/index.js'
 import type { StateWindow } from '../../engine/trace/index.js'
 
 /** Options of `run`. @public */
@@ -178,6 +184,8 @@ export class Runner {
     private readonly given: Strategy,
     /** Whether later seeds will learn from others. */
     private readonly remembers: boolean,
+    /** The parts from which plans are drawn. Default: those of the subject, which trial runs use in any case. */
+    private readonly drawsFrom?: ScenarioOptions,
   ) {}
 
   private get strategy(): Strategy {
@@ -246,7 +254,8 @@ export class Runner {
     return simulate(subject, this.planOf(subject, seed, lessons), seed, options)
   }
 
-  private planOf({ parts }: Subject, seed: number, lessons: readonly Lesson[]): Plan {
+  private planOf(subject: Subject, seed: number, lessons: readonly Lesson[]): Plan {
+    const parts = this.drawsFrom ?? subject.parts
     const usage = memberOf(this.strategy, seed).needsUsage === true ? this.usage : undefined
     const site: StrategySite = {
       parts,

@@ -1,98 +1,24 @@
-import { defaultFaultModel, outsideModel } from '../../engine/faults/index.js'
-import { simplerFaults } from '../../runs/search/shrink/passes/simplify.js'
-import { rounderTimes } from '../../runs/search/shrink/minimise.js'
-import { drawPlan, type Plan } from '../../runs/run/index.js'
-import { Arbitrary, integer, noShrink, type Random, Stream, Value } from 'fast-check'
-import {
-  configure,
-  type Parameters,
-  type Scenario,
-  type ScenarioOptions,
-  serverIds,
-} from '../../runs/scenario/index.js'
-import { Trial } from './holds.js'
-import { OuterState } from '../../runs/search/verify/outer-state.js'
+import { type Arbitrary, integer, noShrink } from 'fast-check'
+import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { drawPlan } from '../../runs/run/index.js'
+import { clientIds, configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import { pct, pos, swarm } from '../../runs/search/index.js'
+import { OuterState } from '../../runs/search/verify/outer-state.js'
+import type { Trial } from './holds.js'
+import { LARGEST_SEED, type Source, TrialArbitrary } from './trial-arbitrary.js'
 
-/** Yields plans that are one step smaller, the largest steps first. Each is valid and within the fault model if the given plan is. */
-function* smallerPlans(
-  plan: Plan,
-  { faultModel = defaultFaultModel, customFaults }: ScenarioOptions,
-): Iterable<Plan> {
-  if (plan.schedule !== undefined) {
-    const { schedule: _, ...rest } = plan
-    yield rest
-  }
-  for (const faults of fewer(plan.faults)) yield { ...plan, faults }
-  for (const operations of fewer(plan.operations)) yield { ...plan, operations }
-  for (const [i, fault] of plan.faults.entries()) {
-    for (const simpler of simplerFaults(fault, customFaults)) {
-      if (simpler.fault === 'custom' || faultModel.survives.includes(simpler.fault))
-        yield { ...plan, faults: plan.faults.with(i, simpler) }
-    }
-    for (const at of rounderTimes(fault.at)) {
-      if (at < (fault.until ?? Infinity)) yield { ...plan, faults: plan.faults.with(i, { ...fault, at }) }
-    }
-  }
-  for (const [i, operation] of plan.operations.entries()) {
-    for (const at of rounderTimes(operation.at))
-      yield { ...plan, operations: plan.operations.with(i, { ...operation, at }) }
-  }
-}
-
-/** Yields lists without some of the items: all, halves, quarters, down to single items. */
-function* fewer<T>(items: readonly T[]): Iterable<readonly T[]> {
-  for (let size = items.length; size >= 1; size = Math.floor(size / 2)) {
-    for (let from = 0; from < items.length; from += size) {
-      yield [...items.slice(0, from), ...items.slice(from + size)]
-    }
-  }
-}
-
-const LARGEST_SEED = 0x7fffffff
-
-/**
- * Draws a seed, from which the scenario's nemesis and workload make a plan. Shrinking changes the plan but not the seed, so the remaining parts
- * happen as before.
- */
-class TrialArbitrary extends Arbitrary<Trial> {
-  constructor(
-    private readonly blank: Trial,
-    private readonly parts: ScenarioOptions,
-    private readonly draw: (seed: number) => Plan,
-  ) {
-    super()
-  }
-
-  override generate(random: Random): Value<Trial> {
-    const seed = random.nextInt(0, LARGEST_SEED)
-    return this.value(seed, this.draw(seed))
-  }
-
-  override canShrinkWithoutContext(value: unknown): value is Trial {
-    return value instanceof Trial && value.scenario === this.blank.scenario
-  }
-
-  override shrink({ seed, plan }: Trial): Stream<Value<Trial>> {
-    const { faultModel = defaultFaultModel } = this.parts
-    const smaller = smallerPlans(plan, this.parts)[Symbol.iterator]() as IterableIterator<Plan>
-    const servers = serverIds(this.parts)
-    // If a fault moves or lasts longer, too many servers may be down at the same time.
-    const allowed = ({ faults }: Plan): boolean => outsideModel(faults, faultModel, servers).length === 0
-    return new Stream(smaller).filter(allowed).map((one) => this.value(seed, one))
-  }
-
-  private value(seed: number, plan: Plan): Value<Trial> {
-    const { scenario, parameters } = this.blank
-    return new Value(new Trial(scenario, seed, parameters, plan), undefined)
-  }
+interface TrialOptions {
+  /** An arbitrary for the list of inputs that the clients send. Only it shrinks them. Default: the workload of the scenario. */
+  readonly workload?: Arbitrary<readonly unknown[]>
 }
 
 /**
- * Returns an arbitrary for plans of a scenario: faults within its fault model, and operations of its clients. A plan shrinks to fewer and
- * simpler faults and operations with round times. The remaining parts happen as before.
+ * Returns an arbitrary for plans of a scenario, from the strategies of `seedbed run`: faults within its fault model, operations of its clients,
+ * and orders of messages. A plan shrinks to fewer and simpler faults and operations with round times. Read `trial.plan` after the run: a plan that
+ * is read first has only faults that can be drawn in advance.
  *
- * @throws InputError when a parameter is invalid
+ * @param options - `workload` is an arbitrary for the list of inputs that the clients send
+ * @throws InputError when a parameter or an option is invalid
  *
  * @example
  * ```ts
@@ -103,14 +29,18 @@ class TrialArbitrary extends Arbitrary<Trial> {
  * ```
  * @public
  */
-export function planFor(scenario: Scenario, parameters: Parameters = {}): Arbitrary<Trial> {
-  return trials(scenario, parameters, drawPlan)
+export function planFor(
+  scenario: Scenario,
+  parameters: Parameters = {},
+  options: TrialOptions = {},
+): Arbitrary<Trial> {
+  return trials(scenario, parameters, options, { draw: drawPlan, searches: true })
 }
 
 /**
  * Does the same as `planFor`, but without faults.
  *
- * @throws InputError when a parameter is invalid
+ * @throws InputError when a parameter or an option is invalid
  *
  * @example
  * ```ts
@@ -121,15 +51,22 @@ export function planFor(scenario: Scenario, parameters: Parameters = {}): Arbitr
  * ```
  * @public
  */
-export function workloadFor(scenario: Scenario, parameters: Parameters = {}): Arbitrary<Trial> {
-  return trials(scenario, parameters, (parts, seed) => ({ ...drawPlan(parts, seed), faults: [] }))
+export function workloadFor(
+  scenario: Scenario,
+  parameters: Parameters = {},
+  options: TrialOptions = {},
+): Arbitrary<Trial> {
+  return trials(scenario, parameters, options, {
+    draw: (parts, seed) => ({ ...drawPlan(parts, seed), faults: [] }),
+    searches: false,
+  })
 }
 
 /**
- * Does the same as `planFor`, but also draws the order of messages: by changing priorities (PCT), by a priority for each message (POS), or
- * only by latency, which is the simplest case for shrinking.
+ * Does the same as `planFor`, but a plan that is read before its run may also have an order of messages: by changing priorities (PCT), or by a
+ * priority for each message (POS).
  *
- * @throws InputError when a parameter is invalid
+ * @throws InputError when a parameter or an option is invalid
  *
  * @example
  * ```ts
@@ -141,11 +78,16 @@ export function workloadFor(scenario: Scenario, parameters: Parameters = {}): Ar
  * ```
  * @public
  */
-export function runOf(scenario: Scenario, parameters: Parameters = {}): Arbitrary<Trial> {
-  return trials(scenario, parameters, (parts, seed) => {
+export function runOf(
+  scenario: Scenario,
+  parameters: Parameters = {},
+  options: TrialOptions = {},
+): Arbitrary<Trial> {
+  const draw: Source['draw'] = (parts, seed) => {
     const strategy = [swarm, pct, pos][seed % 3]
     return strategy.plan(seed, { parts, draw: (of, evenly) => drawPlan(parts, of, evenly), lessons: [] })
-  })
+  }
+  return trials(scenario, parameters, options, { draw, searches: true })
 }
 
 /**
@@ -160,18 +102,30 @@ export function runOf(scenario: Scenario, parameters: Parameters = {}): Arbitrar
  * @public
  */
 export function seeds(): Arbitrary<number> {
-  return noShrink(integer({ min: 0, max: 0x7fffffff }))
+  return noShrink(integer({ min: 0, max: LARGEST_SEED }))
 }
 
 function trials(
   scenario: Scenario,
   given: Parameters,
-  draw: (parts: ScenarioOptions, seed: number) => Plan,
+  options: TrialOptions,
+  source: Source,
 ): Arbitrary<Trial> {
   const parameters = configure(scenario, given)
   const parts = scenario.options(parameters)
+  refuseUnknownFields('options', options, { workload: true })
+  const { workload } = options
+  if (workload !== undefined && typeof workload?.generate !== 'function')
+    throw new InputError(
+      'workload',
+      `${shown(workload)} is not an arbitrary of fast-check, such as fc.array(…)`,
+    )
+  if (workload !== undefined && clientIds(parts).length === 0)
+    throw new InputError(
+      'workload',
+      `"${scenario.name}" has no clients; expected a scenario with one or more`,
+    )
   // Record the variables outside of runs before the first run can change them.
   OuterState.of(scenario, parameters)
-  const blank = new Trial(scenario, 0, parameters, { faults: [], operations: [] })
-  return new TrialArbitrary(blank, parts, (seed) => draw(parts, seed))
+  return new TrialArbitrary(scenario, parameters, parts, source, workload)
 }

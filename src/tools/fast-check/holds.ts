@@ -40,7 +40,7 @@ export async function holds(trial: Trial): Promise<void> {
  * @public
  */
 export async function passes(trial: Trial): Promise<boolean> {
-  return (await trial.run()).verdict === 'pass'
+  return (await judged(trial)).verdict === 'pass'
 }
 
 /** Scenarios whose runs change nothing outside of them. */
@@ -48,8 +48,8 @@ const selfContained = new WeakSet<Scenario>()
 
 /** Runs a trial. If it fails, it runs again without the changes that earlier runs made outside of them, because these could be the only cause. */
 async function judged(trial: Trial): Promise<Pick<RunSummary, 'verdict' | 'violations' | 'undecided'>> {
-  const { scenario, seed, parameters, plan } = trial
   const found = await trial.run()
+  const { scenario, seed, parameters, plan } = trial
   if (found.verdict !== 'fail' || selfContained.has(scenario)) return found
   const { result, outliving, alone } = await runAlone(scenario, { seed, parameters, plan })
   if (outliving.length > 0 || !alone)

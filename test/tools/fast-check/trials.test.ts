@@ -32,8 +32,8 @@ describe('plans that fast-check draws', () => {
     const draw = () => fc.sample(runOf(raftKv, { seconds: 5 }), { numRuns: 5, seed: 3 })
     expect(draw().map(({ plan }) => plan)).toEqual(draw().map(({ plan }) => plan))
     const [trial] = draw()
-    const { seed, parameters, plan } = trial
     const { digest } = await trial.run()
+    const { seed, parameters, plan } = trial
     expect((await draw()[0].run()).digest).toBe(digest)
     expect((await run(raftKv, { seed, parameters, plan })).digest).toBe(digest)
   })

@@ -1,0 +1,57 @@
+/** Turns the values of a user's arbitrary into operations. */
+import { stringify } from 'fast-check'
+import { InputError, shown } from '../../engine/input/index.js'
+import { drawPlan, type Plan, type PlannedOperation } from '../../runs/run/index.js'
+import { RandomStreams } from '../../engine/kernel/index.js'
+import { clientIds, type ScenarioOptions, type Workload } from '../../runs/scenario/index.js'
+
+/** The share of the run in which operations begin. */
+const BUSY = 0.9
+
+/**
+ * Returns the parts of a scenario whose clients send these inputs. The seed gives each one a client and a time, in the order of the list.
+ *
+ * @throws InputError if the inputs are not a list
+ */
+export function withInputs(
+  parts: ScenarioOptions,
+  inputs: readonly unknown[],
+  seed: number,
+): ScenarioOptions {
+  if (!Array.isArray(inputs as unknown))
+    throw new InputError(
+      'workload',
+      `it drew ${shown(inputs)}; expected a list of inputs, as from fc.array(…)`,
+    )
+  const random = new RandomStreams(seed).get('plan/workload')
+  const times = inputs.map(() => Math.floor(BUSY * parts.duration * random.next())).sort((a, b) => a - b)
+  const ids = clientIds(parts)
+  // Inputs with the same time have the same client, so that the plan keeps their order.
+  const clientAt = new Map(times.map((at) => [at, random.pick(ids)]))
+  const draw: Workload['draw'] = ({ client }) =>
+    times.flatMap((at, i) => (clientAt.get(at) === client ? { at, input: inputs[i] } : []))
+  const clients = parts.clients!
+  // The workload may be an instance of a class.
+  const workload = Object.create(clients.workload, { draw: { value: draw } }) as Workload
+  return { ...parts, clients: { ...clients, workload } }
+}
+
+/** Returns a plan with shrunk inputs. Those that remain keep their clients and times. */
+export function withShrunkInputs(
+  plan: Plan,
+  inputs: readonly unknown[],
+  parts: ScenarioOptions,
+  seed: number,
+): Plan {
+  if (inputs.length > plan.operations.length)
+    return { ...plan, operations: drawPlan(withInputs(parts, inputs, seed), seed).operations }
+  const texts = plan.operations.map(({ input }) => stringify(input))
+  const operations: PlannedOperation[] = []
+  // Matching begins at the end, because fast-check removes items from the front.
+  for (let i = inputs.length - 1, last = texts.length - 1; i >= 0; i--, last--) {
+    const same = texts.lastIndexOf(stringify(inputs[i]), last)
+    if (same >= i) last = same
+    operations.push({ ...plan.operations[last], input: inputs[i] })
+  }
+  return { ...plan, operations: operations.reverse() }
+}

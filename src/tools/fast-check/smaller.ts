@@ -1,0 +1,80 @@
+import { defaultFaultModel, outsideModel } from '../../engine/faults/index.js'
+import type { Plan, RunResult } from '../../runs/run/index.js'
+import { type ScenarioOptions, serverIds } from '../../runs/scenario/index.js'
+import { rounderTimes } from '../../runs/search/shrink/minimise.js'
+import { simplerFaults } from '../../runs/search/shrink/passes/simplify.js'
+
+/** A plan, and how far its shrinking has come. */
+export interface Stage {
+  readonly plan: Plan
+  /** The violation of the run that has drawn the plan. */
+  readonly violation?: RunResult['violations'][number] | undefined
+  /** The position of the step that has led to the plan. */
+  readonly position?: number
+  /** Whether all smaller plans have been tried. */
+  readonly isMinimal?: boolean
+}
+
+/** Yields the stages that are one step smaller and within the fault model. The steps that have just been tried in vain come last. */
+export function* smallerStages(
+  { plan, position: first = 0 }: Stage,
+  parts: ScenarioOptions,
+  keepsOperations: boolean,
+): Iterable<Stage> {
+  const { faultModel = defaultFaultModel } = parts
+  const servers = serverIds(parts)
+  for (const [from, to] of [
+    [first, Infinity],
+    [0, first],
+  ]) {
+    let position = -1
+    for (const smaller of smallerPlans(plan, parts, keepsOperations)) {
+      if (++position >= to) break
+      // If a fault moves or lasts longer, too many servers may be down at the same time.
+      if (position >= from && outsideModel(smaller.faults, faultModel, servers).length === 0)
+        yield { plan: smaller, position }
+    }
+  }
+}
+
+/** Yields plans that are one step smaller, the largest steps first. Each is valid if the given plan is. */
+function* smallerPlans(
+  plan: Plan,
+  { faultModel = defaultFaultModel, customFaults, duration }: ScenarioOptions,
+  keepsOperations: boolean,
+): Iterable<Plan> {
+  if (plan.schedule !== undefined) {
+    const { schedule: _, ...rest } = plan
+    yield rest
+  }
+  for (const faults of fewer(plan.faults)) yield { ...plan, faults }
+  if (!keepsOperations) for (const operations of fewer(plan.operations)) yield { ...plan, operations }
+  for (const [i, fault] of plan.faults.entries()) {
+    for (const simpler of simplerFaults(fault, customFaults)) {
+      if (simpler.fault === 'custom' || faultModel.survives.includes(simpler.fault))
+        yield { ...plan, faults: plan.faults.with(i, simpler) }
+    }
+    for (const at of rounderTimes(fault.at)) {
+      if (at < Math.min(fault.until ?? Infinity, plan.duration ?? duration))
+        yield { ...plan, faults: plan.faults.with(i, { ...fault, at }) }
+    }
+  }
+  for (const [i, operation] of plan.operations.entries()) {
+    for (const at of rounderTimes(operation.at))
+      if (!keepsOperations || isInOrder(plan.operations, i, at))
+        yield { ...plan, operations: plan.operations.with(i, { ...operation, at }) }
+  }
+}
+
+function isInOrder(operations: Plan['operations'], i: number, at: number): boolean {
+  return at >= (operations[i - 1]?.at ?? 0) && at <= (operations[i + 1]?.at ?? Infinity)
+}
+
+/** Yields lists without some of the items: all, halves, quarters, down to single items. */
+function* fewer<T>(items: readonly T[]): Iterable<readonly T[]> {
+  for (let size = items.length; size >= 1; size = Math.floor(size / 2)) {
+    for (let from = 0; from < items.length; from += size) {
+      yield [...items.slice(0, from), ...items.slice(from + size)]
+    }
+  }
+}
