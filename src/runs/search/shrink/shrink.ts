@@ -199,7 +199,7 @@ function signalOf({
 
 /** The largest number of faults in a plan that is not dense. */
 const SPARSE = 24
-/** The share of the budget of the rounds that a dense or long plan gets before a walk. */
+/** The share of the budget of the rounds that a dense plan gets before a walk. */
 const QUICK_PASS_SHARE = 0.15
 /** The number of needed pieces of a list above which the rest is left to a walk. */
 const QUICK_PIECES = 8
@@ -225,15 +225,14 @@ async function reduce(reduction: Reduction, attempts: Attempts): Promise<Ending>
   const { plan: whole } = reduction
   const isSmall = async (): Promise<boolean> =>
     isReadable(isDense ? await withDefiniteFaults(reduction, attempts) : reduction.plan)
-  const isLarge = isDense || (mayWalk() && isLong(whole))
-  if (isLarge) await quickPass(reduction, attempts)
-  const skipsRounds = isLarge && mayWalk() && !(await isSmall())
+  if (mayWalk() && (isDense || isLong(whole))) await firstPass(reduction, attempts, isDense)
+  const skipsRounds = mayWalk() && (isDense ? !(await isSmall()) : isLong(reduction.plan))
   let ending = skipsRounds ? undefined : await reduceFully(reduction, attempts)
   for (const factor of WALKS) {
     if (ending !== undefined && (!mayWalk() || (await isSmall()))) return ending
     const before = reduction.plan
     attempts.renew(factor)
-    // Rounds may remove and rename nodes. A glance does not, so the whole plan still says which faults are possible.
+    // Rounds may remove and rename nodes. The first pass does not, so the whole plan still says which faults are possible.
     await new Walk(reduction, attempts, ending ? before : whole, isDense ? MOST_WORK : MOST_WORK / 4).run()
     if (ending !== undefined && reduction.plan === before && !attempts.stopped) return ending
     attempts.renew(1)
@@ -254,11 +253,15 @@ async function tidy(reduction: Reduction, attempts: Attempts): Promise<Ending> {
   }
 }
 
-/** Spends a small share of the budget on removals. That is enough for a failure that needs only a few of its many faults. */
-async function quickPass(reduction: Reduction, attempts: Attempts): Promise<void> {
-  attempts.grant(QUICK_PASS_SHARE)
+/**
+ * Removes large pieces. That is enough for a failure that needs only a few of its many events. A dense plan gets only a small share of the
+ * budget, because other seeds rarely help it.
+ */
+async function firstPass(reduction: Reduction, attempts: Attempts, isDense: boolean): Promise<void> {
+  attempts.grant(isDense ? QUICK_PASS_SHARE : SHARE)
   await attempts.screenIfUseful(reduction.current)
-  await largePieces(reduction, true)
+  await largePieces(reduction, isDense)
+  if (!isDense && !isLong(reduction.plan)) return
   await cutAfter(reduction)
   for (const list of LISTS) await reduction.without(list, {}, (pieces) => pieces <= QUICK_PIECES)
 }
