@@ -226,7 +226,7 @@ async function reduce(reduction: Reduction, attempts: Attempts): Promise<Ending>
   const isSmall = async (): Promise<boolean> =>
     isReadable(isDense ? await withDefiniteFaults(reduction, attempts) : reduction.plan)
   if (mayWalk() && (isDense || isLong(whole))) await firstPass(reduction, attempts, isDense)
-  const skipsRounds = mayWalk() && (isDense ? !(await isSmall()) : isLong(reduction.plan))
+  const skipsRounds = mayWalk() && (isDense ? !isReadable(reduction.plan) : isLong(reduction.plan))
   let ending = skipsRounds ? undefined : await reduceFully(reduction, attempts)
   for (const factor of WALKS) {
     if (ending !== undefined && (!mayWalk() || (await isSmall()))) return ending

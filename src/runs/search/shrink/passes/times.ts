@@ -12,8 +12,6 @@ function timesOf({ faults, operations }: Plan): number[] {
 
 /** The remaining times to try between two events, ms. */
 const GAPS = [0, 10, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 40_000, 60_000, 120_000]
-/** The number of lengths below that of a gap that one pass tries. */
-const NEAREST_GAPS = 2
 
 /** Removes periods without planned events: all later events move forward. */
 export async function moveCloser(reduction: Reduction): Promise<void> {
@@ -23,9 +21,7 @@ export async function moveCloser(reduction: Reduction): Promise<void> {
     const time = times[index]
     const before = index === 0 ? 0 : times[index - 1]
     const gaps = GAPS.filter((gap) => gap < time - before && before + gap > 0)
-    // A gap that can become neither the shortest nor a little shorter rarely allows a length between. The next pass goes on from a success.
-    const tried = gaps.filter((_, i) => i === 0 || i >= gaps.length - NEAREST_GAPS)
-    await reduction.takeFirst(lazily(tried, (gap) => earlier(reduction, time, time - before - gap)))
+    await reduction.takeFirst(lazily(gaps, (gap) => earlier(reduction, time, time - before - gap)))
   }
 }
 
