@@ -1,6 +1,7 @@
 import { type Override, RandomStreams } from '../../../../engine/kernel/index.js'
 import type { Plan } from '../../../run/index.js'
 import { minimise } from '../minimise.js'
+import { firstOf, lazily, type Test } from '../upcoming.js'
 import { isLatency } from './tape.js'
 
 /** The number of seeds whose numbers are compared with the overrides. A comparison costs about a hundredth of a short run. */
@@ -20,16 +21,20 @@ const MOST_COMPARED = 16
  * @param fails - returns whether a plan fails in the same way; false when the budget is spent
  * @param isOver - returns whether the budget is spent
  */
-export async function withNearSeed(
-  plan: Plan,
-  fails: (plan: Plan) => Promise<boolean>,
-  isOver: () => boolean,
-): Promise<Plan> {
-  const fewest = async (base: Plan, all: readonly Override[]): Promise<readonly Override[]> =>
+export async function withNearSeed(plan: Plan, fails: Test<Plan>, isOver: () => boolean): Promise<Plan> {
+  const fewest = async (
+    base: Plan,
+    all: readonly Override[],
+    mostPieces = Infinity,
+  ): Promise<readonly Override[]> =>
     minimise(
       all,
-      (overrides) => fails({ ...base, overrides }),
-      () => !isOver(),
+      (overrides, upcoming) =>
+        fails(
+          { ...base, overrides },
+          lazily(upcoming, (next) => ({ ...base, overrides: next })),
+        ),
+      (pieces) => pieces <= mostPieces && !isOver(),
     )
   const all = plan.overrides!.toSorted((a, b) => (a.stream < b.stream ? -1 : Number(a.stream > b.stream)))
   let needed = await fewest(plan, all)
@@ -41,16 +46,20 @@ export async function withNearSeed(
   for (let turn = 1; turn < TURNS && best.overrides.length > latencies.length && !isOver(); turn++) {
     seeds.add(needed.filter(({ stream }) => !isLatency(stream)))
     const nearest = seeds.take(TRIED)
-    for (const chanceOf of nearest)
-      if (await fails({ ...plan, chanceOf, overrides: latencies }))
-        return { ...plan, chanceOf, overrides: latencies }
+    const matching = await firstOf(
+      nearest.map((chanceOf): Plan => ({ ...plan, chanceOf, overrides: latencies })),
+      fails,
+    )
+    if (matching !== undefined) return matching
     const base = { ...plan, chanceOf: nearest[0] }
     needed = []
     for (const start of [seeds.compared, seeded]) {
       const overrides = [...start, ...latencies]
-      if (!(await fails({ ...base, overrides }))) continue
-      needed = await fewest(base, overrides)
-      if (needed.length < best.overrides.length) best = { ...base, overrides: needed }
+      if (!(await fails({ ...base, overrides }, []))) continue
+      // A seed that needs more pieces than the best one has overrides cannot win.
+      const left = await fewest(base, overrides, best.overrides.length + 1)
+      if (left.length <= MOST_COMPARED || left.length < best.overrides.length) needed = left
+      if (left.length < best.overrides.length) best = { ...base, overrides: left }
       break
     }
   }
