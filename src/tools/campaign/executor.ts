@@ -4,7 +4,7 @@ import type { Failure, Signal } from 'seedbed/search'
 import { cannotRun } from '../files/bad-input.js'
 import { type Code, type NotedSummary, runSeeds, type SeedsTask } from './runs.js'
 import { type LimitedShrunk, type ShrinkLimits, type ShrinkWatch, shrinkWithin } from './shrink-within.js'
-import type { Source } from './source.js'
+import type { Ask, Source } from './source.js'
 import { Slots } from './threads/slots.js'
 
 export interface ShrinkTask {
@@ -38,6 +38,8 @@ const ALONE_MS = 500
 /** Works in this thread, and in worker threads from the moment at which they are ready. */
 export class ThisMachine implements Executor {
   private readonly runners: Slots<RunSeeds>
+  /** The workers that have no task. */
+  private readonly idle = new Set<Ask>()
   private startAt = performance.now() + ALONE_MS
 
   /** @param watched - wraps the work of this thread or another one */
@@ -60,7 +62,15 @@ export class ThisMachine implements Executor {
 
   shrinkFailure({ failure, limits = {} }: ShrinkTask, watch: ShrinkWatch): Promise<LimitedShrunk | null> {
     const { scenario, mutant } = this.code
-    return shrinkWithin(failure, scenario, mutant, limits, watch).catch(cannotRun(failure.seed))
+    const others = { size: this.size - 1, run: (candidate: unknown) => this.runCandidate(candidate) }
+    return shrinkWithin(failure, scenario, mutant, limits, watch, others).catch(cannotRun(failure.seed))
+  }
+
+  /** Returns null if no worker is free. Shrinking then runs the candidate itself. */
+  private async runCandidate(candidate: unknown): Promise<unknown> {
+    this.startWorkers()
+    const [ask] = this.idle
+    return ask === undefined ? null : ask('candidate', { candidate })
   }
 
   private startWorkers(): void {
@@ -71,8 +81,17 @@ export class ThisMachine implements Executor {
   }
 
   private async addWorker(): Promise<void> {
-    const ask = await this.source.startWorker()
-    if (ask === undefined) return
+    const worker = await this.source.startWorker()
+    if (worker === undefined) return
+    const ask: Ask = async (name, task, options) => {
+      this.idle.delete(ask)
+      try {
+        return await worker(name, task, options)
+      } finally {
+        this.idle.add(ask)
+      }
+    }
+    this.idle.add(ask)
     this.runners.add(this.watched((task, onNews, signal) => ask('seeds', task, { onNews, signal }), false))
   }
 }

@@ -1,6 +1,7 @@
 import type { Mutant, Scenario } from 'seedbed'
 import {
   type Failure,
+  type ShrinkOptions,
   type ShrinkProgress,
   shrinkTraced,
   type Shrunk,
@@ -93,6 +94,7 @@ export async function shrinkWithin(
   mutant: Mutant | undefined,
   { time, width, ...limits }: ShrinkLimits,
   { interrupt, onRun, onSmaller }: ShrinkWatch,
+  others?: ShrinkOptions['others'],
 ): Promise<LimitedShrunk | null> {
   const limit = new ShrinkLimit(time, interrupt)
   const { recordOf, withExperiments } = await import('./story.js')
@@ -103,6 +105,7 @@ export async function shrinkWithin(
   const traced = await shrinkTraced(failure, scenario, {
     ...limits,
     mutant,
+    others,
     signal: limit,
     ...(time !== undefined && { share: Infinity }),
     async onRun(partial, record) {

@@ -84,18 +84,16 @@ export function describeWaits(end: End, since: number): Waits {
         ...shown(last.request),
       )
   }
-  const openCalls = groups
-    .slice(0, MOST)
-    .flatMap(([{ request, call }]) =>
-      call === undefined
-        ? []
-        : {
-            ...call,
-            since: Math.round(request.at),
-            request: onOneLine(request.text).trim(),
-            place: placeOf(request.cause.stack, callers).at(0),
-          },
-    )
+  const openCalls = groups.slice(0, MOST).flatMap(([{ request, call }]) =>
+    call === undefined
+      ? []
+      : {
+          ...call,
+          since: Math.round(request.at),
+          request: onOneLine(request.text).trim(),
+          place: placeOf(request.cause.stack, callers).at(0),
+        },
+  )
   return { waiting: lines, openCalls }
 }
 

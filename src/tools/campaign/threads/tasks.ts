@@ -1,5 +1,5 @@
 /** The tasks of a campaign that load its scenario. Each is a `Task` of a thread. */
-import { findSharing, type Sharing, type Signal } from 'seedbed/search'
+import { findSharing, runCandidate, type Sharing, type Signal } from 'seedbed/search'
 import type { Reference } from '../../files/reference.js'
 import { leftOpen } from '../../load/left-open.js'
 import { importAgain, loadModule } from '../../load/module.js'
@@ -25,6 +25,11 @@ export async function seeds(
   signal: Signal,
 ): Promise<void> {
   await runSeeds(await loaded(task), task, onRun, signal)
+}
+
+export async function candidate(task: Subject & { readonly candidate: unknown }): Promise<unknown> {
+  const { scenario, mutant } = await loaded(task)
+  return runCandidate(scenario, mutant, task.candidate)
 }
 
 /** Runs each task as if it were the first. It ends early if a run leaves a change that cannot be undone. */
