@@ -67,6 +67,8 @@ export class Walk {
   private readonly longest: number
   /** The work of each draft that has passed since the last step. */
   private readonly passed = new Map<Proposal['text'], number>()
+  /** Whether a step could not be confirmed. From then on each one is, so that the walk does not follow another failure. */
+  private confirmsAll = false
 
   /**
    * @param original - a plan for the current nodes, which shows how far faults may go
@@ -148,7 +150,8 @@ export class Walk {
       const isGain = countOf(step.draft) < countOf(best.draft)
       best = step
       if (!isGain) continue
-      const confirmed = await this.confirmed(step)
+      const confirmed = this.confirmsAll ? step : await this.confirmed(step)
+      this.confirmsAll ||= confirmed === undefined
       here = best = sure = confirmed ?? sure
       if (confirmed === undefined) continue
       lastGain = attempts.work
@@ -236,7 +239,8 @@ export class Walk {
 
   /** Runs a draft, and returns a step if it fails in the same way. */
   private async attempt(attempt: DraftAttempt, upcoming?: Iterable<Attempt>): Promise<Step | undefined> {
-    return stepOf(attempt, await this.attempts.steered(attempt, attempt.draft.isTimed, upcoming))
+    const step = stepOf(attempt, await this.attempts.steered(attempt, attempt.draft.isTimed, upcoming))
+    return this.confirmsAll ? this.confirmed(step) : step
   }
 
   private async confirmed(step: Step | undefined): Promise<Step | undefined> {
