@@ -115,6 +115,7 @@ const modulesOf = {
       'node',
       'server',
       'report',
+      'files',
       'requests',
     ],
     // Reads and writes the files of users.

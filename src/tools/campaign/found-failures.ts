@@ -84,13 +84,15 @@ export class FoundFailures {
   readonly exampleOf = (finding: Finding): Kept | undefined => this.kept.get(keyOf(finding))
 
   /** Returns whether a run has failed only by accepted causes. */
-  readonly isAccepted = (summary: RunSummary): boolean => isAccepted(summary, this.job.accepted?.ids ?? [])
+  private isTolerated(summary: RunSummary): boolean {
+    return isAccepted(summary, this.job.accepted?.ids ?? [])
+  }
 
   /** Returns whether no later seed counts after this run. */
   readonly endsCampaign = (summary: RunSummary): boolean => {
     const { stopsAt } = this.job
     const isBad = summary.verdict === 'fail' || (summary.verdict === 'undecided' && stopsAt === 'any')
-    return stopsAt !== undefined && isBad && !this.isAccepted(summary)
+    return stopsAt !== undefined && isBad && !this.isTolerated(summary)
   }
 
   /** Lets the executor run seeds. It keeps the records of their failures as long as each failure gets a file. */
@@ -110,7 +112,7 @@ export class FoundFailures {
   look(summary: RunSummary, recorded?: Recorded): void {
     if (recorded !== undefined) this.records.set(summary.seed, recorded)
     this.untilFirstRun ||= performance.now()
-    if (!this.isAccepted(summary)) this.report(summary)
+    if (!this.isTolerated(summary)) this.report(summary)
     this.ended.set(summary.seed, summary)
     for (let due = this.ended.get(this.next); due !== undefined; due = this.ended.get(++this.next))
       this.due(due)
@@ -133,7 +135,7 @@ export class FoundFailures {
     const recorded = this.records.get(summary.seed)
     this.records.delete(summary.seed)
     this.ended.delete(summary.seed)
-    if (this.isOver || this.isAccepted(summary)) return
+    if (this.isOver || this.isTolerated(summary)) return
     this.isOver = this.endsCampaign(summary)
     const alike = this.sample[summary.verdict]
     if (alike.length < MOST_REPEATED[summary.verdict]) alike.push(summary)
@@ -303,7 +305,7 @@ export class FoundFailures {
           this.keepWhole(key, kept, alone?.outliving ?? source.outliving())
     }
     this.areDependent = true
-    const failed = found.filter((one) => one.verdict === 'fail' && !this.isAccepted(one))
+    const failed = found.filter((one) => one.verdict === 'fail' && !this.isTolerated(one))
     const tried = failed.slice(0, this.job.signal.aborted ? 1 : MOST_FILES)
     const runs = await source.runFirst(
       tried.map(({ seed }) => {
@@ -314,7 +316,7 @@ export class FoundFailures {
     const outliving = runs.find((run) => run?.outliving.length)?.outliving ?? source.outliving()
     for (const [i, summary] of tried.entries()) this.keepFirst(summary, runs[i])
     return found.map((summary) => {
-      if (summary.verdict !== 'fail' || this.isAccepted(summary)) return summary
+      if (summary.verdict !== 'fail' || this.isTolerated(summary)) return summary
       const alone = runs[tried.indexOf(summary)]?.summary
       // The same run keeps its causes.
       const isKept =

@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { InputError } from '../../engine/input/index.js'
-import { publicOutput } from '../report/text/private-text.js'
+import { publicOutput } from './private-text.js'
 
 /** Returns the stats of a path, or undefined if it does not exist or cannot be accessed. */
 export function statOf(path: string): Stats | undefined {

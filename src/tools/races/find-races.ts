@@ -1,6 +1,6 @@
 import type { Scenario } from '../../runs/scenario/index.js'
 import { parseShard, type Shard } from '../../runs/search/index.js'
-import { keepPrivate } from '../report/text/private-text.js'
+import { keepPrivate } from '../files/private-text.js'
 import { byCause, type Candidate, rankOf, type SingleFinding, TRIED } from './candidates.js'
 import { longerIdsOf, withDistinctIds } from './distinct-ids.js'
 import { checkOptions, type RacesOptions } from './options.js'

@@ -6,7 +6,7 @@ import { formatsOf } from '../../runs/run/programs.js'
 import { configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import type { Services } from '../../runs/scenario/services.js'
 import { failureOf } from '../../runs/search/index.js'
-import type { PrivateValue } from '../report/text/private-text.js'
+import type { PrivateValue } from '../files/private-text.js'
 import {
   type Inspect,
   REFERENCE,

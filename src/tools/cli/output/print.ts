@@ -1,6 +1,6 @@
 import pc from 'picocolors'
 import { Progress } from './progress.js'
-import { publicOutput } from '../../report/text/private-text.js'
+import { publicOutput } from '../../files/private-text.js'
 import { safeText } from '../../report/text/safe-text.js'
 
 const wanted = pc.isColorSupported && (process.stdout.isTTY || 'FORCE_COLOR' in process.env)

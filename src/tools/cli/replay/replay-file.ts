@@ -11,7 +11,7 @@ import { parseReference, writeReference } from '../../files/reference.js'
 import { assertWritableFile } from '../../files/write-whole.js'
 import { loadMutant } from '../../load/mutant.js'
 import { loadScenario } from '../../load/scenario.js'
-import { publicMessage, usesRecording } from '../../report/text/private-text.js'
+import { publicMessage, usesRecording } from '../../files/private-text.js'
 import { Exit } from '../exit-code.js'
 import {
   exitOfRun,
@@ -190,6 +190,8 @@ function changedSoftware({ plan }: Failure, result: RunResult): ChangedSoftware[
   return changes
 }
 
+const UNPRINTED = { details: undefined, openCalls: undefined, origin: undefined }
+
 function asJson(
   file: string,
   failure: Failure,
@@ -207,8 +209,8 @@ function asJson(
     reproduced,
     sameDigest,
     digest,
-    violation: violation ? { ...violation, details: undefined } : null,
-    ...(later && { later: { ...later, details: undefined } }),
+    violation: violation ? { ...violation, ...UNPRINTED } : null,
+    ...(later && { later: { ...later, ...UNPRINTED } }),
     expected: { digest: failure.digest, violation: failure.violation },
     divergence: divergence ?? null,
     ...(changed.length > 0 && { changedSoftware: changed }),

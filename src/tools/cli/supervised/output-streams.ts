@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
-import { publicMessage, publicOutput } from '../../report/text/private-text.js'
+import { publicMessage, publicOutput } from '../../files/private-text.js'
 import { Exit } from '../exit-code.js'
 import { supervision } from './supervision.js'
 

@@ -1,5 +1,5 @@
 /** Replaces private values in plain data, such as requests and findings. */
-import { PrivateText, type PrivateValue, type Replacement } from '../../report/text/private-text.js'
+import { PrivateText, type PrivateValue, type Replacement } from '../../files/private-text.js'
 import { type HttpRequest, withValues } from '../../requests/index.js'
 import { isEdit } from './edits.js'
 

@@ -1,6 +1,6 @@
 import { InputError } from '../../../engine/input/index.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
-import { keepPrivate, PrivateText, type PrivateValue } from '../../report/text/private-text.js'
+import { keepPrivate, PrivateText, type PrivateValue } from '../../files/private-text.js'
 import {
   type HttpRequest,
   PLACEHOLDER,

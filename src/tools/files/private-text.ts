@@ -1,5 +1,5 @@
 /** Finds the private values of recordings in texts, and removes them from what a command prints or writes. */
-import type { Failure } from '../../../runs/search/index.js'
+import type { Failure } from '../../runs/search/index.js'
 
 /** A value that no output may show. */
 export interface PrivateValue {
