@@ -50,9 +50,7 @@ interface AttemptsOptions {
 }
 
 /** The violation of a run, and its history. */
-export interface Failed extends Pick<RunResult, 'history'> {
-  /** Whether the run had only the violated check. */
-  readonly isScreened: boolean
+interface Failed extends Pick<RunResult, 'history'> {
   readonly violation: Violation
 }
 
@@ -198,33 +196,32 @@ export class Attempts {
   }
 
   /**
-   * Runs a candidate whose random numbers are steered. Returns null unless it has the same violation, which counts only once it is `confirmed`.
-   * The result is not remembered.
+   * Runs a candidate whose random numbers are steered. Returns null unless it has the same violation. The result is not remembered.
    *
    * @param isTimed - whether the violation is expected before the faults end, so that the violated check alone can screen the candidate
    * @param upcoming - the attempts that come next if the result is null. Their players may record nothing unless they fail
    */
-  steered(attempt: Attempt, isTimed: boolean, upcoming: Iterable<Attempt> = []): Promise<Failed | null> {
-    const isScreened = this.screening || (isTimed && this.screenEndsEarlier)
-    return this.played(isScreened ? this.screen : this.whole, attempt, upcoming)
-  }
-
-  /** Returns a steered failure as all checks see it; null if it is then another one, or if the correct protocol fails too. */
-  async confirmed(attempt: Attempt, failed: Failed): Promise<Failed | null> {
-    if (this.correct === null && !failed.isScreened) return failed
-    // The run with all checks comes last, because the caller keeps the random numbers of the last run.
-    if (this.correct !== null && (await this.played(this.correct, attempt, [])) !== null) return null
-    return this.played(this.whole, attempt, [])
-  }
-
-  private async played(judge: Judge, attempt: Attempt, upcoming: Iterable<Attempt>): Promise<Failed | null> {
-    if (!this.left) return null
+  async steered(
+    attempt: Attempt,
+    isTimed: boolean,
+    upcoming: Iterable<Attempt> = [],
+  ): Promise<Failed | null> {
     const keyed = (one: Attempt): KeyedAttempt => ({ ...one, key: one.player })
-    const { violation, result, work } = await this.outcome(judge, keyed(attempt), lazily(upcoming, keyed))
-    this.runs++
-    this.work += (work ?? WORK_OF_MISFIT) + WORK_OF_FAULT * attempt.candidate.plan.faults.length
-    await this.options.onRun()
-    return violation && { violation, history: result!.history, isScreened: judge === this.screen }
+    const failed = async (judge: Judge, next: Iterable<Attempt> = []): Promise<Judged | null> => {
+      if (!this.left) return null
+      const judged = await this.outcome(judge, keyed(attempt), lazily(next, keyed))
+      this.runs++
+      this.work += (judged.work ?? WORK_OF_MISFIT) + WORK_OF_FAULT * attempt.candidate.plan.faults.length
+      await this.options.onRun()
+      return judged.violation && judged
+    }
+    const isScreened = this.screening || (isTimed && this.screenEndsEarlier) || this.correct !== null
+    const first = this.screening || isTimed ? this.screen : this.whole
+    if (isScreened && (await failed(first, upcoming)) === null) return null
+    // The run with all checks comes last, because the caller keeps the random numbers of the last run.
+    if (this.correct !== null && (await failed(this.correct)) !== null) return null
+    const last = await failed(this.whole, isScreened ? [] : upcoming)
+    return last && { violation: last.violation!, history: last.result!.history }
   }
 
   /** Returns the run of a failing candidate with its trace. It is repeated only if the attempt kept no trace. */
@@ -277,7 +274,7 @@ export class Attempts {
     return violation
   }
 
-  /** Runs an attempt, unless another thread has done so. A failure is repeated here if its details or its random numbers are needed. */
+  /** Runs an attempt, unless another thread has done so. A failure with all checks is repeated here, because its details are needed. */
   private async outcome(
     judge: Judge,
     attempt: KeyedAttempt,
@@ -286,8 +283,7 @@ export class Attempts {
     const answer = await this.threads?.answerOrSend(judge, attempt.key, upcoming)
     if (answer) {
       const violation = this.violationIn(answer, judge)
-      if (violation === null || (judge === this.screen && attempt.player === undefined))
-        return { violation, work: answer.work }
+      if (violation === null || judge === this.screen) return { violation, work: answer.work }
     }
     const trace = this.hasPrograms && judge === this.whole
     // The original plan must fit the scenario.

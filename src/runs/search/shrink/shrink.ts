@@ -201,8 +201,6 @@ function signalOf({
 const SPARSE = 24
 /** The share of the budget of the rounds that a dense plan gets before a walk. */
 const QUICK_PASS_SHARE = 0.15
-/** The number of needed pieces of a list above which the rest is left to a walk. */
-const QUICK_PIECES = 8
 /** The budgets of the first walk and of a second one, as multiples of the budget of the rounds. */
 const WALKS = [3, 2]
 /** The smallest limit of runs that is enough for a walk. */
@@ -223,16 +221,16 @@ async function reduce(reduction: Reduction, attempts: Attempts): Promise<Ending>
     !attempts.hasPrograms && attempts.workOfFailure <= MOST_WORK_FOR_WALK && !attempts.stopped
   const isDense = mayWalk() && hasDensePlan(reduction)
   const { plan: whole } = reduction
+  if (isDense) await quickPass(reduction, attempts)
+  const skipsRounds = isDense && mayWalk() && !isReadable(reduction.plan)
+  let ending = skipsRounds ? undefined : await reduceFully(reduction, attempts)
   const isSmall = async (): Promise<boolean> =>
     isReadable(isDense ? await withDefiniteFaults(reduction, attempts) : reduction.plan)
-  if (mayWalk() && (isDense || isLong(whole))) await firstPass(reduction, attempts, isDense)
-  const skipsRounds = mayWalk() && (isDense ? !isReadable(reduction.plan) : isLong(reduction.plan))
-  let ending = skipsRounds ? undefined : await reduceFully(reduction, attempts)
   for (const factor of WALKS) {
     if (ending !== undefined && (!mayWalk() || (await isSmall()))) return ending
     const before = reduction.plan
     attempts.renew(factor)
-    // Rounds may remove and rename nodes. The first pass does not, so the whole plan still says which faults are possible.
+    // Rounds may remove and rename nodes. A glance does not, so the whole plan still says which faults are possible.
     await new Walk(reduction, attempts, ending ? before : whole, isDense ? MOST_WORK : MOST_WORK / 4).run()
     if (ending !== undefined && reduction.plan === before && !attempts.stopped) return ending
     attempts.renew(1)
@@ -253,17 +251,12 @@ async function tidy(reduction: Reduction, attempts: Attempts): Promise<Ending> {
   }
 }
 
-/**
- * Removes large pieces. That is enough for a failure that needs only a few of its many events. A dense plan gets only a small share of the
- * budget, because other seeds rarely help it.
- */
-async function firstPass(reduction: Reduction, attempts: Attempts, isDense: boolean): Promise<void> {
-  attempts.grant(isDense ? QUICK_PASS_SHARE : SHARE)
+/** Spends a small share of the budget on removals. That is enough for a failure that needs only a few of its many faults. */
+async function quickPass(reduction: Reduction, attempts: Attempts): Promise<void> {
+  attempts.grant(QUICK_PASS_SHARE)
   await attempts.screenIfUseful(reduction.current)
-  await largePieces(reduction, isDense)
-  if (!isDense && !isLong(reduction.plan)) return
-  await cutAfter(reduction)
-  for (const list of LISTS) await reduction.without(list, {}, (pieces) => pieces <= QUICK_PIECES)
+  await largePieces(reduction)
+  await fewerEvents(reduction)
 }
 
 /** The share of the budget that is added for idle events if the rounds have used it up. */

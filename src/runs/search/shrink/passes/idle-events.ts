@@ -94,9 +94,7 @@ async function played(
   const attempt = async (plan: Plan, tape: Tape): Promise<Recording | undefined> => {
     if (!attempts.left) return void attempts.refuse()
     const player = new Player(tape, duration, false)
-    const steered = { candidate: { ...current, plan }, player }
-    const screened = await attempts.steered(steered, shownAt !== undefined)
-    const failed = screened && (await attempts.confirmed(steered, screened))
+    const failed = await attempts.steered({ candidate: { ...current, plan }, player }, shownAt !== undefined)
     latest = player.recorded
     return failed === null ? undefined : { plan, tape: latest, overrides: player.overrides }
   }

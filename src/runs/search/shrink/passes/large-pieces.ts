@@ -168,19 +168,15 @@ function* shortStretches({ plan, duration, shownAt }: Reduction, seeds: number):
       }
 }
 
-/**
- * Shortens a long plan. The passes that need few runs come first.
- *
- * @param isQuick - whether stretches get only a few seeds
- */
-export async function largePieces(reduction: Reduction, isQuick = false): Promise<void> {
+/** Shortens a long plan. The passes that need few runs come first. */
+export async function largePieces(reduction: Reduction): Promise<void> {
   if (!isLong(reduction.plan)) return
   await cutAfter(reduction)
   await byEvidence(reduction)
   await lastStretch(reduction, 2)
   await takeOutPieces(reduction, 4)
-  await lastStretch(reduction, isQuick ? 2 : 30)
-  await reduction.takeFirst(shortStretches(reduction, isQuick ? 1 : 8))
+  await lastStretch(reduction, 30)
+  await reduction.takeFirst(shortStretches(reduction, 8))
   reduction.backToSmallest()
 }
 

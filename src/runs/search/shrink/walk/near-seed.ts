@@ -22,11 +22,7 @@ const MOST_COMPARED = 16
  * @param isOver - returns whether the budget is spent
  */
 export async function withNearSeed(plan: Plan, fails: Test<Plan>, isOver: () => boolean): Promise<Plan> {
-  const fewest = async (
-    base: Plan,
-    all: readonly Override[],
-    mostPieces = Infinity,
-  ): Promise<readonly Override[]> =>
+  const fewest = async (base: Plan, all: readonly Override[]): Promise<readonly Override[]> =>
     minimise(
       all,
       (overrides, upcoming) =>
@@ -34,7 +30,7 @@ export async function withNearSeed(plan: Plan, fails: Test<Plan>, isOver: () => 
           { ...base, overrides },
           lazily(upcoming, (next) => ({ ...base, overrides: next })),
         ),
-      (pieces) => pieces <= mostPieces && !isOver(),
+      () => !isOver(),
     )
   const all = plan.overrides!.toSorted((a, b) => (a.stream < b.stream ? -1 : Number(a.stream > b.stream)))
   let needed = await fewest(plan, all)
@@ -56,10 +52,8 @@ export async function withNearSeed(plan: Plan, fails: Test<Plan>, isOver: () => 
     for (const start of [seeds.compared, seeded]) {
       const overrides = [...start, ...latencies]
       if (!(await fails({ ...base, overrides }, []))) continue
-      // A seed that needs more pieces than the best one has overrides cannot win.
-      const left = await fewest(base, overrides, best.overrides.length + 1)
-      if (left.length <= MOST_COMPARED || left.length < best.overrides.length) needed = left
-      if (left.length < best.overrides.length) best = { ...base, overrides: left }
+      needed = await fewest(base, overrides)
+      if (needed.length < best.overrides.length) best = { ...base, overrides: needed }
       break
     }
   }

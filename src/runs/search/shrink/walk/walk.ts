@@ -1,7 +1,8 @@
+import type { Violation } from '../../../../checks/check/index.js'
 import { type RandomStream, RandomStreams } from '../../../../engine/kernel/index.js'
 import type { Plan } from '../../../run/index.js'
 import { MOST_WORK } from '../../work.js'
-import type { Attempts, Failed } from '../attempts.js'
+import type { Attempts } from '../attempts.js'
 import { countOfFaults, disorderOf } from '../companions.js'
 import type { Attempt, Candidate } from '../judge.js'
 import { planSize } from '../plan-size.js'
@@ -18,7 +19,7 @@ import { isRecorded, Player, Tape } from './tape.js'
 /** The size up to which a plan is easy to read. Decisions about single messages and numbers count as faults. */
 const READABLE = { faults: 10, operations: 5 }
 /** The work without a gain after which a walk ends, per part of a readable plan. */
-const MOST_WORK_WITHOUT_GAIN = MOST_WORK / 30
+const MOST_WORK_WITHOUT_GAIN = MOST_WORK / 20
 /** A step may make a draft heavier by up to this factor, so that the walk can leave a local minimum. */
 const HEAT = 1.15
 /** A changed draft runs longer by this factor, because its violation may come later. */
@@ -40,8 +41,7 @@ export function isReadable(plan: Plan): boolean {
 interface Step {
   readonly draft: Draft
   readonly plan: Plan
-  readonly attempt: DraftAttempt
-  readonly failed: Failed
+  readonly violation: Violation
 }
 
 /** A draft that is ready to run. */
@@ -67,8 +67,6 @@ export class Walk {
   private readonly longest: number
   /** The work of each draft that has passed since the last step. */
   private readonly passed = new Map<Proposal['text'], number>()
-  /** Whether a step could not be confirmed. From then on each one is, so that the walk does not follow another failure. */
-  private confirmsAll = false
 
   /**
    * @param original - a plan for the current nodes, which shows how far faults may go
@@ -115,10 +113,8 @@ export class Walk {
   /** Records the tape of the current plan, if possible with definite faults instead of those that strike by chance. */
   private async firstStep(): Promise<Step | undefined> {
     const { plan, duration } = this.reduction
-    const recorded = async (one: Plan): Promise<Step | undefined> =>
-      this.confirmed(
-        await this.attempt(this.prepared({ ...one, duration, tape: new Tape(), isTimed: false })),
-      )
+    const recorded = (one: Plan): Promise<Step | undefined> =>
+      this.attempt(this.prepared({ ...one, duration, tape: new Tape(), isTimed: false }))
     const definite = await withDefiniteFaults(this.reduction, this.attempts)
     const step = (await recorded(definite)) ?? (definite === plan ? undefined : await recorded(plan))
     // The tape now has the latencies, and the overrides of its streams.
@@ -126,13 +122,13 @@ export class Walk {
     return step && { ...step, draft: { ...step.draft, calm: true, overrides } }
   }
 
-  /** Walks until it has found nothing smaller for a while, and returns the best step. Only steps with fewer parts are confirmed at once. */
+  /** Walks until it has found nothing smaller for a while, and returns the best step. */
   private async descend(first: Step): Promise<Step> {
     const { reduction, attempts } = this
     const { faults, duration = this.longest } = this.original
     const bounds = new Bounds([...faults, ...first.draft.faults], reduction.parts, duration)
     const begin = attempts.work
-    let [here, best, sure, lastGain] = [first, first, first, begin]
+    let [here, best, lastGain] = [first, first, begin]
     for (let batch = 0; attempts.left; batch++) {
       const mostWorkWithoutGain = isReadable(best.draft)
         ? Math.min(this.mostWorkWithoutGain, MOST_WORK_WITHOUT_GAIN * partsOf(best.draft))
@@ -147,22 +143,13 @@ export class Walk {
       here = step
       this.passed.clear()
       if (!isBetter(step.draft, best.draft)) continue
-      const isGain = countOf(step.draft) < countOf(best.draft)
+      if (countOf(step.draft) < countOf(best.draft)) lastGain = attempts.work
       best = step
-      if (!isGain) continue
-      const confirmed = this.confirmsAll ? step : await this.confirmed(step)
-      this.confirmsAll ||= confirmed === undefined
-      here = best = sure = confirmed ?? sure
-      if (confirmed === undefined) continue
-      lastGain = attempts.work
       // If shrinking is stopped now, a short run with many overrides explains more than a dense plan.
-      if (isReadable(sure.draft))
-        reduction.smallest = {
-          current: { ...reduction.current, plan: sure.plan },
-          violation: sure.failed.violation,
-        }
+      if (isReadable(step.draft))
+        reduction.smallest = { current: { ...reduction.current, plan: step.plan }, violation: step.violation }
     }
-    return best === sure ? sure : ((await this.confirmed(best)) ?? sure)
+    return best
   }
 
   /** Yields a batch of changed drafts that are not much heavier. */
@@ -237,34 +224,26 @@ export class Walk {
     return { draft, candidate: { ...this.reduction.current, plan }, player }
   }
 
-  /** Runs a draft, and returns a step if it fails in the same way. */
-  private async attempt(attempt: DraftAttempt, upcoming?: Iterable<Attempt>): Promise<Step | undefined> {
-    const step = stepOf(attempt, await this.attempts.steered(attempt, attempt.draft.isTimed, upcoming))
-    return this.confirmsAll ? this.confirmed(step) : step
-  }
-
-  private async confirmed(step: Step | undefined): Promise<Step | undefined> {
-    return step && stepOf(step.attempt, await this.attempts.confirmed(step.attempt, step.failed))
-  }
-}
-
-/** Returns a failed draft without what comes after the violation, and with the tape of its run. */
-function stepOf(attempt: DraftAttempt, failed: Failed | null): Step | undefined {
-  if (failed === null) return undefined
-  const { draft, player } = attempt
-  const { plan } = attempt.candidate
-  const end = Math.floor((seenAt(failed.violation) ?? Infinity) + 1)
-  const played = {
-    ...asInvoked(draft, failed.history),
-    tape: player.recorded,
-    isTimed: end <= draft.duration,
-  }
-  const others = (plan.overrides ?? []).filter(({ stream }) => !isRecorded(stream))
-  return {
-    draft: endingAt(played, Math.min(end, draft.duration)),
-    plan: { ...plan, overrides: [...others, ...player.overrides] },
-    attempt,
-    failed,
+  /** Runs a draft. If it fails in the same way, returns it without what comes after the violation, and with the tape of this run. */
+  private async attempt(
+    { draft, candidate, player }: DraftAttempt,
+    upcoming?: Iterable<Attempt>,
+  ): Promise<Step | undefined> {
+    const { plan } = candidate
+    const failed = await this.attempts.steered({ candidate, player }, draft.isTimed, upcoming)
+    if (failed === null) return undefined
+    const end = Math.floor((seenAt(failed.violation) ?? Infinity) + 1)
+    const played = {
+      ...asInvoked(draft, failed.history),
+      tape: player.recorded,
+      isTimed: end <= draft.duration,
+    }
+    const others = (plan.overrides ?? []).filter(({ stream }) => !isRecorded(stream))
+    return {
+      draft: endingAt(played, Math.min(end, draft.duration)),
+      plan: { ...plan, overrides: [...others, ...player.overrides] },
+      violation: failed.violation,
+    }
   }
 }
 
