@@ -88,12 +88,16 @@ export async function recordSeed(
   return record(await run(scenario, { ...options, seed, trace: true, quiet: true }).catch(cannotRun(seed)))
 }
 
+type Known = Pick<Failure, 'digest' | 'violation'>
+
 export interface FirstTask {
   readonly seed: number
   /** Default: those of the campaign. */
   readonly parameters?: Parameters
   /** Default: the strategy makes one from the seed. */
   readonly plan?: Plan
+  /** The failure that the caller has recorded. The same run needs no second record. */
+  readonly known?: Known
   /** The width of the terminal, for the list of events. */
   readonly width?: number
 }
@@ -102,7 +106,7 @@ export interface FirstTask {
 export interface FirstRun {
   readonly plan: Plan
   readonly summary: RunSummary
-  /** Absent if it passed. */
+  /** Absent if it passed, or is the known failure. */
   readonly recorded?: Recorded
   /** Variables outside the run that it changed, which affects later runs. */
   readonly outliving: readonly Outliving[]
@@ -111,24 +115,24 @@ export interface FirstRun {
 /** Runs a seed or a plan as if it were the first run. Returns undefined if the changes of earlier runs cannot be undone in this thread. */
 export async function runAsFirst(
   { scenario, strategy, ...options }: Code,
-  { plan, width, ...task }: FirstTask,
+  { plan, width, known, ...task }: FirstTask,
 ): Promise<FirstRun | undefined> {
   const planned = plan === undefined ? { strategy } : { plan, outsideModel: true }
   const all = { ...options, ...planned, ...task, trace: true, quiet: true }
   const { result, outliving, alone } = await runAlone(scenario, all).catch(cannotRun(task.seed))
   if (!alone) return undefined
-  const recorded = await record(result, width)
-  return { plan: result.plan, summary: summarize(result), ...(recorded && { recorded }), outliving }
+  const first = { plan: result.plan, summary: summarize(result), outliving }
+  return known && isSame(known, first) ? first : { ...first, recorded: await record(result, width) }
 }
 
 /** Returns the task that repeats a failure. */
-export function again({ seed, parameters, plan }: Pick<Failure, 'seed' | 'parameters' | 'plan'>): FirstTask {
-  return { seed, parameters, plan, width: traceWidth() }
+export function again({ seed, parameters, plan, digest, violation }: Omit<Failure, 'scenario'>): FirstTask {
+  return { seed, parameters, plan, known: { digest, violation }, width: traceWidth() }
 }
 
 /** Returns whether a first run is the same failure that was found after other runs. */
 export function isSame(
-  { digest, violation }: Omit<Failure, 'scenario'>,
+{ digest, violation }: Known,
   first: FirstRun | undefined,
 ): boolean {
   return (

@@ -116,8 +116,10 @@ export async function shrinkWithin(
       reported ??= plan
       if (onSmaller === undefined || plan === reported || performance.now() < due || limit.aborted) return
       reported = plan
+      const begun = performance.now()
       onSmaller(described(await record()))
-      due = performance.now() + EVERY_MS
+      // Describing a run costs far more than making it. It gets 2 % of the time at most.
+      due = begun + Math.max(EVERY_MS, 50 * (performance.now() - begun))
     },
   })
   if (traced === null) return null
