@@ -28,6 +28,7 @@ describe('the examples of the documentation', () => {
 
   it.each(all.filter(isWhole).map((snippet) => [place(snippet), snippet] as const))(
     '%s runs, and comes to what it says',
+    { tags: 'long' },
     async (name, snippet) => {
       const path = join(folder, `${name.replace(/[^\w-]+/g, '-')}.ts`)
       writeFileSync(path, asModule(snippet))

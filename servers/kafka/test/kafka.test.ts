@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { at, run, scenario, seconds, type ProcessFactory } from 'seedbed'
 import type { FaultSource } from 'seedbed/faults'

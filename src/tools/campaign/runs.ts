@@ -131,10 +131,7 @@ export function again({ seed, parameters, plan, digest, violation }: Omit<Failur
 }
 
 /** Returns whether a first run is the same failure that was found after other runs. */
-export function isSame(
-{ digest, violation }: Known,
-  first: FirstRun | undefined,
-): boolean {
+export function isSame({ digest, violation }: Known, first: FirstRun | undefined): boolean {
   return (
     first?.summary.digest === digest &&
     first.summary.violations.some(({ check }) => check === violation.check)

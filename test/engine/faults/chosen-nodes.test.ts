@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { at, nemesis, RandomStreams, run, scenario, variant, type Trace } from 'seedbed'
 import { faultKinds, type Fault, type NemesisOptions } from 'seedbed/faults'

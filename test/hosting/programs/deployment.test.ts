@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest'
 import { at, constant, run, scenario, variant, type Scenario } from 'seedbed'
 import { answersWithoutErrors, deployment, programs, scaling, visitors } from 'seedbed/node'

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { run, type Plan, type RunResult, type Schedule, type Scenario } from 'seedbed'
 import { raftKv } from 'seedbed/scenarios'

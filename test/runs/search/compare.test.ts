@@ -1,3 +1,4 @@
+// @module-tag long
 import { beforeAll, describe, expect, it } from 'vitest'
 import { at } from 'seedbed'
 import { comparisonReport, measuresOf, givenUp } from 'seedbed/report'

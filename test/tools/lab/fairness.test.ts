@@ -1,3 +1,4 @@
+// @module-tag long
 import type { Env, MessageView, Process, ProcessFactory } from 'seedbed'
 import { judge, propertiesOf, type Lab, type Part } from 'seedbed/lab'
 import { expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag long
 import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { hasBetterSqlite } from '../better-sqlite3.js'
