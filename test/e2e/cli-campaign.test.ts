@@ -46,7 +46,7 @@ describe('--strategy', () => {
     const sum = (of: 'runs' | 'failures') =>
       Object.values<any>(strategies).reduce((all, one) => all + one[of], 0)
     expect([sum('runs'), sum('failures')]).toEqual([runs, failed])
-    expect((await run('--seeds', '10', '--no-shrink', '--out', 'portfolio')).stdout).toMatch(
+    expect((await run('--seeds', '10', '--no-shrink', '--stats', '--out', 'portfolio')).stdout).toMatch(
       /strategy +runs +failures\n/,
     )
     const alone = await json('--seeds', '10', '--strategy', 'pos', '--out', 'pos')

@@ -44,6 +44,12 @@ const commonJs = (code: string): string =>
 
 symlinkSync(join(inject('project'), 'node_modules'), join(cwd, 'node_modules'))
 writeFileSync(join(cwd, 'endless.mjs'), counter("/(a+)+b/.test('a'.repeat(80))"))
+const inWorker = "import { workerData } from 'node:worker_threads'\n"
+writeFileSync(
+  join(cwd, 'endless-worker.mjs'),
+  inWorker + counter("if (workerData.servedFile) /(a+)+b/.test('a'.repeat(80))"),
+)
+const withWorker = ['endless-worker.mjs', '--seeds', '10000000', '--workers', '2']
 writeFileSync(join(cwd, 'counted.ts'), counter(LOOP))
 writeFileSync(join(cwd, 'counted.mjs'), counter('void (async () => { for (;;) await n })()'))
 writeFileSync(join(cwd, 'counted.cjs'), commonJs(counter(LOOP)))
@@ -78,20 +84,20 @@ describe('a handler that never returns from code whose steps are not counted', {
   )
 
   it.each([
-    [['--seed', '7'], 'n2 handles receive'],
-    [['--seeds', '2', '--from', '7', '--workers', '2'], 'shows its position'],
+    [['endless.mjs', '--seed', '7'], 'n2 handles receive'],
+    [withWorker, 'shows its position'],
   ])('ends the command without a verdict: %s', async (args, position) => {
-    const { code, stderr } = await seedbed(['run', 'endless.mjs', ...args], cwd, {
+    const { code, stderr } = await seedbed(['run', ...args], cwd, {
       SEEDBED_EVENT_TIMEOUT: '700',
     })
     expect(code).toBe(2)
-    expect(stderr).toMatch(/seed [78] gets no verdict, because one event has not ended after 0.7 s/)
+    expect(stderr).toMatch(/seed \d+ gets no verdict, because one event has not ended after 0.7 s/)
     expect(stderr).toContain(position)
   })
 
   it('in another thread is reported with its seed', async () => {
-    const told = await endless(['run', 'endless.mjs', '--seeds', '2', '--from', '7', '--workers', '2'], cwd)
-    expect(told).toMatch(/seed 7 of \S*endless.* --seed 7` shows its position/)
+    const told = await endless(['run', ...withWorker], cwd)
+    expect(told).toMatch(/seed (\d+) of \S*endless.* --seed \1` shows its position/)
   })
 
   it.each([[['--seed', '7']], [['--seeds', '2', '--workers', '2']]])(

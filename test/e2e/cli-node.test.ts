@@ -60,7 +60,7 @@ http.createServer((_, response) => {
 `,
     )
     const given = ['node', 'front.cjs', 'store.cjs', '--seeds', '5', '--workers', '1', '--no-shrink']
-    const { stdout, stderr } = await seedbed([...given, '--out', 'once'], cwd)
+    const { stdout, stderr } = await seedbed([...given, '--stats', '--out', 'once'], cwd)
     expect(stdout).toMatch(/1 cause\n.*answers-every-request.*\n( +or .*\n)* +described below\n/)
     expect((stdout + stderr).split('was up all the time')).toHaveLength(2)
     expect(stdout).toContain('operations as their clients saw them')

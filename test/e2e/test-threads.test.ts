@@ -42,9 +42,7 @@ it('SEEDBED_SEEDS=auto finds the failure of the command, in several threads, and
   expect(new Set(project.read('threads.txt').split('\n').slice(0, SEED)).size).toBe(2)
   expect(project.read(/^ +report +(.*)$/m.exec(text)![1])).toMatch(/<h1>rare.*failed/)
   const command = await project.shell('node_modules/.bin/seedbed run rare.js --set least=1 2>/dev/null')
-  expect(command.text).toMatch(
-    new RegExp(`^  violated  lucky\n.*${SEED} of ${SEED + 1} runs passed, 1 failed`, 's'),
-  )
+  expect(command.text).toMatch(/^ {2}violated {2}lucky\n.*1,470 of 1,471 runs passed, 1 failed/s)
 })
 
 it.each([

@@ -32,8 +32,10 @@ export interface Executor {
 /** Returns the number of threads for large work. */
 export const defaultWorkers = (): number => Math.min(availableParallelism(), 4)
 
-/** The time after which further threads start, ms. Shorter work would end before they have loaded the scenario. */
-const ALONE_MS = 500
+/** The time after which further threads start, ms. Until then, the engine uses other cores to compile the code of this thread. */
+const ALONE_MS = 1_500
+/** The time of a candidate of shrinking from which a worker saves more than its messages cost, ms. Three times as much is worth a new worker. */
+const SLOW_MS = 8
 
 /** Works in this thread, and in worker threads from the moment at which they are ready. */
 export class ThisMachine implements Executor {
@@ -62,15 +64,24 @@ export class ThisMachine implements Executor {
 
   shrinkFailure({ failure, limits = {} }: ShrinkTask, watch: ShrinkWatch): Promise<LimitedShrunk | null> {
     const { scenario, mutant } = this.code
-    const others = { size: this.size - 1, run: (candidate: unknown) => this.runCandidate(candidate) }
+    const others = {
+      hasIdle: this.idleIfSlow(),
+      run: (candidate: unknown) => [...this.idle][0]('candidate', { candidate }),
+    }
     return shrinkWithin(failure, scenario, mutant, limits, watch, others).catch(cannotRun(failure.seed))
   }
 
-  /** Returns null if no worker is free. Shrinking then runs the candidate itself. */
-  private async runCandidate(candidate: unknown): Promise<unknown> {
-    this.startWorkers()
-    const [ask] = this.idle
-    return ask === undefined ? null : ask('candidate', { candidate })
+  /** Returns a function that offers an idle worker while the candidates of this thread take long enough to be worth it. */
+  private idleIfSlow(): () => boolean {
+    let [last, usual] = [performance.now(), 0]
+    return () => {
+      const now = performance.now()
+      // Calls in quick succession belong to one candidate.
+      if (now - last > 1) usual += (Math.min(now - last, 4 * SLOW_MS) - usual) / 16
+      last = now
+      if (usual >= 3 * SLOW_MS) this.startWorkers()
+      return usual >= SLOW_MS && this.idle.size > 0
+    }
   }
 
   private startWorkers(): void {

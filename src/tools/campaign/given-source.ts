@@ -142,6 +142,8 @@ export class GivenSource implements Source {
   private async equalWorker(): Promise<Ask | string> {
     const { caller, code, settings } = this
     if (typeof code.strategy !== 'string') return 'its strategy is an object'
+    // Other threads find a mutant only by its name.
+    if (code.mutant && this.guess?.file) return 'it has a mutant of its own scenario'
     if (caller && statOf(caller)?.isFile() && REPLACES_CODE.test(readFileSync(caller, 'utf8')))
       return 'its file uses mocks'
     const module = await this.locate()

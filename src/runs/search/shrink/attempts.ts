@@ -59,9 +59,6 @@ const WORK_OF_FAULT = 4
 /** The work for a steered candidate that does not fit the scenario. */
 const WORK_OF_MISFIT = 100
 
-/** The work of a run up to which its other checks cost less than the second run of each screened failure. */
-const WORK_OF_SHORT_RUN = 3_000
-
 /** Decides whether a candidate fails with the same violation. */
 export class Attempts {
   runs = 0
@@ -80,8 +77,6 @@ export class Attempts {
   private readonly traces = new Map<string, RunResult>()
   private readonly whole: Judge
   private readonly screen: Judge
-  /** Whether only other checks request a fair phase. */
-  private readonly screenEndsEarlier: boolean
   /** The protocol without the mutant's mistake. If it passes the original plan, it must also pass each smaller plan. */
   private correct: Judge | null
   private readonly threads: OtherThreads | undefined
@@ -101,9 +96,6 @@ export class Attempts {
   constructor(private readonly options: AttemptsOptions) {
     const { scenario, violation, mutant, parameters, others } = options
     const parts = scenario.options(configure(scenario, parameters))
-    const ownPhase = parts.checks.find(({ name }) => name === violation.check)?.fairPhase
-    this.screenEndsEarlier =
-      ownPhase === undefined && parts.checks.some(({ fairPhase }) => fairPhase !== undefined)
     this.hasPrograms = hostsPrograms(parts)
     this.isSame = stillFails(violation)
     this.whole = new Judge(scenario, mutant)
@@ -199,28 +191,20 @@ export class Attempts {
    * Runs a candidate whose random numbers are steered. Returns null unless it has the same violation. The result is not remembered.
    *
    * @param isTimed - whether the violation is expected before the faults end, so that the violated check alone can screen the candidate
-   * @param upcoming - the attempts that come next if the result is null. Their players may record nothing unless they fail
    */
-  async steered(
-    attempt: Attempt,
-    isTimed: boolean,
-    upcoming: Iterable<Attempt> = [],
-  ): Promise<Failed | null> {
-    const keyed = (one: Attempt): KeyedAttempt => ({ ...one, key: one.player })
-    const failed = async (judge: Judge, next: Iterable<Attempt> = []): Promise<Judged | null> => {
+  async steered(attempt: Attempt, isTimed: boolean): Promise<Failed | null> {
+    const failed = async (judge: Judge): Promise<Judged | null> => {
       if (!this.left) return null
-      const judged = await this.outcome(judge, keyed(attempt), lazily(next, keyed))
+      const judged = await this.runHere(judge, attempt)
       this.runs++
       this.work += (judged.work ?? WORK_OF_MISFIT) + WORK_OF_FAULT * attempt.candidate.plan.faults.length
       await this.options.onRun()
       return judged.violation && judged
     }
-    const isScreened = this.screening || (isTimed && this.screenEndsEarlier) || this.correct !== null
-    const first = this.screening || isTimed ? this.screen : this.whole
-    if (isScreened && (await failed(first, upcoming)) === null) return null
+    if ((isTimed || this.screening) && (await failed(this.screen)) === null) return null
     // The run with all checks comes last, because the caller keeps the random numbers of the last run.
     if (this.correct !== null && (await failed(this.correct)) !== null) return null
-    const last = await failed(this.whole, isScreened ? [] : upcoming)
+    const last = await failed(this.whole)
     return last && { violation: last.violation!, history: last.result!.history }
   }
 
@@ -240,7 +224,6 @@ export class Attempts {
     const { checks } = scenario.options(configure(scenario, candidate.parameters))
     this.screening = false
     if (this.hasPrograms || checks.every(({ name }) => name === violation.check)) return
-    if (!this.screenEndsEarlier && this.workOfFailure <= WORK_OF_SHORT_RUN) return
     this.screening = Boolean(await this.judged(this.screen, candidate, textKey(JSON.stringify(candidate))))
   }
 
@@ -285,6 +268,10 @@ export class Attempts {
       const violation = this.violationIn(answer, judge)
       if (violation === null || judge === this.screen) return { violation, work: answer.work }
     }
+    return this.runHere(judge, attempt)
+  }
+
+  private async runHere(judge: Judge, attempt: Attempt): Promise<Judged> {
     const trace = this.hasPrograms && judge === this.whole
     // The original plan must fit the scenario.
     const result = await (this.runs === 0 ? judge.run(attempt, trace) : judge.runIfValid(attempt, trace))

@@ -1,22 +1,19 @@
-import { InputError, shown } from '../../../engine/input/index.js'
 import type { Mutant, Scenario } from '../../scenario/index.js'
 import { workOf } from '../work.js'
-import { type Attempt, type Candidate, type Findings, Judge } from './judge.js'
+import { type Candidate, type Findings, Judge } from './judge.js'
 import { comparedParts } from './same-violation.js'
-import { Player, type PlayerData } from './walk/tape.js'
 
 /** Threads that run candidates of shrinking. @internal */
 export interface Others {
-  /** The number of threads. No more tasks are open at once. Some may still be open when shrinking ends. */
-  readonly size: number
-  /** Lets a thread call `runCandidate`, and returns its result. Both are plain data. If it rejects, shrinking goes on alone. */
+  /** Returns whether a thread would take a task now. */
+  hasIdle(): boolean
+  /** Lets that thread call `runCandidate`, and returns its result. Both are plain data. It may still be open when shrinking ends. */
   run(task: unknown): Promise<unknown>
 }
 
 interface Task {
   readonly candidate: Candidate
   readonly only: string | undefined
-  readonly player: PlayerData | undefined
 }
 
 interface Answer extends Findings {
@@ -29,9 +26,8 @@ export async function runCandidate(
   mutant: Mutant | undefined,
   task: unknown,
 ): Promise<unknown> {
-  const { candidate, only, player } = task as Task
-  const attempt = { candidate, player: player && Player.of(player) }
-  const result = await new Judge(scenario, mutant, only).runIfValid(attempt, false)
+  const { candidate, only } = task as Task
+  const result = await new Judge(scenario, mutant, only).runIfValid({ candidate }, false)
   if (result === undefined) return null
   const { violations, undecided, outsideModel } = result
   return {
@@ -42,50 +38,34 @@ export async function runCandidate(
   } satisfies Answer
 }
 
-/** An attempt, and a value that is the same only for attempts with the same run. */
-export interface KeyedAttempt extends Attempt {
-  readonly key: unknown
+/** A candidate, and a text that is the same only for candidates with the same run. */
+export interface KeyedAttempt {
+  readonly candidate: Candidate
+  readonly key: string
 }
 
 /** Runs upcoming attempts in other threads. An answer has no effect until its attempt has its turn. */
 export class OtherThreads {
   private readonly sent = new Map<
-    unknown,
+    string,
     { readonly judge: Judge; readonly answer: Promise<Answer | null> }
   >()
-  private idle: number
 
-  /** @throws InputError for an invalid number of threads */
-  constructor(private readonly others: Others) {
-    if (!(Number.isInteger(others.size) && others.size >= 0))
-      throw new InputError('others.size', `${shown(others.size)} is not a whole number from 0 on`)
-    this.idle = others.size
-  }
+  constructor(private readonly others: Others) {}
 
   /** Returns the answer for an attempt that was sent. Otherwise the caller must run it, and the idle threads get the upcoming ones. */
-  answerOrSend(judge: Judge, key: unknown, upcoming: Iterable<KeyedAttempt>): Promise<Answer | null> | null {
+  answerOrSend(judge: Judge, key: string, upcoming: Iterable<KeyedAttempt>): Promise<Answer | null> | null {
     const sent = this.sent.get(key)
     if (sent?.judge === judge) return sent.answer
-    if (this.idle <= 0) return null
+    if (!this.others.hasIdle()) return null
     this.sent.clear()
     for (const next of upcoming) {
-      if (next.key !== key && !this.sent.has(next.key))
-        this.sent.set(next.key, { judge, answer: this.ask(judge, next) })
-      if (this.idle <= 0) break
+      if (next.key === key || this.sent.has(next.key)) continue
+      const answer = this.others.run({ candidate: next.candidate, only: judge.only } satisfies Task)
+      // If the run itself has thrown, it throws again in this thread when it has its turn.
+      this.sent.set(next.key, { judge, answer: answer.catch(() => null) as Promise<Answer | null> })
+      if (!this.others.hasIdle()) break
     }
     return null
-  }
-
-  private async ask({ only }: Judge, { candidate, player }: Attempt): Promise<Answer | null> {
-    this.idle--
-    try {
-      const answer = await this.others.run({ candidate, only, player: player?.data } satisfies Task)
-      this.idle++
-      return answer as Answer | null
-    } catch {
-      // If the run itself has thrown, it throws again in this thread when it has its turn.
-      this.idle = -Infinity
-      return null
-    }
   }
 }

@@ -1,5 +1,5 @@
 /** Yields each item with those that follow it. An item is made only once, when it is first read. */
-export function* withUpcoming<T>(items: Iterable<T>): Iterable<[item: T, upcoming: Iterable<T>]> {
+function* withUpcoming<T>(items: Iterable<T>): Iterable<[item: T, upcoming: Iterable<T>]> {
   const source = items[Symbol.iterator]()
   const made: T[] = []
   const has = (index: number): boolean => {

@@ -16,6 +16,10 @@ class FakeThreads {
     private readonly mutant?: Mutant,
   ) {}
 
+  hasIdle(): boolean {
+    return this.open < this.size
+  }
+
   async run(task: unknown): Promise<unknown> {
     const copy = structuredClone(task)
     const turns = (this.tasks.push(copy) * 7) % 11
@@ -66,18 +70,12 @@ describe('shrinking with other threads', () => {
     for (const size of [1, 4]) {
       const others = new FakeThreads(size, elections)
       expect(await shrink(failure, elections, { others })).toEqual(alone)
-      expect(others.tasks.some((task) => (task as { player: unknown }).player)).toBe(true)
+      expect(others.tasks).not.toEqual([])
     }
   })
 
   it('goes on alone if a thread fails', async () => {
-    const others = { size: 2, run: () => Promise.reject(new Error('the thread has ended')) }
+    const others = { hasIdle: () => true, run: () => Promise.reject(new Error('the thread has ended')) }
     expect(await shrunk({ others })).toEqual(await shrunk({}))
-  })
-
-  it('rejects an invalid number of threads', async () => {
-    await expect(shrunk({ others: new FakeThreads(-1, adding) })).rejects.toThrow(
-      'others.size: -1 is not a whole number from 0 on',
-    )
   })
 })

@@ -90,9 +90,6 @@ export class Tape {
   }
 }
 
-/** The arguments of a player, as plain data. */
-export type PlayerData = readonly [tracks: [string, Track][], duration: number, isCalm: boolean]
-
 /** Plays a tape in one run, and records the numbers of that run. */
 export class Player {
   /** All recorded numbers, as overrides with which a run without a tape does the same. */
@@ -108,14 +105,6 @@ export class Player {
     private readonly duration: number,
     private readonly isCalm: boolean,
   ) {}
-
-  static of([tracks, duration, isCalm]: PlayerData): Player {
-    return new Player(new Tape(new Map(tracks)), duration, isCalm)
-  }
-
-  get data(): PlayerData {
-    return [[...this.tape.tracks], this.duration, this.isCalm]
-  }
 
   get recorded(): Tape {
     return new Tape(this.tracks)

@@ -1,14 +1,14 @@
 import type { Violation } from '../../../../checks/check/index.js'
-import { type RandomStream, RandomStreams } from '../../../../engine/kernel/index.js'
+import { RandomStreams } from '../../../../engine/kernel/index.js'
 import type { Plan } from '../../../run/index.js'
 import { MOST_WORK } from '../../work.js'
 import type { Attempts } from '../attempts.js'
 import { countOfFaults, disorderOf } from '../companions.js'
-import type { Attempt, Candidate } from '../judge.js'
+import type { Candidate } from '../judge.js'
+import { lazily, type Test } from '../upcoming.js'
 import { planSize } from '../plan-size.js'
 import { type Reduction, seenAt } from '../reduction.js'
-import { lazily, type Test, withUpcoming } from '../upcoming.js'
-import { type Arm, Arms } from './arms.js'
+import { Arms } from './arms.js'
 import { Bounds } from './bounds.js'
 import { withDefiniteFaults } from './definite.js'
 import { asInvoked, type Draft, endingAt, inOrder } from './draft.js'
@@ -28,8 +28,6 @@ const SLACK = 1.15
 const SHARES = { steps: 0.75, seed: 0.95 }
 /** The number of moves in a row that may lead to no run. */
 const MOST_IDLE = 1_000
-/** The number of proposals that do not depend on each other's results, so that threads can run them at once. */
-const BATCH = 12
 
 /** Returns whether a plan is so small that it is easy to read. */
 export function isReadable(plan: Plan): boolean {
@@ -44,29 +42,16 @@ interface Step {
   readonly violation: Violation
 }
 
-/** A draft that is ready to run. */
-interface DraftAttempt extends Attempt {
-  readonly draft: Draft
-  readonly player: Player
-}
-
-/** A possible step, and the moves that have led to it. */
-interface Proposal extends DraftAttempt {
-  readonly arm: Arm
-  /** The text of the draft; undefined if its tape has changed. */
-  readonly text: string | undefined
-}
-
 /**
  * Shrinks a plan in which the removal of nearly any part changes the rest of the run. It takes random steps from one failing plan to another,
  * and prefers smaller ones. A tape keeps the random numbers of the run in place, and a seed replaces it at the end. The steps are always the same.
  */
 export class Walk {
-  private readonly arms = new Arms([[perturb], ...REDUCING.flatMap((move) => [[move], [move, perturb]])])
+  private readonly random = new RandomStreams(0).get('walk')
   /** The duration of the scenario, ms. */
   private readonly longest: number
   /** The work of each draft that has passed since the last step. */
-  private readonly passed = new Map<Proposal['text'], number>()
+  private readonly passed = new Map<string, number>()
 
   /**
    * @param original - a plan for the current nodes, which shows how far faults may go
@@ -114,7 +99,7 @@ export class Walk {
   private async firstStep(): Promise<Step | undefined> {
     const { plan, duration } = this.reduction
     const recorded = (one: Plan): Promise<Step | undefined> =>
-      this.attempt(this.prepared({ ...one, duration, tape: new Tape(), isTimed: false }))
+      this.attempt({ ...one, duration, tape: new Tape(), isTimed: false })
     const definite = await withDefiniteFaults(this.reduction, this.attempts)
     const step = (await recorded(definite)) ?? (definite === plan ? undefined : await recorded(plan))
     // The tape now has the latencies, and the overrides of its streams.
@@ -124,21 +109,25 @@ export class Walk {
 
   /** Walks until it has found nothing smaller for a while, and returns the best step. */
   private async descend(first: Step): Promise<Step> {
-    const { reduction, attempts } = this
+    const { reduction, attempts, random } = this
+    const arms = new Arms([[perturb], ...REDUCING.flatMap((move) => [[move], [move, perturb]])])
     const { faults, duration = this.longest } = this.original
     const bounds = new Bounds([...faults, ...first.draft.faults], reduction.parts, duration)
     const begin = attempts.work
     let [here, best, lastGain] = [first, first, begin]
-    for (let batch = 0; attempts.left; batch++) {
+    for (let idle = 0; attempts.left && idle < MOST_IDLE; idle++) {
       const mostWorkWithoutGain = isReadable(best.draft)
         ? Math.min(this.mostWorkWithoutGain, MOST_WORK_WITHOUT_GAIN * partsOf(best.draft))
         : Math.max(this.mostWorkWithoutGain, lastGain - begin)
       if (attempts.work - lastGain > mostWorkWithoutGain) break
+      const arm = arms.pick(random)
+      const weight = weightOf(here.draft)
+      const next = this.moved(here.draft, arm.moves, bounds)
+      if (next === undefined || weightOf(next) > weight * random.between(1, HEAT)) continue
+      idle = 0
       const { work } = attempts
-      // Each batch has its own stream, because the number of threads decides how many of its proposals are drawn.
-      const random = new RandomStreams(batch).get('walk')
-      const step = await this.firstFailing(this.proposals(here.draft, bounds, random), weightOf(here.draft))
-      if (attempts.work === work) break
+      const step = await this.attemptOnce(this.withSlack(next), here.draft)
+      arms.reward(arm, step === undefined ? 0 : 1 - weightOf(step.draft) / weight, attempts.work - work)
       if (step === undefined) continue
       here = step
       this.passed.clear()
@@ -152,47 +141,10 @@ export class Walk {
     return best
   }
 
-  /** Yields a batch of changed drafts that are not much heavier. */
-  private *proposals(from: Draft, bounds: Bounds, random: RandomStream): Iterable<Proposal> {
-    const weight = weightOf(from)
-    for (let count = 0, idle = 0; count < BATCH && idle < MOST_IDLE; idle++) {
-      const arm = this.arms.pick(random)
-      const next = this.moved(from, arm.moves, bounds, random)
-      if (next === undefined || weightOf(next) > weight * random.between(1, HEAT)) continue
-      const draft = this.withSlack(next)
-      const text = draft.tape.isPartOf(from.tape)
-        ? JSON.stringify({ ...draft, tape: draft.tape.links })
-        : undefined
-      yield { ...this.prepared(draft), arm, text }
-      count++
-      idle = 0
-    }
-  }
-
-  /** Runs proposals until one fails, and then rewards their arms. `weight` is that of the draft from which they come. */
-  private async firstFailing(proposals: Iterable<Proposal>, weight: number): Promise<Step | undefined> {
-    const { attempts } = this
-    const rewards: Parameters<Arms['reward']>[] = []
-    let step: Step | undefined
-    for (const [proposal, upcoming] of withUpcoming(proposals)) {
-      const { work } = attempts
-      step = await this.attemptOnce(proposal, upcoming)
-      rewards.push([proposal.arm, step ? 1 - weightOf(step.draft) / weight : 0, attempts.work - work])
-      if (step !== undefined || !attempts.left) break
-    }
-    for (const reward of rewards) this.arms.reward(...reward)
-    return step
-  }
-
   /** Returns a draft after some moves; undefined if one of them does not apply, or if the result is not allowed. */
-  private moved(
-    draft: Draft,
-    moves: readonly Move[],
-    bounds: Bounds,
-    random: RandomStream,
-  ): Draft | undefined {
+  private moved(draft: Draft, moves: readonly Move[], bounds: Bounds): Draft | undefined {
     let next: Draft | undefined = draft
-    for (const move of moves) next &&= move(next, random, bounds)
+    for (const move of moves) next &&= move(next, this.random, bounds)
     if (next === undefined || next === draft || next.duration <= 0) return undefined
     next = inOrder(endingAt(next, Math.min(this.longest, next.duration)))
     const keepsOrder = disorderOf(next.faults) <= disorderOf(draft.faults)
@@ -205,32 +157,26 @@ export class Walk {
   }
 
   /** Runs a draft unless it is known to pass. A repetition still counts as work, so that a walk with nothing new to try ends. */
-  private async attemptOnce(proposal: Proposal, upcoming: Iterable<Proposal>): Promise<Step | undefined> {
+  private async attemptOnce(draft: Draft, from: Draft): Promise<Step | undefined> {
+    if (!draft.tape.isPartOf(from.tape)) return this.attempt(draft)
     const { attempts, passed } = this
     const { work } = attempts
-    const known = passed.get(proposal.text)
+    const key = JSON.stringify({ ...draft, tape: draft.tape.links })
+    const known = passed.get(key)
     if (known !== undefined) return void (attempts.work += known)
-    const step = await this.attempt(
-      proposal,
-      lazily(upcoming, (next) => (passed.has(next.text) ? undefined : next)),
-    )
-    if (step === undefined && proposal.text !== undefined) passed.set(proposal.text, attempts.work - work)
+    const step = await this.attempt(draft)
+    if (step === undefined) passed.set(key, attempts.work - work)
     return step
   }
 
-  private prepared(draft: Draft): DraftAttempt {
-    const { tape, isTimed: _, ...plan } = draft
-    const player = new Player(tape, draft.duration, draft.calm === true)
-    return { draft, candidate: { ...this.reduction.current, plan }, player }
-  }
-
   /** Runs a draft. If it fails in the same way, returns it without what comes after the violation, and with the tape of this run. */
-  private async attempt(
-    { draft, candidate, player }: DraftAttempt,
-    upcoming?: Iterable<Attempt>,
-  ): Promise<Step | undefined> {
-    const { plan } = candidate
-    const failed = await this.attempts.steered({ candidate, player }, draft.isTimed, upcoming)
+  private async attempt(draft: Draft): Promise<Step | undefined> {
+    const { tape, isTimed, ...plan } = draft
+    const player = new Player(tape, draft.duration, draft.calm === true)
+    const failed = await this.attempts.steered(
+      { candidate: { ...this.reduction.current, plan }, player },
+      isTimed,
+    )
     if (failed === null) return undefined
     const end = Math.floor((seenAt(failed.violation) ?? Infinity) + 1)
     const played = {
