@@ -305,6 +305,12 @@ export class FoundFailures {
           this.keepWhole(key, kept, alone?.outliving ?? source.outliving())
     }
     this.areDependent = true
+    return this.judgedAlone(found)
+  }
+
+  /** Judges each failure by its result without earlier runs. */
+  private async judgedAlone(found: readonly RunSummary[]): Promise<readonly RunSummary[]> {
+    const { source } = this.job
     const failed = found.filter((one) => one.verdict === 'fail' && !this.isTolerated(one))
     const tried = failed.slice(0, this.job.signal.aborted ? 1 : MOST_FILES)
     const runs = await source.runFirst(

@@ -29,7 +29,7 @@ export interface JudgedCampaign {
   /** The reasons why it has not passed, those for a failure first. */
   readonly reasons: readonly Reason[]
   readonly findings: readonly CampaignFinding[]
-  /** Sentences about what it has tested little or not at all. They do not change the verdict. */
+  /** Sentences about the parts that the campaign has tested little or not at all. They do not change the verdict. */
   readonly warnings: readonly string[]
   /** The statistics of its runs. */
   readonly result: CampaignResult

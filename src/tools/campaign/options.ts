@@ -12,8 +12,9 @@ import { GivenSource } from './given-source.js'
 import { type Home, homeOf, plainPath } from './home.js'
 import { type CampaignJob, hasOutages, type Listener } from './job.js'
 import { countsOutages } from './outages.js'
-import { MOST_WORKERS } from './threads/engine-settings.js'
+import type { Code } from './runs.js'
 import { WORKER } from './source.js'
+import { MOST_WORKERS } from './threads/engine-settings.js'
 import { servedFile } from './threads/thread.js'
 
 /** Options of `judgeCampaign`. @public */
@@ -86,14 +87,8 @@ export async function jobOf(
     )
   const { seeds, from, workers, ...limits } = checkedNumbers(options)
   checkTypes(options)
-  const { mutant, bail = true, signal = { aborted: false }, outages = hasOutages({ seeds, from }) } = options
-  const strategy = chosen(options.strategy)
-  const code = {
-    scenario,
-    parameters: configure(scenario, options.parameters ?? {}),
-    strategy: strategies.includes(strategy) ? strategy.name : strategy,
-    ...(mutant && { mutant }),
-  }
+  const { bail = true, signal = { aborted: false }, outages = hasOutages({ seeds, from }) } = options
+  const code = codeOf(scenario, options)
   const hasPrograms = hostsPrograms(scenario.options(code.parameters))
   if (!hasPrograms && options.accepted !== undefined)
     throw new InputError('accepted', 'only a scenario with programs has causes that can be accepted')
@@ -113,6 +108,16 @@ export async function jobOf(
       'only programs with a plain nemesis() and the fault model inProduction claim to survive them; leave the option out',
     )
   return { ...job, outages: outages && countsOutages(job) }
+}
+
+function codeOf(scenario: Scenario, { mutant, ...options }: JudgeOptions): Code {
+  const strategy = chosen(options.strategy)
+  return {
+    scenario,
+    parameters: configure(scenario, options.parameters ?? {}),
+    strategy: strategies.includes(strategy) ? strategy.name : strategy,
+    ...(mutant && { mutant }),
+  }
 }
 
 function checkedNumbers({ seeds = 'auto', from = 0, workers, shrink, shrinkFor, shard }: JudgeOptions): Pick<

@@ -144,10 +144,7 @@ async function judge(
     report = true,
     rerun,
   } = options
-  if (!(typeof timeout === 'number' && timeout >= 0))
-    throw new InputError('timeout', `${shown(timeout)} is not a number of ms, 0 or more`)
-  if (typeof report !== 'boolean' && typeof report !== 'string')
-    throw new InputError('report', `${shown(report)} is not true, false or the path of a file`)
+  checkOwnOptions(timeout, report)
   const { replay, ...selected } = asked({ seeds: seedsIn('seeds', seeds) }, process.env)
   // For test runners, 0 means no limit.
   const deadline = performance.now() + (timeout || Infinity) * SHARE_OF_TIMEOUT
@@ -175,6 +172,13 @@ async function judge(
   } finally {
     await job.source.close()
   }
+}
+
+function checkOwnOptions(timeout: unknown, report: unknown): void {
+  if (!(typeof timeout === 'number' && timeout >= 0))
+    throw new InputError('timeout', `${shown(timeout)} is not a number of ms, 0 or more`)
+  if (typeof report !== 'boolean' && typeof report !== 'string')
+    throw new InputError('report', `${shown(report)} is not true, false or the path of a file`)
 }
 
 /** Whether the runner gives tests their own global object, as jest does. Programs need the real one, on which Node's own modules work. */

@@ -67,6 +67,17 @@ export async function judgeStored(place: TestContext): Promise<Outcome | undefin
       warn(failure, 'passes, because this conformance rule no longer judges these processes')
     else if (result.digest !== failure.digest) changed.push(failure)
   }
+  return judgeSimilar(changed, place, file, warn)
+}
+
+/** Searches near the stored failures whose runs have changed and pass. */
+async function judgeSimilar(
+  changed: readonly Failure[],
+  place: TestContext,
+  file: string,
+  warn: (failure: Failure, text: string) => void,
+): Promise<Outcome | undefined> {
+  const { scenario, mutant } = place.job.code
   for (const failure of changed) {
     const { runs, failed } = await searchNearby(failure, scenario, mutant)
     const result = failed && (await runOf(failed, place))

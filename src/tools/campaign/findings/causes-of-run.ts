@@ -91,6 +91,8 @@ function requestOf({ input }: Partial<Operation> = {}): string | undefined {
   return typeof url === 'string' ? `${method} ${url}` : undefined
 }
 
+const hostOf = (request = ''): string | undefined => /\/\/([^:/]+)/.exec(request)?.[1]
+
 /** Returns a cause for each error that clients still get. Clients that only wait add nothing to a request without an answer. */
 function ofNoRecovery({ details }: Violation, run: Observed): Symptom[] | undefined {
   const { requests, from, length } = (details ?? {}) as Partial<Recovery>
@@ -98,7 +100,7 @@ function ofNoRecovery({ details }: Violation, run: Observed): Symptom[] | undefi
   const failing = requests.filter(({ answered }) => answered === undefined || answered > from! + length!)
   return (failing.length > 0 ? failing : requests).flatMap(({ client, contacted, operation }): Symptom[] => {
     const request = requestOf(operation)
-    const program = /\/\/([^:/]+)/.exec(request ?? '')?.[1] ?? contacted ?? 'the service'
+    const program = hostOf(request) ?? contacted ?? 'the service'
     const errors = run.history!.filter(
       ({ process, invoked, outcome }) =>
         String(process).split('.')[0] === client && invoked >= from! && outcome && outcome !== 'ok',

@@ -1,4 +1,4 @@
-import { campaign, type CampaignResult, ENOUGH_RUNS, neverReached, unjudged, unreached } from 'seedbed/search'
+import { type CampaignResult, ENOUGH_RUNS, neverReached, unjudged, unreached } from 'seedbed/search'
 import { DEFAULT_STATES } from '../../../runs/scenario/default-checks.js'
 import { describeSkipped } from '../../../runs/scenario/index.js'
 import type { Reason } from '../../../runs/search/verdict.js'
