@@ -99,7 +99,7 @@ describe('a project of a user: a bug,', () => {
     expect(green.text).toMatch(/Tests +2 passed/)
     expect(green.code).toBe(0)
     expect(green.text).toMatch(
-      /passes with the changed code, and none of \d+ similar plans violates this check. To retire it, delete its line/,
+      /passes with the changed code, and none of \d+ similar plans violates this check. It is in/,
     )
     const { code, text } = await project.shell(replayOf(found))
     expect(text).toContain('"linearizable" failed then; now all checks pass')

@@ -43,7 +43,7 @@ export async function judgeStored(place: TestContext): Promise<Outcome | undefin
   const file = relative('', regressionsFile(testFile))
   const warn = ({ seed, violation }: Failure, text: string): void =>
     console.warn(
-      `seedbed: the stored failure of "${test}" (${violation.check}, seed ${seed}) ${text}. To retire it, delete its line in ${file}`,
+      `seedbed: the stored failure of "${test}" (${violation.check}, seed ${seed}) ${text}. It is in ${file}`,
     )
   const changed: Failure[] = []
   for (const { failure } of stored) {

@@ -1,3 +1,5 @@
+import { relative } from 'node:path'
+import { structureKey } from 'seedbed/check'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { writeWhole } from '../files/write-whole.js'
 import { InputError } from '../../engine/input/index.js'
@@ -50,7 +52,7 @@ export function writeRegressions(testFile: string, regressions: readonly Regress
   const kept = new Map<string, string>()
   for (const { test, failure } of regressions) {
     kept.set(
-      `${test}\n${failure.violation.check}\n${String(failure.seed).padStart(16, '0')}`,
+      `${test}\n${failure.violation.check}\n${String(failure.seed).padStart(16, '0')}\n${identityOf(failure)}`,
       JSON.stringify({ test, failure: { ...failure, trail: '' } }),
     )
   }
@@ -59,4 +61,25 @@ export function writeRegressions(testFile: string, regressions: readonly Regress
     regressionsFile(testFile),
     `{\n  "seedbed": "regressions",\n  "regressions": [\n${lines.join(',\n')}\n  ]\n}\n`,
   )
+}
+
+/** Returns a text that is equal for failures with the same input. Two bugs may violate one check with one seed. */
+function identityOf({
+  parameters,
+  mutant,
+  plan: { software: _, nodeDefaults: __, ...plan },
+}: Failure): string {
+  return structureKey(JSON.parse(JSON.stringify([parameters, mutant, plan])))
+}
+
+/** Returns a warning for each name in the file that is not among those of the tests. */
+export function orphanWarnings(testFile: string, tests: readonly string[]): string[] {
+  const names = new Set(readRegressions(testFile).map(({ test }) => test))
+  const file = relative('', regressionsFile(testFile))
+  return [...names]
+    .filter((name) => !tests.includes(name))
+    .map(
+      (name) =>
+        `seedbed: ${file} has failures of "${name}", which is not a simTest of this file. If the test has a new name, write it into their field "test"`,
+    )
 }

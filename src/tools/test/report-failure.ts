@@ -106,7 +106,9 @@ export async function reportReplay(
   file: string,
   { job, rerun }: TestContext,
 ): Promise<Outcome | undefined> {
-  const { result } = await replay(failure, job.code.scenario, job.code.mutant)
+  const { result, sameDigest } = await replay(failure, job.code.scenario, job.code.mutant)
+  if (!sameDigest)
+    console.warn(`seedbed: the run of ${file} has changed, so a pass does not show that its bug is gone`)
   if (result.verdict === 'pass') return undefined
   const again = { ...failure, ...(result.violations[0] && { violation: result.violations[0] }) }
   const command = rerun?.(file) ?? `run this test again with SEEDBED_REPLAY=${file}`

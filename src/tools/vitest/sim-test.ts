@@ -1,10 +1,11 @@
-import { OPTIONS_OF_TESTS } from '../campaign/options.js'
 import { relative } from 'node:path'
-import { test } from 'vitest'
 import type { Scenario } from 'seedbed'
 import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
-import { quotedPath, quotedPattern } from '../files/quoted.js'
+import { test } from 'vitest'
 import { refuseUnknownFields } from '../../engine/input/index.js'
+import { OPTIONS_OF_TESTS } from '../campaign/options.js'
+import { quotedPath, quotedPattern } from '../files/quoted.js'
+import { orphanWarnings } from '../test/regressions.js'
 
 /** Options of `simTest`. @public */
 export interface SimTestOptions extends Omit<AssertPassesOptions, 'file' | 'name' | 'rerun' | 'skip'> {
@@ -43,6 +44,7 @@ export function simTest(...given: [Scenario, SimTestOptions?] | [string, Scenari
     refuseUnknownFields('simTest', options, known)
     const file = task.file.filepath
     const names = namesOf(task)
+    warnOfOrphans(task.file)
     try {
       const rerun = (failure: string | undefined): string => vitestCommand(file, names, failure)
       await assertPasses(scenario, { ...options, timeout, file, name: names.join(' '), rerun, skip })
@@ -63,7 +65,18 @@ function vitestCommand(file: string, names: readonly string[], failure: string |
     : `SEEDBED_REPLAY=${quotedPath(failure)} ${command}`
 }
 
+/** The test files whose stored failures have been compared with their tests. */
+const compared = new WeakSet<object>()
+
+function warnOfOrphans(file: Named & { readonly filepath: string }): void {
+  if (compared.has(file)) return
+  compared.add(file)
+  const testsIn = (task: Named): string[] => task.tasks?.flatMap(testsIn) ?? [namesOf(task).join(' ')]
+  for (const warning of orphanWarnings(file.filepath, testsIn(file))) console.warn(warning)
+}
+
 interface Named {
+  readonly tasks?: readonly Named[]
   readonly name: string
   readonly suite?: Named | undefined
 }

@@ -3,7 +3,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { Failure } from 'seedbed/search'
-import { keepRegression, readRegressions, regressionsFile } from '../../../src/tools/test/regressions.js'
+import {
+  keepRegression,
+  orphanWarnings,
+  readRegressions,
+  regressionsFile,
+} from '../../../src/tools/test/regressions.js'
 
 const failure = (seed: number, check: string): Failure => ({
   seedbed: 'failure',
@@ -41,6 +46,24 @@ describe('the stored failures of a test', () => {
     for (const one of [...found].reverse()) keepRegression(testFile, { test: 'ring', failure: one })
     expect(readFileSync(regressionsFile(testFile), 'utf8')).toBe(text)
     expect(readdirSync(folder)).toEqual(['ring.test.ts.seedbed.json'])
+  })
+
+  it('are all kept if they have the same check and seed, but other plans', () => {
+    for (const input of ['buy', 'refund', 'buy']) {
+      const plan = { operations: [{ id: 1, input, client: 'c1', at: 1 }], faults: [] }
+      keepRegression(testFile, { test: 'ring', failure: { ...failure(0, 'a'), plan } })
+    }
+    expect(readRegressions(testFile).map((one) => one.failure.plan.operations[0].input)).toEqual([
+      'buy',
+      'refund',
+    ])
+  })
+
+  it('are reported if no test has their name', () => {
+    for (const test of ['old ring', 'star']) keepRegression(testFile, { test, failure: failure(0, 'a') })
+    expect(orphanWarnings(testFile, ['new ring', 'star'])).toEqual([
+      expect.stringContaining('failures of "old ring"'),
+    ])
   })
 
   it('can be retired by deleting any line, in any editor', () => {
