@@ -7,6 +7,7 @@ import { run } from '../run/run.js'
 import { hostsPrograms } from '../run/programs.js'
 import { configure, type Mutant, type Scenario, type ScenarioOptions } from '../scenario/index.js'
 import { type Failure, storedPlan } from './failure.js'
+import { follower } from './follow-scenario.js'
 import { MOST_WORK, workOf } from './work.js'
 
 /** The result of `searchNearby`. @internal */
@@ -20,7 +21,7 @@ export interface Nearby {
 const MOST_RUNS = 500
 /** A test repeats the search for each stored failure every time, so it gets less work than shrinking. */
 const WORK = MOST_WORK / 2
-/** The number of seeds whose plans show how long the faults of a scenario may last. */
+/** The number of seeds whose plans show the faults and operations of a scenario. */
 const SAMPLED = 50
 
 /**
@@ -33,11 +34,13 @@ export async function searchNearby(failure: Failure, scenario: Scenario, mutant?
   const { seed, parameters, violation } = failure
   const stored = storedPlan(failure)
   const parts = scenario.options(configure(scenario, parameters))
-  const isFair = fairness(stored, parts)
+  const samples = Array.from({ length: SAMPLED }, (_, seed) => drawPlan(parts, seed))
+  const isFair = fairness([stored, ...samples], parts)
+  const followed = follower(stored, parts, samples)
   const options = { seed, parameters, outsideModel: true, quiet: true, ...(mutant && { mutant }) }
   let runs = 0
   for (let attempt = 0, work = 0; runs < MOST_RUNS && work < WORK && attempt < 10 * MOST_RUNS; attempt++) {
-    const plan = varied(stored, Math.max(parts.duration, stored.duration ?? 0), attempt)
+    const plan = varied(followed(attempt), Math.max(parts.duration, stored.duration ?? 0), attempt)
     if (!isFair(plan)) continue
     const result = await run(scenario, { ...options, plan }).catch(ignoreMisfit)
     if (result === undefined) continue
@@ -58,11 +61,11 @@ function ignoreMisfit(error: unknown): undefined {
  * Returns a test for whether no fault of a plan lasts longer than in the stored plan or in the plans of the scenario. A longer pause, for
  * example, could break a correct lease.
  */
-function fairness(stored: Plan, parts: ScenarioOptions): (plan: Plan) => boolean {
+function fairness(known: readonly Plan[], parts: ScenarioOptions): (plan: Plan) => boolean {
   const lengthOf = ({ at, until }: Fault, { duration = parts.duration }: Plan): number =>
     (until ?? duration) - at
   const longest = new Map<string, number>()
-  for (const plan of [stored, ...Array.from({ length: SAMPLED }, (_, seed) => drawPlan(parts, seed))])
+  for (const plan of known)
     for (const fault of plan.faults)
       longest.set(kindOf(fault), Math.max(longest.get(kindOf(fault)) ?? 0, lengthOf(fault, plan)))
   // Moving a fault may change its length by a rounding error.
