@@ -22,6 +22,7 @@ interface ObservedNode {
 const MOST_IN_FIELD = 2_000
 const MOST_IN_RUN = 3_000_000
 const DEEPEST = 8
+const MOST_PRINTED = 100_000
 
 /** Stands for the content of a field with more values than are read. */
 const TOO_LARGE = '(too large to follow)'
@@ -36,6 +37,9 @@ export class ProcessLog {
   readonly timers = new Map<string, readonly string[]>()
   /** The nodes that are no clients. */
   readonly servers = new Set<string>()
+  /** The console output of handlers in a quiet run, by the number of events that were recorded by then. */
+  readonly printed = new Map<number, { readonly node: string; readonly text: string }[]>()
+  private linesLeft = MOST_PRINTED
   private readonly last = new Map<string, Fields>()
   private leftInRun = MOST_IN_RUN
   private leftInField = 0
@@ -59,6 +63,12 @@ export class ProcessLog {
     if (fields === before) return
     this.last.set(id, fields)
     this.snapshots.push({ position, node: id, fields })
+  }
+
+  /** Records a line of the console. Output of checks has no node, and belongs to no step. */
+  print(node: string | undefined, position: number, text: string): void {
+    if (node === undefined || this.linesLeft-- <= 0) return
+    if (!this.printed.get(position)?.push({ node, text })) this.printed.set(position, [{ node, text }])
   }
 
   /** Records what is known at the end of a run. */

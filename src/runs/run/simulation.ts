@@ -156,6 +156,10 @@ export class Simulation implements WorldListener {
       nodeDefaults: plan.nodeDefaults,
       ...(startDate !== undefined && { startDate }),
     })
+    const { recorder, world } = this
+    if (recorder.trace !== null && world.silence !== undefined)
+      world.silence.onLine = (text) =>
+        recorder.trace!.processes.print(world.turn.node?.id, recorder.events, text)
     const doubled = faults.flatMap((fault) => (fault.fault === 'twins' ? fault.node : []))
     const disks = addNodes(this.world, this.streams, parts, new Set(doubled), options.beginning)
     this.injector = new Injector(

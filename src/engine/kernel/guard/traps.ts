@@ -13,9 +13,14 @@ export class Silence {
   /** Whether any output has been dropped. */
   dropped = false
 
-  /** Returns whether to drop the current output to the console. */
-  static drops(): boolean {
+  /** Receives each dropped line. */
+  onLine: ((text: string) => void) | undefined
+
+  /** Returns whether to drop the current output to the console. @param given - the arguments of a call that prints them */
+  static drops(given?: readonly unknown[]): boolean {
     if (Silence.present === null || mayBePage()) return false
+    if (given !== undefined)
+      Silence.present.onLine?.(uncounted(() => outsideHandlers(() => lineOf(given))) as string)
     return (Silence.present.dropped = true)
   }
 
@@ -36,6 +41,15 @@ export class Silence {
       this.ends()
     }
   }
+}
+
+/** Formats the arguments of `console.log`. It calls no code of theirs, because that could change the run. */
+function lineOf(given: readonly unknown[]): string {
+  const util = builtinModule<{ inspect(value: unknown, options: object): string }>('node:util')
+  const options = { customInspect: false, breakLength: Infinity }
+  return given
+    .map((value) => (typeof value === 'string' ? value : (util?.inspect(value, options) ?? shown(value))))
+    .join(' ')
 }
 
 /** A replaced function, and whether the original was an own property or inherited. */
@@ -61,7 +75,7 @@ export function installTraps(): void {
   for (const place of places) install(place.holder, place.key, (found) => trapOf(found as AnyFunction, place))
   installInDate(hostGlobals.Date)
   installInFormats()
-  for (const key of talking) install(hostGlobals.console, key, (found) => aside(found as AnyFunction))
+  for (const key of talking) install(hostGlobals.console, key, (found) => aside(found as AnyFunction, key))
   const { process } = hostGlobals
   if (process !== undefined)
     for (const key of ['exit', 'reallyExit', 'abort'])
@@ -88,10 +102,10 @@ function trapImports(): void {
 }
 
 /** Lets console functions use clocks and timers. The determinism guard ignores these calls. */
-function aside(original: AnyFunction): unknown {
+function aside(original: AnyFunction, name: string): unknown {
   return new Proxy(original, {
-    apply(target, self, given) {
-      if (Silence.drops()) return undefined
+    apply(target, self, given: unknown[]) {
+      if (Silence.drops(name === 'assert' && given[0] ? undefined : given)) return undefined
       return uncounted(() => outsideHandlers(() => Reflect.apply(target, self, given)))
     },
   })

@@ -82,7 +82,7 @@ function factsOf({ received, changes, writes, results, logs, sent }: Step): Map<
   for (const { path, kind, from, to } of changes) facts.set(`=${path} ${kind}`, plain(to ?? from, 200))
   for (const { file, changes, payload } of writes) facts.set(`=${file} file`, plain(changes ?? payload, 200))
   results.forEach(({ payload }, i) => add(payload, `note ${i}`))
-  logs.forEach(({ text }, i) => facts.set(`log ${i}`, patternOf(text)))
+  logs.forEach(({ text }, i) => facts.set(`log ${i}`, text))
   sent.forEach((message, i) => {
     addMessage(message, `→${i}`)
     if (!message.isAnswer) facts.set(`to ${i}`, message.to)

@@ -1,4 +1,4 @@
-import { plain } from '../values.js'
+import { brief, plain } from '../values.js'
 import { fieldOf } from './changes.js'
 import type { Explanation } from './explanation.js'
 import { grouped } from './repeats.js'
@@ -36,7 +36,7 @@ export function rowsOf(explanation: Explanation, end: number): Row[] {
       rows[rows.length - 1] = { ...before, nodes: [...before.nodes, node] }
       continue
     }
-    const text = `${texts.of(step)}${repetition(again, texts, explanation)}${last}`
+    const text = `${texts.of(step)}${repetition(step, again, texts, explanation)}${last}`
     rows.push({ at, nodes: node === undefined ? [] : [node], text, step })
   }
   const all = withFairPhase(rows, explanation, past.ends.at(-1)?.event.at ?? end)
@@ -67,12 +67,17 @@ function isAlike(a: Step, b: Step): boolean {
 /** The number of characters by which two steps are compared. */
 const COMPARED = 4_000
 
+/** The largest number of characters of the last log line of a series. */
+const OF_LINE = 80
+
 /** Says how often a step is repeated, and what the last repetition changes. */
-function repetition(again: readonly Step[], texts: StepTexts, { folding }: Explanation): string {
+function repetition(first: Step, again: readonly Step[], texts: StepTexts, { folding }: Explanation): string {
   const last = again.at(-1)
   if (last === undefined) return ''
   const counters = last.changes.filter((change) => typeof change.to === 'number' && !folding.isClock(change))
-  const state = counters.length === 0 ? '' : `; last: ${texts.changes(counters)}`
+  const line = last.logs.find(({ text }, i) => text !== first.logs[i]?.text)
+  const news = [texts.changes(counters), line && `logs ${brief(line.text, OF_LINE)}`].filter(Boolean)
+  const state = news.length === 0 ? '' : `; last: ${news.join(' · ')}`
   const when = Math.round(last.event.at)
   return again.length === 1
     ? ` (again at ${when} ms${state})`

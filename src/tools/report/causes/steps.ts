@@ -121,8 +121,14 @@ export class Steps {
     let next = 0
     for (const event of trace) {
       this.add(event)
+      if (trace.gaps.length === 0) this.addPrinted(event)
       for (; snapshots[next]?.position === event.id + 1; next++) this.addChanges(snapshots[next])
     }
+  }
+
+  private addPrinted(event: TraceEvent): void {
+    for (const { node, text } of this.trace.processes.printed.get(event.id + 1) ?? [])
+      this.current.get(node)?.logs.push({ event, text, severity: undefined })
   }
 
   private add(event: TraceEvent): void {

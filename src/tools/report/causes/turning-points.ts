@@ -90,13 +90,21 @@ function parting(failing: Explanation, passing: RunResult): string {
   const other = stepsOf(passing)
   const isOtherClock = clockFields(other.run.all)
   const isClock = (change: Change): boolean => failing.folding.isClock(change) || isOtherClock(change)
-  const [here, there] = [failing.run, other.run].map((steps) => effectsIn(steps, isClock))
   const end = failing.past.ends.at(-1)?.event.at ?? Infinity
-  const [first] = [...new Set([...here.keys(), ...there.keys()])]
-    .flatMap((node) => firstDifference(here.get(node) ?? [], there.get(node) ?? []) ?? [])
-    .filter(({ step }) => step.event.at <= end)
-    .sort((a, b) => a.step.event.at - b.step.event.at)
-  if (first === undefined) return 'it differs only in times and values'
+  const firstAmong = (
+    select: (steps: Steps) => Map<string | undefined, Effect[]>,
+  ): Difference | undefined => {
+    const [here, there] = [failing.run, other.run].map(select)
+    return [...new Set([...here.keys(), ...there.keys()])]
+      .flatMap((node) => firstDifference(here.get(node) ?? [], there.get(node) ?? []) ?? [])
+      .filter(({ step }) => step.event.at <= end)
+      .sort((a, b) => a.step.event.at - b.step.event.at)
+      .at(0)
+  }
+  // A process may keep its state on its disk or in a closure, so any message may matter.
+  const first = firstAmong((steps) => effectsIn(steps, isClock)) ?? firstAmong(arrivalsIn)
+  if (first === undefined)
+    return 'until the time of the violation, the same kinds of messages arrive in the same order'
   const { step, isOnlyFailing, before } = first
   const folding = { isClock, isLate: () => false }
   // The list of the failing run tells which fields are worth showing.
@@ -141,6 +149,14 @@ function effectsIn(
     return changed.length + outcomes.length > 0 || isError || isRequest ? [{ step, key }] : []
   })
   return grouped(effects, ({ step }) => step.event.node)
+}
+
+/** Returns the steps in which a message arrives, by node. */
+function arrivalsIn({ all }: Steps): Map<string | undefined, Effect[]> {
+  const arrivals = all.flatMap((step) =>
+    step.received ? { step, key: `${step.event.peer} ${kindOf(step.received)}` } : [],
+  )
+  return grouped(arrivals, ({ step }) => step.event.node)
 }
 
 /** The first step of a node that only one of two runs has at this place. */
