@@ -2,7 +2,7 @@
 export const LONGEST_WORD = 32
 
 /** The fields that commonly name the kind of a message. */
-const NAMING_FIELDS = ['type', 'kind', 'method', 'op', 'tag', 't'] as const
+export const NAMING_FIELDS = ['type', 'kind', 'method', 'op', 'tag', 't'] as const
 
 /** Returns the kind of a message. A call has the kind of its request. */
 export function labelOf(message: unknown): string {

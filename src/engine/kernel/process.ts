@@ -37,6 +37,8 @@ export interface Process<M = any> {
    * `no-uncaught-errors`.
    */
   serve?(request: M, from: NodeId): unknown
+  /** Returns state that is not in fields, such as the variables of a closure. Reports show its changes. It must have no effects. */
+  toJSON?(...given: never[]): unknown
 }
 
 /** A process that carries out a client's operations, one at a time, and reports how each ended (see `ClientEnv`). @public */

@@ -103,6 +103,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
       if (world.placesOfCalls && !isCallMessage(message)) receiver.callers.receive = new Error('sent')
       if (world.turn.kind === EventKind.invoke) node.firstRequest ??= new Error('sent')
     }
+    world.turn.onOutput?.()
     world.traffic.send(node, receiver.index, handedOver(message), hash)
     this.effect()
   }

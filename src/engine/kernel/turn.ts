@@ -34,6 +34,8 @@ export class Turn {
   watched = false
   /** The error that was last reported before it was thrown. */
   reported: Error | null = null
+  /** Called from the code that sends or writes. */
+  onOutput: (() => void) | undefined
 
   constructor(
     private readonly scheduler: Scheduler,

@@ -21,6 +21,8 @@ interface ObservedNode {
 /** The largest numbers of values that are read: in one field after one step, and in a whole run. They bound the cost of a trace. */
 const MOST_IN_FIELD = 2_000
 const MOST_IN_RUN = 3_000_000
+/** The number of values that cost as much as reading the private fields of one object. */
+const OF_PRIVATE = 500
 const DEEPEST = 8
 const MOST_PRINTED = 100_000
 
@@ -39,6 +41,11 @@ export class ProcessLog {
   readonly servers = new Set<string>()
   /** The console output of handlers in a quiet run, by the number of events that were recorded by then. */
   readonly printed = new Map<number, { readonly node: string; readonly text: string }[]>()
+  /** The source lines that have sent or written, by the event that was being handled. */
+  readonly lines = new Map<number, (() => string | undefined)[]>()
+  /** The names of the checks that wait for something to happen. */
+  liveness: readonly string[] = []
+  privateFieldsOf: (value: object) => readonly (readonly [string, unknown])[] = () => []
   private linesLeft = MOST_PRINTED
   private readonly last = new Map<string, Fields>()
   private leftInRun = MOST_IN_RUN
@@ -131,7 +138,7 @@ export class ProcessLog {
 
   /** Copies the fields of an object, or the entries of a map. No getter is called. */
   private copyFields(value: object, before: Fields | undefined, depth: number): Fields {
-    const map = value instanceof Map ? (value as Map<unknown, unknown>) : undefined
+    const map = value instanceof Map ? (value as Map<unknown, unknown>) : this.withHidden(value, depth)
     const getters = map === undefined ? this.gettersOf(value) : []
     const entries: [string, unknown][] = []
     let isSame = before !== undefined
@@ -148,6 +155,20 @@ export class ProcessLog {
     return isSame && Object.keys(before!).length === entries.length ? before! : Object.fromEntries(entries)
   }
 
+  /** Returns all fields of an object that has private ones, or of a process that offers its state with `toJSON`. */
+  private withHidden(value: object, depth: number): Map<unknown, unknown> | undefined {
+    const ownPrivate = isPlain(value) ? [] : this.privateFieldsOf(value)
+    const offered = depth === DEEPEST ? offeredBy(value) : []
+    if (ownPrivate.length + offered.length === 0) return undefined
+    if (ownPrivate.length > 0) this.leftInRun -= OF_PRIVATE
+    const names = Object.keys(value).filter((name) => !this.gettersOf(value).includes(name))
+    return new Map([
+      ...names.map((name) => [name, (value as Fields)[name]] as const),
+      ...ownPrivate,
+      ...offered,
+    ])
+  }
+
   private gettersOf(value: object): readonly string[] {
     let names = this.getters.get(value)
     if (names !== undefined) return names
@@ -156,6 +177,17 @@ export class ProcessLog {
     )
     this.getters.set(value, names)
     return names
+  }
+}
+
+function offeredBy(process: { toJSON?(): unknown }): [string, unknown][] {
+  try {
+    const state = process.toJSON?.()
+    return state === undefined
+      ? []
+      : Object.entries(isPlain(state) && !Array.isArray(state) ? (state as Fields) : { state })
+  } catch (error) {
+    return [['toJSON', `threw ${String(error)}`]]
   }
 }
 

@@ -44,6 +44,8 @@ export function digestOf(digests: readonly string[]): string {
 export class Recorder implements Observer {
   readonly digest = new Digest()
   readonly trace: Trace | null
+  /** Called after the trace has got an event. @internal */
+  onKept: (() => void) | undefined
   private count = 0
   private readonly keeps: boolean
 
@@ -92,5 +94,6 @@ export class Recorder implements Observer {
   ): void {
     const ordinal = kind === EventKind.send && node !== peer ? this.nextOn(node, peer) : NONE
     this.trace!.add(kind, time, node, peer, cause, payload, this.digest.lowByte, ordinal)
+    this.onKept?.()
   }
 }

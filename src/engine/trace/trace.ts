@@ -4,7 +4,8 @@ import type { MessageFormat } from './message-format.js'
 import { ProcessLog } from './process-log.js'
 import { sameData } from './same-data.js'
 
-const CHUNK_SHIFT = 14
+/** Most traces are short, and larger chunks would cost more than their runs. */
+const CHUNK_SHIFT = 10
 const CHUNK = 1 << CHUNK_SHIFT
 const CHUNK_MASK = CHUNK - 1
 const LONGEST_TRAIL = 10_000_000

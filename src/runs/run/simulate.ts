@@ -1,3 +1,4 @@
+import type { OnStep } from './inspection.js'
 import { InputError, shown } from '../../engine/input/index.js'
 import { type Adapt, withBaselines } from './baselines.js'
 import { fieldsOf, type Installed, type Plan, planOf } from './plan.js'
@@ -76,6 +77,10 @@ export function withDurationOf(
 /** The data to keep in addition to the verdict, and the faults that the plan may contain. */
 export interface SimulateOptions {
   readonly trace?: boolean
+  /** Whether to keep a trace of the events alone, which costs far less. */
+  readonly events?: boolean
+  /** Needs a trace. The run is then never repeated to explain it. */
+  readonly onStep?: OnStep | undefined
   readonly traceAround?: readonly number[]
   readonly states?: StateWindow
   readonly decisions?: boolean
@@ -169,6 +174,7 @@ async function runWithErrorLines(
   seed: number,
   options: SimulateOptions,
 ): Promise<Outcome> {
+  if (options.onStep) return runWithGuard(subject, plan, seed, { ...options, placesOfCalls: true })
   // A second run of programs costs more than recording the places of calls.
   if (hostsPrograms(subject.parts))
     return runWithWaiting(subject, plan, seed, { ...options, placesOfCalls: true })
@@ -245,7 +251,7 @@ async function runWithGuard(
   const once = (watch: Watch, of: Subject, quiet = options.quiet): Simulation =>
     simulationOf(of, plan, seed, watch, { ...options, beginning, ...(quiet !== undefined && { quiet }) })
   if (options.guard === false) return once('none', subject).run()
-  if (hostsPrograms(subject.parts) || needsFullGuard.has(scenario) || !lightWatchWorks())
+  if (options.onStep || hostsPrograms(subject.parts) || needsFullGuard.has(scenario) || !lightWatchWorks())
     return once('close', subject).run()
   const lightly = once('light', subject)
   const first = await outcomeOf(lightly)
@@ -293,6 +299,8 @@ function simulationOf(
   const { quiet = false, placesOfCalls = false, traceAround } = options
   return new Simulation(withDurationOf(options.adapt?.(parts) ?? parts, plan), plan, seed, {
     trace,
+    events: options.events,
+    onStep: options.onStep,
     ...(traceAround && { traceAround }),
     ...(states && { states }),
     decisions,

@@ -1,3 +1,4 @@
+import { inspect, type OnStep } from './inspection.js'
 import type { Recovery, RunEnd, Violation } from '../../checks/check/index.js'
 import {
   defaultFaultModel,
@@ -42,7 +43,7 @@ import { faultNames, planBounds } from '../scenario/node-ids.js'
 import { validateDate } from '../scenario/validate-parts.js'
 import { judgeReliance } from './violations.js'
 import { operationsByClient, type Plan, validateDecisions } from './plan.js'
-import { factsOfPrograms, formatsOf, realServersOf, startDateOf, whoThrows } from './programs.js'
+import { factsOfPrograms, realServersOf, startDateOf, whoThrows } from './programs.js'
 import type { Beginning } from './set-up.js'
 import { Connections } from './smoke/connections.js'
 import { endsInErrors } from './smoke/requests.js'
@@ -58,6 +59,8 @@ export type Steering = (now: () => number) => Steer
 /** The data to keep in addition to the verdict, and whether faults may exceed the fault model. */
 export interface SimulationOptions {
   readonly trace: boolean
+  readonly events?: boolean | undefined
+  readonly onStep?: OnStep | undefined
   readonly traceAround?: readonly number[]
   readonly states?: StateWindow
   readonly decisions: boolean
@@ -130,11 +133,10 @@ export class Simulation implements WorldListener {
     this.outside = outsideModel(all, faultModel, serverIds(parts))
     this.recorder = new Recorder(
       () => this.world.nodeIds,
-      options.trace,
+      options.trace || options.events === true,
       options.traceAround,
       (from, to) => this.network.nextOn(from, to),
     )
-    if (this.recorder.trace !== null) this.recorder.trace.formats = formatsOf(parts.servers)
     this.coverage = options.coverage ? new Coverage(this.recorder) : null
     this.situations = options.situations ? new Situations(this.coverage ?? this.recorder) : null
     const { calm, delays, losses, schedule } = plan
@@ -156,10 +158,7 @@ export class Simulation implements WorldListener {
       nodeDefaults: plan.nodeDefaults,
       ...(startDate !== undefined && { startDate }),
     })
-    const { recorder, world } = this
-    if (recorder.trace !== null && world.silence !== undefined)
-      world.silence.onLine = (text) =>
-        recorder.trace!.processes.print(world.turn.node?.id, recorder.events, text)
+    if (options.trace) inspect(this.world, this.recorder, parts, options.onStep)
     const doubled = faults.flatMap((fault) => (fault.fault === 'twins' ? fault.node : []))
     const disks = addNodes(this.world, this.streams, parts, new Set(doubled), options.beginning)
     this.injector = new Injector(
@@ -362,7 +361,7 @@ export class Simulation implements WorldListener {
   private recordState(node: SimNode): void {
     const { states, recorder } = this
     states?.look(node, toMillis(this.world.now))
-    recorder.trace?.processes.look(node, recorder.events)
+    if (this.options.trace) recorder.trace!.processes.look(node, recorder.events)
   }
 
   /** The waits of the trace. An excerpt has none, so that its memory does not depend on the length of the run. */

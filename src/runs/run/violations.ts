@@ -157,3 +157,12 @@ export function judgeReliance(
         'servers of your own must give their messages the types that `seedbed list` shows under "relies on"',
     )
 }
+
+/** The checks that no scenario lists. */
+export const CHECKS_OF_ALL_RUNS: readonly string[] = [
+  'no-uncaught-errors',
+  'handlers-return',
+  'determinism',
+  'reachable-servers',
+  'smoke-test',
+]

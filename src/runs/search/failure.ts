@@ -1,3 +1,4 @@
+import { situationOf, situationSchema } from './nearby/situation.js'
 import * as v from 'valibot'
 import type { Violation } from '../../checks/check/index.js'
 import { validateFaults } from '../../engine/faults/index.js'
@@ -22,13 +23,20 @@ export interface Failure {
   readonly parameters: Record<string, number | string | boolean>
   readonly mutant?: string
   readonly seed: number
-  /** The strategy that made the plan. This is only for information, because the file contains the plan. */
+  /** The strategy that made the plan. `seedbed replay --nearby` runs fresh seeds of it. */
   readonly strategy?: string
   /** Present if the run could not be judged. Its `violation` then has the name `undecided` and contains the reason. */
   readonly verdict?: 'undecided'
   readonly digest: string
   readonly violation: Violation
   readonly plan: Plan
+  /** The steps that lead to the violation, without times, and the lengths of timers. They guide similar plans after a change of the code. */
+  readonly situation?: {
+    readonly steps: readonly { readonly text: string; readonly after: readonly number[] }[]
+    readonly waits: Readonly<Record<string, number>>
+  }
+  /** The test that has found it. Its file is relative to the failure file. */
+  readonly test?: { readonly file: string; readonly name: string }
   /** Two hexadecimal digits for each of the first ten million events. They show where another run first differs from this one. */
   readonly trail: string
 }
@@ -63,6 +71,10 @@ const failureSchema = v.strictObject({
     waiting: v.optional(v.array(v.string('a line of text'), 'a list of lines')),
   }),
   plan: planSchema,
+  situation: v.optional(situationSchema),
+  test: v.optional(
+    v.strictObject({ file: v.string('the path of a test file'), name: v.string('the name of a test') }),
+  ),
   trail: v.pipe(
     v.string('hexadecimal digits'),
     // A regular expression with a repeated group would overflow the stack for long runs.
@@ -82,6 +94,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
     throw new RangeError(`the run of seed ${seed} was not traced, or passed`)
   const { software = {}, nodeDefaults = {}, ...others } = plan
   const { check, kind, message, at, node, place, stack, waiting } = violation
+  const situation = result.verdict === 'fail' && situationOf(trace, violation)
   return {
     seedbed: 'failure',
     version: FAILURE_VERSION,
@@ -107,6 +120,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
       ...(Object.keys(software).length > 0 && { software }),
       ...(Object.keys(nodeDefaults).length > 0 && { nodeDefaults }),
     },
+    ...(situation && { situation }),
     trail: trace.trail.toString(),
   }
 }
@@ -154,8 +168,9 @@ function namingLines<T>(text: string | undefined, check: () => T): T {
   }
 }
 
-function failureIn(data: unknown): Failure {
-  const { seedbed, version, plan } = data as {
+/** Reads a failure from its data. @throws InputError as `parseFailure` does */
+export function failureIn(data: unknown): Failure {
+  const { seedbed, version, plan } = (data ?? {}) as {
     seedbed?: unknown
     version?: unknown
     plan?: { faults?: unknown }

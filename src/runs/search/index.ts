@@ -22,7 +22,7 @@ export {
 } from './failure.js'
 export { FailureKinds, groupFailures, type FailureKind } from './failure-kinds.js'
 export { replay, type Replay } from './replay.js'
-export { type Nearby, searchNearby } from './nearby.js'
+export { type Nearby, searchNearby } from './nearby/search.js'
 export { compare, type CompareOptions, type Comparison, type Side } from './compare/compare.js'
 export { consistencyLevels, type ConsistencyLevel, type KeptLevels } from './compare/levels.js'
 export type { Answered, RunMeasures, Wanted } from './compare/measure-run.js'

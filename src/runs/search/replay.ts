@@ -1,6 +1,9 @@
 import type { Violation } from '../../checks/check/index.js'
-import type { RunResult } from '../run/index.js'
-import type { Mutant, Scenario } from '../scenario/index.js'
+import { isObject } from '../../engine/input/index.js'
+import { drawPlan, type Plan, type RunResult } from '../run/index.js'
+import type { OnStep } from '../run/inspection.js'
+import { simulate, subjectOf } from '../run/simulate.js'
+import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
 import { run, type RunOptions } from '../run/run.js'
 import { partingOf, type TraceEvent } from '../../engine/trace/index.js'
 import { storedPlan, validateFailure, type Failure } from './failure.js'
@@ -26,6 +29,42 @@ export interface Replay {
  * @public
  */
 export async function replay(failure: Failure, scenario: Scenario, mutant?: Mutant): Promise<Replay> {
+  const first = await replayOnce(failure, scenario, mutant)
+  const plan = first.sameDigest
+    ? undefined
+    : withDrawnKeyOrder(failure, scenario.options(first.result.parameters))
+  const second = plan && (await replayOnce({ ...failure, plan }, scenario, mutant))
+  return second?.sameDigest === true ? second : first
+}
+
+/**
+ * Returns the plan with the keys of its requests and commands in the order that the scenario gives them; undefined if they are. A digest
+ * depends on that order, and some tools sort the keys of JSON.
+ */
+function withDrawnKeyOrder({ plan, seed }: Failure, parts: ScenarioOptions): Plan | undefined {
+  const orders = new Map<string, string[]>()
+  const setOf = (value: object): string => Object.keys(value).sort().join()
+  const learn = (value: unknown): void => {
+    if (isObject(value)) orders.set(setOf(value), Object.keys(value))
+    if (typeof value === 'object' && value !== null) Object.values(value).forEach(learn)
+  }
+  const { faults, operations } = drawPlan(parts, seed)
+  // The order of their own fields has no effect.
+  for (const item of [...faults, ...operations]) Object.values(item).forEach(learn)
+  const text = JSON.stringify(plan, (_, value: unknown) => {
+    const keys = isObject(value) && orders.get(setOf(value))
+    return keys ? Object.fromEntries(keys.map((key) => [key, value[key]])) : value
+  })
+  return text === JSON.stringify(plan) ? undefined : (JSON.parse(text) as Plan)
+}
+
+/** Runs the plan as it is. With `onStep`, each handler runs only once, as a debugger needs it. */
+export async function replayOnce(
+  failure: Failure,
+  scenario: Scenario,
+  mutant?: Mutant,
+  onStep?: OnStep,
+): Promise<Replay> {
   validateFailure(failure, scenario)
   const { seed, parameters, violation, digest, trail } = failure
   const options = {
@@ -35,13 +74,19 @@ export async function replay(failure: Failure, scenario: Scenario, mutant?: Muta
     outsideModel: true,
     ...(mutant && { mutant }),
   }
-  const result = await run(scenario, { ...options, trace: true })
-  const index = partingOf(trail, result.trace!.trail.toString())
+  const result = await simulate(subjectOf(scenario, options), options.plan, seed, {
+    outsideModel: true,
+    trace: true,
+    onStep,
+  })
+  // The failures that a test stores have no trail.
+  const index = trail === '' ? undefined : partingOf(trail, result.trace!.trail.toString())
   const isSame =
     failure.verdict === 'undecided'
       ? result.verdict === 'undecided'
       : result.violations.some(({ check }) => check === violation.check)
-  const later = isSame ? undefined : await hiddenViolation(violation.check, result, scenario, options)
+  const later =
+    isSame || onStep ? undefined : await hiddenViolation(violation.check, result, scenario, options)
   const replayed = {
     result,
     reproduced: isSame || later !== undefined,

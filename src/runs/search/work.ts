@@ -30,7 +30,7 @@ export function workOf(result: RunResult, hasPrograms: boolean): number {
 }
 
 /** The work of the default campaign. */
-const DEFAULT_WORK = 6_000_000
+export const DEFAULT_WORK = 6_000_000
 
 /** The number of seeds to which the size of the default campaign is rounded. */
 const STEP = 20

@@ -31,7 +31,3 @@ export function differingSetting(here: Settings, there: Settings): string | unde
   }
   return undefined
 }
-
-/** Matches a test that may replace functions. Other threads would run the originals, and a sample of runs need not call them. */
-export const REPLACES_CODE =
-  /\b(?:mock|doMock|unstable_mockModule|spyOn|stubGlobal|sinon)\s*[.(]|\.prototype\.\w+ *=[^=]/

@@ -24,7 +24,7 @@ export function storyIn(result: RunResult, width = traceWidth(), most?: number):
   const log = logOfGoTest(result)
   if (log !== undefined) return { race: [], happened: most === Infinity ? log.log : log.excerpt }
   const options = { width: width - INDENT, ...(most !== undefined && { most }) }
-  const events = decisiveLines(result, options)
+  const events = decisiveLines(result, { ...options, places: true })
   const margin = events.reduce((least, line) => Math.min(least, line.search(/\S/)), Infinity)
   return { race: raceLines(result, options), happened: events.map((line) => line.slice(margin)) }
 }

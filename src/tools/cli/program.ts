@@ -1,4 +1,5 @@
 import { Command, CommanderError } from 'commander'
+import { adoptCommand } from './adopt/command.js'
 import { checkCommand } from './check/command.js'
 import { compareCommand } from './compare/command.js'
 import { demoCommand } from './demo/command.js'
@@ -55,6 +56,7 @@ export async function main(args: readonly string[]): Promise<Exit> {
     .addCommand(runCommand(done))
     .addCommand(replayCommand(done))
     .addCommand(shrinkCommand(done))
+    .addCommand(adoptCommand(done))
     .addCommand(compareCommand(done))
     .commandsGroup('Services and programs:')
     .addCommand(initCommand(done))

@@ -19,19 +19,13 @@ export function shrunkPath(path: string): string {
 }
 
 /**
- * Returns the path for a failure, such as `orders-seed-3.json`. If that file belongs to another scenario of the same name, or has other
+ * Returns the path for a failure, such as `orders-seed-3.json`. If that file belongs to another test or another scenario of the same name, or has other
  * parameters, the path is `orders-2-seed-3.json`, and so on.
  *
  * @param failure - the failure, with the name of its scenario
- * @param isOlder - returns whether an existing file is an earlier version of this failure. Needed if the reference does not identify the scenario
  */
-export function failurePath(
-  failure: Failure,
-  reference: Reference,
-  folder: string,
-  isOlder: (kept: Partial<Failure>) => boolean = () => true,
-): string {
-  const { scenario: name, mutant, parameters, seed } = failure
+export function failurePath(failure: Failure, reference: Reference, folder: string): string {
+  const { scenario: name, mutant, parameters, seed, test } = failure
   const identity = [writeReference(reference, folder), mutant, parameters]
   for (let number = 1; ; number++) {
     const parts = [name, mutant, number === 1 ? undefined : number, 'seed', seed]
@@ -39,7 +33,8 @@ export function failurePath(
     if (statOf(path) === undefined) return path
     const kept = contentOf(path)
     const isOfIt = isDeepStrictEqual([kept.scenario, kept.mutant, kept.parameters], identity)
-    if (isOfIt && isOlder(kept)) return path
+    if (isOfIt && (!kept.test || !test || (kept.test.file === test.file && kept.test.name === test.name)))
+      return path
   }
 }
 
@@ -54,13 +49,20 @@ function contentOf(path: string): Partial<Failure> {
 
 /** Returns a failure as JSON that is easy to edit, with one line for each fault and operation. */
 function failureText(failure: Failure): string {
-  const { plan, ...rest } = failure
+  const { seedbed, plan, situation, trail, ...rest } = failure
   const lines = (part: unknown): string =>
     Array.isArray(part) && part.length > 0
       ? `[\n${part.map((item) => `      ${JSON.stringify(item)}`).join(',\n')}\n    ]`
       : JSON.stringify(part)
-  const parts = Object.entries(plan).map(([key, part]) => `    "${key}": ${lines(part)}`)
-  const fields = Object.entries(rest).map(([key, value]) => `  "${key}": ${JSON.stringify(value)}`)
-  const trail = fields.pop()!
-  return `{\n${[...fields, `  "plan": {\n${parts.join(',\n')}\n  }`, trail].join(',\n')}\n}\n`
+  const fieldsOf = (value: object, indent: string, textOf: (part: unknown) => string): string =>
+    Object.entries(value)
+      .flatMap(([key, part]) => (part === undefined ? [] : `${indent}"${key}": ${textOf(part)}`))
+      .join(',\n')
+  const head = fieldsOf({ seedbed, ...rest }, '  ', JSON.stringify)
+  const lists = fieldsOf(
+    { plan, situation },
+    '  ',
+    (part) => `{\n${fieldsOf(part as object, '    ', lines)}\n  }`,
+  )
+  return `{\n${head},\n${lists},\n  "trail": "${trail}"\n}\n`
 }

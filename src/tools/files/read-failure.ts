@@ -19,14 +19,17 @@ const inMb = (bytes: number): string => `${Math.ceil(bytes / MB)} MB`
  *
  * @throws InputError when the file does not exist, is too large, or is not a failure file
  */
-export function readFailure(file: string): Failure {
+export const readFailure = (file: string): Failure => readWith(file, parseFailure)
+
+/** Reads a file within the limits of failure files. @throws InputError that names the file */
+export function readWith<T>(file: string, parse: (text: string) => T): T {
   const stat = statOf(file)
   if (stat === undefined) throw new InputError('', `there is no file ${file}`)
   if (!stat.isFile()) throw new InputError('', `${file} is not a file`)
   try {
     refuseTooLarge(stat.size)
     refuseBeyondMemory(stat.size)
-    return parseFailure(decoded(readFileSync(file)))
+    return parse(decoded(readFileSync(file)))
   } catch (error) {
     throw refused(error, `${file} cannot be read`, file)
   }

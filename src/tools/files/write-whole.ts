@@ -11,6 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { threadId } from 'node:worker_threads'
 import { InputError } from '../../engine/input/index.js'
 import { publicOutput } from './private-text.js'
 
@@ -33,7 +34,7 @@ export function writeWhole(path: string, given: string): void {
   if (isDevice(path)) return writeFileSync(path, text)
   const folder = dirname(path)
   mkdirSync(folder, { recursive: true })
-  const temporary = join(folder, `.${basename(path)}.${process.pid}.tmp`)
+  const temporary = join(folder, `.${basename(path)}.${process.pid}-${threadId}.tmp`)
   try {
     writeFileSync(temporary, text)
     renameSync(temporary, path)

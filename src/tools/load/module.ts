@@ -14,18 +14,29 @@ import { asLoading, refuseEndings } from './supervised.js'
 import { countingSteps } from './counting.js'
 import { notingWhatStarts } from './left-open.js'
 
+/** Replaces the text of a module, and some packages that it imports. */
+interface Edited {
+  readonly source: string
+  readonly modules: Readonly<Record<string, unknown>>
+}
+
 /**
  * Loads a TypeScript or JavaScript module of the user from any folder. Its imports of `seedbed` and `seedbed/…` always refer to
  * this installation of the package.
  *
  * @throws InputError when the file does not exist or cannot be loaded
  */
-export async function loadModule(file: string, field: string): Promise<Record<string, unknown>> {
+export async function loadModule(
+  file: string,
+  field: string,
+  edited?: Edited,
+): Promise<Record<string, unknown>> {
   assertFile(file, field)
   // The output of the user's code must not mix with the results on stdout.
   console.log = console.info = console.debug = console.error
   refuseEndings()
-  const load = (): Promise<Record<string, unknown>> => notingWhatStarts(() => importModule(resolve(file)))
+  const load = (): Promise<Record<string, unknown>> =>
+    notingWhatStarts(() => importModule(resolve(file), true, edited))
   try {
     return await asLoading(file, load)
   } catch (error) {
@@ -38,7 +49,7 @@ export async function loadModule(file: string, field: string): Promise<Record<st
  *
  * @param byNode - whether Node itself loads ES modules written in JavaScript. Node never reloads them.
  */
-async function importModule(file: string, byNode = true): Promise<Record<string, unknown>> {
+async function importModule(file: string, byNode = true, edited?: Edited): Promise<Record<string, unknown>> {
   // Scenarios of the package do not need the compiler.
   const { createJiti } = await import('../../hosting/node/jiti.js')
   const entries = await ownEntries()
@@ -52,11 +63,15 @@ async function importModule(file: string, byNode = true): Promise<Record<string,
       return { code: withSteps(given.filename ?? file, code) }
     },
     interopDefault: false,
-    virtualModules: entries,
+    virtualModules: Object.defineProperties(entries, Object.getOwnPropertyDescriptors(edited?.modules ?? {})),
   }
   const create = (more: JitiOptions = {}): Jiti =>
     createJiti(pathToFileURL(file).href, { ...options, ...more })
   const jiti = withPaths(create) ?? create()
+  if (edited !== undefined) {
+    const asModule = { filename: file, async: true, forceTranspile: true }
+    return countingSteps(() => jiti.evalModule(edited.source, asModule) as Promise<Record<string, unknown>>)
+  }
   const found = byNode
     ? await countingSteps(() => jiti.import<Record<string, unknown>>(file))
     : (jiti(file) as Record<string, unknown>)
@@ -127,13 +142,17 @@ export async function ownEntries(): Promise<Record<string, unknown>> {
     if (!process.features.require_module) entries[name] = await import(name)
     else {
       const path = fileURLToPath(import.meta.resolve(name))
-      Object.defineProperty(entries, name, { enumerable: true, get: () => require(path) as unknown })
+      Object.defineProperty(entries, name, {
+        enumerable: true,
+        configurable: true,
+        get: () => require(path) as unknown,
+      })
     }
   }
   return entries
 }
 
-function assertFile(file: string, field: string): void {
+export function assertFile(file: string, field: string): void {
   const stat = statOf(file)
   if (stat === undefined) throw new InputError(field, `there is no file ${file}`)
   if (!stat.isFile()) throw new InputError(field, `${file} is not a file`)

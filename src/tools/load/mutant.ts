@@ -3,6 +3,7 @@ import { InputError, shown, unknownWord } from '../../engine/input/index.js'
 import { loadModule } from './module.js'
 import { parseReference, type Reference } from '../files/reference.js'
 import { loadScenario, scenarioIn, settings } from './scenario.js'
+import { loadTests } from './tests.js'
 
 /**
  * Finds a mutant in the package or among the exports of the scenario's file.
@@ -10,7 +11,7 @@ import { loadScenario, scenarioIn, settings } from './scenario.js'
  * @throws InputError
  */
 export async function loadMutant(name: string, reference: Reference, field: string): Promise<Mutant> {
-  const own = reference.file === undefined ? [] : mutantsIn(await loadModule(reference.file, field))
+  const own = await ownMutants(reference, field)
   const { mutantNamed } = await import('../../../scenarios/by-name.js')
   const found = own.find((mutant) => mutant.name === name) ?? (await mutantNamed(name, reference.name))
   if (found !== undefined) return found
@@ -21,6 +22,12 @@ export async function loadMutant(name: string, reference: Reference, field: stri
     [...own, ...mutants].map((mutant) => mutant.name),
     'a mutant',
   )
+}
+
+async function ownMutants(reference: Reference, field: string): Promise<readonly Mutant[]> {
+  if (reference.test !== undefined)
+    return (await loadTests(reference, field)).flatMap(({ mutant }) => mutant ?? [])
+  return reference.file === undefined ? [] : mutantsIn(await loadModule(reference.file, field))
 }
 
 /** A mutant and the scenario that reveals it. */

@@ -3,6 +3,7 @@ import { InputError, unknownWord } from '../../engine/input/index.js'
 import { isInputError } from '../files/bad-input.js'
 import { errorText } from '../files/error-text.js'
 import { exported, loadModule } from './module.js'
+import { loadTests } from './tests.js'
 import type { Reference } from '../files/reference.js'
 
 const wanted = {
@@ -25,6 +26,7 @@ export async function loadScenario({ isRaces, ...reference }: Reference, field: 
   const { name, file, member, program, goPackage } = reference
   if (goPackage !== undefined) return (await import('seedbed/node')).goTestScenario(goPackage)
   if (program !== undefined) return (await import('seedbed/node')).maelstromScenario(program)
+  if (reference.test !== undefined) return (await loadTests(reference, field))[0].scenario
   if (file !== undefined) return scenarioIn(await loadModule(file, field), file, member, field)
   const { scenarioNamed } = await import('../../../scenarios/by-name.js')
   const found = await scenarioNamed(name!)

@@ -18,10 +18,11 @@ import {
 import { saveBackgroundWork } from '../campaign/threads/engine-settings.js'
 import { Thread } from '../campaign/threads/thread.js'
 import { warningsOf } from '../campaign/warnings.js'
-import { readFailure } from '../files/read-failure.js'
+import { readStored } from '../files/stored-failures.js'
 import type { Subject } from '../load/subject.js'
 import { judgeStored } from './judge-stored.js'
 import { reportCampaign, type Outcome, type TestContext, reportReplay } from './report-failure.js'
+import { watchForOrphans } from './orphans.js'
 import { TestFiles } from './test-files.js'
 import { startWatchdog } from './watchdog.js'
 
@@ -168,10 +169,17 @@ async function judge(
     if (subject && typeof job.code.strategy === 'string')
       return await outsideSandbox(subject, { ...options, file: testFile })
     if (replay !== undefined) return await replayFile(replay, place, options)
-    return (await judgeStored(place)) ?? (await search(place))
+    watchForOrphans(testFile, test)
+    return (await judgeStored(place, searchesDeeply())) ?? (await search(place))
   } finally {
     await job.source.close()
   }
+}
+
+function searchesDeeply(): boolean {
+  const { SEEDBED_NEARBY: value = '' } = process.env
+  if (!['', '0', '1'].includes(value)) throw new InputError('SEEDBED_NEARBY', `${shown(value)} is not 0 or 1`)
+  return value === '1'
 }
 
 function checkOwnOptions(timeout: unknown, report: unknown): void {
@@ -201,10 +209,16 @@ async function replayFile(
   place: TestContext,
   { skip }: AssertPassesOptions,
 ): Promise<Outcome | undefined> {
-  const failure = readFailure(file)
-  const isOther = /^[a-z0-9-]+$/.test(failure.scenario) && failure.scenario !== place.job.code.scenario.name
-  if (!isOther) return reportReplay(failure, file, place)
-  skip?.(`${file} is of another scenario`)
+  const { name } = place.job.code.scenario
+  const own = readStored(file).filter(
+    ({ reference }) =>
+      (reference.name ?? name) === name && (reference.test ?? place.files.test) === place.files.test,
+  )
+  if (own.length === 0) skip?.(`${file} is of another scenario`)
+  for (const one of own) {
+    const outcome = await reportReplay(one.failure, one.file, place)
+    if (outcome !== undefined) return outcome
+  }
   return undefined
 }
 

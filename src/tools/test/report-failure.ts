@@ -1,4 +1,5 @@
 /** Displays what a campaign has found as the message and the files of a failing test. */
+import { isTypo } from './typos.js'
 import type { RunResult } from 'seedbed'
 import { runReport } from 'seedbed/report'
 import { type Failure, replay } from 'seedbed/search'
@@ -10,7 +11,7 @@ import type { Judgement } from '../campaign/judge.js'
 import type { Kept } from '../campaign/kept.js'
 import type { GivenJob } from '../campaign/options.js'
 import { withStates } from '../campaign/with-states.js'
-import { replayCommand } from '../files/quoted.js'
+import { quotedPath, replayCommand } from '../files/quoted.js'
 import { writeWhole } from '../files/write-whole.js'
 import { failureMessage, type Notes } from './failure-message.js'
 import type { TestFiles } from './test-files.js'
@@ -62,8 +63,8 @@ async function describe(
   notes: Notes,
 ): Promise<Outcome> {
   const [{ verdict }] = reasons
-  place.files.withdraw()
   if (kept !== undefined) return { verdict, message: await keepAndDescribe(kept, place, notes) }
+  place.files.withdraw()
   const head = `${place.job.code.scenario.name} ${verdict === 'fail' ? 'fails' : 'is undecided'}`
   return { verdict, message: [head, ...reasons.flatMap(({ message }) => message.split('\n'))].join('\n  ') }
 }
@@ -76,15 +77,32 @@ async function keepAndDescribe(
   const { failure, story } = kept.shrunk ?? kept
   const { minimal = false, stop } = kept.shrunk ?? {}
   const home = (await job.source.subject())?.reference
-  const { file, isStored } = files.keep(failure, home)
+  const isLeftOut = await isTypo(failure, job.code)
+  files.withdraw()
+  const isStored = !isLeftOut && files.store(failure)
+  const file = files.write(failure, home)
   const command = home && file ? replayCommand(file) : (rerun?.(file) ?? runAgain(failure, isStored))
   const result = await repeated(failure, job)
   const page = report === true ? file?.replace(/\.json$/, '.html') : report
   const hasPage = page && result && files.attempt(page, () => writeWhole(page, runReport(result)))
   return failureMessage({
     ...{ failure, result, story, file, command, minimal, shrunkMs: stop?.afterMs },
-    notes: { report: hasPage ? page : undefined, ...notes, unshrunk: kept.unshrunk, trouble: files.troubles },
+    notes: {
+      report: hasPage ? page : undefined,
+      ...notes,
+      ...adoption(file, isLeftOut),
+      unshrunk: kept.unshrunk,
+      trouble: files.troubles,
+    },
   })
+}
+
+/** Returns the note on how to store a failure, if the test has not, or if its files are lost with the machine. */
+function adoption(file: string | undefined, isLeftOut: boolean): Notes {
+  if (file === undefined) return {}
+  const command = `npx seedbed adopt ${quotedPath(file)}`
+  if (isLeftOut) return { keep: `it looks like a typo, and is not stored. If it is none: ${command}` }
+  return process.env.CI ? { keep: `download the file, and run: ${command}` } : {}
 }
 
 /** Runs a failure again for its report. Returns undefined if earlier runs of this thread change it. */

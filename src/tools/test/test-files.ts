@@ -1,21 +1,23 @@
 import { rmSync } from 'node:fs'
 import type { Failure } from 'seedbed/search'
 import { failurePath, writeFailure } from '../files/failure-files.js'
-import { FAILURES, type Reference } from '../files/reference.js'
+import { FAILURES, type Reference, writeReference } from '../files/reference.js'
 import {
+  isStored,
   keepRegression,
   readRegressions,
   type Regression,
   regressionsFile,
-  writeRegressions,
-} from './regressions.js'
+  removeRegression,
+} from '../files/regressions.js'
+import { mayBeTypo } from './typos.js'
 
 /** Writes the files of one failing test. */
 export class TestFiles {
   /** The reasons why files could not be written. */
   readonly troubles: string[] = []
-  /** The file of a failure that is not confirmed yet, and the stored failures of the test before it. */
-  private provisional: { readonly file?: string; readonly before: readonly Regression[] } | undefined
+  /** The file and the new line of a failure that is not confirmed yet. */
+  private provisional: { readonly file: string | undefined; readonly line: Regression | false } | undefined
 
   /** @param test - the name under which the failures of the test are stored */
   constructor(
@@ -30,45 +32,41 @@ export class TestFiles {
 
   /** Writes a failure before it is shrunk, because the test runner may end the test meanwhile. */
   keepForNow(failure: Failure, home: Reference | undefined): void {
-    this.provisional ??= { before: this.stored, ...this.keep(failure, home) }
+    const line = { test: this.test, failure }
+    this.provisional ??= {
+      line: !mayBeTypo(failure) && !isStored(this.testFile, line) && this.store(failure) && line,
+      file: this.write(failure, home),
+    }
   }
 
   /** Undoes `keepForNow`. */
   withdraw(): void {
-    const { provisional, testFile } = this
-    if (provisional === undefined) return
-    if (provisional.file !== undefined) rmSync(provisional.file, { force: true })
-    const others = readRegressions(testFile).filter(({ test }) => test !== this.test)
-    this.attempt(regressionsFile(testFile), () =>
-      writeRegressions(testFile, [...others, ...provisional.before]),
-    )
+    const { testFile, provisional: { file, line } = {} } = this
+    if (file !== undefined) rmSync(file, { force: true })
+    if (line) this.attempt(regressionsFile(testFile), () => removeRegression(testFile, line))
     this.provisional = undefined
     this.troubles.length = 0
   }
 
-  /**
-   * Writes a failure to the file next to the test, and to its own file.
-   *
-   * @param home - the reference with which `seedbed replay` loads the scenario
-   */
-  keep(
-    failure: Failure,
-    home: Reference | undefined,
-  ): { readonly file?: string; readonly isStored: boolean } {
+  /** Adds a failure to the file beside the test, and returns whether it has. A smoke test is not stored, because every campaign begins with it. */
+  store(failure: Failure): boolean {
     const { testFile, test } = this
-    const before = this.stored.map((one) => one.failure.digest)
-    // A smoke test is not stored, because every campaign begins with it.
-    const isStored =
+    return (
       failure.plan.smoke !== true &&
       this.attempt(regressionsFile(testFile), () => keepRegression(testFile, { test, failure }))
-    const reference = home ?? { name: failure.scenario }
-    // If no module identifies the scenario, a file counts as this test's if the test found its failure.
-    const isOlder = ({ digest = '' }: Partial<Failure>): boolean =>
-      home !== undefined || digest === failure.digest || before.includes(digest)
-    const file = failurePath(failure, reference, FAILURES, isOlder)
-    return this.attempt(file, () => writeFailure(file, failure, reference))
-      ? { file, isStored }
-      : { isStored }
+    )
+  }
+
+  /**
+   * Writes a failure to its own file, and returns its path.
+   *
+   * @param home - the reference with which `seedbed replay` loads the scenario. Default: the test
+   */
+  write(failure: Failure, home: Reference = { file: this.testFile, test: this.test }): string | undefined {
+    const test = { file: writeReference({ file: this.testFile }, FAILURES), name: this.test }
+    const own = { ...failure, test }
+    const file = failurePath(own, home, FAILURES)
+    return this.attempt(file, () => writeFailure(file, own, home)) ? file : undefined
   }
 
   /** Returns whether a file was written. */

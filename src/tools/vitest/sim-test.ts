@@ -5,7 +5,7 @@ import { test } from 'vitest'
 import { refuseUnknownFields } from '../../engine/input/index.js'
 import { OPTIONS_OF_TESTS } from '../campaign/options.js'
 import { quotedPath, quotedPattern } from '../files/quoted.js'
-import { orphanWarnings } from '../test/regressions.js'
+import { orphanWarnings } from '../test/orphans.js'
 
 /** Options of `simTest`. @public */
 export interface SimTestOptions extends Omit<AssertPassesOptions, 'file' | 'name' | 'rerun' | 'skip'> {

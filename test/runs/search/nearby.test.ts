@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { type Env, invariant, nemesis, type Plan, run, scenario } from 'seedbed'
 import { failureOf, replay, searchNearby } from 'seedbed/search'
@@ -72,8 +73,16 @@ describe.each([
 
   it('all similar plans pass if the bug is fixed', async () => {
     const failure = await stored(copying({}), plan)
-    expect(await searchNearby(failure, copying({ ...change, resends: true }))).toEqual({ runs: 500 })
+    expect(await searchNearby(failure, copying({ ...change, resends: true }))).toMatchObject({
+      answer: 'survived',
+    })
   })
+})
+
+it('the times of a plan scale with the timers', async () => {
+  const { failed, runs } = await searchNearby(await stored(copying({}), shortCut), copying({ sendsAt: 900 }))
+  expect(failed?.plan.faults).toMatchObject([{ at: 810, until: 1080 }])
+  expect(runs).toBeLessThan(8)
 })
 
 it('no fault of a similar plan lasts longer than the scenario allows', async () => {
@@ -94,7 +103,7 @@ it('no fault of a similar plan lasts longer than the scenario allows', async () 
       ],
     })
   const failure = failureOf(await run(patience(50), { seed: 0, trace: true }), 'patience')
-  expect(await searchNearby(failure, patience(101))).toEqual({ runs: 500 })
+  expect(await searchNearby(failure, patience(101))).toMatchObject({ answer: 'survived' })
 })
 
 it('a replay finds the recorded violation behind that of a newer check', async () => {

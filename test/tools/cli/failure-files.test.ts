@@ -60,10 +60,11 @@ describe('the file of a failure', () => {
     expect(readFileSync(join(folder, 'orders-seed-3.json'), 'utf8')).toBe('null')
   })
 
-  it('is identified by the caller if the reference cannot do it', () => {
+  it('is not that of another test', () => {
     const byName = { name: 'orders' }
-    keepFailure(failure, byName, folder)
-    expect(basename(failurePath(failure, byName, folder))).toBe('orders-seed-3.json')
-    expect(basename(failurePath(failure, byName, folder, () => false))).toBe('orders-2-seed-3.json')
+    const [a, b] = ['a', 'b'].map((name) => ({ ...failure, test: { file: '../orders.test.ts', name } }))
+    keepFailure(a, byName, folder)
+    expect(basename(failurePath(a, byName, folder))).toBe('orders-seed-3.json')
+    expect(basename(failurePath(b, byName, folder))).toBe('orders-2-seed-3.json')
   })
 })

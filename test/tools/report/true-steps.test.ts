@@ -1,5 +1,6 @@
+import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { at, type Env, ensure, run, scenario } from 'seedbed'
+import { at, type Env, ensure, eventually, run, scenario } from 'seedbed'
 import { decisiveLines } from 'seedbed/report'
 import { turningPoints } from '../../../src/tools/report/causes/turning-points.js'
 
@@ -56,4 +57,59 @@ it('a run without a fault names a message that changes no field', async () => {
   )
   const [line] = await turningPoints(await run(cutOff, options), { scenario: cutOff }, 200, run)
   expect(line).toContain('the run passes; n1 gets hello from n2')
+})
+
+class Counter {
+  #seen = new Set<number>()
+  #count = 0
+  add() {
+    this.#seen.add(++this.#count)
+  }
+}
+
+/** n1 asks again and again, and n2 refuses each time. */
+const stuck = scenario({
+  name: 'stuck',
+  servers: {
+    count: 2,
+    process(env: Env) {
+      let term = 0
+      const refusals = new Counter()
+      return {
+        toJSON: () => ({ term, refusals }),
+        start: () => void (env.id === 'n1' && env.setTimer('ask', 100)),
+        timeout() {
+          env.send('n2', { type: 'ask', term: ++term })
+          env.setTimer('ask', 100)
+        },
+        receive: () => (env.id === 'n2' ? env.send('n1', { type: 'no' }) : refusals.add()),
+      }
+    },
+  },
+  duration: 1000,
+  checks: [eventually('elected', () => false, { within: 2000 })],
+})
+
+it('steps show private fields, the state that a closure offers, and their source lines', async () => {
+  const story = decisiveLines(await run(stuck, options), { places: true }).join('\n')
+  const line =
+    readFileSync(import.meta.filename, 'utf8')
+      .split('\n')
+      .findIndex((text) => text.includes('++term')) + 1
+  expect(story).toMatch(new RegExp(`term 0 → 1 · sends ask .*\\[true-steps.test.ts:${line}\\]`))
+  expect(story).toContain('refusals (#seen + 1, #count 0 → 1)')
+})
+
+it('a failure of liveness begins with the final state and one turn of its cycle', async () => {
+  const lines = decisiveLines(await run(stuck, options), { width: 400 }).slice(0, 7)
+  const parts = [
+    'n1 holds term: ',
+    'n2 holds',
+    'one turn of 100 ms',
+    'n1 timer ask',
+    'n2 ← n1 ask',
+    'n1 ← n2 no',
+    'how it came to this',
+  ]
+  expect(lines).toEqual(parts.map((part) => expect.stringContaining(part)))
 })

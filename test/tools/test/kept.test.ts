@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { scenario } from 'seedbed'
 import { recordFailure } from 'seedbed/search'
-import { isOf } from '../../../src/tools/test/judge-stored.js'
+import { isOf } from '../../../src/tools/campaign/judge-fix.js'
 
 const falling = scenario({
   name: 'falling',

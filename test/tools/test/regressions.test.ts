@@ -3,12 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { Failure } from 'seedbed/search'
-import {
-  keepRegression,
-  orphanWarnings,
-  readRegressions,
-  regressionsFile,
-} from '../../../src/tools/test/regressions.js'
+import { keepRegression, readRegressions, regressionsFile } from '../../../src/tools/files/regressions.js'
+import { orphanWarnings, strayFileWarnings } from '../../../src/tools/test/orphans.js'
 
 const failure = (seed: number, check: string): Failure => ({
   seedbed: 'failure',
@@ -66,6 +62,25 @@ describe('the stored failures of a test', () => {
     ])
   })
 
+  it('are reported if their test file is gone', () => {
+    keepRegression(testFile, { test: 'ring', failure: failure(0, 'a') })
+    expect(strayFileWarnings(folder)).toEqual([expect.stringContaining('belongs to no test file')])
+    writeFileSync(testFile, '')
+    expect(strayFileWarnings(folder)).toEqual([])
+  })
+
+  it('survive a merge that keeps both sides, and an error names the line and the field', () => {
+    for (const seed of [1, 2]) keepRegression(testFile, { test: 'ring', failure: failure(seed, 'a') })
+    const text = readFileSync(regressionsFile(testFile), 'utf8')
+    const read = (from: string, to: string) => {
+      writeFileSync(regressionsFile(testFile), text.replace(from, to))
+      return readRegressions(testFile)
+    }
+    expect(read('},\n', '}\n')).toHaveLength(2)
+    expect(() => read('},\n', '}\n<<<<<<< HEAD\n')).toThrow('keep the lines of both sides')
+    expect(() => read('"seed":2', '"seed":"two"')).toThrow(/line 5: .*seed: found "two"/)
+  })
+
   it('can be retired by deleting any line, in any editor', () => {
     for (const seed of [1, 2]) keepRegression(testFile, { test: 'ring', failure: failure(seed, 'a') })
     const lines = readFileSync(regressionsFile(testFile), 'utf8').split('\n')
@@ -81,7 +96,7 @@ describe('the stored failures of a test', () => {
 
   it('are not lost if the file is damaged', () => {
     writeFileSync(regressionsFile(testFile), '{ "regressions": [{ "test": 1')
-    expect(() => readRegressions(testFile)).toThrow(/ring\.test\.ts\.seedbed\.json: it cannot be read/)
-    expect(() => keepRegression(testFile, { test: 'x', failure: failure(1, 'a') })).toThrow('cannot be read')
+    expect(() => readRegressions(testFile)).toThrow(/ring\.test\.ts\.seedbed\.json: line 1/)
+    expect(() => keepRegression(testFile, { test: 'x', failure: failure(1, 'a') })).toThrow('line 1')
   })
 })

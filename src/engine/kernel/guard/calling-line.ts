@@ -37,6 +37,27 @@ export function caller(): Caller {
   return { call: callBefore(frames, first), line: `${lineOf(users ?? outer[0])}${through}` }
 }
 
+/** These frames reach from `laterLine` through helpers such as `callQuorum`, but not to the caller of the simulator. */
+const NEAREST_FRAMES = 10
+
+/** Returns a function that gives the user's innermost line of the running call. Formatting a stack is slow, and few of these lines are needed. */
+export function laterLine(): () => string | undefined {
+  const stacks = Error as { stackTraceLimit?: number }
+  const { stackTraceLimit } = stacks
+  stacks.stackTraceLimit = NEAREST_FRAMES
+  const call = new Error()
+  stacks.stackTraceLimit = stackTraceLimit
+  return () => {
+    const [, here = '', ...frames] = (call.stack ?? '').split('\n')
+    // In the bundle of a page, no path tells the user's code from ours.
+    if (packageFolderOf(pathIn(here)) === undefined) return undefined
+    const isOwn = ownFrames(here)
+    return lineOf(
+      frames.find((frame) => !isOwn(frame) && !/node:|node_modules|<anonymous>\)|at async /.test(frame)),
+    )
+  }
+}
+
 /** Returns the function of Node that the frame at a position has called. Functions of this package may stand between them. */
 function callBefore(frames: readonly string[], position: number): string | undefined {
   const frame = frames.slice(0, position).findLast((one) => one.includes('node:')) ?? ''

@@ -143,6 +143,7 @@ export async function shrinkTraced(
     // A run may have several violations at its end. The run with a trace also contains the line of a failed call.
     const result = {
       ...traced,
+      ...('strategy' in failing && { strategy: failing.strategy as string }),
       violations: [traced.violations.find(({ check }) => check === last.check) ?? last],
     }
     const sizes = { before: planSize(plan), after: planSize(current.plan) }

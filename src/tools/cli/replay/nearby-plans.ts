@@ -1,52 +1,104 @@
-import { dirname, resolve } from 'node:path'
-import { run } from 'seedbed'
-import { type Failure, searchNearby } from 'seedbed/search'
+import { dirname, join } from 'node:path'
+import type { RunResult } from 'seedbed'
+import type { Failure, Nearby } from 'seedbed/search'
+import { answerOf, judgeFix } from '../../campaign/judge-fix.js'
 import type { Kept } from '../../campaign/kept.js'
+import { jobOf } from '../../campaign/options.js'
+import { shrinkWithin } from '../../campaign/shrink-within.js'
+import { recordOf } from '../../campaign/story.js'
 import type { Played } from '../../campaign/with-states.js'
-import { replayCommand } from '../../files/quoted.js'
-import { parseReference } from '../../files/reference.js'
+import { FAILURES, writeReference } from '../../files/reference.js'
+import { idOf, isStored, keepRegression, type Regression, regressionsFile } from '../../files/regressions.js'
+import type { StoredFailure } from '../../files/stored-failures.js'
+import { loadTests } from '../../load/tests.js'
 import { keepFailureAs, keptJson } from '../files/keep-failures.js'
+import { attempt } from '../files/unwritten.js'
 import { keptLines } from '../output/describe.js'
 import { label } from '../output/layout.js'
-import { count } from '../output/table.js'
+import { Progress } from '../output/progress.js'
+import { amount, wrapped } from '../output/table.js'
 
-/** The result of `replay --nearby`. */
-interface Tried {
-  readonly runs: number
-  /** The failure of the last plan; absent if no plan has violated the check. */
-  readonly kept?: Kept
+/** The result of `replay --nearby`, as text and for `--json`. */
+export interface Searched {
+  readonly answer: Nearby['answer']
+  readonly lines: readonly string[]
+  readonly json: object
 }
 
-/** Runs plans that are similar to a stored one. A failure is written beside the stored file, as `NAME.nearby.json`. */
-export async function tryNearby(file: string, stored: Failure, { scenario, mutant }: Played): Promise<Tried> {
-  const { runs, failed } = await searchNearby(stored, scenario, mutant)
-  if (failed === undefined) return { runs }
-  const { seed, parameters, plan } = failed
-  const options = { seed, parameters, plan, trace: true, outsideModel: true, quiet: true }
-  const { recordOf } = await import('../../campaign/story.js')
-  const result = await run(scenario, { ...options, ...(mutant && { mutant }) })
-  if (result.verdict !== 'fail') return { runs }
-  const recorded = recordOf(result)
-  const failure = { ...recorded.failure, scenario: scenario.name }
-  const path = `${file.replace(/(\.min|\.nearby)*(\.json)?$/, '')}.nearby.json`
-  const reference = parseReference(stored.scenario, dirname(resolve(file)))
-  return { runs, kept: { ...recorded, failure, file: keepFailureAs(path, failure, reference) } }
+const WIDTH = 100
+
+/** Searches deeply near a failure whose own plan passes. If a test has stored the failure, the result is stored beside it. */
+export async function tryNearby(stored: StoredFailure, played: Played): Promise<Searched> {
+  const { failure } = stored
+  const nearby = await search(stored, played)
+  const { runs, answer, failed, fix, missing = -1 } = nearby
+  const kept = failed && (await keep(failed, stored, played))
+  const news = kept ? { failure: kept.failure } : fix && { failure, fixed: fix }
+  const recorded =
+    news && played.mutant?.name === failure.mutant ? record(stored, news, played.scenario.name) : undefined
+  const effect = kept
+    ? 'its test now begins with this plan'
+    : 'its test now needs only a few runs for this failure'
+  const lines = [
+    ...wrapped(answerOf(nearby, failure).split(' '), WIDTH).map(
+      (line, i) => label(i === 0 ? 'nearby' : '') + line,
+    ),
+    ...(kept ? ['', ...keptLines(kept)] : []),
+    ...(recorded ? [`${label('commit')}${recorded}: ${effect}`] : []),
+  ]
+  const found = kept ? { ...kept.failure.violation, ...keptJson(kept) } : null
+  return {
+    answer,
+    lines,
+    json: { runs, answer, missing: failure.situation?.steps[missing]?.text, recorded, failure: found },
+  }
 }
 
-/** Says what the pass of a changed run is worth. `tried` is undefined without `--nearby`. */
-export function nearbyLines(file: string, tried: Tried | undefined): string[] {
-  if (tried === undefined)
-    return [
-      `${label('hint')}the run has changed, which may only hide the bug; to try similar plans:`,
-      `${label('')}${replayCommand(file)} --nearby`,
-    ]
-  const { runs, kept } = tried
-  if (kept === undefined)
-    return [`${label('nearby')}none of ${count(runs)} similar plans violates this check`]
-  return [`${label('nearby')}a similar plan fails (attempt ${count(runs)})`, '', ...keptLines(kept)]
+async function search({ failure, reference }: StoredFailure, { scenario, mutant }: Played): Promise<Nearby> {
+  const { file, member, test } = reference
+  const own =
+    test === undefined
+      ? { module: file && { file, export: member } }
+      : { accepted: (await loadTests(reference, 'scenario'))[0].accepted }
+  const job = await jobOf(scenario, { ...own, mutant, parameters: failure.parameters, seeds: 1 }, file)
+  const progress = new Progress()
+  const onRun = (runs: number, part: number): void =>
+    progress.show(() => `similar plans · ${amount(runs, 'run')} · ${Math.floor(100 * part)} %`)
+  try {
+    return await judgeFix(failure, job, { isDeep: true, onRun })
+  } finally {
+    progress.clear()
+    await job.source.close()
+  }
 }
 
-/** Returns the field `nearby` of `--json`. */
-export function nearbyJson({ runs, kept }: Tried): object {
-  return { runs, failure: kept === undefined ? null : { ...kept.failure.violation, ...keptJson(kept) } }
+/** Shrinks a new failure, and writes it as `NAME.nearby.json`. */
+async function keep(
+  failed: RunResult,
+  { file, reference, test, isLine, ...stored }: StoredFailure,
+  { scenario, mutant }: Played,
+): Promise<Kept> {
+  const whole = recordOf(failed)
+  const small = (await shrinkWithin(whole.failure, scenario, mutant, {}, {})) ?? whole
+  const stem = isLine
+    ? join(FAILURES, `${scenario.name}-${idOf(stored.failure)}`)
+    : file.replace(/(\.min|\.nearby)*(\.json)?$/, '')
+  const failure: Failure = {
+    ...small.failure,
+    scenario: scenario.name,
+    ...(test && { test: { ...test, file: writeReference({ file: test.file }, dirname(stem)) } }),
+  }
+  return { failure, story: small.story, file: keepFailureAs(`${stem}.nearby.json`, failure, reference) }
+}
+
+/** Writes a line beside the test of a failure, if the failure is stored there. Returns that file. */
+function record(
+  { test, failure }: StoredFailure,
+  news: Omit<Regression, 'test'>,
+  scenario: string,
+): string | undefined {
+  if (test === undefined || !isStored(test.file, { test: test.name, failure })) return undefined
+  const file = regressionsFile(test.file)
+  const line = { ...news, test: test.name, failure: { ...news.failure, scenario } }
+  return attempt('--nearby', file, () => keepRegression(test.file, line)) ? file : undefined
 }

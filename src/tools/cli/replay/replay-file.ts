@@ -1,42 +1,62 @@
-import { dirname, resolve } from 'node:path'
-import type { RunResult, RunVerdict, Violation } from 'seedbed'
+import type { Violation } from 'seedbed'
 import { type Failure, replay, type Replay } from 'seedbed/search'
 import { InputError, shown } from '../../../engine/input/index.js'
-import { describeSkipped } from '../../../runs/scenario/index.js'
+import { replayOnce } from '../../../runs/search/replay.js'
 import type { Played } from '../../campaign/with-states.js'
 import { refused } from '../../files/bad-input.js'
-import { quoted, quotedPath } from '../../files/quoted.js'
-import { readFailure } from '../../files/read-failure.js'
-import { parseReference, writeReference } from '../../files/reference.js'
+import { publicMessage, usesRecording } from '../../files/private-text.js'
+import { quoted, quotedPath, replayCommand } from '../../files/quoted.js'
+import { writeReference } from '../../files/reference.js'
+import { readStored, type StoredFailure } from '../../files/stored-failures.js'
 import { assertWritableFile } from '../../files/write-whole.js'
 import { loadMutant } from '../../load/mutant.js'
 import { loadScenario } from '../../load/scenario.js'
-import { publicMessage, usesRecording } from '../../files/private-text.js'
 import { Exit } from '../exit-code.js'
-import {
-  exitOfRun,
-  fileLines,
-  softwareLines,
-  unusedLines,
-  verdictWord,
-  violationLines,
-} from '../output/describe.js'
+import { exitOfRun, fileLines, verdictWord, violationLines } from '../output/describe.js'
 import { label, storyLines } from '../output/layout.js'
 import { colour, jsonText, print, printable, printJson } from '../output/print.js'
 import { exportFiles, observationFiles } from '../run/prepare.js'
+import { sentence } from '../sentence.js'
 import { saveInterimResult } from '../supervised/known.js'
 import { watchThisThread } from '../threads/watch.js'
-import { nearbyJson, nearbyLines, tryNearby } from './nearby-plans.js'
+import { Breakpoint, isDebugged } from './breakpoint.js'
+import { asJson, printReplay } from './describe-replay.js'
 
-/** Runs a failure file again and compares the result with the stored one. */
+/** Runs a failure file, or the stored failures of a test file. Returns the worst exit code. */
 export async function replayFile(file: string, options: ReplayArguments): Promise<Exit> {
-  const { report, around, withoutMutant = false, trace, json = false } = options
-  if (around !== undefined && report === undefined)
+  if (options.around !== undefined && options.report === undefined)
     throw new InputError('--around', 'it selects what the report shows; give --report as well')
-  const failure = readFailure(file)
+  const all = readStored(file)
+  if (all.length === 1) return replayOne(all[0], options)
+  const option = (['report', 'metrics', 'traces', 'export', 'break'] as const).find(
+    (name) => options[name] !== undefined,
+  )
+  if (option !== undefined)
+    throw new InputError(
+      `--${option}`,
+      `${file} has ${all.length} failures; name one of them, as in ${quotedPath(all[0].file)}`,
+    )
+  const exits: Exit[] = []
+  for (const one of all) {
+    if (!options.json) print(`${exits.length > 0 ? '\n' : ''}${one.file} · ${one.test!.name}`)
+    exits.push(await replayOne(one, options).catch(reportUnusable))
+  }
+  return [Exit.failed, Exit.badInput, Exit.undecided].find((exit) => exits.includes(exit)) ?? Exit.passed
+}
+
+function reportUnusable(error: unknown): Exit {
+  process.stderr.write(`seedbed: ${sentence(error)}\n`)
+  return Exit.badInput
+}
+
+/** Runs a failure again and compares the result with the stored one. */
+async function replayOne(stored: StoredFailure, options: ReplayArguments): Promise<Exit> {
+  const { report, around, withoutMutant = false, trace, json = false } = options
+  const { file, failure } = stored
+  const breakpoint = options.break === undefined ? undefined : new Breakpoint(options.break)
   const hasSecrets = usesRecording(failure)
   if (hasSecrets) refuseTraces(options)
-  const search = searchOfGoTest(failure, file)
+  const search = searchOfGoTest(stored)
   if (search !== undefined && options.nearby)
     throw new InputError(
       '--nearby',
@@ -45,11 +65,12 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
   if (report !== undefined) assertWritableFile(report, '--report')
   const observations = observationFiles(options)
   const exports = exportFiles(options)
-  const played = await load(failure, file, withoutMutant)
+  const played = await load(stored, withoutMutant)
   saveInterimOutput(file, failure, failure.violation, json, Exit.interrupted)
   const watch = watchThisThread(failure.scenario)
   watch(failure.seed)
-  const again = await rerun(failure, file, played).finally(() => watch(null))
+  const again = await rerun(stored, played, breakpoint).finally(() => watch(null))
+  breakpoint?.assertReached()
   const { result } = again
   if (result.verdict === 'fail') saveInterimOutput(file, failure, result.violations[0], json, Exit.failed)
   const observed: string[] = []
@@ -71,10 +92,16 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
     observed.push(...(await writeExports(exports, played, result)))
   }
   const isOpen = result.verdict === 'pass' && !again.sameDigest
-  const nearby = isOpen && options.nearby ? await tryNearby(file, failure, played) : undefined
-  const exit = nearby?.kept === undefined ? exitOfRun(result) : Exit.failed
+  const searches = options.nearby && result.verdict === 'pass' && failure.verdict === undefined
+  const nearby = searches ? await (await import('./nearby-plans.js')).tryNearby(stored, played) : undefined
+  const exit =
+    nearby?.answer === 'fails'
+      ? Exit.failed
+      : nearby?.answer === 'unchecked'
+        ? Exit.undecided
+        : exitOfRun(result)
   saveInterimResult('', exit)
-  if (json) printJson({ ...asJson(file, failure, again), ...(nearby && { nearby: nearbyJson(nearby) }) })
+  if (json) printJson({ ...asJson(file, failure, again), ...(nearby && { nearby: nearby.json }) })
   else {
     if (trace !== undefined) {
       const { traceLines } = await import('seedbed/report')
@@ -85,19 +112,27 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
     if (trace === undefined && !hasSecrets) {
       const { storyIn, withExperiments } = await import('../../campaign/story.js')
       const story = storyIn(result, undefined, options.allSteps === true ? Infinity : undefined)
-      for (const line of storyLines(await withExperiments(story, result, played))) print(line)
+      // Further runs would hit each breakpoint again.
+      for (const line of storyLines(isDebugged() ? story : await withExperiments(story, result, played)))
+        print(line)
     }
     if (isOpen && search !== undefined)
       print(`${label('hint')}this is another run, so the bug may still be there; ${search}`)
-    else if (isOpen && (nearby !== undefined || !withoutMutant)) print(nearbyLines(file, nearby).join('\n'))
+    else if (nearby !== undefined) print(nearby.lines.join('\n'))
+    else if (isOpen && !withoutMutant) {
+      print(`${label('hint')}the run has changed, which may only hide the bug; to try similar plans:`)
+      print(`${label('')}${replayCommand(file)} --nearby`)
+    }
     if (observed.length > 0) print(`\n${observed.join('\n')}`)
   }
   return exit
 }
 
 /** Returns the advice to search again, if the failure is that of a Go test. */
-function searchOfGoTest({ scenario, parameters, seed }: Failure, file: string): string | undefined {
-  const { goPackage } = parseReference(scenario, dirname(resolve(file)))
+function searchOfGoTest({
+  failure: { parameters, seed },
+  reference: { goPackage },
+}: StoredFailure): string | undefined {
   if (goPackage === undefined) return undefined
   const folder = quotedPath(writeReference({ file: goPackage }, process.cwd()))
   // A bug that took n seeds to find is missed by 5n seeds with a chance of about 1 %.
@@ -139,9 +174,8 @@ function saveInterimOutput(
   saveInterimResult(text, exit)
 }
 
-async function load(failure: Failure, file: string, withoutMutant: boolean): Promise<Played> {
+async function load({ failure, file, reference }: StoredFailure, withoutMutant: boolean): Promise<Played> {
   try {
-    const reference = parseReference(failure.scenario, dirname(resolve(file)))
     const scenario = await loadScenario(reference, 'scenario')
     const wanted = withoutMutant ? undefined : failure.mutant
     const mutant = wanted === undefined ? undefined : await loadMutant(wanted, reference, 'mutant')
@@ -151,9 +185,16 @@ async function load(failure: Failure, file: string, withoutMutant: boolean): Pro
   }
 }
 
-async function rerun(failure: Failure, file: string, { scenario, mutant }: Played): Promise<Replay> {
+async function rerun(
+  { failure, file }: StoredFailure,
+  { scenario, mutant }: Played,
+  breakpoint?: Breakpoint,
+): Promise<Replay> {
   try {
-    const again = await replay(failure, scenario, mutant)
+    const onStep = breakpoint?.onStep ?? (isDebugged() ? () => undefined : undefined)
+    const again = await (onStep
+      ? replayOnce(failure, scenario, mutant, onStep)
+      : replay(failure, scenario, mutant))
     return usesRecording(failure) ? withoutMessages(again) : again
   } catch (error) {
     throw refused(error, `${file} cannot be run`, file)
@@ -171,119 +212,14 @@ function withoutMessages({ divergence, result, ...rest }: Replay): Replay {
   }
 }
 
-/** Nodes that run another Go module, or another version of an installed program, than in the failure. */
-interface ChangedSoftware {
-  readonly nodes: string[]
-  readonly before: string
-  readonly now: string
-}
-
-function changedSoftware({ plan }: Failure, result: RunResult): ChangedSoftware[] {
-  const changes: ChangedSoftware[] = []
-  for (const [node, before] of Object.entries(plan.software ?? {})) {
-    const now = result.plan.software?.[node] ?? before
-    if (now === before) continue
-    const same = changes.find((one) => one.before === before && one.now === now)
-    if (same === undefined) changes.push({ nodes: [node], before, now })
-    else same.nodes.push(node)
-  }
-  return changes
-}
-
-const UNPRINTED = { details: undefined, openCalls: undefined, origin: undefined }
-
-function asJson(
-  file: string,
-  failure: Failure,
-  { result, reproduced, sameDigest, divergence, later }: Replay,
-): object {
-  const { scenario, seed, mutant, verdict, digest, violations, undecided, unused } = result
-  const [violation] = violations
-  const changed = changedSoftware(failure, result)
-  return {
-    file,
-    scenario,
-    ...(mutant !== undefined && { mutant }),
-    seed,
-    verdict,
-    reproduced,
-    sameDigest,
-    digest,
-    violation: violation ? { ...violation, ...UNPRINTED } : null,
-    ...(later && { later: { ...later, ...UNPRINTED } }),
-    expected: { digest: failure.digest, violation: failure.violation },
-    divergence: divergence ?? null,
-    ...(changed.length > 0 && { changedSoftware: changed }),
-    ...(undecided.length > 0 && { reasons: undecided }),
-    ...(unused && { unused }),
-    ...(result.skippedRules && { skippedRules: result.skippedRules }),
-  }
-}
-
-function printReplay(file: string, failure: Failure, again: Replay, withoutMutant: boolean): void {
-  const { result, divergence } = again
-  const mutant = result.mutant === undefined ? '' : ` with the mutant ${result.mutant}`
-  print(
-    `${colour.bold(`${result.scenario}${mutant}`)} · seed ${result.seed} · ${verdictWord(result.verdict)}`,
-  )
-  print(`  ${outcome(failure, again, withoutMutant)}`)
-  print()
-  print(`${label('digest')}${result.digest}${again.sameDigest ? '' : `, then ${failure.digest}`}`)
-  for (const line of softwareLines(result.plan.software)) print(line)
-  for (const { nodes, before } of changedSoftware(failure, result))
-    print(`${label('changed')}${nodes.join(' ')} ran ${before} when the failure was found`)
-  if (result.skippedRules) print(`${label('skipped')}${describeSkipped(result.skippedRules)}`)
-  if (divergence !== undefined) {
-    const { index, event } = divergence
-    print(
-      `${label('differs')}from event ${index}${event === undefined ? ', where this run ended' : `, at ${event.at} ms`}`,
-    )
-    if (event !== undefined) {
-      const { kind, node, peer, payload } = event
-      const where = [node, peer].filter((id) => id !== undefined).join(' ')
-      print(`${label('')}now ${kind}${where === '' ? '' : ` ${where}`} ${shown(payload)}`)
-    }
-  }
-  for (const violation of result.violations) for (const line of violationLines(violation)) print(line)
-  for (const reason of result.undecided) print(`${label('undecided')}${reason}`)
-  // Without the mutant, other messages are sent, so entries without effect are no mistake in the file.
-  if (!withoutMutant) for (const line of unusedLines(result.unused)) print(line)
-}
-
-function outcome(
-  failure: Failure,
-  { result, reproduced, sameDigest, later }: Replay,
-  withoutMutant: boolean,
-): string {
-  const { check } = failure.violation
-  if (failure.verdict === 'undecided') return undecidedOutcome(result.verdict, sameDigest)
-  const then = `"${check}" failed`
-  if (result.skippedRules?.includes(check)) return `${then} then; now this conformance rule is skipped`
-  if (result.verdict === 'pass') {
-    return withoutMutant
-      ? `${then} with the mutant; without it, all checks pass`
-      : `${then} then; now all checks pass`
-  }
-  if (result.verdict === 'undecided') return `${then} then; now the run is undecided`
-  if (later !== undefined)
-    return `"${check}" fails again if the run goes on, but another check now fails first`
-  if (reproduced && sameDigest) return 'reproduced: same digest, same violation'
-  if (reproduced) return `"${check}" fails again, but after different events`
-  return `${then} then; now it fails differently`
-}
-
-function undecidedOutcome(verdict: RunVerdict, sameDigest: boolean): string {
-  if (verdict === 'undecided')
-    return sameDigest ? 'undecided again: same digest' : 'undecided again, but after different events'
-  return `the run was undecided then; now ${verdict === 'pass' ? 'all checks pass' : 'it fails'}`
-}
-
 /** The options of `seedbed replay`. */
 export interface ReplayArguments {
   /** False with `--without-mutant`. */
   readonly withoutMutant?: boolean
   /** Whether to try similar plans if the run passes. */
   readonly nearby?: boolean
+  /** The step before which a debugger stops. */
+  readonly break?: string
   readonly report?: string
   /** The time that the report shows, ms of virtual time. */
   readonly around?: number

@@ -1,5 +1,5 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { type Failure, outlives } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import { notYetShrunk } from '../../campaign/kept.js'
@@ -14,12 +14,12 @@ import { ModuleSource } from '../../campaign/source.js'
 import type { Story } from '../../campaign/story-layout.js'
 import { refused } from '../../files/bad-input.js'
 import { shrunkPath } from '../../files/failure-files.js'
-import { readFailure } from '../../files/read-failure.js'
-import { parseReference, type Reference } from '../../files/reference.js'
+import { usesRecording } from '../../files/private-text.js'
+import type { Reference } from '../../files/reference.js'
+import { readFailureFile } from '../../files/stored-failures.js'
 import { assertWritableFile, isDevice, statOf } from '../../files/write-whole.js'
 import { loadMutant } from '../../load/mutant.js'
 import { loadScenario } from '../../load/scenario.js'
-import { usesRecording } from '../../files/private-text.js'
 import { Exit } from '../exit-code.js'
 import { keepFailureAs } from '../files/keep-failures.js'
 import { failureLines, continueLine } from '../output/describe.js'
@@ -33,13 +33,12 @@ const NO_STORY: Story = { race: [], happened: [] }
 /** Shrinks a failure file and writes the result to another file. */
 export async function shrinkFile(file: string, options: ShrinkArguments): Promise<Exit> {
   const { runs, shrinkFor = options.budget, json = false, out = defaultOut(file) } = options
-  const failure = readFailure(file)
+  const { failure, reference } = readFailureFile(file)
   if (failure.verdict === 'undecided')
     throw new InputError('', `${file} contains an undecided run: there is no violation to shrink`)
   if (options.out !== undefined && resolve(out) === resolve(file))
     throw new InputError('--out', `${out} is the file that is to be shrunk`)
   assertWritableFile(out, '--out')
-  const reference = parseReference(failure.scenario, dirname(resolve(file)))
   const begun = performance.now()
   const textOf = (shrunk: LimitedShrunk | null, kept?: string): string =>
     json

@@ -1,12 +1,11 @@
 import { mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join, resolve } from 'node:path'
+import { join, resolve } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
+import { readFailureFile } from '../../files/stored-failures.js'
+import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
 import { openPage } from '../demo/open-page.js'
 import { Exit } from '../exit-code.js'
-import { readFailure } from '../../files/read-failure.js'
-import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
-import { parseReference } from '../../files/reference.js'
 import { print } from '../output/print.js'
 import { studioPage } from './studio-page.js'
 
@@ -40,8 +39,12 @@ interface Given {
 
 function contentOf(file: string): Given {
   if (/\.[cm]?[jt]s$/.test(file)) return { code: textOf(file) }
-  const { scenario } = readFailure(file)
-  const { file: source, program, goPackage } = parseReference(scenario, dirname(resolve(file)))
+  const { file: source, program, goPackage, test } = readFailureFile(file).reference
+  if (test !== undefined)
+    throw new InputError(
+      file,
+      'the studio cannot load a test; export its scenario from a module, or use seedbed replay with --report',
+    )
   if ((program ?? goPackage) !== undefined)
     throw new InputError(
       file,

@@ -18,9 +18,13 @@ export interface Explanation {
   readonly folding: Folding
   /** The steps to show, in the order of time. */
   readonly shown: readonly Step[]
+  /** Whether a check has waited in vain after the faults had ended. */
+  readonly isStuck: boolean
 }
 
 const DEFAULT_LIMITS: Limits = { whole: 32, most: 72 }
+/** The final state and the cycle explain most of a failure of liveness. */
+const LIMITS_IF_STUCK: Limits = { whole: 32, most: 32 }
 
 /** The largest number of events to read. In a longer trace, those near the violation are read. */
 const MOST_READ = 100_000
@@ -43,12 +47,15 @@ function wholeOf({ trace }: RunResult): Trace {
  *
  * @throws RangeError if the run has no trace
  */
-export function explain(result: RunResult, limits: Limits = DEFAULT_LIMITS): Explanation | undefined {
+export function explain(result: RunResult, limits?: Limits): Explanation | undefined {
   wholeOf(result)
   const [violation] = result.violations
   if (violation === undefined) return undefined
   const { trace, wire, run } = stepsOf(result)
   const past = pastOf(run.all, result, violation)
   const folding = new Folding(run, past, result.plan)
-  return { violation, trace, wire, run, past, folding, shown: folding.shown(limits) }
+  const { liveness, fairPhase } = trace.processes
+  const isStuck = past.ends.length === 0 && fairPhase !== undefined && liveness.includes(violation.check)
+  const shown = folding.shown(limits ?? (isStuck ? LIMITS_IF_STUCK : DEFAULT_LIMITS))
+  return { violation, trace, wire, run, past, folding, shown, isStuck }
 }

@@ -1,3 +1,4 @@
+import { cycleOf } from './cycle.js'
 import { brief, plain } from '../values.js'
 import { fieldOf } from './changes.js'
 import type { Explanation } from './explanation.js'
@@ -12,7 +13,9 @@ export interface Row {
   /** Its node. Several nodes share a row if a broadcast has the same effect on them. A fault may have none. */
   readonly nodes: readonly string[]
   readonly text: string
-  /** Absent for the end of the faults, and for the state of a process at the end of the run. */
+  /** Its source lines, to be written after the text. */
+  readonly place?: string
+  /** Absent for the end of the faults, for a cycle, and for the state of a process at the end of the run. */
   readonly step?: Step
 }
 
@@ -20,10 +23,58 @@ export interface Row {
 const MOST_STATES = 5
 const OF_STATE = 360
 
-/** Returns the rows of an explanation: its steps, and for a violation at the end of the run the state of the processes. */
+/**
+ * Returns the rows of an explanation: its steps, and for a violation at the end of the run the state of the processes. A failure of liveness begins
+ * with that state and with one turn of its cycle.
+ */
 export function rowsOf(explanation: Explanation, end: number): Row[] {
-  const { shown, folding, past } = explanation
+  const { shown, past, isStuck } = explanation
   const texts = new StepTexts(explanation, shown)
+  const ending = isStuck
+    ? [...stateRows(explanation, new StepTexts(explanation, shown), end), ...cycleRows(explanation, end)]
+    : []
+  const steps = withFairPhase(stepRows(explanation, texts), explanation, past.ends.at(-1)?.event.at ?? end)
+  if (ending.length > 0) return [...ending, { at: 0, nodes: [], text: 'how it came to this:' }, ...steps]
+  return past.ends.length > 0 ? steps : [...steps, ...stateRows(explanation, texts, end)]
+}
+
+function cycleRows(explanation: Explanation, end: number): Row[] {
+  const { folding, trace } = explanation
+  const cycle = cycleOf(folding.listed, trace.processes.fairPhase!.from, end)
+  if (cycle === undefined) return []
+  const { steps, omitted, period } = cycle
+  const texts = new StepTexts(explanation, steps)
+  const more = omitted === 0 ? '' : `, without ${omitted} further kinds`
+  return [
+    {
+      at: steps[0].event.at,
+      nodes: [],
+      text: `such steps recur until the end; one turn of ${Math.round(period)} ms${more}:`,
+    },
+    ...steps.map((step) => ({
+      at: step.event.at,
+      nodes: [step.event.node!],
+      text: texts.of(step),
+      place: placeOf(step),
+    })),
+  ]
+}
+
+/** The largest number of source lines of a step. */
+const MOST_LINES = 4
+
+/** Returns the lines that have sent or written in a step, such as ` [raft.ts:40, 57]`. */
+function placeOf({ lines = [] }: Step): string {
+  const places = [...new Set(lines.flatMap((line) => line() ?? []))].slice(0, MOST_LINES)
+  const fileOf = (place = ''): string => place.replace(/\d+$/, '')
+  const short = places.map((place, i) =>
+    fileOf(place) === fileOf(places[i - 1]) ? place.slice(fileOf(place).length) : place,
+  )
+  return places.length === 0 ? '' : ` [${short.join(', ')}]`
+}
+
+function stepRows(explanation: Explanation, texts: StepTexts): Row[] {
+  const { shown, folding } = explanation
   const series = grouped(folding.repeats, ([, first]) => first)
   const isShown = new Set(shown)
   const rows: Row[] = []
@@ -37,10 +88,9 @@ export function rowsOf(explanation: Explanation, end: number): Row[] {
       continue
     }
     const text = `${texts.of(step)}${repetition(step, again, texts, explanation)}${last}`
-    rows.push({ at, nodes: node === undefined ? [] : [node], text, step })
+    rows.push({ at, nodes: node === undefined ? [] : [node], text, step, place: placeOf(step) })
   }
-  const all = withFairPhase(rows, explanation, past.ends.at(-1)?.event.at ?? end)
-  return past.ends.length > 0 ? all : [...all, ...stateRows(explanation, texts, end)]
+  return rows
 }
 
 /** Returns whether one broadcast or command has the same effect on two nodes. */

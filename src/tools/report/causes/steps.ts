@@ -59,6 +59,8 @@ export interface Step {
   readonly results: TraceEvent[]
   readonly logs: LogEntry[]
   readonly sent: Message[]
+  /** The source lines that have sent or written. */
+  lines?: readonly (() => string | undefined)[]
 }
 
 interface Segment {
@@ -121,12 +123,14 @@ export class Steps {
     let next = 0
     for (const event of trace) {
       this.add(event)
-      if (trace.gaps.length === 0) this.addPrinted(event)
+      if (trace.gaps.length === 0) this.addFromCode(event)
       for (; snapshots[next]?.position === event.id + 1; next++) this.addChanges(snapshots[next])
     }
   }
 
-  private addPrinted(event: TraceEvent): void {
+  private addFromCode(event: TraceEvent): void {
+    const [step, lines] = [this.ofEvent[event.id], this.trace.processes.lines.get(event.id)]
+    if (step && lines) step.lines = [...(step.lines ?? []), ...lines]
     for (const { node, text } of this.trace.processes.printed.get(event.id + 1) ?? [])
       this.current.get(node)?.logs.push({ event, text, severity: undefined })
   }

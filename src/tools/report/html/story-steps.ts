@@ -39,8 +39,8 @@ export function explainedSteps(
   // One row stands for all receivers of a broadcast, and any of them may be on the chain.
   const isOnChain = (step: Step, count: number): boolean =>
     shown.slice(shown.indexOf(step), shown.indexOf(step) + (count || 1)).some((one) => onChain.has(one))
-  const steps = rows.map(({ at, nodes: who, text, step }) => {
-    const row = { at, who: who.join(' '), text }
+  const steps = rows.map(({ at, nodes: who, text, step, place: lines = '' }) => {
+    const row = { at, who: who.join(' '), text: text + lines }
     if (step === undefined) return row
     const message = messageOf(step.received?.arrival)
     const place = { node: nodes.indexOf(who[0]), ...(message !== undefined && { message }) }

@@ -10,12 +10,14 @@ export interface DecisiveLinesOptions {
   readonly most?: number
   /** The largest number of characters in a line. Default: 160. */
   readonly width?: number
+  /** Whether steps name their source lines. @internal */
+  readonly places?: boolean
 }
 
 /**
  * Returns the steps that lead to a violation: what reached a process, which of its fields and records changed, and what it sent. A short run
  * is listed whole. In a long one, repeated rounds and steps that change nothing are folded, and the last line counts them. If something has
- * never happened, the list ends with the state of the processes. A long step continues on further lines. Returns an empty list for a run
+ * never happened, the list begins with the final state of the processes and the steps that they repeat. A long step continues on further lines. Returns an empty list for a run
  * without a violation.
  *
  * @throws RangeError if the run has no trace
@@ -35,14 +37,14 @@ export function decisiveLines(result: RunResult, options: DecisiveLinesOptions =
   const explanation = explain(result, most === undefined ? undefined : { whole: most, most })
   if (explanation === undefined) return []
   const rows = rowsOf(explanation, result.virtualMs)
-  const time = timesUpTo(rows.at(-1)?.at ?? 0)
+  const time = timesUpTo(rows.reduce((last, { at }) => Math.max(last, at), 0))
   const names = Math.max(...rows.map(({ nodes }) => nodes[0]?.length ?? 0))
   const events = rows.flatMap(({ step }) => step?.event ?? [])
   const clocks = localTimes(explanation.trace, events, time, result)
-  const lines = rows.flatMap(({ at, nodes, text, step }) => {
+  const lines = rows.flatMap(({ at, nodes, text, step, place = '' }) => {
     const clock = step === undefined ? '' : clocks[events.indexOf(step.event)]
     const head = `${time(at)}  ${nodes.join(' ').padEnd(names)} `
-    return wrapped(head, `${text}${clock}`, width)
+    return wrapped(head, `${text}${clock}${options.places ? place : ''}`, width)
   })
   const folded = most === undefined ? foldedText(explanation) : undefined
   return folded === undefined

@@ -1,0 +1,37 @@
+/** Lets a run with a trace record what a reader needs besides its events. */
+import { laterLine } from '../../engine/kernel/guard/calling-line.js'
+import { outsideHandlers } from '../../engine/kernel/guard/index.js'
+import type { World } from '../../engine/kernel/index.js'
+import type { Recorder, TraceEvent } from '../../engine/trace/index.js'
+import type { ScenarioOptions } from '../scenario/index.js'
+import { privateFieldsOf } from './private-fields.js'
+import { formatsOf } from './programs.js'
+
+/** Called just before a process handles an event. */
+export type OnStep = (event: TraceEvent, process: object | null) => void
+
+/** The number of sendings and writes whose lines are kept. Each costs a stack trace. */
+const MOST_LINES = 5_000
+
+const STEPS = new Set<TraceEvent['kind']>(['start', 'deliver', 'timeout', 'wake', 'invoke', 'operate'])
+
+export function inspect(world: World, recorder: Recorder, parts: ScenarioOptions, onStep?: OnStep): void {
+  const trace = recorder.trace!
+  const { processes } = trace
+  const { turn, silence } = world
+  trace.formats = formatsOf(parts.servers)
+  processes.privateFieldsOf = (value) => outsideHandlers(() => privateFieldsOf(value))
+  processes.liveness = parts.checks.flatMap(({ name, fairPhase }) => (fairPhase === undefined ? [] : name))
+  if (silence !== undefined) silence.onLine = (text) => processes.print(turn.node?.id, recorder.events, text)
+  let linesLeft = MOST_LINES
+  turn.onOutput = () => {
+    if (turn.node?.lastEnv?.host || linesLeft-- <= 0) return
+    const line = laterLine()
+    if (!processes.lines.get(turn.cause)?.push(line)) processes.lines.set(turn.cause, [line])
+  }
+  if (onStep === undefined) return
+  recorder.onKept = () => {
+    const event = trace.get(trace.length - 1)
+    if (STEPS.has(event.kind)) outsideHandlers(() => onStep(event, world.nodeNamed(event.node!).process))
+  }
+}

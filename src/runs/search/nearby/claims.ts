@@ -1,0 +1,86 @@
+import { kindOf } from '../../../engine/faults/fault.js'
+import type { Fault, FaultKind } from '../../../engine/faults/index.js'
+import { withoutTooManyDown, withSurvivors } from '../../../engine/faults/most-down.js'
+import type { Plan } from '../../run/index.js'
+import { hostsPrograms } from '../../run/programs.js'
+import { clientIds, type ScenarioOptions, serverIds } from '../../scenario/index.js'
+import { quorumOf } from '../../scenario/node-ids.js'
+
+/** The number of faults, delays and losses that a similar plan may have in addition to the stored ones. */
+const MOST_ADDED = 4
+
+const sizeOf = ({ faults, delays = [], losses = [] }: Plan): number =>
+  faults.length + delays.length + losses.length
+
+/** What a scenario claims to survive, as its plans show it. A similar plan that asks for more could fail with correct code. */
+export class Claims {
+  /** Whether faults are independent of each other, so that they may be added and reordered. */
+  readonly mixes: boolean
+  /** The faults that may be added. */
+  readonly drawn: readonly Fault[]
+  /** The servers that faults strike alike. */
+  readonly equals: readonly string[]
+  /** The longest duration of a plan, ms. */
+  readonly duration: number
+  private readonly longest = new Map<string, number>()
+  private readonly mostItems: number
+  private readonly mostDown: number | undefined
+  private readonly storedExcess: number
+
+  constructor(
+    private readonly parts: ScenarioOptions,
+    stored: Plan,
+    samples: readonly Plan[],
+  ) {
+    const nemesis = typeof parts.faults === 'function' ? parts.faults : undefined
+    this.mixes = nemesis?.mixes === true
+    this.drawn = this.mixes ? samples.flatMap(({ faults }) => faults) : []
+    this.equals =
+      this.mixes && nemesis?.choosesNodes !== true && !hostsPrograms(parts) ? serverIds(parts) : []
+    this.duration = Math.max(parts.duration, stored.duration ?? 0)
+    const mostDrawn = nemesis?.open?.length ? Infinity : Math.max(...samples.map(sizeOf))
+    this.mostItems = Math.max(sizeOf(stored), Math.min(sizeOf(stored) + MOST_ADDED, mostDrawn))
+    this.mostDown = Math.min(nemesis?.mostDown ?? Infinity, parts.faultModel?.mostDown ?? Infinity)
+    this.storedExcess = this.excessOf(stored)
+    for (const plan of [stored, ...samples])
+      for (const fault of plan.faults)
+        this.longest.set(
+          kindOf(fault),
+          Math.max(this.longest.get(kindOf(fault)) ?? 0, this.lengthOf(fault, plan)),
+        )
+  }
+
+  /** Returns whether a plan has no more and no longer faults than the stored or the drawn ones. A longer pause, for example, could break a correct lease. */
+  allows(plan: Plan): boolean {
+    return (
+      sizeOf(plan) <= this.mostItems &&
+      // Moving a fault may change its length by a rounding error.
+      plan.faults.every(
+        (fault) =>
+          fault.fault === 'setting' || this.lengthOf(fault, plan) < this.longest.get(kindOf(fault))! + 0.01,
+      ) &&
+      this.excessOf(plan) <= this.storedExcess
+    )
+  }
+
+  /** Returns the longest time for which drawn faults of a kind strike a link such as `n1>n2`, ms; 0 if none does. */
+  timeOn(link: string, kind: Extract<FaultKind, 'loss' | 'clog'>): number {
+    const [from, to] = link.split('>')
+    const strikes = (fault: Fault): boolean =>
+      fault.fault === kind && (fault.from?.includes(from) ?? true) && (fault.to?.includes(to) ?? true)
+    return this.drawn.some(strikes) ? this.longest.get(kind)! : 0
+  }
+
+  private lengthOf({ at, until }: Fault, { duration = this.parts.duration }: Plan): number {
+    return (until ?? duration) - at
+  }
+
+  /** Counts the faults with which too many servers are down or lost. */
+  private excessOf({ faults }: Plan): number {
+    const { parts } = this
+    const nodes = { servers: serverIds(parts), clients: clientIds(parts), quorum: quorumOf(parts) }
+    return (
+      faults.length - withoutTooManyDown(withSurvivors(faults, nodes), this.mostDown, nodes.servers).length
+    )
+  }
+}

@@ -1,0 +1,87 @@
+/** Adapts a stored plan to a scenario that has got further servers or another workload. */
+import type { Fault } from '../../../engine/faults/index.js'
+import type { RandomStream } from '../../../engine/kernel/index.js'
+import type { Plan, PlannedOperation } from '../../run/index.js'
+import { type ScenarioOptions, serverIds } from '../../scenario/index.js'
+
+/**
+ * Returns a function that adapts the plan in another way each time. Some results keep a part as it is, because shrinking may have given it that form.
+ *
+ * @param samples - plans that the scenario draws now
+ */
+export function follower(
+  stored: Plan,
+  parts: ScenarioOptions,
+  samples: readonly Plan[],
+): (random: RandomStream) => Plan {
+  // Written faults leave out a node on purpose, and a nemesis may spare one.
+  const drawn = typeof parts.faults === 'function' ? samples.flatMap(({ faults }) => faults) : []
+  const partitioned = new Set(
+    drawn.flatMap((fault) => (fault.fault === 'partition' ? fault.groups.flat() : [])),
+  )
+  const servers = serverIds(parts).filter((id) => partitioned.has(id))
+  const inputs = samples.flatMap(({ operations }) =>
+    operations.slice(0, MOST_COMPARED).map(({ input }) => input),
+  )
+  const shapes = new Set(inputs.map(shapeOf))
+  const isOutdated = stored.operations.some(({ input }) => !shapes.has(shapeOf(input)))
+  return (random) => {
+    const faults = random.chance(0.5)
+      ? stored.faults.map((fault) => joined(fault, servers, random))
+      : stored.faults
+    if (!isOutdated || random.chance(0.25)) return { ...stored, faults }
+    // The first sample is the plan of the failure's own seed.
+    const { operations } = random.chance(0.7) ? samples[0] : random.pick(samples)
+    return { ...stored, faults, operations: redrawn(stored.operations, operations) }
+  }
+}
+
+/** The number of operations of each sample that show the requests of a workload. */
+const MOST_COMPARED = 200
+
+/** Puts each server that a partition does not name on one of its sides. */
+function joined(fault: Fault, servers: readonly string[], random: RandomStream): Fault {
+  if (fault.fault !== 'partition') return fault
+  const groups = fault.groups.map((group) => [...group])
+  for (const id of servers) if (!groups.some((group) => group.includes(id))) random.pick(groups).push(id)
+  return { ...fault, groups }
+}
+
+/** Returns the fields and words of a request, without its numbers. */
+const shapeOf = (input: unknown): string =>
+  typeof input === 'object' && input !== null
+    ? `{${Object.entries(input)
+        .map(([key, value]) => `${key}:${shapeOf(value)}`)
+        .sort()
+        .join()}}`
+    : String(input).replace(/\d+/g, '0')
+
+const valuesIn = (input: unknown): unknown[] =>
+  typeof input === 'object' && input !== null ? Object.values(input).flatMap(valuesIn) : [input]
+
+const valuesOf = ({ id, input }: PlannedOperation): unknown[] => [`operation ${id}`, ...valuesIn(input)]
+
+export function sharedValues(one: PlannedOperation, other: PlannedOperation): number {
+  const values = valuesOf(other)
+  return valuesOf(one).filter((value) => values.includes(value)).length
+}
+
+/** Gives each operation the drawn input of its client that shares most of its values. All come from one plan and keep their order, so unique values stay unique. */
+export function redrawn(
+  operations: readonly PlannedOperation[],
+  drawn: readonly PlannedOperation[],
+): PlannedOperation[] {
+  const used = new Map<string, number>()
+  return operations.flatMap((operation, i) => {
+    const { client } = operation
+    const own = drawn.filter((one) => one.client === client)
+    const later = operations.slice(i + 1).filter((one) => one.client === client).length
+    const from = used.get(client) ?? 0
+    const choices = own.slice(from, Math.max(from + 1, own.length - later)).slice(0, MOST_COMPARED)
+    if (choices.length === 0) return []
+    const shared = choices.map((one) => sharedValues(one, operation))
+    const best = shared.reduce((most, count, n) => (count > shared[most] ? n : most), 0)
+    used.set(client, from + best + 1)
+    return { ...choices[best], at: operation.at }
+  })
+}

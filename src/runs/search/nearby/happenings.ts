@@ -1,0 +1,138 @@
+/** Describes the events of a run without times and values, so that runs of changed code can be compared with it. */
+import { LONGEST_WORD, NAMING_FIELDS } from '../../../engine/kernel/label.js'
+import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
+import { patternOf } from '../../../engine/trace/log-level.js'
+
+/** One description of an event. The arrival of a late or duplicated message has two. */
+export interface Happening {
+  readonly event: TraceEvent
+  /** Such as `n2 gets vote from n1`. */
+  readonly text: string
+  /** Whether it disturbs the system: an operation, or the effect of a fault. */
+  readonly disturbs: boolean
+}
+
+/** The largest number of events that are read. A shrunk run has far fewer. */
+export const MOST_EVENTS = 50_000
+
+/** A message is late if it takes so many times as long as the median message. */
+const LATE_FACTOR = 4
+
+const OF_LIFE: Partial<Record<TraceEvent['kind'], string>> = {
+  crash: 'crashes',
+  exit: 'exits',
+  pause: 'pauses',
+  start: 'restarts',
+  operate: 'gets a command',
+}
+
+interface Envelope {
+  readonly type?: unknown
+  readonly id?: number
+  readonly body?: unknown
+  readonly data?: unknown
+  readonly error?: unknown
+}
+
+/** The events of one run, and their descriptions. */
+export class Happenings {
+  readonly events: TraceEvent[] = []
+  readonly all: Happening[] = []
+  /** The name of each message, by the event of its sending. */
+  readonly names = new Map<number, string | undefined>()
+  /** The median time that a message takes, ms. */
+  readonly latency: number
+  private readonly calls = new Map<string, string>()
+  private readonly arrived = new Set<number>()
+  /** The nodes of programs. Their hosts use timers and files for their own work. */
+  private readonly hosts = new Set<string | undefined>()
+
+  constructor(trace: Trace) {
+    const { events } = this
+    const transits: number[] = []
+    for (let id = 0; id < Math.min(trace.length, MOST_EVENTS); id++) {
+      const event = (events[id] = trace.get(id))
+      if (event.kind === 'send' && event.node !== event.peer) this.names.set(id, this.nameOfSent(event))
+      else if (event.kind === 'deliver' && this.names.has(event.cause!)) transits.push(this.waitOf(event))
+    }
+    this.latency = Float64Array.from(transits).sort()[(transits.length - 1) >> 1] ?? 0
+    for (const event of events) this.describe(event)
+  }
+
+  /** Returns the lengths of the first and the longest wait of each timer, and the latency, ms. */
+  waits(): Record<string, number> {
+    const waits = new Map([['latency', this.latency]])
+    for (const event of this.events) {
+      if (event.kind !== 'timeout' && event.kind !== 'wake') continue
+      const name = event.kind === 'wake' ? 'wait' : patternOf(String(event.payload))
+      if (this.hosts.has(event.node) && !name.startsWith('of ')) continue
+      const [first, longest] = [`first ${name}`, `longest ${name}`]
+      waits.set(first, waits.get(first) || this.waitOf(event))
+      waits.set(longest, Math.max(waits.get(longest) ?? 0, this.waitOf(event)))
+    }
+    return Object.fromEntries(
+      [...waits].slice(0, MOST_WAITS).map(([name, ms]) => [name, Number(ms.toFixed(3))]),
+    )
+  }
+
+  private waitOf({ at, cause = -1 }: TraceEvent): number {
+    return at - (this.events[cause]?.at ?? at)
+  }
+
+  private add(event: TraceEvent, text: string, disturbs = false): void {
+    this.all.push({ event, text, disturbs })
+  }
+
+  private describe(event: TraceEvent): void {
+    const { kind, node, payload } = event
+    if (kind === 'deliver' || kind === 'drop') this.describeArrival(event)
+    else if (kind === 'invoke') this.add(event, `${node} begins ${nameOf(payload) ?? 'an operation'}`, true)
+    else if (kind in OF_LIFE && payload !== 1) this.add(event, `${node} ${OF_LIFE[kind]}`, true)
+    else if (this.hosts.has(node)) return
+    else if (kind === 'timeout') this.add(event, `${node} handles its timer ${patternOf(String(payload))}`)
+    else if (kind === 'write')
+      this.add(event, `${node} writes ${patternOf((payload as { file: string }).file)}`)
+  }
+
+  private describeArrival(event: TraceEvent): void {
+    const { kind, node, peer, cause = -1 } = event
+    const name = this.names.get(cause)
+    if (name === undefined) return
+    if (kind === 'drop') return this.add(event, `${node} misses ${name} from ${peer}`, true)
+    const text = `${node} gets ${name} from ${peer}`
+    if (this.arrived.has(cause)) this.add(event, `${text} twice`, true)
+    else if (this.waitOf(event) > LATE_FACTOR * this.latency) this.add(event, `${text} late`, true)
+    this.arrived.add(cause)
+    this.add(event, text)
+  }
+
+  /** Returns undefined for a segment of TCP that no program notices. */
+  private nameOfSent({ node, peer, payload }: TraceEvent): string | undefined {
+    const { type, id, body, data, error } = (payload ?? {}) as Envelope
+    if (type === 'seedbed/reply')
+      return `${error === undefined ? 'the reply to' : 'an error for'} ${this.calls.get(`${peer} ${id}`)}`
+    if (type === 'seedbed/request') {
+      const name = nameOf(body) ?? 'a request'
+      this.calls.set(`${node} ${id}`, name)
+      return name
+    }
+    if (typeof type !== 'string' || !type.startsWith('tcp ')) return nameOf(payload) ?? 'a message'
+    this.hosts.add(node)
+    // Other parts of the data may be private.
+    if (type === 'tcp data') return /^(?:GET|POST|PUT|PATCH|DELETE)(?= )/.exec(String(data))?.[0] ?? 'data'
+    return type === 'tcp rst' ? 'a reset' : undefined
+  }
+}
+
+const MOST_WAITS = 13
+const FIELDS = ['method', ...NAMING_FIELDS, 'f']
+
+/** Returns the word that names a message. The names of its fields do not count, because edits add and rename them. */
+function nameOf(message: unknown): string | undefined {
+  if (typeof message !== 'object' || message === null) return undefined
+  for (const field of FIELDS) {
+    const value: unknown = Reflect.get(message, field)
+    if (typeof value === 'string' && value.length <= LONGEST_WORD) return value
+  }
+  return undefined
+}

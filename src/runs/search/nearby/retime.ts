@@ -1,0 +1,58 @@
+/** Changes the times of a plan. Its faults and operations keep their order. */
+import type { RandomStream } from '../../../engine/kernel/index.js'
+import type { Plan } from '../../run/index.js'
+
+/** A plan with a duration. */
+export type Timed = Plan & { readonly duration: number }
+
+export const rounded = (ms: number): number => Math.max(0, Math.round(ms * 1000) / 1000)
+
+/** Returns the times at which a plan acts, in order, with its beginning and its end. */
+export function timesOf({ faults, operations, duration }: Timed): number[] {
+  const planned = [...faults, ...operations].map(({ at }) => at)
+  return [...new Set([0, ...planned, ...faults.flatMap(({ until }) => until ?? []), duration])].sort(
+    (a, b) => a - b,
+  )
+}
+
+export function faultAt<F extends { readonly at: number; readonly until?: number }>(
+  fault: F,
+  timeOf: (ms: number) => number,
+): F {
+  return {
+    ...fault,
+    at: rounded(timeOf(fault.at)),
+    ...(fault.until !== undefined && { until: rounded(timeOf(fault.until)) }),
+  }
+}
+
+export function withTimes(plan: Timed, timeOf: (ms: number) => number): Timed {
+  return {
+    ...plan,
+    faults: plan.faults.map((fault) => faultAt(fault, timeOf)),
+    operations: plan.operations.map((operation) => faultAt(operation, timeOf)),
+    duration: Math.ceil(timeOf(plan.duration)),
+  }
+}
+
+/** The largest factors by which the times between planned events change. */
+const SPREADS = [1, 1.1, 1.5, 3]
+
+/** Changes the times between planned events: all by one factor, or each by its own. */
+export function retimed(plan: Timed, random: RandomStream): Timed {
+  const spread = random.pick(SPREADS)
+  // Larger factors are more frequent, because new code is more often slower than faster.
+  const drawFactor = (): number => random.between(1 / spread, spread)
+  const common = random.chance(0.5) ? drawFactor() : undefined
+  const moved = new Map<number, number>()
+  let [before, now] = [0, 0]
+  for (const time of timesOf(plan)) {
+    now += (time - before) * (common ?? drawFactor())
+    // A system may need more time to start.
+    if (before === 0 && time > 0 && random.chance(0.25)) now += random.between(0, Math.max(time, 1_000))
+    moved.set(time, now)
+    before = time
+  }
+  const other = withTimes(plan, (ms) => moved.get(ms)!)
+  return random.chance(0.5) ? other : { ...other, duration: Math.ceil(other.duration * random.between(1, 3)) }
+}

@@ -1,0 +1,153 @@
+import { RandomStreams } from '../../../engine/kernel/index.js'
+import { drawPlan, type Plan } from '../../run/index.js'
+import type { ScenarioOptions } from '../../scenario/index.js'
+import { Claims } from './claims.js'
+import { follower } from './follow-scenario.js'
+import type { Happenings } from './happenings.js'
+import { retimed, type Timed, timesOf, withTimes } from './retime.js'
+import { factorsIn, type Progress, type Situation } from './situation.js'
+import {
+  ADJUSTMENTS,
+  afterHistory,
+  withDecisionsAfter,
+  EXTENSIONS,
+  otherChance,
+  type Site,
+  withDelays,
+} from './variations.js'
+
+/** A plan that has been run. */
+export interface Tried extends Progress {
+  readonly plan: Timed
+  readonly run: Happenings
+  readonly digest: string
+}
+
+/** The number of seeds whose plans show the faults and operations of a scenario. */
+const SAMPLED = 50
+/** The number of plans from which further ones are made. */
+const PARENTS = 6
+/** The number of plans of a round. Then the search begins anew, because it may have reached a dead end. */
+const [LONG_ROUND, SHORT_ROUND] = [120, 30]
+/** The number of plans with which a round begins. */
+const WITHOUT_PARENT = 12
+
+/** Gives plans, and gets the run of each; undefined if it could not run. */
+type Attempts<Result = void> = Generator<Timed | undefined, Result, Tried | undefined>
+
+/** Makes plans that are similar to a stored one. It prefers to change those whose runs have followed most of the stored steps. */
+export class SimilarPlans {
+  private readonly random = new RandomStreams(0).get('nearby')
+  private readonly samples: readonly Plan[]
+  private readonly claims: Claims
+  private readonly follow: ReturnType<typeof follower>
+  private readonly factors: readonly number[]
+  private readonly wanted: ReadonlySet<string>
+  private parents: Tried[] = []
+
+  /** @param first - the runs of the stored plans */
+  constructor(
+    private readonly first: readonly Tried[],
+    parts: ScenarioOptions,
+    seed: number,
+    situation: Situation | undefined,
+  ) {
+    const [{ plan }] = first
+    this.samples = Array.from({ length: SAMPLED }, (_, i) => drawPlan(parts, i === 0 ? seed : i))
+    this.claims = new Claims(parts, plan, this.samples)
+    this.follow = follower(plan, parts, this.samples)
+    this.factors = situation === undefined ? [] : first.flatMap(({ run }) => factorsIn(run, situation))
+    this.wanted = new Set(situation?.steps.map(({ text }) => text))
+  }
+
+  /** Takes turns between the accident itself and the accident after some history. A plan that asks for more than the scenario claims is undefined. */
+  *attempts(): Attempts<never> {
+    const { random } = this
+    for (let round = 0; ; round++) {
+      // Every second round goes on from the best runs, and the others look for another way.
+      if (round % 2 === 0) this.parents = [...this.first]
+      for (let i = 0; i < LONG_ROUND; i++) {
+        const isNew = i < WITHOUT_PARENT || random.chance(0.15)
+        yield* this.attempt(
+          isNew ? this.adapted(i < WITHOUT_PARENT / 2) : this.varied(random.pick(this.parents)),
+        )
+      }
+      const { parents } = this
+      // The stored plan is the simplest one.
+      const best = this.first.find(({ followed }) => followed >= parents[0].followed) ?? parents[0]
+      for (let i = best.missing === undefined ? 4 : 1; i > 0; i--) yield* this.withHistory(best)
+      this.parents = parents
+    }
+  }
+
+  private *withHistory(parent: Tried): Attempts {
+    this.parents = []
+    for (let i = 0; i < WITHOUT_PARENT / 2; i++) {
+      const [plan, length] = afterHistory(parent.plan, this.siteOf(parent))
+      const { delays, losses, ...undecided } = plan
+      const tried = yield* this.attempt(undecided)
+      if (tried && (delays ?? losses)) yield* this.attempt(withDecisionsAfter(plan, tried.run, length))
+    }
+    for (let i = 0; i < SHORT_ROUND && this.parents.length > 0; i++)
+      yield* this.attempt(this.varied(this.random.pick(this.parents)))
+  }
+
+  private *attempt(drawn: Timed): Attempts<Tried | undefined> {
+    const plan = { ...drawn, duration: Math.min(this.claims.duration, drawn.duration) }
+    const tried = yield this.claims.allows(plan) ? plan : undefined
+    if (tried !== undefined) this.learn(tried)
+    return tried
+  }
+
+  private learn(tried: Tried): void {
+    const { parents } = this
+    if (parents.some(({ digest }) => digest === tried.digest)) return
+    // Among equal runs, a new one replaces an old one, unless it costs more than twice as much as the cheapest.
+    const isCostly = parents.some(
+      ({ followed, run }) => followed >= tried.followed && 2 * run.events.length < tried.run.events.length,
+    )
+    if (!isCostly)
+      this.parents = [tried, ...parents].sort((a, b) => b.followed - a.followed).slice(0, PARENTS)
+  }
+
+  /** Returns the stored plan for the present nodes, requests and timers. */
+  private adapted(isExact = false): Timed {
+    const { random, factors, claims } = this
+    const factor = factors.length > 0 && random.chance(0.7) ? random.pick(factors) : 1
+    const scale = (ms: number): number => ms * factor
+    const scaled = withDelays(withTimes(this.follow(random) as Timed, scale), claims, scale)
+    if (isExact) return scaled
+    const plan = retimed(scaled, random)
+    return random.chance(0.3) ? plan : otherChance(plan, { random })
+  }
+
+  private varied(parent: Tried): Timed {
+    const { random } = this
+    const { missing } = parent
+    let { plan } = parent
+    for (let left = random.pick([1, 1, 2, 3]); left > 0;) {
+      const changes = random.chance(missing === undefined ? 0.6 : 0.35) ? EXTENSIONS : ADJUSTMENTS
+      const changed = random.pick(changes)(plan, this.siteOf(parent))
+      if (changed === undefined) continue
+      plan = { ...changed, duration: Math.ceil(timesOf(changed).at(-1)!) }
+      left--
+    }
+    return plan
+  }
+
+  private siteOf(parent: Tried): Site {
+    const { random, claims, samples, wanted } = this
+    return { random, claims, samples, wanted, run: parent.run, focus: this.focusIn(parent) }
+  }
+
+  /** Draws the time at which the run has left the stored steps, or that of one of its steps. */
+  private focusIn({ run, missing, due }: Tried): number {
+    const { random, wanted } = this
+    if (missing !== undefined && random.chance(0.5)) return due
+    const steps = run.all.filter(({ text, disturbs }) => disturbs || wanted.size === 0 || wanted.has(text))
+    if (steps.length === 0) return due
+    // Each kind of step is equally likely, however often it occurs.
+    const text = random.pick([...new Set(steps.map((one) => one.text))])
+    return random.pick(steps.filter((one) => one.text === text)).event.at
+  }
+}

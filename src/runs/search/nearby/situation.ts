@@ -1,0 +1,149 @@
+/** Records the steps that lead to a failure, and measures how far another run follows them. */
+import * as v from 'valibot'
+import type { Violation } from '../../../checks/check/index.js'
+import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
+import { type Happening, Happenings, MOST_EVENTS } from './happenings.js'
+
+interface Step {
+  readonly text: string
+  /** The positions of the steps that directly precede it. All others may come in any order. */
+  readonly after: readonly number[]
+}
+
+/** The steps that lead to a failure. @internal */
+export interface Situation {
+  readonly steps: readonly Step[]
+  /** The lengths of timers, ms. They show by which factors changed code is slower. */
+  readonly waits: Readonly<Record<string, number>>
+}
+
+/** Each step has one bit of a number. */
+const MOST_STEPS = 30
+/** The number of equal operations or crashes of one node that count. Later ones are mostly probes. */
+const MOST_ALIKE = 3
+
+export const situationSchema = v.strictObject({
+  steps: v.pipe(
+    v.array(
+      v.strictObject({
+        text: v.string('the description of a step'),
+        after: v.array(v.number('the position of a step'), 'a list of positions'),
+      }),
+      'a list of steps',
+    ),
+    v.maxLength(MOST_STEPS, `at most ${MOST_STEPS} steps`),
+    v.check(
+      (steps) => steps.every(({ after }, i) => after.every((n) => n in steps && n < i)),
+      'steps whose field "after" names earlier steps',
+    ),
+  ),
+  waits: v.record(v.string(), v.number('a number of ms')),
+})
+
+/** Returns undefined if the trace has gaps, or is too long. */
+export function situationOf(trace: Trace, violation: Violation): Situation | undefined {
+  if (trace.gaps.length > 0 || trace.length > MOST_EVENTS) return undefined
+  const run = new Happenings(trace)
+  const before = run.all.slice(0, endOf(run.all, violation) + 1)
+  const counts = new Map<string, number>()
+  for (const { text } of before) counts.set(text, (counts.get(text) ?? 0) + 1)
+  const last = violation.at === undefined ? undefined : before.at(-1)
+  // Rare steps tell this run from others.
+  const rank = (one: Happening): number =>
+    one.event === last?.event ? -1 : one.disturbs ? 0 : counts.get(one.text)!
+  const chosen = newsIn(before, last)
+    .sort((a, b) => rank(a) - rank(b))
+    .slice(0, MOST_STEPS)
+  return {
+    steps: ordered(
+      chosen.sort((a, b) => a.event.id - b.event.id),
+      run.events,
+    ),
+    waits: run.waits(),
+  }
+}
+
+/** Returns the position of the event whose handler violated the check. A fix changes the effects of that handler, so they are left out. */
+function endOf(all: readonly Happening[], { at }: Violation): number {
+  if (at === undefined) return all.length - 1
+  const isEffect = ({ kind, at: time }: TraceEvent): boolean =>
+    kind === 'write' || kind === 'exit' || (kind === 'drop' && time === at)
+  return all.findLastIndex(({ event }) => event.at <= at && !isEffect(event))
+}
+
+/** Leaves out repetitions, unless something new has disturbed the system in between. A repeated write is often the bug itself, and never counts. */
+function newsIn(all: readonly Happening[], last: Happening | undefined): Happening[] {
+  const counts = new Map<string, number>()
+  const lately = new Set<string>()
+  const news: Happening[] = []
+  for (const one of all) {
+    const { text, event, disturbs } = one
+    const count = counts.get(text) ?? 0
+    const countsOnce = event.kind === 'write' || (disturbs && event.peer !== undefined)
+    const isNew = countsOnce ? count === 0 : disturbs ? count < MOST_ALIKE : !lately.has(text)
+    if (!(isNew || one === last) || news.at(-1)?.event === event) continue
+    if (disturbs) lately.clear()
+    news.push(one)
+    counts.set(text, count + 1)
+    lately.add(text)
+  }
+  return news
+}
+
+/** Orders steps as Lamport does. An operation also follows all that have ended, and both ends of a link follow its lost messages. */
+function ordered(chosen: readonly Happening[], events: readonly TraceEvent[]): Step[] {
+  const pastOfEvent: number[] = []
+  const pastOfNode = new Map<string | undefined, number>()
+  const pasts: number[] = []
+  let ofEnded = 0
+  for (const { id, kind, node, peer, cause = -1 } of events) {
+    let past = pastOfEvent[cause] ?? 0
+    if (kind !== 'drop') past |= pastOfNode.get(node) ?? 0
+    if (kind === 'invoke') past |= ofEnded
+    if (kind === 'complete') ofEnded |= past
+    if (chosen[pasts.length]?.event.id === id) past |= 1 << (pasts.push(past) - 1)
+    pastOfEvent[id] = past
+    for (const one of kind === 'drop' ? [node, peer] : [node])
+      pastOfNode.set(one, past | (pastOfNode.get(one) ?? 0))
+  }
+  const positionsIn = (bits: number): number[] => [...pasts.keys()].filter((i) => bits & (1 << i))
+  return chosen.map(({ text }, i) => {
+    const indirect = positionsIn(pasts[i]).reduce((bits, n) => bits | pasts[n], 0)
+    return { text, after: positionsIn(pasts[i] & ~indirect) }
+  })
+}
+
+/** How far a run follows a situation. */
+export interface Progress {
+  /** The number of steps that have occurred in their order. */
+  readonly followed: number
+  /** The position of the first step that has not. */
+  readonly missing: number | undefined
+  /** The time from which that step was due, ms. */
+  readonly due: number
+}
+
+/** Gives each step the earliest event that comes after those of the steps before it. */
+export function progressIn(run: Happenings, { steps }: Situation): Progress {
+  const occurrences = new Map(steps.map(({ text }) => [text, [] as number[]]))
+  for (const { text, event } of run.all) occurrences.get(text)?.push(event.id)
+  const ids: number[] = []
+  const missing: number[] = []
+  for (const { text, after } of steps) {
+    const from = Math.max(-1, ...after.map((n) => ids[n]))
+    const id = occurrences.get(text)!.find((one) => one > from)
+    if (id === undefined) missing.push(ids.length)
+    ids.push(id ?? from)
+  }
+  return {
+    followed: steps.length - missing.length,
+    missing: missing.at(0),
+    due: run.events[ids[missing[0]]]?.at ?? 0,
+  }
+}
+
+/** Returns the factors by which the waits of a run differ from the stored ones, without those that are nearly equal. */
+export function factorsIn(run: Happenings, { waits }: Situation): number[] {
+  const factors = Object.entries(run.waits()).map(([name, ms]) => Number((ms / waits[name]).toPrecision(3)))
+  return factors.filter((factor) => factor > 0.01 && factor < 100 && Math.abs(factor - 1) > 0.03)
+}

@@ -1,0 +1,335 @@
+/** The changes that lead from one plan to a similar one. */
+import type { Fault } from '../../../engine/faults/index.js'
+import { logUniform } from '../../../engine/faults/kinds/kind.js'
+import type { RandomStream } from '../../../engine/kernel/index.js'
+import type { TraceEvent } from '../../../engine/trace/index.js'
+import type { Plan, PlannedOperation } from '../../run/index.js'
+import type { Claims } from './claims.js'
+import { redrawn, sharedValues } from './follow-scenario.js'
+import type { Happenings } from './happenings.js'
+import { faultAt, rounded, type Timed, timesOf, withTimes } from './retime.js'
+
+export interface Site {
+  readonly random: RandomStream
+  readonly claims: Claims
+  /** Plans that the scenario draws now. The first is that of the failure's seed. */
+  readonly samples: readonly Plan[]
+  /** The run of the plan that is changed. */
+  readonly run: Happenings
+  /** The time at which the change should act, ms. */
+  readonly focus: number
+  /** The texts of the stored steps. */
+  readonly wanted: ReadonlySet<string>
+}
+
+/** Returns undefined if the plan has no such part, or the scenario does not allow the change. */
+export type Variation = (plan: Timed, site: Site) => Timed | undefined
+
+/** Draws one of the items. Those nearest to the focus are the most likely. */
+function near<T>(items: readonly T[], timeOf: (item: T) => number, { random, focus }: Site): T | undefined {
+  const sorted = items.toSorted((a, b) => Math.abs(timeOf(a) - focus) - Math.abs(timeOf(b) - focus))
+  return sorted[Math.floor(logUniform(random, 1, sorted.length + 1)) - 1]
+}
+
+/** Draws a length between a part of a message's way and the whole plan, ms. */
+const lengthIn = ({ duration }: Timed, { random, run }: Site): number =>
+  logUniform(random, Math.max(0.1, run.latency / 4), Math.max(duration, 20 * run.latency, 1))
+
+/** Draws a distance from a time: to an event near the focus, or to anywhere. */
+function distanceFrom(time: number, plan: Timed, site: Site): number {
+  const { random, run, focus } = site
+  if (random.chance(0.3)) return focus + random.between(-1, 2) * run.latency - time
+  return random.pick([-1, 1]) * lengthIn(plan, site)
+}
+
+const aFault = ({ faults }: Timed, site: Site): Fault | undefined =>
+  near(
+    faults.filter(({ fault }) => fault !== 'setting'),
+    ({ at }) => at,
+    site,
+  )
+
+const replaced = <T>(items: readonly T[], old: T, ...news: T[]): T[] =>
+  items.flatMap((one) => (one === old ? news : [one]))
+
+const linkOf = ({ node, peer }: TraceEvent): string => `${node}>${peer}`
+
+const shiftRest: Variation = (plan, site) => {
+  const times = timesOf(plan)
+  const from = near(times.slice(1), (time) => time, site)!
+  const by = Math.max(distanceFrom(from, plan, site), 0.9 * (times[times.indexOf(from) - 1] - from))
+  return withTimes(plan, (ms) => (ms < from ? ms : ms + by))
+}
+
+const moveFault: Variation = (plan, site) => {
+  const fault = aFault(plan, site)
+  if (fault === undefined || !site.claims.mixes) return undefined
+  const end = site.random.pick([fault.at, fault.until ?? fault.at, undefined])
+  const by = distanceFrom(end ?? fault.at, plan, site)
+  return {
+    ...plan,
+    faults: replaced(
+      plan.faults,
+      fault,
+      faultAt(fault, (ms) => (ms === (end ?? ms) ? ms + by : ms)),
+    ),
+  }
+}
+
+const moveOperation: Variation = (plan, site) => {
+  const one = near(plan.operations, ({ at }) => at, site)
+  // A client begins its operations in the order of the list, whatever their times.
+  return (
+    one && {
+      ...plan,
+      operations: replaced(plan.operations, one, {
+        ...one,
+        at: rounded(one.at + distanceFrom(one.at, plan, site)),
+      }),
+    }
+  )
+}
+
+const moveCrashPoint: Variation = (plan, site) => {
+  const fault = near(
+    plan.faults.filter((one) => one.fault === 'crash'),
+    ({ at }) => at,
+    site,
+  )
+  if (fault === undefined || (fault.afterEffects === undefined && !site.claims.mixes)) return undefined
+  const afterEffects = Math.max(1, (fault.afterEffects ?? 2) + site.random.int(-2, 4))
+  return { ...plan, faults: replaced<Fault>(plan.faults, fault, { ...fault, afterEffects }) }
+}
+
+/** Returns the sendings of messages like those that the stored steps lose or delay. */
+function wantedSendings(part: 'losses' | 'delays', { run, wanted }: Site): TraceEvent[] {
+  return sendingsIn(run).filter(({ id, node, peer }) => {
+    const message = `${run.names.get(id)} from ${node}`
+    return wanted.has(part === 'losses' ? `${peer} misses ${message}` : `${peer} gets ${message} late`)
+  })
+}
+
+const sendingsIn = ({ events }: Happenings): TraceEvent[] =>
+  events.filter(({ kind, n }) => kind === 'send' && n !== undefined)
+
+/** Decisions name messages by their numbers, and changed code may send more or fewer messages before them. */
+const aimDecision: Variation = (plan, site) => {
+  const { random } = site
+  const part = random.pick(['losses', 'delays'] as const)
+  const all: NonNullable<Plan['losses']> = plan[part] ?? []
+  if (all.length === 0) return undefined
+  const one = random.pick(all)
+  const target = near(
+    wantedSendings(part, site).filter((sent) => linkOf(sent) === one.link),
+    ({ at }) => at,
+    site,
+  )
+  const n = (random.chance(0.8) ? target?.n : undefined) ?? Math.max(0, one.n + random.int(-2, 4))
+  return { ...plan, [part]: replaced(all, one, { ...one, n }) }
+}
+
+/** Changes the lengths of delays, as far as the scenario holds messages back. */
+export function withDelays(plan: Timed, claims: Claims, lengthOf: (ms: number) => number): Timed {
+  const delays = plan.delays?.map((one) => ({
+    ...one,
+    ms: rounded(Math.min(lengthOf(one.ms), Math.max(one.ms, claims.timeOn(one.link, 'clog')))),
+  }))
+  return { ...plan, ...(delays && { delays }) }
+}
+
+const resizeDelays: Variation = (plan, { claims, random }) =>
+  plan.delays?.length
+    ? withDelays(plan, claims, (ms) => (random.chance(0.5) ? ms : ms * logUniform(random, 0.5, 3)))
+    : undefined
+
+export const otherChance = ({ calm, ...plan }: Timed, { random }: Pick<Site, 'random'>): Timed => ({
+  ...plan,
+  chanceOf: random.int(0, 2 ** 30),
+  ...(calm === true && random.chance(0.7) && { calm }),
+})
+
+/** Loses or delays one more message. */
+const addDecision: Variation = (plan, site) => {
+  const { random, claims, run } = site
+  const part = random.pick(['losses', 'delays'] as const)
+  const sent = near(random.chance(0.5) ? wantedSendings(part, site) : sendingsIn(run), ({ at }) => at, site)
+  if (sent === undefined) return undefined
+  const [link, n] = [linkOf(sent), sent.n!]
+  const longest = claims.timeOn(link, part === 'losses' ? 'loss' : 'clog')
+  if (longest === 0 || plan[part]?.some((one) => one.link === link && one.n === n)) return undefined
+  const added = {
+    link,
+    n,
+    ...(part === 'delays' && { ms: rounded(Math.min(longest, lengthIn(plan, site))) }),
+  }
+  return {
+    ...plan,
+    [part]: [...(plan[part] ?? []), added],
+    duration: Math.max(plan.duration, Math.ceil(sent.at + 1)),
+  }
+}
+
+/** Adds a fault that the scenario draws. Many fixes rely on memory, so every second one is a crash. */
+const addFault: Variation = (plan, site) => {
+  const { random, claims, focus, run } = site
+  const choices = random.chance(0.5) ? claims.drawn.filter(({ fault }) => fault === 'crash') : claims.drawn
+  if (choices.length === 0) return undefined
+  const fault = random.pick(choices)
+  const [at, length] = [focus + random.next() * run.latency, lengthIn(plan, site)]
+  return { ...plan, faults: [...plan.faults, faultAt(fault, (ms) => (ms === fault.at ? at : at + length))] }
+}
+
+const repeatFault: Variation = (plan, site) => {
+  const fault = aFault(plan, site)
+  if (fault === undefined || !site.claims.drawn.some((one) => one.fault === fault.fault)) return undefined
+  const by = (fault.until ?? fault.at) - fault.at + lengthIn(plan, site)
+  return { ...plan, faults: [...plan.faults, faultAt(fault, (ms) => ms + by)] }
+}
+
+const removeFault: Variation = (plan, site) => {
+  const fault = aFault(plan, site)
+  return fault && site.claims.mixes ? { ...plan, faults: replaced(plan.faults, fault) } : undefined
+}
+
+/** Replaces a fault by a drawn one of its kind, which strikes other nodes or links. */
+const redrawFault: Variation = (plan, site) => {
+  const fault = aFault(plan, site)
+  const alike = site.claims.drawn.filter((one) => one.fault === fault?.fault)
+  if (fault === undefined || alike.length === 0) return undefined
+  const other = site.random.pick(alike)
+  const moved = faultAt(other, (ms) => (ms === other.at ? fault.at : (fault.until ?? plan.duration)))
+  return { ...plan, faults: replaced(plan.faults, fault, moved) }
+}
+
+/** Exchanges two servers in all faults or in one, or lets a fault strike a second server too. */
+const otherVictims: Variation = (plan, site) => {
+  const { random, claims } = site
+  if (claims.equals.length < 2) return undefined
+  const [a, b] = random.shuffle(claims.equals)
+  const swap = (id: string): string => (id === a ? b : id === b ? a : id)
+  const swapped = <T>(part: T): T =>
+    JSON.parse(JSON.stringify(part), (_, value: unknown) =>
+      typeof value === 'string' ? value.split('>').map(swap).join('>') : value,
+    ) as T
+  const { faults, delays, losses } = plan
+  const fault = aFault(plan, site)
+  if (fault === undefined || random.chance(0.3)) return { ...plan, ...swapped({ faults, delays, losses }) }
+  return { ...plan, faults: replaced(faults, fault, swapped(fault), ...(random.chance(0.5) ? [fault] : [])) }
+}
+
+/** The number of drawn operations from which further ones are chosen. */
+const CHOICES = 100
+
+/**
+ * Draws the operations of a plan again, and some more that use the same values, such as keys. Operations of two plans could write the same
+ * value, so all come from one.
+ *
+ * @param areEarlier - whether the further ones come before the others
+ */
+function drawMore(
+  present: Plan['operations'],
+  { random, samples }: Site,
+  areEarlier: boolean,
+): [same: PlannedOperation[], more: PlannedOperation[]] {
+  const drawn = random.pick(samples).operations.slice(0, CHOICES)
+  const same = redrawn(present, drawn.slice(areEarlier ? Math.ceil(drawn.length / 4) : 0))
+  const isFree = ({ id, client }: PlannedOperation): boolean =>
+    same.every((one) => one.client !== client || (areEarlier ? id < one.id : id !== one.id))
+  const scored = drawn
+    .filter(isFree)
+    .map((one) => ({
+      one,
+      score: Math.max(0, ...same.map((other) => sharedValues(one, other))) + 2 * random.next(),
+    }))
+  return [
+    same,
+    scored
+      .sort((a, b) => b.score - a.score)
+      .slice(0, random.pick([1, 2, 4, 8]))
+      .map(({ one }) => one),
+  ]
+}
+
+const byId = (a: PlannedOperation, b: PlannedOperation): number => a.id - b.id
+
+const addOperations: Variation = (plan, site) => {
+  if (plan.operations.length > CHOICES / 4) return undefined
+  const [same, more] = drawMore(plan.operations, site, false)
+  const added = more.map((one) => {
+    // It must not hold up a later operation of its client.
+    const next = same.find(({ id, client }) => client === one.client && id > one.id)
+    return {
+      ...one,
+      at: rounded(Math.min(next?.at ?? Infinity, site.focus + distanceFrom(site.focus, plan, site))),
+    }
+  })
+  return added.length === 0 ? undefined : { ...plan, operations: [...same, ...added].sort(byId) }
+}
+
+/**
+ * Returns the accident after a time with other operations, and perhaps with its own faults. Shrinking has removed all history, and a fix may work only without one.
+ *
+ * @returns the plan, and the length of that time, ms
+ */
+export function afterHistory(plan: Timed, site: Site): [Timed, number] {
+  const { random, claims, run } = site
+  const [same, more] = drawMore(plan.operations, site, true)
+  const repeats = claims.mixes && random.chance(0.3)
+  const length = rounded(
+    logUniform(random, 20, 150) * Math.max(run.latency, 0.1) + (repeats ? plan.duration : 0),
+  )
+  const later = withTimes({ ...plan, operations: same }, (ms) => ms + length)
+  const earlier = more.sort(byId).map((one, i) => ({ ...one, at: rounded((0.7 * length * i) / more.length) }))
+  const faults = repeats
+    ? plan.faults.flatMap((fault) => (fault.fault === 'setting' ? [] : { until: plan.duration, ...fault }))
+    : []
+  return [
+    { ...later, faults: [...faults, ...later.faults], operations: [...earlier, ...later.operations] },
+    length,
+  ]
+}
+
+/** Moves delays and losses behind the messages that a run has sent before a time. */
+export function withDecisionsAfter(plan: Timed, run: Happenings, time: number): Timed {
+  const before = sendingsIn(run)
+    .filter(({ at }) => at < time)
+    .map(linkOf)
+  const moved = <T extends { readonly link: string; readonly n: number }>(one: T): T => ({
+    ...one,
+    n: one.n + before.filter((link) => link === one.link).length,
+  })
+  const { delays, losses } = plan
+  return {
+    ...plan,
+    ...(delays && { delays: delays.map(moved) }),
+    ...(losses && { losses: losses.map(moved) }),
+  }
+}
+
+/** The changes that keep the accident as it is. A harmless edit of the code needs these. */
+export const ADJUSTMENTS: readonly Variation[] = [
+  shiftRest,
+  shiftRest,
+  moveFault,
+  moveFault,
+  moveOperation,
+  moveCrashPoint,
+  aimDecision,
+  aimDecision,
+  resizeDelays,
+  otherChance,
+]
+
+/** The changes that lead to another accident of the same kind. An incomplete fix needs these. */
+export const EXTENSIONS: readonly Variation[] = [
+  addFault,
+  addFault,
+  addDecision,
+  addDecision,
+  repeatFault,
+  removeFault,
+  redrawFault,
+  otherVictims,
+  addOperations,
+  addOperations,
+]

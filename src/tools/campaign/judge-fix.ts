@@ -1,0 +1,83 @@
+/** Judges changed code by a stored failure. Tests and `seedbed replay --nearby` display the result. */
+import { configure, type Mutant, type Parameters, type RunResult, type Scenario } from 'seedbed'
+import { type Failure, type Nearby, runAlone, searchNearby } from 'seedbed/search'
+import type { NearbyOptions } from '../../runs/search/nearby/search.js'
+import { causesIn } from './findings/causes-in.js'
+import { isAccepted } from './findings/findings.js'
+import type { Examination } from './job.js'
+
+type Judged = Pick<Examination, 'code' | 'accepted'>
+
+/**
+ * Returns whether a stored failure belongs to the current test: it must have the same mutant and parameters, except for those that shrinking
+ * may have reduced.
+ */
+export function isOf(
+  { parameters: kept, mutant }: Failure,
+  scenario: Scenario,
+  {
+    parameters = {},
+    mutant: wanted,
+  }: { readonly parameters?: Parameters; readonly mutant?: Mutant | undefined },
+): boolean {
+  const now = configure(scenario, parameters)
+  const { shrinks = {} } = scenario
+  return (
+    mutant === wanted?.name &&
+    Object.entries(kept).every(
+      ([name, value]) => value === now[name] || (Object.hasOwn(shrinks, name) && value < now[name]),
+    )
+  )
+}
+
+/** Runs a plan with a trace, as if it were the first run. Returns undefined if it passes, or fails only by accepted causes. */
+export async function unlessTolerated(
+  { seed, parameters, plan, strategy }: Pick<Failure, 'seed' | 'parameters' | 'plan' | 'strategy'>,
+  { code: { scenario, mutant }, accepted }: Judged,
+): Promise<RunResult | undefined> {
+  const { result } = await runAlone(scenario, {
+    seed,
+    parameters,
+    plan,
+    mutant,
+    trace: true,
+    outsideModel: true,
+    quiet: true,
+  })
+  if (result.verdict === 'pass') return undefined
+  const causes =
+    result.verdict === 'fail' && accepted?.ids.length && (await causesIn(result, scenario, mutant))
+  return causes && isAccepted({ ...result, causes }, accepted.ids)
+    ? undefined
+    : { ...result, ...(strategy && { strategy }) }
+}
+
+/** Searches near a stored failure whose own plan passes. A failed run of the result has a trace, and fails without the runs before it. */
+export async function judgeFix(failure: Failure, job: Judged, options: NearbyOptions): Promise<Nearby> {
+  let traced: RunResult | undefined
+  const confirms = async (failed: RunResult): Promise<boolean> => {
+    traced = await unlessTolerated({ strategy: failure.strategy, ...failed }, job)
+    return traced?.verdict === 'fail'
+  }
+  const nearby = await searchNearby(failure, job.code.scenario, job.code.mutant, { ...options, confirms })
+  return nearby.failed === undefined ? nearby : { ...nearby, failed: traced }
+}
+
+/** Returns the answer of a search as a sentence. */
+export function answerOf({ answer, runs, missing = 0 }: Nearby, { situation, violation }: Failure): string {
+  const count = runs.toLocaleString('en')
+  const none = `none of ${count} similar plans violates this check`
+  const steps = situation?.steps ?? []
+  switch (answer) {
+    case 'fails':
+      return `still fails: a similar plan fails (attempt ${count})`
+    case 'survived':
+      return `survived: its situation occurred again, and ${none}`
+    case 'no-longer-occurs':
+      return `no longer occurs: the closest run lacks step ${missing + 1} of ${steps.length}, "${steps[missing].text}", and ${none}. A fix may prevent that step; any other change only hides the bug`
+    case 'unchecked':
+      return `is not tested: the scenario has no check "${violation.check}". If the check has a new name, write it into the field "violation"`
+    default:
+      return `passes, and ${none}. It has no stored steps that show whether its situation still occurs`
+  }
+}

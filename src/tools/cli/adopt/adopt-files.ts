@@ -1,0 +1,93 @@
+import { relative, resolve } from 'node:path'
+import { validateFailure } from 'seedbed/search'
+import { InputError, shown, unknownWord } from '../../../engine/input/index.js'
+import { isOf } from '../../campaign/judge-fix.js'
+import { refused } from '../../files/bad-input.js'
+import { replayCommand } from '../../files/quoted.js'
+import { idOf, isStored, keepRegression, type Regression, regressionsFile } from '../../files/regressions.js'
+import { readFailureFile, type StoredFailure } from '../../files/stored-failures.js'
+import { assertWritableFile, statOf } from '../../files/write-whole.js'
+import { loadScenario } from '../../load/scenario.js'
+import { type ListedTest, listTests } from '../../load/tests.js'
+import { Exit } from '../exit-code.js'
+import { label } from '../output/layout.js'
+import { print } from '../output/print.js'
+
+/** The options of `seedbed adopt`. */
+export interface AdoptArguments {
+  readonly into?: string
+  readonly test?: string
+}
+
+interface Adoption extends Regression {
+  readonly testFile: string
+}
+
+/** Adds failure files to the stored failures of their tests. It checks all files before it writes any. */
+export async function adoptFiles(files: readonly string[], options: AdoptArguments): Promise<Exit> {
+  const checked: (Adoption & { readonly isNew: boolean })[] = []
+  for (const stored of files.map(readFailureFile)) {
+    const one = await adoptionOf(stored, options).catch((error: unknown) => {
+      throw refused(error, `${stored.file} cannot be adopted`, stored.file)
+    })
+    assertWritableFile(regressionsFile(one.testFile), '--into')
+    checked.push({ ...one, isNew: !isStored(one.testFile, one) })
+  }
+  for (const { testFile, test, failure, isNew } of checked) {
+    if (isNew) keepRegression(testFile, { test, failure })
+    const file = regressionsFile(testFile)
+    print(
+      `the test "${test}" ${isNew ? 'now' : 'already'} begins with this failure of ${failure.violation.check}`,
+    )
+    print(`${label('commit')}${file}`)
+    print(`${label('replay')}${replayCommand(`${file}#${idOf(failure)}`)}`)
+  }
+  return Exit.passed
+}
+
+async function adoptionOf(stored: StoredFailure, { into, test: wanted }: AdoptArguments): Promise<Adoption> {
+  const { failure, test, reference } = stored
+  if (reference.isRaces || (reference.program ?? reference.goPackage) !== undefined || failure.plan.smoke)
+    throw new InputError(
+      '',
+      'tests store no races, no smoke tests, and no failures of "maelstrom" and "go test"',
+    )
+  const testFile = into === undefined ? test?.file : resolve(into)
+  if (testFile === undefined)
+    throw new InputError('--into', 'no test has written this file; give the path of a test file')
+  if (statOf(testFile) === undefined)
+    throw new InputError('--into', `there is no file ${relative('', testFile)}; give the path of a test file`)
+  // Only its own runner may be able to load that test.
+  if (into === undefined && wanted === undefined) return { testFile, test: test!.name, failure }
+  const { name, scenario } = await testFor(stored, await listTests(testFile, '--into'), wanted)
+  validateFailure(failure, scenario)
+  return { testFile, test: name, failure: { ...failure, scenario: scenario.name } }
+}
+
+async function testFor(
+  { failure, reference }: StoredFailure,
+  tests: readonly ListedTest[],
+  wanted: string | undefined,
+): Promise<ListedTest> {
+  const namesOf = (some: readonly ListedTest[]): string[] => [...new Set(some.map(({ name }) => name))]
+  if (wanted !== undefined && !namesOf(tests).includes(wanted))
+    throw unknownWord('--test', wanted, namesOf(tests), 'a test of this file')
+  const scenario = wanted ?? reference.name ?? (await loadScenario(reference, 'scenario')).name
+  const fitting = tests.filter(
+    (one) =>
+      (wanted === undefined ? one.scenario.name : one.name) === scenario && isOf(failure, one.scenario, one),
+  )
+  if (namesOf(fitting).length === 1) return fitting[0]
+  if (fitting.length > 0)
+    throw new InputError(
+      '--test',
+      `it is missing; expected one of ${namesOf(fitting)
+        .map((name) => shown(name))
+        .join(', ')}`,
+    )
+  const mutant = failure.mutant === undefined ? 'no mutant' : `the mutant ${failure.mutant}`
+  throw new InputError(
+    '--into',
+    `no test of this file runs "${scenario}" with ${mutant} and the parameters ${JSON.stringify(failure.parameters)}`,
+  )
+}

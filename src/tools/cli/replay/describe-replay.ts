@@ -1,0 +1,115 @@
+/** Describes how a replay compares with its failure. */
+import type { RunResult, RunVerdict } from 'seedbed'
+import type { Failure, Replay } from 'seedbed/search'
+import { shown } from '../../../engine/input/index.js'
+import { describeSkipped } from '../../../runs/scenario/index.js'
+import { softwareLines, unusedLines, verdictWord, violationLines } from '../output/describe.js'
+import { label } from '../output/layout.js'
+import { colour, print } from '../output/print.js'
+
+/** Nodes that run another Go module, or another version of an installed program, than in the failure. */
+interface ChangedSoftware {
+  readonly nodes: string[]
+  readonly before: string
+  readonly now: string
+}
+
+function changedSoftware({ plan }: Failure, result: RunResult): ChangedSoftware[] {
+  const changes: ChangedSoftware[] = []
+  for (const [node, before] of Object.entries(plan.software ?? {})) {
+    const now = result.plan.software?.[node] ?? before
+    if (now === before) continue
+    const same = changes.find((one) => one.before === before && one.now === now)
+    if (same === undefined) changes.push({ nodes: [node], before, now })
+    else same.nodes.push(node)
+  }
+  return changes
+}
+
+const UNPRINTED = { details: undefined, openCalls: undefined, origin: undefined }
+
+export function asJson(
+  file: string,
+  failure: Failure,
+  { result, reproduced, sameDigest, divergence, later }: Replay,
+): object {
+  const { scenario, seed, mutant, verdict, digest, violations, undecided, unused } = result
+  const [violation] = violations
+  const changed = changedSoftware(failure, result)
+  return {
+    file,
+    scenario,
+    ...(mutant !== undefined && { mutant }),
+    seed,
+    verdict,
+    reproduced,
+    sameDigest,
+    digest,
+    violation: violation ? { ...violation, ...UNPRINTED } : null,
+    ...(later && { later: { ...later, ...UNPRINTED } }),
+    expected: { digest: failure.digest, violation: failure.violation },
+    divergence: divergence ?? null,
+    ...(changed.length > 0 && { changedSoftware: changed }),
+    ...(undecided.length > 0 && { reasons: undecided }),
+    ...(unused && { unused }),
+    ...(result.skippedRules && { skippedRules: result.skippedRules }),
+  }
+}
+
+export function printReplay(file: string, failure: Failure, again: Replay, withoutMutant: boolean): void {
+  const { result, divergence } = again
+  const mutant = result.mutant === undefined ? '' : ` with the mutant ${result.mutant}`
+  print(
+    `${colour.bold(`${result.scenario}${mutant}`)} · seed ${result.seed} · ${verdictWord(result.verdict)}`,
+  )
+  print(`  ${outcome(failure, again, withoutMutant)}`)
+  print()
+  print(`${label('digest')}${result.digest}${again.sameDigest ? '' : `, then ${failure.digest}`}`)
+  for (const line of softwareLines(result.plan.software)) print(line)
+  for (const { nodes, before } of changedSoftware(failure, result))
+    print(`${label('changed')}${nodes.join(' ')} ran ${before} when the failure was found`)
+  if (result.skippedRules) print(`${label('skipped')}${describeSkipped(result.skippedRules)}`)
+  if (divergence !== undefined) {
+    const { index, event } = divergence
+    print(
+      `${label('differs')}from event ${index}${event === undefined ? ', where this run ended' : `, at ${event.at} ms`}`,
+    )
+    if (event !== undefined) {
+      const { kind, node, peer, payload } = event
+      const where = [node, peer].filter((id) => id !== undefined).join(' ')
+      print(`${label('')}now ${kind}${where === '' ? '' : ` ${where}`} ${shown(payload)}`)
+    }
+  }
+  for (const violation of result.violations) for (const line of violationLines(violation)) print(line)
+  for (const reason of result.undecided) print(`${label('undecided')}${reason}`)
+  // Without the mutant, other messages are sent, so entries without effect are no mistake in the file.
+  if (!withoutMutant) for (const line of unusedLines(result.unused)) print(line)
+}
+
+function outcome(
+  failure: Failure,
+  { result, reproduced, sameDigest, later }: Replay,
+  withoutMutant: boolean,
+): string {
+  const { check } = failure.violation
+  if (failure.verdict === 'undecided') return undecidedOutcome(result.verdict, sameDigest)
+  const then = `"${check}" failed`
+  if (result.skippedRules?.includes(check)) return `${then} then; now this conformance rule is skipped`
+  if (result.verdict === 'pass') {
+    return withoutMutant
+      ? `${then} with the mutant; without it, all checks pass`
+      : `${then} then; now all checks pass`
+  }
+  if (result.verdict === 'undecided') return `${then} then; now the run is undecided`
+  if (later !== undefined)
+    return `"${check}" fails again if the run goes on, but another check now fails first`
+  if (reproduced && sameDigest) return 'reproduced: same digest, same violation'
+  if (reproduced) return `"${check}" fails again, but after different events`
+  return `${then} then; now it fails differently`
+}
+
+function undecidedOutcome(verdict: RunVerdict, sameDigest: boolean): string {
+  if (verdict === 'undecided')
+    return sameDigest ? 'undecided again: same digest' : 'undecided again, but after different events'
+  return `the run was undecided then; now ${verdict === 'pass' ? 'all checks pass' : 'it fails'}`
+}

@@ -1,0 +1,119 @@
+/** The file in which the tests of one test file store their failures. */
+import { createHash } from 'node:crypto'
+import { existsSync, rmSync } from 'node:fs'
+import { relative } from 'node:path'
+import type { Failure } from 'seedbed/search'
+import * as v from 'valibot'
+import { InputError, isObject, parseJson, schemaError, withLine } from '../../engine/input/index.js'
+import { planSchema } from '../../runs/run/plan.js'
+import { failureIn } from '../../runs/search/failure.js'
+import type { Fix } from '../../runs/search/nearby/search.js'
+import { withLock } from './lock.js'
+import { readWith } from './read-failure.js'
+import { writeWhole } from './write-whole.js'
+
+/** A failure that a test found earlier. */
+export interface Regression {
+  /** The full name of the test. */
+  readonly test: string
+  readonly failure: Failure
+  /** Present if a deep search has not found the bug again. */
+  readonly fixed?: Fix | undefined
+}
+
+export const REGRESSIONS = '.seedbed.json'
+
+/** Returns the file that stores the failures of a test file, relative to the working directory. */
+export const regressionsFile = (testFile: string): string => relative('', testFile + REGRESSIONS)
+
+const fixSchema = v.strictObject({
+  followed: v.number('a number of steps'),
+  plan: v.optional(planSchema),
+  digests: v.array(v.string('a digest'), 'a list of digests'),
+})
+const lineSchema = v.object({
+  test: v.string('the name of a test'),
+  failure: v.unknown(),
+  fixed: v.optional(fixSchema),
+})
+const fileSchema = v.object({ regressions: v.array(lineSchema, 'a list of failures') })
+
+/**
+ * Returns the failures that tests of this file found earlier.
+ *
+ * @throws InputError when the file is damaged
+ */
+export function readRegressions(testFile: string): Regression[] {
+  const file = regressionsFile(testFile)
+  return existsSync(file) ? readWith(file, parseRegressions) : []
+}
+
+/** Each test of a file reads the same text. */
+let lastRead: { readonly text: string; readonly lines: Regression[] } | undefined
+
+function parseRegressions(text: string): Regression[] {
+  if (text === lastRead?.text) return lastRead.lines
+  if (/^<{7} /m.test(text))
+    throw new InputError('', 'it has a merge conflict; remove the markers, and keep the lines of both sides')
+  const json = withCommasRepaired(text)
+  const result = v.safeParse(fileSchema, parseJson(json), { abortEarly: true })
+  if (!result.success)
+    throw withLine(
+      schemaError(fileSchema, result.issues[0], { field: '', whole: 'a file of stored failures' }),
+      json,
+    )
+  const lines = result.output.regressions.map((line, i) => {
+    try {
+      return { ...line, failure: failureIn(line.failure) } as Regression
+    } catch (error) {
+      throw withLine(new InputError(`regressions.${i}.failure`, (error as Error).message), json)
+    }
+  })
+  lastRead = { text, lines }
+  return lines
+}
+
+/** Repairs the commas that are wrong after someone has deleted the last line of the list, or has merged two lists. */
+const withCommasRepaired = (text: string): string =>
+  text.replace(/,(\s*\]\s*\}\s*)$/, '$1').replace(/\}(\r?\n[ \t]*\{")/g, '},$1')
+
+/** Returns a short name for the input of a failure. Two bugs may violate one check with one seed. */
+export function idOf({ seed, parameters, mutant, violation, plan }: Failure): string {
+  const { software: _, nodeDefaults: __, ...planned } = plan
+  const sorted = (_key: string, value: unknown): unknown =>
+    isObject(value) ? Object.fromEntries(Object.entries(value).sort(byKey)) : value
+  const text = JSON.stringify([seed, parameters, mutant, violation.check, planned], sorted)
+  return createHash('sha256').update(text).digest('hex').slice(0, 8)
+}
+
+const byKey = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number => (a < b ? -1 : 1)
+
+const keyOf = ({ test, failure }: Regression): string =>
+  [test, failure.violation.check, String(failure.seed).padStart(16, '0'), idOf(failure)].join('\n')
+
+/** Returns whether a failure is stored for its test. */
+export const isStored = (testFile: string, line: Regression): boolean =>
+  readRegressions(testFile).map(keyOf).includes(keyOf(line))
+
+/** Adds a failure, or replaces its line. */
+export function keepRegression(testFile: string, line: Regression): void {
+  change(testFile, (lines) => [...lines, line])
+}
+
+export function removeRegression(testFile: string, line: Regression): void {
+  change(testFile, (lines) => lines.filter((one) => keyOf(one) !== keyOf(line)))
+}
+
+/** The file is sorted and has one line per failure, so that its versions merge well. The trail is omitted: it is long, and the plan is sufficient. */
+function change(testFile: string, changed: (lines: readonly Regression[]) => readonly Regression[]): void {
+  const file = regressionsFile(testFile)
+  withLock(file, () => {
+    const unique = new Map(changed(readRegressions(testFile)).map((line) => [keyOf(line), line]))
+    if (unique.size === 0) return rmSync(file, { force: true })
+    const lines = [...unique].sort(byKey).map(([, { test, failure, fixed }]) => {
+      const short = failureIn({ ...failure, test: undefined, trail: '' })
+      return `    ${JSON.stringify({ test, id: idOf(failure), failure: short, fixed })}`
+    })
+    writeWhole(file, `{\n  "seedbed": "regressions",\n  "regressions": [\n${lines.join(',\n')}\n  ]\n}\n`)
+  })
+}

@@ -1,0 +1,30 @@
+/** Tells a typo from a bug that is worth a permanent line. */
+import { run } from 'seedbed'
+import { drawPlan, type Failure } from 'seedbed/search'
+import type { Code } from '../campaign/runs.js'
+
+/** The errors with which JavaScript reports a misspelt name. */
+const MISSPELT =
+  /ReferenceError: |TypeError: (Cannot (read|set) properties of|.* is not (a function|a constructor|iterable))/
+
+const isWatching = (): boolean =>
+  process.env.VITEST_MODE === 'WATCH' ||
+  process.env.WATCH_REPORT_DEPENDENCIES !== undefined ||
+  process.argv.some((option) => /^--watch(All)?$/.test(option))
+
+/** Returns whether a failure may come from unfinished code. */
+export const mayBeTypo = ({ violation }: Failure): boolean => isWatching() || MISSPELT.test(violation.message)
+
+const SEEDS = [0, 1, 2]
+
+/** Returns whether such a failure is an unknown variable, or occurs in every run without faults. A test finds the second kind again by itself. */
+export async function isTypo(failure: Failure, { scenario, parameters, mutant }: Code): Promise<boolean> {
+  if (!mayBeTypo(failure)) return false
+  if (isWatching() && failure.violation.message.includes('ReferenceError: ')) return true
+  for (const seed of SEEDS) {
+    const plan = { faults: [], operations: drawPlan(scenario.options(parameters), seed).operations }
+    if ((await run(scenario, { seed, parameters, mutant, plan, quiet: true })).verdict === 'pass')
+      return false
+  }
+  return true
+}

@@ -1,0 +1,151 @@
+// @module-tag long
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { callers, type Env, nemesis, run, scenario, services } from 'seedbed'
+import { recordedOnce } from 'seedbed/check'
+import { drawPlan, failureOf, parseFailure, replay, searchNearby } from 'seedbed/search'
+import { assertPasses } from 'seedbed/test'
+import { keepRegression, readRegressions } from '../../../src/tools/files/regressions.js'
+
+/** A bank that charges again for a repeated order, unless it remembers the order. */
+const paying = ({
+  remembers = 'nothing',
+  retries = 1,
+  timeout = 100,
+  check = 'once',
+  faults = {} as object,
+} = {}) =>
+  scenario({
+    name: 'paying',
+    servers: services({
+      bank(env: Env) {
+        const paid: string[] = []
+        return {
+          serve({ order }: any) {
+            const known = {
+              nothing: [],
+              memory: paid,
+              last: env.disk.read('charges').slice(-1),
+              disk: env.disk.read('charges'),
+            }
+            if (Reflect.get(known, remembers).includes(order)) return
+            env.disk.append('charges', order)
+            env.disk.flush()
+            paid.push(order)
+          },
+        }
+      },
+    }),
+    clients: callers('bank', {
+      count: 2,
+      requests: 3,
+      retries,
+      timeout,
+      request: ({ client, n }) => ({ order: client + n, amount: 1 }),
+    }),
+    faults: nemesis({ only: ['loss', 'crash'], ...faults }),
+    duration: 1000,
+    checks: [{ ...recordedOnce('charges', (order: string) => order), name: check }],
+  })
+
+const first = drawPlan(paying().options({}), 0).operations.find(({ client }) => client === 'c1')!
+const plan = {
+  faults: [],
+  operations: [{ ...first, at: 10 }],
+  losses: [{ link: 'bank>c1', n: 0 }],
+  duration: 200,
+}
+const failure = failureOf(await run(paying(), { seed: 0, plan, trace: true }), 'paying')
+
+const home = process.cwd()
+beforeEach(() => process.chdir(mkdtempSync(join(tmpdir(), 'seedbed-fixes-'))))
+afterEach(() => {
+  const folder = process.cwd()
+  process.chdir(home)
+  rmSync(folder, { recursive: true })
+  vi.unstubAllEnvs()
+  vi.restoreAllMocks()
+})
+
+/** Returns the warnings of a test, or its error. */
+async function tested(code: Parameters<typeof paying>[0]): Promise<string> {
+  const warn = vi.spyOn(console, 'warn').mockClear().mockReturnValue()
+  return assertPasses(paying(code), { file: 'pay.js', seeds: 1, report: false }).then(
+    () => warn.mock.calls.join(),
+    ({ message }) => message,
+  )
+}
+
+it('a failure has its steps in their causal order', () => {
+  expect(failure.situation?.steps).toEqual([
+    { text: 'c1 begins an operation', after: [] },
+    { text: 'bank gets a request from c1', after: [0] },
+    { text: 'bank writes charges', after: [1] },
+    { text: 'c1 misses the reply to a request from bank', after: [2] },
+    { text: 'bank gets a request from c1', after: [3] },
+  ])
+})
+
+it.each([
+  ['a fix that a crash undoes', { remembers: 'memory' }, 'fails'],
+  [
+    'that fix if the scenario has no crashes',
+    { remembers: 'memory', faults: { only: ['loss'] } },
+    'survived',
+  ],
+  ['that fix if only clients crash', { remembers: 'memory', faults: { nodes: ['client'] } }, 'survived'],
+  ['a fix that another order undoes', { remembers: 'last' }, 'fails'],
+  ['an incomplete fix with a renamed check', { remembers: 'memory', check: 'single' }, 'fails'],
+  ['a repair with a renamed check', { remembers: 'disk', check: 'single' }, 'unchecked'],
+])('similar plans judge %s', async (_, code, answer) => {
+  expect((await searchNearby(failure, paying(code))).answer).toBe(answer)
+})
+
+it('a test names the step that no longer occurs', async () => {
+  keepRegression('pay.js', { test: 'paying', failure })
+  expect(await tested({ retries: 0 })).toContain(
+    'no longer occurs: the closest run lacks step 5 of 5, "bank gets a request from c1"',
+  )
+})
+
+it('after a deep search, a fix costs few runs and no warning, and the bug is found if it returns', async () => {
+  keepRegression('pay.js', { test: 'paying', failure })
+  vi.stubEnv('SEEDBED_NEARBY', '1')
+  expect(await tested({ remembers: 'disk' })).toMatch(/survived: .* This is recorded/)
+  vi.unstubAllEnvs()
+  const [{ fixed: fix }] = readRegressions('pay.js')
+  for (const [timeout, most] of [
+    [100, 1],
+    [150, 60],
+  ]) {
+    expect(await tested({ remembers: 'disk', timeout })).toBe('')
+    expect(
+      (await searchNearby(failure, paying({ remembers: 'disk', timeout }), undefined, { fix })).runs,
+    ).toBeLessThanOrEqual(most)
+  }
+  expect(await tested({ timeout: 400 })).toMatch(/violates once.*pay\.js\.seedbed\.json/s)
+})
+
+it('a typo leaves no line, and a bug in watch mode does', async () => {
+  vi.stubEnv('VITEST_MODE', 'WATCH')
+  await expect(assertPasses(paying(), { file: 'pay.js', report: false })).rejects.toThrow('violates once')
+  const lines = readRegressions('pay.js')
+  expect(lines).toHaveLength(1)
+  expect(await tested({ remembers: 'dsik' })).toContain('it looks like a typo, and is not stored')
+  expect(readRegressions('pay.js')).toEqual(lines)
+})
+
+it('a failure file with sorted keys has the same run', async () => {
+  const sorted = JSON.stringify(failure, (_, value) =>
+    value?.constructor === Object
+      ? Object.fromEntries(
+          Object.keys(value)
+            .sort()
+            .map((key) => [key, value[key]]),
+        )
+      : value,
+  )
+  expect(await replay(parseFailure(sorted), paying())).toMatchObject({ reproduced: true, sameDigest: true })
+})
