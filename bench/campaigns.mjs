@@ -2,12 +2,12 @@
 // outside the checkout. `--with DIR` adds the command of another built checkout. `--only NAME` selects a flaw, and `--skip simTest` or `--skip fast-check`
 // leaves out a column; both may be repeated. It needs bash, for the CPU time of all processes.
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { readdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { createJiti } from 'jiti'
 import { root } from '../scripts/entries.mjs'
+import { projectWith } from './flaws-project.mjs'
 
 const { values } = parseArgs({
   options: {
@@ -16,23 +16,6 @@ const { values } = parseArgs({
     skip: { type: 'string', multiple: true },
   },
 })
-const folder = mkdtempSync(join(tmpdir(), 'seedbed-campaigns-'))
-process.on('exit', () => rmSync(folder, { recursive: true, force: true }))
-
-/** Returns a project with the flaws, in which a checkout is installed. @param {string} checkout */
-function projectWith(checkout) {
-  const project = mkdtempSync(join(folder, 'project-'))
-  const modules = join(project, 'node_modules')
-  cpSync(`${root}bench/search/flaws`, project, { recursive: true })
-  writeFileSync(join(project, 'package.json'), '{ "type": "module" }')
-  mkdirSync(modules)
-  for (const name of readdirSync(`${root}node_modules`))
-    if (!name.startsWith('.')) symlinkSync(`${root}node_modules/${name}`, join(modules, name))
-  for (const name of ['dist', 'package.json'])
-    cpSync(resolve(checkout, name), join(modules, 'seedbed', name), { recursive: true })
-  return project
-}
-
 /** Runs Node, and returns its output and its times, s. @param {string} cwd @param {string[]} args */
 function timed(cwd, ...args) {
   const script = 'TIMEFORMAT="%R %U %S"; time "$@"'

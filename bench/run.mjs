@@ -19,6 +19,10 @@ const benchmarks = {
     file: 'bench/campaigns.mjs',
     does: 'compares the command, simTest and fast-check on published flaws',
   },
+  regressions: {
+    file: 'bench/regressions/index.mjs',
+    does: 'counts the edits and incomplete fixes that a stored failure still catches',
+  },
   strategies: {
     file: 'bench/strategies/index.ts',
     does: 'measures how soon each strategy finds each mutant',

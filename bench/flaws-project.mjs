@@ -1,0 +1,21 @@
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { root } from '../scripts/entries.mjs'
+
+const folder = mkdtempSync(join(tmpdir(), 'seedbed-flaws-'))
+process.on('exit', () => rmSync(folder, { recursive: true, force: true }))
+
+/** Returns a project outside the checkout with the flaws of `bench -- search`, in which a checkout is installed. @param {string} checkout */
+export function projectWith(checkout) {
+  const project = mkdtempSync(join(folder, 'project-'))
+  const modules = join(project, 'node_modules')
+  cpSync(`${root}bench/search/flaws`, project, { recursive: true })
+  writeFileSync(join(project, 'package.json'), '{ "type": "module" }')
+  mkdirSync(modules)
+  for (const name of readdirSync(`${root}node_modules`))
+    if (!name.startsWith('.')) symlinkSync(`${root}node_modules/${name}`, join(modules, name))
+  for (const name of ['dist', 'package.json'])
+    cpSync(resolve(checkout, name), join(modules, 'seedbed', name), { recursive: true })
+  return project
+}

@@ -1,0 +1,47 @@
+/** A flaw whose scenario has the parameter `fixed`. */
+export interface Case {
+  readonly name: string
+  /** A file of `bench/search/flaws`, or of the folder `later`. */
+  readonly file: string
+  /** The text of the repaired code that an incomplete fix replaces, the new text, and their file if it is another one. */
+  readonly incomplete: readonly [from: string, to: string, file?: string]
+}
+
+/** The search for similar plans was tuned with these. */
+export const tuned: readonly Case[] = [
+  {
+    name: 'latevote',
+    file: 'late-vote.ts',
+    incomplete: ["this.bug === 'latevote' &&", 'm.term !== this.term - 1 &&'],
+  },
+  {
+    name: 'readindex',
+    file: 'read-index.ts',
+    incomplete: ['!this.hasCommittedInTerm', 'this.commitIndex < 2'],
+  },
+  {
+    name: 'lease',
+    file: 'raft.ts',
+    incomplete: ['? now : sent', '? now : (now + sent) / 2', 'raft-server.ts'],
+  },
+  {
+    name: 'rollback',
+    file: 'percolator.ts',
+    incomplete: ['[...rollbacks, id]', '[...rollbacks, id].slice(-2)'],
+  },
+  { name: 'fence', file: 'bookkeeper.ts', incomplete: ['fences: this.fixed', 'fences: entry === 0'] },
+  {
+    name: 'monotonic',
+    file: 'read-repair.ts',
+    incomplete: ['this.fixed ?', 'cells.some(({ value }) => value === null) ?'],
+  },
+  { name: 'retry', file: 'cas-paxos.ts', incomplete: ['this.fixed &&', 'attempt === 0 &&'] },
+  {
+    name: 'doomstone',
+    file: 'riak.ts',
+    incomplete: ['this.newActor()', '`${this.env.id}.${(this.epoch = (this.epoch ?? 0) + 1)}`'],
+  },
+]
+
+/** These were written after tuning. */
+export const later: readonly Case[] = []

@@ -1,0 +1,99 @@
+/** Stores a failure of one flaw with a test, and runs that test with changed code. index.mjs loads this file in a project of its own. */
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { configure, run, type Scenario } from 'seedbed'
+import { assertPasses } from 'seedbed/test'
+import { type Edit, edits } from './edits.js'
+
+type Answer = 'fails' | 'survived' | 'no longer occurs' | 'passes'
+
+/** The answer of a test, and that of a deep search if the test has passed. */
+export type Answers = readonly [test: Answer, deep?: Answer]
+
+export interface Measured {
+  readonly edits: Readonly<Record<string, Answers>>
+  readonly incomplete: Answers
+  readonly repair: Answers
+  /** The answers for the edited faulty code after the repair has been recorded. */
+  readonly returned: readonly Answer[]
+}
+
+const FILE = 'flaw.test.ts.seedbed.json'
+const TEST = { file: 'flaw.test.ts', name: 'flaw' }
+
+/** Returns a scenario without parameters, so that all versions share their stored failures. */
+function version(scenario: Scenario, bug: string, fixed: boolean, edit: Edit = (parts) => parts): Scenario {
+  const parameters = configure(scenario, { fixed, ...('bug' in scenario.parameters && { bug }) })
+  return { ...scenario, parameters: {}, choices: {}, options: () => edit(scenario.options(parameters)) }
+}
+
+/** Runs a test with one seed that passes, as when a bug is too rare for the seeds of CI. */
+async function answerOf(scenario: Scenario, stored: string, isDeep = false): Promise<Answer> {
+  let [from, warned] = [0, '']
+  while ((await run(scenario, { seed: from })).verdict !== 'pass')
+    if (++from > 100) throw new Error('no seed passes')
+  writeFileSync(FILE, stored)
+  process.env.SEEDBED_NEARBY = isDeep ? '1' : ''
+  console.warn = (text: string) => (warned += text)
+  try {
+    await assertPasses(scenario, { ...TEST, from, seeds: 1, shrink: 0 })
+  } catch (error) {
+    if (/^\S+ violates /.test((error as Error).message)) return 'fails'
+    throw error
+  }
+  return (/survived|no longer occurs/.exec(warned)?.[0] as Answer | undefined) ?? 'passes'
+}
+
+/** Returns the text of a file with the first failure. */
+async function store(flawed: Scenario): Promise<string> {
+  rmSync(FILE, { force: true })
+  await assertPasses(flawed, { ...TEST, seeds: 10_000 }).catch((error: unknown) => {
+    if (!existsSync(FILE)) throw error
+  })
+  return readFileSync(FILE, 'utf8')
+}
+
+export async function measure(
+  bug: string,
+  scenario: Scenario,
+  patched: Scenario,
+  hasDeep: boolean,
+): Promise<Measured> {
+  const stored = await store(version(scenario, bug, false))
+  const both = async (changed: Scenario): Promise<Answers> => {
+    const first = await answerOf(changed, stored)
+    return first === 'fails' || !hasDeep ? [first] : [first, await answerOf(changed, stored, true)]
+  }
+  const incomplete = await both(version(patched, bug, true))
+  const repair = await both(version(scenario, bug, true))
+  const recorded = readFileSync(FILE, 'utf8')
+  const [answers, returned]: [Record<string, Answers>, Answer[]] = [{}, []]
+  for (const [name, edit] of Object.entries(edits)) {
+    const edited = version(scenario, bug, false, edit)
+    answers[name] = await both(edited)
+    if (hasDeep) returned.push(await answerOf(edited, recorded))
+  }
+  return { edits: answers, incomplete, repair, returned }
+}
+
+/** Returns the CPU times of 50 tests with one fixed failure and one seed each, s: for the repair, and after a later edit of it. */
+export async function cost(
+  bug: string,
+  scenario: Scenario,
+  _patched: Scenario,
+  hasDeep: boolean,
+): Promise<number[]> {
+  const repaired = version(scenario, bug, true)
+  await answerOf(repaired, await store(version(scenario, bug, false)), hasDeep)
+  process.env.SEEDBED_NEARBY = ''
+  const [line] = (JSON.parse(readFileSync(FILE, 'utf8')) as { regressions: object[] }).regressions
+  const regressions = Array.from({ length: 50 }, (_, i) => ({ ...line, test: `flaw ${i}` }))
+  writeFileSync(FILE, JSON.stringify({ regressions }))
+  const seconds: number[] = []
+  for (const code of [repaired, version(scenario, bug, true, edits['more writes'])]) {
+    const before = process.cpuUsage()
+    for (const { test } of regressions) await assertPasses(code, { ...TEST, name: test, seeds: 1 })
+    const { user, system } = process.cpuUsage(before)
+    seconds.push((user + system) / 1e6)
+  }
+  return seconds
+}
