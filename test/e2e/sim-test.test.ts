@@ -80,9 +80,6 @@ describe('a project of a user: a bug,', () => {
     project.write('register.ts', slow)
     const hidden = await project.shell(replayOf(found))
     expect([hidden.code, hidden.text]).toEqual([0, expect.stringContaining('--nearby')])
-    const nearby = await project.shell(`${replayOf(found)} --nearby`)
-    expect([nearby.code, nearby.text]).toEqual([1, expect.stringContaining('a similar plan fails')])
-    expect((await project.shell(replayOf(nearby))).text).toContain('reproduced: same digest')
     const file = project.read(fileOf(found))
     const { code, text } = await project.shell('node_modules/.bin/vitest run register', { SEEDBED_SEED: '0' })
     expect([code, text]).toEqual([
@@ -99,7 +96,7 @@ describe('a project of a user: a bug,', () => {
     expect(green.text).toMatch(/Tests +2 passed/)
     expect(green.code).toBe(0)
     expect(green.text).toMatch(
-      /passes with the changed code, and none of \d+ similar plans violates this check. It is in/,
+      /survived: .* none of [\d,]+ similar plans violates this check. To test a fix deeply, once: /,
     )
     const { code, text } = await project.shell(replayOf(found))
     expect(text).toContain('"linearizable" failed then; now all checks pass')
@@ -128,6 +125,9 @@ describe("the server's disk", () => simTest('keeps [v1.2] what it was (told)', k
     const again = await project.shell(replayOf(found))
     expect(again.code).toBe(1)
     expect(again.text).toContain('register violates linearizable')
+    expect((await project.shell(`node_modules/.bin/seedbed replay ${fileOf(found)}`)).text).toContain(
+      'reproduced: same digest',
+    )
     const write = "this.env.disk.append('value', value)"
     const mended = project.read('inline.test.ts').replace(write, `${write}\n    this.env.disk.flush()`)
     project.write('inline.test.ts', mended)

@@ -17,6 +17,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, inject, it, onTestFinished } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
+import { attachDebugger } from './debugger.js'
 
 interface Block {
   readonly language: string
@@ -28,7 +29,7 @@ interface Block {
 function blocksOf(page: string): Block[] {
   let file = ''
   return Array.from(page.matchAll(/([^]*?)^```(\w*)\n([^]*?)^```$/gm), ([, prose, language, code]) => {
-    file = [...prose.matchAll(/`([\w-]+\.\w+)`/g)].at(-1)?.[1] ?? file
+    file = [...prose.matchAll(/`([\w-]+(?:\.test)?\.\w+)`/g)].at(-1)?.[1] ?? file
     return { language, code, file }
   })
 }
@@ -68,6 +69,7 @@ class Reader {
       return
     }
     symlinkSync(join(root, 'node_modules', name), join(modules, name))
+    if (name === 'vitest') symlinkSync('../vitest/vitest.mjs', join(modules, '.bin/vitest'))
     const path = join(this.project, 'package.json')
     const manifest = JSON.parse(readFileSync(path, 'utf8')) as { dependencies?: object }
     writeFileSync(
@@ -85,11 +87,13 @@ class Reader {
       SEEDBED_MONGODB: 'none',
       npm_config_offline: 'true',
       npm_config_yes: 'false',
+      NODE_OPTIONS: '--inspect-port=0',
     }
     return new Promise((resolve) => {
       const child = exec(command, { cwd: this.cwd, env }, (_error, stdout, stderr) =>
         resolve({ code: child.exitCode, printed: stdout + stderr }),
       )
+      attachDebugger(child)
     })
   }
 
