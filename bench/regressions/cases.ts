@@ -44,4 +44,28 @@ export const tuned: readonly Case[] = [
 ]
 
 /** These were written after tuning. */
-export const later: readonly Case[] = []
+export const later: readonly Case[] = [
+  {
+    name: 'presumed-abort',
+    file: 'later/presumed-abort.ts',
+    incomplete: ['votes !== undefined', 'votes?.has(from)'],
+  },
+  {
+    name: 'log-shipping',
+    file: 'later/log-shipping.ts',
+    incomplete: ['this.fixed ? this.flushed : this.log.length', 'this.log.length'],
+  },
+  {
+    name: 'cache-fill',
+    file: 'later/cache-fill.ts',
+    incomplete: ['this.tickets.get(key) === ticket', 'this.tickets.has(key)'],
+  },
+  {
+    name: 'fenced-lock',
+    file: 'later/fenced-lock.ts',
+    incomplete: [
+      'fences: this.fixed }, options)\n    await this.env.sleep(WORK)',
+      "fences: false }, options)\n    await this.env.sleep(WORK)\n    if (this.env.uptime() >= began + LEASE) return 'busy'",
+    ],
+  },
+]
