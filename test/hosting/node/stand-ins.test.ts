@@ -132,3 +132,12 @@ it('uninitialised memory is cleared', async () => {
   const { output } = await inProgram(() => Buffer.allocUnsafe(8000).every((byte) => byte === 0))
   expect(output).toBe(true)
 })
+
+it('a program that defines Response, as Hono does, changes it only for itself', async () => {
+  const { output: own } = await inProgram(() => {
+    Object.defineProperty(globalThis, 'Response', { value: class Light {} })
+    return Response.name
+  })
+  expect(own).toBe('Light')
+  expect([Response.name, (await inProgram(() => Response.name)).output]).not.toContain('Light')
+})

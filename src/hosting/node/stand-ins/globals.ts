@@ -21,6 +21,11 @@ function routeDefinitions(): void {
     key: PropertyKey,
     property: PropertyDescriptor,
   ): PropertyDescriptor => {
+    if (target === globalThis && current() !== null && names.includes(key as string) && 'value' in property) {
+      // A definition would replace the accessor for all programs and later runs. Hono defines `Response` in this way.
+      Reflect.set(globalThis, key, property.value)
+      return {}
+    }
     if (target === globalThis) globalDefined()
     else if (!isBuiltIn(target)) return property
     const isOwn = current() !== null && Object.getOwnPropertyDescriptor(target, key)?.configurable !== false
