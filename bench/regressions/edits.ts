@@ -86,7 +86,7 @@ const requestField: Edit = (given) => {
   const renamed = (input: unknown): object => ({ ...(input as object), request: input ?? null })
   const workload: typeof old = {
     draw: (site) => old.draw(site).map((one) => ({ ...one, input: renamed(one.input) })),
-    ...(old.probe && { probe: (...site) => renamed(old.probe!(...site)) }),
+    probe: (...site) => renamed(old.probe(...site)),
   }
   return { ...parts, clients: { ...clients!, workload } }
 }

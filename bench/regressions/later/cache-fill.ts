@@ -109,8 +109,8 @@ export default scenario({
   build: ({ fixed }) => ({
     servers: services({
       database: Database,
-      cache1: (env: Env) => new Cache(env, fixed),
-      cache2: (env: Env) => new Cache(env, fixed),
+      cache1: (env: Env<Call>) => new Cache(env, fixed),
+      cache2: (env: Env<Call>) => new Cache(env, fixed),
     }),
     clients: callers(['cache1', 'cache2'], { count: 4, workload, timeout: 300 }),
     faults: nemesis(),

@@ -121,8 +121,8 @@ export default scenario({
     servers: services({
       lock: Lock,
       store: Store,
-      worker1: (env: Env) => new Worker(env, fixed),
-      worker2: (env: Env) => new Worker(env, fixed),
+      worker1: (env: Env<LockCall | StoreCall>) => new Worker(env, fixed),
+      worker2: (env: Env<LockCall | StoreCall>) => new Worker(env, fixed),
     }),
     clients: callers(['worker1', 'worker2'], { workload, timeout: 400 }),
     faults: nemesis(),

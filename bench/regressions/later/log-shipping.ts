@@ -143,7 +143,11 @@ export default scenario({
   name: 'log-shipping',
   parameters: { fixed: false },
   build: ({ fixed }) => ({
-    servers: services({ primary: (env: Env) => new Primary(env, fixed), backup1: Backup, backup2: Backup }),
+    servers: services({
+      primary: (env: Env<Message>) => new Primary(env, fixed),
+      backup1: Backup,
+      backup2: Backup,
+    }),
     clients: { count: 3, process: Client, workload },
     faults: nemesis(),
     duration: seconds(3),

@@ -127,7 +127,7 @@ export default scenario({
   parameters: { fixed: false },
   build: ({ fixed }) => ({
     servers: services({
-      coordinator: (env: Env) => new Coordinator(env, fixed),
+      coordinator: (env: Env<Message>) => new Coordinator(env, fixed),
       p1: Participant,
       p2: Participant,
     }),

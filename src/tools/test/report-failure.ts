@@ -69,11 +69,8 @@ async function describe(
   return { verdict, message: [head, ...reasons.flatMap(({ message }) => message.split('\n'))].join('\n  ') }
 }
 
-async function keepAndDescribe(
-  kept: Kept,
-  { job, files, report, rerun }: TestContext,
-  notes: Notes,
-): Promise<string> {
+async function keepAndDescribe(kept: Kept, place: TestContext, notes: Notes): Promise<string> {
+  const { job, files, rerun } = place
   const { failure, story } = kept.shrunk ?? kept
   const { minimal = false, stop } = kept.shrunk ?? {}
   const home = (await job.source.subject())?.reference
@@ -83,18 +80,26 @@ async function keepAndDescribe(
   const file = files.write(failure, home)
   const command = home && file ? replayCommand(file) : (rerun?.(file) ?? runAgain(failure, isStored))
   const result = await repeated(failure, job)
-  const page = report === true ? file?.replace(/\.json$/, '.html') : report
-  const hasPage = page && result && files.attempt(page, () => writeWhole(page, runReport(result)))
   return failureMessage({
     ...{ failure, result, story, file, command, minimal, shrunkMs: stop?.afterMs },
     notes: {
-      report: hasPage ? page : undefined,
+      report: result && writePage(result, file, place),
       ...notes,
       ...adoption(file, isLeftOut),
       unshrunk: kept.unshrunk,
       trouble: files.troubles,
     },
   })
+}
+
+/** Writes the HTML report, and returns its path. */
+function writePage(
+  result: RunResult,
+  file: string | undefined,
+  { files, report }: TestContext,
+): string | undefined {
+  const page = report === true ? file?.replace(/\.json$/, '.html') : report
+  return page && files.attempt(page, () => writeWhole(page, runReport(result))) ? page : undefined
 }
 
 /** Returns the note on how to store a failure, if the test has not, or if its files are lost with the machine. */

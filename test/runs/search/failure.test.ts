@@ -35,6 +35,7 @@ describe('a failure file', () => {
       'digest',
       'violation',
       'plan',
+      'situation',
       'trail',
     ])
     expect(failure).toMatchObject({

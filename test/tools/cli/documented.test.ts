@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { root } from '../../../scripts/entries.mjs'
+import { adoptCommand } from '../../../src/tools/cli/adopt/command.js'
 import { checkCommand } from '../../../src/tools/cli/check/command.js'
 import { compareCommand } from '../../../src/tools/cli/compare/command.js'
 import { demoCommand } from '../../../src/tools/cli/demo/command.js'
@@ -21,6 +22,7 @@ import { studioCommand } from '../../../src/tools/cli/studio/command.js'
 
 const page = readFileSync(`${root}/docs/reference/command.md`, 'utf8')
 const commands = [
+  adoptCommand,
   campaignsCommand,
   checkCommand,
   compareCommand,

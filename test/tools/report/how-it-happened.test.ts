@@ -136,7 +136,7 @@ describe('"How it happened"', () => {
     'has the rows of the terminal, and then the violation: $name',
     async (of) => {
       const result = await traced(of)
-      const lines = decisiveLines(result, { width: Infinity })
+      const lines = decisiveLines(result, { width: Infinity, places: true })
       const html = runReport(result)
       const folded = /\d+ of \d+ steps are folded/.exec(lines.at(-1)!)?.[0]
       const steps = stepsOf(html)

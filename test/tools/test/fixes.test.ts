@@ -10,13 +10,7 @@ import { assertPasses } from 'seedbed/test'
 import { keepRegression, readRegressions } from '../../../src/tools/files/regressions.js'
 
 /** A bank that charges again for a repeated order, unless it remembers the order. */
-const paying = ({
-  remembers = 'nothing',
-  retries = 1,
-  timeout = 100,
-  check = 'once',
-  faults = {} as object,
-} = {}) =>
+const paying = ({ remembers = 'nothing', retries = 1, timeout = 100, check = 'once', faults = {} } = {}) =>
   scenario({
     name: 'paying',
     servers: services({
@@ -84,7 +78,7 @@ it('a failure has its steps in their causal order', () => {
     { text: 'bank gets a request from c1', after: [0] },
     { text: 'bank writes charges', after: [1] },
     { text: 'c1 misses the reply to a request from bank', after: [2] },
-    { text: 'bank gets a request from c1', after: [3] },
+    { text: 'bank gets a request from c1 again', after: [3] },
   ])
 })
 
@@ -106,7 +100,7 @@ it.each([
 it('a test names the step that no longer occurs', async () => {
   keepRegression('pay.js', { test: 'paying', failure })
   expect(await tested({ retries: 0 })).toContain(
-    'no longer occurs: the closest run lacks step 5 of 5, "bank gets a request from c1"',
+    'no longer occurs: the closest run lacks step 5 of 5, "bank gets a request from c1 again"',
   )
 })
 

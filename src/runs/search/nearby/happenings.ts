@@ -3,7 +3,7 @@ import { LONGEST_WORD, NAMING_FIELDS } from '../../../engine/kernel/label.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { patternOf } from '../../../engine/trace/log-level.js'
 
-/** One description of an event. The arrival of a late or duplicated message has two. */
+/** One description of an event. The arrival of a late, duplicated or repeated message has several. */
 export interface Happening {
   readonly event: TraceEvent
   /** Such as `n2 gets vote from n1`. */
@@ -44,6 +44,10 @@ export class Happenings {
   readonly latency: number
   private readonly calls = new Map<string, string>()
   private readonly arrived = new Set<number>()
+  /** The beginning of the operation that has caused each event. */
+  private readonly operations: (TraceEvent | undefined)[] = []
+  /** The arrivals that each operation has caused. They tell a retry from the next operation. */
+  private readonly caused = new Set<string>()
   /** The nodes of programs. Their hosts use timers and files for their own work. */
   private readonly hosts = new Set<string | undefined>()
 
@@ -84,7 +88,10 @@ export class Happenings {
   }
 
   private describe(event: TraceEvent): void {
-    const { kind, node, payload } = event
+    const { id, kind, node, cause = -1, payload } = event
+    const operation = kind === 'invoke' ? event : this.operations[cause]
+    // Any step may set the timer of a server anew.
+    this.operations[id] = kind === 'timeout' && node !== operation?.node ? undefined : operation
     if (kind === 'deliver' || kind === 'drop') this.describeArrival(event)
     else if (kind === 'invoke') this.add(event, `${node} begins ${nameOf(payload) ?? 'an operation'}`, true)
     else if (kind in OF_LIFE && payload !== 1) this.add(event, `${node} ${OF_LIFE[kind]}`, true)
@@ -103,6 +110,12 @@ export class Happenings {
     if (this.arrived.has(cause)) this.add(event, `${text} twice`, true)
     else if (this.waitOf(event) > LATE_FACTOR * this.latency) this.add(event, `${text} late`, true)
     this.arrived.add(cause)
+    const operation = this.hosts.has(node) ? undefined : this.operations[event.id]
+    if (operation !== undefined) {
+      const key = `${operation.id} ${text}`
+      if (this.caused.has(key)) this.add(event, `${text} again`)
+      this.caused.add(key)
+    }
     this.add(event, text)
   }
 

@@ -235,12 +235,10 @@ function drawMore(
   const same = redrawn(present, drawn.slice(areEarlier ? Math.ceil(drawn.length / 4) : 0))
   const isFree = ({ id, client }: PlannedOperation): boolean =>
     same.every((one) => one.client !== client || (areEarlier ? id < one.id : id !== one.id))
-  const scored = drawn
-    .filter(isFree)
-    .map((one) => ({
-      one,
-      score: Math.max(0, ...same.map((other) => sharedValues(one, other))) + 2 * random.next(),
-    }))
+  const scored = drawn.filter(isFree).map((one) => ({
+    one,
+    score: Math.max(0, ...same.map((other) => sharedValues(one, other))) + 2 * random.next(),
+  }))
   return [
     same,
     scored

@@ -1,6 +1,6 @@
 import type { Violation } from 'seedbed'
 import { type Failure, replay, type Replay } from 'seedbed/search'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError } from '../../../engine/input/index.js'
 import { replayOnce } from '../../../runs/search/replay.js'
 import type { Played } from '../../campaign/with-states.js'
 import { refused } from '../../files/bad-input.js'
