@@ -1,10 +1,10 @@
 import { defineConfig } from 'vitest/config'
-import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { entries, root } from './scripts/entries.mjs'
 import { mnemonistAlias } from './scripts/mnemonist.mjs'
 import { pictureScript } from './scripts/picture-script.js'
 import { raceProgram } from './scripts/race-program.js'
 import { BlockedFilesReporter } from './test/blocked-files-reporter.js'
+import { Sequencer } from './test/sequencer.js'
 
 // Public names mean the sources here; exact matches only, so that a name missing from package.json fails.
 const alias = [
@@ -18,19 +18,8 @@ const alias = [
 /** What oxlint, tsc and dependency-cruiser must refuse, and what exports must say. */
 const rules = ['test/architecture.test.ts', 'test/exports.test.ts']
 
-/** Playwright makes Node track all promises until the process ends. That slows later runs, and disables the light watch of the guard. */
-const inBrowser = 'studio/test/studio.test.ts'
-
-/** Short files that run for long. Where vitest knows no times yet it begins with large files: these would end on one core, the other idle. */
-const slow = /\/(studio|sim-test)\.test\.ts$/
-
-class SlowOnesFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files)
-    const isSlow = ({ moduleId }: TestSpecification) => slow.test(moduleId)
-    return [...sorted.filter(isSlow), ...sorted.filter((file) => !isSlow(file))]
-  }
-}
+/** Playwright makes Node track all promises until the process ends. That slows later runs, and disables the light watch of the guard. It also replaces `process.cwd`. */
+const inBrowser = ['studio/test/studio.test.ts', 'test/tools/races/chromium.test.ts']
 
 /** Does what `define` does in a build. Here, `define` would add a global variable that hosted programs see. */
 const embeddedScripts = {
@@ -55,7 +44,7 @@ const patience = { testTimeout: 240_000, hookTimeout: 240_000 }
 export default defineConfig({
   test: {
     reporters: ['default', new BlockedFilesReporter()],
-    sequence: { sequencer: SlowOnesFirst },
+    sequence: { sequencer: Sequencer },
     // By default one core stays idle, which is half of a small machine.
     maxWorkers: '100%',
     projects: [
@@ -67,7 +56,7 @@ export default defineConfig({
           tags,
           setupFiles,
           include: ['{test,servers,protocols,scenarios,studio}/**/*.test.ts'],
-          exclude: ['test/e2e/**', inBrowser, ...rules],
+          exclude: ['test/e2e/**', ...inBrowser, ...rules],
           // Files share a process, as scenarios do in a campaign: what one of them leaves behind fails another.
           // Loading the library anew for each cost more than most of them.
           isolate: false,
@@ -86,7 +75,7 @@ export default defineConfig({
       {
         resolve: { alias },
         plugins: [embeddedScripts],
-        test: { name: 'browser', tags, setupFiles, include: [inBrowser], ...patience },
+        test: { name: 'browser', tags, setupFiles, include: inBrowser, ...patience },
       },
       {
         // `npm run check:static` runs these beside oxlint and tsc.

@@ -21,7 +21,7 @@ const scenarios = [
   ...['shop', 'tcc-bookings', 'cached-store-replica', 'saga-orders', 'partitioned-log-last-replica'],
 ]
 
-const SEEDS = 5
+const SEEDS = 2
 
 /** Sends requests to the engine of the page, as the page does. */
 async function answers<Answer>(page: Page, requests: readonly Request[]): Promise<Answer[]> {

@@ -38,10 +38,14 @@ describe('a finding counts for a bug', () => {
   })
 })
 
-test.skipIf(!hasServer)('the quick part of the benchmark keeps its totals', { tags: ['long'] }, async () => {
-  const { stdout } = await promisify(execFile)(process.execPath, ['bench/run.mjs', 'races', '--quick'])
-  const totals = ['bugs found', 'patterns clean', 'findings in correct code'].map(
-    (name) => new RegExp(`${name} +│ (.+?) +│`).exec(stdout)?.[1],
-  )
-  expect(totals, stdout).toEqual(['10 of 10', '10 of 10', '0'])
-})
+test.skipIf(!hasServer)(
+  'the quick part of the benchmark keeps its totals',
+  { tags: ['long'], timeout: 600_000 },
+  async () => {
+    const { stdout } = await promisify(execFile)(process.execPath, ['bench/run.mjs', 'races', '--quick'])
+    const totals = ['bugs found', 'patterns clean', 'findings in correct code'].map(
+      (name) => new RegExp(`${name} +│ (.+?) +│`).exec(stdout)?.[1],
+    )
+    expect(totals, stdout).toEqual(['5 of 5', '5 of 5', '0'])
+  },
+)

@@ -56,7 +56,7 @@ it('lists each cause once, the worst first, whatever the number of workers', asy
   expect(code).toBe(1)
   expect(newIds(stdout).slice(0, 2).sort()).toEqual([resetOf('left'), resetOf('right')])
   expect(newIds(stdout).slice(2)).toEqual([HANG])
-  const threads = await seedbed([...RUN, '--workers', '2', '--json'], cwd)
+  const threads = await seedbed([...RUN, '--workers', '2', '--no-shrink', '--json'], cwd)
   expect(causesIn(threads.stdout)).toEqual(causesIn(stdout))
   for (const { file } of (JSON.parse(threads.stdout) as Json).findings)
     expect(await warm(['replay', file!], cwd)).toMatchObject({ code: 1 })

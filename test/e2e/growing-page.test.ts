@@ -16,7 +16,9 @@ it('the page of the growing shop has the output of nine steps', () => expect(ste
 it.each(steps.map(([, command, shown]) => [command, shown]))(
   '%s prints what the page shows',
   async (command, shown) => {
-    const { stdout } = await warm([...command.split(' '), '--workers', '1'], cwd)
+    // Later failures do not change the description of the first one.
+    const bail = /\bruns\b|kinds/.test(shown) ? [] : ['--bail']
+    const { stdout } = await warm([...command.split(' '), '--workers', '1', ...bail], cwd)
     for (const part of shown.split(/…|\n/)) expect(spaced(stdout)).toContain(spaced(part))
   },
 )

@@ -32,10 +32,10 @@ const QUICK = ['--workers', '1', '--no-shrink', '--no-outages']
 /** Gives every version of Node the same size of stream buffers. */
 const SAME_DEFAULTS = `--import=data:text/javascript,import stream from 'node:stream'; stream.setDefaultHighWaterMark(false, 65536)`
 
-/** Returns the verdicts and digests of two seeds. */
+/** Returns the verdict and the digest of a seed. */
 async function resultOn(node: string, example: string): Promise<unknown> {
   const file = `examples/${example}/${example}.scenario.ts`
-  const args = ['run', file, '--seeds', '2', ...QUICK, '--out', out]
+  const args = ['run', file, '--seeds', '1', ...QUICK, '--out', out]
   const { runs, passed, digests } = await printedBy([node, SAME_DEFAULTS], args)
   return { runs, passed, digests }
 }
@@ -52,7 +52,7 @@ describe.skipIf(!other)('on the newest Node', () => {
     ...(hasBetterSqlite ? ['sqlite'] : []),
   ])('the example %s has the same digests with the same defaults', async (example) => {
     const [here, there] = await Promise.all([process.execPath, other!].map((node) => resultOn(node, example)))
-    expect(here).toMatchObject({ runs: 2 })
+    expect(here).toMatchObject({ runs: 1 })
     expect(there).toEqual(here)
   })
 

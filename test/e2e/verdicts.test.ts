@@ -44,7 +44,7 @@ const hasJest = spawnSync('jest', ['--version']).status === 0
 
 beforeAll(async () => {
   cpSync(join(import.meta.dirname, 'fixtures/verdicts'), project.folder, { recursive: true })
-  await run('programs.mjs#accepted --accept')
+  await run('programs.mjs#accepted --accept --no-shrink --workers 1')
 })
 
 describe.each([
@@ -54,7 +54,7 @@ describe.each([
   it.for(rows)(
     'from the exit code, JSON, JUnit, HTML and the shards: %s',
     async ([name, verdict, kind, seeds = 100]) => {
-      const args = `${file}#${name} --seeds ${seeds} --no-shrink`
+      const args = `${file}#${name} --seeds ${seeds} --no-shrink --workers 1`
       const { code } = await run(`${args} --json --junit ${name}.xml --report ${name}.html > ${name}.json`)
       const json = JSON.parse(project.read(`${name}.json`))
       const element = /<testcase [^>]*><(\w+)/.exec(project.read(`${name}.xml`))?.[1]
@@ -73,7 +73,7 @@ describe.each([
   const each = `for (const [name, , , seeds = 100] of ${JSON.stringify(rows)})`
   const isCommonJs = file.endsWith('.cjs')
   const imported = `import ${isCommonJs ? 'all' : '* as all'} from './${file}'`
-  const asserting = `${each} test(name, () => assertPasses(all[name], { seeds }), 600000)`
+  const asserting = `${each} test(name, () => assertPasses(all[name], { seeds, shrink: 0, report: false }), 600000)`
   const fromModule = `${imported}\nimport { assertPasses } from 'seedbed/test'\n${asserting}`
   const expected = Object.fromEntries(rows.map(([name, verdict]) => [name, verdict]))
 

@@ -52,7 +52,7 @@ describe('incidents within handshakes, answers and transactions', { timeout: 60_
   })
 
   it('are drawn for seeds, and the correct service survives them', async () => {
-    const options = { seeds: 24, strategy: 'incidents' }
+    const options = { seeds: 24, strategy: 'incidents', bail: true }
     expect(await campaign(service(''), options)).toMatchObject({ failed: 0, undecided: 0 })
     expect((await campaign(service('closed handshake'), options)).failed).toBeGreaterThan(0)
   })

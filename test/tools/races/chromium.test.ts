@@ -1,5 +1,5 @@
 // @module-tag long
-// `RECORDING=write npx vitest run --project unit test/tools/races/chromium.test.ts` replaces the recording of the example.
+// `RECORDING=write npx vitest run --project browser test/tools/races/chromium.test.ts` replaces the recording of the example.
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findRaces } from 'seedbed/races'

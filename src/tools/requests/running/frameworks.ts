@@ -152,15 +152,21 @@ function mountOf(program: RunningProgram, layer: unknown): string | undefined {
   return /^\/[^()[\]|*+?]*$/.test(path) ? path : undefined
 }
 
+/** The results of `honoOf`. Each search walks the whole heap. */
+const honoApps = new WeakMap<object, unknown>()
+
 /** Returns the app whose `fetch` a function is. That arrow function hides its `this`, so the instances of its class are searched. */
 function honoOf(value: object, { closures }: RunningProgram): unknown {
   if (typeof value !== 'function' || !Function.prototype.toString.call(value).includes('this.#dispatch('))
     return value
-  return closures
+  if (honoApps.has(value)) return honoApps.get(value)
+  const found = closures
     .capturedBy(value)
     .scopes.flatMap((scope) => Object.values(scope).map((one) => at(one, 'prototype')))
     .filter((one) => isThing(one) && Object.hasOwn(one, 'basePath'))
     .slice(0, 1)
     .flatMap((prototype) => closures.instancesOf(prototype as object))
     .find((app) => at(app, 'fetch') === value)
+  honoApps.set(value, found)
+  return found
 }
