@@ -6,6 +6,11 @@ import type { ApiAnswer } from './client.js'
 
 /** A service behind a gateway. It needs 10 ms for a request on average. @internal */
 export class ApiBackend extends Service {
+  static {
+    // They would fill the steps of reports, and reading them is slow.
+    Reflect.defineProperty(this, Symbol.for('seedbed.hidesPrivateFields'), { value: true })
+  }
+
   /** The last request of each shared connection. */
   readonly #last = new Map<NodeId, Promise<void>>()
 

@@ -136,6 +136,11 @@ export class SharedConnection {
  * @public
  */
 export class ApiGateway extends Service {
+  static {
+    // They would fill the steps of reports, and reading them is slow.
+    Reflect.defineProperty(this, Symbol.for('seedbed.hidesPrivateFields'), { value: true })
+  }
+
   protected readonly verifier: TokenVerifier
   protected readonly limits: ClientLimits | undefined
   protected readonly coalescing: Coalescing

@@ -122,6 +122,11 @@ type Handler = (input: unknown, context: Context) => unknown
  * @public
  */
 export abstract class Service implements Process<ServiceMessage> {
+  static {
+    // They would fill the steps of reports, and reading them is slow.
+    Reflect.defineProperty(this, Symbol.for('seedbed.hidesPrivateFields'), { value: true })
+  }
+
   /** The running and waiting requests. */
   readonly admission: ConcurrencyLimit
   // These fields are truly private, because callers could call any visible method, and all other names belong to subclasses.

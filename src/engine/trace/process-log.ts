@@ -21,8 +21,6 @@ interface ObservedNode {
 /** The largest numbers of values that are read: in one field after one step, and in a whole run. They bound the cost of a trace. */
 const MOST_IN_FIELD = 2_000
 const MOST_IN_RUN = 3_000_000
-/** The number of values that cost as much as reading the private fields of one object. */
-const OF_PRIVATE = 500
 const DEEPEST = 8
 const MOST_PRINTED = 100_000
 
@@ -160,7 +158,6 @@ export class ProcessLog {
     const ownPrivate = isPlain(value) ? [] : this.privateFieldsOf(value)
     const offered = depth === DEEPEST ? offeredBy(value) : []
     if (ownPrivate.length + offered.length === 0) return undefined
-    if (ownPrivate.length > 0) this.leftInRun -= OF_PRIVATE
     const names = Object.keys(value).filter((name) => !this.gettersOf(value).includes(name))
     return new Map([
       ...names.map((name) => [name, (value as Fields)[name]] as const),

@@ -79,6 +79,11 @@ interface ClientSettings {
 
 /** A client of a program that uses Maelstrom's protocol. It sends one request at a time, always to the same node. */
 export class MaelstromClient implements ClientProcess<Body, Asked> {
+  static {
+    // They would fill the steps of reports, and reading them is slow.
+    Reflect.defineProperty(this, Symbol.for('seedbed.hidesPrivateFields'), { value: true })
+  }
+
   private open: { readonly asked: Asked; readonly body: Body } | null = null
   /** The outputs of the steps of a final read; null during other operations. */
   private steps: unknown[] | null = null

@@ -4,7 +4,7 @@ import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import type { World } from '../../engine/kernel/index.js'
 import type { Recorder, TraceEvent } from '../../engine/trace/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
-import { privateFieldsOf } from './private-fields.js'
+import { privateFields } from './private-fields.js'
 import { formatsOf } from './programs.js'
 
 /** Called just before a process handles an event. */
@@ -20,7 +20,7 @@ export function inspect(world: World, recorder: Recorder, parts: ScenarioOptions
   const { processes } = trace
   const { turn, silence } = world
   trace.formats = formatsOf(parts.servers)
-  processes.privateFieldsOf = (value) => outsideHandlers(() => privateFieldsOf(value))
+  processes.privateFieldsOf = privateFields()
   processes.liveness = parts.checks.flatMap(({ name, fairPhase }) => (fairPhase === undefined ? [] : name))
   if (silence !== undefined) silence.onLine = (text) => processes.print(turn.node?.id, recorder.events, text)
   let linesLeft = MOST_LINES

@@ -1,5 +1,5 @@
 /** Reads `#private` fields through Node's inspector. JavaScript has no other way to them. */
-import { builtinModule } from '../../engine/kernel/guard/index.js'
+import { builtinModule, outsideHandlers } from '../../engine/kernel/guard/index.js'
 
 interface Session {
   connect(): void
@@ -18,18 +18,25 @@ interface Answer {
 
 type Entries = readonly (readonly [name: string, value: unknown])[]
 
-const declaring = new WeakMap<object, boolean>()
+/** A class with this static field keeps its private fields out of reports. It is a registered symbol, because protocols import only public names. */
+const HIDES = Symbol.for('seedbed.hidesPrivateFields')
 
-/** Returns whether the class of a prototype, or one that it extends, uses private names. The inspector is slow, so it reads no other objects. */
-function declaresPrivate(prototype: object | null): boolean {
-  if (prototype === null) return false
-  let declares = declaring.get(prototype)
-  if (declares !== undefined) return declares
+const known = new WeakMap<object, readonly string[]>()
+
+/** Returns the private names that the class of a prototype and those that it extends use. The inspector is slow, so it reads no objects without any. */
+function namesIn(prototype: object | null): readonly string[] {
+  if (prototype === null) return []
+  let names = known.get(prototype)
+  if (names !== undefined) return names
   const own: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value
-  const source = typeof own === 'function' ? Function.prototype.toString.call(own) : ''
-  declares = source.includes('this.#') || declaresPrivate(Object.getPrototypeOf(prototype) as object | null)
-  declaring.set(prototype, declares)
-  return declares
+  const source =
+    typeof own === 'function' && !Object.hasOwn(own, HIDES) ? Function.prototype.toString.call(own) : ''
+  names = [
+    ...new Set(source.match(/(?<=\.)#[\p{ID_Continue}$]+/gu)),
+    ...namesIn(Object.getPrototypeOf(prototype) as object | null),
+  ]
+  known.set(prototype, names)
+  return names
 }
 
 class Reader {
@@ -85,12 +92,30 @@ class Reader {
 let reader: Reader | undefined
 
 /** Returns the private fields of an object, and none if the host has no inspector. */
-export function privateFieldsOf(value: object): Entries {
-  if (!declaresPrivate(Object.getPrototypeOf(value) as object | null)) return []
+function read(value: object): Entries {
   try {
     reader ??= new Reader(new (builtinModule<{ Session: new () => Session }>('node:inspector')!.Session)())
     return reader.read(value)
   } catch {
     return []
+  }
+}
+
+/** The number of times that one run asks the inspector. Each takes as long as about a hundred events. */
+const MOST_READS = 1_000
+
+/** Returns a function that gives the private fields of an object, for one run. */
+export function privateFields(): (value: object) => Entries {
+  const last = new WeakMap<object, Entries>()
+  let left = MOST_READS
+  return (value) => {
+    const names = namesIn(Object.getPrototypeOf(value) as object | null)
+    if (names.length === 0) return []
+    if (left-- <= 0) return last.get(value)?.map(([name]) => [name, '(no longer followed)']) ?? []
+    last.set(
+      value,
+      outsideHandlers(() => read(value)).filter(([name]) => names.includes(name)),
+    )
+    return last.get(value)!
   }
 }

@@ -163,7 +163,10 @@ export async function loadTests(
   field: string,
 ): Promise<readonly ListedTest[]> {
   const path = relative('', file)
-  const all = await listTests(file, field)
+  assertFile(file, field)
+  const all = await listTests(file, field).catch((error: Error) => {
+    throw new InputError('', `${error.message}. ${WITH_RUNNER}`)
+  })
   if (all.length === 0)
     throw new InputError(field, `no test of ${path} calls simTest or assertPasses itself. ${WITH_RUNNER}`)
   const found = all.filter(({ name }) => name === test)

@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest'
 import { at, callers, type Env, ensure, nemesis, run, scenario, type Scenario, services } from 'seedbed'
 import { recordedOnce } from 'seedbed/check'

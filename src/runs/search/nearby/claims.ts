@@ -12,7 +12,7 @@ const MOST_ADDED = 4
 const sizeOf = ({ faults, delays = [], losses = [] }: Plan): number =>
   faults.length + delays.length + losses.length
 
-/** What a scenario claims to survive, as its plans show it. A similar plan that asks for more could fail with correct code. */
+/** The faults that a scenario claims to survive, as its plans show them. A similar plan that asks for more could fail with correct code. */
 export class Claims {
   /** Whether faults are independent of each other, so that they may be added and reordered. */
   readonly mixes: boolean

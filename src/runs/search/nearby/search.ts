@@ -21,7 +21,7 @@ export interface Fix {
   readonly followed: number
   /** The plan of that run, unless it is the stored one. */
   readonly plan?: Plan
-  /** The digests of the stored plan and of that one. */
+  /** The digests of the stored plan and of `plan`. */
   readonly digests: readonly string[]
 }
 

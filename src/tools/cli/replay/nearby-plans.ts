@@ -11,12 +11,14 @@ import { FAILURES, writeReference } from '../../files/reference.js'
 import { idOf, isStored, keepRegression, type Regression, regressionsFile } from '../../files/regressions.js'
 import type { StoredFailure } from '../../files/stored-failures.js'
 import { loadTests } from '../../load/tests.js'
+import { Exit } from '../exit-code.js'
 import { keepFailureAs, keptJson } from '../files/keep-failures.js'
 import { attempt } from '../files/unwritten.js'
 import { keptLines } from '../output/describe.js'
 import { label } from '../output/layout.js'
 import { Progress } from '../output/progress.js'
 import { amount, wrapped } from '../output/table.js'
+import { saveInterimResult } from '../supervised/known.js'
 
 /** The result of `replay --nearby`, as text and for `--json`. */
 export interface Searched {
@@ -30,6 +32,7 @@ const WIDTH = 100
 /** Searches deeply near a failure whose own plan passes. If a test has stored the failure, the result is stored beside it. */
 export async function tryNearby(stored: StoredFailure, played: Played): Promise<Searched> {
   const { failure } = stored
+  saveInterimResult('', Exit.interrupted)
   const nearby = await search(stored, played)
   const { runs, answer, failed, fix, missing = -1 } = nearby
   const kept = failed && (await keep(failed, stored, played))
