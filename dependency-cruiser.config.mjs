@@ -119,7 +119,7 @@ const modulesOf = {
       'requests',
     ],
     // Reads and writes the files of users.
-    files: ['input', 'run', 'search', 'report'],
+    files: ['input', 'search', 'report'],
     // Loads the modules of users.
     load: ['input', 'machine', 'node', 'report', 'files'],
     // Runs a campaign and gives its verdict. The command and the adapters display it.

@@ -75,6 +75,12 @@ describe('the packed library in an empty project', () => {
     expect(files.flatMap((file) => text(file).match(overwriting) ?? [])).toEqual([])
   })
 
+  // The command is a bundle of its own. A copy of the simulator in it would not recognise the errors of the library.
+  it('has the simulator once for each kind of module', () => {
+    const code = published.filter((file) => /\.c?js$/.test(file))
+    expect(code.filter((file) => text(file).includes('is not a client, and ended'))).toHaveLength(2)
+  })
+
   it('asks no Node built-in of a browser, outside the command and what stands in tests', () => {
     const builtin = new RegExp(
       `(?:from|import|require\\()\\s*["'](?:node:[^"']+|${builtinModules.join('|')})["']`,

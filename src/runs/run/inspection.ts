@@ -11,7 +11,7 @@ import { formatsOf } from './programs.js'
 export type OnStep = (event: TraceEvent, process: object | null) => void
 
 /** The number of sendings and writes whose lines are kept. Each costs a stack trace. */
-const MOST_LINES = 5_000
+const MOST_LINES = 2_000
 
 const STEPS = new Set<TraceEvent['kind']>(['start', 'deliver', 'timeout', 'wake', 'invoke', 'operate'])
 

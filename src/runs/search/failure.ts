@@ -127,7 +127,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
 
 /**
  * Returns the plan of a stored failure. Without recorded versions of programs, nodes would use the preferred ones, which earlier releases did not have.
- * Without recorded defaults, programs would get those of the running Node.
+ * Without recorded defaults, programs would get those of the running Node. @internal
  */
 export const storedPlan = ({ plan }: Pick<Failure, 'plan'>): Plan => ({
   ...plan,
@@ -168,7 +168,7 @@ function namingLines<T>(text: string | undefined, check: () => T): T {
   }
 }
 
-/** Reads a failure from its data. @throws InputError as `parseFailure` does */
+/** Reads a failure from its data. @throws InputError as `parseFailure` does @internal */
 export function failureIn(data: unknown): Failure {
   const { seedbed, version, plan } = (data ?? {}) as {
     seedbed?: unknown

@@ -14,15 +14,17 @@ export { clientIds, serverIds } from '../scenario/index.js'
 export { parseShard, seedsOfShard, type Shard } from './shard.js'
 export {
   FAILURE_VERSION,
+  failureIn,
   failureOf,
+  storedPlan,
   parseFailure,
   recordFailure,
   validateFailure,
   type Failure,
 } from './failure.js'
 export { FailureKinds, groupFailures, type FailureKind } from './failure-kinds.js'
-export { replay, type Replay } from './replay.js'
-export { type Nearby, searchNearby } from './nearby/search.js'
+export { replay, replayOnce, type Replay } from './replay.js'
+export { parseFix, type Nearby, searchNearby } from './nearby/search.js'
 export { compare, type CompareOptions, type Comparison, type Side } from './compare/compare.js'
 export { consistencyLevels, type ConsistencyLevel, type KeptLevels } from './compare/levels.js'
 export type { Answered, RunMeasures, Wanted } from './compare/measure-run.js'

@@ -58,7 +58,7 @@ function withDrawnKeyOrder({ plan, seed }: Failure, parts: ScenarioOptions): Pla
   return text === JSON.stringify(plan) ? undefined : (JSON.parse(text) as Plan)
 }
 
-/** Runs the plan as it is. With `onStep`, each handler runs only once, as a debugger needs it. */
+/** Runs the plan as it is. With `onStep`, each handler runs only once, as a debugger needs it. @internal */
 export async function replayOnce(
   failure: Failure,
   scenario: Scenario,

@@ -2,11 +2,9 @@
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
 import { relative } from 'node:path'
-import type { Failure } from 'seedbed/search'
+import { type Failure, failureIn, parseFix } from 'seedbed/search'
 import * as v from 'valibot'
 import { InputError, isObject, parseJson, schemaError, withLine } from '../../engine/input/index.js'
-import { planSchema } from '../../runs/run/plan.js'
-import { failureIn } from '../../runs/search/failure.js'
 import type { Fix } from '../../runs/search/nearby/search.js'
 import { withLock } from './lock.js'
 import { readWith } from './read-failure.js'
@@ -26,15 +24,10 @@ export const REGRESSIONS = '.seedbed.json'
 /** Returns the file that stores the failures of a test file, relative to the working directory. */
 export const regressionsFile = (testFile: string): string => relative('', testFile + REGRESSIONS)
 
-const fixSchema = v.strictObject({
-  followed: v.number('a number of steps'),
-  plan: v.optional(planSchema),
-  digests: v.array(v.string('a digest'), 'a list of digests'),
-})
 const lineSchema = v.object({
   test: v.string('the name of a test'),
   failure: v.unknown(),
-  fixed: v.optional(fixSchema),
+  fixed: v.optional(v.unknown()),
 })
 const fileSchema = v.object({ regressions: v.array(lineSchema, 'a list of failures') })
 
@@ -62,11 +55,11 @@ function parseRegressions(text: string): Regression[] {
       schemaError(fileSchema, result.issues[0], { field: '', whole: 'a file of stored failures' }),
       json,
     )
-  const lines = result.output.regressions.map((line, i) => {
+  const lines = result.output.regressions.map(({ test, failure, fixed }, i) => {
     try {
-      return { ...line, failure: failureIn(line.failure) } as Regression
+      return { test, failure: failureIn(failure), ...(fixed !== undefined && { fixed: parseFix(fixed) }) }
     } catch (error) {
-      throw withLine(new InputError(`regressions.${i}.failure`, (error as Error).message), json)
+      throw withLine(new InputError(`regressions.${i}`, (error as Error).message), json)
     }
   })
   lastRead = { text, lines }

@@ -1,7 +1,6 @@
 import { run, type RunResult, type Scenario } from 'seedbed'
-import { type Failure, validateFailure } from 'seedbed/search'
+import { type Failure, storedPlan, validateFailure } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'
-import { storedPlan } from '../../runs/search/failure.js'
 import { OuterState } from '../../runs/search/verify/outer-state.js'
 import { answerOf, isOf, judgeFix, unlessTolerated } from '../campaign/judge-fix.js'
 import { isInputError } from '../files/bad-input.js'

@@ -1,7 +1,10 @@
 /** Tests whether the bug of a stored failure is gone. A small plan needs exact timing, so a change of the code can hide its bug without fixing it. */
+import * as v from 'valibot'
 import type { Violation } from '../../../checks/check/index.js'
-import { InputError } from '../../../engine/input/index.js'
+import { InputError, schemaError } from '../../../engine/input/index.js'
+import { keepingTraps } from '../../../engine/kernel/guard/guard.js'
 import type { Plan, RunResult } from '../../run/index.js'
+import { planSchema } from '../../run/plan.js'
 import { hostsPrograms } from '../../run/programs.js'
 import { Runner } from '../../run/run.js'
 import { simulate, type Subject, subjectOf } from '../../run/simulate.js'
@@ -23,6 +26,19 @@ export interface Fix {
   readonly plan?: Plan
   /** The digests of the stored plan and of `plan`. */
   readonly digests: readonly string[]
+}
+
+const fixSchema = v.strictObject({
+  followed: v.number('a number of steps'),
+  plan: v.optional(planSchema),
+  digests: v.array(v.string('a digest'), 'a list of digests'),
+})
+
+/** Reads a fix from its data. @throws InputError @internal */
+export function parseFix(data: unknown): Fix {
+  const result = v.safeParse(fixSchema, data, { abortEarly: true })
+  if (result.success) return result.output as Fix
+  throw schemaError(fixSchema, result.issues[0], { field: 'fixed', whole: 'a tested fix' })
 }
 
 /** The result of `searchNearby`. @internal */
@@ -106,7 +122,7 @@ class Search {
     const first = [await this.attempt(storedPlan(this.failure))]
     if (fix?.plan !== undefined) first.push(...(await this.attemptIfItFits(fix.plan)))
     if (first.map(({ digest }) => digest).join() === fix?.digests.join()) this.confirming = Infinity
-    if (!this.isOver) await this.search(first)
+    if (!this.isOver) await keepingTraps(() => this.search(first))
     const { runs, failed, best } = this
     if (failed !== undefined) return { runs, failed, answer: 'fails' }
     if (!this.hasCheck) return { runs, answer: 'unchecked' }

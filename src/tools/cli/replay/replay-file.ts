@@ -1,7 +1,6 @@
 import type { Violation } from 'seedbed'
-import { type Failure, replay, type Replay } from 'seedbed/search'
+import { type Failure, replay, type Replay, replayOnce } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { replayOnce } from '../../../runs/search/replay.js'
 import type { Played } from '../../campaign/with-states.js'
 import { refused } from '../../files/bad-input.js'
 import { publicMessage, usesRecording } from '../../files/private-text.js'
