@@ -183,7 +183,8 @@ export function serverSuite<Options>(server: Server<Options>, tested: ServerUnde
       await expectSameRun(await run(scenarioWith(), { seed: 1 }))
     })
 
-    it.each<NodeJS.Signals>(isInstalled ? ['SIGINT', 'SIGTERM', 'SIGKILL'] : ['SIGINT'])(
+    // Simulated servers start no processes.
+    it.each<NodeJS.Signals>(isInstalled ? ['SIGINT', 'SIGTERM', 'SIGKILL'] : [])(
       'interruption: the command ends after %s, and leaves no process and no folder',
       async (signal) => {
         const { code, output, temporary } = await interruptedCommand(name, tested, signal)
@@ -191,7 +192,7 @@ export function serverSuite<Options>(server: Server<Options>, tested: ServerUnde
         expect(code, output).toBe(signal === 'SIGKILL' ? null : 130)
         const left = (): string[] => [...processesIn(temporary), ...readdirSync(temporary).filter(isOfServer)]
         await expect.poll(left, { timeout: 60_000 }).toEqual([])
-        if (isInstalled) await expectSameRun(await run(scenarioWith(), { seed: 1 }))
+        await expectSameRun(await run(scenarioWith(), { seed: 1 }))
       },
     )
   })

@@ -2,7 +2,7 @@
 //
 //   npm run bench -- races
 //     --only NAME   searches one service, or the service that has this bug. It can be repeated
-//     --quick       searches the services whose totals test/bench/races.test.ts pins
+//     --quick       searches two services. It must find 10 of 10 bugs, and nothing in correct code
 //     --with DIR    also measures the built checkout of seedbed in this folder
 //     --cost        measures the CPU time for 20 and 200 routes instead
 //

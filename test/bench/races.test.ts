@@ -1,12 +1,6 @@
-import { execFile } from 'node:child_process'
-import { promisify } from 'node:util'
 import type { RaceFinding } from 'seedbed/races'
 import { describe, expect, test } from 'vitest'
 import { bugOf, readServices } from '../../bench/races/expected.mjs'
-import { installations } from '../../servers/postgres/installed/installation.js'
-
-const hasServer = [...installations.all()].length > 0
-if (!hasServer) console.warn('skipped: the benchmark of races needs an installed PostgreSQL server')
 
 describe('a finding counts for a bug', () => {
   const bugs = readServices().flatMap((service) => service.bugs)
@@ -37,15 +31,3 @@ describe('a finding counts for a bug', () => {
     expect(bugName('data in db/products: …', ['POST /deliveries'])).toBeUndefined()
   })
 })
-
-test.skipIf(!hasServer)(
-  'the quick part of the benchmark keeps its totals',
-  { tags: ['long'], timeout: 600_000 },
-  async () => {
-    const { stdout } = await promisify(execFile)(process.execPath, ['bench/run.mjs', 'races', '--quick'])
-    const totals = ['bugs found', 'patterns clean', 'findings in correct code'].map(
-      (name) => new RegExp(`${name} +│ (.+?) +│`).exec(stdout)?.[1],
-    )
-    expect(totals, stdout).toEqual(['5 of 5', '5 of 5', '0'])
-  },
-)

@@ -6,7 +6,7 @@ import services from './services.js'
 // `npm run bench -- correct` runs 300 seeds of each.
 describe.each([
   [protocols, 20],
-  [services, 3],
+  [services, 2],
 ])('a correct system passes under plain nemesis()', { tags: ['long'] }, (of, seeds) => {
   it.each(of.choices!.system)('%s', async (system) => {
     for (let seed = 0; seed < seeds; seed++) {

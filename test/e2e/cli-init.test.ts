@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { folder, seedbed } from './command.js'
+import { folder, seedbed, warm } from './command.js'
 
 const server = `const { readFileSync } = require('node:fs')
 const { connect } = require('node:net')
@@ -49,7 +49,7 @@ it('comments out a step that fails, shows its output, and does not pass', async 
     'migrate.cjs': "console.log('no lock'); process.exit(1)\n",
     'server.cjs': server.replace("readFileSync('items.json')", "'[]'"),
   })
-  const { code, stdout } = await seedbed(['init'], cwd)
+  const { code, stdout } = await warm(['init'], cwd)
   expect(stdout).toMatch(/migrate.cjs has failed: exit with code 1\s+last output:\s+no lock/)
   expect(code).toBe(3)
   expect(readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8')).toContain("// './migrate.cjs',")
@@ -61,14 +61,14 @@ it('lets a program reach another one at localhost', async () => {
   response.end(await (await fetch('http://localhost:8080/health')).text())
 }).listen(80)`,
   })
-  const { code, stdout } = await seedbed(['init', 'front.cjs', 'server.cjs'], cwd)
+  const { code, stdout } = await warm(['init', 'front.cjs', 'server.cjs'], cwd)
   expect([code, stdout]).toEqual([0, expect.stringMatching(/front +GET \/ +clients +200/)])
 })
 
 it('writes nothing if a file is invalid', async () => {
   const cwd = project({ '.env.example': 'A=1\nB\tC\n' })
   const before = readdirSync(cwd)
-  const { code, stderr } = await seedbed(['init'], cwd)
+  const { code, stderr } = await warm(['init'], cwd)
   expect([code, stderr]).toEqual([2, expect.stringContaining('.env.example, line 2: expected NAME=value')])
   expect(readdirSync(cwd)).toEqual(before)
 })
@@ -86,7 +86,7 @@ it('prints one object with --json, and finds the requests of Swagger 2 and of th
   response.writeHead(request.url === '/skills' || (request.url === '/books' && text.includes('isbn')) ? 200 : 404).end()
 }).listen(80)`,
   })
-  const { code, stdout } = await seedbed(['init', '--json'], cwd)
+  const { code, stdout } = await warm(['init', '--json'], cwd)
   expect([code, JSON.parse(stdout)]).toMatchObject([
     0,
     {
@@ -123,16 +123,16 @@ require('node:http').createServer((_, response) => {
   mkdirSync(join(cwd, 'node_modules/broken'))
   writeFileSync(join(cwd, 'node_modules/broken/package.json'), '{ "peerDependencies": { "seedbed": "1" } }')
   writeFileSync(join(cwd, 'node_modules/broken/index.js'), 'throw new Error("no way")')
-  const { code, stdout } = await seedbed(['init'], cwd)
+  const { code, stdout } = await warm(['init'], cwd)
   expect(stdout).toMatch(/bus: nats\(\)[^]*not used: broken.*no way[^]*works without faults/)
   expect(code).toBe(0)
 })
 
 it('adds the servers of --with, and refuses a file that does not exist', async () => {
   const cwd = project()
-  const added = await seedbed(['init', '--no-run', '--with', 's3=photos'], cwd)
+  const added = await warm(['init', '--no-run', '--with', 's3=photos'], cwd)
   expect(added.stdout).toContain("s3: s3({ buckets: ['photos'] })")
-  const { code, stderr } = await seedbed(['init', '--no-run', '--with', 'postgres=none.sql'], cwd)
+  const { code, stderr } = await warm(['init', '--no-run', '--with', 'postgres=none.sql'], cwd)
   expect([code, stderr]).toEqual([2, 'seedbed: --with: none.sql does not exist\n'])
 })
 
@@ -142,7 +142,7 @@ it('invents a variable without which the program ends at once, and works without
     'seed.cjs': "console.log('no photos'); process.exit(1)",
     'server.cjs': `if (!process.env.UI_URL) throw new Error('UI_URL is not set')\n${server.replace("readFileSync('items.json')", "'[]'")}`,
   })
-  const { code, stdout } = await seedbed(['init'], cwd)
+  const { code, stdout } = await warm(['init'], cwd)
   expect(stdout).toMatch(/no photos[^]*failed without UI_URL[^]*works without faults/)
   expect(code).toBe(0)
 })
@@ -190,7 +190,7 @@ it.each([
   ['a verdict on the token', 'async (token) => (await fetch(A + token)).ok', 'A=http://sso/?t=', undefined],
 ])('decides on an issuer for a service that fetches %s', async (_, check, env, line) => {
   const cwd = project(behind(check, env))
-  const { code, stdout } = await seedbed(['init'], cwd)
+  const { code, stdout } = await warm(['init'], cwd)
   const text = readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8')
   expect([code, /.*: oidcIssuer\(.*\)/.exec(text)?.[0].trim()]).toEqual([0, line])
   expect(stdout.includes('takes tokens from it')).toBe(line !== undefined)
@@ -199,7 +199,7 @@ it.each([
 it('adds a mail server for the missing host that is called at a port of SMTP', async () => {
   const calls = `for (const [port, host] of [[465, 'pos.example.com'], [9999, 'other.example.com']]) connect(port, host).on('error', () => {})`
   const cwd = project({ 'server.cjs': server + calls })
-  await seedbed(['init'], cwd)
+  await warm(['init'], cwd)
   expect(readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8').match(/'.*: mailbox.*/g)).toEqual([
     "'pos.example.com': mailbox({ port: 465 }),",
   ])
@@ -213,7 +213,7 @@ it('runs the start script if the file of the Dockerfile opens no port, and says 
     'server.cjs':
       "require('node:http').createServer((_, response) => response.writeHead(401).end()).listen(80)",
   })
-  const { code, stdout } = await seedbed(['init'], cwd)
+  const { code, stdout } = await warm(['init'], cwd)
   expect(stdout).toContain('app.cjs ends without opening a port, so shop runs server.cjs')
   expect([code, stdout]).toEqual([
     3,
@@ -227,7 +227,7 @@ it('does not keep SQL migrations that the server refuses', async () => {
     'migrate.cjs': "throw new Error('no native tool')\n",
     'schema.sql': 'CREATE TABLE `items` (`id` integer);\n',
   })
-  const { code, stdout } = await seedbed(['init'], cwd)
+  const { code, stdout } = await warm(['init'], cwd)
   expect(stdout).toMatch(/the SQL migrations are not used: .*syntax error/)
   expect(readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8')).toContain('db: postgres(),')
   expect(code).not.toBe(2)

@@ -58,7 +58,13 @@ async function searched(accepts: string, key = '"orders"') {
     return result
   }
   const races = (...more: string[]) => run('races', '--requests', 'flow.har', '--out', 'out', ...more)
-  const found = await races('--report', 'out/r.html', '--junit', 'out/j.xml')
+  const found = await races(
+    ...(key === 'body.c' ? [] : ['--no-interrupt']),
+    '--report',
+    'out/r.html',
+    '--junit',
+    'out/j.xml',
+  )
   expect(found).toMatchObject({ code: 1, stdout: expect.stringContaining('green tea') })
   const [finding] = JSON.parse((await races('--json', '--no-interrupt', '--workers', '2')).stdout).findings
   expect((await run('replay', finding.file, '--metrics', 'out/m.txt')).stdout).toContain(

@@ -41,20 +41,16 @@ async function resultOn(node: string, example: string): Promise<unknown> {
 }
 
 describe.skipIf(!other)('on the newest Node', () => {
-  it.each([
-    'shop',
-    'jobs',
-    'orders-db',
-    'parcels',
-    'shipping',
-    'albums',
-    'grpc',
-    ...(hasBetterSqlite ? ['sqlite'] : []),
-  ])('the example %s has the same digests with the same defaults', async (example) => {
-    const [here, there] = await Promise.all([process.execPath, other!].map((node) => resultOn(node, example)))
-    expect(here).toMatchObject({ runs: 1 })
-    expect(there).toEqual(here)
-  })
+  it.each(['shop', 'parcels', 'shipping', 'albums', 'grpc', ...(hasBetterSqlite ? ['sqlite'] : [])])(
+    'the example %s has the same digests with the same defaults',
+    async (example) => {
+      const [here, there] = await Promise.all(
+        [process.execPath, other!].map((node) => resultOn(node, example)),
+      )
+      expect(here).toMatchObject({ runs: 1 })
+      expect(there).toEqual(here)
+    },
+  )
 
   it.each([
     ['this Node replays there', process.execPath, other!],

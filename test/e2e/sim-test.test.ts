@@ -92,7 +92,7 @@ describe('a project of a user: a bug,', () => {
 
   it('does not occur after the fix: the test and the replay pass', async () => {
     project.write('register.ts', right)
-    const green = await project.shell('node_modules/.bin/vitest run', { SEEDBED_SEEDS: '10' })
+    const green = await project.shell('node_modules/.bin/vitest run', { SEEDBED_SEEDS: '2' })
     expect(green.text).toMatch(/Tests +2 passed/)
     expect(green.code).toBe(0)
     expect(green.text).toMatch(

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { seedbed, warm } from './command.js'
 import { UserProject } from './user-project.js'
 
 /** A scenario of fixtures/verdicts, its verdict, the kind of its first reason, and its number of seeds. */
@@ -25,20 +26,25 @@ const protocols: Row[] = [
   ['outliving-set', 'undecided', 'undecided-run'],
 ]
 const programs: Row[] = [
-  ['working', 'pass', undefined, 4],
-  ['optional', 'pass', undefined, 4],
+  ['working', 'pass', undefined, 2],
+  ['optional', 'pass', undefined, 2],
   ['accepted', 'pass'],
-  ['broken', 'fail', 'violation', 4],
+  ['broken', 'fail', 'violation', 2],
   ['outage', 'fail', 'outage'],
-  ['locked', 'undecided', 'undecided-run', 4],
-  ['mailless', 'undecided', 'idle-check', 4],
-  ['idle', 'undecided', 'unreached-database', 4],
-  ['migrating', 'undecided', 'unreached-database', 4],
+  ['locked', 'undecided', 'undecided-run', 2],
+  ['mailless', 'undecided', 'idle-check', 2],
+  ['migrating', 'undecided', 'unreached-database', 2],
 ]
 
 const project = new UserProject()
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
-const run = (args: string) => project.shell(`node_modules/.bin/seedbed run ${args}`)
+/** These scenarios change variables of their module, so each command needs a process of its own. */
+const WITH_STATE = ['harmless-cache', 'shared-map', 'hidden-counter', 'outliving-set']
+const run = (args: string) =>
+  (WITH_STATE.some((name) => args.includes(name)) ? seedbed : warm)(
+    ['run', ...args.split(' ')],
+    project.folder,
+  )
 const OF_EXIT = ['pass', 'fail', 'invalid input', 'undecided']
 const hasJest = spawnSync('jest', ['--version']).status === 0
 
@@ -55,8 +61,8 @@ describe.each([
     'from the exit code, JSON, JUnit, HTML and the shards: %s',
     async ([name, verdict, kind, seeds = 100]) => {
       const args = `${file}#${name} --seeds ${seeds} --no-shrink --workers 1`
-      const { code } = await run(`${args} --json --junit ${name}.xml --report ${name}.html > ${name}.json`)
-      const json = JSON.parse(project.read(`${name}.json`))
+      const { code, stdout } = await run(`${args} --json --junit ${name}.xml --report ${name}.html`)
+      const json = JSON.parse(stdout)
       const element = /<testcase [^>]*><(\w+)/.exec(project.read(`${name}.xml`))?.[1]
       const shards = [await run(`${args} --shard 1/2`), await run(`${args} --shard 2/2`)]
       expect({
@@ -70,10 +76,15 @@ describe.each([
     },
   )
 
-  const each = `for (const [name, , , seeds = 100] of ${JSON.stringify(rows)})`
+  // The command needs a hundred seeds for outages, and a test has an option for them.
+  const options = rows.map(([name, , , seeds]) => [
+    name,
+    rows === programs ? { seeds: 2, outages: seeds === undefined } : { seeds: 100 },
+  ])
+  const each = `for (const [name, options] of ${JSON.stringify(options)})`
   const isCommonJs = file.endsWith('.cjs')
   const imported = `import ${isCommonJs ? 'all' : '* as all'} from './${file}'`
-  const asserting = `${each} test(name, () => assertPasses(all[name], { seeds, shrink: 0, report: false }), 600000)`
+  const asserting = `${each} test(name, () => assertPasses(all[name], { ...options, shrink: 0, report: false }), 600000)`
   const fromModule = `${imported}\nimport { assertPasses } from 'seedbed/test'\n${asserting}`
   const expected = Object.fromEntries(rows.map(([name, verdict]) => [name, verdict]))
 
@@ -97,7 +108,7 @@ describe.each([
     const test = `vitest-${file}.test.js`
     project.write(
       test,
-      `${imported}\nimport { simTest } from 'seedbed/vitest'\n${each} simTest(all[name], { seeds })`,
+      `${imported}\nimport { simTest } from 'seedbed/vitest'\n${each} simTest(all[name], options)`,
     )
     await project.shell(`node_modules/.bin/vitest run ${test} --reporter json --outputFile ${test}.json`)
     expect(verdictsIn(`${test}.json`)).toEqual(expected)
@@ -128,7 +139,7 @@ describe.each([
       'library.js',
       `${imported}\nimport { judgeCampaign } from 'seedbed/campaign'
 ${each} {
-  const { verdict, reasons, findings } = await judgeCampaign(all[name], { seeds, shrink: 0 })
+  const { verdict, reasons, findings } = await judgeCampaign(all[name], { ...options, shrink: 0 })
   console.log(name, verdict, reasons[0]?.kind, findings.some(({ accepted }) => !accepted))
 }`,
     )

@@ -62,7 +62,9 @@ export function promises(scenarios: readonly Scenario[]): void {
         const [seed, other, ...more] = seedsToTry(name)
         const alone = await runAlone(scenario, seed)
         const [again, beside] = await Promise.all(
-          [seed, other].map((one) => run(scenario, { seed: one, trace: one === seed })),
+          [seed, other].map((one) =>
+            run(scenario, { seed: one, trace: one === seed && scenario === scenarios[0] }),
+          ),
         )
         expect(again.plan).toEqual(alone.plan)
         expect(again.digest).toBe(alone.digest)

@@ -16,6 +16,7 @@ const eventsOfRunningNodes = ['timeout', 'wake', 'invoke', 'complete', 'write', 
 export function serviceSuite({ scenario, seeds = [0, 1, 2, 3, 4] }: ServicesUnderTest): void {
   describe(`${scenario.name}: the suite of services that wait`, { timeout: 120_000 }, () => {
     it('has no promise that outlives a crash and acts', { tags: 'long' }, async () => {
+      const whileDown: object[] = []
       let crashesWhileWaiting = 0
       for (const seed of seeds) {
         const { trace } = await run(scenario, { seed, trace: true })
@@ -25,8 +26,7 @@ export function serviceSuite({ scenario, seeds = [0, 1, 2, 3, 4] }: ServicesUnde
           const { kind, node } = event
           if (node === undefined) continue
           if (kind === 'start') down.delete(node)
-          if (eventsOfRunningNodes.includes(kind))
-            expect({ seed, event, down: down.has(node) }).toMatchObject({ down: false })
+          if (eventsOfRunningNodes.includes(kind) && down.has(node)) whileDown.push({ seed, event })
           count(waiting, event)
           if (kind !== 'crash' && kind !== 'exit') continue
           down.add(node)
@@ -34,6 +34,7 @@ export function serviceSuite({ scenario, seeds = [0, 1, 2, 3, 4] }: ServicesUnde
           waiting.delete(node)
         }
       }
+      expect(whileDown).toEqual([])
       expect(crashesWhileWaiting).toBeGreaterThan(0)
     })
   })

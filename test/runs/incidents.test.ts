@@ -15,7 +15,11 @@ function service(FLAW = '', count = 1, faults: Nemesis = nemesis(), faultModel: 
       { app: '../hosting/node/programs/incident-app.cjs', ...stores },
       { env: { FLAW, STORES: names.join() } },
     ),
-    clients: visitors(['http://app:3000/'], { mustSucceed: true }),
+    // One visitor is enough for most flaws, and is much faster.
+    clients: visitors(['http://app:3000/'], {
+      mustSucceed: true,
+      count: ['gives up', 'lease'].includes(FLAW) ? 3 : 1,
+    }),
     ...{ faults, faultModel, duration: 10_000 },
     checks: [answersEveryRequest(), recovers({ within: 10_000 })],
   })

@@ -18,7 +18,7 @@ async function leakOf(LEAK: string): Promise<string | undefined> {
   const leaky = scenario({
     name: 'leaky',
     servers: programs(files, { env: { LEAK } }),
-    clients: visitors(['http://app:3000/'], { mustSucceed: true }),
+    clients: visitors(['http://app:3000/'], { mustSucceed: true, count: 1 }),
     ...{ faults: nemesis(), faultModel: inProduction, duration: 5000, checks: [] },
   })
   const subject = subjectOf(leaky, {})

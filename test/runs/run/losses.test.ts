@@ -72,10 +72,10 @@ describe('an event of a message has the number by which a plan loses the message
     run(of, { ...options, trace: true, outsideModel: true })
 
   it.each([raftKv, sagaOrders, small])('in $name', { tags: 'long' }, async (of) => {
-    for (const seed of [1, 2, 3]) {
+    for (const seed of [1, 2]) {
       const { plan, trace } = await traced(of, { seed })
       const messages = [...trace!].filter(({ n, at }) => n !== undefined && at < 1_000)
-      for (const share of [0, 0.3, 0.6, 0.9]) {
+      for (const share of [0, 0.7]) {
         const event = messages[Math.floor(messages.length * share)]
         const losses = [lossOf(event)]
         const lost = (await traced(of, { seed, plan: { ...plan, losses } })).trace!

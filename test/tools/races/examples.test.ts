@@ -22,8 +22,8 @@ describe.skipIf(!hasServer)('examples/races without their checks', () => {
     { timeout: 120_000 },
     async (name, id, line) => {
       const scenario = (await import(`../../../examples/races/${name}.scenario.ts`)).default
-      const options = { folder: 'examples/races' }
-      const { verdict, findings } = await findRaces(scenario, { ...options, interrupt: false })
+      const options = { folder: 'examples/races', interrupt: name === 'wallet' }
+      const { verdict, findings } = await findRaces(scenario, options)
       expect([verdict, findings.map((one) => one.id)]).toEqual(['fail', [id]])
       const [{ steps, failure }] = findings
       expect(steps.find(({ isDecisive }) => isDecisive)!.place[0]).toBe(line)

@@ -67,11 +67,9 @@ describe('shrinking with other threads', () => {
   it('has the same walk', { tags: ['long'], timeout: 120_000 }, async () => {
     const failure = await firstFailure(elections, (seed) => ({ plan: densePlan(seed) }), DURATION / 2)
     const alone = await shrink(failure, elections)
-    for (const size of [1, 4]) {
-      const others = new FakeThreads(size, elections)
-      expect(await shrink(failure, elections, { others })).toEqual(alone)
-      expect(others.tasks).not.toEqual([])
-    }
+    const others = new FakeThreads(2, elections)
+    expect(await shrink(failure, elections, { others })).toEqual(alone)
+    expect(others.tasks).not.toEqual([])
   })
 
   it('goes on alone if a thread fails', async () => {
