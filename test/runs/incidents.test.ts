@@ -55,6 +55,7 @@ describe('incidents', { timeout: 120_000 }, () => {
     const result = await run(flawed, { seed: 3, trace: true, quiet: true })
     expect([result.strategy, result.plan.duration]).toEqual(['incidents', 310_000])
     const failure = JSON.parse(JSON.stringify(failureOf(result, flawed.name)))
+    expect(JSON.stringify(failure.situation.steps)).toContain(`has the fault ${result.plan.faults[0].fault}`)
     expect(await replay(failure, flawed)).toMatchObject({ reproduced: true, sameDigest: true })
     expect((await shrink(failure, flawed))!.failure.plan.duration).toBeLessThan(130_000)
   })

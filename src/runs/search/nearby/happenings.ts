@@ -93,12 +93,19 @@ export class Happenings {
     // Any step may set the timer of a server anew.
     this.operations[id] = kind === 'timeout' && node !== operation?.node ? undefined : operation
     if (kind === 'deliver' || kind === 'drop') this.describeArrival(event)
+    else if (kind === 'fault') this.describeFault(event)
     else if (kind === 'invoke') this.add(event, `${node} begins ${nameOf(payload) ?? 'an operation'}`, true)
     else if (kind in OF_LIFE && payload !== 1) this.add(event, `${node} ${OF_LIFE[kind]}`, true)
     else if (this.hosts.has(node)) return
     else if (kind === 'timeout') this.add(event, `${node} handles its timer ${patternOf(String(payload))}`)
     else if (kind === 'write')
       this.add(event, `${node} writes ${patternOf((payload as { file: string }).file)}`)
+  }
+
+  /** The faults of programs act within their connections and machines, where no other event shows them. */
+  private describeFault(event: TraceEvent): void {
+    const { fault, node } = event.payload as { readonly fault?: string; readonly node?: string }
+    if (this.hosts.has(node) && fault !== undefined) this.add(event, `${node} has the fault ${fault}`, true)
   }
 
   private describeArrival(event: TraceEvent): void {

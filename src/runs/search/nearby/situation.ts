@@ -90,18 +90,21 @@ function newsIn(all: readonly Happening[], last: Happening | undefined): Happeni
   return news
 }
 
-/** Orders steps as Lamport does. An operation also follows all that have ended, and both ends of a link follow its lost messages. */
+/** Orders steps as Lamport does. An operation also follows all that have ended, and both ends of a link follow its lost messages. A fault divides all steps. */
 function ordered(chosen: readonly Happening[], events: readonly TraceEvent[]): Step[] {
   const pastOfEvent: number[] = []
   const pastOfNode = new Map<string | undefined, number>()
   const pasts: number[] = []
-  let ofEnded = 0
+  let [ofEnded, ofFaults] = [0, 0]
   for (const { id, kind, node, peer, cause = -1 } of events) {
-    let past = pastOfEvent[cause] ?? 0
+    let past = (pastOfEvent[cause] ?? 0) | ofFaults
+    const isChosen = chosen[pasts.length]?.event.id === id
+    if (isChosen && kind === 'fault') past = 2 ** pasts.length - 1
     if (kind !== 'drop') past |= pastOfNode.get(node) ?? 0
     if (kind === 'invoke') past |= ofEnded
     if (kind === 'complete') ofEnded |= past
-    if (chosen[pasts.length]?.event.id === id) past |= 1 << (pasts.push(past) - 1)
+    if (isChosen) past |= 1 << (pasts.push(past) - 1)
+    if (isChosen && kind === 'fault') ofFaults = past
     pastOfEvent[id] = past
     for (const one of kind === 'drop' ? [node, peer] : [node])
       pastOfNode.set(one, past | (pastOfNode.get(one) ?? 0))
