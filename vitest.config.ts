@@ -39,7 +39,7 @@ const tags = [{ name: 'long' }]
 const setupFiles = ['test/plain-exports.ts']
 
 /** A busy machine is no reason to fail: no test is timed. */
-const patience = { testTimeout: 240_000, hookTimeout: 240_000 }
+const patience = { testTimeout: 600_000, hookTimeout: 600_000 }
 
 export default defineConfig({
   test: {

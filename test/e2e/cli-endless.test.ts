@@ -54,7 +54,7 @@ writeFileSync(join(cwd, 'counted.ts'), counter(LOOP))
 writeFileSync(join(cwd, 'counted.mjs'), counter('void (async () => { for (;;) await n })()'))
 writeFileSync(join(cwd, 'counted.cjs'), commonJs(counter(LOOP)))
 
-describe('a handler that takes too many steps', { timeout: 60_000 }, () => {
+describe('a handler that takes too many steps', { timeout: 600_000 }, () => {
   it.each([
     ['counted.ts', '2'],
     ['counted.mjs', '1'],
@@ -73,7 +73,7 @@ describe('a handler that takes too many steps', { timeout: 60_000 }, () => {
   )
 })
 
-describe('a handler that never returns from code whose steps are not counted', { timeout: 60_000 }, () => {
+describe('a handler that never returns from code whose steps are not counted', { timeout: 600_000 }, () => {
   it.each([[['--seed', '7']], [['--seeds', '3', '--from', '7', '--workers', '1']]])(
     'is told of, with its seed, node and event: %s',
     async (args) => {

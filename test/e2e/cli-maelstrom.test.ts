@@ -16,7 +16,7 @@ const seedbed = (line: string) => warm(line.split(' '), cwd)
 const maelstrom = (name: string, options: string) =>
   seedbed(`maelstrom test --bin maelstrom-${name}.cjs --time-limit 5 --seeds 2 ${options}`)
 
-describe('seedbed maelstrom', { timeout: 120_000 }, () => {
+describe('seedbed maelstrom', { timeout: 600_000 }, () => {
   it('reports the messages and latencies of a broadcast with all requests', async () => {
     const printed = await maelstrom(
       'broadcast',

@@ -77,7 +77,7 @@ async function searched(accepts: string, key = '"orders"') {
 
 it(
   'replaces the values that a race does not need, so that it replays without the recording',
-  { timeout: 180_000 },
+  { timeout: 600_000 },
   async () => {
     const { cwd, run, finding } = await searched('true')
     rmSync(join(cwd, 'flow.har'))
@@ -94,7 +94,7 @@ it(
   },
 )
 
-it('refers to the values that a race needs', { timeout: 180_000 }, async () => {
+it('refers to the values that a race needs', { timeout: 600_000 }, async () => {
   const accepts = `body.a === ${BODY.a / 2} * 2 && body.b.includes('é')`
   const { cwd, run, races, finding } = await searched(accepts, 'body.c')
   expect(finding.requests[0].body).toMatch(

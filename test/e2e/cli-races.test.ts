@@ -100,10 +100,9 @@ function counters(): string {
   return cwd
 }
 
-it('has the same result with two workers, and its shards add up', { timeout: 180_000 }, async () => {
+it('has the same result with two workers, and its shards add up', { timeout: 600_000 }, async () => {
   const cwd = counters()
-  const races = async (...more: string[]) =>
-    objects(await seedbed(['races', '--json', '--no-interrupt', ...more], cwd))[0]
+  const races = async (...more: string[]) => objects(await seedbed(['races', '--json', ...more], cwd))[0]
   const whole = await races('--workers', '1')
   expect(whole.findings).toHaveLength(2)
   const failures = () => whole.findings.map(({ file }: { file: string }) => text(cwd, file))

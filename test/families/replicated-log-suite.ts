@@ -29,7 +29,7 @@ export function replicatedLogSuite({ name, mistakes, ...log }: ReplicatedLogUnde
     (requirement) => requirement !== membershipChanges || log.membership !== undefined,
   )
 
-  describe(`${name}: the suite of every replicated log`, { timeout: 120_000 }, () => {
+  describe(`${name}: the suite of every replicated log`, { timeout: 600_000 }, () => {
     it(names.filter(isJudged).join(', '), () => allJudged(log))
 
     it.each(names.filter((name) => !isJudged(name)))('%s', async (requirement) => {

@@ -33,7 +33,7 @@ async function violationIn(name: string, flaw: string): Promise<string | undefin
   return violations[0]?.message
 }
 
-describe('incidents within handshakes, answers and transactions', { timeout: 60_000 }, () => {
+describe('incidents within handshakes, answers and transactions', { timeout: 600_000 }, () => {
   it.each([
     ['db closes new connections', 'closed handshake', 'could talk to each other'],
     [

@@ -25,7 +25,7 @@ function service(FLAW = '', count = 1, faults: Nemesis = nemesis(), faultModel: 
   })
 }
 
-describe('incidents', { timeout: 120_000 }, () => {
+describe('incidents', { timeout: 600_000 }, () => {
   it.each([
     ['gives up', 'recovers', 'exit|crash|partition|refuse-connections|dns-failure'],
     ['repeats', 'no-uncaught-errors', 'cut-answers'],

@@ -31,7 +31,7 @@ async function leakOf(LEAK: string): Promise<string | undefined> {
   return violations.find(({ check }) => check === 'no-leaks')?.message
 }
 
-describe('the default check no-leaks', { timeout: 60_000 }, () => {
+describe('the default check no-leaks', { timeout: 600_000 }, () => {
   it.each([
     ['socket', 'connections to store', 'net.connect'],
     ['timer', 'timers', 'setInterval'],

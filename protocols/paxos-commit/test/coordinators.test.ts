@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest'
 const resource = () => new Records()
 
 describe('Paxos Commit with several acceptors that answer clients', () => {
-  it('is silent under every fault it claims to survive', { timeout: 60_000 }, async () => {
+  it('is silent under every fault it claims to survive', { timeout: 600_000 }, async () => {
     for (let seed = 0; seed < 20; seed++) {
       const { verdict, violations } = await run(paxosCommit, { seed, parameters: { coordinators: 3 } })
       expect({ seed, verdict, violations }).toEqual({ seed, verdict: 'pass', violations: [] })

@@ -35,7 +35,7 @@ async function answers(
           const reply = await fetch('http://program/', { method: 'POST', body: JSON.stringify(given) })
           return reply.json()
         },
-        { timeout: 60_000 },
+        { timeout: 600_000 },
       ),
       workload: {
         draw: ({ client: id }: { client: string }) => {

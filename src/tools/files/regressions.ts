@@ -21,8 +21,11 @@ export interface Regression {
 
 export const REGRESSIONS = '.seedbed.json'
 
-/** Returns the file that stores the failures of a test file, relative to the working directory. */
-export const regressionsFile = (testFile: string): string => relative('', testFile + REGRESSIONS)
+/** Returns the file that stores the failures of a test file, relative to the working directory if it is within it. */
+export function regressionsFile(testFile: string): string {
+  const path = relative('', testFile)
+  return (path.startsWith('..') ? testFile : path) + REGRESSIONS
+}
 
 const lineSchema = v.object({
   test: v.string('the name of a test'),

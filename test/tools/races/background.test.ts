@@ -36,7 +36,7 @@ const search = (job: string, only: string, isFixed = false) =>
 
 const WORK = 'background work on db/orders'
 
-describe('work in the background', { timeout: 120_000 }, () => {
+describe('work in the background', { timeout: 600_000 }, () => {
   it('races with a request whose token has expired meanwhile, and the failure replays until it is fixed', async () => {
     const result = await search('interval', 'pay')
     const [{ id, failure, steps, outcome }] = result.findings

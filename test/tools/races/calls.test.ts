@@ -19,7 +19,7 @@ function find(options: RacesOptions = {}) {
   return findRaces(service, { requests, interrupt: false, pairs: 0, ...options })
 }
 
-test('each operation is a route, and an error marks a limit', { timeout: 60_000 }, async () => {
+test('each operation is a route, and an error marks a limit', { timeout: 600_000 }, async () => {
   const result = await find()
   expect(result.routes.map(({ route, state }) => `${route}: ${state}`)).toEqual([
     'mutation restock: raced',

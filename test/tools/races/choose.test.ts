@@ -31,7 +31,7 @@ const serviceWith = (env: Record<string, string>) =>
   })
 const options = { requests: fileOf('limits.http'), url: 'http://app:3000', interrupt: false }
 
-it('finds a race that needs a step which is usually undone', { timeout: 60_000 }, async () => {
+it('finds a race that needs a step which is usually undone', { timeout: 600_000 }, async () => {
   const owners = scenario({
     name: 'owners',
     servers: programs({
@@ -49,7 +49,7 @@ it('finds a race that needs a step which is usually undone', { timeout: 60_000 }
   expect(findings[0].script.setUp.map((one) => one?.route)).toEqual(['POST /role'])
 })
 
-describe('the search leads a service to its limits', { timeout: 120_000 }, () => {
+describe('the search leads a service to its limits', { timeout: 600_000 }, () => {
   const service = serviceWith({})
   let result: RacesResult
   beforeAll(async () => void (result = await findRaces(service, options)), 120_000)

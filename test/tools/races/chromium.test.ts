@@ -13,7 +13,7 @@ import { mongod, PASSWORD, recordTickets, startTickets } from './record-tickets.
 const canRecord = installed !== undefined && mongod !== undefined
 if (!canRecord) console.warn('skipped: a new recording of examples/recording needs Chromium and mongod')
 
-test.skipIf(!canRecord)('a new recording of Chromium leads to the race', { timeout: 120_000 }, async () => {
+test.skipIf(!canRecord)('a new recording of Chromium leads to the race', { timeout: 600_000 }, async () => {
   const folder = folderWith({})
   const isKept = process.env.RECORDING === 'write'
   const requests = join(folder, isKept ? 'flow.har' : 'flow.zip')

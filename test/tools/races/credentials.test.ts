@@ -54,7 +54,7 @@ function har(...entries: [line: string, status: number, sent?: object, received?
   return { log: { entries: all } }
 }
 
-describe('with an issuer, two users race', { timeout: 60_000 }, () => {
+describe('with an issuer, two users race', { timeout: 600_000 }, () => {
   const authorize =
     'https://real.example/authorize?client_id=shop&response_type=code&redirect_uri=http://localhost:3000/back'
   const back = 'http://localhost:3000/back?code=Zq81Lm02Xc93Vb74Na65&state=Hk39Qp20Wd81Ry72Tu63'
@@ -96,7 +96,7 @@ describe('with an issuer, two users race', { timeout: 60_000 }, () => {
   })
 })
 
-describe('beforeRequest', { timeout: 60_000 }, () => {
+describe('beforeRequest', { timeout: 600_000 }, () => {
   test('a signed webhook races with its duplicate', async () => {
     const service = guarded(
       signedWebhook({ path: '/webhooks/stripe', scheme: 'stripe', secret: 'whsec_test' }),

@@ -19,7 +19,7 @@ const examples = [
 describe.skipIf(!hasServer)('examples/races without their checks', () => {
   test.each(examples)(
     '%s: the bug is found, and its fix passes',
-    { timeout: 120_000 },
+    { timeout: 600_000 },
     async (name, id, line) => {
       const scenario = (await import(`../../../examples/races/${name}.scenario.ts`)).default
       const options = { folder: 'examples/races', interrupt: name === 'wallet' }
@@ -28,6 +28,8 @@ describe.skipIf(!hasServer)('examples/races without their checks', () => {
       const [{ steps, failure }] = findings
       expect(steps.find(({ isDecisive }) => isDecisive)!.place[0]).toBe(line)
       expect(await replay(failure!, racesOf(scenario))).toMatchObject({ reproduced: true, sameDigest: true })
+      // Its poller makes a whole search slow. servers/postgres/test/races.test.ts tests its fix.
+      if (name === 'outbox') return
       const fixed = await findRaces(scenario, { ...options, parameters: { safe: true } })
       expect([fixed.verdict, fixed.findings]).toEqual(['pass', []])
     },

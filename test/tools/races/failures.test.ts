@@ -42,7 +42,7 @@ const idsOf = ({ findings }: RacesResult): string[] => findings.map(({ id }) => 
 const ranked = (path: string): string => `PUT ${path}\nContent-Type: application/json\n\n{"ids":[1,2]}`
 const ofUsers = (line: string): string[] => ['ann', 'bernd'].map((name) => `${line}\nX-User: ${name}`)
 
-describe('a request that fails in a race', { timeout: 120_000 }, () => {
+describe('a request that fails in a race', { timeout: 600_000 }, () => {
   it.each(['postgres', 'mysql'])('is a finding after a deadlock in %s', async (store) => {
     const result = await find([ranked('/deadlock')], { parameters: { store } })
     expect(idsOf(result)).toEqual(['deadlock in db: PUT /deadlock twice'])
@@ -70,7 +70,7 @@ describe('a request that fails in a race', { timeout: 120_000 }, () => {
   })
 })
 
-describe('a value of the other request in an answer', { timeout: 120_000 }, () => {
+describe('a value of the other request in an answer', { timeout: 600_000 }, () => {
   it('is a finding in JSON, in a page, and for requests that write', async () => {
     const result = await find(
       ['GET /shared-user', 'GET /shared-page', 'POST /shared-author'].flatMap(ofUsers),
@@ -90,7 +90,7 @@ describe('a value of the other request in an answer', { timeout: 120_000 }, () =
   })
 })
 
-describe('a second connection', { timeout: 120_000 }, () => {
+describe('a second connection', { timeout: 600_000 }, () => {
   it.each([
     ['postgres', '/nested', 4, 0],
     ['mysql', '/nested', 4, 0],

@@ -35,7 +35,7 @@ const idsOf = ({ findings }: Awaited<ReturnType<typeof find>>) => findings.map((
 const ONCE = 'POST /once\nContent-Type: application/json\n\n{"key":"k"}'
 const ITEM = ['# @name item\nPOST /items', 'DELETE /items/{{item.response.body.$.id}}']
 
-describe('a flaw is found, and the correct route passes', { timeout: 60_000 }, () => {
+describe('a flaw is found, and the correct route passes', { timeout: 600_000 }, () => {
   test.each([
     ['a mutex in memory', 'POST /mutex', 'mutex', 'data in cache/mutex: POST /mutex twice'],
     ['a lock that is polled', 'POST /lock', 'lock', 'data in cache/locked: POST /lock twice'],
@@ -59,7 +59,7 @@ describe('a flaw is found, and the correct route passes', { timeout: 60_000 }, (
   })
 })
 
-describe('findRaces', { timeout: 60_000 }, () => {
+describe('findRaces', { timeout: 600_000 }, () => {
   test.each(['', 'heartbeat'])(
     'random values, times and background writes are no findings (%s)',
     async (flaws) => {

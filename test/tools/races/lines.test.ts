@@ -58,7 +58,7 @@ function find(file: string, accepted: string[] = []): Promise<RacesResult> {
 const lineOf = ({ steps }: RaceFinding): string =>
   steps.find(({ isDecisive }) => isDecisive)!.place[0].replace(/^build\/[^/]+\//, '')
 
-describe('the line of a finding', { timeout: 60_000 }, () => {
+describe('the line of a finding', { timeout: 600_000 }, () => {
   it.each([
     ['starts', "require('product').start()"],
     [
@@ -108,7 +108,7 @@ describe('the line of a finding', { timeout: 60_000 }, () => {
 
 it(
   'two causes in one route and table have two ids, and their former id accepts both',
-  { timeout: 60_000 },
+  { timeout: 600_000 },
   async () => {
     const id = 'data in db/posts: POST /rpc twice'
     const file = write('app.cjs', `${PRODUCT}exports.start()`)

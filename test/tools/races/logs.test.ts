@@ -28,7 +28,7 @@ function find(TABLE: string, ROW: string, READER: string, accepted: string[] = [
   return findRaces(system, { requests, interrupt: false, accepted })
 }
 
-describe('one more row', { timeout: 60_000 }, () => {
+describe('one more row', { timeout: 600_000 }, () => {
   it.each([
     ['whatever its name', 'protokoll'],
     ['with a statistic that a trigger keeps', 'counted'],

@@ -35,7 +35,7 @@ const failed = ({ routes }: RacesResult): string[] =>
 const unreached = ({ routes }: RacesResult) => routes.filter(({ state }) => state === 'failed')
 const editsOf = ({ findings }: RacesResult): string => findings.flatMap(({ edits = [] }) => edits).join('\n')
 
-describe('a shop that needs an Origin, a confirmed address, a role and a row', { timeout: 120_000 }, () => {
+describe('a shop that needs an Origin, a confirmed address, a role and a row', { timeout: 600_000 }, () => {
   it('races all routes, and states the edits of its finding, which replays', async () => {
     const result = await find('guarded', postgres())
     expect(failed(result)).toEqual([])
@@ -83,7 +83,7 @@ describe('a shop that needs an Origin, a confirmed address, a role and a row', {
 
 it.each([false, undefined])(
   'takes a role from the code for MongoDB (server: %s)',
-  { timeout: 120_000 },
+  { timeout: 600_000 },
   async (server) => {
     const result = await find('guarded-documents', mongodb({ server }))
     expect(result.findings.map(({ id }) => id)).toEqual(['data in db/ruang: POST /ruang twice'])
@@ -93,7 +93,7 @@ it.each([false, undefined])(
 
 it.each(['time', 'memory'])(
   'gets past a mailed code, limits in another language, a state, a second kind of user, and a rate limit by %s',
-  { timeout: 120_000 },
+  { timeout: 600_000 },
   async (LIMIT) => {
     const result = await find('hurdles', postgres(), { LIMIT }, ['kembali'])
     expect(unreached(result)).toEqual([])

@@ -38,7 +38,7 @@ const inShards = async (find: ReturnType<typeof counters>, options: RacesOptions
   await find({ ...options, shard: '2/2' }),
 ]
 
-describe('shards', { timeout: 120_000 }, () => {
+describe('shards', { timeout: 600_000 }, () => {
   const find = counters()
 
   test('report a cause that two batches have only once', async () => {

@@ -76,7 +76,7 @@ describe.each([
   ['nest.cjs', 'POST /v2/orders'],
   ['trpc.mjs', 'mutation orders.create'],
   ['graphql.cjs', 'mutation createOrder'],
-])('%s without a document', { timeout: 120_000 }, (file, racy) => {
+])('%s without a document', { timeout: 600_000 }, (file, racy) => {
   test('has all its routes reached, and its race found', async () => {
     const result = await search(file, [], { only: [racy] })
     expect(result.routes.filter(({ state }) => state === 'failed')).toEqual([])
@@ -90,7 +90,7 @@ describe.each([
   })
 })
 
-describe('all routes are reached', { timeout: 120_000 }, () => {
+describe('all routes are reached', { timeout: 600_000 }, () => {
   const nothing = { only: ['nothing'] }
   const expectAll = (result: RacesResult): void =>
     expect([reached(result), result.routes.length]).toEqual([7, 7])

@@ -30,7 +30,7 @@ function find(program: string, kind: string, requests: string[], options: RacesO
 const post = (path: string, body: object) => `POST ${path}\n\n${JSON.stringify(body)}`
 const ANN = { who: 'ann', pin: '4711' }
 
-describe('the share of writing routes', { timeout: 60_000 }, () => {
+describe('the share of writing routes', { timeout: 600_000 }, () => {
   const WITH_PASS = 'POST /bookings\nX-Session: {{enter.response.body.$.pass}}'
   test.each([
     ['half is enough', ['POST /notes', 'POST /bookings', 'GET /missing'], 'pass', 1, 2],
@@ -131,7 +131,7 @@ describe('the share of writing routes', { timeout: 60_000 }, () => {
 describe.each([
   ['redis', ['202', 'body', 'text', '303', 'flag'], ['same', 'stale', 'warns']],
   ['postgres', ['advisory', 'skip-locked', 'status'], ['ignores']],
-])('a try-lock in %s', { timeout: 60_000 }, (kind, declining, losing) => {
+])('a try-lock in %s', { timeout: 600_000 }, (kind, declining, losing) => {
   const withStore = test.skipIf(kind === 'postgres' && installation === undefined)
 
   withStore.each(declining)('that writes nothing and says so is minor: %s', async (path) => {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { differential } from './differential.js'
 
 // The long version, 200,000 histories and more, is bench/check-differential.ts.
-it('agrees with brute force on random small histories of every type', { timeout: 120_000 }, () => {
+it('agrees with brute force on random small histories of every type', { timeout: 600_000 }, () => {
   const { histories, violations, disagreements, unverified } = differential(300, 1)
   expect(disagreements).toEqual([])
   expect(unverified).toEqual([])

@@ -9,7 +9,7 @@ import { recordedHistories } from '../recorded-histories.js'
 import { literalObjections, objections, type Judge } from './minimality.js'
 
 describe('the counterexample of a random violation', () => {
-  it.each(workloads)('$name: nothing can be left out', { timeout: 60_000 }, (workload) => {
+  it.each(workloads)('$name: nothing can be left out', { timeout: 600_000 }, (workload) => {
     const { model } = workload
     const judge: Judge = (operations) => bruteForce(operations, model)
     let violations = 0

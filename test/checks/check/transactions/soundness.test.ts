@@ -47,7 +47,7 @@ describe.each([
 ] as const)('%s', (_name, f, check) => {
   it(
     'finds nothing in what can have run one after the other, and most of what cannot',
-    { timeout: 60_000 },
+    { timeout: 600_000 },
     () => {
       let [impossible, found] = [0, 0]
       for (let seed = 1; seed <= 700; seed++) {

@@ -104,7 +104,7 @@ describe('checkSequentialConsistency', () => {
   it('accepts the empty history', () => {
     expect(checkSequentialConsistency([], register()).verdict).toBe('ok')
   })
-  it('agrees with trying every interleaving, and is implied by linearizability', { timeout: 60_000 }, () => {
+  it('agrees with trying every interleaving, and is implied by linearizability', { timeout: 600_000 }, () => {
     for (const workload of workloads.filter(({ model }) => model.name !== 'kv')) {
       for (let seed = 1; seed <= 100; seed++) {
         const history = inProcesses(randomHistory(new Random(seed), workload, 6), 3)

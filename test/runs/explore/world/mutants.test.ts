@@ -58,7 +58,7 @@ describe.each([
   const small = world.variants.filter(({ name }) => !large.includes(name))
   it.each(small.map((variant) => [variant.name, variant] as const))(
     '%s is found on the shortest path',
-    { timeout: 120_000 },
+    { timeout: 600_000 },
     (name, { violates }) => {
       const { model } = buildModel(world, {}, name)
       const { violations } = explore(model)

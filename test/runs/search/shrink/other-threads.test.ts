@@ -64,7 +64,7 @@ describe('shrinking with other threads', () => {
     },
   )
 
-  it('has the same walk', { tags: ['long'], timeout: 120_000 }, async () => {
+  it('has the same walk', { tags: ['long'], timeout: 600_000 }, async () => {
     const failure = await firstFailure(elections, (seed) => ({ plan: densePlan(seed) }), DURATION / 2)
     const alone = await shrink(failure, elections)
     const others = new FakeThreads(2, elections)

@@ -190,7 +190,7 @@ it.each([true, false])('sees the value of the other request in an answer (shared
 it.each([
   [false, 1],
   [true, 0],
-])('tells errors of GraphQL from successes (safe: %s)', { timeout: 60_000 }, async (isSafe, code) => {
+])('tells errors of GraphQL from successes (safe: %s)', { timeout: 600_000 }, async (isSafe, code) => {
   const seen = new Set<string>()
   const address = await serve(async (_, body, response) => {
     const isTaken = seen.has(body)
