@@ -136,7 +136,7 @@ class Search {
   }
 
   private fixAfter(stored: Tried): Fix | undefined {
-    if (!this.options.isDeep) return this.confirming > 0 ? this.fix : undefined
+    if (!this.options.isDeep) return this.confirming >= CONFIRMING_RUNS ? this.fix : undefined
     const { followed, plan, digest } = this.best ?? stored
     return digest === stored.digest
       ? { followed, digests: [digest] }
