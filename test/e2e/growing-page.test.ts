@@ -17,7 +17,7 @@ it.each(steps.map(([, command, shown]) => [command, shown]))(
   '%s prints what the page shows',
   async (command, shown) => {
     // Later failures do not change the description of the first one.
-    const bail = /\bruns\b|kinds/.test(shown) ? [] : ['--bail']
+    const bail = /\bruns\b|kinds/.test(shown) || command.includes('--seed ') ? [] : ['--bail']
     const { stdout } = await warm([...command.split(' '), '--workers', '1', ...bail], cwd)
     for (const part of shown.split(/…|\n/)) expect(spaced(stdout)).toContain(spaced(part))
   },
