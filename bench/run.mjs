@@ -15,6 +15,10 @@ const benchmarks = {
     does: 'measures events per second of services that call each other',
   },
   search: { file: 'bench/search/index.ts', does: 'measures how soon the search finds published flaws' },
+  stories: {
+    file: 'bench/stories.ts',
+    does: 'measures the cost of a story, and a search that begins after one',
+  },
   campaigns: {
     file: 'bench/campaigns.mjs',
     does: 'compares the command, simTest and fast-check on published flaws',

@@ -32,6 +32,18 @@ export {
   type WorkloadSite,
 } from './runs/scenario/index.js'
 
+// Stories, and types that come from a scenario.
+export {
+  story,
+  typed,
+  type EnvOf,
+  type Makes,
+  type Sim,
+  type SimMessage,
+  type StoryOptions,
+  type Typed,
+} from './runs/scenario/index.js'
+
 // Processes on nodes, and their environment.
 export {
   CallTimeoutError,

@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import { adaptable, type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
 import type { Put, RegisterRequest } from 'seedbed/protocols/register'
 import {
   type AbdMessage,
@@ -209,7 +209,10 @@ function newestOf(values: readonly StampedValue[]): StampedValue {
  */
 export const abdRegister = adaptable(
   'abdRegister',
-  (options: AbdOptions = {}, server: typeof AbdRegister = AbdRegister): ProcessFactory<AbdMessage> => {
+  (
+    options: AbdOptions = {},
+    server: typeof AbdRegister = AbdRegister,
+  ): ProcessFactory<AbdMessage> & Makes<AbdRegister> => {
     const settings = { resend: 50, oneRoundReads: false, ...options }
     if (!(settings.resend > 0 && settings.resend < Infinity))
       throw new RangeError(`resend is ${settings.resend}; it must be a time in ms above 0`)

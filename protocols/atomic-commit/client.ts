@@ -1,4 +1,4 @@
-import { adaptable, type ClientEnv, type ClientFactory, type ClientProcess } from 'seedbed'
+import { adaptable, type ClientEnv, type Makes, type ClientFactory, type ClientProcess } from 'seedbed'
 import type { BranchWork, Ended, WorkMessage } from './messages.js'
 
 /** Options of `transactionClient`. Times in ms. @public */
@@ -106,7 +106,7 @@ export const transactionClient = adaptable(
   (
     options: TransactionClientOptions = {},
     client: typeof TransactionClient = TransactionClient,
-  ): ClientFactory<WorkMessage> => {
+  ): ClientFactory<WorkMessage> & Makes<TransactionClient> => {
     const filled = { retry: 100, timeout: 1_500, coordinators: 1, ...options }
     const { coordinators } = filled
     if (!(Number.isInteger(coordinators) && coordinators > 0))

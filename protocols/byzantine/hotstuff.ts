@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import { adaptable, type Env, type NodeId, type Makes, type ProcessFactory } from 'seedbed'
 import { BlockReplica, type Committed, type Submit } from './block-replica.js'
 import {
   BlockTree,
@@ -277,7 +277,7 @@ export class HotStuff extends BlockReplica<HotStuffMessage, ChainedBlock> {
  */
 export const hotStuff = adaptable(
   'hotStuff',
-  (options: HotStuffOptions = {}, server: typeof HotStuff = HotStuff): ProcessFactory => {
+  (options: HotStuffOptions = {}, server: typeof HotStuff = HotStuff): ProcessFactory & Makes<HotStuff> => {
     const filled = { timeout: 1_500, emptyBlocks: true, leaders: [], byzantine: {}, ...options }
     const classes: Required<HotStuffOptions>['byzantine'] = filled.byzantine
     return (env: Env<HotStuffMessage | Submit | Committed>) => new (classes[env.id] ?? server)(env, filled)

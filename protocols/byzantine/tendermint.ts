@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import { adaptable, type Env, type NodeId, type Makes, type ProcessFactory } from 'seedbed'
 import { BlockReplica, type Committed, type Submit } from './block-replica.js'
 import {
   type CertifiedBlock,
@@ -316,7 +316,7 @@ export const tendermint = adaptable(
   (
     options: TendermintOptions & ByzantineServers = {},
     server: typeof Tendermint = Tendermint,
-  ): ProcessFactory => {
+  ): ProcessFactory & Makes<Tendermint> => {
     const filled = { ...cometBft, ...options }
     return (env: Env<TendermintMessage | Submit | Committed>) =>
       new (options.byzantine?.[env.id] ?? server)(env, filled)

@@ -1,4 +1,14 @@
-import { kvWorkload, type Nemesis, nemesis, type ScenarioOptions, seconds, uniform } from 'seedbed'
+import {
+  kvWorkload,
+  type Makes,
+  type Nemesis,
+  nemesis,
+  type ProcessFactory,
+  type ScenarioOptions,
+  seconds,
+  uniform,
+} from 'seedbed'
+import type { KvInput } from 'seedbed/check'
 import { logClient } from 'seedbed/protocols/replicated-log'
 import { electionStorm } from './faults.js'
 import { honestDisks } from './fault-models.js'
@@ -26,9 +36,20 @@ interface Differences {
   readonly faults?: Nemesis
 }
 
-type SharedParts = Pick<ScenarioOptions, 'clients' | 'network' | 'faults' | 'faultModel' | 'duration'>
+type KvClient<D> = 'operator' extends keyof D
+  ? ProcessFactory
+  : ProcessFactory & Makes<{ invoke(input: KvInput): void }>
+
+type SharedParts<D = Differences> = Pick<
+  ScenarioOptions<never, KvClient<D>>,
+  'clients' | 'network' | 'faults' | 'faultModel' | 'duration'
+>
 
 /** Returns the clients, network and faults of a key-value store on a replicated log. By default, faults of every kind occur. */
+export function kvOnLog<D extends Differences = object>(
+  sizes: Sizes,
+  differences?: D & Differences,
+): SharedParts<D>
 export function kvOnLog(
   { clients, keys, operations, seconds: length, latency = 10 }: Sizes,
   { client = logClient, clientOptions, mix, operator, faults = nemesis() }: Differences = {},

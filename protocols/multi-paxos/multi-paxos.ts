@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import { adaptable, type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
 import { redirect, type ClientRequest, type Session } from 'seedbed/protocols/replicated-log'
 import { kv } from 'seedbed/protocols/state-machines'
 import { Leader } from './leader.js'
@@ -119,7 +119,10 @@ export type MultiPaxosClass = new (env: Env<MultiPaxosMessage>, settings: MultiP
  */
 export const multiPaxos = adaptable(
   'multiPaxos',
-  (options: MultiPaxosOptions, server: MultiPaxosClass = MultiPaxos): ProcessFactory<MultiPaxosMessage> => {
+  (
+    options: MultiPaxosOptions,
+    server: MultiPaxosClass = MultiPaxos,
+  ): ProcessFactory<MultiPaxosMessage> & Makes<MultiPaxos> => {
     const filled = multiPaxosSettings(options)
     return (env: Env<MultiPaxosMessage>) => new server(env, filled)
   },

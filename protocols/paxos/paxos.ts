@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import { adaptable, type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
 import type { Get, Put, RegisterRequest } from 'seedbed/protocols/register'
 import type { Ballot, Chosen, PaxosMessage, PeerMessage, Proposal } from './messages.js'
 import { Proposer } from './proposer.js'
@@ -269,7 +269,7 @@ export type PaxosClass = new (env: Env<PaxosMessage>, settings: PaxosSettings) =
  */
 export const paxos = adaptable(
   'paxos',
-  (options: PaxosOptions = {}, server: PaxosClass = Paxos): ProcessFactory<PaxosMessage> => {
+  (options: PaxosOptions = {}, server: PaxosClass = Paxos): ProcessFactory<PaxosMessage> & Makes<Paxos> => {
     const filled = paxosSettings(options)
     return (env: Env<PaxosMessage>) => new server(env, filled)
   },

@@ -1,4 +1,4 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import { adaptable, type Env, type Process, type Makes, type ProcessFactory } from 'seedbed'
 import { kv } from 'seedbed/protocols/state-machines'
 import type { RaftMessage } from './messages.js'
 import { hasty, settings, type RaftOptions, type RaftSettings } from './options.js'
@@ -139,7 +139,7 @@ export type RaftClass = new (env: Env<RaftMessage>, settings: RaftSettings) => R
  */
 export const raft = adaptable(
   'raft',
-  (options: RaftOptions, server: RaftClass = Raft): ProcessFactory<RaftMessage> => {
+  (options: RaftOptions, server: RaftClass = Raft): ProcessFactory<RaftMessage> & Makes<Raft> => {
     const filled = settings(options)
     return (env: Env<RaftMessage>) => new server(env, filled)
   },

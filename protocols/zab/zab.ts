@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import { adaptable, type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
 import { redirect, type ClientRequest, type Session } from 'seedbed/protocols/replicated-log'
 import { kv } from 'seedbed/protocols/state-machines'
 import type { Numbered } from './channel.js'
@@ -161,7 +161,7 @@ export type ZabClass = new (env: Env<ZabMessage>, settings: ZabSettings) => Zab
  */
 export const zab = adaptable(
   'zab',
-  (options: ZabOptions, server: ZabClass = Zab): ProcessFactory<ZabMessage> => {
+  (options: ZabOptions, server: ZabClass = Zab): ProcessFactory<ZabMessage> & Makes<Zab> => {
     const filled = zabSettings(options)
     return (env: Env<ZabMessage>) => new server(env, filled)
   },

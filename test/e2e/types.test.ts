@@ -1,5 +1,5 @@
 // @module-tag long
-import { rmSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { entries, root } from '../../scripts/entries.mjs'
@@ -53,4 +53,36 @@ it('arbitraries have the types of the fast-check that the program loads', async 
     'property.cts': `import fc = require('fast-check')\nimport own = require('seedbed/fast-check')\n${use}`,
   }
   expect(await complaints(files, { module: 'node16' })).toEqual({ code: 0, text: '' })
+})
+
+const fixture = (name: string): string => readFileSync(`${root}test/e2e/fixtures/types/${name}`, 'utf8')
+
+it('the compiler finds planted mistakes with short errors, and accepts the correct and the released forms', async () => {
+  const correct = fixture('correct.mts')
+  const mistakes = JSON.parse(fixture('mistakes.json')) as Record<
+    'name' | 'right' | 'wrong' | 'missed',
+    string
+  >[]
+  const files: Record<string, string> = { 'correct.mts': correct, 'released.mts': fixture('released.mts') }
+  for (const [i, { right, wrong }] of mistakes.entries()) {
+    expect(correct.split(right), right).toHaveLength(2)
+    files[`mistake-${i}.mts`] = correct.replace(right, () => wrong)
+  }
+  const { text } = await complaints(files, { module: 'node16', skipLibCheck: true })
+  const errorsIn = (file: string): string =>
+    text
+      .split(/^(?=\S)/m)
+      .filter((error) => error.startsWith(file))
+      .join('')
+  expect(errorsIn('correct') + errorsIn('released')).toBe('')
+  const found = mistakes.map((mistake, i) => ({ ...mistake, errors: errorsIn(`mistake-${i}.`) }))
+  expect(found.filter(({ errors, missed }) => (errors === '') !== Boolean(missed))).toEqual([])
+  expect(found.filter(({ errors }) => errors.length > 700)).toEqual([])
+})
+
+it('a library can export its scenarios with declarations', async () => {
+  const small = `import { variant } from 'seedbed'\nimport { raftKv } from 'seedbed/scenarios'\nexport default variant(raftKv, {})\n`
+  const options = { module: 'node16', skipLibCheck: true, declaration: true }
+  for (const text of [small, fixture('released.mts')])
+    expect(await complaints({ 'library.mts': text }, options)).toEqual({ code: 0, text: '' })
 })

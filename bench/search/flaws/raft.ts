@@ -19,7 +19,7 @@ export default scenario({
   parameters: { bug: 'stuck', fixed: false, servers: 3, batch: 0 },
   choices: { bug: ['stuck', 'purged', 'figure8', 'membership', 'lease', 'session'] },
   build: ({ bug, fixed, servers, batch }) => {
-    const resizes = (bug as string) === 'membership'
+    const resizes = bug === 'membership'
     return {
       servers: {
         count: resizes ? 5 : servers,

@@ -1,118 +1,56 @@
-import { checkLinearizability, kv as kvModel } from 'seedbed/check'
-import { describe, expect, it } from 'vitest'
-import { Cluster } from './cluster.js'
+import { expect } from 'vitest'
+import type { Sim } from 'seedbed'
+import { raftKv } from 'seedbed/scenarios'
+import { simTest } from 'seedbed/vitest'
 
-describe('a cluster of five', () => {
-  it('elects one leader, which all follow', async () => {
-    const cluster = await Cluster.start({ seed: 1, servers: 5 })
-    await cluster.pass(1_000)
-    const { leaderId, leader } = cluster
-    expect(cluster.servers.filter(({ role }) => role === 'leader')).toHaveLength(1)
-    expect(cluster.servers.map((server) => [server.leaderId, server.currentTerm])).toEqual(
-      Array(5).fill([leaderId, leader.currentTerm]),
-    )
-  })
+const options = { seeds: 3 }
+const put = (value: string) => ({ f: 'put', key: 'x', value }) as const
+const get = { f: 'get', key: 'x' } as const
 
-  it('elects another leader after a crash, and loses no command', async () => {
-    const cluster = await Cluster.start({ seed: 2, servers: 5 })
-    expect(await cluster.ask('c1', { f: 'put', key: 'x', value: 1 })).toMatchObject({ outcome: 'ok' })
-    const { leaderId, leader } = cluster
-    cluster.crash(leaderId)
-    expect(await cluster.ask('c1', { f: 'get', key: 'x' })).toMatchObject({ outcome: 'ok', output: 1 })
-    expect(cluster.leader.currentTerm).toBeGreaterThan(leader.currentTerm)
-    cluster.restart(leaderId)
-    await cluster.pass(1_000)
-    expect(cluster.server(leaderId)).toMatchObject({ role: 'follower', commitIndex: 2, lastApplied: 2 })
-  })
+async function settledLeader(sim: Sim<typeof raftKv>) {
+  await sim.advance(1_000)
+  return sim.until(() => sim.servers.find(({ process }) => process?.role === 'leader'))
+}
 
-  it('keeps every command over a restart of all', async () => {
-    const cluster = await Cluster.start({ seed: 3, servers: 5 })
-    await cluster.ask('c1', { f: 'append', key: 'x', value: 'a' })
-    await cluster.ask('c1', { f: 'append', key: 'x', value: 'b' })
-    for (const { id } of cluster.world.nodes.slice(0, 5)) cluster.crash(id)
-    for (const { id } of cluster.world.nodes.slice(0, 5)) cluster.restart(id)
-    expect(await cluster.ask('c1', { f: 'get', key: 'x' })).toMatchObject({ outcome: 'ok', output: 'ab' })
-  })
-
-  it('answers no client without a majority, so the outcome stays unknown', async () => {
-    const cluster = await Cluster.start({ seed: 4, servers: 5 })
-    await cluster.pass(1_000)
-    for (const id of ['n1', 'n2', 'n3']) cluster.crash(id)
-    expect(await cluster.ask('c1', { f: 'put', key: 'x', value: 1 })).toMatchObject({ outcome: 'info' })
-    expect(cluster.servers.map(({ commitIndex }) => commitIndex)).toEqual([0, 0])
-  })
-
-  it('brings the log of a deposed leader back in line', async () => {
-    const cluster = await Cluster.start({ seed: 5, servers: 5, clients: 2 })
-    await cluster.pass(1_000)
-    const old = cluster.leaderId
-    cluster.loses = ({ from, to }) => (from === old || to === old) && from !== 'c1'
-    cluster.invoke('c1', { f: 'put', key: 'x', value: 'lost' })
-    expect(await cluster.ask('c2', { f: 'put', key: 'x', value: 'kept' })).toMatchObject({ outcome: 'ok' })
-    cluster.loses = ({ from }) => from === 'c1'
-    await cluster.pass(1_000)
-    const logs = cluster.servers.map(({ log }) => JSON.stringify(log.entries))
-    expect(new Set(logs).size).toBe(1)
-    expect(cluster.leaderId).not.toBe(old)
-  })
+simTest('five servers elect one leader, which all follow', raftKv, options, async (sim) => {
+  const leader = await settledLeader(sim)
+  for (const { process } of sim.servers)
+    expect([process!.leaderId, process!.currentTerm]).toEqual([leader.id, leader.process!.currentTerm])
 })
 
-describe('a server that was cut off', () => {
-  const rejoin = async (cluster: Cluster): Promise<[before: number, after: number]> => {
-    await cluster.pass(1_000)
-    const before = cluster.leader.currentTerm
-    const outsider = cluster.leaderId === 'n1' ? 'n2' : 'n1'
-    cluster.loses = ({ from, to }) => from === outsider || to === outsider
-    await cluster.pass(2_000)
-    cluster.loses = () => false
-    await cluster.pass(1_000)
-    return [before, cluster.leader.currentTerm]
-  }
-
-  it('does not depose the leader when it returns', async () => {
-    const [before, after] = await rejoin(await Cluster.start({ seed: 6, servers: 5 }))
-    expect(after).toBe(before)
-  })
+simTest('another leader follows a crash, and loses no command', raftKv, options, async (sim) => {
+  await sim.ask('c1', put('a'))
+  const old = await settledLeader(sim)
+  const { currentTerm } = old.process!
+  sim.crash(old)
+  expect(await sim.ask('c1', get)).toBe('a')
+  sim.restart(old)
+  expect((await settledLeader(sim)).process!.currentTerm).toBeGreaterThan(currentTerm)
+  expect(old.process).toMatchObject({ role: 'follower', commitIndex: 2, lastApplied: 2 })
 })
 
-describe('many seeds', () => {
-  it.each([1, 2, 3, 4, 5, 6, 7, 8])(
-    'seed %i: loss and crashes, every invariant, linearizable',
-    async (seed) => {
-      const cluster = await Cluster.start({ seed, servers: 5, clients: 3 })
-      const chaos = cluster.world.streams.get('chaos')
-      cluster.loses = () => chaos.chance(0.1)
-      let value = 0
-      for (let round = 0; round < 60; round++) {
-        for (const client of ['c1', 'c2', 'c3']) {
-          if (cluster.waits(client)) continue
-          const key = chaos.pick(['x', 'y'])
-          cluster.invoke(
-            client,
-            chaos.chance(0.5) ? { f: 'get', key } : { f: 'append', key, value: `${++value};` },
-          )
-        }
-        const victim = chaos.pick(['n1', 'n2', 'n3', 'n4', 'n5'])
-        if (chaos.chance(0.3)) cluster.crash(victim)
-        await cluster.pass(chaos.between(20, 300))
-        cluster.restart(victim)
-      }
-      expect(cluster.history.operations().filter(({ outcome }) => outcome === 'ok').length).toBeGreaterThan(
-        20,
-      )
-      expect(checkLinearizability(cluster.history.operations(), kvModel()).verdict).toBe('ok')
-    },
-  )
+simTest('every command survives a restart of all servers', raftKv, options, async (sim) => {
+  for (const value of ['a', 'b']) await sim.ask('c1', { f: 'append', key: 'x', value })
+  for (const server of sim.servers) sim.restart(server)
+  expect(await sim.ask('c1', get)).toBe('ab')
+})
 
-  it('the same seed gives the same run, message by message', async () => {
-    const run = async (seed: number): Promise<string> => {
-      const cluster = await Cluster.start({ seed, servers: 5 })
-      await cluster.ask('c1', { f: 'put', key: 'x', value: 1 })
-      cluster.crash(cluster.leaderId)
-      await cluster.ask('c1', { f: 'get', key: 'x' })
-      return JSON.stringify(cluster.sent)
-    }
-    expect(await run(7)).toBe(await run(7))
-    expect(await run(7)).not.toBe(await run(8))
-  })
+simTest('without a majority, the outcome of a request stays unknown', raftKv, options, async (sim) => {
+  await settledLeader(sim)
+  for (const server of sim.servers.slice(2)) sim.crash(server)
+  await expect(sim.ask('c1', put('a'))).rejects.toThrow('unknown outcome')
+  expect(sim.servers.flatMap(({ process }) => process?.commitIndex ?? [])).toEqual([0, 0])
+})
+
+simTest('the log of a deposed leader is brought back in line', raftKv, options, async (sim) => {
+  const old = await settledLeader(sim)
+  sim.request('c1', put('lost'))
+  await sim.until(() => old.process!.log.entries.length)
+  sim.isolate(old)
+  sim.crash('c1')
+  await sim.ask('c2', put('kept'))
+  sim.heal()
+  await sim.advance(1_000)
+  for (const { process } of sim.servers)
+    expect(process!.log.entries).toMatchObject([{ command: { input: put('kept') } }])
 })

@@ -211,6 +211,8 @@ export interface Check {
    * Whether it judges the operations of clients. A scenario without clients rejects such a check, because it would have nothing to judge.
    */
   readonly needsClients?: boolean
+  /** Whether it gives nodes to a function of the user. @internal */
+  readonly readsNodes?: boolean
   /** Whether it also watches the smoke test, which has no fair phase. @internal */
   readonly watchesSmokeTest?: boolean
   /** States that a campaign must reach. Otherwise the check has judged nothing. */
@@ -259,7 +261,7 @@ type Watch<P> = (run: RunView) => (node: NodeView<P>) => Finding | void
 /**
  * Defines a property that must hold after every event. `watch` is called once for each run, and returns a function that is called after
  * each event with the node that has just acted. Data about the past (history variables) belongs in its closure. The function returns a
- * sentence if the property is violated, and nothing or `false` otherwise.
+ * sentence if the property is violated, and nothing or `false` otherwise. It is also called for clients, except the running ones of `callers(server)`.
  *
  * @param name - the name of the property, in kebab case
  * @typeParam P - the type of the nodes' processes
@@ -281,7 +283,7 @@ type Watch<P> = (run: RunView) => (node: NodeView<P>) => Finding | void
  * @public
  */
 export function invariant<P>(name: string, watch: Watch<P>): Check {
-  return { name, monitor: (run) => ({ changed: judgedBy(watch(run)) }) }
+  return { name, readsNodes: true, monitor: (run) => ({ changed: judgedBy(watch(run)) }) }
 }
 
 /**
@@ -303,15 +305,21 @@ export function invariant<P>(name: string, watch: Watch<P>): Check {
  * @public
  */
 export function recordInvariant<P>(name: string, watch: Watch<P>): Check {
-  return { name, monitor: (run) => ({ wrote: judgedBy(watch(run)) }) }
+  return { name, readsNodes: true, monitor: (run) => ({ wrote: judgedBy(watch(run)) }) }
 }
+
+/** Marks the clients of `callers`. They have no fields for checks, and an invariant could take them for servers. */
+export const WITHOUT_STATE = Symbol.for('seedbed.without-state')
+
+const isCaller = ({ role, process }: NodeView): boolean =>
+  role === 'client' && process !== null && WITHOUT_STATE in process
 
 function judgedBy<P>(holds: ReturnType<Watch<P>>): (node: NodeView<P>) => Finding {
   if (typeof holds !== 'function')
     throw new TypeError(
       'watch is called once a run, and returns the function that looks at a node after each event',
     )
-  return (node) => holds(node) ?? undefined
+  return (node) => (isCaller(node) ? undefined : (holds(node) ?? undefined))
 }
 
 /**

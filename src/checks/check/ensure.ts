@@ -30,6 +30,7 @@ export function ensure<S extends object = Readonly<Record<string, any>>>(
 ): Check {
   return {
     name,
+    readsNodes: true,
     monitor(run) {
       if (typeof condition !== 'function')
         throw new TypeError(

@@ -48,6 +48,7 @@ function afterEvents<P>(
 ): Check {
   return {
     name,
+    readsNodes: true,
     monitor: (run: RunView) => {
       const moments = new Moments<P>(run, false)
       return {
@@ -194,6 +195,7 @@ function liveness<P>(
 ): Check {
   return {
     name,
+    readsNodes: true,
     ...(within !== undefined && { fairPhase: within }),
     monitor: (run: RunView) => {
       const moments = new Moments<P>(run, true)

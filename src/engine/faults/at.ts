@@ -4,7 +4,7 @@ import type { FaultField } from './custom/fields.js'
 import type { Fault, FaultKind } from './fault.js'
 
 type Timed = Pick<Fault, 'at' | 'until'>
-type Unspanned<K extends FaultKind> = Omit<Extract<Fault, { fault: K }>, 'at' | 'until' | 'fault'>
+export type Unspanned<K extends FaultKind> = Omit<Extract<Fault, { fault: K }>, 'at' | 'until' | 'fault'>
 
 /** A fault of a hand-written plan: plain data, with methods that set its end. Without an end it lasts as long as faults strike. @public */
 export type Written = Omit<Fault, 'until'> & {

@@ -41,6 +41,8 @@ const MOST_ADDED = 2 ** 20
 export class Injector {
   private readonly begun: ActiveFault[] = []
   private over = false
+  /** The faults of a story, by their counters. */
+  private readonly byHand = new Map<Touch, 'lasts' | 'ended'>()
   /** The position of the next added fault among the events of its time. */
   private sequence = 0
   /** The latest end of the faults that have stopped each server, ms. */
@@ -62,7 +64,8 @@ export class Injector {
   plan(faults: readonly Fault[], kinds: CustomKinds = { servers: [], clients: [], customFaults: [] }): void {
     const { world } = this.site
     for (const fault of faults)
-      if (fault.fault === 'custom') this.planCustom(fault, kinds)
+      if (fault.fault === 'custom')
+        world.schedule(toMicros(fault.at), this.prepareCustom(fault, kinds, { touched: 0 }))
       else if (fault.fault !== 'setting') world.schedule(toMicros(fault.at), () => this.begin(fault))
     this.sequence = world.scheduler.reserve(MOST_ADDED)
   }
@@ -80,6 +83,22 @@ export class Injector {
       NONE,
       begin,
     )
+  }
+
+  /** Returns the actions that begin and end a fault of a story. It strikes whatever the fault model says. @internal */
+  prepare(fault: Fault, kinds: CustomKinds): Record<'begin' | 'end', () => void> {
+    const touch = { touched: 0 }
+    this.byHand.set(touch, 'lasts')
+    return {
+      begin:
+        fault.fault === 'custom'
+          ? this.prepareCustom(fault, kinds, touch)
+          : () => this.begin(fault, { touch }),
+      end: () => {
+        this.byHand.set(touch, 'ended')
+        for (const active of this.begun) if (active.touch === touch) this.finish(active)
+      },
+    }
   }
 
   /** Records that a process has read a setting. @internal */
@@ -134,12 +153,15 @@ export class Injector {
     return counts
   }
 
-  private planCustom(planned: CustomFault, { customFaults, ...nodes }: CustomKinds): void {
+  private prepareCustom(
+    planned: CustomFault,
+    { customFaults, ...nodes }: CustomKinds,
+    touch: Touch,
+  ): () => void {
     const { world } = this.site
     const definition = definitionOf('faults', planned.kind, customFaults)
     // Reports see only the event, and must know whether the fault has a duration.
     const fault = { ...planned, ...(lasts(definition) && { lasts: true }) }
-    const touch = { touched: 0 }
     const caused = causedBy(fault, definition, nodes, this.model.mostDown !== undefined)
     const inject = (): (() => void) | undefined => {
       // The process comes first: a caused fault may pause or crash it.
@@ -148,7 +170,7 @@ export class Injector {
         world.schedule(toMicros(one.at), () => this.begin(one, { touch, isCaused: true }))
       return lasts(definition) ? end : undefined
     }
-    world.schedule(toMicros(fault.at), () => this.activate({ fault, touch, end: null }, inject))
+    return () => this.activate({ fault, touch, end: null }, inject)
   }
 
   private begin(
@@ -160,10 +182,11 @@ export class Injector {
   }
 
   private activate(active: ActiveFault, inject: () => (() => void) | void): void {
-    if (this.over) return
+    const state = this.byHand.get(active.touch)
+    if (this.over || state === 'ended') return
     const { fault } = active
     this.begun.push(active)
-    if (!this.mayStrike(fault)) return
+    if (state === undefined && !this.mayStrike(fault)) return
     const { world } = this.site
     world.record(EventKind.fault, NONE, NONE, hashOf(fault), fault)
     active.end = inject() ?? null

@@ -62,6 +62,7 @@ export class Dispatcher {
   /** Handles a delivery. This is by far the most frequent event, so the loop of the world calls this method directly. */
   delivery(payload: unknown): void {
     const { scheduler, roster, traffic, handling } = this.parts
+    if (traffic.intercept?.(scheduler.popped)) return
     const { node: to, peer: from, cause } = scheduler
     const node = roster.nodes[to]
     if (!node.up || !traffic.transport.admits(from, to)) this.undeliverable(node, from, cause, payload)

@@ -31,6 +31,9 @@ export const TERMINATE: OperatorCommand = Object.freeze({ command: 'SIGTERM', gi
 
 /** Lets a node handle an event, from its beginning to its end, including errors and returned promises. */
 export class Handling {
+  /** Called when a timer has expired. A sleep and the time limit of a call have no name. */
+  onTimer: ((node: SimNode, name?: string) => void) | undefined
+
   constructor(private readonly parts: HandlingParts) {}
 
   /** Handles an incoming message. */
@@ -71,6 +74,7 @@ export class Handling {
     const { turn } = this.parts
     timer.armed = false
     turn.begin(EventKind.timeout, node.index, NONE, timer.cause, timer.hash, timer.name)
+    this.onTimer?.(node, timer.name)
     const process = this.begin(node)
     try {
       if (process.timeout === undefined) throw MissingHandlerError.ofTimer(node, timer.name)
@@ -86,8 +90,9 @@ export class Handling {
     const { turn } = this.parts
     turn.begin(EventKind.wake, node.index, NONE, cause, 0, null)
     this.begin(node)
-    if (action()) turn.unsettled = true
-    else this.end(node)
+    if (!action()) return this.end(node)
+    turn.unsettled = true
+    this.onTimer?.(node)
   }
 
   /** Starts an operation of a client. */

@@ -6,6 +6,7 @@ import type { Env, NodeId } from './env.js'
  * node crashes, and their errors are errors of the process.
  *
  * @typeParam M - the messages it receives, a plain discriminated union.
+ * @typeParam R - the requests it serves.
  *
  * @example
  * ```ts
@@ -20,7 +21,7 @@ import type { Env, NodeId } from './env.js'
  * ```
  * @public
  */
-export interface Process<M = any> {
+export interface Process<M = any, R = M> {
   /** Called when the node starts. After each restart it is called on a new object. */
   start?(): void | Promise<void>
   /** Called when a message arrives. The message is frozen. */
@@ -36,7 +37,7 @@ export interface Process<M = any> {
    * `RemoteError`. A TypeError, a ReferenceError, an AssertionError and a RangeError of the engine are bugs: they violate
    * `no-uncaught-errors`.
    */
-  serve?(request: M, from: NodeId): unknown
+  serve?(request: R, from: NodeId): unknown
   /** Returns state that is not in fields, such as the variables of a closure. Reports show its changes. It must have no effects. */
   toJSON?(...given: never[]): unknown
 }

@@ -24,7 +24,7 @@ export interface WaitingEvent {
   readonly cause: number
 }
 
-interface QueuedEvent extends WaitingEvent {
+export interface QueuedEvent extends WaitingEvent {
   time: Micros
   readonly sequence: number
   readonly payload: unknown
@@ -50,7 +50,9 @@ export class Scheduler {
   now: Micros = 0
   private queue = new Heap<QueuedEvent>(inOrder)
   private sequence = 0
-  private popped = NOTHING
+  private urgent = -(2 ** 30)
+  /** The event that was popped last. */
+  popped = NOTHING
 
   /**
    * @param most - the largest number of waiting events
@@ -97,6 +99,21 @@ export class Scheduler {
     return this.sequence++
   }
 
+  /** Returns a sequence number that comes before all ordinary ones. */
+  nextUrgent(): number {
+    return this.urgent++
+  }
+
+  /** Whether the next event has such a number. */
+  get hasUrgent(): boolean {
+    return (this.queue.peek()?.sequence ?? 0) < 0
+  }
+
+  /** The waiting events, in no particular order. `toArray` would sort them. */
+  get waiting(): QueuedEvent[] {
+    return (this.queue as unknown as { readonly items: QueuedEvent[] }).items
+  }
+
   /** Sets aside this many sequence numbers, and returns the first. */
   reserve(count: number): number {
     return (this.sequence += count) - count
@@ -129,6 +146,12 @@ export class Scheduler {
     this.push(time, this.sequence++, kind, node, peer, incarnation, cause, payload)
   }
 
+  /** Lets an event that was popped happen now. */
+  putBack(event: QueuedEvent): void {
+    event.time = this.now
+    this.queue.push(event)
+  }
+
   /** Does the same as `add`, for a message. */
   pushDelivery(time: Micros, to: number, from: number, cause: number, message: unknown): void {
     this.push(time, this.sequence++, Queued.delivery, to, from, 0, cause, message)
@@ -152,8 +175,7 @@ export class Scheduler {
 
   /** Changes the times of waiting events. Events that then have the same time keep the order of their insertion. */
   reschedule(timeOf: (event: WaitingEvent) => Micros): void {
-    // `toArray` would sort the events.
-    const { items } = this.queue as unknown as { readonly items: QueuedEvent[] }
+    const items = this.waiting
     let hasChanged = false
     for (const event of items) {
       const time = timeOf(event)

@@ -354,7 +354,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   private refuse(): never {
     if (this.world.turn.watched)
       throw new Error(
-        `a check must not make ${this.id} act: of its env, checks may call now() and uptime() alone; they may read the fields of its process, and its disk with readDisk(file) of the node`,
+        `a check must not make ${this.id} act: of its env, checks may call now() and uptime() alone; they may read the fields of its process, and its disk with readDisk(file) of the node. A story may only read too`,
       )
     if (this.hasEnded()) throw CRASH_SIGNAL
     throw this.world.guard.actedOutside(this.id)

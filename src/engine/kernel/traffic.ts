@@ -2,7 +2,7 @@ import { outsideHandlers } from './guard/index.js'
 import { hashString } from './hash.js'
 import { EventKind, NONE } from './observer.js'
 import type { Roster } from './roster.js'
-import { Queued, type Scheduler } from './scheduler.js'
+import { Queued, type QueuedEvent, type Scheduler } from './scheduler.js'
 import type { SimNode, WorldListener } from './sim-node.js'
 import type { Micros } from './time.js'
 import { DROPPED, type Carrier, type Transport } from './transport.js'
@@ -18,6 +18,8 @@ export interface Departure {
 /** Carries messages from a node to the transport, and from there to the queue. */
 export class Traffic implements Carrier {
   readonly twins = new Twins()
+  /** Sees each message that is about to arrive. If it returns true, the message does not arrive. */
+  intercept: ((delivery: QueuedEvent) => boolean) | undefined
 
   constructor(
     private readonly turn: Turn,

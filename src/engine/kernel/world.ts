@@ -178,12 +178,13 @@ export class World implements Surroundings, Batch {
   /**
    * Handles all events up to `ms` of virtual time, inclusive.
    *
+   * @param isDone - ends the call earlier. It is called between events, and must stay true once it is
    * @throws LimitError when a limit is reached.
    */
-  async run(ms: number): Promise<void> {
+  async run(ms: number, isDone?: () => boolean): Promise<void> {
     const until = toMicros(ms)
     this.budget.allow(ms)
-    const loop = (): boolean => this.spin(until)
+    const loop = (): boolean => this.spin(until, isDone)
     const turn = (): boolean => {
       finishInterrupted()
       this.handling.settle()
@@ -193,13 +194,13 @@ export class World implements Surroundings, Batch {
     if (this.stray !== undefined) throw this.stray.error
     const { exhausted } = this.budget
     if (exhausted !== null) throw exhausted
-    if (!this.stopped && this.now < until) this.scheduler.now = until
+    if (!this.stopped && this.now < until && !isDone?.()) this.scheduler.now = until
   }
 
   /** Runs the plain loop. Returns true when promises must settle before it continues. */
-  private spin(until: Micros): boolean {
+  private spin(until: Micros, isDone: (() => boolean) | undefined): boolean {
     const { scheduler, dispatcher, budget, turn } = this
-    while (!this.stopped && budget.exhausted === null && scheduler.nextTime <= until) {
+    while (!this.stopped && budget.exhausted === null && !isDone?.() && scheduler.nextTime <= until) {
       const payload = scheduler.pop()
       budget.count(payload)
       dispatcher.dispatch(payload)

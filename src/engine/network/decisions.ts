@@ -35,7 +35,7 @@ export class Decided {
   /** The delays and losses of messages that have not been sent, by link. */
   private readonly single = new Map<string, Map<number, Micros>>()
   private readonly lost = new Map<string, Set<number>>()
-  private readonly until: number
+  readonly period: { from: Micros; readonly length: Micros }
   private waitings: ReadonlyMap<string, Waiting> = new Map()
 
   constructor(
@@ -43,7 +43,7 @@ export class Decided {
     private readonly decisions: NetworkDecisions,
   ) {
     const { delays = [], losses = [], until = Infinity } = decisions
-    this.until = toMicros(until)
+    this.period = { from: 0, length: toMicros(until) }
     for (const { link, n } of losses) this.lost.set(link, (this.lost.get(link) ?? new Set()).add(n))
     for (const { link, n, ms } of delays)
       this.single.set(link, (this.single.get(link) ?? new Map<number, Micros>()).set(n, toMicros(ms)))
@@ -62,7 +62,7 @@ export class Decided {
     const { schedule } = this.decisions
     if (schedule === undefined) return
     const links = nodeIds.flatMap((from) => nodeIds.filter((to) => to !== from).map((to) => `${from}>${to}`))
-    this.waitings = waitingsOf(schedule, this.streams, links, this.until)
+    this.waitings = waitingsOf(schedule, this.streams, links, this.period.length)
   }
 
   latenciesOf(link: string): RandomStream {
@@ -75,7 +75,7 @@ export class Decided {
     const waiting = this.waitings.get(link)
     const lost = this.lost.get(link)
     if (single === undefined && waiting === undefined && lost === undefined) return null
-    return new LinkDelays(single ?? new Map<number, Micros>(), lost ?? new Set(), waiting, this.until)
+    return new LinkDelays(single ?? new Map<number, Micros>(), lost ?? new Set(), waiting, this.period)
   }
 
   messageDecisions(links: readonly Link[]): MessageDecisions {

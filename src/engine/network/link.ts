@@ -126,31 +126,31 @@ export class LinkDelays {
    * @param single - delays of single messages by their number. Each is removed when its message is sent
    * @param lost - the numbers of lost messages. Each is removed when its message is sent
    * @param waiting - returns the delays of all other messages, if there is a schedule
-   * @param until - the end of all delays, because the network is fair once faults have ended
+   * @param period - the time during which they apply. The network is fair during a story, and once faults have ended
    */
   constructor(
     private readonly single: Map<number, Micros>,
     private readonly lost: Set<number>,
     private readonly waiting: Waiting | undefined,
-    private readonly until: Micros,
+    private readonly period: { readonly from: Micros; readonly length: Micros },
   ) {}
 
   /** Returns whether the n-th message, which is sent now, is lost. */
   loses(n: number, now: Micros): boolean {
-    return now < this.until && this.lost.delete(n)
+    return this.last(now) && this.lost.delete(n)
   }
 
   /** Returns whether messages sent now may be delayed. */
   last(now: Micros): boolean {
-    return now < this.until
+    return now >= this.period.from && now - this.period.from < this.period.length
   }
 
   /** Returns the delay of the n-th message, which is sent now. Call it once for each message, in order. */
   of(n: number, now: Micros): Micros {
-    if (now >= this.until) return 0
+    if (!this.last(now)) return 0
     const single = this.single.get(n)
     if (single !== undefined) this.single.delete(n)
-    const wait = single ?? this.waiting?.(n, now) ?? 0
+    const wait = single ?? this.waiting?.(n, now - this.period.from) ?? 0
     if (wait > 0) {
       this.waited.numbers.push(n)
       this.waited.times.push(wait)

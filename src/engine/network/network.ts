@@ -238,6 +238,11 @@ export class Network implements Transport {
     }
   }
 
+  /** Sets the time at which the delays and losses of the plan begin to apply. @internal */
+  beginDecisionsAt(time: Micros): void {
+    this.decided.period.from = time
+  }
+
   /** Lets `unsent` report whether messages of these types were sent. Call it before the first message. */
   await(types: readonly string[]): void {
     for (const type of types) this.awaited.add(type)

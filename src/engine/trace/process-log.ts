@@ -41,6 +41,8 @@ export class ProcessLog {
   readonly printed = new Map<number, { readonly node: string; readonly text: string }[]>()
   /** The source lines that have sent or written, by the event that was being handled. */
   readonly lines = new Map<number, (() => string | undefined)[]>()
+  /** The calls that a story has made, each with the number of events that were recorded by then. */
+  readonly story: { readonly position: number; readonly at: number; readonly text: () => string }[] = []
   /** The names of the checks that wait for something to happen. */
   liveness: readonly string[] = []
   privateFieldsOf: (value: object) => readonly (readonly [string, unknown])[] = () => []

@@ -1,3 +1,4 @@
+import type { Makes } from '../../runs/scenario/types.js'
 import { InputError } from '../../engine/input/index.js'
 import { hosting, type ClientEnv, type HostEnv, type ProcessFactory } from '../../engine/kernel/index.js'
 import { callersFolder, located } from '../machine/callers-folder.js'
@@ -28,10 +29,10 @@ export interface ClientSite {
  * @throws InputError when the file does not exist
  * @public
  */
-export function client<I = any>(
-  operation: ((input: I, site: ClientSite) => unknown) | string | URL,
+export function client<I = any, O = any>(
+  operation: ((input: I, site: ClientSite) => O) | string | URL,
   { timeout = 5000, pauseAfterError = 0 }: ClientOptions = {},
-): ProcessFactory {
+): ProcessFactory & Makes<{ invoke(input: I): void; '~reply': Awaited<O> }> {
   refuseSecondCopy('client')
   const file = typeof operation === 'function' ? undefined : located('client', operation, callersFolder())
   const operationIn = (exports: unknown): ((input: I, site: ClientSite) => unknown) => {

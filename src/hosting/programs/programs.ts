@@ -1,3 +1,4 @@
+import type { Makes } from '../../runs/scenario/types.js'
 import { InputError, refuseUnknownFields } from '../../engine/input/index.js'
 import { hosting, type HostEnv, type ProcessFactory } from '../../engine/kernel/index.js'
 import { services, type Servers } from '../../runs/scenario/index.js'
@@ -47,6 +48,10 @@ export type ProgramFile =
  * ```
  * @public
  */
+export function programs<F extends Readonly<Record<string, ProgramFile>>>(
+  files: F,
+  options?: ProgramOptions,
+): Servers<ProcessFactory & Makes<{ '~nodes': Record<keyof F | `${keyof F & string}-${string}`, any> }>>
 export function programs(
   files: Readonly<Record<string, ProgramFile>>,
   options: ProgramOptions = {},

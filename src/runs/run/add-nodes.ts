@@ -1,3 +1,4 @@
+import type { Fault } from '../../engine/faults/index.js'
 import { type RandomStreams, toMillis, twinOf, type World } from '../../engine/kernel/index.js'
 import { samplerOf } from '../../engine/network/index.js'
 import { SimulatedDisk } from '../../engine/storage/index.js'
@@ -8,15 +9,18 @@ import type { Beginning } from './set-up.js'
 /**
  * Adds the servers and clients of a scenario to a world. Returns their disks.
  *
- * @param doubled - the nodes with a twin
+ * @param faults - say which nodes get a twin. A story may start that of any server, if the fault model has twins
  */
 export function addNodes(
   world: World,
   streams: RandomStreams,
   parts: ScenarioOptions,
-  doubled: ReadonlySet<string>,
+  faults: readonly Fault[],
   beginning: Beginning | undefined,
 ): Map<string, SimulatedDisk> {
+  const doubled = new Set(faults.flatMap((fault) => (fault.fault === 'twins' ? fault.node : [])))
+  if (parts.story && parts.faultModel?.survives.includes('twins'))
+    for (const id of serverIds(parts)) doubled.add(id)
   const disks = new Map<string, SimulatedDisk>()
   const diskOf = (id: string): SimulatedDisk => {
     const sampler = parts.disk?.flush && samplerOf(parts.disk.flush)

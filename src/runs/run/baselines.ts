@@ -48,6 +48,7 @@ export async function withBaselines(
       duration: idleFor ?? Math.max(duration, parts.duration),
       checks: [observer],
       sometimes: [],
+      story: idleFor === undefined ? parts.story : undefined,
     })
     if (idleFor !== undefined) {
       const key = JSON.stringify([index, parameters, other])

@@ -5,12 +5,23 @@ import type { PlannedOperation } from './plan.js'
 /** The pause before a client retries after an immediate failure, or while it cannot send requests. */
 const PAUSE: Micros = 100_000
 
+/** An operation that a story has added. */
+interface StoryRequest extends PlannedOperation {
+  ended(outcome: Outcome, output: unknown): void
+}
+
 /** Runs the operations of one client, one after the other, and records their outcomes. */
 export class ClientDriver {
   /** The time of the last answer `ok`, ms. */
   answered: number | null = null
   /** The next operation of the plan; undefined after the last one. */
   private upcoming: PlannedOperation | undefined
+  private operations: Iterator<PlannedOperation, void> = [].values()
+  /** The requests of a story that have not begun, and the one in progress. */
+  private readonly requests: StoryRequest[] = []
+  private request: StoryRequest | undefined
+  /** The numbers of planned operations follow those of a story. */
+  idsOfStory = 0
   private open: number | null = null
   private nextProbe: (() => unknown) | null = null
   private probing = false
@@ -29,11 +40,13 @@ export class ClientDriver {
     private readonly world: World,
     private readonly history: HistoryRecorder,
     private readonly node: SimNode,
-    private operations: Iterator<PlannedOperation, void>,
     /** Is called when an operation begins, and when it ends. */
     private readonly operates: (isBegun: boolean) => void,
-  ) {
-    this.advance()
+  ) {}
+
+  /** Adds a request of a story. It begins when the earlier ones have ended. */
+  ask(request: StoryRequest): void {
+    this.requests.push(request)
     this.next()
   }
 
@@ -62,6 +75,7 @@ export class ClientDriver {
     this.history.complete(this.open, outcome, output, toMillis(now))
     this.open = null
     this.operates(false)
+    this.request?.ended(outcome, output)
     if (outcome === 'info') this.incarnations++
     if (outcome === 'ok' && this.probing) {
       this.answered = toMillis(now)
@@ -85,7 +99,7 @@ export class ClientDriver {
   private next(): void {
     const { world } = this
     if (this.open !== null || this.due !== null) return
-    const operation = this.upcoming
+    const operation = this.requests.at(0) ?? this.upcoming
     if (operation === undefined && this.nextProbe === null) return
     this.beginAt(
       operation === undefined
@@ -106,14 +120,20 @@ export class ClientDriver {
     const { world, node } = this
     this.due = null
     if (!node.up) return this.beginAt(world.now + PAUSE)
-    const operation = this.upcoming
-    if (operation !== undefined) this.advance()
+    this.request = this.requests.shift()
+    const operation = this.request ?? this.upcoming
+    if (operation !== this.request) this.advance()
     this.probing = operation === undefined
     const input = operation === undefined ? this.nextProbe!() : operation.input
     this.begun = world.now
     this.operates(true)
     this.open = this.history.invoke(this.process, input, toMillis(world.now))
-    world.invoke(node, world.now, input, operation?.id ?? this.probeId++)
+    world.invoke(
+      node,
+      world.now,
+      input,
+      this.request?.id ?? this.idsOfStory + (operation?.id ?? this.probeId++),
+    )
   }
 
   /**

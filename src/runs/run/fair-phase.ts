@@ -13,8 +13,8 @@ import type { Plan } from './plan.js'
 /** The numbers of polls are higher than those of planned operations and probes. */
 const FIRST_POLL = 2_000_000_000
 
-/** The parts of a simulation that its fair phase uses. */
-interface Site {
+/** The parts of a simulation that its story and its fair phase use. */
+export interface RunSite {
   readonly world: World
   readonly parts: ScenarioOptions
   readonly plan: Plan
@@ -31,7 +31,7 @@ interface Site {
  * excludes these requests, the servers have half of the phase to recover.
  */
 export class FairPhaseRun {
-  constructor(private readonly site: Site) {}
+  constructor(private readonly site: RunSite) {}
 
   /** Runs the phase and returns its results; undefined if no check requests one, or the run has ended. */
   async run(): Promise<Recovery | undefined> {

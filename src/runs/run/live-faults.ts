@@ -7,11 +7,12 @@ import { Scope } from '../../engine/faults/live/scope.js'
 import type { OpenNemesis } from '../../engine/faults/nemesis.js'
 import { Settings } from '../../engine/faults/settings.js'
 import { normalized, validateFault } from '../../engine/faults/validate.js'
-import { toMicros, toMillis, type World } from '../../engine/kernel/index.js'
+import { type Micros, toMicros, toMillis, type World } from '../../engine/kernel/index.js'
 import { samplerOf, uniform } from '../../engine/network/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
 import type { Live } from './plan.js'
 import { hostsPrograms } from './programs.js'
+import { postponed } from './story/plan-times.js'
 
 /** Returns whether faults may be added to a run in progress. A baseline runs first, and needs all faults in advance. */
 export function allowsLiveFaults({ checks }: ScenarioOptions): boolean {
@@ -34,6 +35,7 @@ export class LiveFaults {
   readonly added: Fault[] = []
   readonly settings: Settings
   readonly adversary: Adversary | undefined
+  private origin: Micros = Infinity
 
   /** @param planned - the faults that the plan already has */
   constructor(
@@ -56,7 +58,7 @@ export class LiveFaults {
     }
     this.settings = new Settings(planned, {
       streams: live && world.streams,
-      faultsLast: () => world.now < toMicros(duration),
+      faultsLast: () => world.now >= this.origin && world.now - this.origin < toMicros(duration),
       used: (fault, isDrawn) => injector.note(isDrawn ? add(fault) : fault),
     })
     if (parts.schedules === false) this.settings.valueOf(GOROUTINE_DELAYS.longest, [0])
@@ -71,7 +73,13 @@ export class LiveFaults {
     const random = world.streams.get('plan/live')
     const pace = new Pace(usualLatency(parts), duration, random, live.usage)
     world.timers.onSet = ({ role }, delay) => pace.waits(role === 'server', toMillis(delay))
-    const inject = (fault: Fault): void => injector.add(add(fault))
+    const inject = (fault: Fault): void => injector.add(postponed(add(fault), toMillis(this.origin)))
     this.adversary = new Adversary(generators[live.generator], world, random, scope, pace, inject)
+  }
+
+  /** Lets faults strike from this time on. */
+  beginAt(time: Micros): void {
+    this.origin = time
+    if (this.adversary !== undefined) this.adversary.origin = time
   }
 }

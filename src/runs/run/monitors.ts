@@ -16,15 +16,15 @@ import { findingOf, holds, isWrongAnswer, resultOf } from '../../checks/check/mo
 import { InputError, runningPackage, thrownAt } from '../../engine/input/index.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import {
-  isCallMessage,
   type MissingHandlerError,
   type SimNode,
   toMillis,
   type World,
   type WorldListener,
 } from '../../engine/kernel/index.js'
-import { CurrentNodeView } from './node-view.js'
+import { CurrentNodeView, messageOf } from './node-view.js'
 import {
+  violationOfCheck,
   violationOfError,
   beginWatching,
   judgeUnreachable,
@@ -75,7 +75,7 @@ export class Monitors {
   readonly optionalStates: string[] = []
   /** The error of the first check that returned a value of the wrong type. The run cannot be judged. */
   unusable: InputError | undefined
-  private readonly views: CurrentNodeView[]
+  readonly views: CurrentNodeView[]
   /** The version of each node at its last check. */
   private readonly versions: number[]
   private changed: NamedCall<NodeCheck>[] = []
@@ -307,7 +307,7 @@ export class Monitors {
     this.add({ check: 'no-uncaught-errors', message, ...at }, node)
   }
 
-  private add(violation: Violation, node: SimNode | undefined): void {
+  add(violation: Violation, node?: SimNode): void {
     const { check, message, ...thrown } = violation
     const at = toMillis(this.world.now)
     this.violations.push({ check, message, at, ...(node && { node: node.id }), ...thrown })
@@ -351,7 +351,10 @@ export class Monitors {
    */
   private threw(check: string, error: unknown, node?: SimNode): void {
     if (isWrongAnswer(error)) this.unusable ??= this.wrongAnswer(check, error, node)
-    this.uncaught(check, `the check ${check} threw:`, error, node)
+    this.add(
+      outsideHandlers(() => violationOfCheck(check, error, node)),
+      node,
+    )
     const others = (entry: { readonly name: string }): boolean => entry.name !== check
     this.changed = this.changed.filter(others)
     this.wrote = this.wrote.filter(others)
@@ -393,12 +396,4 @@ export class Monitors {
     this.receiversByKind.clear()
     this.stateEnding = this.stateEnding.filter(others)
   }
-}
-
-function messageOf(from: string, to: string, payload: unknown): MessageView {
-  if (!isCallMessage(payload)) return { from, to, kind: 'message', body: payload }
-  const { id: call, body } = payload
-  if (payload.type === 'seedbed/request') return { from, to, kind: 'request', body, call }
-  const { error } = payload
-  return { from, to, kind: 'reply', body, call, ...(error !== undefined && { error }) }
 }

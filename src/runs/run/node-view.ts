@@ -1,5 +1,5 @@
-import type { NodeView } from '../../checks/check/index.js'
-import { type Micros, type SimNode, toMillis } from '../../engine/kernel/index.js'
+import type { MessageView, NodeView } from '../../checks/check/index.js'
+import { isCallMessage, type Micros, type SimNode, toMillis } from '../../engine/kernel/index.js'
 
 /**
  * The view of a node for checks. It always shows the current state. Checks use views after every event, so all views have the same class,
@@ -48,4 +48,13 @@ export class CurrentNodeView implements NodeView {
     const { disk, incarnation } = this.#node
     return disk.version + incarnation
   }
+}
+
+/** Returns a message without the envelope of `env.call`. */
+export function messageOf(from: string, to: string, payload: unknown): MessageView {
+  if (!isCallMessage(payload)) return { from, to, kind: 'message', body: payload }
+  const { id: call, body } = payload
+  if (payload.type === 'seedbed/request') return { from, to, kind: 'request', body, call }
+  const { error } = payload
+  return { from, to, kind: 'reply', body, call, ...(error !== undefined && { error }) }
 }

@@ -29,6 +29,8 @@ export interface Plan {
    * of messages that are sent later have no effect.
    */
   readonly duration?: number
+  /** The time at which the scenario's story has ended, ms. If it ends at another time, all times of the plan move with it. Default: 0. */
+  readonly storyEnd?: number
   /** Single decisions that replace those of the seed. */
   readonly overrides?: readonly Override[]
   /**
@@ -216,6 +218,7 @@ export const planSchema = v.strictObject({
   faults: v.array(v.unknown(), 'a list of faults'),
   operations: v.array(operation, 'a list of operations'),
   duration: v.optional(window),
+  storyEnd: v.optional(whole),
   probes: v.optional(v.boolean('true or false')),
   smoke: v.optional(v.boolean('true or false')),
   software: v.optional(v.record(v.string(), v.string('the name and version of a program'))),

@@ -14,6 +14,7 @@ import {
 } from './strategies/portfolio.js'
 import type { Survey } from './incidents/survey.js'
 import { surveyOf } from './incidents/survey-run.js'
+import { moved } from './story/plan-times.js'
 import { usageOf } from './usage-run.js'
 import { serversTalk, type Usage } from '../../engine/faults/usage.js'
 import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
@@ -24,14 +25,15 @@ import {
   type ScenarioOptions,
   serverIds,
 } from '../scenario/index.js'
+import type { Given } from '../scenario/types.js'
 import type { StateWindow } from '../../engine/trace/index.js'
 
 /** Options of `run`. @public */
-export interface RunOptions {
+export interface RunOptions<G = Parameters> {
   /** An integer from 0 on, which determines the whole run. */
   readonly seed: number
   /** Parameters of the scenario that replace the defaults. */
-  readonly parameters?: Parameters
+  readonly parameters?: G
   /** The strategy that makes a plan from the seed, or its name. Default: the portfolio. */
   readonly strategy?: Strategy | string
   /** A plan to run instead of the one that a strategy would make from the seed. */
@@ -96,6 +98,10 @@ const known: Record<keyof RunOptions, true> = {
  * ```
  * @public
  */
+export function run<P = Parameters, const G extends Parameters = Parameters>(
+  scenario: Scenario<P>,
+  options: RunOptions<Given<P, G>>,
+): Promise<RunResult>
 export async function run(scenario: Scenario, options: RunOptions): Promise<RunResult> {
   refuseUnknownFields('run', options, known)
   const { seed, plan, parameters, mutant, strategy, ...kept } = options
@@ -243,7 +249,7 @@ export class Runner {
   }
 
   private remember({ seed, plan, coverage = [] }: RunResult): Lesson {
-    const lesson: Lesson = { seed, plan, coverage }
+    const lesson: Lesson = { seed, plan: moved(plan, -(plan.storyEnd ?? 0)), coverage }
     this.lessons.set(seed, lesson)
     if (this.lessons.size > REMEMBERED) this.lessons.delete(this.lessons.keys().next().value!)
     return lesson

@@ -21,6 +21,7 @@ import { type Outcome, Simulation, type Steering } from './simulation.js'
 import { hostsPrograms } from './programs.js'
 import type { RunResult } from './run-result.js'
 import { type Beginning, beginningOf } from './set-up.js'
+import { afterStory, fromEndOfStory } from './story/plan-times.js'
 
 /** The subject of a run: a scenario with its parameters, its parts, and perhaps a mutant. */
 export interface Subject {
@@ -102,10 +103,11 @@ export interface SimulateOptions {
  */
 export async function simulate(
   subject: Subject,
-  plan: Plan,
+  given: Plan,
   seed: number,
   options: SimulateOptions,
 ): Promise<RunResult> {
+  const plan = fromEndOfStory(given, subject.parts)
   const { scenario, parameters, mutant } = subject
   const { checks } = subject.parts
   const baseline = (other: Plan, adapt: Adapt): Promise<Outcome> =>
@@ -127,17 +129,22 @@ export async function simulate(
     software,
     nodeDefaults,
     added = [],
+    storyEnd,
     hasRealServers: _,
     waiting: __,
     ...outcome
   } = again && again.digest !== first.digest ? unconfirmed(first) : first
+  const whole = completed(plan, added, {
+    ...(software && { software }),
+    ...(nodeDefaults && { nodeDefaults }),
+  })
   return {
     scenario: scenario.name,
     seed,
     parameters,
     ...(mutant && { mutant: mutant.name }),
     ...outcome,
-    plan: completed(plan, added, { ...(software && { software }), ...(nodeDefaults && { nodeDefaults }) }),
+    plan: storyEnd ? afterStory(whole, storyEnd, subject.parts) : whole,
   }
 }
 

@@ -10,6 +10,7 @@ import {
   type FaultKind,
 } from '../../engine/faults/index.js'
 import { expectationsOf } from '../../checks/check/smoke-test.js'
+import { siteOf } from '../../engine/faults/kinds/site.js'
 import type { Settings } from '../../engine/faults/settings.js'
 import { HistoryRecorder } from '../../checks/history/index.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
@@ -20,6 +21,7 @@ import {
   LimitError,
   MissingHandlerError,
   RandomStreams,
+  toMicros,
   toMillis,
   World,
   type NodeId,
@@ -34,7 +36,7 @@ import { Coverage, Recorder, StateLog, type StateWindow, type Trace } from '../.
 import { Situations } from '../../engine/trace/situations.js'
 import { addNodes } from './add-nodes.js'
 import { ClientDriver } from './client-driver.js'
-import { FairPhaseRun } from './fair-phase.js'
+import { FairPhaseRun, type RunSite } from './fair-phase.js'
 import { type Survey, watchSurvey } from './incidents/survey.js'
 import { LiveFaults } from './live-faults.js'
 import { Monitors } from './monitors.js'
@@ -50,6 +52,8 @@ import { endsInErrors } from './smoke/requests.js'
 import { runUntilSettled } from './smoke/rounds.js'
 import { SmokeTest } from './smoke/smoke-test.js'
 import type { Traffic } from './smoke/traffic.js'
+import { moved, postponed, type StoryEnd } from './story/plan-times.js'
+import { StoryRun } from './story/story-run.js'
 import { type Waiting, watchWaiting } from './waiting.js'
 import { type RunResult, ThrownErrors, unusedParts } from './run-result.js'
 
@@ -85,6 +89,7 @@ export interface Outcome extends Omit<RunResult, 'scenario' | 'seed' | 'paramete
   readonly nodeDefaults?: Plan['nodeDefaults']
   /** The faults that were drawn during the run. */
   readonly added?: readonly Fault[]
+  readonly storyEnd?: StoryEnd | undefined
   readonly hasRealServers?: boolean
   readonly waiting?: Waiting | undefined
 }
@@ -110,6 +115,9 @@ export class Simulation implements WorldListener {
   private readonly smokeTest: SmokeTest | undefined
   private readonly findWaiting: (() => Waiting) | undefined
   private readonly survey: (() => Survey) | undefined
+  private readonly story: StoryRun | undefined
+  /** Schedules the faults and operations of the plan, from this time on, ms. */
+  private readonly beginPlan: (at: number) => void
   private waiting: Waiting | undefined
   private recovery: Recovery | undefined
   sent: WorldListener['sent']
@@ -159,21 +167,9 @@ export class Simulation implements WorldListener {
       ...(startDate !== undefined && { startDate }),
     })
     if (options.trace) inspect(this.world, this.recorder, parts, options.onStep)
-    const doubled = faults.flatMap((fault) => (fault.fault === 'twins' ? fault.node : []))
-    const disks = addNodes(this.world, this.streams, parts, new Set(doubled), options.beginning)
-    this.injector = new Injector(
-      {
-        world: this.world,
-        network,
-        disks,
-        heldDown: new Map(),
-        killed: new Set(),
-        lost: new Set(),
-        removed: new Set(),
-        duration,
-      },
-      faultModel,
-    )
+    const disks = addNodes(this.world, this.streams, parts, faults, options.beginning)
+    const site = { ...siteOf(this.world, network, disks), duration: 0 }
+    this.injector = new Injector(site, faultModel)
     this.live = new LiveFaults(plan.live, parts, faults, this.world, this.injector)
     this.states = options.states && new StateLog(options.states, this.world.nodes)
     if (isHosting(parts.servers.process)) this.connections = new Connections(this.world)
@@ -193,18 +189,25 @@ export class Simulation implements WorldListener {
     this.monitors = new Monitors(this.world, checks, sometimes)
     this.listenToMessages()
     this.world.start()
-    this.injector.plan(faults, faultNames(parts))
-    for (const [i, id] of clientIds(parts).entries())
+    for (const id of clientIds(parts))
       this.drivers.set(
         id,
-        new ClientDriver(
-          this.world,
-          this.history,
-          this.world.nodeNamed(id),
-          operations[i],
-          this.monitors.operates,
-        ),
+        new ClientDriver(this.world, this.history, this.world.nodeNamed(id), this.monitors.operates),
       )
+    this.story = parts.story && new StoryRun(this.site(), options.trace ? this.recorder : undefined)
+    this.beginPlan = (at) => {
+      site.duration = at + duration
+      network.beginDecisionsAt(toMicros(at))
+      this.live.beginAt(toMicros(at))
+      this.injector.plan(
+        faults.map((fault) => postponed(fault, at)),
+        faultNames(parts),
+      )
+      const own = at === 0 ? operations : operationsByClient(moved(plan, at), clientIds(parts))
+      for (const [i, driver] of [...this.drivers.values()].entries()) driver.continueWith(own[i])
+    }
+    if (this.story === undefined) this.beginPlan(0)
+    else network.beginDecisionsAt(Infinity)
   }
 
   get guard(): World['guard'] {
@@ -244,6 +247,7 @@ export class Simulation implements WorldListener {
       virtualMs: toMillis(this.world.now),
       faults: this.injector.counts(),
       added: this.live.added,
+      storyEnd: this.story?.end,
       hasRealServers,
       waiting: this.waiting,
       ...(Object.keys(used).length > 0 && { software: used }),
@@ -251,7 +255,7 @@ export class Simulation implements WorldListener {
       ...(traffic && { traffic }),
       ...(smoke && { smoke }),
       ...(survey && { survey }),
-      outsideModel: this.outside,
+      outsideModel: [...new Set([...(this.story?.faults.outsideModel() ?? []), ...this.outside])],
       reached: [...reached],
       ...(optionalStates.length > 0 && { optionalStates }),
       ...(skipped.length > 0 && { skippedRules: skipped }),
@@ -270,8 +274,10 @@ export class Simulation implements WorldListener {
   private async drive(): Promise<void> {
     const { guard } = this
     try {
-      await this.world.run(this.parts.duration)
-      if (this.smokeTest === undefined) this.recovery = await this.fairPhase().run()
+      const { story } = this
+      if (story !== undefined && (await story.play())) this.beginPlan(story.end.at)
+      await this.world.run((story?.end.at ?? 0) + this.parts.duration)
+      if (this.smokeTest === undefined) this.recovery = await new FairPhaseRun(this.site()).run()
       else await runUntilSettled(this.world, this.smokeTest, this.monitors, this.plan, this.drivers)
       this.recorder.trace?.processes.end(this.world.nodes, this.recovery)
       await guard.rest()
@@ -324,6 +330,7 @@ export class Simulation implements WorldListener {
 
   noted(node: SimNode, kind: string, data: unknown): void {
     this.smokeTest?.noted(node, kind, data)
+    this.story?.noted(node, kind, data)
     this.monitors.nodeNoted(node, kind, data)
   }
 
@@ -374,9 +381,9 @@ export class Simulation implements WorldListener {
     return [...coverage.features]
   }
 
-  private fairPhase(): FairPhaseRun {
+  private site(): RunSite {
     const { world, parts, plan, streams, network, injector, monitors, history, drivers } = this
-    return new FairPhaseRun({ world, parts, plan, streams, network, injector, monitors, history, drivers })
+    return { world, parts, plan, streams, network, injector, monitors, history, drivers }
   }
 
   private end(): RunEnd {

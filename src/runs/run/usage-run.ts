@@ -23,7 +23,10 @@ export const usageOf = onceForSubject(async (subject): Promise<Usage> => {
   const faults: Fault[] = isCut ? [{ at, fault: 'partition', shape: 'custom', groups }] : []
   const traffic = new LinkTraffic(parts, isCut ? at : Infinity)
   const plan = planOf({ faults, operations: fieldsOf(drawPlan(parts, 0)).operations })
-  const unchecked = { ...subject, parts: { ...parts, checks: [traffic.check], sometimes: [] } }
+  const unchecked = {
+    ...subject,
+    parts: { ...parts, checks: [traffic.check], sometimes: [], story: undefined },
+  }
   await simulate(unchecked, plan, 0, { quiet: true, outsideModel: true })
   const { patience } = traffic
   const times = traffic.roundTrips.sort((a, b) => a - b)

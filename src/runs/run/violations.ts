@@ -32,6 +32,14 @@ export function violationOfError(check: string, who: string, error: unknown, nod
   return { check, message, ...at, ...(stack && { stack }), ...(Object.keys(origin).length > 0 && { origin }) }
 }
 
+/** Returns the violation for an error of a check. A check that was written for servers fails at the start of the first client. */
+export function violationOfCheck(check: string, error: unknown, node: SimNode | undefined): Violation {
+  const violation = violationOfError(check, `the check ${check} threw:`, error, node)
+  if (node?.role !== 'client' || !(error instanceof TypeError)) return violation
+  const hint = `${node.id} is a client, and this check sees clients too. Test the node's role, or use a check of typed(), which sees only servers`
+  return { ...violation, message: `${violation.message}\n${hint}` }
+}
+
 type Failed = Extract<CheckResult, { verdict: 'fail' }>
 
 /**
@@ -165,4 +173,5 @@ export const CHECKS_OF_ALL_RUNS: readonly string[] = [
   'determinism',
   'reachable-servers',
   'smoke-test',
+  'story',
 ]

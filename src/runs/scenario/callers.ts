@@ -1,3 +1,4 @@
+import { WITHOUT_STATE } from '../../checks/check/check.js'
 import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
 import {
   CallTimeoutError,
@@ -9,6 +10,7 @@ import {
 } from '../../engine/kernel/index.js'
 import type { Clients } from './options.js'
 import { checkedWorkload, type Load, type RequestSite } from './requests.js'
+import type { Makes, ProcessOf } from './types.js'
 import type { Workload } from './workload.js'
 
 /** Options of `callers`. @public */
@@ -32,8 +34,12 @@ export interface CallersOptions<I = any> {
   readonly retries?: number
 }
 
+type Target = NodeId | readonly NodeId[] | ProcessFactory
+
 /** A workload such as `kvWorkload()` replaces the options that make the requests. */
-type WithWorkload = Omit<CallersOptions, 'request' | 'requests' | 'load'> & { readonly workload: Workload }
+export type WithWorkload = Omit<CallersOptions, 'request' | 'requests' | 'load'> & {
+  readonly workload: Workload
+}
 
 const known: Record<keyof CallersOptions | 'workload', true> = {
   request: true,
@@ -74,10 +80,16 @@ const known: Record<keyof CallersOptions | 'workload', true> = {
  * ```
  * @public
  */
-export function callers<I = any>(
-  server: NodeId | readonly NodeId[] | ProcessFactory,
+export function callers<I = any, const To extends Target = Target>(
+  server: To,
   options: CallersOptions<I> | WithWorkload,
-): Clients {
+): Clients<
+  ProcessFactory &
+    Makes<
+      To extends ProcessFactory ? ProcessOf<To> : { '~calls': To extends readonly (infer One)[] ? One : To }
+    >
+>
+export function callers(server: Target, options: CallersOptions | WithWorkload): Clients {
   refuseUnknownFields('callers', options, known)
   const { count = 3, timeout = 1000, pauseAfterError = 0, retries = 0 } = options
   const servers = typeof server === 'function' ? [] : [server].flat()
@@ -112,6 +124,7 @@ function workloadIn(options: Partial<CallersOptions & WithWorkload>): Workload {
 }
 
 class Caller implements ClientProcess {
+  readonly [WITHOUT_STATE] = true
   /** The position of the server to call. */
   private next: number
 

@@ -9,11 +9,11 @@ import type { SetUp } from './set-up.js'
 export type Parameters = Readonly<Record<string, number | string | boolean>>
 
 /** The servers of a scenario: nodes of the role `server`. Use `services` for servers of several kinds. @public */
-export interface Servers {
+export interface Servers<F = ProcessFactory, Name extends string = string> {
   readonly count: number
-  readonly process: ProcessFactory
+  readonly process: F | ProcessFactory
   /** The names of the nodes. Default: n1, n2, … */
-  readonly names?: readonly string[]
+  readonly names?: readonly Name[] | readonly string[]
   /** The size of a quorum. Default: a majority. If members change, set it to `count`, because any of them may be needed. */
   readonly quorum?: number
   /** Names for some servers, which faults can use: `{ payment: 'n3', storage: ['n4', 'n5'] }`. Default: none. */
@@ -25,10 +25,10 @@ export interface Servers {
 }
 
 /** The clients of a scenario: nodes c1, c2, … of the role `client`. Faults of nodes strike them only if the faults name them. @public */
-export interface Clients {
+export interface Clients<F = ProcessFactory> {
   readonly count: number
   /** Creates processes that implement `ClientProcess`. */
-  readonly process: ProcessFactory | ClientFactory
+  readonly process: F | ProcessFactory | ClientFactory
   readonly workload: Workload
 }
 
@@ -58,9 +58,9 @@ interface RequestChanges {
 }
 
 /** The parts of a scenario. Times are in ms. @public */
-export interface ScenarioOptions {
-  readonly servers: Servers
-  readonly clients?: Clients
+export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name extends string = string> {
+  readonly servers: Servers<F, Name>
+  readonly clients?: Clients<G>
   readonly network?: NetworkOptions
   /** The duration of a flush without faults. Default: no time. */
   readonly disk?: { readonly flush?: Latency }
@@ -94,6 +94,8 @@ export interface ScenarioOptions {
   readonly ownFiles?: RegExp
   /** Set if a variant has replaced the servers. @internal */
   readonly hasOtherServers?: true
+  /** Set by `story`. @internal */
+  readonly story?: { readonly script: (sim: any) => unknown; readonly handsOver: boolean } | undefined
   /** States that a campaign must reach. */
   readonly sometimes?: readonly Sometimes[]
   /**

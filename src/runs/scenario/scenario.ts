@@ -5,9 +5,18 @@ import { withDefaultChecks } from './default-checks.js'
 import { withSettledFaults } from './settled-faults.js'
 import { validateParts } from './validate-parts.js'
 import type { Parameters, ScenarioOptions } from './options.js'
+import type { Built, Exchange, NodesOf, ProcessOf, Values } from './types.js'
+import type { ProcessFactory } from '../../engine/kernel/index.js'
 
-/** A scenario: its processes, workload, faults and checks. @public */
-export interface Scenario {
+/**
+ * A scenario: its processes, workload, faults and checks. `scenario` infers its type arguments.
+ *
+ * @typeParam _P - its parameters
+ * @typeParam _N - the processes of its servers, by name
+ * @typeParam _C - the `request` and the `reply` of its clients
+ * @public
+ */
+export interface Scenario<_P = Parameters, _N = Record<string, any>, _C = { request: any; reply: any }> {
   readonly name: string
   /** A summary on one line, for lists. */
   readonly summary: string
@@ -25,7 +34,11 @@ export interface Scenario {
 type Choices = Readonly<Record<string, readonly Parameters[string][]>>
 
 /** A scenario without parameters. @public */
-export interface PlainScenario extends ScenarioOptions {
+export interface PlainScenario<
+  F = ProcessFactory,
+  G = ProcessFactory,
+  Name extends string = string,
+> extends ScenarioOptions<F, G, Name> {
   readonly name: string
   readonly summary?: string
 }
@@ -40,6 +53,12 @@ export interface ParametricScenario<P extends Parameters> {
   /** Parameters that take only some values, with all of these values. Others are rejected. `seedbed compare` compares the values. */
   readonly choices?: { readonly [K in keyof P]?: readonly Parameters[string][] }
   readonly build: (parameters: P) => ScenarioOptions
+}
+
+/** The same with inferred types. `build` is a method, so that it may declare narrower parameters. */
+interface Inferred<P extends Parameters, C, Parts> extends Omit<ParametricScenario<P>, 'build'> {
+  readonly choices?: C & NoInfer<ParametricScenario<P>['choices']>
+  build(parameters: NoInfer<Built<P, C>>): Parts
 }
 
 const fieldsOfParametric: Record<keyof ParametricScenario<Parameters>, true> = {
@@ -66,19 +85,25 @@ const fieldsOfParametric: Record<keyof ParametricScenario<Parameters>, true> = {
  * ```
  * @public
  */
+export function scenario<
+  const P extends Parameters,
+  const C = unknown,
+  F extends ProcessFactory = ProcessFactory,
+  G extends ProcessFactory = ProcessFactory,
+  Name extends string = `n${number}`,
+>(
+  definition: PlainScenario<F, G, Name> | Inferred<P, C, ScenarioOptions<F, G, Name>>,
+): Scenario<Values<P, C>, NodesOf<F, Name>, Exchange<ProcessOf<G>, NodesOf<F, Name>>>
+/** Defines a scenario from a definition whose parameters have a generic or an explicit type. @public */
 export function scenario<const P extends Parameters>(
   definition: PlainScenario | ParametricScenario<P>,
-): Scenario {
+): Scenario
+export function scenario(definition: PlainScenario | ParametricScenario<Parameters>): Scenario {
   const { name, summary = '' } = definition
-  if (typeof name !== 'string' || !/^[a-z0-9][a-z0-9-]*$/.test(name)) {
-    throw new InputError(
-      'name',
-      `${shown(name)} is not a name for a scenario (small letters, digits, hyphens)`,
-    )
-  }
+  checkName(name)
   if ('build' in definition) {
     refuseUnknownFields(name, definition, fieldsOfParametric)
-    const { parameters = {} as P, build, shrinks, choices } = definition
+    const { parameters = {}, build, shrinks, choices } = definition
     return withOrigin<Scenario>({
       name,
       summary,
@@ -90,6 +115,16 @@ export function scenario<const P extends Parameters>(
   }
   const options = checked(definition, name, { name: true, summary: true })
   return withOrigin({ name, summary, parameters: {}, options: () => options })
+}
+
+/** @throws InputError unless it is a name for a scenario */
+export function checkName(name: unknown): void {
+  if (typeof name !== 'string' || !/^[a-z0-9][a-z0-9-]*$/.test(name)) {
+    throw new InputError(
+      'name',
+      `${shown(name)} is not a name for a scenario (small letters, digits, hyphens)`,
+    )
+  }
 }
 
 /** Checks external parameters against those of the scenario, and converts them to their types. @public */

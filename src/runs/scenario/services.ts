@@ -8,6 +8,7 @@ import {
 } from '../../engine/kernel/index.js'
 import { adapted, type Change } from './adaptable.js'
 import type { Servers } from './options.js'
+import type { Makes, ProcessOf } from './types.js'
 
 /** Processes by the names of their nodes. */
 export type Services = Readonly<Record<string, ProcessFactory>>
@@ -49,7 +50,9 @@ export type Services = Readonly<Record<string, ProcessFactory>>
  * @public
  */
 export const services = Object.assign(
-  (processes: Services): Servers => {
+  <S extends Services>(
+    processes: S,
+  ): Servers<ProcessFactory & Makes<{ '~nodes': { [K in keyof S]: ProcessOf<S[K]> } }>> => {
     const names = Object.keys(processes)
     // Services cannot replace each other, so recovery needs all of them.
     return { count: names.length, names, quorum: names.length, process: byName(processes) }

@@ -8,6 +8,7 @@ import { customFaultStates } from './default-checks.js'
 import type { Parameters, ScenarioOptions } from './options.js'
 import { configure, type Scenario } from './scenario.js'
 import { withSettledFaults } from './settled-faults.js'
+import type { Exchange, Given, NameOf, NodesOf, ProcessOf } from './types.js'
 import { validateCustomFaults } from './validate-parts.js'
 import type { Workload } from './workload.js'
 
@@ -71,6 +72,25 @@ const known: Record<keyof Replacement, true> = {
  * ```
  * @public
  */
+export function variant<
+  P = Parameters,
+  N = Record<string, any>,
+  C = unknown,
+  const G extends Parameters = Parameters,
+  F extends ProcessFactory = never,
+  H extends ProcessFactory = never,
+>(
+  scenario: Scenario<P, N, C>,
+  replacement: Omit<Replacement, 'parameters' | 'server' | 'client'> & {
+    readonly parameters?: Given<P, G>
+    readonly server?: F | ProcessFactory | undefined
+    readonly client?: H | ProcessFactory | ClientFactory | undefined
+  },
+): Scenario<
+  P,
+  [F] extends [never] ? N : NodesOf<F, NameOf<N>>,
+  [H] extends [never] ? C : Exchange<ProcessOf<H>, N>
+>
 export function variant(scenario: Scenario, replacement: Replacement): Scenario {
   refuseUnknownFields('variant', replacement, known)
   const { name = scenario.name } = replacement

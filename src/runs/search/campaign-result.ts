@@ -4,6 +4,13 @@ import { addThrown, type RunSummary, summarize, type ThrownError } from '../run/
 import { addTraffic, type Traffic } from '../run/smoke/traffic.js'
 import type { SmokeResult } from './smoke-test.js'
 
+/** A field that a check reads, and that no process has had. */
+export interface UnknownField {
+  readonly message: string
+  /** Whether the check has read no field that exists. */
+  readonly isBlind: boolean
+}
+
 /** The result of many runs. @public */
 export interface CampaignResult {
   readonly scenario: string
@@ -42,6 +49,8 @@ export interface CampaignResult {
   smokeTest?: SmokeResult
   /** The states without which a check of programs has judged nothing. @internal */
   statesOfChecks?: readonly string[]
+  /** @internal */
+  unknownFields?: readonly UnknownField[]
   /** Groups of servers, of each of which requests must reach one. @internal */
   databases?: readonly (readonly string[])[]
   /** The number of runs that each strategy planned, and the number of failures among them. */

@@ -1,3 +1,6 @@
+import { hostsPrograms } from '../run/programs.js'
+import type { ScenarioOptions } from '../scenario/options.js'
+import { RULES_APPLIED } from '../scenario/story.js'
 import { refuseUnknownFields } from '../../engine/input/index.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import { subjectOf } from '../run/simulate.js'
@@ -160,11 +163,21 @@ export async function campaign(scenario: Scenario, options: CampaignOptions): Pr
   }
   const final = await ordered.result(confirm)
   final.interrupted = final.runs < end - from
-  if (smokeTest === undefined) return final
-  addSmokeTest(final, smokeTest)
-  final.statesOfChecks = subject.parts.checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name))
-  final.databases = databasesOf(subject.parts)
-  return final
+  if (smokeTest !== undefined) addSmokeTest(final, smokeTest)
+  return Object.assign(final, needsOf(subject.parts, smokeTest !== undefined))
+}
+
+/** Returns what a campaign of any size must reach. */
+function needsOf(
+  parts: ScenarioOptions,
+  hasSmokeTest: boolean,
+): Pick<CampaignResult, 'statesOfChecks' | 'databases'> {
+  const { story, checks } = parts
+  const ofStory = story === undefined ? [] : [RULES_APPLIED]
+  if (!hasSmokeTest && !(story?.handsOver && hostsPrograms(parts)))
+    return story ? { statesOfChecks: ofStory } : {}
+  const ofChecks = checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name))
+  return { statesOfChecks: [...ofStory, ...ofChecks], databases: databasesOf(parts) }
 }
 
 /** Returns the default of `confirm`, which runs failures again in this thread. If a runner is given, the runner is responsible for this. */

@@ -9,6 +9,7 @@ import { clientIds, configure, type Mutant, type Scenario } from '../scenario/in
 import { planBounds } from '../scenario/node-ids.js'
 import { PARTS_OF_PLANS, planSchema, validateDecisions } from '../run/plan.js'
 import { withDurationOf } from '../run/simulate.js'
+import { fromEndOfStory } from '../run/story/plan-times.js'
 import { run } from '../run/run.js'
 
 /** The version of the failure file. Files of other versions are rejected. @public */
@@ -201,12 +202,13 @@ export function validateFailure(failure: Failure, scenario: Scenario): void {
 
 function validateAgainst(failure: Failure, scenario: Scenario): void {
   const whole = scenario.options(configure(scenario, failure.parameters))
-  const parts = withDurationOf(whole, failure.plan, 'plan.duration')
+  const plan = fromEndOfStory(failure.plan, whole)
+  const parts = withDurationOf(whole, plan, 'plan.duration')
   const clients = clientIds(parts)
   const bounds = planBounds(parts)
-  validateFaults(failure.plan.faults, bounds, 'plan.faults')
-  validateOperations(failure.plan.operations, clients, 'plan.operations')
-  validateDecisions(failure.plan, bounds.nodes, 'plan')
+  validateFaults(plan.faults, bounds, 'plan.faults')
+  validateOperations(plan.operations, clients, 'plan.operations')
+  validateDecisions(plan, bounds.nodes, 'plan')
 }
 
 /** Runs a seed again with a trace, and creates its failure file. @public */

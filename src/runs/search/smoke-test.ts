@@ -37,7 +37,8 @@ export async function runSmokeTest(
   options: { readonly parameters?: Parameters; readonly mutant?: Mutant } = {},
 ): Promise<SmokeResult | undefined> {
   const { parts, parameters, mutant } = subjectOf(scenario, options)
-  if (!isHosting(parts.servers.process)) return undefined
+  // The workload of a story may need what the story prepares.
+  if (!isHosting(parts.servers.process) || parts.story !== undefined) return undefined
   if (expectationsOf(parts.checks).skip) return { verdict: 'skipped', endsCampaign: false, warnings: [] }
   const plan = planOf({ ...fieldsOf(drawPlan({ ...parts, faults: [] }, 0)), smoke: true })
   const kept = { trace: true, traceAround: [Infinity], quiet: true, ...(mutant && { mutant }) }
@@ -57,8 +58,9 @@ export function looksEmpty(
   { parameters, history, traffic }: RunResult,
 ): 'wholly' | 'partly' | undefined {
   if (traffic === undefined) return undefined
-  const { statuses, skip } = expectationsOf(scenario.options(parameters).checks)
-  if (skip) return undefined
+  const { checks, story } = scenario.options(parameters)
+  const { statuses, skip } = expectationsOf(checks)
+  if (skip || story !== undefined) return undefined
   const requests = new Requests(history, traffic, statuses)
   if (history.length > 0 && !requests.hasSucceeded) return 'wholly'
   const isPartly = history.length === 0 || requests.unsuccessful().length > 0 || traffic.unreached.length > 0

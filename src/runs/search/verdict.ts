@@ -11,6 +11,7 @@ export interface Reason {
     | 'unreached-state'
     | 'undecided-run'
     | 'idle-check'
+    | 'unknown-field'
     | 'unreached-database'
     | 'cut-short'
   readonly verdict: 'fail' | 'undecided'
@@ -42,6 +43,9 @@ export function reasonsOf(
     ...failures,
     // Failed runs end early, so they may lack states for that reason alone.
     ...(coverage === undefined || verdictOf(failures) === 'fail' ? [] : gapsOf(coverage)),
+    ...(result.unknownFields ?? []).flatMap(({ message, isBlind }) =>
+      isBlind ? undecided('unknown-field', message) : [],
+    ),
     ...(cutShort === undefined ? [] : [undecided('cut-short', cutShort)]),
   ]
   return all.sort((a, b) => Number(b.verdict === 'fail') - Number(a.verdict === 'fail'))

@@ -1,6 +1,12 @@
 import { performance } from 'node:perf_hooks'
 import type { RunVerdict } from 'seedbed'
-import { campaign, type CampaignResult, type RunSummary, seedsOfShard } from 'seedbed/search'
+import {
+  campaign,
+  type CampaignResult,
+  findUnknownFields,
+  type RunSummary,
+  seedsOfShard,
+} from 'seedbed/search'
 import { hostsPrograms } from '../../runs/run/programs.js'
 import { type Reason, reasonsOf, verdictOf } from '../../runs/search/verdict.js'
 import { furtherSeeds } from '../../runs/search/work.js'
@@ -102,6 +108,9 @@ export class Judge {
     const ended = this.endOf(whole)
     const ofRuns = this.judgement(whole, ended)
     if (ofRuns.verdict === 'fail' || ended === 'bail' || ended === 'interrupt') return ofRuns
+    const unknownFields =
+      ofRuns.verdict === 'pass' ? await findUnknownFields(job.code.scenario, job.code) : []
+    if (unknownFields.length > 0) whole.unknownFields = unknownFields
     if (job.shard === undefined || ended === 'budget') return this.judgement(whole, ended, whole)
     const coverage = await coverageOfAllShards(job, whole, this.allSeeds)
     return job.signal.aborted ? this.judgement(whole, 'interrupt') : this.judgement(whole, ended, coverage)

@@ -18,12 +18,12 @@ import { MOST_WORKERS } from './threads/engine-settings.js'
 import { servedFile } from './threads/thread.js'
 
 /** Options of `judgeCampaign`. @public */
-export interface JudgeOptions {
+export interface JudgeOptions<G = Parameters> {
   /** The number of seeds. `'auto'` does the work of a plain `seedbed run`. Default: `'auto'`. */
   readonly seeds?: number | 'auto'
   /** The first seed. Default: 0. */
   readonly from?: number
-  readonly parameters?: Parameters
+  readonly parameters?: G
   readonly strategy?: RunOptions['strategy']
   /** A mutant to run instead of the correct protocol. */
   readonly mutant?: Mutant

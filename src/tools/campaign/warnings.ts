@@ -13,6 +13,10 @@ export function trafficWarnings(traffic: Traffic | undefined): string[] {
   ]
 }
 
+/** Returns sentences about the unknown fields that leave the verdict unchanged. */
+export const fieldWarnings = (fields: CampaignResult['unknownFields'] = []): string[] =>
+  fields.flatMap(({ message, isBlind }) => (isBlind ? [] : message))
+
 /**
  * Returns sentences about what a campaign of the library tests little or not at all.
  *
@@ -21,13 +25,15 @@ export function trafficWarnings(traffic: Traffic | undefined): string[] {
  */
 export function warningsOf(
   name: string,
-  { skippedRules, traffic, smokeTest }: CampaignResult,
+  { skippedRules, traffic, smokeTest, unknownFields }: CampaignResult,
   ofSource: Iterable<string>,
 ): string[] {
   return [
     ...[...(skippedRules ? [`skips ${describeSkipped(skippedRules)}`] : []), ...ofSource].map(
       (text) => `"${name}" ${text}`,
     ),
-    ...[...trafficWarnings(traffic), ...smokeWarnings(smokeTest)].map((text) => `"${name}": ${text}`),
+    ...[...trafficWarnings(traffic), ...smokeWarnings(smokeTest), ...fieldWarnings(unknownFields)].map(
+      (text) => `"${name}": ${text}`,
+    ),
   ]
 }

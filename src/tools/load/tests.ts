@@ -1,12 +1,14 @@
 /** Finds the scenarios of a test file without its runner. The file is loaded with functions that only list its tests. */
 import { readFileSync } from 'node:fs'
 import { relative } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { format } from 'node:util'
 import type { Mutant, Parameters, Scenario } from 'seedbed'
 import { InputError, unknownWord } from '../../engine/input/index.js'
 import { refused } from '../files/bad-input.js'
 import type { Reference } from '../files/reference.js'
 import { assertFile, loadModule } from './module.js'
+import { readSimTest } from './sim-test-call.js'
 
 /** Matches a test that may replace functions. Other threads would run the originals, and a sample of runs need not call them. */
 export const REPLACES_CODE =
@@ -34,7 +36,7 @@ interface Suite {
 
 type Body = (...given: unknown[]) => unknown
 
-/** Stands for `expect` and other tools of a runner. It accepts every use, and does nothing. */
+/** Stands for the tools of a runner. It accepts every use, and does nothing. */
 const nothing: unknown = new Proxy(() => undefined, {
   get: (_, key) => (key === 'then' ? undefined : nothing),
   apply: () => nothing,
@@ -69,32 +71,43 @@ function titleOf(title: string, row: readonly unknown[]): string {
   )
 }
 
+/** Loads vitest, or the package `expect` of jest, as the test file would. */
+async function assertionsOfRunner(file: string, text: string): Promise<Record<string, unknown>> {
+  const { createJiti } = await import('jiti')
+  const jiti = createJiti(pathToFileURL(file).href)
+  const packages = text.includes('vitest') ? ['vitest'] : text.includes('expect') ? ['expect', 'vitest'] : []
+  const url = packages.map((name) => jiti.esmResolve(name, { try: true })).find(Boolean)
+  return url === undefined ? {} : (import(url).catch(() => ({})) as Promise<Record<string, unknown>>)
+}
+
 class Listing {
   readonly tests: ListedTest[] = []
+  private isListing = true
   private suites: readonly Suite[] = [{}]
   private readonly bodies: { readonly suites: readonly Suite[]; readonly run: () => unknown }[] = []
 
   async load(file: string, field: string): Promise<void> {
     assertFile(file, field)
+    const text = readFileSync(file, 'utf8')
+    // The loader cannot replace a module of Node.
+    const source = text.replace(/(['"])node:test\1/g, '$1vitest$1')
+    const assertions = await this.assertions(file, text)
     const runner = this.runner()
     const simTest = (...given: unknown[]): void => {
-      const title = typeof given[0] === 'string' ? (given.shift() as string) : undefined
-      const [scenario, options] = given as [Scenario, Options?]
-      const name = [...this.suites.flatMap((suite) => suite.name ?? []), title ?? scenario.name].join(' ')
+      const { name: title, scenario, options } = readSimTest<Options>(given)
+      const name = [...this.suites.flatMap((suite) => suite.name ?? []), title].join(' ')
       this.add(scenario, { ...options, name })
     }
     const assertPasses = (scenario: Scenario, options?: Options): Promise<void> =>
       Promise.resolve(this.add(scenario, options))
-    const module = Object.assign(runner.test, runner, { default: runner.test })
+    const module = Object.assign(runner.test, runner, assertions, { default: runner.test })
     const modules = {
       vitest: module,
       '@jest/globals': module,
       'seedbed/vitest': { simTest },
       'seedbed/test': { assertPasses },
     }
-    // The loader cannot replace a module of Node.
-    const source = readFileSync(file, 'utf8').replace(/(['"])node:test\1/g, '$1vitest$1')
-    Object.assign(globalThis, runner)
+    Object.assign(globalThis, runner, assertions)
     try {
       await loadModule(file, field, { source, modules })
       // The loop adds items to the list that it reads.
@@ -103,8 +116,29 @@ class Listing {
         await run()
       }
     } finally {
+      this.isListing = false
       for (const name of Object.keys(runner)) Reflect.deleteProperty(globalThis, name)
     }
+  }
+
+  /** Returns `expect` and `assert`, if the file names them. They do nothing while tests are listed. Stories and checks then get those of the runner. */
+  private async assertions(file: string, text: string): Promise<Record<string, unknown>> {
+    const used = ['expect', 'assert'].filter((name) => new RegExp(`\\b${name}[.( ,]`).test(text))
+    if (used.length === 0) return {}
+    const real = await assertionsOfRunner(file, text)
+    const standIn = (name: string): unknown => {
+      const current = (key?: PropertyKey): Body => {
+        // Matchers and values such as `expect.any(Number)` may be created when the file is loaded.
+        if (this.isListing && (name !== 'expect' || key === undefined || !real.expect)) return nothing as Body
+        if (real[name] !== undefined) return real[name] as Body
+        throw new InputError(name, `it cannot be loaded outside the test. ${WITH_RUNNER}`)
+      }
+      return new Proxy(() => undefined, {
+        get: (_, key) => Reflect.get(current(key), key) as unknown,
+        apply: (_, __, given: unknown[]) => current()(...given),
+      })
+    }
+    return Object.fromEntries(used.map((name) => [name, standIn(name)]))
   }
 
   private add(scenario: Scenario, options: Options = {}): void {
@@ -121,7 +155,7 @@ class Listing {
         this.bodies.push({ suites: this.suites, run: () => body(...row, nothing) })
     })
     const before = (): void => void (this.suites.at(-1)!.hasSetUp = true)
-    const ignored = ['after', 'afterAll', 'afterEach', 'expect', 'vi', 'jest', 'mock'].map(
+    const ignored = ['after', 'afterAll', 'afterEach', 'vi', 'jest', 'mock'].map(
       (name) => [name, nothing] as const,
     )
     return {

@@ -25,6 +25,7 @@ export function probesIn(history: readonly Operation[], plan: Plan): Set<Operati
   for (const { client } of plan.operations) left.set(client, (left.get(client) ?? 0) + 1)
   const probes = new Set<Operation>()
   for (const operation of history) {
+    if (operation.invoked < (plan.storyEnd ?? 0)) continue
     const client = nodeOf(operation.process)
     const planned = left.get(client) ?? 0
     if (planned === 0) probes.add(operation)

@@ -1,9 +1,10 @@
 import { resolve } from 'node:path'
 import { runInThisContext } from 'node:vm'
-import type { Scenario } from 'seedbed'
+import type { Parameters, Scenario } from 'seedbed'
 import { parseShard } from 'seedbed/search'
 import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
 import { hostsPrograms } from '../../runs/run/programs.js'
+import type { Given } from '../../runs/scenario/types.js'
 import { callingFile, plainPath } from '../campaign/home.js'
 import { DEFAULT_SEEDS } from '../campaign/job.js'
 import { Judge } from '../campaign/judge.js'
@@ -59,7 +60,10 @@ export function asked(
 }
 
 /** Options of `assertPasses`. @public */
-export interface AssertPassesOptions extends Omit<JudgeOptions, 'shard' | 'bail' | 'signal'> {
+export interface AssertPassesOptions<G = Parameters> extends Omit<
+  JudgeOptions<G>,
+  'shard' | 'bail' | 'signal'
+> {
   /** The number of seeds. `'auto'` does the work of a plain `seedbed run`. Default: 100. `SEEDBED_SEEDS` replaces it, and `SEEDBED_SHARD=2/5` runs one of five parts. */
   readonly seeds?: number | 'auto'
   /** The first seed. Default: 0. `SEEDBED_SEED` runs only one seed. */
@@ -112,6 +116,10 @@ export class SimulationFailure extends Error {
  * ```
  * @public
  */
+export function assertPasses<P = Parameters, const G extends Parameters = Parameters>(
+  scenario: Scenario<P>,
+  options?: AssertPassesOptions<Given<P, G>>,
+): Promise<void>
 export async function assertPasses(scenario: Scenario, options: AssertPassesOptions = {}): Promise<void> {
   refuseUnknownFields('assertPasses', options, known)
   startWatchdog()

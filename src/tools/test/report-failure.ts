@@ -1,5 +1,5 @@
 /** Displays what a campaign has found as the message and the files of a failing test. */
-import { isTypo } from './typos.js'
+import { isInStory, isTypo } from './typos.js'
 import type { RunResult } from 'seedbed'
 import { runReport } from 'seedbed/report'
 import { type Failure, replay } from 'seedbed/search'
@@ -85,7 +85,7 @@ async function keepAndDescribe(kept: Kept, place: TestContext, notes: Notes): Pr
     notes: {
       report: result && writePage(result, file, place),
       ...notes,
-      ...adoption(file, isLeftOut),
+      ...(!(isLeftOut && isInStory(failure)) && adoption(file, isLeftOut)),
       unshrunk: kept.unshrunk,
       trouble: files.troubles,
     },

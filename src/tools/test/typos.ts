@@ -12,8 +12,13 @@ const isWatching = (): boolean =>
   process.env.WATCH_REPORT_DEPENDENCIES !== undefined ||
   process.argv.some((option) => /^--watch(All)?$/.test(option))
 
+/** Returns whether a story fails by itself, without a plan. */
+export const isInStory = ({ plan }: Failure): boolean =>
+  plan.storyEnd !== undefined && plan.faults.length + plan.operations.length === 0
+
 /** Returns whether a failure may come from unfinished code. */
-export const mayBeTypo = ({ violation }: Failure): boolean => isWatching() || MISSPELT.test(violation.message)
+export const mayBeTypo = (failure: Failure): boolean =>
+  isWatching() || isInStory(failure) || MISSPELT.test(failure.violation.message)
 
 const SEEDS = [0, 1, 2]
 

@@ -1,27 +1,36 @@
 import { relative } from 'node:path'
-import type { Scenario } from 'seedbed'
+import type { Parameters, Scenario, Sim } from 'seedbed'
 import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
 import { test } from 'vitest'
 import { refuseUnknownFields } from '../../engine/input/index.js'
 import { OPTIONS_OF_TESTS } from '../campaign/options.js'
 import { quotedPath, quotedPattern } from '../files/quoted.js'
 import { orphanWarnings } from '../test/orphans.js'
+import { readSimTest } from '../load/sim-test-call.js'
+import type { Given } from '../../runs/scenario/types.js'
 
 /** Options of `simTest`. @public */
-export interface SimTestOptions extends Omit<AssertPassesOptions, 'file' | 'name' | 'rerun' | 'skip'> {
+export interface SimTestOptions<G = Parameters> extends Omit<
+  AssertPassesOptions<G>,
+  'file' | 'name' | 'rerun' | 'skip'
+> {
   /** The timeout of the test runner, ms of real time. Shrinking ends early enough for the message. Default: ten minutes. */
   readonly timeout?: number
+  /** For a story: whether the faults and the workload of the scenario follow it. A number is their duration, ms. Default: false. */
+  readonly handOver?: boolean | number
 }
 
 const known: Record<keyof SimTestOptions, true> = {
   ...OPTIONS_OF_TESTS,
   report: true,
   timeout: true,
+  handOver: true,
 }
 
 /**
  * Defines a test that runs the campaign of `seedbed run`. The test fails unless the campaign passes, with a small plan and the
  * command that replays it. Failures are stored in `<test file>.seedbed.json`. Later test runs begin with them.
+ * A function as the last argument drives each run step by step; see `story`.
  *
  * @throws InputError (in the test) when an option or an environment variable is invalid
  *
@@ -31,13 +40,23 @@ const known: Record<keyof SimTestOptions, true> = {
  * ```
  * @public
  */
-export function simTest(scenario: Scenario, options?: SimTestOptions): void
-export function simTest(name: string, scenario: Scenario, options?: SimTestOptions): void
-export function simTest(...given: [Scenario, SimTestOptions?] | [string, Scenario, SimTestOptions?]): void {
-  const [name, scenario, options = {}] =
-    typeof given[0] === 'string'
-      ? (given as [string, Scenario, SimTestOptions?])
-      : ([given[0].name, ...given] as [string, Scenario, SimTestOptions?])
+export function simTest<P = Parameters, const G extends Parameters = Parameters>(
+  scenario: Scenario<P>,
+  options?: SimTestOptions<Given<P, G>>,
+): void
+export function simTest<
+  P = Parameters,
+  N = Record<string, any>,
+  C = unknown,
+  const G extends Parameters = Parameters,
+>(
+  name: string,
+  scenario: Scenario<P, N, C>,
+  options?: SimTestOptions<Given<P, G>> | ((sim: Sim<Scenario<P, N, C>>) => unknown),
+  script?: (sim: Sim<Scenario<P, N, C>>) => unknown,
+): void
+export function simTest(...given: unknown[]): void {
+  const { name, scenario, options } = readSimTest<SimTestOptions>(given)
   const definition = new Error()
   const { timeout = 600_000 } = options
   test(name, { timeout }, async ({ task, skip }) => {

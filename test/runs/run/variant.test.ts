@@ -56,6 +56,7 @@ describe('variant', () => {
 
   it('refuses what it does not know', () => {
     expect(() => variant(idle, { fault: [] } as never)).toThrow('did you mean "faults"?')
+    // @ts-expect-error -- JavaScript gets this error when it runs
     expect(() => variant(idle, { parameters: { server: 3 } })).toThrow('did you mean "servers"?')
   })
 })

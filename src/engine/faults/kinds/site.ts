@@ -19,6 +19,19 @@ export interface Site {
   readonly duration?: number
 }
 
+/** Returns the site of a world without faults. */
+export function siteOf(world: World, network: Network, disks: Site['disks']): Site {
+  return {
+    world,
+    network,
+    disks,
+    heldDown: new Map(),
+    killed: new Set(),
+    lost: new Set(),
+    removed: new Set(),
+  }
+}
+
 /** Counts the effects of one fault. */
 export interface Touch {
   touched: number

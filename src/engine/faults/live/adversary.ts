@@ -1,4 +1,11 @@
-import { type NodeId, type RandomStream, type SimNode, toMillis, type World } from '../../kernel/index.js'
+import {
+  type Micros,
+  type NodeId,
+  type RandomStream,
+  type SimNode,
+  toMillis,
+  type World,
+} from '../../kernel/index.js'
 import type { Fault } from '../fault.js'
 import { rounded } from '../kinds/kind.js'
 import { type Moment, Moments } from './moments.js'
@@ -24,6 +31,8 @@ const TICK = 0.001
  */
 export class Adversary implements RunContext {
   now = 0
+  /** The time of the world at which its own time begins. */
+  origin: Micros = Infinity
   leader: NodeId | undefined
   readonly struck = new Map<NodeId, number>()
   private readonly series: Series[] = []
@@ -117,7 +126,8 @@ export class Adversary implements RunContext {
 
   /** Reads the clock, and returns whether faults may still be added. */
   private mayAddFaults(): boolean {
-    this.now = toMillis(this.world.now)
+    if (this.world.now < this.origin) return false
+    this.now = toMillis(this.world.now - this.origin)
     if (this.now >= this.scope.end || this.scope.isExhausted) return false
     if (!this.hasBegun) this.begin()
     return true

@@ -9,6 +9,6 @@ export const surveyOf = onceForSubject(async (subject): Promise<Survey | undefin
   const { parts } = subject
   if (!isHosting(parts.servers.process)) return undefined
   const plan = { faults: [], operations: drawPlan(parts, 0).operations, duration: parts.duration + IDLE }
-  const unchecked = { ...subject, parts: { ...parts, checks: [], sometimes: [] } }
+  const unchecked = { ...subject, parts: { ...parts, checks: [], sometimes: [], story: undefined } }
   return (await simulate(unchecked, plan, 0, { quiet: true, surveys: true })).survey
 })

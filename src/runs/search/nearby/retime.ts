@@ -8,11 +8,11 @@ export type Timed = Plan & { readonly duration: number }
 export const rounded = (ms: number): number => Math.max(0, Math.round(ms * 1000) / 1000)
 
 /** Returns the times at which a plan acts, in order, with its beginning and its end. */
-export function timesOf({ faults, operations, duration }: Timed): number[] {
+export function timesOf({ faults, operations, duration, storyEnd = 0 }: Timed): number[] {
   const planned = [...faults, ...operations].map(({ at }) => at)
-  return [...new Set([0, ...planned, ...faults.flatMap(({ until }) => until ?? []), duration])].sort(
-    (a, b) => a - b,
-  )
+  return [
+    ...new Set([0, storyEnd, ...planned, ...faults.flatMap(({ until }) => until ?? []), duration]),
+  ].sort((a, b) => a - b)
 }
 
 export function faultAt<F extends { readonly at: number; readonly until?: number }>(
@@ -32,6 +32,7 @@ export function withTimes(plan: Timed, timeOf: (ms: number) => number): Timed {
     faults: plan.faults.map((fault) => faultAt(fault, timeOf)),
     operations: plan.operations.map((operation) => faultAt(operation, timeOf)),
     duration: Math.ceil(timeOf(plan.duration)),
+    ...(plan.storyEnd !== undefined && { storyEnd: Math.floor(timeOf(plan.storyEnd)) }),
   }
 }
 

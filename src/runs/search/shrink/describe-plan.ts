@@ -29,8 +29,10 @@ export interface DescribePlanOptions {
  */
 export function describePlan(plan: Plan, options: DescribePlanOptions = {}): string[] {
   const { until = Infinity, most = 12 } = options
+  const { storyEnd } = plan
   return [
-    ...faultLines(plan, until, most),
+    ...(storyEnd === undefined ? [] : [until < storyEnd ? 'the story' : `the story, until ${storyEnd} ms`]),
+    ...(storyEnd !== undefined && plan.faults.length === 0 ? [] : faultLines(plan, until, most)),
     ...endLines(plan, until),
     ...operationLines(plan, until, most),
     ...decisionLines(plan, most),

@@ -65,6 +65,11 @@ export class Reduction {
     return this.plan.duration ?? this.parts.duration
   }
 
+  /** The duration of the scenario, with that of its story, ms. */
+  get longest(): number {
+    return (this.plan.storyEnd ?? 0) + this.parts.duration
+  }
+
   /** The time at which the violation is seen, ms; undefined if only the end of the run shows it. */
   get shownAt(): number | undefined {
     const at = seenAt(this.violation)
@@ -101,12 +106,14 @@ export class Reduction {
     const { scenario, current, mutant } = this
     const options = { ...current, outsideModel: true, quiet: true, ...(mutant && { mutant }) }
     const { history } = await run(scenario, options)
-    return history.map(({ process, invoked, input }, i) => ({
-      id: i + 1,
-      client: String(process).split('.')[0],
-      at: invoked,
-      input: input as unknown,
-    }))
+    return history
+      .filter(({ invoked }) => invoked >= (this.plan.storyEnd ?? 0))
+      .map(({ process, invoked, input }, i) => ({
+        id: i + 1,
+        client: String(process).split('.')[0],
+        at: invoked,
+        input: input as unknown,
+      }))
   }
 
   /**

@@ -190,7 +190,8 @@ export class OuterState {
     return state
   }
 
-  private static around(parts: ScenarioOptions): OuterState | undefined {
+  /** A story belongs to its test, and reaches the state of the test runner. */
+  private static around({ story: _, ...parts }: ScenarioOptions): OuterState | undefined {
     return Scopes.use((scopes) => {
       const state = new OuterState()
       state.walk(parts, scopes)

@@ -29,6 +29,7 @@ import { causeLines, causesJson, kindLines, kindsJson } from './kinds-output.js'
 import { outageLines } from './outages.js'
 import type { Job } from './prepare.js'
 import { reasonLines, smokeFailureLines, smokeJson } from './smoke-test.js'
+import { fieldWarnings } from '../../campaign/warnings.js'
 import { answerLines, warningLines, trafficLines } from './traffic-output.js'
 
 /** A judgement with the results of the command's further work. */
@@ -100,6 +101,7 @@ export function campaignJson(job: Job, shown: Shown): string {
     reached,
     unreached: unreached(result),
     ...(unjudged(result).length > 0 && { unjudged: unjudged(result) }),
+    ...(result.unknownFields && { unknownFields: result.unknownFields.map(({ message }) => message) }),
     ...(result.skippedRules && { skippedRules: result.skippedRules }),
     strategies,
     ...(result.situations && { situations: result.situations }),
@@ -200,10 +202,13 @@ function noticeLines(job: Job, shown: Shown): string[] {
   // Its own checks replace the smoke test.
   const isMaelstrom = job.subject.reference.program !== undefined
   return [
-    ...warningLines(result.traffic, isMaelstrom ? [] : smokeWarnings(result.smokeTest)),
+    ...warningLines(
+      result.traffic,
+      isMaelstrom ? [] : [...smokeWarnings(result.smokeTest), ...fieldWarnings(result.unknownFields)],
+    ),
     ...(result.failed > 0 ? [] : timerLines(result.longTimers)),
     ...(result.skippedRules ? [`${label('skipped')}${describeSkipped(result.skippedRules)}`] : []),
-    ...ofKind(shown, 'unreached-database').flatMap(({ message }) =>
+    ...[...ofKind(shown, 'unreached-database'), ...ofKind(shown, 'unknown-field')].flatMap(({ message }) =>
       reasonLines(wrapped(message.split(' '), 88).join('\n')),
     ),
     ...stateLines(shown),
@@ -286,7 +291,7 @@ function verdictLine(job: Job, shown: Shown): string {
   const { result } = shown
   const { runs, failed, undecided, events, virtualMs, passed } = result
   const missing = ofKind(shown, 'unreached-state').length
-  const idle = ofKind(shown, 'idle-check').length
+  const idle = ofKind(shown, 'idle-check').length + ofKind(shown, 'unknown-field').length
   const databases = ofKind(shown, 'unreached-database').length
   const word = exitOf(shown) === Exit.interrupted ? colour.yellow('interrupted') : verdictWord(shown.verdict)
   const mutant = job.mutant === undefined ? '' : ` with the mutant ${job.mutant.name}`

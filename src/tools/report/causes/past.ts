@@ -35,7 +35,8 @@ export function pastOf(all: readonly Step[], result: RunResult, violation: Viola
     )
   const judged = namedOperations(history, violation)
   const ends = endsOf(all, violation, judged)
-  const steps = new Set(ends.length === 0 ? all : ends)
+  // A story may read any node.
+  const steps = new Set(ends.length === 0 || violation.check === 'story' ? all : ends)
   for (const { cause, previous } of steps) for (const step of [cause, previous]) if (step) steps.add(step)
   const chain = new Set(ends)
   for (const { cause, event } of chain) if (cause && event.kind !== 'invoke') chain.add(cause)
@@ -47,7 +48,7 @@ export function pastOf(all: readonly Step[], result: RunResult, violation: Viola
 function endsOf(all: readonly Step[], { at, node }: Violation, judged: readonly Operation[]): Step[] {
   if (at !== undefined) {
     const before = all.filter(({ event }) => event.at <= at)
-    const last = before.findLast(({ event }) => event.node === node) ?? before.at(-1)
+    const last = before.findLast(({ event }) => node !== undefined && event.node === node) ?? before.at(-1)
     return last === undefined ? [] : [last]
   }
   // A single operation is named if its effect is missing, so all later steps count too.

@@ -33,7 +33,11 @@ export function rowsOf(explanation: Explanation, end: number): Row[] {
   const ending = isStuck
     ? [...stateRows(explanation, new StepTexts(explanation, shown), end), ...cycleRows(explanation, end)]
     : []
-  const steps = withFairPhase(stepRows(explanation, texts), explanation, past.ends.at(-1)?.event.at ?? end)
+  const steps = withFairPhase(
+    withStory(stepRows(explanation, texts), explanation),
+    explanation,
+    past.ends.at(-1)?.event.at ?? end,
+  )
   if (ending.length > 0) return [...ending, { at: 0, nodes: [], text: 'how it came to this:' }, ...steps]
   return past.ends.length > 0 ? steps : [...steps, ...stateRows(explanation, texts, end)]
 }
@@ -132,6 +136,21 @@ function repetition(first: Step, again: readonly Step[], texts: StepTexts, { fol
   return again.length === 1
     ? ` (again at ${when} ms${state})`
     : ` (${again.length + 1} times until ${when} ms${state})`
+}
+
+/** The largest number of calls of a story that are shown. */
+const MOST_CALLS = 16
+
+/** Inserts the last calls of a story. */
+function withStory(rows: Row[], { trace }: Explanation): Row[] {
+  for (const { at, position, text } of trace.processes.story.slice(-MOST_CALLS)) {
+    // The positions do not apply to an excerpt with gaps.
+    const next = rows.findIndex(
+      ({ step }) => step && (trace.gaps.length === 0 ? step.event.id >= position : step.event.at >= at),
+    )
+    rows.splice(next === -1 ? rows.length : next, 0, { at, nodes: [], text: `▶ ${text()}` })
+  }
+  return rows
 }
 
 /** Inserts the beginning of the fair phase, if faults last until then. */

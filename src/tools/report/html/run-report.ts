@@ -100,7 +100,7 @@ function planTable({ plan }: RunResult, { end, moment }: Story): string {
   const head = '<tr><th class="number">at, ms</th><th class="number">until</th><th>fault</th></tr>'
   const faults =
     rows.length === 0
-      ? '<p class="sub">no faults</p>'
+      ? `<p class="sub">no faults${plan.storyEnd === undefined ? '' : ' besides those of the story'}</p>`
       : `<table class="wide-last">${head}${rows.join('')}</table>`
   const operations = `<p class="sub">${counted(plan.operations.length, 'operation')} of clients planned</p>`
   if (inOrder.length <= MOST_FAULTS.open) return `<div class="card">${faults}${operations}</div>`

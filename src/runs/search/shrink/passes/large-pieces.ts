@@ -26,7 +26,7 @@ function eventsOf({ faults, operations }: Plan): number {
  * @param seen - when the violation was seen, ms; undefined if only the end of the run shows it
  */
 export function stretchOf(plan: Plan, from: number, to: number, seen?: number): Plan {
-  const by = Math.max(0, from - LEAD)
+  const by = Math.max(0, from - (plan.storyEnd ?? LEAD))
   const until = Math.ceil(to)
   const lasting = plan.faults.filter(
     (fault) => fault.at < until && (fault.until === undefined || fault.until > from),
@@ -116,7 +116,7 @@ function endingAt(reduction: Reduction, end: number): Change {
     operations: operations.filter(({ at }) => at < end),
     duration: end,
     // The times of the schedule depend on its duration, so the original duration is kept for them.
-    ...(schedule?.kind === 'pct' && { schedule: { until: duration, ...schedule } }),
+    ...(schedule?.kind === 'pct' && { schedule: { until: duration - (plan.storyEnd ?? 0), ...schedule } }),
   }
 }
 
@@ -222,7 +222,7 @@ async function wholeClients(reduction: Reduction): Promise<void> {
  * come after the end.
  */
 export async function withMoreTime(reduction: Reduction): Promise<void> {
-  const duration = Math.min(reduction.parts.duration, 2 * reduction.duration + LEAD)
+  const duration = Math.min(reduction.longest, 2 * reduction.duration + LEAD)
   if (duration <= reduction.duration || isLong(reduction.plan)) return
   for (const list of LISTS) await reduction.without(list, { duration })
 }

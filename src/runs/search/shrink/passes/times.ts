@@ -19,7 +19,7 @@ export async function moveCloser(reduction: Reduction): Promise<void> {
     const times = timesOf(reduction.plan)
     if (index >= times.length) return
     const time = times[index]
-    const before = index === 0 ? 0 : times[index - 1]
+    const before = Math.max(times[index - 1] ?? 0, reduction.plan.storyEnd ?? 0)
     const gaps = GAPS.filter((gap) => gap < time - before && before + gap > 0)
     await reduction.takeFirst(lazily(gaps, (gap) => earlier(reduction, time, time - before - gap)))
   }

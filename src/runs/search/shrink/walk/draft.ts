@@ -55,7 +55,8 @@ export function inOrder(draft: Draft): Draft {
  */
 export function asInvoked(draft: Draft, history: readonly Operation[]): Draft {
   const begun = new Map<string, number[]>(draft.operations.map(({ client }) => [client, []]))
-  for (const { process, invoked } of history) begun.get(String(process).split('.')[0])?.push(invoked)
+  for (const { process, invoked } of history)
+    if (invoked >= (draft.storyEnd ?? 0)) begun.get(String(process).split('.')[0])?.push(invoked)
   const operations = draft.operations.flatMap((operation) => {
     const at = begun.get(operation.client)!.shift()
     return at === undefined || at >= draft.duration ? [] : [{ ...operation, at }]

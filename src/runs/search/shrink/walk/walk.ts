@@ -63,7 +63,7 @@ export class Walk {
     private readonly original: Plan,
     private readonly mostWorkWithoutGain: number,
   ) {
-    this.longest = Math.max(reduction.parts.duration, reduction.duration)
+    this.longest = Math.max(reduction.longest, reduction.duration)
   }
 
   /** Replaces the current plan if the walk finds a smaller one. */

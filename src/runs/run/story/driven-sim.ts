@@ -1,0 +1,336 @@
+import type { NodeView, Note } from '../../../checks/check/index.js'
+import type { Operation } from '../../../checks/history/index.js'
+import { at, type FaultDefinition, type FaultKind, type Written } from '../../../engine/faults/index.js'
+import { InputError, refuseUnknownFields, shown, unknownWord } from '../../../engine/input/index.js'
+import { type RandomStream, seal, type SimNode, toMillis } from '../../../engine/kernel/index.js'
+import type { Answer, Lasting, MessageFilter, Sim, SimMessage, Truthy, Within } from '../../scenario/sim.js'
+import type { RunSite } from '../fair-phase.js'
+import type { StoryFaults } from './faults.js'
+import type { Matches, Messages } from './messages.js'
+import { stateLines } from './node-states.js'
+import type { Call, Waits } from './waits.js'
+
+/** The parts of a run through which its story acts. */
+export interface Controls {
+  readonly site: RunSite
+  readonly waits: Waits
+  readonly messages: Messages
+  readonly faults: StoryFaults
+  readonly notes: readonly Note[]
+  /** The rules for a type of messages that have stopped none. */
+  readonly idleRules: Set<Call>
+  called(method: string): Call
+}
+
+type Node = NodeView | string
+
+/** The default time limit of a wait, ms. */
+const PATIENCE = 30_000
+
+/** Matches the timers that a program has set itself. Its machine has others. */
+const OF_PROGRAM = /of (?!0 ms)/
+
+/** Checks the arguments of a story's calls, and passes them to the run. */
+export class DrivenSim implements Sim {
+  readonly servers: readonly NodeView[]
+  readonly clients: readonly NodeView[]
+  readonly #run: Controls
+  readonly #onTimer = new Set<(node: SimNode, name?: string) => void>()
+  #requests = 0
+
+  constructor(run: Controls) {
+    const { monitors, world } = run.site
+    const nodes = monitors.views.filter(({ twinOf }) => twinOf === undefined)
+    this.#run = run
+    this.servers = nodes.filter(({ role }) => role === 'server')
+    this.clients = nodes.filter(({ role }) => role === 'client')
+    world.handling.onTimer = (node, name) => {
+      for (const listener of this.#onTimer) listener(node, name)
+    }
+  }
+
+  get now(): number {
+    return toMillis(this.#run.site.world.now)
+  }
+
+  get random(): RandomStream {
+    return this.#run.site.streams.get('story')
+  }
+
+  get history(): readonly Operation[] {
+    return this.#run.site.history.operations()
+  }
+
+  get notes(): readonly Note[] {
+    return this.#run.notes
+  }
+
+  node(name: string): NodeView {
+    return this.#viewOf(name, 'node')
+  }
+
+  advance(ms: number): Promise<void> {
+    const within = checkedTime('sim.advance', ms)
+    return this.#run.waits.add(this.#run.called('advance'), { within, expire: () => undefined })
+  }
+
+  until<T>(condition: () => T, options?: Within): Promise<Truthy<T>> {
+    if (typeof condition !== 'function')
+      throw new InputError(
+        'sim.until',
+        `found ${shown(condition)}; expected a function, such as () => node.up`,
+      )
+    const look = (): { value: Truthy<T> } | undefined => {
+      const value = condition()
+      if (typeof (value as Promise<unknown> | undefined)?.then === 'function')
+        throw new InputError(
+          'sim.until',
+          call.placed('the condition must answer at once, but returned a promise'),
+        )
+      return value ? { value: value as Truthy<T> } : undefined
+    }
+    const call = this.#run.called('until')
+    return this.#wait(call, options, look, () => 'the condition did not come true', condition)
+  }
+
+  nextTimer(node: Node, { name, ...options }: Within & { readonly name?: string } = {}): Promise<void> {
+    const { id } = this.#viewOf(node, 'nextTimer')
+    const listener = (at: SimNode, expired = ''): void => {
+      const counts = name === undefined ? !at.env?.host || OF_PROGRAM.test(expired) : name === expired
+      if (at.id === id && counts) this.#onTimer.delete(listener)
+    }
+    const missing = (): string => {
+      const set = [...this.#run.site.world.nodeNamed(id).timers.values()].filter(({ armed }) => armed)
+      const others = set.map((timer) => timer.name).join(', ') || 'none'
+      return `no timer ${name === undefined ? '' : `"${name}" `}of ${id} (set: ${others}) expired`
+    }
+    this.#onTimer.add(listener)
+    return this.#wait(
+      this.#run.called('nextTimer'),
+      options,
+      () => (this.#onTimer.has(listener) ? undefined : { value: undefined }),
+      missing,
+    )
+  }
+
+  request(client: Node, input: unknown): Answer {
+    return this.#send(this.#run.called('request'), client, input)
+  }
+
+  ask(client: Node, input: unknown, options?: Within): Promise<any> {
+    const call = this.#run.called('ask')
+    const answer = this.#send(call, client, input)
+    const request = (): string => `the request ${shown(input)} of ${this.#viewOf(client, 'ask').id}`
+    const look = (): { value: unknown } | undefined => {
+      if (answer.outcome === undefined) return undefined
+      if (answer.outcome === 'ok') return { value: answer.output }
+      const how = answer.outcome === 'fail' ? 'failed' : 'ended with an unknown outcome'
+      throw call.error(
+        `${request()} ${how}: ${typeof answer.output === 'string' ? answer.output : shown(answer.output)}`,
+      )
+    }
+    return this.#wait(call, options, look, () => `${request()} did not end`)
+  }
+
+  crash(node: Node): Lasting {
+    return this.#inject('crash', at(this.now).crash(this.#viewOf(node, 'crash').id))
+  }
+
+  pause(node: Node): Lasting {
+    return this.#inject('pause', at(this.now).pause(this.#viewOf(node, 'pause').id))
+  }
+
+  restart(node: Node): void {
+    this.#run.called('restart')
+    this.#run.faults.restart(this.#viewOf(node, 'restart').id)
+  }
+
+  isolate(...nodes: readonly Node[]): Lasting {
+    const ids = this.#idsOf(nodes, 'isolate')
+    const others = this.servers.map(({ id }) => id).filter((id) => !ids.includes(id))
+    if (others.length === 0)
+      throw new InputError(
+        'sim.isolate',
+        'no other server is left. To cut off clients, use sim.partition(sim.servers, sim.clients)',
+      )
+    return this.#inject('isolate', at(this.now).partition(ids, others))
+  }
+
+  partition(...groups: readonly (readonly Node[])[]): Lasting {
+    if (groups.length < 2)
+      throw new InputError(
+        'sim.partition',
+        `found ${groups.length} of the two or more lists of nodes that it needs`,
+      )
+    return this.#inject(
+      'partition',
+      at(this.now).partition(...groups.map((group) => this.#idsOf(group, 'partition'))),
+    )
+  }
+
+  inject(kind: FaultKind | FaultDefinition, fields: object): Lasting {
+    const { node } = fields as { readonly node?: Node }
+    const named = node === undefined ? fields : { ...fields, node: this.#viewOf(node, 'inject').id }
+    for (const time of ['at', 'until'])
+      if (time in fields)
+        throw new InputError(
+          `sim.inject.${time}`,
+          'the fault begins now, and lasts until you call its method end',
+        )
+    return this.#inject('inject', at(this.now).fault(kind as FaultKind, named))
+  }
+
+  heal(): void {
+    this.#run.called('heal')
+    this.#run.faults.end((fault) => fault === undefined || !('node' in fault))
+  }
+
+  messages(filter: MessageFilter = {}): SimMessage[] {
+    return this.#run.messages.list(this.#matcher(filter, 'messages'))
+  }
+
+  hold(filter: MessageFilter = {}): Lasting {
+    return this.#addRule('hold', filter)
+  }
+
+  loseAll(filter: MessageFilter = {}): Lasting {
+    return this.#addRule('loseAll', filter)
+  }
+
+  deliver(message: MessageFilter, options?: Within): Promise<SimMessage> {
+    return this.#take('deliver', message, options)
+  }
+
+  lose(message: MessageFilter, options?: Within): Promise<SimMessage> {
+    return this.#take('lose', message, options)
+  }
+
+  #take(action: 'deliver' | 'lose', filter: MessageFilter, options: Within | undefined): Promise<SimMessage> {
+    const { messages } = this.#run
+    const call = this.#run.called(action)
+    const matches = this.#matcher(filter, action)
+    let value: SimMessage | undefined
+    const look = (): { value: SimMessage } | undefined => {
+      if (value !== undefined) return { value }
+      value = messages.list(matches).at(0)
+      if (value !== undefined) messages.take(value, action)
+      else if (messages.isMessage(filter))
+        throw call.error(`${nameOf(filter)} is no longer under way. sim.hold() keeps messages from arriving`)
+      return undefined
+    }
+    return this.#wait(call, options, look, () => 'no such message was under way')
+  }
+
+  #addRule(action: 'hold' | 'loseAll', filter: MessageFilter): Lasting {
+    const { messages, faults, idleRules } = this.#run
+    const call = this.#run.called(action)
+    const rule = {
+      action,
+      matches: this.#matcher(filter, action),
+      applied: () => void idleRules.delete(call),
+    }
+    if ('type' in filter) idleRules.add(call)
+    return this.#lasting(faults.keep(messages.add(rule)))
+  }
+
+  #inject(method: string, fault: Written): Lasting {
+    this.#run.called(method)
+    return this.#lasting(this.#run.faults.inject(fault, `sim.${method}`))
+  }
+
+  #lasting(end: () => void): Lasting {
+    return {
+      end: () => {
+        this.#run.called('end')
+        end()
+      },
+    }
+  }
+
+  #send({ method }: Call, node: Node, input: unknown): Answer {
+    const { drivers } = this.#run.site
+    if (drivers.size === 0)
+      throw new InputError(`sim.${method}`, 'the scenario has no clients; add some, such as callers(…)')
+    const client = this.#viewOf(node, method, 'client').id
+    // This refuses an input that is not plain data, while the line of the call is known.
+    seal(input)
+    const answer: Answer = { outcome: undefined, output: undefined }
+    const id = ++this.#requests
+    for (const driver of drivers.values()) driver.idsOfStory = id
+    drivers.get(client)!.ask({
+      id,
+      client,
+      at: this.now,
+      input,
+      ended: (outcome, output) => Object.assign(answer, { outcome, output }),
+    })
+    return answer
+  }
+
+  #wait<T>(
+    call: Call,
+    options: Within | undefined = {},
+    look: () => { value: T } | undefined,
+    missing: () => string,
+    condition?: () => unknown,
+  ): Promise<T> {
+    refuseUnknownFields(`sim.${call.method}`, options, { within: true })
+    const within = checkedTime(`sim.${call.method}.within`, options.within ?? PATIENCE)
+    const expire = (): never => {
+      const kinds = [...new Set(this.messages().map(nameOf))]
+      const underWay =
+        kinds.length === 0
+          ? []
+          : [`under way: ${kinds.slice(0, 4).join(', ')}${kinds.length > 4 ? ' …' : ''}`]
+      const states = stateLines(this.#run.site.world.nodes, String(condition))
+      throw call.error([`${missing()} within ${within} ms`, ...states, ...underWay].join('\n  '))
+    }
+    return this.#run.waits.add(call, { within, look, expire })
+  }
+
+  #matcher(filter: MessageFilter, method: string): Matches {
+    if (typeof filter === 'function') return filter
+    if (this.#run.messages.isMessage(filter)) return (message) => message === filter
+    refuseUnknownFields(`sim.${method}`, filter, { from: true, to: true, type: true, kind: true })
+    const { type, kind } = filter
+    const kinds = ['message', 'request', 'reply']
+    if (kind !== undefined && !kinds.includes(kind)) throw unknownWord(`sim.${method}.kind`, kind, kinds)
+    const [from, to] = (['from', 'to'] as const).map((end) =>
+      end in filter ? this.#idsOf(filter[end]!, method) : undefined,
+    )
+    return (message) =>
+      (type ?? message.type) === message.type &&
+      (kind ?? message.kind) === message.kind &&
+      from?.includes(message.from) !== false &&
+      to?.includes(message.to) !== false
+  }
+
+  #idsOf(nodes: Node | readonly Node[], method: string): string[] {
+    const ids = [nodes].flat().map((node) => this.#viewOf(node, method).id)
+    if (ids.length === 0) throw new Error(`sim.${method} got an empty list of nodes`)
+    return ids
+  }
+
+  /** A search for a node may find none because of a bug. So that fails the run, while an unknown name is invalid input. */
+  #viewOf(node: Node, method: string, role: 'node' | 'client' = 'node'): NodeView {
+    if (node === undefined || node === null)
+      throw new Error(`sim.${method} got ${String(node)} instead of a ${role}`)
+    const all = role === 'client' ? this.clients : this.#run.site.monitors.views
+    const name = typeof node === 'string' ? node : node.id
+    const found = all.find(({ id }) => id === name)
+    if (found !== undefined) return found
+    throw unknownWord(
+      `sim.${method}`,
+      name ?? node,
+      all.map(({ id }) => id),
+      `a ${role} of this run`,
+    )
+  }
+}
+
+const nameOf = ({ type, kind, from, to }: SimMessage): string => `${type || kind} from ${from} to ${to}`
+
+function checkedTime(field: string, ms: number): number {
+  if (typeof ms === 'number' && ms >= 0 && ms < Infinity) return ms
+  throw new InputError(field, `found ${shown(ms)}; expected a number of ms, 0 or more`)
+}

@@ -1,0 +1,80 @@
+import {
+  defaultFaultModel,
+  type Fault,
+  type FaultKind,
+  outsideModel,
+  type Written,
+} from '../../../engine/faults/index.js'
+import { recordOf } from '../../../engine/faults/fault.js'
+import { validateFault } from '../../../engine/faults/validate.js'
+import { InputError } from '../../../engine/input/index.js'
+import { toMillis } from '../../../engine/kernel/index.js'
+import { faultNames, planBounds, serverIds } from '../../scenario/node-ids.js'
+import type { RunSite } from '../fair-phase.js'
+import { actFirst } from './waits.js'
+
+interface Lasting {
+  /** Absent for a rule about messages. */
+  readonly fault: Fault | undefined
+  readonly end: () => void
+}
+
+/** The faults of a story. */
+export class StoryFaults {
+  private readonly lasting = new Set<Lasting>()
+  /** All faults so far, as a plan would list them. */
+  private readonly planned: Fault[] = []
+
+  constructor(private readonly site: RunSite) {}
+
+  /** Begins a fault, and returns a function that ends it. @throws InputError */
+  inject(written: Written | Fault, field: string): () => void {
+    const { world, injector, parts } = this.site
+    const fault = validateFault(written, { ...planBounds(parts), duration: Infinity }, field)
+    if (fault.fault === 'setting')
+      throw new InputError(field, 'a setting holds for a whole run; list it in the faults of the scenario')
+    if (fault.fault === 'twins' && world.nodeNamed(fault.node).twin === null)
+      throw new InputError(
+        field,
+        `${fault.node} has no twin; servers get one if the scenario's faultModel names "twins"`,
+      )
+    const { begin, end } = injector.prepare(fault, faultNames(parts))
+    const position = this.planned.push(fault) - 1
+    actFirst(world, begin)
+    return this.keep(() => {
+      this.planned[position] = { ...fault, until: toMillis(world.now) }
+      actFirst(world, end)
+    }, fault)
+  }
+
+  /** Remembers how to end a fault or a rule. Returns a function that ends it once. */
+  keep(end: () => void, fault?: Fault): () => void {
+    const one: Lasting = { fault, end: () => void (this.lasting.delete(one) && end()) }
+    this.lasting.add(one)
+    return one.end
+  }
+
+  /** Crashes a node unless that has been done, and ends all faults that keep it from running. */
+  restart(node: string): void {
+    const stops = (fault: Fault | undefined): fault is Fault =>
+      fault !== undefined &&
+      'node' in fault &&
+      fault.node === node &&
+      recordOf(fault.fault).stopsNode !== undefined
+    const isCrashed = [...this.lasting].some(
+      ({ fault }) =>
+        stops(fault) && fault.fault === 'crash' && (fault.afterEffects ?? fault.restartAfter) === undefined,
+    )
+    if (!isCrashed) this.inject({ fault: 'crash', at: toMillis(this.site.world.now), node }, 'sim.restart')
+    this.end(stops)
+  }
+
+  end(selects: (fault: Fault | undefined) => boolean): void {
+    for (const { fault, end } of this.lasting) if (selects(fault)) end()
+  }
+
+  outsideModel(): FaultKind[] {
+    const { parts } = this.site
+    return outsideModel(this.planned, parts.faultModel ?? defaultFaultModel, serverIds(parts))
+  }
+}

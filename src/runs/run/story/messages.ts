@@ -1,0 +1,123 @@
+/** Gives a story control of the messages that are under way. It acts when they are about to arrive, so it changes no random numbers. */
+import type { World } from '../../../engine/kernel/index.js'
+import { labelOf } from '../../../engine/kernel/label.js'
+import { Queued, type QueuedEvent } from '../../../engine/kernel/scheduler.js'
+import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
+import type { SimMessage } from '../../scenario/sim.js'
+import { messageOf } from '../node-view.js'
+import { actFirst } from './waits.js'
+
+export type Matches = (message: SimMessage) => boolean
+
+interface Rule {
+  readonly action: 'hold' | 'loseAll'
+  readonly matches: Matches
+  /** Called for each message that it stops. */
+  readonly applied: () => void
+}
+
+export class Messages {
+  private rules: readonly Rule[] = []
+  private readonly held = new Set<QueuedEvent>()
+  /** The deliveries that are still in the queue, although the story has delivered or lost their messages. */
+  private readonly taken = new Set<QueuedEvent>()
+  private readonly views = new WeakMap<QueuedEvent, SimMessage>()
+  private readonly deliveries = new WeakMap<object, QueuedEvent>()
+
+  /** @param fail - receives the error of a rule */
+  constructor(
+    private readonly world: World,
+    private readonly fail: (error: unknown) => void,
+  ) {}
+
+  /** Returns the messages that are under way, in the order in which they were sent. */
+  list(matches: Matches): SimMessage[] {
+    const travelling = this.world.scheduler.waiting.filter(
+      (event) => isOnLink(event) && !this.taken.has(event),
+    )
+    return [...this.held, ...travelling]
+      .filter((event) => matches(this.viewOf(event)))
+      .sort((a, b) => a.cause - b.cause || a.sequence - b.sequence)
+      .map((event) => this.viewOf(event))
+  }
+
+  isMessage(value: object): value is SimMessage {
+    return this.deliveries.has(value)
+  }
+
+  /** Delivers or loses a message before all other events. */
+  take(message: SimMessage, action: 'deliver' | 'lose'): void {
+    const { scheduler, traffic } = this.world
+    const event = this.deliveries.get(message)!
+    traffic.intercept = this.intercept
+    if (!this.held.delete(event)) this.taken.add(event)
+    if (action === 'lose') return actFirst(this.world, () => this.drop(event))
+    scheduler.push(
+      scheduler.now,
+      scheduler.nextUrgent(),
+      Queued.delivery,
+      event.node,
+      event.peer,
+      0,
+      event.cause,
+      event.payload,
+    )
+  }
+
+  /** Adds a rule, and returns a function that ends it. A rule that loses messages also loses those that are held. */
+  add(rule: Rule): () => void {
+    this.world.traffic.intercept = this.intercept
+    this.setRules(rule.action === 'loseAll' ? [rule, ...this.rules] : [...this.rules, rule])
+    return () => this.setRules(this.rules.filter((other) => other !== rule))
+  }
+
+  private setRules(rules: readonly Rule[]): void {
+    const { scheduler } = this.world
+    this.rules = rules
+    for (const event of this.held) {
+      const action = this.actionFor(event)
+      if (action === 'loseAll') this.take(this.viewOf(event), 'lose')
+      if (action !== undefined) continue
+      this.held.delete(event)
+      scheduler.putBack(event)
+    }
+  }
+
+  private readonly intercept = (event: QueuedEvent): boolean => {
+    if (this.taken.delete(event)) return true
+    if (this.rules.length === 0 || !isOnLink(event)) return false
+    const action = outsideHandlers(() => this.actionFor(event))
+    if (action === 'hold') this.held.add(event)
+    if (action === 'loseAll') this.drop(event)
+    return action !== undefined
+  }
+
+  private actionFor(event: QueuedEvent): Rule['action'] | undefined {
+    try {
+      const rule = this.rules.find(({ matches }) => matches(this.viewOf(event)))
+      rule?.applied()
+      return rule?.action
+    } catch (error) {
+      return void this.fail(error)
+    }
+  }
+
+  private drop({ peer, node, cause }: QueuedEvent): void {
+    this.world.traffic.drop(peer, node, cause, 'dropped by the story')
+  }
+
+  private viewOf(event: QueuedEvent): SimMessage {
+    const known = this.views.get(event)
+    if (known !== undefined) return known
+    const { nodes } = this.world
+    const message = messageOf(nodes[event.peer].id, nodes[event.node].id, event.payload)
+    const view = Object.assign(message, { type: labelOf(message.body) })
+    this.views.set(event, view)
+    this.deliveries.set(view, event)
+    return view
+  }
+}
+
+/** Leaves out a node's messages to itself, and those that the story is delivering. */
+const isOnLink = ({ kind, node, peer, sequence }: QueuedEvent): boolean =>
+  kind === Queued.delivery && node !== peer && sequence >= 0

@@ -1,0 +1,36 @@
+import { shown } from '../../../engine/input/index.js'
+import type { SimNode } from '../../../engine/kernel/index.js'
+import { ProcessLog } from '../../../engine/trace/process-log.js'
+
+const MOST_SERVERS = 10
+const WIDTH = 100
+
+/** Returns a line for each server. Fields that a condition names come first, then those in which the servers differ. */
+export function stateLines(nodes: readonly SimNode[], condition: string): string[] {
+  const servers = nodes.filter(({ role, incarnation }) => role === 'server' && incarnation > 0)
+  const states = servers.slice(0, MOST_SERVERS).map(fieldsOf)
+  const words = new Set(condition.match(/\w+/g))
+  const differs = (name: string): boolean =>
+    new Set(states.flatMap((fields) => fields.get(name) ?? [])).size > 1
+  const rank = ([name, text]: readonly [string, string]): number =>
+    words.has(name) ? 0 : (differs(name) ? 1 : 2) + (/^[[{]/.test(text) ? 2 : 0)
+  const lines = states.map((fields, i) => {
+    const { id, up, pauses, stopped } = servers[i]
+    if (!up) return `${id} is down: ${stopped?.why}`
+    const values = [...fields].sort((a, b) => rank(a) - rank(b)).map((field) => field.join(' '))
+    const line = [`${id} is ${pauses.length > 0 ? 'paused' : 'up'}`, ...values].join(' · ')
+    return line.length <= WIDTH ? line : `${line.slice(0, line.lastIndexOf(' · ', WIDTH))} …`
+  })
+  return servers.length > lines.length ? [...lines, `and ${servers.length - lines.length} more`] : lines
+}
+
+/** Returns the fields of a process, or the exports of a program, as short texts. */
+function fieldsOf({ id, role, timers, process, env }: SimNode): Map<string, string> {
+  const log = new ProcessLog()
+  const state = env?.host
+    ? { process: { toJSON: () => ({ ...(process as { exports?: object } | null)?.exports }) }, env: {} }
+    : { process, env }
+  log.look({ id, role, timers, ...state }, 0)
+  const fields = Object.entries(log.snapshots.at(0)?.fields ?? {})
+  return new Map(fields.map(([name, value]) => [name, shown(value)]))
+}

@@ -1,0 +1,63 @@
+/** The plan of a story follows that story. A run counts its times from the end of the story, and people read them as times of the run. */
+import type { Fault } from '../../../engine/faults/index.js'
+import { rounded } from '../../../engine/faults/kinds/kind.js'
+import { InputError } from '../../../engine/input/index.js'
+import type { ScenarioOptions } from '../../scenario/index.js'
+import { withOperationsMoved } from '../pending-operations.js'
+import { fieldsOf, type Plan, planOf } from '../plan.js'
+
+/** Keeps a value that is no number, so that the validation of the plan can name it. */
+const later = (time: number, ms: number): number => (typeof time === 'number' ? rounded(time + ms) : time)
+
+/** Returns a fault that comes `ms` later. A setting holds for the whole run. */
+export function postponed(fault: Fault, ms: number): Fault {
+  if (ms === 0 || (fault as Fault | null)?.at === undefined || fault.fault === 'setting') return fault
+  return {
+    ...fault,
+    at: later(fault.at, ms),
+    ...(typeof fault.until === 'number' && { until: later(fault.until, ms) }),
+  }
+}
+
+/** Returns a plan that comes `ms` later. */
+export function moved(plan: Plan, ms: number): Plan {
+  if (ms === 0) return plan
+  const { storyEnd = 0, ...fields } = fieldsOf(plan)
+  return planOf({
+    ...fields,
+    faults: fields.faults.map((fault) => postponed(fault, ms)),
+    operations: withOperationsMoved(fields.operations, (at) => later(at, ms)),
+    ...(fields.duration !== undefined && { duration: later(fields.duration, ms) }),
+    ...(storyEnd + ms > 0 && { storyEnd: storyEnd + ms }),
+  })
+}
+
+/** Returns a plan whose times count from the end of the story. @throws InputError if it has an earlier time */
+export function fromEndOfStory(plan: Plan, { story }: ScenarioOptions): Plan {
+  const { storyEnd } = plan
+  if (story === undefined || storyEnd === undefined) return plan
+  for (const list of ['faults', 'operations'] as const) {
+    const items: readonly ({ readonly at: number; readonly fault?: string } | null)[] = plan[list]
+    const i = items.findIndex((one) => one !== null && one.at < storyEnd && one.fault !== 'setting')
+    if (i !== -1)
+      throw new InputError(
+        `plan.${list}[${i}].at`,
+        `found ${items[i]!.at}; expected a time after the story, ${storyEnd} ms or more`,
+      )
+  }
+  return moved(plan, -storyEnd)
+}
+
+/** The time at which a story has ended, in whole ms, and whether its run has gone on. */
+export interface StoryEnd {
+  readonly at: number
+  readonly isComplete: boolean
+}
+
+/** Returns a plan with the times of its run. If the run has ended during the story, only the parts that could affect it stay. */
+export function afterStory(plan: Plan, { at, isComplete }: StoryEnd, { duration }: ScenarioOptions): Plan {
+  const whole = { duration, ...fieldsOf(plan) }
+  if (isComplete) return moved(planOf(whole), at)
+  const { faults, schedule: _, delays: __, losses: ___, ...rest } = whole
+  return moved({ ...rest, faults: faults.filter(({ fault }) => fault === 'setting'), operations: [] }, at)
+}

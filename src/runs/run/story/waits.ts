@@ -1,0 +1,144 @@
+/** Lets a story and its world take turns. While the story runs, the world stands still. */
+import { InputError, thrownAt, withPlace } from '../../../engine/input/index.js'
+import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
+import { type Micros, toMicros, toMillis, type World } from '../../../engine/kernel/index.js'
+import { macrotask } from '../../../engine/kernel/macrotask.js'
+import { NONE } from '../../../engine/kernel/observer.js'
+import { Queued } from '../../../engine/kernel/scheduler.js'
+
+/** A call of a method of `Sim`. */
+export class Call {
+  /** Its stack is formatted only if it is read. */
+  private readonly origin = new Error()
+
+  constructor(readonly method: string) {}
+
+  /** Returns a sentence that ends with the line of the call. */
+  placed(sentence = this.method === 'end' ? 'end()' : `sim.${this.method}()`): string {
+    return withPlace(sentence, thrownAt(this.origin))
+  }
+
+  /** Returns an error that the call seems to have thrown. */
+  error(message: string): Error {
+    const frames = (this.origin.stack ?? '').replace(/.*/, '')
+    return Object.assign(new Error(message), { stack: `Error: ${message}${frames}` })
+  }
+}
+
+/** The event for which a call waits. */
+interface Goal<T> {
+  /** ms. */
+  readonly within: number
+  /** Called between events. Returns undefined while the call has to wait. */
+  look?(): { readonly value: T } | undefined
+  /** Called when the time is over. */
+  expire(): T
+}
+
+interface Wait {
+  readonly goal: Goal<unknown>
+  readonly call: Call
+  readonly deadline: Micros
+  readonly resolve: (value: never) => void
+  readonly reject: (error: unknown) => void
+  /** Settles its promise. It is set when the wait is over. */
+  settle?: () => void
+}
+
+/** A promise that tells when it is awaited. */
+class Watched<T> implements Promise<T> {
+  readonly [Symbol.toStringTag] = 'Promise'
+
+  constructor(private readonly use: () => Promise<T>) {}
+
+  then: Promise<T>['then'] = (fulfilled, rejected) => this.use().then(fulfilled, rejected)
+  catch: Promise<T>['catch'] = (rejected) => this.use().catch(rejected)
+  finally: Promise<T>['finally'] = (settled) => this.use().finally(settled)
+}
+
+/** Runs an action now, before all other events. */
+export function actFirst({ scheduler }: World, action: () => void): void {
+  scheduler.push(scheduler.now, scheduler.nextUrgent(), Queued.action, NONE, NONE, 0, NONE, action)
+}
+
+export class Waits {
+  /** The calls whose promises the story has not used. */
+  readonly unawaited = new Set<Call>()
+  private open: Wait[] = []
+  private isDue = false
+
+  constructor(private readonly world: World) {}
+
+  add<T>(call: Call, goal: Goal<T>): Promise<T> {
+    const deadline = this.world.now + toMicros(goal.within)
+    const promise = new Promise<T>(
+      (resolve, reject) => void this.open.push({ goal, call, deadline, resolve, reject }),
+    )
+    promise.catch(() => undefined)
+    this.unawaited.add(call)
+    return new Watched(() => {
+      this.unawaited.delete(call)
+      return promise
+    })
+  }
+
+  /** Lets the story run until it waits again. Like a check, it may read the nodes, but not make them act. */
+  async runStory(): Promise<void> {
+    const { turn } = this.world
+    turn.beginLooking()
+    for (const { settle } of this.open) settle?.()
+    this.open = this.open.filter(({ settle }) => settle === undefined)
+    await macrotask()
+    turn.endLooking(null)
+    // A story may keep the promise of a request, and do other things before it awaits the answer.
+    for (const call of this.unawaited) if (call.method !== 'ask') throw forgotten(call)
+  }
+
+  /** Lets the world run until a wait is over. */
+  async runWorld(): Promise<void> {
+    if (this.open.length === 0)
+      throw new InputError(
+        'story',
+        'it awaits a promise that is not from the simulation, such as a real timer, a file or a method of a process. Use sim.advance(ms) or sim.until(condition), and load files before the story',
+      )
+    const deadline = this.open.reduce((least, wait) => Math.min(least, wait.deadline), Infinity)
+    this.isDue = false
+    const look = (): boolean => this.isDue || (!this.world.scheduler.hasUrgent && outsideHandlers(this.look))
+    await this.world.run(toMillis(deadline), this.open.some(({ goal }) => goal.look) ? look : undefined)
+    if (look()) return
+    for (const wait of this.open) if (wait.deadline === deadline) this.attempt(wait, true)
+  }
+
+  /** @throws InputError if the story has ended without waiting for one of its calls */
+  assertNoneLeft(): void {
+    for (const call of this.unawaited) throw forgotten(call)
+    for (const { call } of this.open)
+      throw new InputError(
+        'story',
+        `it has ended while ${call.placed()} was still waiting. Write await before the function that makes this call`,
+      )
+  }
+
+  private readonly look = (): boolean => {
+    for (const wait of this.open) this.attempt(wait, false)
+    return this.isDue
+  }
+
+  private attempt(wait: Wait, isLate: boolean): void {
+    const { turn } = this.world
+    const acting = turn.beginLooking()
+    try {
+      const found = isLate ? { value: wait.goal.expire() } : wait.goal.look?.()
+      if (found !== undefined) wait.settle = () => wait.resolve(found.value as never)
+    } catch (error) {
+      wait.settle = () => wait.reject(error)
+    }
+    turn.endLooking(acting)
+    this.isDue ||= wait.settle !== undefined
+  }
+}
+
+function forgotten(call: Call): InputError {
+  const other = call.method === 'ask' ? ', or use sim.request(), which does not wait' : ''
+  return new InputError('story', `${call.placed()} is not awaited. Write await before it${other}`)
+}

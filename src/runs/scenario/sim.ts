@@ -1,0 +1,143 @@
+import type { MessageView, NodeView, Note, RunEnd } from '../../checks/check/index.js'
+import type { Unspanned } from '../../engine/faults/at.js'
+import type { FaultDefinition, FaultValues } from '../../engine/faults/custom/definition.js'
+import type { FaultField } from '../../engine/faults/custom/fields.js'
+import type { FaultKind } from '../../engine/faults/index.js'
+import type { RandomStream } from '../../engine/kernel/index.js'
+import type { Scenario } from './scenario.js'
+import type { At, Known, NameOf } from './types.js'
+
+type Nodes<S> = S extends Scenario<any, infer N, any> ? (unknown extends N ? Record<string, any> : N) : never
+type OfClients<S, K extends string> =
+  S extends Scenario<any, any, infer C> ? (C extends Record<K, unknown> ? C[K] : any) : never
+type ClientName = `c${number}`
+type Node<S, T extends string> = NodeView | Known<T, NameOf<Nodes<S>> | ClientName>
+type Client<T extends string> = NodeView | Known<T, ClientName>
+type Names = string | NodeView | readonly (string | NodeView)[]
+type AnyNode<S> = NodeView | NameOf<Nodes<S>> | ClientName
+type NamesIn<T> = T extends readonly (infer One)[] ? NamesIn<One> : Extract<T, string>
+type AreKnown<S, T> = string extends NamesIn<T> ? true : NamesIn<T> extends AnyNode<S> ? true : false
+type Some<S, T> = AreKnown<S, T> extends true ? T : AnyNode<S> | readonly AnyNode<S>[]
+type OnNode<F, N> = F extends { readonly node: string } ? Omit<F, 'node'> & { readonly node: N } : F
+
+export type Truthy<T> = Exclude<T, false | 0 | '' | null | undefined>
+
+/** A message that is under way. @public */
+export interface SimMessage extends MessageView {
+  /** The field `type`, `kind`, `method`, `op`, `tag` or `t` of its body. Without these, the names of its first four fields. */
+  readonly type: string
+}
+
+/** Selects messages: by a function, or by fields that must all match. A message selects itself. */
+export type MessageFilter<S = Scenario, F extends Names = Names, T extends Names = Names> =
+  | ((message: SimMessage) => boolean)
+  | {
+      readonly from?: Some<S, F>
+      readonly to?: Some<S, T>
+      readonly type?: string
+      readonly kind?: MessageView['kind']
+    }
+
+export interface Within {
+  /** The longest wait, ms of virtual time. Default: 30,000. */
+  readonly within?: number
+}
+
+/** A fault that is in effect. */
+export interface Lasting {
+  end(): void
+}
+
+/** The state of a request. Its fields are set when it ends. */
+export type Answer<R = any> =
+  | { readonly outcome: 'ok'; readonly output: R }
+  | { readonly outcome: 'fail' | 'info' | undefined; readonly output: unknown }
+
+/**
+ * The simulation that a story drives. It runs only while the story awaits one of its promises. Faults and requests take effect at the next `await`,
+ * before time passes. A wait is rejected after `within` ms of virtual time, by default 30,000.
+ *
+ * @typeParam S - the scenario, as in `Sim<typeof raftKv>`
+ * @public
+ */
+export interface Sim<S = Scenario> {
+  /** Virtual time, ms. */
+  readonly now: number
+  /** The servers. Each object always shows the current state of its node. */
+  readonly servers: readonly NodeView<Nodes<S>[keyof Nodes<S>]>[]
+  readonly clients: readonly NodeView[]
+  /** The operations of all clients so far. */
+  readonly history: RunEnd['history']
+  /** The facts that processes have recorded with `env.note` so far. */
+  readonly notes: readonly Note[]
+  /** Random numbers that the seed determines. */
+  readonly random: RandomStream
+  node<T extends string>(
+    name: Known<T, NameOf<Nodes<S>> | ClientName>,
+  ): NodeView<T extends ClientName ? any : At<Nodes<S>, T>>
+
+  /** Lets `ms` of virtual time pass. */
+  advance(ms: number): Promise<void>
+  /** Calls a condition now and after every event. Resolves to its first result that counts as true. */
+  until<T>(condition: () => T, options?: Within): Promise<Truthy<T>>
+  /** Runs until a node has handled its next timer, or the next one with this `name`. The end of a sleep and the time limit of a call count too. */
+  nextTimer<T extends string>(node: Node<S, T>, options?: Within & { readonly name?: string }): Promise<void>
+
+  /** Sends a client's request, and resolves to its answer. It is rejected if the request ends as `fail` or `info`. */
+  ask<T extends string>(
+    client: Client<T>,
+    request: OfClients<S, 'request'>,
+    options?: Within,
+  ): Promise<OfClients<S, 'reply'>>
+  /** Sends a client's request without waiting. The result gets its `outcome` and `output` when the request ends. */
+  request<T extends string>(
+    client: Client<T>,
+    request: OfClients<S, 'request'>,
+  ): Answer<OfClients<S, 'reply'>>
+
+  /** Crashes a node. It stays down until the fault ends. */
+  crash<T extends string>(node: Node<S, T>): Lasting
+  /** Starts a new process on a node. A running node crashes first. */
+  restart<T extends string>(node: Node<S, T>): void
+  /** Pauses a node. Its events wait, and its clocks go on. */
+  pause<T extends string>(node: Node<S, T>): Lasting
+  /** Cuts these nodes off from all other servers. Clients that are not among them reach both sides. */
+  isolate<const T extends readonly (string | NodeView)[]>(
+    ...nodes: AreKnown<S, T> extends true ? T : readonly AnyNode<S>[]
+  ): Lasting
+  /** Cuts the links between groups. A node in no group reaches all others. */
+  partition<const T extends readonly (readonly (string | NodeView)[])[]>(
+    ...groups: AreKnown<S, T> extends true ? T : readonly (readonly AnyNode<S>[])[]
+  ): Lasting
+  /** Begins a fault of any kind, or one from `defineFault`, with the fields that it has in a plan. */
+  inject<K extends FaultKind | FaultDefinition<any>, T extends string>(
+    kind: K,
+    fields: OnNode<
+      K extends FaultKind
+        ? Unspanned<K>
+        : K extends FaultDefinition<infer F extends Readonly<Record<string, FaultField>>>
+          ? FaultValues<F>
+          : never,
+      Node<S, T>
+    >,
+  ): Lasting
+  /** Ends partitions, faults of links, `hold` and `loseAll`. Faults of single nodes go on. */
+  heal(): void
+
+  /** Returns the messages that are under way or held, in the order in which they were sent. */
+  messages<const F extends Names, const T extends Names>(filter?: MessageFilter<S, F, T>): SimMessage[]
+  /** Keeps messages from arriving, also those that are already under way. They arrive when this ends. */
+  hold<const F extends Names, const T extends Names>(filter?: MessageFilter<S, F, T>): Lasting
+  /** Loses messages until this ends, also those that are under way or held. */
+  loseAll<const F extends Names, const T extends Names>(filter?: MessageFilter<S, F, T>): Lasting
+  /** Lets a message arrive at once, even if it is held. With a filter, it waits for the first such message. */
+  deliver<const F extends Names, const T extends Names>(
+    message: MessageFilter<S, F, T>,
+    options?: Within,
+  ): Promise<SimMessage>
+  /** Loses a message. With a filter, it waits for the first such message. */
+  lose<const F extends Names, const T extends Names>(
+    message: MessageFilter<S, F, T>,
+    options?: Within,
+  ): Promise<SimMessage>
+}

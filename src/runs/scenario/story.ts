@@ -1,0 +1,97 @@
+import type { Sometimes } from '../../checks/check/index.js'
+import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { DEFAULT_STATES } from './default-checks.js'
+import type { ScenarioOptions } from './options.js'
+import { withOrigin } from './origin.js'
+import { checkName, type Scenario } from './scenario.js'
+import type { Sim } from './sim.js'
+
+/** Options of `story`. @public */
+export interface StoryOptions {
+  /** The name of the new scenario. Default: that of the given one. */
+  readonly name?: string
+  /** Whether the faults and the workload of the scenario follow the story. A number is their duration, ms. Default: false. */
+  readonly handOver?: boolean | number
+}
+
+/** A misspelt type would stop no message, and the story would test nothing. */
+export const RULES_APPLIED = 'a message of each type that the story holds or loses'
+
+/** The run of the story reports this state itself. */
+const rulesApplied: Sometimes = { name: RULES_APPLIED, monitor: () => ({}) }
+
+/**
+ * Returns a scenario whose runs a function drives step by step. The checks watch each run, and its seed decides what the function leaves open. An
+ * error of the function fails the run. When the function returns, its faults end.
+ *
+ * @throws InputError for an invalid option
+ *
+ * @example
+ * ```ts
+ * import { run, story } from 'seedbed'
+ * import { raftKv } from 'seedbed/scenarios'
+ * const failover = story(raftKv, async (sim) => {
+ *   const leader = () => sim.servers.find((node) => node.process?.role === 'leader')
+ *   sim.crash(await sim.until(leader))
+ *   await sim.until(leader)
+ * })
+ * const { verdict } = await run(failover, { seed: 1 })
+ * verdict // => 'pass'
+ * ```
+ * @public
+ */
+export function story<P, N, C>(
+  scenario: Scenario<P, N, C>,
+  script: (sim: Sim<Scenario<P, N, C>>) => unknown,
+  options: StoryOptions = {},
+): Scenario<P, N, C> {
+  if (typeof script !== 'function')
+    throw new InputError('story', `found ${shown(script)}; expected a function, such as async (sim) => { … }`)
+  refuseUnknownFields('story', options, { name: true, handOver: true })
+  const { name = scenario.name, handOver = false } = options
+  if (name !== scenario.name) checkName(name)
+  if (typeof handOver !== 'boolean' && !(typeof handOver === 'number' && handOver > 0 && handOver < Infinity))
+    throw new InputError(
+      'handOver',
+      `found ${shown(handOver)}; expected true, false or a number of ms above 0`,
+    )
+  // With fewer nodes, a story could fail at the same line for another reason.
+  const { shrinks: _, ...rest } = scenario
+  return withOrigin<Scenario>({
+    ...rest,
+    name,
+    options(parameters) {
+      const parts = scenario.options(parameters)
+      if (parts.story !== undefined)
+        throw new InputError(
+          'story',
+          `"${scenario.name}" already has one; call both functions from one story`,
+        )
+      const after = handOver === false ? withoutPlan(parts) : searched(parts, handOver)
+      return { ...after, story: { script, handsOver: handOver !== false } }
+    },
+  })
+}
+
+/** Only the fair phase follows the story. */
+function withoutPlan({ clients, faults, reliesOn: _, ...parts }: ScenarioOptions): ScenarioOptions {
+  const workload =
+    clients && (Object.create(clients.workload, { draw: { value: () => [] } }) as typeof clients.workload)
+  return {
+    ...parts,
+    ...(workload && { clients: { ...clients, workload } }),
+    faults: [faults ?? []].flat().filter((one) => 'fault' in one && one.fault === 'setting'),
+    duration: 1,
+    sometimes: [rulesApplied],
+  }
+}
+
+/** The other states of the scenario were chosen for runs from its beginning, and for its own duration. */
+function searched(parts: ScenarioOptions, duration: true | number): ScenarioOptions {
+  const needed = [
+    ...DEFAULT_STATES,
+    ...parts.checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name)),
+  ]
+  const states = (parts.sometimes ?? []).filter(({ name }) => needed.includes(name))
+  return { ...parts, ...(duration !== true && { duration }), sometimes: [...states, rulesApplied] }
+}

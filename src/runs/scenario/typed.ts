@@ -1,0 +1,97 @@
+import {
+  always,
+  type Check,
+  ensure,
+  eventually,
+  invariant,
+  leadsTo,
+  never,
+  type NodeView,
+  type Moment,
+  type Predicate,
+} from '../../checks/check/index.js'
+import type { CallOptions, Env, ProcessFactory } from '../../engine/kernel/index.js'
+import { callers, type CallersOptions, type WithWorkload } from './callers.js'
+import type { Clients, Servers } from './options.js'
+import { services } from './services.js'
+import type { At, Known, Makes, NameOf, NodesOf, ReplyOf, Taken } from './types.js'
+
+/**
+ * An `Env` that knows the other nodes. It sends a node only what its `receive` takes, and a call has the request and the reply of its `serve`.
+ *
+ * @typeParam N - the processes by the names of their nodes, such as `{ shop: Shop; bank: Bank }` or `Record<string, Member>`
+ * @public
+ */
+export interface EnvOf<N> extends Omit<Env, 'send' | 'call'> {
+  send<To extends string>(to: Known<To, NameOf<N>>, message: Taken<At<N, To>, 'receive'>): void
+  call<To extends string>(
+    to: Known<To, NameOf<N>>,
+    request: Taken<At<N, To>, 'serve'>,
+    options: CallOptions,
+  ): Promise<ReplyOf<At<N, To>>>
+}
+
+/** The functions that make the parts of a scenario, for servers with the processes `N`. Its checks see only servers. @public */
+export interface Typed<N> {
+  readonly services: (processes: {
+    readonly [K in keyof N]: (new (env: any) => N[K]) | ((env: any) => N[K])
+  }) => Servers<ProcessFactory & Makes<{ '~nodes': N }>>
+  readonly callers: <To extends NameOf<N>>(
+    server: To | readonly To[],
+    options: CallersOptions<Taken<N[To], 'serve'>> | WithWorkload,
+  ) => Clients<ProcessFactory & Makes<{ '~calls': To }>>
+  readonly ensure: (
+    name: string,
+    condition: (servers: { readonly [K in keyof N]: N[K] }) => boolean | string,
+  ) => Check
+  readonly invariant: typeof invariant<N[keyof N]>
+  readonly always: typeof always<N[keyof N]>
+  readonly never: typeof never<N[keyof N]>
+  readonly eventually: typeof eventually<N[keyof N]>
+  readonly leadsTo: typeof leadsTo<N[keyof N]>
+}
+
+/**
+ * Returns `callers`, `ensure` and other functions with the types of these servers. The compiler then knows their names, fields and requests.
+ * Without an argument, give the processes by name: `typed<{ shop: Shop; bank: Bank }>()`.
+ *
+ * @example
+ * ```ts
+ * import { services, typed } from 'seedbed'
+ * const servers = services({ shop: () => ({ stock: 3, start() {} }) })
+ * const { ensure } = typed(servers)
+ * ensure('in-stock', ({ shop }) => shop.stock >= 0).name // => 'in-stock'
+ * ```
+ * @public
+ */
+export function typed<N extends object>(): Typed<N>
+export function typed<F extends ProcessFactory, Name extends string = `n${number}`>(
+  servers: Servers<F, Name>,
+): Typed<NodesOf<F, Name>>
+export function typed(): Record<keyof Typed<unknown>, unknown> {
+  return {
+    services,
+    callers,
+    ensure,
+    invariant: (...[name, watch]: Parameters<typeof invariant>) =>
+      invariant(name, (run) => {
+        const holds = watch(run)
+        return typeof holds === 'function' ? (node) => isServer(node) && holds(node) : holds
+      }),
+    always: forServers(always),
+    never: forServers(never),
+    eventually: forServers(eventually),
+    leadsTo: forServers(leadsTo),
+  }
+}
+
+const isServer = ({ role }: NodeView): boolean => role === 'server'
+
+/** Returns a function whose predicates get moments without clients. */
+function forServers(make: (...given: any[]) => Check): (...given: unknown[]) => Check {
+  const narrowed = (given: unknown): unknown =>
+    typeof given === 'function'
+      ? (moment: Moment) => (given as Predicate)({ ...moment, nodes: moment.nodes.filter(isServer) })
+      : given
+  return (...given) => make(...given.map(narrowed))
+}

@@ -1,0 +1,119 @@
+/**
+ * Derives the types of nodes, requests and parameters from the parts of a scenario. The results are type arguments that no field uses. So all
+ * scenarios stay assignable to each other, and programs that mix them keep compiling.
+ */
+import type { Process } from '../../engine/kernel/index.js'
+import type { Parameters } from './options.js'
+
+/**
+ * Says which process a `ProcessFactory` creates, as in `ProcessFactory & Makes<Raft>`. A class, and a function with its own return type, do not
+ * need it.
+ * @public
+ */
+export interface Makes<P> {
+  /** Exists only for the compiler. */
+  readonly '~makes'?: Makes<P>
+}
+
+type Made<F> = '~makes' extends keyof F
+  ? NonNullable<F['~makes']> extends Makes<infer P>
+    ? P
+    : never
+  : F extends new (env: any) => infer P
+    ? P
+    : F extends (env: any) => infer P
+      ? P
+      : any
+
+/** The process of a factory; `any` if only its handlers are known. */
+export type ProcessOf<F> = 0 extends 1 & F
+  ? any
+  : F extends unknown
+    ? keyof Process extends keyof Made<F>
+      ? any
+      : unknown extends Made<F>
+        ? any
+        : Made<F>
+    : never
+
+/** The processes of servers, by name. */
+export type NodesOf<F, Name extends string> = 0 extends 1 & ProcessOf<F>
+  ? Record<string, any>
+  : [ProcessOf<F>] extends [{ '~nodes': infer N }]
+    ? N
+    : Record<Name, ProcessOf<F>>
+
+export type NameOf<N> = keyof N & string
+
+/** Accepts a name among `Names`. It also accepts any `string`, such as the sender of a message. */
+export type Known<T extends string, Names extends string> = string extends T ? T : T extends Names ? T : Names
+
+/** The process of a name, or else all processes. */
+export type At<N, T> = T extends keyof N ? N[T] : N[keyof N]
+
+/** The first argument of a handler; `never` if the process lacks the handler. */
+export type Taken<P, Handler extends string> = 0 extends 1 & P
+  ? any
+  : P extends Record<Handler, (first: infer M, ...rest: any[]) => void>
+    ? M
+    : never
+
+export type ReplyOf<P> = 0 extends 1 & P
+  ? any
+  : P extends { serve(...given: any[]): infer R }
+    ? Awaited<R>
+    : never
+
+/** The requests and replies of a client. */
+export type Exchange<C, N> = 0 extends 1 & C
+  ? { request: any; reply: any }
+  : C extends { '~calls': infer To }
+    ? { request: Taken<At<N, To>, 'serve'>; reply: ReplyOf<At<N, To>> }
+    : { request: Taken<C, 'invoke'>; reply: C extends { '~reply': infer R } ? R : any }
+
+type Wide<T> = T extends string ? string : T extends number ? number : boolean
+
+/** Widens a single value. A default such as `'fast' as Mode` keeps its type. */
+type Widened<T, All = T> = T extends unknown ? ([All] extends [T] ? Wide<T> : T) : never
+
+/** The types of parameters: those of their choices, or else those of their defaults. */
+export type Values<P, C> = P extends unknown
+  ? {
+      readonly [K in keyof P]: C extends Record<K, readonly (infer V)[]>
+        ? Extract<V, Wide<P[K]>>
+        : Widened<P[K]>
+    }
+  : never
+
+/** The same for `build`. A text without known choices keeps the type of its default, because programs use it as a key of their tables. */
+export type Built<P, C> = {
+  readonly [K in keyof P]: C extends Record<K, readonly (infer V)[]>
+    ? Wide<P[K]> extends V
+      ? OfDefault<P[K]>
+      : Extract<V, Wide<P[K]>>
+    : OfDefault<P[K]>
+}
+
+type OfDefault<T> = [T] extends [string] ? T : Widened<T>
+
+/** The names in `G` that are certainly wrong. Texts such as `'5'` are converted, and a `string` may hold any of them. */
+type Misfits<P, G> = {
+  [K in keyof G]-?: string extends K
+    ? never
+    : K extends keyof P
+      ? [G[K] & (P[K] | `${P[K] & (string | number | boolean)}`)] extends [never]
+        ? K
+        : never
+      : K
+}[keyof G]
+
+type Fits<P, G> = unknown extends P
+  ? true
+  : string extends keyof P
+    ? true
+    : [Misfits<P, G>] extends [never]
+      ? true
+      : false
+
+/** Accepts the parameters `G` unless they are certainly wrong for a scenario with `P`. */
+export type Given<P, G> = Fits<P, G> extends true ? G | Parameters : Partial<P>

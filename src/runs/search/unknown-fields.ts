@@ -1,0 +1,175 @@
+/**
+ * Finds the fields that a user's check reads, and that no process has. Such a check often passes for ever. The checks get proxies for this, which
+ * could change their results. So these runs are separate, and their verdicts are ignored.
+ */
+import type { Check, Monitor, NodeView, RunView } from '../../checks/check/index.js'
+import { frameOf, placeOf } from '../../engine/input/index.js'
+import { isOwnCode, packageFolderOf } from '../../engine/kernel/own-code.js'
+import { drawPlan } from '../run/plan.js'
+import { hostsPrograms } from '../run/programs.js'
+import { simulate, subjectOf } from '../run/simulate.js'
+import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
+import type { UnknownField } from './campaign-result.js'
+
+/** The largest number of runs that wait for a process to get a field. */
+const MOST_RUNS = { processes: 20, programs: 2 }
+
+/** Fields that JavaScript and test runners look for in any object. */
+const PROBED = new Set(['then', 'toJSON'])
+
+/** Makes one run, and more while a field is missing. @internal */
+export async function findUnknownFields(
+  scenario: Scenario,
+  options: { readonly parameters?: Parameters; readonly mutant?: Mutant },
+): Promise<UnknownField[]> {
+  const reads = new Reads()
+  const most = MOST_RUNS[hostsPrograms(subjectOf(scenario, options).parts) ? 'programs' : 'processes']
+  for (let seed = 0; seed === 0 || (seed < most && reads.unknown().length > 0); seed++) {
+    const subject = subjectOf(scenario, options)
+    const { parts } = subject
+    const checks = parts.checks.filter(mayReadFields).map((check) => reads.watched(check))
+    if (checks.length === 0) break
+    const watched = { ...subject, parts: { ...parts, checks, sometimes: [] } }
+    await simulate(watched, drawPlan(parts, seed), seed, { quiet: true }).catch(() => undefined)
+  }
+  return reads.unknown()
+}
+
+/** Selects the checks that can reach a process. Most scenarios of programs have none, and need no further run. */
+function mayReadFields(check: Check): boolean {
+  return (
+    check.baseline === undefined &&
+    (check.readsNodes === true || /\bprocess\b/.test(check.monitor.toString()))
+  )
+}
+
+interface Miss {
+  readonly check: string
+  /** Such as `leads` or `exports.stock`. */
+  readonly path: string
+  /** Undefined unless the user's own code has read it. */
+  readonly place: string | undefined
+}
+
+class Reads {
+  private readonly misses = new Map<string, Miss>()
+  /** The paths that a process has had, or that its methods assign. */
+  private readonly known = new Set<string>()
+  /** The checks that have read an existing field. */
+  private readonly informed = new Set<string>()
+  private readonly fieldsOfServers = new Set<string>()
+  private readonly sources = new Set<string>()
+  private readonly seen = new WeakSet<object>()
+
+  watched(check: Check): Check {
+    return { ...check, name: check.name, monitor: (run) => this.monitorOf(check, run) }
+  }
+
+  unknown(): UnknownField[] {
+    return [...this.misses.values()].flatMap(({ check, path, place }) => {
+      if (place === undefined || this.known.has(path) || this.isAssigned(path)) return []
+      const others = [...this.fieldsOfServers].slice(0, 12).join(', ')
+      const message =
+        `the check ${check} reads "${path}" at ${place}, and no process has had this field${others && ` (servers have: ${others})`}. ` +
+        'Correct the name, or give the field a value when the process is created'
+      return { message, isBlind: !this.informed.has(check) }
+    })
+  }
+
+  /** A field that only a bug would set never exists in a correct system. An assignment in a method of the process shows that the name is right. */
+  private isAssigned(path: string): boolean {
+    const name = path.replace(/^exports\./, '').replace(/\W/g, '\\$&')
+    const assignment = new RegExp(`\\.${name}\\s*(\\?\\?|\\|\\|)?=[^=]`)
+    return [...this.sources].some((source) => assignment.test(source))
+  }
+
+  private monitorOf(check: Check, run: RunView): Monitor {
+    const spy = this.spyOf(check.name)
+    const views = new Map(
+      run.nodes.map((node) => [
+        node,
+        new Proxy(node, { get: (_, key) => (key === 'process' ? spy(node.process, '') : bound(node, key)) }),
+      ]),
+    )
+    const monitor = check.monitor(Object.create(run, { nodes: { value: [...views.values()] } }) as RunView)
+    return new Proxy<Monitor>(
+      {},
+      {
+        get: (_, key) => {
+          const hook = bound(monitor, key) as ((...given: unknown[]) => unknown) | undefined
+          if (typeof hook !== 'function' && key !== 'changed') return hook
+          return (first: NodeView, ...rest: unknown[]) => {
+            const result = hook?.(views.get(first) ?? first, ...rest)
+            if (key === 'changed') this.look(first)
+            return result
+          }
+        },
+      },
+    )
+  }
+
+  /** Returns a function that gives a process, or the exports of a program, a proxy that records reads. */
+  private spyOf(check: string): (value: unknown, prefix: string) => unknown {
+    const proxies = new WeakMap<object, object>()
+    const spy = (value: unknown, prefix: string): unknown => {
+      if (typeof value !== 'object' || value === null) return value
+      const get = (_: object, key: string | symbol): unknown => {
+        if (key === 'exports' && isProgram(value)) return spy(value.exports, 'exports.')
+        if (typeof key === 'symbol' || PROBED.has(key)) return bound(value, key)
+        const path = prefix + key
+        if (key in value) {
+          this.known.add(path)
+          this.informed.add(check)
+        } else if (!this.misses.has(`${check} ${path}`))
+          this.misses.set(`${check} ${path}`, { check, path, place: readerOf(new Error()) })
+        return bound(value, key)
+      }
+      if (!proxies.has(value)) proxies.set(value, new Proxy(value, { get }))
+      return proxies.get(value)
+    }
+    return spy
+  }
+
+  /** Records the fields of a node after one of its events. */
+  private look({ process, role }: NodeView<object>): void {
+    if (process === null) return
+    const [state, prefix] = isProgram(process) ? [process.exports, 'exports.'] : [process, '']
+    if (typeof state !== 'object' || state === null) return
+    for (const key of Object.keys(state)) {
+      this.known.add(prefix + key)
+      if (role === 'server' && key !== 'env') this.fieldsOfServers.add(prefix + key)
+    }
+    for (
+      let one: object | null = state;
+      one !== null && !this.seen.has(one);
+      one = Reflect.getPrototypeOf(one)
+    ) {
+      this.seen.add(one)
+      for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(one))) {
+        this.known.add(prefix + key)
+        if (typeof value === 'function') this.sources.add(String(value))
+      }
+    }
+  }
+}
+
+const isProgram = (process: object): process is { readonly exports: unknown } =>
+  'loadedModules' in process && 'exports' in process
+
+/** Reads a field. A method gets the object itself, because private fields cannot be read through a proxy. */
+function bound(object: object, key: string | symbol): unknown {
+  const value: unknown = Reflect.get(object, key)
+  return typeof value === 'function' && key !== 'constructor' && !Object.isFrozen(object)
+    ? value.bind(object)
+    : value
+}
+
+/** Returns the line that has called a proxy. Ready-made checks and other packages test for fields on purpose, and do not count. */
+function readerOf({ stack = '' }: Error): string | undefined {
+  const [own, reader] = stack.split('\n').flatMap((line) => frameOf(line) ?? [])
+  const folder = own && packageFolderOf(own.path)
+  if (!folder || !reader || /^node:|node_modules/.test(reader.path)) return undefined
+  return isOwnCode(reader.path, folder) || reader.path.startsWith(`${folder}protocols`)
+    ? undefined
+    : placeOf(reader)
+}

@@ -1,0 +1,89 @@
+import { expect, it } from 'vitest'
+import { always, callers, type Check, ensure, type Env, invariant, run, scenario, typed } from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
+import { programs } from 'seedbed/node'
+
+class Member {
+  isLeader = true
+  log: number[] = []
+  declare broken?: boolean
+  readonly #secret = 1
+  constructor(private readonly env: Env) {}
+  start() {
+    if (this.env.random('rare').chance(0.1)) Object.assign(this, { rare: false })
+  }
+  serve() {
+    if (this.log.length > 999) this.broken = true
+    return this.secret()
+  }
+  secret() {
+    return this.#secret
+  }
+}
+
+const servers = { count: 2, process: Member }
+const request = () => ({})
+const withCheck = (check: Check, clients = callers('n1', { request })) =>
+  scenario({ name: 'members', servers, clients, duration: 100, checks: [check] })
+const judged = (check: Check) => judgeCampaign(withCheck(check), { seeds: 2 })
+const UNKNOWN =
+  /the check c reads "leads" at unknown-fields\.test\.ts:\d+, and no process has had this field \(servers have: isLeader, log/
+
+it.each<Check>([
+  ensure('c', (all) => Object.values(all).filter(({ leads }) => leads).length <= 1),
+  invariant<any>(
+    'c',
+    () =>
+      ({ process }) =>
+        process?.leads && 'it leads',
+  ),
+  always('c', ({ nodes }) => nodes.every(({ process }) => !process.leads)),
+  { name: 'c', monitor: () => ({ changed: ({ process }) => process?.leads && 'it leads' }) },
+])('a check that reads only an unknown field leaves the campaign undecided (%#)', async (check) => {
+  expect((await judged(check)).reasons).toEqual([
+    { kind: 'unknown-field', verdict: 'undecided', message: expect.stringMatching(UNKNOWN) },
+  ])
+})
+
+it('a check that also reads other fields gets a warning', async () => {
+  const { verdict, warnings } = await judged(ensure('c', ({ n1 }) => n1.secret() === 1 && !n1.leads))
+  expect([verdict, warnings]).toEqual(['pass', [expect.stringMatching(UNKNOWN)]])
+})
+
+it.each(['broken', 'rare'])('the field %s, which processes get only sometimes, is known', async (field) => {
+  expect(await judged(ensure('c', ({ n1 }) => !n1[field]))).toMatchObject({ verdict: 'pass', warnings: [] })
+})
+
+it('the exports of a program count as its fields', async () => {
+  const desk = programs({ desk: '../../hosting/node/programs/ticket-desk.js' })
+  const checks = [ensure('c', (all) => !(all.desk.exports.minutes > 5))]
+  const { reasons } = await judgeCampaign(scenario({ name: 'desk', servers: desk, duration: 100, checks }), {
+    seeds: 1,
+  })
+  expect(reasons[0].message).toMatch(/"exports.minutes" .*servers have: exports.seconds/)
+})
+
+it('checks for servers do not get clients, or say that they have', async () => {
+  const watch =
+    () =>
+    ({ process }: { process: Member | null }) =>
+      process !== null && process.log.length > 9 && 'too long'
+  const own = callers((env) => ({ start() {}, invoke: () => env.ok() }), { request })
+  const messageOf = async (...given: Parameters<typeof withCheck>) =>
+    (await run(withCheck(...given), { seed: 0 })).violations[0]?.message
+  expect(await messageOf(invariant('c', watch))).toBeUndefined()
+  expect(await messageOf(invariant('c', watch), own)).toContain('c1 is a client')
+  expect(await messageOf(typed(servers).invariant('c', watch), own)).toBeUndefined()
+  expect(
+    await messageOf(
+      typed(servers).never('c', ({ nodes }) => nodes.some(({ process }) => process.log.length > 9)),
+      own,
+    ),
+  ).toBeUndefined()
+  expect(
+    await messageOf(
+      typed(servers).never('c', ({ nodes }) => nodes.length === 2),
+      own,
+    ),
+  ).toBe('it is true after an event of n2')
+})

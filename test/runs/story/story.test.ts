@@ -1,0 +1,343 @@
+import { describe, expect, it } from 'vitest'
+import {
+  at,
+  callers,
+  constant,
+  defineFault,
+  ensure,
+  type Env,
+  type Fault,
+  nemesis,
+  onlyFaults,
+  run,
+  scenario,
+  type Sim,
+  story,
+  variant,
+} from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
+import { faultKinds } from 'seedbed/faults'
+import { programs } from 'seedbed/node'
+import { decisiveLines } from 'seedbed/report'
+import { mutants, raftKv } from 'seedbed/scenarios'
+import { campaign, describePlan, drawPlan, parseFailure, recordFailure, replay, shrink } from 'seedbed/search'
+
+/** Counts, and tells its peers each new count. */
+class Counter {
+  count = 0
+  ticks = 0
+  heard: number[] = []
+  constructor(readonly env: Env) {}
+  start() {
+    this.env.setTimer('tick', 100)
+  }
+  timeout() {
+    this.ticks++
+    this.start()
+  }
+  serve(by: number) {
+    if (by < 0) throw new Error('only upwards')
+    this.count += by
+    for (const peer of this.env.peers) this.env.send(peer, { type: 'count', count: this.count })
+    return this.count
+  }
+  receive({ count }: { count: number }) {
+    this.heard.push(count)
+  }
+}
+
+const parts = {
+  name: 'counters',
+  servers: { count: 3, quorum: 3, process: Counter },
+  clients: callers('n1', { count: 2, requests: 3, request: () => 1 }),
+  network: { latency: constant(5) },
+  faults: nemesis(),
+  duration: 1000,
+  checks: [ensure('below-1000', ({ n1 }) => n1.count < 1000)],
+}
+const counters = scenario(parts)
+type Script = (sim: Sim<typeof counters>) => unknown
+
+const play = (script: Script, of = counters) => run(story(of, script), { seed: 1, trace: true })
+const heard = (sim: Sim<typeof counters>, id = 'n2') => sim.node(id).process!.heard
+const HERE = String.raw`at story\.test\.ts:\d+`
+
+function passes(name: string, script: Script, of = counters) {
+  it(name, async () => {
+    const { violations, verdict } = await play(script, of)
+    expect([violations, verdict]).toEqual([[], 'pass'])
+  })
+}
+
+describe('time', () => {
+  passes('begins when the nodes have started, and passes only in waits', async (sim) => {
+    expect([sim.now, sim.servers.map(({ up }) => up)]).toEqual([0, [true, true, true]])
+    await sim.advance(200)
+    expect([sim.node('n3').process!.env.now(), sim.node('n3').process!.ticks, sim.history]).toEqual([
+      200,
+      2,
+      [],
+    ])
+  })
+
+  passes('stops between two events of one instant', async (sim) => {
+    await sim.until(() => sim.node('n1').process!.ticks)
+    expect(sim.servers.map(({ process }) => process!.ticks)).toEqual([1, 0, 0])
+    sim.crash('n2')
+    await sim.nextTimer('n3')
+    expect([sim.now, sim.servers.map(({ process }) => process?.ticks)]).toEqual([100, [1, undefined, 1]])
+  })
+
+  passes('serves several waits at once', async (sim) => {
+    const when = (wait: Promise<unknown>) => wait.then(() => sim.now)
+    expect(
+      await Promise.all([sim.advance(30), sim.ask('c1', 1), sim.ask('c1', 1), sim.nextTimer('n1')].map(when)),
+    ).toEqual([30, 10, 20, 100])
+  })
+
+  passes('counts the time limit of a call as a timer, unless the call was answered', async (sim) => {
+    await sim.ask('c1', 1)
+    sim.crash('n1')
+    const request = sim.request('c1', 1)
+    await sim.nextTimer('c1')
+    expect([sim.now, request.outcome]).toEqual([1010, 'info'])
+  })
+
+  it('goes on to the timers of a program, and shows its exports', async () => {
+    const desk = scenario({
+      name: 'desk',
+      servers: programs({ desk: '../../hosting/node/programs/ticket-desk.js' }),
+      duration: 1,
+      checks: [],
+    })
+    const { violations } = await play(async (sim: Sim) => {
+      await sim.nextTimer('desk')
+      await sim.until(() => false, { within: 0 })
+    }, desk)
+    expect(violations[0].message).toContain('desk is up · seconds 1')
+  })
+})
+
+describe('messages', () => {
+  passes('are held, listed, delivered in any order, lost and released', async (sim) => {
+    const held = sim.hold({ to: 'n2' })
+    for (let n = 0; n < 4; n++) await sim.ask('c1', 1)
+    const all = sim.messages({ to: 'n2', type: 'count' })
+    expect(all.map(({ body }) => body.count)).toEqual([1, 2, 3, 4])
+    await sim.deliver(all[2])
+    await sim.lose(all[0])
+    await expect(sim.deliver(all[0])).rejects.toThrow('count from n1 to n2 is no longer under way')
+    held.end()
+    await sim.advance(0)
+    expect([heard(sim), heard(sim, 'n3'), sim.messages()]).toEqual([[3, 2, 4], [1, 2, 3, 4], []])
+  })
+
+  passes('arrive once if they are delivered early', async (sim) => {
+    sim.request('c1', 7)
+    expect(await sim.deliver({ kind: 'request' })).toMatchObject({ from: 'c1', to: 'n1', body: 7 })
+    await sim.deliver({ to: 'n2' })
+    expect([sim.now, heard(sim)]).toEqual([0, [7]])
+    await sim.advance(50)
+    expect(heard(sim)).toEqual([7])
+  })
+
+  passes('stay while another rule holds them, and loseAll loses them', async (sim) => {
+    const first = sim.hold({ type: 'count' })
+    sim.hold({ to: ['n2', 'n3'] })
+    await sim.ask('c1', 1)
+    first.end()
+    await sim.advance(1)
+    sim.loseAll({ to: 'n2' })
+    sim.heal()
+    await sim.advance(1)
+    expect([heard(sim), heard(sim, 'n3')]).toEqual([[], [1]])
+  })
+
+  it.each([
+    ['count', 'pass'],
+    ['cuont', 'undecided'],
+  ])('of the type %s give a campaign the verdict %s', async (type, verdict) => {
+    const losing = story(counters, async (sim) => {
+      sim.loseAll({ type })
+      await sim.ask('c1', 1)
+    })
+    expect((await judgeCampaign(losing, { seeds: 2 })).verdict).toBe(verdict)
+  })
+})
+
+describe('faults', () => {
+  passes('heal ends those of the network, and restart those of a node', async (sim) => {
+    sim.isolate('n2')
+    sim.crash('n3')
+    await sim.ask('c1', 1)
+    sim.heal()
+    await sim.ask('c1', 1)
+    expect([heard(sim), sim.node('n3').up]).toEqual([[2], false])
+    sim.restart('n3')
+    sim.restart('n1')
+    expect(await sim.ask('c1', 5)).toBe(5)
+    expect(sim.servers.map(({ incarnation }) => incarnation)).toEqual([2, 1, 2])
+  })
+
+  const stall = defineFault({ kind: 'stall', causes: ({ node }) => [at(0).pause(node), at(500).crash(node)] })
+  passes(
+    'a custom one ends with all that it causes',
+    async (sim) => {
+      const fault = sim.inject(stall, { node: sim.node('n2') })
+      await sim.ask('c1', 1)
+      expect(heard(sim)).toEqual([])
+      fault.end()
+      await sim.advance(1000)
+      expect(heard(sim)).toEqual([1])
+    },
+    variant(counters, { customFaults: [stall] }),
+  )
+
+  /** The further fields of faults that a nemesis does not draw here. */
+  const undrawn: Record<string, object> = {
+    twins: { groups: [[], []] },
+    'bad-certificate': { problem: 'expired' },
+    'cut-answers': { by: 'reset' },
+  }
+  it.each(faultKinds)('%s can begin and end', async (kind) => {
+    const all = scenario({
+      ...parts,
+      faults: nemesis({ only: [kind] }),
+      checks: [],
+      defaultChecks: false,
+      faultModel: { survives: faultKinds },
+    })
+    const [{ fault, at: _, until: __, ...fields }] = [
+      ...drawPlan(all.options({}), 1).faults,
+      { at: 0, fault: kind, node: 'n2', ...undrawn[kind] } as Fault,
+    ]
+    const { faults, verdict } = await play(async (sim) => {
+      const begun = sim.inject(fault, fields)
+      await sim.advance(50)
+      begun.end()
+    }, all)
+    expect([verdict, Object.keys(faults).map((name) => name.split(':')[0])]).toEqual(['pass', [kind]])
+  })
+
+  it('strike outside the fault model too, and the result says so', async () => {
+    const { outsideModel } = await play(
+      (sim) => sim.crash('n2'),
+      scenario({ ...parts, faultModel: onlyFaults('loss') }),
+    )
+    expect(outsideModel).toEqual(['crash'])
+  })
+})
+
+describe('a failure', () => {
+  it('of expect has its line, steps and replay', async () => {
+    const wrong = story(
+      counters,
+      async (sim) => {
+        sim.isolate('n2')
+        await sim.ask('c1', 1)
+        expect(heard(sim)).toEqual([1])
+      },
+      { handOver: true },
+    )
+    const failure = parseFailure(JSON.stringify(await recordFailure(wrong, { seed: 4 })))
+    expect(failure.violation.message).toMatch(new RegExp(`^AssertionError: expected .* ${HERE}$`))
+    expect(describePlan(failure.plan, { until: failure.violation.at })).toEqual(['the story'])
+    const { result, sameDigest } = await replay(failure, wrong)
+    expect(sameDigest).toBe(true)
+    expect(decisiveLines(result).join('\n')).toMatch(new RegExp(`sim.isolate\\(\\) ${HERE}[^]*count 0`))
+  })
+
+  it('of a condition has its line and the state of the nodes', async () => {
+    const { violations } = await play(async (sim) => {
+      sim.crash('n3')
+      sim.hold({ to: 'n2' })
+      await sim.ask('c1', 4)
+      await sim.until(() => sim.node('n2').process!.heard.length, { within: 250 })
+    })
+    expect(violations[0].message.replace(new RegExp(HERE), 'HERE').split('\n  ')).toEqual([
+      'the condition did not come true within 250 ms HERE',
+      'n1 is up · heard [] · count 4 · ticks 2',
+      'n2 is up · heard [] · count 0 · ticks 2',
+      'n3 is down: the fault "crash"',
+      'under way: count from n1 to n2',
+    ])
+  })
+
+  it.each<[string, Script]>([
+    ['it is false after an event of n1', (sim) => sim.ask('c1', 1000).catch(() => undefined)],
+    ['the request -1 of c1 ended with an unknown outcome: only upwards', (sim) => sim.ask('c1', -1)],
+    ['no timer "tock" of n1 (set: tick) expired', (sim) => sim.nextTimer('n1', { name: 'tock' })],
+    ['sim.crash got undefined instead of a node', (sim) => sim.crash(sim.servers[7])],
+    ['was not awaited by then', (sim) => expect(sim.ask('c1', 1)).toBe(1)],
+    ['only read', (sim) => sim.node('n1').process!.start()],
+    ['TypeError', (sim) => (sim.hold(({ body }) => body.a.b), sim.ask('c1', 1))],
+  ])('says: %s', async (text, script) => {
+    expect((await play(script)).violations[0].message).toContain(text)
+  })
+})
+
+it.each<[string, (sim: any) => unknown]>([
+  [`sim.advance.. ${HERE} is not awaited`, (sim) => (sim.advance(100), expect(sim.now).toBe(100))],
+  [`sim.until.. ${HERE} is not awaited`, (sim) => (sim.until(() => true), sim.advance(1))],
+  [`sim.ask.. ${HERE} is not awaited`, (sim) => (sim.ask('c1', 1), sim.advance(100))],
+  [`sim.advance.. ${HERE} was still waiting`, (sim) => [1].forEach(async (ms) => sim.advance(ms))],
+  ['not from the simulation', () => new Promise(() => undefined)],
+  ['returned a promise', (sim) => sim.until(async () => false)],
+  ['found false; expected a function', (sim) => sim.until(false)],
+  [`"n4" is not a node of this run.* ${HERE}`, (sim) => sim.crash('n4')],
+  ['"n1" is not a client', (sim) => sim.ask('n1', 1)],
+  ['did you mean "from"', (sim) => sim.hold({ form: 'n1' })],
+  ['sim.advance: found -1', (sim) => sim.advance(-1)],
+  ['sim.inject.rate', (sim) => sim.inject('loss', { rate: 2 })],
+  ['has no twin', (sim) => sim.inject('twins', { node: 'n1', groups: [[], []] })],
+])('refuses a story: %s', async (text, script) => {
+  await expect(play(script)).rejects.toMatchObject({
+    name: 'InputError',
+    message: expect.stringMatching(text),
+  })
+})
+
+describe('a story that hands over', () => {
+  const small = variant(raftKv, { parameters: { servers: 3, operations: 8 } })
+  const deep = story(
+    small,
+    async (sim) => {
+      await sim.ask('c1', { f: 'put', key: 'k0', value: 'first' })
+    },
+    { handOver: 1500 },
+  )
+
+  it('is not disturbed by the plan, which replays with every strategy', async () => {
+    for (let seed = 15; seed < 35; seed++) {
+      const { plan, digest, history, verdict } = await run(deep, { seed })
+      const alone = await run(deep, { seed, plan: { faults: [], operations: [] } })
+      expect([verdict, history[0]]).toEqual(['pass', alone.history[0]])
+      expect(Math.min(...[...plan.faults, ...plan.operations].map((one) => one.at))).toBeGreaterThan(
+        history[0].completed!,
+      )
+      expect((await run(deep, { seed, plan: JSON.parse(JSON.stringify(plan)) })).digest).toBe(digest)
+    }
+  })
+
+  it('has failures that shrink and replay', async () => {
+    const mutant = mutants.find(({ name }) => name === 'applies-retries-again')!
+    const { seed } = (await campaign(deep, { seeds: 100, mutant, bail: true })).failures[0]
+    const { failure, after } = (await shrink(await recordFailure(deep, { seed, mutant }), deep, {
+      mutant,
+      runs: 150,
+    }))!
+    expect(after.faults + after.operations).toBeLessThan(8)
+    expect((await replay(failure, deep, mutant)).sameDigest).toBe(true)
+  })
+
+  it('moves its plan when it becomes longer, and refuses a fault before its end', async () => {
+    const lasting = (ms: number) => story(counters, (sim) => sim.advance(ms), { handOver: true })
+    const plan = { faults: [at(120).crash('n2').until(130)], operations: [], storyEnd: 101 }
+    const result = await run(lasting(300), { seed: 1, plan, trace: true })
+    expect(result.plan).toMatchObject({ storyEnd: 301, faults: [{ at: 320, until: 330 }] })
+    expect([...result.trace!].find(({ kind }) => kind === 'crash')!.at).toBe(320)
+    await expect(run(lasting(300), { seed: 1, plan: { ...plan, storyEnd: 125 } })).rejects.toThrow(
+      'plan.faults[0].at: found 120',
+    )
+  })
+})
