@@ -127,8 +127,8 @@ const modulesOf = {
       ...['input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
       ...['machine', 'report', 'files', 'load'],
     ],
-    test: ['input', 'run', 'search', 'report', 'files', 'load', 'campaign'],
-    vitest: ['input', 'files', 'campaign', 'test'],
+    test: ['input', 'scenario', 'run', 'search', 'report', 'files', 'load', 'campaign'],
+    vitest: ['input', 'scenario', 'files', 'load', 'campaign', 'test'],
     cli: null,
   },
 }
@@ -236,13 +236,15 @@ const forbidden = [
     name: 'studio-arrows',
     comment: 'the studio uses public entries, the parts of reports, and the list of scenarios',
     severity: 'error',
-    from: { path: '^studio/', pathNot: '^studio/test/' },
+    // The live view records each event of a run, and needs the parts of the simulator for that.
+    from: { path: '^studio/', pathNot: '^studio/(test|engine/live)/' },
     to: {
       path: project,
       pathNot: [
         ...[
           '^studio/',
           '^src/tools/report/',
+          '^src/tools/lab/lab-files\\.ts$',
           '^src/runs/search/failure\\.ts$',
           '^scenarios/(by-name\\.ts|names\\.json)$',
         ],

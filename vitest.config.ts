@@ -19,7 +19,11 @@ const alias = [
 const rules = ['test/architecture.test.ts', 'test/exports.test.ts']
 
 /** Playwright makes Node track all promises until the process ends. That slows later runs, and disables the light watch of the guard. It also replaces `process.cwd`. */
-const inBrowser = ['studio/test/studio.test.ts', 'test/tools/races/chromium.test.ts']
+const inBrowser = [
+  'studio/test/studio.test.ts',
+  'studio/test/live.test.ts',
+  'test/tools/races/chromium.test.ts',
+]
 
 /** Does what `define` does in a build. Here, `define` would add a global variable that hosted programs see. */
 const embeddedScripts = {

@@ -44,6 +44,7 @@ const shared = {
   target: 'es2022',
   tsconfig: `${root}studio/tsconfig.json`,
   define: { PICTURE_SCRIPT: '""', EDITOR: 'true' },
+  loader: { '.css': 'text' },
   plugins: [mnemonistPlugin, modules],
   logLevel: 'error',
 }

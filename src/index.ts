@@ -72,6 +72,7 @@ export {
   rarely,
   setting,
   type SettingValue,
+  type View,
 } from './engine/kernel/index.js'
 
 // Checks.

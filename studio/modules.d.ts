@@ -19,3 +19,9 @@ declare module 'studio:version' {
 
 /** Whether the worker can run code of the editor. */
 declare const EDITOR: boolean
+
+/** A style sheet as text. */
+declare module '*.css' {
+  const text: string
+  export default text
+}

@@ -1,3 +1,4 @@
+import type { View } from 'seedbed'
 import type { Executed, Prepared, Resource } from './resource-manager.js'
 
 /** The work of a branch: records to read, and amounts to add. @public */
@@ -33,6 +34,13 @@ export class Records implements Resource<RecordsWork, Amounts, Amounts> {
   /** @param initial - the initial values; all other records begin with 0 */
   constructor(initial: Amounts = {}) {
     this.values = new Map(Object.entries(initial))
+  }
+
+  toView(): View {
+    return {
+      data: [...this.values].map((record) => record.join(' = ')).join(', ') || null,
+      locked: [...this.locks.keys()].map((text) => ({ text })),
+    }
   }
 
   execute(transaction: string, { read = [], add = {} }: RecordsWork): Executed<Amounts> {

@@ -1,4 +1,4 @@
-import type { Env, NodeId, Process } from 'seedbed'
+import type { Env, NodeId, Process, View } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { Outcome, Prepare, Vote, Work, WorkMessage } from './messages.js'
 import { WriteAheadLog } from './write-ahead-log.js'
@@ -85,6 +85,17 @@ export abstract class ResourceManager<M extends { readonly type: string } = any>
   }
 
   /** Handles a timer, whose name contains the transaction. */
+  /** Shows a branch that waits for its decision, or else the last one. */
+  toView(): View {
+    const all = [...this.branches.values()]
+    const branch = all.find(isInDoubt) ?? all.at(-1)
+    return { role: branch?.status ?? 'participant', ...this.resource.toView?.() }
+  }
+
+  toLabel({ type }: { readonly type: string }): string | undefined {
+    return type === 'inquiry' ? 'decided?' : undefined
+  }
+
   timeout(name: string): void {
     const branch = this.branches.get(name.slice(TIMER.length))
     if (branch?.status === 'working') this.abandon(branch)
@@ -305,4 +316,6 @@ export interface Resource<W extends Json = any, R extends Json = any, C extends 
   commit(transaction: string, changes: C): void
   /** Discards the work and releases the locks. Must not fail. */
   rollback(transaction: string): void
+  /** Returns what the studio and reports show of the data. */
+  toView?(): View
 }

@@ -1,4 +1,4 @@
-import type { Env, NodeId, Process } from 'seedbed'
+import type { Env, NodeId, Process, View } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type {
   BranchWork,
@@ -71,6 +71,21 @@ export abstract class TransactionManager<
   }
 
   /** Handles a timer, whose name contains the transaction. */
+  /** Shows the last transaction. */
+  toView(): View {
+    const { status = 'idle', votes = [], outcome = null } = [...this.transactions.values()].at(-1) ?? {}
+    return {
+      role: 'coordinator',
+      phase: status,
+      votes: [...votes].map((vote) => ({ text: vote.join(' ') })),
+      decision: outcome && [{ text: outcome, isFinal: true }],
+    }
+  }
+
+  toLabel({ vote, outcome }: { readonly vote?: Vote; readonly outcome?: Outcome }): string {
+    return vote ?? outcome ?? ''
+  }
+
   timeout(name: string): void {
     const transaction = this.transactions.get(name.slice(TIMER.length))
     if (transaction !== undefined) this.waited(transaction)

@@ -1,5 +1,5 @@
 import type { CircuitBreakerOptions } from './presets.js'
-import type { Env } from 'seedbed'
+import type { Env, View } from 'seedbed'
 import {
   type Context,
   type ErrorCode,
@@ -72,6 +72,11 @@ export class CircuitBreaker {
   /** Closes the breaker and empties its window. */
   reset(): void {
     this.moveByHand('reset')
+  }
+
+  /** Returns the state for the method `toView` of its process. */
+  toView(): View {
+    return { role: `breaker ${this.state.name}` }
   }
 
   private moveByHand(type: 'force-open' | 'disable' | 'reset'): void {

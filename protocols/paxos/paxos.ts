@@ -1,4 +1,12 @@
-import { adaptable, type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
+import {
+  adaptable,
+  type Env,
+  type NodeId,
+  type Process,
+  type Makes,
+  type ProcessFactory,
+  type View,
+} from 'seedbed'
 import type { Get, Put, RegisterRequest } from 'seedbed/protocols/register'
 import type { Ballot, Chosen, PaxosMessage, PeerMessage, Proposal } from './messages.js'
 import { Proposer } from './proposer.js'
@@ -36,6 +44,27 @@ export function paxosSettings(options: PaxosOptions): PaxosSettings {
 export class Synod extends Proposer implements Process<PaxosMessage> {
   start(): void {
     this.restore()
+  }
+
+  toView(): View {
+    const { promised, accepted, chosen } = this
+    const phase = this.promises.size < this.quorum ? 'leads phase 1' : 'leads phase 2'
+    const proposes = this.leads(promised) && promised.node === this.env.id
+    return {
+      role: chosen !== null ? 'has learned' : proposes ? phase : 'acceptor',
+      promised: promised.round === 0 ? null : `ballot ${ballotText(promised)}`,
+      accepted: accepted && `${valueText(accepted.proposal)} in ${ballotText(accepted.ballot)}`,
+      chosen: chosen && [{ text: valueText(chosen), isFinal: true }],
+    }
+  }
+
+  toLabel(message: PaxosMessage): string {
+    if (!('ballot' in message)) return 'value' in message ? valueText(message) : ''
+    const ballot = ballotText(message.ballot)
+    if ('proposal' in message) return `${valueText(message.proposal)} in ${ballot}`
+    return 'accepted' in message && message.accepted
+      ? `${ballot}, has ${valueText(message.accepted.proposal)}`
+      : `ballot ${ballot}`
   }
 
   receive(message: PaxosMessage, from: NodeId): void {
@@ -274,3 +303,8 @@ export const paxos = adaptable(
     return (env: Env<PaxosMessage>) => new server(env, filled)
   },
 )
+
+const ballotText = ({ round, node }: Ballot): string => `${round}.${node}`
+
+const valueText = ({ value }: Pick<Proposal, 'value'>): string =>
+  typeof value === 'string' ? value : JSON.stringify(value)

@@ -1,8 +1,9 @@
-import { adaptable, type Env, type Process, type Makes, type ProcessFactory } from 'seedbed'
+import { adaptable, type Env, type Process, type Makes, type ProcessFactory, type View } from 'seedbed'
 import { kv } from 'seedbed/protocols/state-machines'
 import type { RaftMessage } from './messages.js'
 import { hasty, settings, type RaftOptions, type RaftSettings } from './options.js'
 import { RaftSessionExpiry } from './extensions/session-expiry.js'
+import { labelOf, viewOf } from './view.js'
 
 /**
  * A Raft server (Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version): Figure 2 and
@@ -14,6 +15,14 @@ export class Raft extends RaftSessionExpiry implements Process<RaftMessage> {
     this.restore()
     this.promiseAfterRestart()
     this.resetElectionTimer()
+  }
+
+  toView(): View {
+    return viewOf(this)
+  }
+
+  toLabel(message: RaftMessage): string | undefined {
+    return labelOf(message)
   }
 
   receive(message: RaftMessage, from: string): void {

@@ -1,4 +1,12 @@
-import { adaptable, type Env, exponential, type ProcessFactory, type Servers, type Workload } from 'seedbed'
+import {
+  adaptable,
+  type Env,
+  exponential,
+  type ProcessFactory,
+  type Servers,
+  type Workload,
+  type View,
+} from 'seedbed'
 import {
   compose,
   type Context,
@@ -75,6 +83,10 @@ export class Gateway extends Service {
     timeout: this.callTimeout(),
     through: compose(...Object.values(this.ownPolicies).map(({ policy }) => policy)),
   })
+
+  toView(): View {
+    return this.ownPolicies.breaker.toView()
+  }
 
   look(work: Work, context: Context) {
     return this.backend.look(work, context)

@@ -208,7 +208,7 @@ export abstract class Service implements Process<ServiceMessage> {
 }
 
 /** Methods that the environment calls. Other nodes must not call them. */
-const RESERVED = new Set(['start', 'timeout', 'invoke'])
+const RESERVED = new Set(['start', 'timeout', 'invoke', 'toView', 'toLabel'])
 
 /** The nodes of several services. @internal */
 export interface Deployment<Name extends string> {

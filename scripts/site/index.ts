@@ -3,7 +3,7 @@ import { Application, TSConfigReader } from 'typedoc'
 import api from '../../typedoc.config.mjs'
 import { load as nameModules } from '../api-names.mjs'
 import { root } from '../entries.mjs'
-import { writeStudioFolder } from '../studio.mjs'
+import { writeStudioFile, writeStudioFolder } from '../studio.mjs'
 import { brokenLinks } from './broken-links.js'
 import { documents } from './documents.js'
 import { codeInHeadings, SITE, studioLinks } from './markdown.js'
@@ -44,6 +44,8 @@ if (project === undefined) process.exit(1)
 await app.generateDocs(project, folder)
 if (app.logger.hasErrors()) process.exit(1)
 await writeStudioFolder(`${folder}/studio`)
+// Only the studio in one file can save itself as an offline page.
+await writeStudioFile(`${folder}/studio/studio.html`)
 const broken = brokenLinks(folder)
 if (broken.length > 0) {
   console.error(`These links lead nowhere:\n  ${broken.join('\n  ')}`)

@@ -3,6 +3,8 @@ import type { StatesShown } from '../../src/tools/report/html/states.js'
 import type { Subject } from '../../src/tools/report/picture/link.js'
 import type { Story } from '../../src/tools/report/html/story-data.js'
 import type { Change } from './changes.js'
+import type { Film, Play } from './live/film.js'
+import type { Move } from './live/moves.js'
 
 /** A request from the page to the engine. The answers are in `Answers`, under the same name. */
 export type Request =
@@ -17,6 +19,10 @@ export type Request =
     } & RunRequest)
   | { readonly kind: 'search'; readonly subject: Subject; readonly seeds: number }
   | { readonly kind: 'open'; readonly text: string }
+  | { readonly kind: 'lessons' }
+  | { readonly kind: 'film'; readonly play: Play; readonly around?: number | undefined }
+  | { readonly kind: 'hint'; readonly play: Play }
+  | { readonly kind: 'test'; readonly play: Play }
 
 interface RunRequest {
   readonly subject: Subject
@@ -33,6 +39,14 @@ export interface Answers {
     readonly parameters: Parameters
     readonly mutants: readonly { readonly name: string; readonly summary: string }[]
   }
+  readonly lessons: readonly {
+    readonly name: string
+    readonly title: string
+    readonly isChallenge: boolean
+  }[]
+  readonly film: Film
+  readonly hint: readonly Move[] | undefined
+  readonly test: string
   readonly run: Ran
   readonly states: StatesShown
   readonly search: Found

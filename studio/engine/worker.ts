@@ -25,7 +25,7 @@ async function scenarioOf({ scenario: name, code }: Subject): Promise<Scenario> 
   // A build without the editor contains no code of this branch.
   if (EDITOR && compiled?.code !== code) {
     const { compile } = await import('./code.js')
-    compiled = { code, scenario: await compile(code) }
+    compiled = { code, scenario: (await compile(code)).scenario }
   }
   return compiled!.scenario
 }
@@ -168,8 +168,22 @@ async function describe({ scenario: name }: RequestOf<'describe'>): Promise<Answ
   return { summary, parameters, mutants }
 }
 
-function answer(request: Request): Promise<Answers[Request['kind']]> {
+async function answer(request: Request): Promise<Answers[Request['kind']]> {
   switch (request.kind) {
+    case 'lessons': {
+      const { lessons } = await import('seedbed/scenarios/lessons')
+      return Object.entries(lessons).map(([name, { title, isChallenge = false }]) => ({
+        name,
+        title,
+        isChallenge,
+      }))
+    }
+    case 'film':
+      return (await import('./live/shoot.js')).shoot(request.play, request.around)
+    case 'hint':
+      return (await import('./live/hint.js')).findHint(request.play, (progress) => postMessage({ progress }))
+    case 'test':
+      return (await import('./live/test-source.js')).testSource(request.play)
     case 'describe':
       return describe(request)
     case 'run':

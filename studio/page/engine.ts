@@ -1,3 +1,4 @@
+import type { Source } from '../engine/live/film.js'
 import type { Answers, Request } from '../engine/requests.js'
 
 interface Reply {
@@ -41,7 +42,9 @@ export class Engine {
   }
 
   private send(request: Request): Promise<unknown> {
-    const needsCode = 'subject' in request && request.subject.code !== undefined
+    const { code, lab }: Source =
+      'play' in request ? request.play.source : 'subject' in request ? request.subject : {}
+    const needsCode = (code ?? lab) !== undefined
     if (needsCode && !this.runsCode) this.worker = void this.worker?.terminate()
     this.runsCode ||= needsCode
     const worker = (this.worker ??= this.start())

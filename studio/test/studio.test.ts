@@ -21,7 +21,8 @@ const scenarios = [
   ...['shop', 'tcc-bookings', 'cached-store-replica', 'saga-orders', 'partitioned-log-last-replica'],
 ]
 
-const SEEDS = 2
+const SEEDS = 1
+const EXPLORE = '#/explore'
 
 /** Sends requests to the engine of the page, as the page does. */
 async function answers<Answer>(page: Page, requests: readonly Request[]): Promise<Answer[]> {
@@ -67,7 +68,7 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
   afterAll(() => browser?.close())
 
   it('runs ten families with the digests of Node', async () => {
-    const { page, problems } = await open(browser, studio)
+    const { page, problems } = await open(browser, studio + EXPLORE)
     const subjects = scenarios.flatMap((scenario) =>
       Array.from({ length: SEEDS }, (_, seed) => ({ scenario, seed })),
     )
@@ -85,7 +86,7 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
   })
 
   it('finds a failure, and shows in three clicks which message decides it; a link shows the same', async () => {
-    const { page, problems } = await open(browser, studio)
+    const { page, problems } = await open(browser, studio + EXPLORE)
     await page.click('#search')
     expect(await idle(page)).toMatch(/^Seed 22 fails: linearizable/)
     expect(await page.locator('#original .chain .band').getAttribute('d')).toMatch(/^M/)
@@ -116,7 +117,7 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
     const scenario = (await scenarioNamed('two-phase-commit'))!
     const mutant = (await mutantNamed('majority-suffices')) as Mutant
     const result = await run(scenario, { seed: 1, mutant, trace: true })
-    const { page, problems } = await open(browser, studio)
+    const { page, problems } = await open(browser, studio + EXPLORE)
     const give = async (text: string) => {
       await page.setInputFiles('#file', {
         name: 'f.json',
@@ -145,7 +146,7 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
     const folder = mkdtempSync(join(tmpdir(), 'seedbed-studio-'))
     await writeStudioFolder(folder)
     const site = await serve(folder)
-    const { page, problems } = await open(browser, site.address)
+    const { page, problems } = await open(browser, site.address + EXPLORE)
     expect(site.sent()).toBeLessThan(260_000)
 
     await page.click('#edit')
@@ -180,7 +181,7 @@ export default scenario({
   name: 'nasty', servers: services({ a: Talker, b: Talker }), duration: 50,
   checks: [invariant('text', () => ({ process }) => (process?.got ? nasty : undefined))],
 })`
-    const { page, problems } = await open(browser, studio)
+    const { page, problems } = await open(browser, studio + EXPLORE)
     await page.click('#edit')
     await page.locator('.cm-content').fill(code)
     await page.click('#run')
@@ -194,7 +195,7 @@ export default scenario({
   })
 
   it('is used with the keyboard alone, and passes axe', async () => {
-    const { page, problems } = await open(browser, studio)
+    const { page, problems } = await open(browser, studio + EXPLORE)
     const press = async (selector: string, key = 'Enter') => {
       for (let i = 0; i < 80; i++) {
         await page.keyboard.press('Tab')

@@ -211,6 +211,8 @@ export interface Check {
    * Whether it judges the operations of clients. A scenario without clients rejects such a check, because it would have nothing to judge.
    */
   readonly needsClients?: boolean
+  /** Whether its `end` can also judge the history of a run that goes on. @internal */
+  readonly judgesEarly?: boolean
   /** Whether it gives nodes to a function of the user. @internal */
   readonly readsNodes?: boolean
   /** Whether it also watches the smoke test, which has no fair phase. @internal */

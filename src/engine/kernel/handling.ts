@@ -92,6 +92,7 @@ export class Handling {
     this.begin(node)
     if (!action()) return this.end(node)
     turn.unsettled = true
+    turn.progress++
     this.onTimer?.(node)
   }
 

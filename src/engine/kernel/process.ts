@@ -40,6 +40,24 @@ export interface Process<M = any, R = M> {
   serve?(request: R, from: NodeId): unknown
   /** Returns state that is not in fields, such as the variables of a closure. Reports show its changes. It must have no effects. */
   toJSON?(...given: never[]): unknown
+  /** Returns what the studio and reports show of this process. It must have no effects. Default: its fields. */
+  toView?(): View
+  /** Returns a few words about a message that this process sends or receives, such as `term 2`. Default: its first fields. */
+  toLabel?(message: any): string | undefined
+}
+
+/** The state of a process for people: a role, and a few named values. A list is drawn as boxes. @public */
+export interface View {
+  /** Such as `leader`. Diagrams show it as a bar on the line of the node. */
+  readonly role?: string | undefined
+  /** A box with `isFinal` is filled, as for a committed entry. A value that is undefined is left out. */
+  readonly [name: string]:
+    | string
+    | number
+    | boolean
+    | null
+    | undefined
+    | readonly { readonly text: string; readonly isFinal?: boolean }[]
 }
 
 /** A process that carries out a client's operations, one at a time, and reports how each ended (see `ClientEnv`). @public */

@@ -36,6 +36,13 @@ export class Timers {
     if (deadline < timer.queued) this.queue(node, timer)
   }
 
+  /** Lets a timer expire now, before all other events. */
+  expire(node: SimNode, timer: Timer): void {
+    timer.deadline = this.scheduler.now
+    timer.sequence = this.scheduler.nextUrgent()
+    this.queue(node, timer)
+  }
+
   /** Puts the event of a timer at its deadline, with the sequence number from when it was set. */
   queue(node: SimNode, timer: Timer): void {
     const { deadline, sequence, cause } = timer

@@ -32,6 +32,8 @@ export class Turn {
   unsettled = false
   /** Whether a check is reading the nodes. It may read their clocks, but must not make them act. */
   watched = false
+  /** A number that has grown whenever something has happened. */
+  progress = 0
   /** The error that was last reported before it was thrown. */
   reported: Error | null = null
   /** Called from the code that sends or writes. */
@@ -49,16 +51,20 @@ export class Turn {
   /** Records an effect of the event. */
   record(kind: EventKind, node: number, peer: number, hash: number, payload: unknown): number {
     this.steps.effects++
+    this.progress++
     return this.observer.record(kind, this.scheduler.now, node, peer, this.cause, hash, payload)
   }
 
   /** Records an effect of an earlier event. */
   recordOf(cause: number, kind: EventKind, node: number, peer: number, hash: number, payload: unknown): void {
+    this.progress++
     this.observer.record(kind, this.scheduler.now, node, peer, cause, hash, payload)
   }
 
   /** Records the beginning of an event, which becomes the cause of what follows. */
   begin(kind: EventKind, node: number, from: number, cause: number, hash: number, payload: unknown): void {
+    // The time limit of a call that has been answered wakes no code.
+    if (kind !== EventKind.wake) this.progress++
     this.kind = kind
     this.from = from
     this.cause = this.observer.record(kind, this.scheduler.now, node, from, cause, hash, payload)

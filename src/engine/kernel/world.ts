@@ -75,6 +75,8 @@ export class World implements Surroundings, Batch {
   readonly software: Software
   readonly startDate: string
   readonly nodeDefaults: NodeDefaults | undefined
+  /** Called between events. */
+  onRest: (() => void) | undefined
   private readonly budget: Budget
   private readonly dispatcher: Dispatcher
   private stopped = false
@@ -200,11 +202,13 @@ export class World implements Surroundings, Batch {
   /** Runs the plain loop. Returns true when promises must settle before it continues. */
   private spin(until: Micros, isDone: (() => boolean) | undefined): boolean {
     const { scheduler, dispatcher, budget, turn } = this
+    this.onRest?.()
     while (!this.stopped && budget.exhausted === null && !isDone?.() && scheduler.nextTime <= until) {
       const payload = scheduler.pop()
       budget.count(payload)
       dispatcher.dispatch(payload)
       if (turn.unsettled) return true
+      this.onRest?.()
     }
     return false
   }
@@ -242,11 +246,20 @@ export class World implements Surroundings, Batch {
     this.traffic.schedule(at, action)
   }
 
+  /** Calls back now, before all other events. */
+  actFirst(action: () => void): void {
+    this.scheduler.push(this.now, this.scheduler.nextUrgent(), Queued.action, NONE, NONE, 0, NONE, action)
+  }
+
   /** Gives a client its next operation at `at` microseconds. */
-  invoke(node: SimNode, at: Micros, input: unknown, id: number): void {
+  invoke(node: SimNode, at: Micros, input: unknown, id: number, isUrgent = false): void {
     const { index, incarnation } = node
     this.budget.asked()
-    this.scheduler.add(at, Queued.invocation, index, NONE, incarnation, this.turn.cause, { input, id })
+    const sequence = isUrgent ? this.scheduler.nextUrgent() : this.scheduler.nextSequence()
+    this.scheduler.push(at, sequence, Queued.invocation, index, NONE, incarnation, this.turn.cause, {
+      input,
+      id,
+    })
   }
 
   /** Gives a node an operator's command now. */

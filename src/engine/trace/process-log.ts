@@ -43,6 +43,8 @@ export class ProcessLog {
   readonly lines = new Map<number, (() => string | undefined)[]>()
   /** The calls that a story has made, each with the number of events that were recorded by then. */
   readonly story: { readonly position: number; readonly at: number; readonly text: () => string }[] = []
+  /** The nodes of a lab's grader. */
+  grader: readonly string[] = []
   /** The names of the checks that wait for something to happen. */
   liveness: readonly string[] = []
   privateFieldsOf: (value: object) => readonly (readonly [string, unknown])[] = () => []
@@ -63,7 +65,7 @@ export class ProcessLog {
   /** Records the fields of a process after a step, if they have changed. The state of a hosted program is not in its fields. */
   look({ id, role, process, env }: ObservedNode, position: number): void {
     if (role !== 'client') this.servers.add(id)
-    if (process === null || env === null || env.host || !this.isComplete) return
+    if (process === null || env === null || env.host || this.grader.includes(id) || !this.isComplete) return
     const before = this.last.get(id)
     this.skipped = [process, env, env.disk]
     const fields = this.copyFields(process, before, DEEPEST)

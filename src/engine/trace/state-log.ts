@@ -1,4 +1,5 @@
 import { isPartOfLog, type LogChange, logOf } from './log-of.js'
+import { FewValues, viewOf, viewText } from './view.js'
 
 const DEEPEST = 3
 const MOST_PARTS = 4
@@ -117,6 +118,8 @@ export interface States {
 interface ObservedNode {
   readonly id: string
   readonly process: object | null
+  readonly role?: string
+  readonly env?: { readonly host?: unknown } | null
 }
 
 const named = ['role', 'state', 'status', 'phase', 'mode'] as const
@@ -135,6 +138,8 @@ export class StateLog implements States {
     { readonly process: object; readonly fields: Map<string, unknown> }
   >()
   private begun = false
+  /** The candidates for the bars of nodes that have reported no role. */
+  private readonly unnamed = new Map<string, FewValues>()
 
   constructor(
     readonly window: StateWindow,
@@ -151,9 +156,20 @@ export class StateLog implements States {
     this.recordFields(node, at)
   }
 
-  private recordRole({ id, process }: ObservedNode, at: number): void {
+  /** Gives each server without a role the values of one of its fields instead. @internal */
+  end(): void {
+    for (const [node, { best }] of this.unnamed)
+      if (!this.lastRole.has(node))
+        for (const [at, role] of best) this.roles.push({ at, node, ...(role && { role }) })
+  }
+
+  private recordRole({ id, process, env, role: kind }: ObservedNode, at: number): void {
     const fields = process as Readonly<Record<string, unknown>> | null
-    const role = fields === null ? undefined : roleOf(fields)
+    const role = fields === null ? undefined : (viewOf(process)?.role ?? roleOf(fields))
+    if (!this.lastRole.has(id) && !env?.host && kind !== 'client') {
+      if (!this.unnamed.has(id)) this.unnamed.set(id, new FewValues())
+      this.unnamed.get(id)!.look(at, process === null ? undefined : stateFields(process))
+    }
     if (role === this.lastRole.get(id)) return
     this.lastRole.set(id, role)
     const term = role === undefined ? undefined : termOf(fields!)
@@ -165,7 +181,13 @@ export class StateLog implements States {
     let known = this.last.get(id)
     if (known?.process !== process) this.last.set(id, (known = { process, fields: new Map() }))
     const changed: Record<string, string> = {}
+    const view = viewOf(process) ?? {}
+    for (const [name, value] of Object.entries(view)) {
+      const text = viewText(value ?? null)
+      if (known.fields.get(name) !== text) known.fields.set(name, (changed[name] = text))
+    }
     for (const [name, value] of stateFields(process)) {
+      if (Object.hasOwn(view, name)) continue
       // Objects are compared as text, because they may have been modified in place.
       const now: unknown = typeof value === 'object' && value !== null ? showState(value) : value
       if (known.fields.has(name) && Object.is(known.fields.get(name), now)) continue

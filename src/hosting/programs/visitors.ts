@@ -65,8 +65,9 @@ export function visitors(
   const { mustSucceed = false, requests = 10, load = 'steady' } = options
   const { pauseAfterError = mustSucceed ? 1000 : 0 } = options
   const count = options.count ?? (mustSucceed ? Math.max(3, asked.length) : 3)
-  const all = asked.map((one: string | VisitorRequest) => (typeof one === 'string' ? { url: one } : one))
-  const visit = (request: VisitorRequest, site: ClientSite): Promise<unknown> => ask(request, site, options)
+  const all = asked.map(requestOf)
+  const visit = (request: string | VisitorRequest, site: ClientSite): Promise<unknown> =>
+    ask(requestOf(request), site, options)
   return callers(client(visit, { pauseAfterError }), {
     count,
     requests,
@@ -77,6 +78,9 @@ export function visitors(
     },
   })
 }
+
+const requestOf = (one: string | VisitorRequest): VisitorRequest =>
+  typeof one === 'string' ? { url: one } : one
 
 async function ask(
   asked: VisitorRequest,

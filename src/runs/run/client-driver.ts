@@ -46,8 +46,10 @@ export class ClientDriver {
 
   /** Adds a request of a story. It begins when the earlier ones have ended. */
   ask(request: StoryRequest): void {
-    this.requests.push(request)
-    this.next()
+    this.world.actFirst(() => {
+      this.requests.push(request)
+      if (this.open === null) this.begin()
+    })
   }
 
   /** Lets the client send only probes from now on, until one is answered `ok`. */
@@ -133,6 +135,7 @@ export class ClientDriver {
       world.now,
       input,
       this.request?.id ?? this.idsOfStory + (operation?.id ?? this.probeId++),
+      this.request !== undefined,
     )
   }
 

@@ -75,7 +75,7 @@ export class Monitors {
   readonly optionalStates: string[] = []
   /** The error of the first check that returned a value of the wrong type. The run cannot be judged. */
   unusable: InputError | undefined
-  readonly views: CurrentNodeView[]
+  private readonly views: CurrentNodeView[]
   /** The version of each node at its last check. */
   private readonly versions: number[]
   private changed: NamedCall<NodeCheck>[] = []

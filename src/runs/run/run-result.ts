@@ -46,6 +46,8 @@ export interface RunResult {
   readonly survey?: Survey
   /** The further findings of a plan with `smoke`. @internal */
   readonly smoke?: SmokeFindings
+  /** The lines of a story that should hold or lose messages, and have stopped none. @internal */
+  readonly idleRules?: readonly string[]
   readonly faults: FaultCounts
   /** The kinds of faults in the plan that the protocol does not claim to survive. Consider them when you read the verdict. */
   readonly outsideModel: readonly FaultKind[]
@@ -114,6 +116,8 @@ export interface RunSummary {
   readonly traffic?: Traffic
   /** See `RunResult`. @internal */
   readonly situations?: readonly number[]
+  /** See `RunResult`. @internal */
+  readonly idleRules?: readonly string[]
   /** The outcomes of the clients' operations. `open` operations had not ended when the run ended. */
   readonly operations: {
     readonly ok: number
@@ -166,6 +170,7 @@ export function summarize(result: RunResult): RunSummary {
     ...(software && { software }),
     ...(longTimers && { longTimers }),
     ...(traffic && { traffic }),
+    ...(result.idleRules && { idleRules: result.idleRules }),
     ...(situations && { situations }),
     operations,
   }

@@ -17,7 +17,8 @@ import { NO_LEAKS } from '../../checks/check/leaks.js'
 import { SMOKE_TEST } from '../../checks/check/smoke-test.js'
 import type { Watch } from '../../engine/kernel/index.js'
 import type { StateWindow } from '../../engine/trace/index.js'
-import { type Outcome, Simulation, type Steering } from './simulation.js'
+import { type Outcome, Simulation } from './simulation.js'
+import type { SimulationOptions, Steering } from './simulation-options.js'
 import { hostsPrograms } from './programs.js'
 import type { RunResult } from './run-result.js'
 import { type Beginning, beginningOf } from './set-up.js'
@@ -91,6 +92,7 @@ export interface SimulateOptions {
   readonly guard?: boolean
   readonly quiet?: boolean
   readonly steering?: Steering
+  readonly observe?: SimulationOptions['observe']
   readonly surveys?: boolean
   /** Whether a failure with real servers counts only if it occurs again. Other programs of the machine may disturb such servers. */
   readonly confirms?: boolean
@@ -320,6 +322,7 @@ function simulationOf(
     findsWaiting: options.findsWaiting === true,
     steering: options.steering,
     surveys: options.surveys,
+    observe: options.observe,
     beginning: options.beginning,
   })
 }

@@ -1,4 +1,4 @@
-import { inspect, type OnStep } from './inspection.js'
+import { inspect } from './inspection.js'
 import type { Recovery, RunEnd, Violation } from '../../checks/check/index.js'
 import {
   defaultFaultModel,
@@ -26,13 +26,11 @@ import {
   World,
   type NodeId,
   type SimNode,
-  type Steer,
-  type Watch,
   type WorldListener,
 } from '../../engine/kernel/index.js'
 import { InputError } from '../../engine/input/index.js'
 import { Network } from '../../engine/network/index.js'
-import { Coverage, Recorder, StateLog, type StateWindow, type Trace } from '../../engine/trace/index.js'
+import { Coverage, Recorder, StateLog, type Trace } from '../../engine/trace/index.js'
 import { Situations } from '../../engine/trace/situations.js'
 import { addNodes } from './add-nodes.js'
 import { ClientDriver } from './client-driver.js'
@@ -46,7 +44,7 @@ import { validateDate } from '../scenario/validate-parts.js'
 import { judgeReliance } from './violations.js'
 import { operationsByClient, type Plan, validateDecisions } from './plan.js'
 import { factsOfPrograms, realServersOf, startDateOf, whoThrows } from './programs.js'
-import type { Beginning } from './set-up.js'
+import type { SimulationOptions } from './simulation-options.js'
 import { Connections } from './smoke/connections.js'
 import { endsInErrors } from './smoke/requests.js'
 import { runUntilSettled } from './smoke/rounds.js'
@@ -56,32 +54,6 @@ import { moved, postponed, type StoryEnd } from './story/plan-times.js'
 import { StoryRun } from './story/story-run.js'
 import { type Waiting, watchWaiting } from './waiting.js'
 import { type RunResult, ThrownErrors, unusedParts } from './run-result.js'
-
-/** Takes control of the random numbers of one simulation, for shrinking. `now` returns the virtual time, ms. */
-export type Steering = (now: () => number) => Steer
-
-/** The data to keep in addition to the verdict, and whether faults may exceed the fault model. */
-export interface SimulationOptions {
-  readonly trace: boolean
-  readonly events?: boolean | undefined
-  readonly onStep?: OnStep | undefined
-  readonly traceAround?: readonly number[]
-  readonly states?: StateWindow
-  readonly decisions: boolean
-  readonly coverage: boolean
-  readonly situations: boolean
-  readonly outsideModel: boolean
-  readonly watch: Watch
-  readonly quiet: boolean
-  readonly placesOfCalls: boolean
-  /** Whether to find out what programs wait for at the end. This takes a stack trace for each promise. */
-  readonly findsWaiting: boolean
-  /** Whether to observe what programs depend on. */
-  readonly surveys?: boolean | undefined
-  readonly steering?: Steering | undefined
-  /** The result of the scenario's set-up steps. */
-  readonly beginning?: Beginning | undefined
-}
 
 /** The result of a simulation, without the fields that identify the run. */
 export interface Outcome extends Omit<RunResult, 'scenario' | 'seed' | 'parameters' | 'plan'> {
@@ -171,7 +143,12 @@ export class Simulation implements WorldListener {
     const site = { ...siteOf(this.world, network, disks), duration: 0 }
     this.injector = new Injector(site, faultModel)
     this.live = new LiveFaults(plan.live, parts, faults, this.world, this.injector)
-    this.states = options.states && new StateLog(options.states, this.world.nodes)
+    this.states =
+      options.states &&
+      new StateLog(
+        options.states,
+        this.world.nodes.filter(({ id }) => !parts.grader?.includes(id)),
+      )
     if (isHosting(parts.servers.process)) this.connections = new Connections(this.world)
     this.findWaiting =
       this.connections && watchWaiting(this.world, this.connections, parts, options.findsWaiting)
@@ -220,7 +197,9 @@ export class Simulation implements WorldListener {
 
   /** @throws InputError if a check returns a value of the wrong type */
   async run(): Promise<Outcome> {
+    this.options.observe?.(this.site(), this.recorder.trace)
     await this.guard.attend(() => this.drive())
+    this.states?.end()
     const smoke = this.smokeTest?.judge(this.monitors, this.parts.duration)
     const [traffic, survey] = [this.traffic(), this.survey?.()]
     const { hasRealServers, doubted } = realServersOf(this.world.nodes)
@@ -248,6 +227,7 @@ export class Simulation implements WorldListener {
       faults: this.injector.counts(),
       added: this.live.added,
       storyEnd: this.story?.end,
+      ...this.story?.idleRules(),
       hasRealServers,
       waiting: this.waiting,
       ...(Object.keys(used).length > 0 && { software: used }),
@@ -367,7 +347,11 @@ export class Simulation implements WorldListener {
   /** Records the state of a node, for reports. */
   private recordState(node: SimNode): void {
     const { states, recorder } = this
-    states?.look(node, toMillis(this.world.now))
+    if (states !== undefined && !this.parts.grader?.includes(node.id)) {
+      const acting = this.world.turn.beginLooking()
+      states.look(node, toMillis(this.world.now))
+      this.world.turn.endLooking(acting)
+    }
     if (this.options.trace) recorder.trace!.processes.look(node, recorder.events)
   }
 

@@ -78,6 +78,10 @@ export interface Sim<S = Scenario> {
 
   /** Lets `ms` of virtual time pass. */
   advance(ms: number): Promise<void>
+  /** Runs the next event, or the next `count` events. Resolves to false if no further event happens in time. */
+  step(count?: number, options?: Within): Promise<boolean>
+  /** Lets a timer of a node expire at once, as a fast clock would. Resolves to false if the timer is not set. Programs do not support this. */
+  expire<T extends string>(node: Node<S, T>, timer: string): Promise<boolean>
   /** Calls a condition now and after every event. Resolves to its first result that counts as true. */
   until<T>(condition: () => T, options?: Within): Promise<Truthy<T>>
   /** Runs until a node has handled its next timer, or the next one with this `name`. The end of a sleep and the time limit of a call count too. */

@@ -1,4 +1,3 @@
-import type { Sometimes } from '../../checks/check/index.js'
 import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
 import { DEFAULT_STATES } from './default-checks.js'
 import type { ScenarioOptions } from './options.js'
@@ -13,12 +12,6 @@ export interface StoryOptions {
   /** Whether the faults and the workload of the scenario follow the story. A number is their duration, ms. Default: false. */
   readonly handOver?: boolean | number
 }
-
-/** A misspelt type would stop no message, and the story would test nothing. */
-export const RULES_APPLIED = 'a message of each type that the story holds or loses'
-
-/** The run of the story reports this state itself. */
-const rulesApplied: Sometimes = { name: RULES_APPLIED, monitor: () => ({}) }
 
 /**
  * Returns a scenario whose runs a function drives step by step. The checks watch each run, and its seed decides what the function leaves open. An
@@ -82,7 +75,7 @@ function withoutPlan({ clients, faults, reliesOn: _, ...parts }: ScenarioOptions
     ...(workload && { clients: { ...clients, workload } }),
     faults: [faults ?? []].flat().filter((one) => 'fault' in one && one.fault === 'setting'),
     duration: 1,
-    sometimes: [rulesApplied],
+    sometimes: [],
   }
 }
 
@@ -93,5 +86,5 @@ function searched(parts: ScenarioOptions, duration: true | number): ScenarioOpti
     ...parts.checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name)),
   ]
   const states = (parts.sometimes ?? []).filter(({ name }) => needed.includes(name))
-  return { ...parts, ...(duration !== true && { duration }), sometimes: [...states, rulesApplied] }
+  return { ...parts, ...(duration !== true && { duration }), sometimes: states }
 }

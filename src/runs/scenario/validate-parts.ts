@@ -24,6 +24,7 @@ const fields: Record<keyof ScenarioOptions, true> = {
   skippedRules: true,
   ownFiles: true,
   hasOtherServers: true,
+  grader: true,
   story: true,
   sometimes: true,
   defaultChecks: true,

@@ -51,6 +51,8 @@ export interface CampaignResult {
   statesOfChecks?: readonly string[]
   /** @internal */
   unknownFields?: readonly UnknownField[]
+  /** The lines of a story that have stopped no message in any run. @internal */
+  idleRules?: readonly string[]
   /** Groups of servers, of each of which requests must reach one. @internal */
   databases?: readonly (readonly string[])[]
   /** The number of runs that each strategy planned, and the number of failures among them. */
@@ -136,6 +138,7 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   result.thrown = addThrown(result.thrown, summary.thrown ?? [])
   for (const list of ['optionalStates', 'skippedRules'] as const)
     if (summary[list]) result[list] = [...new Set([...(result[list] ?? []), ...summary[list]])]
+  addIdleRules(result, summary)
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }
   for (const [timer, fired] of Object.entries(summary.longTimers ?? {}))
@@ -145,6 +148,11 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   const planned = (result.strategies[strategy] ??= { runs: 0, failures: 0 })
   planned.runs++
   if (verdict === 'fail') planned.failures++
+}
+
+export function addIdleRules(result: CampaignResult, { idleRules }: Pick<RunSummary, 'idleRules'>): void {
+  const before = result.runs === 1 ? idleRules : result.idleRules
+  if (before !== undefined) result.idleRules = before.filter((line) => idleRules?.includes(line))
 }
 
 /** Adds the smoke test to the result of all seeds. */

@@ -1,6 +1,4 @@
 import { hostsPrograms } from '../run/programs.js'
-import type { ScenarioOptions } from '../scenario/options.js'
-import { RULES_APPLIED } from '../scenario/story.js'
 import { refuseUnknownFields } from '../../engine/input/index.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import { subjectOf } from '../run/simulate.js'
@@ -164,20 +162,10 @@ export async function campaign(scenario: Scenario, options: CampaignOptions): Pr
   const final = await ordered.result(confirm)
   final.interrupted = final.runs < end - from
   if (smokeTest !== undefined) addSmokeTest(final, smokeTest)
-  return Object.assign(final, needsOf(subject.parts, smokeTest !== undefined))
-}
-
-/** Returns what a campaign of any size must reach. */
-function needsOf(
-  parts: ScenarioOptions,
-  hasSmokeTest: boolean,
-): Pick<CampaignResult, 'statesOfChecks' | 'databases'> {
-  const { story, checks } = parts
-  const ofStory = story === undefined ? [] : [RULES_APPLIED]
-  if (!hasSmokeTest && !(story?.handsOver && hostsPrograms(parts)))
-    return story ? { statesOfChecks: ofStory } : {}
-  const ofChecks = checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name))
-  return { statesOfChecks: [...ofStory, ...ofChecks], databases: databasesOf(parts) }
+  else if (!(subject.parts.story?.handsOver && hostsPrograms(subject.parts))) return final
+  final.statesOfChecks = subject.parts.checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name))
+  final.databases = databasesOf(subject.parts)
+  return final
 }
 
 /** Returns the default of `confirm`, which runs failures again in this thread. If a runner is given, the runner is responsible for this. */

@@ -100,7 +100,7 @@ class Reads {
           if (typeof hook !== 'function' && key !== 'changed') return hook
           return (first: NodeView, ...rest: unknown[]) => {
             const result = hook?.(views.get(first) ?? first, ...rest)
-            if (key === 'changed') this.look(first)
+            if (key === 'changed') this.look(first as NodeView)
             return result
           }
         },

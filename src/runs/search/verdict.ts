@@ -11,6 +11,7 @@ export interface Reason {
     | 'unreached-state'
     | 'undecided-run'
     | 'idle-check'
+    | 'idle-story'
     | 'unknown-field'
     | 'unreached-database'
     | 'cut-short'
@@ -89,6 +90,12 @@ export function gapsOf(result: CampaignResult): Reason[] {
       failed('unreached-state', `${never(state)}: the campaign does not test what it claims to`),
     ),
     ...idle.map((state) => undecided('idle-check', `${never(state)}: a check had nothing to judge`)),
+    ...(result.idleRules ?? []).map((line) =>
+      undecided(
+        'idle-story',
+        `${line} stopped no message in any run. Compare its filter with sim.messages(), or make it a function if it may match nothing`,
+      ),
+    ),
     ...unreachedDatabases(result).map((node) =>
       undecided(
         'unreached-database',

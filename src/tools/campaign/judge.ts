@@ -108,12 +108,15 @@ export class Judge {
     const ended = this.endOf(whole)
     const ofRuns = this.judgement(whole, ended)
     if (ofRuns.verdict === 'fail' || ended === 'bail' || ended === 'interrupt') return ofRuns
-    const unknownFields =
-      ofRuns.verdict === 'pass' ? await findUnknownFields(job.code.scenario, job.code) : []
-    if (unknownFields.length > 0) whole.unknownFields = unknownFields
+    if (ofRuns.verdict === 'pass') await this.addUnknownFields(whole)
     if (job.shard === undefined || ended === 'budget') return this.judgement(whole, ended, whole)
     const coverage = await coverageOfAllShards(job, whole, this.allSeeds)
     return job.signal.aborted ? this.judgement(whole, 'interrupt') : this.judgement(whole, ended, coverage)
+  }
+
+  private async addUnknownFields(whole: CampaignResult): Promise<void> {
+    const found = await findUnknownFields(this.job.code.scenario, this.job.code)
+    if (found.length > 0) whole.unknownFields = found
   }
 
   /** Returns the judgement for the case that the campaign is ended now, which is never a pass; undefined before the first run. */

@@ -189,6 +189,7 @@ function talkTo(
     // The script continues in the fair phase, which ends with it.
     duration: restart + PAUSE,
     schedules: false,
+    grader: ['c1', ...Array.from({ length: servers - 1 }, (_, i) => `n${i + 2}`)],
     checks: [keepsTheRule(transcript, longest)],
     defaultChecks: false,
   })

@@ -11,3 +11,4 @@ export {
   type Stage,
 } from './lab.js'
 export type { Said } from './puppet.js'
+export { lesson, type Lesson } from './lesson.js'

@@ -48,3 +48,7 @@ export function sentIn({ cause }: TraceEvent, trace: Trace): unknown {
   const sent = trace.get(cause)
   return sent.kind === 'send' ? sent.payload : undefined
 }
+
+/** Returns whether an event concerns only the grader of a lab. */
+export const isOfGrader = ({ node, peer = node }: TraceEvent, grader: readonly string[]): boolean =>
+  grader.includes(node!) && grader.includes(peer!)

@@ -88,6 +88,17 @@ describe('time', () => {
     expect([sim.now, sim.servers.map(({ process }) => process?.ticks)]).toEqual([100, [1, undefined, 1]])
   })
 
+  passes('goes on by single events, and lets a timer expire early', async (sim) => {
+    expect([await sim.expire('n2', 'tick'), await sim.expire('n2', 'tock'), sim.now]).toEqual([
+      true,
+      false,
+      0,
+    ])
+    expect(await sim.step(4)).toBe(true)
+    expect([sim.now, sim.servers.map(({ process }) => process!.ticks)]).toEqual([200, [2, 2, 1]])
+    expect(await sim.step(3, { within: 50 })).toBe(false)
+  })
+
   passes('serves several waits at once', async (sim) => {
     const when = (wait: Promise<unknown>) => wait.then(() => sim.now)
     expect(
@@ -114,7 +125,7 @@ describe('time', () => {
       await sim.nextTimer('desk')
       await sim.until(() => false, { within: 0 })
     }, desk)
-    expect(violations[0].message).toContain('desk is up · seconds 1')
+    expect(violations[0].message).toContain('desk is up · exports.seconds 1')
   })
 })
 
@@ -280,6 +291,7 @@ it.each<[string, (sim: any) => unknown]>([
   [`sim.advance.. ${HERE} is not awaited`, (sim) => (sim.advance(100), expect(sim.now).toBe(100))],
   [`sim.until.. ${HERE} is not awaited`, (sim) => (sim.until(() => true), sim.advance(1))],
   [`sim.ask.. ${HERE} is not awaited`, (sim) => (sim.ask('c1', 1), sim.advance(100))],
+  // oxlint-disable-next-line typescript/no-misused-promises -- this is the mistake
   [`sim.advance.. ${HERE} was still waiting`, (sim) => [1].forEach(async (ms) => sim.advance(ms))],
   ['not from the simulation', () => new Promise(() => undefined)],
   ['returned a promise', (sim) => sim.until(async () => false)],
@@ -289,6 +301,8 @@ it.each<[string, (sim: any) => unknown]>([
   ['did you mean "from"', (sim) => sim.hold({ form: 'n1' })],
   ['sim.advance: found -1', (sim) => sim.advance(-1)],
   ['sim.inject.rate', (sim) => sim.inject('loss', { rate: 2 })],
+  ['takes effect at the next await', (sim) => (sim.restart('n1'), sim.node('n1').process)],
+  ['found 100 after the node', (sim) => sim.pause('n1', 100)],
   ['has no twin', (sim) => sim.inject('twins', { node: 'n1', groups: [[], []] })],
 ])('refuses a story: %s', async (text, script) => {
   await expect(play(script)).rejects.toMatchObject({

@@ -166,6 +166,7 @@ export function linearizable<S, I, O>(model: Model<S, I, O>, options: Linearizab
   return {
     name: 'linearizable',
     needsClients: true,
+    judgesEarly: true,
     monitor: () => ({
       end({ history }): CheckResult {
         const result = judge(history)

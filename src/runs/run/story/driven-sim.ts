@@ -5,6 +5,7 @@ import { InputError, refuseUnknownFields, shown, unknownWord } from '../../../en
 import { type RandomStream, seal, type SimNode, toMillis } from '../../../engine/kernel/index.js'
 import type { Answer, Lasting, MessageFilter, Sim, SimMessage, Truthy, Within } from '../../scenario/sim.js'
 import type { RunSite } from '../fair-phase.js'
+import { checkedTime, limitIn, refuseMore } from './arguments.js'
 import type { StoryFaults } from './faults.js'
 import type { Matches, Messages } from './messages.js'
 import { stateLines } from './node-states.js'
@@ -17,15 +18,13 @@ export interface Controls {
   readonly messages: Messages
   readonly faults: StoryFaults
   readonly notes: readonly Note[]
-  /** The rules for a type of messages that have stopped none. */
-  readonly idleRules: Set<Call>
+  readonly nodes: readonly NodeView[]
+  /** Whether each rule that must stop a message has done so. */
+  readonly rules: Map<Call, boolean>
   called(method: string): Call
 }
 
 type Node = NodeView | string
-
-/** The default time limit of a wait, ms. */
-const PATIENCE = 30_000
 
 /** Matches the timers that a program has set itself. Its machine has others. */
 const OF_PROGRAM = /of (?!0 ms)/
@@ -39,8 +38,8 @@ export class DrivenSim implements Sim {
   #requests = 0
 
   constructor(run: Controls) {
-    const { monitors, world } = run.site
-    const nodes = monitors.views.filter(({ twinOf }) => twinOf === undefined)
+    const { world } = run.site
+    const nodes = run.nodes.filter(({ twinOf }) => twinOf === undefined)
     this.#run = run
     this.servers = nodes.filter(({ role }) => role === 'server')
     this.clients = nodes.filter(({ role }) => role === 'client')
@@ -72,6 +71,42 @@ export class DrivenSim implements Sim {
   advance(ms: number): Promise<void> {
     const within = checkedTime('sim.advance', ms)
     return this.#run.waits.add(this.#run.called('advance'), { within, expire: () => undefined })
+  }
+
+  step(count = 1, options?: Within): Promise<boolean> {
+    if (!(Number.isInteger(count) && count >= 0))
+      throw new InputError('sim.step', `found ${shown(count)}; expected a whole number of events, 0 or more`)
+    const { turn } = this.#run.site.world
+    let [left, seen] = [count, -1]
+    const look = (): { value: boolean } | undefined => {
+      // The story's own faults and requests come before the first look, and do not count.
+      if (seen !== -1 && seen !== turn.progress) left--
+      seen = turn.progress
+      return left === 0 ? { value: true } : undefined
+    }
+    return this.#run.waits.add(this.#run.called('step'), {
+      within: limitIn(options, 'step'),
+      look,
+      expire: () => false,
+    })
+  }
+
+  expire(node: Node, name: string): Promise<boolean> {
+    const { world } = this.#run.site
+    const own = world.nodeNamed(this.#viewOf(node, 'expire').id)
+    if (own.lastEnv?.host)
+      throw new InputError('sim.expire', `${own.id} runs a program; use sim.nextTimer or sim.advance`)
+    let value = false
+    world.actFirst(() => {
+      const timer = own.timers.get(name)
+      value = timer?.armed === true
+      if (value) world.timers.expire(own, timer!)
+    })
+    return this.#run.waits.add(this.#run.called('expire'), {
+      within: 0,
+      look: () => ({ value }),
+      expire: () => value,
+    })
   }
 
   until<T>(condition: () => T, options?: Within): Promise<Truthy<T>> {
@@ -132,15 +167,18 @@ export class DrivenSim implements Sim {
     return this.#wait(call, options, look, () => `${request()} did not end`)
   }
 
-  crash(node: Node): Lasting {
+  crash(node: Node, ...more: unknown[]): Lasting {
+    refuseMore('crash', more)
     return this.#inject('crash', at(this.now).crash(this.#viewOf(node, 'crash').id))
   }
 
-  pause(node: Node): Lasting {
+  pause(node: Node, ...more: unknown[]): Lasting {
+    refuseMore('pause', more)
     return this.#inject('pause', at(this.now).pause(this.#viewOf(node, 'pause').id))
   }
 
-  restart(node: Node): void {
+  restart(node: Node, ...more: unknown[]): void {
+    refuseMore('restart', more)
     this.#run.called('restart')
     this.#run.faults.restart(this.#viewOf(node, 'restart').id)
   }
@@ -222,14 +260,15 @@ export class DrivenSim implements Sim {
   }
 
   #addRule(action: 'hold' | 'loseAll', filter: MessageFilter): Lasting {
-    const { messages, faults, idleRules } = this.#run
+    const { messages, faults, rules } = this.#run
     const call = this.#run.called(action)
     const rule = {
       action,
       matches: this.#matcher(filter, action),
-      applied: () => void idleRules.delete(call),
+      applied: () => void rules.set(call, true),
     }
-    if ('type' in filter) idleRules.add(call)
+    if (typeof filter !== 'function' && !messages.isMessage(filter) && Object.keys(filter).length > 0)
+      rules.set(call, false)
     return this.#lasting(faults.keep(messages.add(rule)))
   }
 
@@ -269,13 +308,12 @@ export class DrivenSim implements Sim {
 
   #wait<T>(
     call: Call,
-    options: Within | undefined = {},
+    options: Within | undefined,
     look: () => { value: T } | undefined,
     missing: () => string,
     condition?: () => unknown,
   ): Promise<T> {
-    refuseUnknownFields(`sim.${call.method}`, options, { within: true })
-    const within = checkedTime(`sim.${call.method}.within`, options.within ?? PATIENCE)
+    const within = limitIn(options, call.method)
     const expire = (): never => {
       const kinds = [...new Set(this.messages().map(nameOf))]
       const underWay =
@@ -315,7 +353,7 @@ export class DrivenSim implements Sim {
   #viewOf(node: Node, method: string, role: 'node' | 'client' = 'node'): NodeView {
     if (node === undefined || node === null)
       throw new Error(`sim.${method} got ${String(node)} instead of a ${role}`)
-    const all = role === 'client' ? this.clients : this.#run.site.monitors.views
+    const all = role === 'client' ? this.clients : this.#run.nodes
     const name = typeof node === 'string' ? node : node.id
     const found = all.find(({ id }) => id === name)
     if (found !== undefined) return found
@@ -329,8 +367,3 @@ export class DrivenSim implements Sim {
 }
 
 const nameOf = ({ type, kind, from, to }: SimMessage): string => `${type || kind} from ${from} to ${to}`
-
-function checkedTime(field: string, ms: number): number {
-  if (typeof ms === 'number' && ms >= 0 && ms < Infinity) return ms
-  throw new InputError(field, `found ${shown(ms)}; expected a number of ms, 0 or more`)
-}

@@ -11,7 +11,30 @@ import { InputError } from '../../../engine/input/index.js'
 import { toMillis } from '../../../engine/kernel/index.js'
 import { faultNames, planBounds, serverIds } from '../../scenario/node-ids.js'
 import type { RunSite } from '../fair-phase.js'
-import { actFirst } from './waits.js'
+import { CurrentNodeView } from '../node-view.js'
+
+/** A node that refuses to be read while its crash or restart is due, because a story would see the former process. */
+export class StoryNodeView extends CurrentNodeView {
+  isOutdated = false
+
+  override get up(): boolean {
+    this.assertCurrent()
+    return super.up
+  }
+
+  override get process(): unknown {
+    this.assertCurrent()
+    return super.process
+  }
+
+  private assertCurrent(): void {
+    if (this.isOutdated)
+      throw new InputError(
+        'story',
+        `the crash or restart of ${this.id} takes effect at the next await. Write await sim.advance(0) before you read this node`,
+      )
+  }
+}
 
 interface Lasting {
   /** Absent for a rule about messages. */
@@ -25,7 +48,10 @@ export class StoryFaults {
   /** All faults so far, as a plan would list them. */
   private readonly planned: Fault[] = []
 
-  constructor(private readonly site: RunSite) {}
+  constructor(
+    private readonly site: RunSite,
+    private readonly nodes: readonly StoryNodeView[],
+  ) {}
 
   /** Begins a fault, and returns a function that ends it. @throws InputError */
   inject(written: Written | Fault, field: string): () => void {
@@ -40,10 +66,10 @@ export class StoryFaults {
       )
     const { begin, end } = injector.prepare(fault, faultNames(parts))
     const position = this.planned.push(fault) - 1
-    actFirst(world, begin)
+    this.act(fault, begin)
     return this.keep(() => {
       this.planned[position] = { ...fault, until: toMillis(world.now) }
-      actFirst(world, end)
+      this.act(fault, end)
     }, fault)
   }
 
@@ -71,6 +97,17 @@ export class StoryFaults {
 
   end(selects: (fault: Fault | undefined) => boolean): void {
     for (const { fault, end } of this.lasting) if (selects(fault)) end()
+  }
+
+  private act(fault: Fault, action: () => void): void {
+    const isNewProcess =
+      'node' in fault && fault.fault !== 'pause' && recordOf(fault.fault).stopsNode !== undefined
+    const node = isNewProcess && this.nodes.find(({ id }) => id === fault.node)
+    if (node) node.isOutdated = true
+    this.site.world.actFirst(() => {
+      if (node) node.isOutdated = false
+      action()
+    })
   }
 
   outsideModel(): FaultKind[] {

@@ -5,7 +5,6 @@ import { Queued, type QueuedEvent } from '../../../engine/kernel/scheduler.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import type { SimMessage } from '../../scenario/sim.js'
 import { messageOf } from '../node-view.js'
-import { actFirst } from './waits.js'
 
 export type Matches = (message: SimMessage) => boolean
 
@@ -51,7 +50,7 @@ export class Messages {
     const event = this.deliveries.get(message)!
     traffic.intercept = this.intercept
     if (!this.held.delete(event)) this.taken.add(event)
-    if (action === 'lose') return actFirst(this.world, () => this.drop(event))
+    if (action === 'lose') return this.world.actFirst(() => this.drop(event))
     scheduler.push(
       scheduler.now,
       scheduler.nextUrgent(),

@@ -13,7 +13,7 @@ export function stateLines(nodes: readonly SimNode[], condition: string): string
   const differs = (name: string): boolean =>
     new Set(states.flatMap((fields) => fields.get(name) ?? [])).size > 1
   const rank = ([name, text]: readonly [string, string]): number =>
-    words.has(name) ? 0 : (differs(name) ? 1 : 2) + (/^[[{]/.test(text) ? 2 : 0)
+    words.has(name.replace(/^exports\./, '')) ? 0 : (differs(name) ? 1 : 2) + (/^[[{]/.test(text) ? 2 : 0)
   const lines = states.map((fields, i) => {
     const { id, up, pauses, stopped } = servers[i]
     if (!up) return `${id} is down: ${stopped?.why}`
@@ -32,5 +32,5 @@ function fieldsOf({ id, role, timers, process, env }: SimNode): Map<string, stri
     : { process, env }
   log.look({ id, role, timers, ...state }, 0)
   const fields = Object.entries(log.snapshots.at(0)?.fields ?? {})
-  return new Map(fields.map(([name, value]) => [name, shown(value)]))
+  return new Map(fields.map(([name, value]) => [env?.host ? `exports.${name}` : name, shown(value)]))
 }

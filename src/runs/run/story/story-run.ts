@@ -3,11 +3,11 @@ import { showValue } from '../../../checks/check/values.js'
 import { InputError, thrownAt, withPlace } from '../../../engine/input/index.js'
 import { type SimNode, toMillis } from '../../../engine/kernel/index.js'
 import type { Recorder } from '../../../engine/trace/index.js'
-import { RULES_APPLIED } from '../../scenario/story.js'
 import type { RunSite } from '../fair-phase.js'
+import type { RunResult } from '../run-result.js'
 import { errorText } from '../violations.js'
 import { type Controls, DrivenSim } from './driven-sim.js'
-import { StoryFaults } from './faults.js'
+import { StoryFaults, StoryNodeView } from './faults.js'
 import { Messages } from './messages.js'
 import type { StoryEnd } from './plan-times.js'
 import { Call, Waits } from './waits.js'
@@ -18,7 +18,8 @@ export class StoryRun implements Controls {
   readonly messages: Messages
   readonly faults: StoryFaults
   readonly notes: Note[] = []
-  readonly idleRules = new Set<Call>()
+  readonly rules = new Map<Call, boolean>()
+  readonly nodes: readonly StoryNodeView[]
   private endedAt: number | undefined
   private isOver = false
 
@@ -27,9 +28,10 @@ export class StoryRun implements Controls {
     readonly site: RunSite,
     private readonly recorder: Recorder | undefined,
   ) {
+    this.nodes = site.world.nodes.map((node) => new StoryNodeView(node, () => site.world.now))
     this.waits = new Waits(site.world)
     this.messages = new Messages(site.world, (error) => this.fail(error))
-    this.faults = new StoryFaults(site)
+    this.faults = new StoryFaults(site, this.nodes)
   }
 
   get end(): StoryEnd {
@@ -55,14 +57,22 @@ export class StoryRun implements Controls {
     } while (!this.isOver && !hasFailed())
     if (hasFailed()) return false
     this.waits.assertNoneLeft()
-    if (this.idleRules.size === 0) monitors.reached.add(RULES_APPLIED)
     this.faults.end(() => true)
     this.endedAt = this.end.at
     return true
   }
 
+  /** Returns the lines with `hold` or `loseAll` that have stopped no message. */
+  idleRules(): Pick<RunResult, 'idleRules'> {
+    const linesOf = (hasApplied: boolean): string[] =>
+      [...this.rules].flatMap(([call, has]) => (has === hasApplied ? call.placed() : []))
+    const idle = new Set(linesOf(false))
+    for (const line of idle.size === 0 ? [] : linesOf(true)) idle.delete(line)
+    return idle.size === 0 ? {} : { idleRules: [...idle] }
+  }
+
   noted({ index }: SimNode, kind: string, data: unknown): void {
-    if (!this.isOver) this.notes.push({ node: this.site.monitors.views[index], kind, data })
+    if (!this.isOver) this.notes.push({ node: this.nodes[index], kind, data })
   }
 
   called(method: string): Call {

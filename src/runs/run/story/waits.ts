@@ -3,8 +3,6 @@ import { InputError, thrownAt, withPlace } from '../../../engine/input/index.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { type Micros, toMicros, toMillis, type World } from '../../../engine/kernel/index.js'
 import { macrotask } from '../../../engine/kernel/macrotask.js'
-import { NONE } from '../../../engine/kernel/observer.js'
-import { Queued } from '../../../engine/kernel/scheduler.js'
 
 /** A call of a method of `Sim`. */
 export class Call {
@@ -30,7 +28,7 @@ interface Goal<T> {
   /** ms. */
   readonly within: number
   /** Called between events. Returns undefined while the call has to wait. */
-  look?(): { readonly value: T } | undefined
+  readonly look?: () => { readonly value: T } | undefined
   /** Called when the time is over. */
   expire(): T
 }
@@ -54,11 +52,6 @@ class Watched<T> implements Promise<T> {
   then: Promise<T>['then'] = (fulfilled, rejected) => this.use().then(fulfilled, rejected)
   catch: Promise<T>['catch'] = (rejected) => this.use().catch(rejected)
   finally: Promise<T>['finally'] = (settled) => this.use().finally(settled)
-}
-
-/** Runs an action now, before all other events. */
-export function actFirst({ scheduler }: World, action: () => void): void {
-  scheduler.push(scheduler.now, scheduler.nextUrgent(), Queued.action, NONE, NONE, 0, NONE, action)
 }
 
 export class Waits {

@@ -15,6 +15,13 @@ const ALLOWED = ['seedbed', 'seedbed/check', 'seedbed/explore']
 
 const ENDINGS = ['', '.ts', '.mts', '.js', '.mjs', '.cjs', '/index.ts', '/index.js']
 
+/** Returns the file that the path of an import means. */
+export function importedFile(path: string): string | undefined {
+  return [...ENDINGS.map((ending) => path + ending), path.replace(/\.js$/, '.ts')].find((one) =>
+    statOf(one)?.isFile(),
+  )
+}
+
 /** Returns a replacement for an object of Node that a simulated machine does not have. */
 function unavailable(object: string): object {
   const get = (_target: object, name: string | symbol): never => {
@@ -138,8 +145,7 @@ export class Solution {
   }
 
   private fileOf(path: string): string | undefined {
-    const files = [...ENDINGS.map((ending) => path + ending), path.replace(/\.js$/, '.ts')]
-    const file = files.find((one) => statOf(one)?.isFile())
+    const file = importedFile(path)
     const real = file === undefined ? undefined : realpathSync(file)
     return real?.startsWith(this.folder + sep) === true ? real : undefined
   }

@@ -208,9 +208,11 @@ function noticeLines(job: Job, shown: Shown): string[] {
     ),
     ...(result.failed > 0 ? [] : timerLines(result.longTimers)),
     ...(result.skippedRules ? [`${label('skipped')}${describeSkipped(result.skippedRules)}`] : []),
-    ...[...ofKind(shown, 'unreached-database'), ...ofKind(shown, 'unknown-field')].flatMap(({ message }) =>
-      reasonLines(wrapped(message.split(' '), 88).join('\n')),
-    ),
+    ...[
+      ...ofKind(shown, 'unreached-database'),
+      ...ofKind(shown, 'unknown-field'),
+      ...ofKind(shown, 'idle-story'),
+    ].flatMap(({ message }) => reasonLines(wrapped(message.split(' '), 88).join('\n'))),
     ...stateLines(shown),
   ]
 }

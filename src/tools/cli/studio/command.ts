@@ -4,12 +4,15 @@ import type { StudioArguments } from './open-studio.js'
 
 const help = `
 Examples:
-  seedbed studio
+  seedbed studio                              the lessons
+  seedbed studio my-lesson.ts
+  seedbed studio raft.ts --lab raft-elections
   seedbed studio seedbed-failures/raft-kv-seed-7.json
   seedbed studio my-scenario.ts               edit and run your own scenario
   seedbed studio --no-open --out studio.html  one file, to open or send later
 
 The page needs no server and no network. It runs scenarios that import only seedbed: no Node programs.
+With a lesson or a solution, and without --out, the page follows the file until you end the command.
 
 Exit codes:
   0  the page is written
@@ -17,13 +20,18 @@ Exit codes:
 
 export function studioCommand(done: (exit: Exit) => void): Command {
   return new Command('studio')
-    .description('explore a run in the browser, change it and compare the results')
-    .argument('[file]', 'a failure file, or a .ts or .js file that exports a scenario')
+    .description('watch lessons, play a protocol or explore a run in the browser')
+    .argument(
+      '[file]',
+      'a failure file, or a .ts or .js file that exports a scenario, a lesson or a solution',
+    )
+    .option('--lab <lab>', 'the file is a solution of this lab')
+    .option('--only <property>', 'with --lab: the property to show first')
     .option('--out <file>', 'write the page to this file (default: a temporary file)')
     .option('--no-open', 'do not open the browser')
     .addHelpText('after', help)
     .action(async (file: string | undefined, options: StudioArguments) => {
       const { openStudio } = await import('./open-studio.js')
-      done(openStudio(file, options))
+      done(await openStudio(file, options))
     })
 }

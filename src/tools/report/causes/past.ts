@@ -38,7 +38,9 @@ export function pastOf(all: readonly Step[], result: RunResult, violation: Viola
   // A story may read any node.
   const steps = new Set(ends.length === 0 || violation.check === 'story' ? all : ends)
   for (const { cause, previous } of steps) for (const step of [cause, previous]) if (step) steps.add(step)
-  const chain = new Set(ends)
+  // The grader of a lab judges the answers of one node, and has no steps that link them.
+  const isGraded = (result.trace?.processes.grader.length ?? 0) > 0
+  const chain = new Set(isGraded ? [...all.filter(({ received }) => received).slice(-4), ...ends] : ends)
   for (const { cause, event } of chain) if (cause && event.kind !== 'invoke') chain.add(cause)
   const named = stepsOf([...judged, ...unanswered(history, violation)])
   const isStall = (stallOf(violation)?.waiting.length ?? 0) > 0

@@ -136,6 +136,8 @@ export class Steps {
   }
 
   private add(event: TraceEvent): void {
+    if (this.trace.processes.grader.includes(event.node!))
+      return void ((event.kind === 'deliver' || event.kind === 'drop') && this.arrive(event))
     const cause = event.cause === undefined ? undefined : this.ofEvent[event.cause]
     const step = EFFECTS.has(event.kind) ? this.addEffect(event, cause) : this.begin(event, cause)
     this.ofEvent[event.id] = step

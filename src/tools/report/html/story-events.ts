@@ -163,6 +163,7 @@ export function messagesOf(
   events: readonly TraceEvent[],
   nodes: readonly string[],
   moment: number,
+  grader: readonly string[] = [],
 ): {
   lines: MessageLine[]
   texts: MessageText[]
@@ -180,6 +181,7 @@ export function messagesOf(
       (kind === 'deliver' || kind === 'drop') &&
       cause !== undefined &&
       node !== peer &&
+      !(grader.includes(node!) && grader.includes(peer!)) &&
       events[cause].kind === 'send',
   )
   const sentAt = ({ cause }: TraceEvent): number => events[cause!].at

@@ -5,6 +5,7 @@ import { brief } from '../values.js'
 import { logText } from '../text/log-text.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { explain, type Explanation } from '../causes/explanation.js'
+import { isOfGrader } from '../messages.js'
 import { namedOperations } from '../operations.js'
 import { stallOf } from './stall.js'
 import { violatingOperations, focusAt, focusOf, momentsOf } from './focus.js'
@@ -82,11 +83,14 @@ const MOST_SPANS = 2_000
 
 /** Returns the data for the picture of a run that has a trace. */
 export function storyOf(result: RunResult, around?: number): Story {
-  const { trace, virtualMs: end, history, violations, states } = result
+  const { trace, virtualMs: end, violations, states } = result
   if (trace === null)
     throw new RangeError('the report of a run needs its trace: run(scenario, { seed, trace: true })')
   const held = trace.length > MOST_EVENTS ? Excerpt.of(trace, momentsOf(result, around)) : trace
-  const events = [...held]
+  const { grader } = trace.processes
+  const history = grader.length > 0 ? [] : result.history
+  const all = [...held]
+  const events = all.filter((event) => event.kind === 'start' || !isOfGrader(event, grader))
   const nodes = nodesOf(events)
   const [violation] = violations
   const explanation = explain(result)
@@ -99,7 +103,7 @@ export function storyOf(result: RunResult, around?: number): Story {
   const moment = around === undefined ? (bad?.moment ?? middle) : Math.min(around, end)
   const distance = (start: number, until = end): number =>
     start > moment ? start - moment : until < moment ? moment - until : 0
-  const messageLines = messagesOf(events, nodes, moment)
+  const messageLines = messagesOf(all, nodes, moment, grader)
   const noted = linesOf(events, nodes, moment)
   const linesInGaps = held.gaps.reduce((sum, { lines }) => sum + lines, 0)
   const named = new Set(namedOperations(history, violation))
@@ -142,8 +146,10 @@ function placeOf(
   explanation: Explanation,
   { history, virtualMs: end }: RunResult,
 ): Required<Pick<Story, 'violation' | 'moment'>> {
-  const { violation } = explanation
+  const { violation, trace, past } = explanation
   const { check, message } = violation
+  const graded = trace.processes.grader.length > 0 && past.ends.at(0)?.event
+  if (graded) return { violation: { check, message, at: graded.at, node: graded.node }, moment: graded.at }
   if (violation.at === undefined && namedOperations(history, violation).length === 0) {
     const moment = keyMoment(explanation, stallOf(violation)?.from ?? end)
     return { violation: { check, message, at: end }, moment }

@@ -31,8 +31,13 @@ export interface Shared<Change = unknown> {
 }
 
 /** Returns the part of an address after `#`. */
-export async function toHash(shared: Omit<Shared, 'format'>): Promise<string> {
-  const text = JSON.stringify({ format: FORMAT, ...shared })
+export function toHash(shared: Omit<Shared, 'format'>): Promise<string> {
+  return packedText({ format: FORMAT, ...shared })
+}
+
+/** Returns plain data as a text for an address. */
+export async function packedText(data: object): Promise<string> {
+  const text = JSON.stringify(data)
   const packed = new Uint8Array(await through(text, new CompressionStream('deflate-raw')))
   const binary = Array.from(packed, (byte) => String.fromCharCode(byte)).join('')
   return btoa(binary).replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '')
@@ -44,9 +49,7 @@ export async function toHash(shared: Omit<Shared, 'format'>): Promise<string> {
  * @throws (rejects) Error if it is incomplete or of another format
  */
 export async function fromHash<Change>(hash: string): Promise<Shared<Change>> {
-  const shared = await unpacked<Change>(hash.replace(/^#/, '')).catch(() => {
-    throw new Error('This link is incomplete. Copy the whole address.')
-  })
+  const shared = await unpacked<Shared<Change>>(hash.replace(/^#/, ''))
   const { format, subject, changes } = shared
   if (![1, 2, FORMAT].includes(format))
     throw new Error(
@@ -58,11 +61,17 @@ export async function fromHash<Change>(hash: string): Promise<Shared<Change>> {
   return isFormer ? { ...shared, subject: { ...subject, strategy: `portfolio-${format}` } } : shared
 }
 
-async function unpacked<Change>(text: string): Promise<Shared<Change>> {
-  const binary = atob(text.replaceAll('-', '+').replaceAll('_', '/'))
-  const packed = Uint8Array.from(binary, (character) => character.charCodeAt(0))
-  const json = await through(packed, new DecompressionStream('deflate-raw'))
-  return JSON.parse(new TextDecoder().decode(json)) as Shared<Change>
+/** @throws (rejects) Error if the text is not from `packedText` */
+export async function unpacked<T>(text: string): Promise<T> {
+  try {
+    const binary = atob(text.replaceAll('-', '+').replaceAll('_', '/'))
+    const packed = Uint8Array.from(binary, (character) => character.charCodeAt(0))
+    return JSON.parse(
+      new TextDecoder().decode(await through(packed, new DecompressionStream('deflate-raw'))),
+    ) as T
+  } catch {
+    throw new Error('This link is incomplete. Copy the whole address.')
+  }
 }
 
 function through(

@@ -86,7 +86,7 @@ export function drawMessages(
 ): void {
   const { story, root } = frame
   const decisive = decisiveMessages(story)
-  const opacity = crowds.length > 0 ? 0.4 : decisive.size > 0 ? 0.5 : 0.85
+  const opacity = decisive.size > 0 ? 0.25 : crowds.length > 0 ? 0.4 : 0.85
   const group = svg(root, 'g', { 'clip-path': `url(#${clipOf(frame)})` })
   const isDecisive = (message: MessageLine): boolean => decisive.has(message)
   for (const message of [...drawn.filter((one) => !isDecisive(one)), ...drawn.filter(isDecisive)]) {
@@ -103,6 +103,42 @@ export function drawMessages(
     if (lost !== undefined) svg(line, 'path', { d: `M${x2 - 3} ${y2 - 3}l6 6m0 -6l-6 6` })
     else if (drawn.length < 700) svg(line, 'path', { d: headOf(x1, y1, x2, y2), class: 'head' })
     frame.explain(line, describeMessage(story, message))
+  }
+  drawLabels(
+    frame,
+    group,
+    drawn.length <= ALL_LABELLED
+      ? [...drawn.filter((one) => !isDecisive(one)), ...drawn.filter(isDecisive)]
+      : drawn.filter(isDecisive),
+  )
+}
+
+/** The largest number of arrows that all get a label. */
+const ALL_LABELLED = 20
+/** The size of a letter of a label, and its distance from the line of the sender. */
+const LABEL = { width: 6, height: 12, distance: 22 }
+
+/** Writes the type of each message beside its arrow, between two lanes. If two labels would overlap, the later message gets its label. */
+function drawLabels(frame: Frame, group: Element, messages: readonly MessageLine[]): void {
+  const placed: { readonly x: number; readonly y: number; readonly width: number }[] = []
+  for (const [sent, from, to, arrived, type] of messages.toReversed()) {
+    const text = frame.story.types[type]
+    const [top, way] = [frame.y(from), frame.y(to) - frame.y(from)]
+    const part = Math.min(0.5, LABEL.distance / Math.abs(way))
+    const label = {
+      x: frame.x(sent + part * (arrived - sent)),
+      y: top + part * way,
+      width: text.length * LABEL.width,
+    }
+    if (
+      placed.some(
+        ({ x, y, width }) =>
+          Math.abs(y - label.y) < LABEL.height && 2 * Math.abs(x - label.x) < width + label.width,
+      )
+    )
+      continue
+    placed.push(label)
+    svg(group, 'text', { x: label.x, y: label.y + 4, class: 'asked', 'text-anchor': 'middle' }, text)
   }
 }
 

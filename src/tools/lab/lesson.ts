@@ -1,0 +1,111 @@
+import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import type { Mutant, Scenario, Sim } from '../../runs/scenario/index.js'
+
+/** A question about the next step. */
+interface Question {
+  readonly text: string
+  readonly choices: readonly string[]
+  /** One of the choices. */
+  readonly answer: string
+}
+
+/**
+ * Ends a step of a lesson.
+ *
+ * @param fact - returns whether the caption is true of the run. Otherwise the lesson fails
+ */
+type Say = (caption: string, fact: () => unknown, question?: Question) => Promise<void>
+
+interface LessonOptions<S> {
+  readonly title: string
+  readonly scenario: S
+  /** A mistake that the servers have. Default: none. */
+  readonly mutant?: Mutant | undefined
+  /** The requests that a viewer can send, by their labels. Default: those of the workload. */
+  readonly requests?: Readonly<Record<string, unknown>>
+  /** Whether the viewer takes over after the last step, and must violate a check. Default: false. */
+  readonly isChallenge?: boolean
+}
+
+/** A story with a caption for each step. The studio runs it with seed 0. @public */
+export interface Lesson extends LessonOptions<Scenario> {
+  /**
+   * Plays the lesson, or its first steps, within a story.
+   *
+   * @throws (rejects) Error if the fact of a caption does not hold
+   */
+  play(sim: Sim, steps?: number, onStep?: (caption: string, question?: Question) => void): Promise<void>
+}
+
+/**
+ * Defines a lesson. `seedbed studio` opens a file that exports one.
+ *
+ * @throws InputError for an unknown field or a missing part
+ *
+ * @example
+ * ```ts
+ * import { lesson } from 'seedbed/lab'
+ * import { raftKv } from 'seedbed/scenarios'
+ * const first = lesson({ title: 'A leader', scenario: raftKv }, async (sim, say) => {
+ *   const leader = await sim.until(() => sim.servers.find((node) => node.process?.role === 'leader'))
+ *   await say(`${leader.id} has won the first term.`, () => leader.process?.currentTerm === 1)
+ * })
+ * first.title // => 'A leader'
+ * ```
+ * @public
+ */
+export function lesson<S extends Scenario>(
+  options: LessonOptions<S>,
+  script: (sim: Sim<S>, say: Say) => Promise<void>,
+): Lesson {
+  refuseUnknownFields('lesson', options, {
+    title: true,
+    scenario: true,
+    mutant: true,
+    requests: true,
+    isChallenge: true,
+  })
+  if (typeof options.title !== 'string')
+    throw new InputError('lesson.title', `found ${shown(options.title)}; expected a text`)
+  if (typeof options.scenario?.options !== 'function')
+    throw new InputError(
+      'lesson.scenario',
+      `found ${shown(options.scenario)}; expected the result of scenario(…)`,
+    )
+  if (typeof script !== 'function')
+    throw new InputError(
+      'lesson',
+      `found ${shown(script)}; expected a function, such as async (sim, say) => { … }`,
+    )
+  const play: Lesson['play'] = (sim, steps = Infinity, onStep) =>
+    new Promise((resolve, reject) => {
+      let said = 0
+      const say: Say = async (caption, fact, question) => {
+        checkStep(fact, question)
+        const untrue = new Error(`step ${++said} is not true of the run: ${caption}`)
+        // The faults and requests of this step take effect.
+        await sim.step(0)
+        if (!fact()) throw untrue
+        onStep?.(caption, question)
+        // After the last requested step, the script waits for ever.
+        if (said >= steps) await new Promise(() => resolve())
+      }
+      script(sim as unknown as Sim<S>, say).then(resolve, reject)
+    })
+  return { ...options, play }
+}
+
+function checkStep(fact: unknown, question: Question | undefined): void {
+  if (typeof fact !== 'function')
+    throw new InputError(
+      'say',
+      `found ${shown(fact)} after the caption; expected a function that tests it, such as () => node.up`,
+    )
+  if (question === undefined) return
+  refuseUnknownFields('question', question, { text: true, choices: true, answer: true })
+  const { choices, answer } = question
+  if (!Array.isArray(choices))
+    throw new InputError('question.choices', `found ${shown(choices)}; expected a list of texts`)
+  if (!choices.includes(answer))
+    throw unknownWord('question.answer', answer, question.choices, 'one of the choices')
+}

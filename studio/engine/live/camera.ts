@@ -1,0 +1,197 @@
+import type { Fault, Trace, TraceEvent } from 'seedbed'
+import { cutsOf } from 'seedbed/network'
+import { describeEffect } from '../../../src/engine/faults/describe-fault.js'
+import { outsideHandlers } from '../../../src/engine/kernel/guard/index.js'
+import { type SimNode, toMillis } from '../../../src/engine/kernel/index.js'
+import { labelOf as typeOf } from '../../../src/engine/kernel/label.js'
+import { ProcessLog } from '../../../src/engine/trace/process-log.js'
+import type { RunSite } from '../../../src/runs/run/fair-phase.js'
+import { messageOf } from '../../../src/runs/run/node-view.js'
+import { isOfGrader, messageContent, messageName } from '../../../src/tools/report/messages.js'
+import { labelOf, stateOf, words } from './cards.js'
+import type { Card, FilmMessage, Frame } from './film.js'
+
+/** Takes a frame after each event of a run. It counts all frames, and keeps those of a window. */
+export class Camera {
+  readonly frames: Frame[] = []
+  readonly messages = new Map<number, FilmMessage>()
+  /** The number of frames so far. */
+  count = 0
+  /** The number of moves that are done, while the viewer acts. */
+  moves: number | undefined
+  /** Called in the first frame that is kept, and after each later answer to a client. */
+  onHistory: (() => void) | undefined
+  private events = 0
+  private read = 0
+  private progress = 0
+  private time = 0
+  private cards: Card[] = []
+  private cuts: Frame['cuts'] = []
+  private readonly frameOfEvent: number[] = []
+  private readonly partitions = new Set<Extract<Fault, { fault: 'partition' }>>()
+  private readonly operations = new Map<string | undefined, Card['operation']>()
+
+  /** @param requestText - returns the label of a client's request */
+  constructor(
+    readonly site: RunSite,
+    private readonly trace: Trace,
+    readonly window: { readonly from: number; readonly to: number },
+    private readonly requestText: (input: unknown) => string,
+  ) {
+    const { turn, scheduler } = site.world
+    site.world.onRest = () => {
+      // All that a story does at once is one frame.
+      if (turn.progress === this.progress || scheduler.hasUrgent) return
+      this.progress = turn.progress
+      const acting = turn.beginLooking()
+      outsideHandlers(() => this.take(false))
+      turn.endLooking(acting)
+      if (this.count > window.to) site.world.stop()
+    }
+  }
+
+  /** Returns the frame that shows the present. It is a new one if time has passed without an event. */
+  present(): number {
+    if (this.site.world.now !== this.time) this.take(true)
+    return this.count - 1
+  }
+
+  /** Records that this number of moves lead to the present. */
+  reach(moves: number): void {
+    const frame = this.frames[this.present() - this.window.from]
+    this.moves = moves
+    this.events = 0
+    if (frame !== undefined) frame.place = { moves, events: 0 }
+  }
+
+  private take(isNeeded: boolean): void {
+    const { trace, site, moves } = this
+    const events: TraceEvent[] = []
+    for (; this.read < trace.length; this.read++) {
+      const event = trace.get(this.read)
+      // The time limit of an answered call is recorded, although nothing happens.
+      if (events.length === 1 && events[0].kind === 'wake' && event.cause !== events[0].id) events.pop()
+      if (!isOfGrader(event, site.parts.grader ?? []) && !isNeeded) events.push(event)
+      this.frameOfEvent[event.id] = this.count
+    }
+    if (events.length === 0 && !isNeeded) return
+    for (const event of events) this.follow(event)
+    this.time = site.world.now
+    this.events++
+    const isAnswer = events.some(({ kind }) => kind === 'complete')
+    if (this.count === this.window.from || (isAnswer && this.count > this.window.from)) this.onHistory?.()
+    if (this.count++ < this.window.from) return
+    const changed = new Set(events.map(({ node }) => node))
+    this.cards = site.world.nodes.map((node, i) =>
+      this.cards[i] && !changed.has(node.id) ? this.cards[i] : this.cardOf(node, this.cards[i]),
+    )
+    const texts = events.flatMap((event) => this.textOf(event) ?? [])
+    const main = events.find(({ node }) => node !== undefined)
+    this.frames.push({
+      at: toMillis(this.time),
+      node: main?.node,
+      text: isAnswer ? texts.at(-1)! : texts.join(', '),
+      cause: this.frameOfEvent[main?.cause ?? -1],
+      cards: this.cards,
+      cuts: this.cuts,
+      place: moves === undefined ? undefined : { moves, events: this.events },
+    })
+  }
+
+  private follow({ id, kind, at, node, peer, cause = -1, payload }: TraceEvent): void {
+    const frame = this.count
+    if (kind === 'send' && node !== peer) {
+      const body: unknown = messageOf(node!, peer!, payload).body
+      const content = messageContent(payload)
+      const ends = [node!, peer!].map((end) => this.site.world.nodeNamed(end).process)
+      const type = typeOf(body)
+      const name = messageName(payload, type.includes(',') || type === '' ? 'message' : type)
+      this.messages.set(id, {
+        id,
+        from: node!,
+        to: peer!,
+        type,
+        name,
+        label: labelOf(body, content, ends),
+        content,
+        sent: { frame, at },
+      })
+    } else if (kind === 'deliver' || kind === 'drop') {
+      const message = this.messages.get(cause)
+      if (frame < this.window.from) this.messages.delete(cause)
+      else if (message) message.end ??= { frame, at, isLost: kind === 'drop' }
+    } else if (kind === 'invoke') this.operations.set(node, { request: this.requestText(payload) })
+    else if (kind === 'complete') {
+      this.operations.set(node, { request: this.operations.get(node)!.request, answer: answerText(payload) })
+    } else if (kind === 'crash') this.operations.delete(node)
+    else if (kind === 'fault') this.followFault(payload as Fault & { readonly ended?: Fault })
+  }
+
+  private followFault(given: Fault & { readonly ended?: Fault }): void {
+    const fault = given.ended ?? given
+    if (fault.fault !== 'partition') return
+    this.partitions[given.ended ? 'delete' : 'add'](fault)
+    this.cuts = [...this.partitions].flatMap(({ groups, oneWay }) => cutsOf(groups, oneWay))
+  }
+
+  private textOf({ kind, node, cause = -1, payload }: TraceEvent): string | undefined {
+    const message = this.messages.get(cause)
+    const operation = this.operations.get(node)
+    switch (kind) {
+      case 'deliver':
+        return message ? `${message.name} ${message.label}`.trim() : `${node} handles ${messageName(payload)}`
+      case 'drop':
+        return message && message.sent.frame !== this.count - 1 ? `lost: ${message.name}` : undefined
+      case 'timeout':
+        return `${node}: ${String(payload).split('/')[0]} timer runs out`
+      case 'wake':
+        return `${node}: its wait is over`
+      case 'invoke':
+        return `${node} asks: ${this.requestText(payload)}`
+      case 'complete':
+        return `${node}: ${operation?.request} → ${answerText(payload)}`
+      case 'start':
+        return payload === 1 ? undefined : `${node} restarts`
+      case 'crash':
+      case 'exit':
+        return `${node} crashes`
+      case 'fault':
+        return faultText(payload as Fault)
+      default:
+        return undefined
+    }
+  }
+
+  private cardOf(node: SimNode, before: Card | undefined): Card {
+    const { id, process, pauses } = node
+    if (this.site.parts.grader?.includes(id)) return { status: 'up', role: undefined, rows: [], timers: [] }
+    if (process === null)
+      return { rows: [], ...before, status: 'down', role: undefined, timers: [], operation: undefined }
+    const timers = [...node.timers.values()]
+      .flatMap(({ armed, name, cause, deadline }) =>
+        armed ? { name, set: this.trace.get(cause).at, due: toMillis(deadline) } : [],
+      )
+      .sort((a, b) => a.due - b.due)
+    const status = pauses.length > 0 ? 'paused' : 'up'
+    if (node.role === 'client')
+      return { status, timers, role: undefined, rows: [], operation: this.operations.get(id) }
+    const fields = (): NonNullable<Card['fields']> => {
+      const log = new ProcessLog()
+      log.look(node, 0)
+      return log.snapshots[0].fields
+    }
+    return { status, timers, ...stateOf(process, fields) }
+  }
+}
+
+function answerText(payload: unknown): string {
+  const { outcome, output } = payload as { readonly outcome: string; readonly output?: unknown }
+  if (outcome !== 'ok') return outcome === 'fail' ? 'failed' : 'unknown'
+  return typeof output === 'object' || output === undefined ? 'ok' : words(output)
+}
+
+function faultText(fault: Fault & { readonly ended?: Fault }): string | undefined {
+  const { fault: kind } = fault.ended ?? fault
+  if (kind === 'crash') return undefined
+  return fault.ended ? `the ${kind} ends` : describeEffect(fault)
+}

@@ -1,0 +1,118 @@
+/** The data of the live view. The engine records a part of a run as a film. The page moves through it without asking the engine. */
+import type { Parameters } from 'seedbed'
+import type { LabFiles } from '../../../src/tools/lab/lab-files.js'
+import type { Move } from './moves.js'
+
+/** What is played: a lesson or a scenario of the package, a module that exports one, or the solution of a lab. */
+export interface Source {
+  readonly lesson?: string
+  readonly scenario?: string
+  readonly code?: string
+  readonly lab?: LabFiles
+  readonly property?: string
+  readonly mutant?: string
+  readonly parameters?: Parameters
+  readonly seed?: number
+}
+
+/** Everything that decides a run. Without `moves`, the lesson or the grader acts alone. */
+export interface Play {
+  readonly source: Source
+  /** The number of the lesson's steps after which the viewer has taken over. */
+  readonly after?: number | undefined
+  readonly moves?: readonly Move[] | undefined
+}
+
+export interface Row {
+  readonly name: string
+  readonly text: string
+  readonly boxes?: readonly { readonly text: string; readonly isFinal?: boolean }[]
+}
+
+/** The state of a node. One that is down keeps its last rows. */
+export interface Card {
+  readonly status: 'up' | 'down' | 'paused'
+  role: string | undefined
+  rows: readonly Row[]
+  /** All fields, if the process declares no view. */
+  readonly fields?: Readonly<Record<string, unknown>>
+  /** The next timer comes first. Times are in ms. */
+  readonly timers: readonly { readonly name: string; readonly set: number; readonly due: number }[]
+  /** The last request of a client. */
+  readonly operation?: { readonly request: string; readonly answer?: string } | undefined
+}
+
+export interface FilmMessage {
+  readonly id: number
+  readonly from: string
+  readonly to: string
+  /** As in a filter of a story. */
+  readonly type: string
+  readonly name: string
+  readonly label: string
+  readonly content: unknown
+  readonly sent: { readonly frame: number; readonly at: number }
+  end?: { readonly frame: number; readonly at: number; readonly isLost: boolean }
+}
+
+/** The state after one event. */
+export interface Frame {
+  readonly at: number
+  readonly node: string | undefined
+  /** The event in a few words. Empty if nothing has happened, as after a wait. */
+  readonly text: string
+  /** The frame that has sent its message or set its timer. */
+  readonly cause: number | undefined
+  /** In the order of the film's nodes. */
+  readonly cards: readonly Card[]
+  /** The pairs of nodes whose link is cut. */
+  readonly cuts: readonly (readonly [string, string])[]
+  /** The way to this frame: a number of the viewer's moves, and then a number of events. */
+  place: { readonly moves: number; readonly events: number } | undefined
+}
+
+export interface Caption {
+  readonly frame: number
+  readonly text: string
+  readonly question?:
+    | { readonly text: string; readonly choices: readonly string[]; readonly answer: string }
+    | undefined
+}
+
+export interface Broken {
+  readonly frame: number
+  readonly check: string
+  readonly message: string
+}
+
+export interface Film {
+  readonly title: string
+  /** Who acts: a lesson, the grader of a lab, or the viewer. */
+  readonly driver: 'lesson' | 'grader' | 'viewer'
+  readonly isChallenge: boolean
+  readonly nodes: readonly { readonly id: string; readonly isClient: boolean; readonly isOfGrader: boolean }[]
+  /** The number of the first of `frames` in the run. */
+  readonly first: number
+  readonly frames: readonly Frame[]
+  /** The frame to show, and the earliest one that can be shown. */
+  readonly shown: number
+  readonly start: number
+  /** Whether the run goes on after the last frame. */
+  readonly hasMore: boolean
+  readonly messages: readonly FilmMessage[]
+  readonly captions: readonly Caption[]
+  readonly checks: readonly string[]
+  readonly broken: readonly Broken[]
+  /** The requests that each client can send next. */
+  readonly requests: Readonly<Record<string, readonly { readonly label: string; readonly input: unknown }[]>>
+  /** The usual time of a message, ms. */
+  readonly latency: number
+  readonly lab?:
+    | {
+        readonly properties: readonly string[]
+        readonly property: string
+        readonly verdict: string
+        readonly text: string
+      }
+    | undefined
+}

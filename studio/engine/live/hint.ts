@@ -1,0 +1,87 @@
+/** Searches for moves that violate a check: random walks from the present, and then the removal of all moves that are not needed. */
+import { type RandomStream, type Sim, story } from 'seedbed'
+import { RandomStreams, type World } from '../../../src/engine/kernel/index.js'
+import { simulate, subjectOf } from '../../../src/runs/run/simulate.js'
+import type { Film, Play } from './film.js'
+import { checkedMoves, make, type Move } from './moves.js'
+import { NO_PLAN, requestsOf, withLiveChecks } from './shoot.js'
+import { staged } from './staged.js'
+
+const WALKS = 600
+const LONGEST_WALK = 40
+
+/** Returns the moves; undefined if no walk has found any. */
+export async function findHint(play: Play, onProgress: (text: string) => void): Promise<Move[] | undefined> {
+  const stage = await staged(play.source)
+  const [made, requests] = [checkedMoves(play.moves ?? []), requestsOf(stage, play)]
+  let more: (sim: Sim) => Iterable<Move>
+  let world: World
+  const scenario = story(withLiveChecks(stage.scenario), async (sim) => {
+    await stage.lesson?.play(sim, play.after)
+    for (const moves of [made, more(sim)]) for (const move of moves) await make(move, sim)
+    world.stop()
+  })
+  const fails = async (moves: typeof more): Promise<boolean> => {
+    more = moves
+    const subject = subjectOf(scenario, { mutant: stage.mutant, parameters: play.source.parameters })
+    const { violations } = await simulate(subject, NO_PLAN, stage.seed, {
+      quiet: true,
+      guard: false,
+      observe: (site) => (world = site.world),
+    })
+    return violations.some(
+      ({ at, check }) =>
+        at !== undefined || subject.parts.checks.some((one) => one.name === check && one.judgesEarly),
+    )
+  }
+  for (let walk = 0; walk < WALKS; walk++) {
+    if (walk % 20 === 0) onProgress(`searching: attempt ${walk + 1} of ${WALKS}`)
+    const random = new RandomStreams(walk).get('hint')
+    const taken: Move[] = []
+    // Each walk prefers other kinds of moves.
+    const weights = [8, ...Array.from({ length: 5 }, () => random.pick([0, 1, 1, 4]))]
+    const isFound = await fails(function* (sim) {
+      while (taken.length < LONGEST_WALK)
+        yield taken[taken.push(draw(random, possibleMoves(sim, world, requests), weights)) - 1]
+    })
+    if (isFound) return shortened(taken, (moves) => fails(() => moves))
+  }
+  return undefined
+}
+
+const WAIT: Move = { kind: 'advance', ms: 1000 }
+
+/** Returns the moves that a viewer can make now, by kind. */
+function possibleMoves(sim: Sim, { nodes }: World, requests: Film['requests']): Move[][] {
+  const messages = sim.messages().map(({ from, to, type }) => ({ from, to, type, nth: 0 }))
+  const busy = sim.history.flatMap(({ outcome, process }) => (outcome ? [] : String(process).split('.')[0]))
+  return [
+    messages.map((message) => ({ kind: 'deliver', ...message })),
+    messages.map((message) => ({ kind: 'lose', ...message })),
+    nodes.flatMap(({ id: node, timers }) =>
+      [...timers.values()].flatMap(({ armed, name: timer }) =>
+        armed ? { kind: 'expire' as const, node, timer } : [],
+      ),
+    ),
+    Object.entries(requests).flatMap(([node, all]) =>
+      busy.includes(node) ? [] : all.map(({ input }) => ({ kind: 'request' as const, node, input })),
+    ),
+    sim.servers.map(({ id: node, up }) => ({ kind: up ? 'crash' : 'restart', node })),
+    [WAIT],
+  ]
+}
+
+function draw(random: RandomStream, kinds: readonly Move[][], weights: readonly number[]): Move {
+  const lots = kinds.flatMap((moves, i) => (moves.length === 0 ? [] : Array<Move[]>(weights[i]).fill(moves)))
+  return lots.length === 0 ? WAIT : random.pick(random.pick(lots))
+}
+
+async function shortened(found: Move[], fails: (moves: Move[]) => Promise<boolean>): Promise<Move[]> {
+  let moves = found
+  for (const size of [4, 2, 1])
+    for (let i = moves.length - size; i >= 0; i = Math.min(i - 1, moves.length - size)) {
+      const fewer = moves.toSpliced(i, size)
+      if (await fails(fewer)) moves = fewer
+    }
+  return moves === found ? moves : shortened(moves, fails)
+}

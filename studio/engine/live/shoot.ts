@@ -1,0 +1,228 @@
+/** Runs a play, and returns a part of it as a film. */
+import { type Check, type Monitor, type Scenario, type Sim, story, variant } from 'seedbed'
+import { usualLatency } from '../../../src/runs/run/live-faults.js'
+import { drawPlan } from '../../../src/runs/run/plan.js'
+import { simulate, subjectOf } from '../../../src/runs/run/simulate.js'
+import { Camera } from './camera.js'
+import { completeCards, words } from './cards.js'
+import type { Broken, Caption, Film, Play } from './film.js'
+import { checkedMoves, make, PATIENCE } from './moves.js'
+import { type Staged, staged } from './staged.js'
+
+/** The number of frames that a film has before and after the requested one. */
+const REACH = 300
+/** The largest number of events of a lesson. Its film is whole. */
+const OF_LESSON = 20_000
+
+export const NO_PLAN = { faults: [], operations: [] }
+
+/** Returns a scenario with the checks that can judge a run while it goes on. A viewer may delay anything for ever, so progress is not judged. */
+export function withLiveChecks(
+  given: Scenario,
+  change: (check: Check) => Check = (check) => check,
+): Scenario {
+  const scenario = variant(given, { conformance: false })
+  return {
+    ...scenario,
+    options(parameters) {
+      const parts = scenario.options(parameters)
+      const checks = parts.checks.filter(({ fairPhase, baseline }) => (fairPhase ?? baseline) === undefined)
+      return {
+        ...parts,
+        story: undefined,
+        checks: checks.map(change),
+        limits: { ...parts.limits, virtualMs: Infinity },
+      }
+    },
+  }
+}
+
+/** Returns the requests that each client can send. Those of a workload are sent only once, because checks may rely on unique values. */
+export function requestsOf(
+  { lesson, scenario, seed }: Staged,
+  { source, moves = [] }: Play,
+): Film['requests'] {
+  const { parts } = subjectOf(scenario, { parameters: source.parameters })
+  const declared =
+    lesson?.requests && Object.entries(lesson.requests).map(([label, input]) => ({ label, input }))
+  const drawn = declared ? [] : drawPlan({ ...parts, faults: [] }, seed).operations
+  const unsent = (client: string): Film['requests'][string] => {
+    const inputs = drawn.flatMap((one) => (one.client === client ? [JSON.stringify(one.input ?? null)] : []))
+    for (const move of moves) {
+      const position =
+        move.kind === 'request' && move.node === client ? inputs.indexOf(JSON.stringify(move.input)) : -1
+      if (position !== -1) inputs.splice(position, 1)
+    }
+    return [...new Set(inputs)]
+      .slice(0, 5)
+      .map((text) => JSON.parse(text) as unknown)
+      .map((input) => ({ label: words(input), input }))
+  }
+  return Object.fromEntries(
+    Array.from({ length: parts.clients?.count ?? 0 }, (_, i) => [
+      `c${i + 1}`,
+      declared ?? unsent(`c${i + 1}`),
+    ]),
+  )
+}
+
+/** @param around - the frame to show. Default: the one after the last move, the first step of a lesson, or the failure of a lab */
+export async function shoot(play: Play, around?: number): Promise<Film> {
+  const stage = await staged(play.source)
+  const driver =
+    play.moves !== undefined || !(stage.lesson ?? stage.plan) ? 'viewer' : stage.lesson ? 'lesson' : 'grader'
+  const shot = (from: number, to: number): Promise<Film> =>
+    new Shooting(play, stage, driver, { from, to }).film()
+  if (driver === 'lesson') {
+    const film = await shot(0, OF_LESSON)
+    if (film.hasMore) throw new Error(`This lesson has more than ${OF_LESSON} events.`)
+    return { ...film, shown: around ?? film.start }
+  }
+  // A run without frames finds the place.
+  const wanted = around ?? (await shot(Infinity, Infinity)).shown
+  const film = await shot(Math.max(0, wanted - REACH), wanted + REACH)
+  if (film.frames.length === 0) return shoot(play)
+  return { ...film, shown: Math.max(film.start, Math.min(wanted, film.first + film.frames.length - 1)) }
+}
+
+class Shooting {
+  private camera!: Camera
+  private captions: Caption[] = []
+  private readonly broken = new Map<string, Broken>()
+  /** The checks that can turn red, each with the function that judges its history. */
+  private readonly live = new Map<string, Monitor['end']>()
+  private start: number | undefined
+  private shown: number | undefined
+
+  constructor(
+    private readonly play: Play,
+    private readonly stage: Staged,
+    private readonly driver: Film['driver'],
+    private readonly window: Camera['window'],
+  ) {}
+
+  async film(): Promise<Film> {
+    const { stage, driver, window, play } = this
+    const isGraded = driver === 'grader'
+    const moves = checkedMoves(play.moves ?? [])
+    const scenario = isGraded
+      ? stage.scenario
+      : story(
+          withLiveChecks(stage.scenario, (check) => this.watched(check)),
+          (sim) => this.direct(sim, moves),
+        )
+    const subject = subjectOf(scenario, { mutant: stage.mutant, parameters: play.source.parameters })
+    const { violations, undecided } = await simulate(subject, isGraded ? stage.plan! : NO_PLAN, stage.seed, {
+      events: true,
+      quiet: true,
+      outsideModel: true,
+      observe: (site, trace) =>
+        this.begin(new Camera(site, trace!, window, (input) => this.requestText(input))),
+    })
+    const { frames, count, messages, site } = this.camera
+    const hasMore = count > window.to
+    const endings = hasMore
+      ? []
+      : [...violations, ...undecided.map((message) => ({ check: 'undecided', message }))]
+    for (const { check, message } of endings) this.broken.set(check, { check, message, frame: count - 1 })
+    if (driver === 'lesson' && (endings.length > 0 || this.captions.length === 0))
+      throw new Error(endings.at(0)?.message ?? 'This lesson has no step: call say(caption, fact).')
+    const { nodes } = site.world
+    const { grader = [], checks } = subject.parts
+    completeCards(nodes.map((_, i) => [...new Set(frames.map(({ cards }) => cards[i]))]))
+    const start = Math.min(this.start ?? nodes.length - grader.length - 1, count - 1)
+    return {
+      ...{ title: stage.title, lab: stage.lab, driver, isChallenge: stage.lesson?.isChallenge === true },
+      ...{
+        frames,
+        first: window.from,
+        start,
+        hasMore,
+        shown: this.shown ?? (endings.length > 0 ? count - 1 : start),
+      },
+      nodes: nodes.map(({ id, role }) => ({
+        id,
+        isClient: role === 'client',
+        isOfGrader: grader.includes(id),
+      })),
+      messages: [...messages.values()],
+      captions: this.captions,
+      checks: isGraded ? checks.map(({ name }) => name) : [...this.live.keys()],
+      broken: [...this.broken.values()],
+      requests: isGraded || frames.length === 0 ? {} : requestsOf(stage, play),
+      latency: usualLatency(subject.parts),
+    }
+  }
+
+  private begin(camera: Camera): void {
+    this.camera = camera
+    this.captions = []
+    this.broken.clear()
+    camera.onHistory = () => {
+      for (const [check, end] of this.live) {
+        const result = this.broken.has(check)
+          ? undefined
+          : end?.({ history: camera.site.history.operations(), faults: {} })
+        if (result?.verdict === 'fail') this.report(check, result.message)
+      }
+    }
+  }
+
+  private async direct(sim: Sim, moves: NonNullable<Play['moves']>): Promise<void> {
+    const { camera, captions } = this
+    await this.stage.lesson?.play(sim, this.play.after, (text, question) =>
+      captions.push({ frame: camera.present(), text, question }),
+    )
+    this.start = this.driver === 'lesson' ? captions.at(0)?.frame : camera.present()
+    if (this.driver === 'viewer') {
+      camera.reach(0)
+      for (const [i, move] of moves.entries()) {
+        await make(move, sim)
+        camera.reach(i + 1)
+      }
+      this.shown = camera.present()
+      if (this.window.to < Infinity) await sim.step(Number.MAX_SAFE_INTEGER, PATIENCE)
+    }
+    camera.site.world.stop()
+  }
+
+  /** Lets a check turn red without ending the run. */
+  private watched(check: Check): Check {
+    const { name } = check
+    const monitor: Check['monitor'] = (run) => {
+      const own = check.monitor(run)
+      const hooks = (['changed', 'wrote', 'noted', 'sent', 'received'] as const).filter(
+        (hook) => own[hook] !== undefined,
+      )
+      if (hooks.length > 0 || check.judgesEarly)
+        this.live.set(name, check.judgesEarly ? own.end?.bind(own) : undefined)
+      const quiet =
+        (hook: (typeof hooks)[number]) =>
+        (...given: unknown[]) => {
+          const found = this.broken.has(name)
+            ? undefined
+            : (own[hook] as (...all: unknown[]) => unknown)(...given)
+          return found && typeof found === 'string' ? this.report(name, found) : found
+        }
+      return {
+        ...Object.fromEntries(hooks.map((hook) => [hook, quiet(hook)])),
+        kinds: own.kinds,
+        waits: () => false,
+      }
+    }
+    return { name, monitor }
+  }
+
+  private report(check: string, message: string): undefined {
+    this.broken.set(check, { check, message, frame: this.camera.count })
+  }
+
+  private requestText(input: unknown): string {
+    const text = JSON.stringify(input)
+    return (
+      Object.entries(this.stage.lesson?.requests ?? {}).find(
+        ([, one]) => JSON.stringify(one) === text,
+      )?.[0] ?? words(input)
+    )
+  }
+}

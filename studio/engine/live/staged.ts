@@ -1,0 +1,80 @@
+import { type Mutant, type Plan, type ProcessFactory, run, type Scenario } from 'seedbed'
+import { judge, type Lab, type Lesson, type Property, propertiesOf } from 'seedbed/lab'
+import { mutantNamed, scenarioNamed } from '../../../scenarios/by-name.js'
+import { crashingAfter } from '../../../src/tools/lab/conversation.js'
+import type { Film, Source } from './film.js'
+
+/** A source, loaded. */
+export interface Staged {
+  readonly title: string
+  readonly scenario: Scenario
+  readonly seed: number
+  readonly mutant?: Mutant | undefined
+  readonly lesson?: Lesson | undefined
+  /** The run of a lab's grader, and its result. */
+  readonly plan?: Plan
+  readonly lab?: Film['lab']
+}
+
+let last: { readonly key: string; readonly staged: Staged } | undefined
+
+/** @throws Error if the source names nothing, or cannot be compiled */
+export async function staged(source: Source): Promise<Staged> {
+  const key = JSON.stringify(source)
+  if (last?.key !== key) last = { key, staged: await load(source) }
+  return last.staged
+}
+
+const ofLesson = (lesson: Lesson): Staged => ({ ...lesson, lesson, seed: 0 })
+
+async function load(source: Source): Promise<Staged> {
+  const { lesson: name, code, seed = 0 } = source
+  if (name !== undefined) {
+    const { lessons } = await import('seedbed/scenarios/lessons')
+    if (Object.hasOwn(lessons, name)) return ofLesson(lessons[name])
+    throw new Error(`There is no lesson "${name}". These exist: ${Object.keys(lessons).join(', ')}.`)
+  }
+  // A build without the editor contains no code of these branches.
+  if (EDITOR && source.lab !== undefined)
+    return graded(await (await import('../code.js')).compileLab(source.lab), source.property)
+  if (EDITOR && code !== undefined) {
+    const { scenario, lesson } = await (await import('../code.js')).compile(code)
+    return lesson ? ofLesson(lesson) : { title: scenario.name, scenario, seed }
+  }
+  const scenario = await scenarioNamed(source.scenario ?? '')
+  const mutant = source.mutant === undefined ? undefined : await mutantNamed(source.mutant, source.scenario)
+  if (scenario === undefined) throw new Error(`The studio has no scenario "${source.scenario}".`)
+  if (mutant?.name !== source.mutant) throw new Error(`There is no mutant "${source.mutant}".`)
+  return { title: scenario.name, scenario, seed, mutant }
+}
+
+/** Judges one property of a solution. Returns its failing run, or else its first one. */
+async function graded(
+  { lab, server }: { readonly lab: Lab; readonly server: ProcessFactory },
+  name: string | undefined,
+): Promise<Staged> {
+  const all = propertiesOf(lab)
+  const chosen = all.find((one) => one.name === name) ?? all[0]
+  const {
+    verdict,
+    property,
+    message,
+    scenario: failed,
+    result,
+  } = await judge(chosen, server, { shrink: true })
+  const text = verdict === 'undecided' ? message! : property.rule
+  const facts = {
+    title: lab.name,
+    lab: { properties: all.map((one) => one.name), property: chosen.name, verdict, text },
+  }
+  if (failed && result) return { ...facts, scenario: failed, seed: result.seed, plan: result.plan }
+  let test: Property['test'] = property.test
+  while (typeof test !== 'function') test = test[0].test
+  const planOf = async (of: Scenario): Promise<Plan> =>
+    (await run(of, { seed: 0, strategy: 'random', quiet: true })).plan
+  const scenario = test(server)
+  const plan = await planOf(scenario)
+  // The first run of a conversation with a crash only measures its steps.
+  const whole = crashingAfter(scenario, Infinity)?.(server)
+  return { ...facts, seed: 0, scenario: whole ?? scenario, plan: whole ? await planOf(whole) : plan }
+}

@@ -1,0 +1,60 @@
+/** Says what the page opens. Addresses of the live view begin with `#/`, and no released link does. */
+import { packedText, unpacked } from '../../src/tools/report/picture/link.js'
+import type { Play } from '../engine/live/film.js'
+
+export const EXPLORE = '#/explore'
+const PLAY = '#/play/'
+const LESSON = '#/lessons/'
+const FORMAT = 1
+
+/** A play, and its frame. */
+export interface Kept extends Play {
+  readonly frame?: number
+}
+
+/** What `seedbed studio` and an offline page put into the page. */
+export interface Given {
+  /** The texts of a failure file, and of a module with a scenario. */
+  readonly failure?: string
+  readonly code?: string
+  readonly play?: Kept
+  /** The script beside the page that has the newest version of the files, and the number that allows it. */
+  readonly watch?: { readonly script: string; readonly nonce: string }
+}
+
+export const given = JSON.parse(document.getElementById('given')?.textContent ?? '{}') as Given
+
+export function isLive(): boolean {
+  const { hash } = location
+  return hash.length > 1
+    ? hash.startsWith('#/') && hash !== EXPLORE
+    : (given.code ?? given.failure) === undefined
+}
+
+export const lessonAddress = (name: string): string => LESSON + name
+
+export const addressOf = async (kept: Kept): Promise<string> =>
+  PLAY + (await packedText({ format: FORMAT, ...kept }))
+
+/** Opens a play in the live view. */
+export async function handOver(play: Play): Promise<void> {
+  location.hash = await addressOf(play)
+}
+
+/** Returns the play of the address, or else that of the page. @throws (rejects) Error for an invalid link */
+export async function wantedPlay(): Promise<Kept | undefined> {
+  const { hash } = location
+  if (hash.startsWith(LESSON)) return { source: { lesson: hash.slice(LESSON.length) } }
+  if (!hash.startsWith(PLAY)) return hash.length > 1 ? undefined : given.play
+  const { format, ...kept } = await unpacked<Kept & { readonly format: unknown }>(hash.slice(PLAY.length))
+  if (format !== FORMAT)
+    throw new Error(
+      `This link has format ${String(format)}; this version of the studio reads format ${FORMAT}.`,
+    )
+  if (
+    Object(kept.source) !== kept.source ||
+    ![kept.frame ?? 0, kept.after ?? 0].every((n) => Number.isSafeInteger(n) && n >= 0)
+  )
+    throw new Error('This link names no play.')
+  return kept
+}

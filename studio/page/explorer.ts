@@ -1,0 +1,237 @@
+import example from 'studio:example'
+import version from 'studio:version'
+import names from '../../scenarios/names.json' with { type: 'json' }
+import { style } from '../../src/tools/report/html/page.js'
+import { html } from '../../src/tools/report/picture/dom.js'
+import type { Change } from '../engine/changes.js'
+import { Comparison, type Shown } from './comparison.js'
+import { element } from './elements.js'
+import { EXPLORE, given, type Given, handOver } from './address.js'
+import { Engine, Stopped } from './engine.js'
+import { fromHash, toHash, type Shared, type Subject } from '../../src/tools/report/picture/link.js'
+
+const scenarios = element<HTMLSelectElement>('scenario')
+const mistakes = element<HTMLSelectElement>('mutant')
+const seed = element<HTMLInputElement>('seed')
+const settings = element<HTMLInputElement>('parameters')
+const status = element('status')
+
+/** The number of seeds of a search. */
+const SEEDS = 200
+/** A run whose server has a mistake that a read reveals, because its failure takes three clicks to understand. */
+const first: Subject = { scenario: 'raft-stale-reads', mutant: 'reads-without-round', seed: 0 }
+
+const engine = new Engine((text) => showStatus(text))
+const runs = new Comparison(engine, { work, showStatus, moved: share })
+let editor: { text(): string; set(text: string): void } | undefined
+
+function showStatus(text: string, isError = false): void {
+  status.textContent = text
+  status.classList.toggle('error', isError)
+}
+
+/** Runs a request, with a button to stop it, and shows its error. */
+async function work(task: () => Promise<void>): Promise<void> {
+  const stop = element('stop')
+  stop.hidden = false
+  try {
+    await task()
+  } catch (error) {
+    if (error instanceof Stopped) showStatus('stopped')
+    else showStatus((error as Error).message, true)
+  } finally {
+    stop.hidden = true
+  }
+}
+
+/** Reads a parameter such as `operations=50`. The engine checks its name and converts its value. */
+function parameter(text: string): [name: string, value: string] {
+  const [name, ...value] = text.split('=')
+  if (value.length > 0) return [name, value.join('=')]
+  throw new Error(`parameters: found "${text}"; expected a name and a value, such as ${settings.placeholder}`)
+}
+
+/** Returns the subject of the controls. */
+function chosen(): Subject {
+  const number = Number(seed.value)
+  if (!Number.isSafeInteger(number) || number < 0)
+    throw new Error(`seed: found "${seed.value}"; expected a whole number from 0 on`)
+  const parameters = Object.fromEntries(settings.value.split(/\s+/).filter(Boolean).map(parameter))
+  if (!element('code').hidden) return { scenario: 'code', code: editor!.text(), seed: number, parameters }
+  const mutant = mistakes.value === '' ? {} : { mutant: mistakes.value }
+  return { scenario: scenarios.value, seed: number, parameters, ...mutant }
+}
+
+/** Begins with another run. */
+async function begin(next: Subject, changes: readonly Change[] = [], at?: number): Promise<void> {
+  seed.value = String(next.seed)
+  await runs.begin(next, changes, at)
+}
+
+async function search(): Promise<void> {
+  const wanted = chosen()
+  showStatus('searching …')
+  const { runs: count, failure } = await engine.ask({ kind: 'search', subject: wanted, seeds: SEEDS })
+  if (failure === undefined) return showStatus(`All ${count} seeds from ${wanted.seed} on pass.`)
+  const { subject: found, check, plan } = failure
+  await begin(found)
+  showStatus(`Seed ${found.seed} fails: ${check}. Shrunk to ${plan.join(' · ')}`)
+}
+
+async function openGiven({ failure, code }: Given): Promise<void> {
+  if (code !== undefined) await toggleEditor(code)
+  if (failure !== undefined) await openFile(failure, code)
+  else await begin(chosen())
+}
+
+async function openFile(text: string, code?: string): Promise<void> {
+  const { subject: failed, digest } = await engine.ask({ kind: 'open', text })
+  const stored = { ...failed, ...(code !== undefined && { code }) }
+  await choose(stored)
+  await begin(stored)
+  if (runs.original.digest !== digest)
+    showStatus(
+      `This run differs from the one in the file (digest ${digest}): another version of seedbed wrote it.`,
+    )
+}
+
+/** Sets the controls. */
+async function choose({ scenario, mutant = '', code, parameters = {} }: Subject): Promise<void> {
+  if (code !== undefined) return
+  scenarios.value = scenario
+  await describe()
+  mistakes.value = mutant
+  settings.value = Object.entries(parameters)
+    .filter(([name, value]) => !settings.title.split(' ').includes(`${name}=${value}`))
+    .map(([name, value]) => `${name}=${value}`)
+    .join(' ')
+}
+
+/** Shows the mutants and the parameters of the scenario. */
+async function describe(): Promise<void> {
+  const { summary, parameters, mutants } = await engine.ask({ kind: 'describe', scenario: scenarios.value })
+  const values = Object.entries(parameters).map(([name, value]) => `${name}=${value}`)
+  settings.placeholder = values[0] ?? 'none'
+  settings.title = values.join(' ')
+  scenarios.title = summary
+  const options = mutants.map(({ name, summary }) => {
+    const option = new Option(name)
+    option.title = summary
+    return option
+  })
+  mistakes.replaceChildren(new Option('none', ''), ...options)
+}
+
+async function toggleEditor(text?: string): Promise<void> {
+  const code = element('code')
+  if (editor === undefined) {
+    const { addEditor } = await import('./editor.js')
+    editor = addEditor(code, text ?? runs.subject?.code ?? example)
+  } else if (text !== undefined) editor.set(text)
+  code.hidden = text === undefined && !code.hidden
+  element('edit').setAttribute('aria-expanded', String(!code.hidden))
+}
+
+/** Puts the run into the address, so that it can be reloaded and shared. */
+async function share(): Promise<void> {
+  const { changes, original } = runs
+  const subject = runs.subject!
+  const hash = await toHash({ version, digest: original.digest, subject, changes, at: runs.at() })
+  history.replaceState(null, '', `#${hash}`)
+}
+
+async function copyLink(): Promise<void> {
+  await share()
+  try {
+    await navigator.clipboard.writeText(location.href)
+    showStatus('The link is copied. It shows this run at the selected time.')
+  } catch {
+    showStatus('The address of this page is the link. It shows this run at the selected time.')
+  }
+}
+
+async function openLink({
+  subject: linked,
+  changes: edits,
+  at,
+  digest,
+  version: made = 'of another version',
+}: Shared<Change>): Promise<void> {
+  const go = async (): Promise<void> => {
+    await choose(linked)
+    await begin(linked, edits, at)
+    if (digest !== undefined && runs.original.digest !== digest)
+      showStatus(
+        `This run differs from the shared one: the link was made with seedbed ${made}, and this is ${version}.`,
+      )
+  }
+  if (linked.code === undefined) return go()
+  await toggleEditor(linked.code)
+  const question = element('confirm')
+  question.hidden = false
+  question.replaceChildren()
+  html(
+    question,
+    'p',
+    '',
+    'This link contains code from somebody else. Read it before you run it. It cannot use the network.',
+  )
+  html(question, 'button', '', 'run this code').addEventListener('click', () => {
+    question.hidden = true
+    void work(go)
+  })
+  showStatus('The code of this link has not run yet.')
+}
+
+function listen(): void {
+  const onClick = (id: string, task: () => Promise<void>): void =>
+    element(id).addEventListener('click', () => void work(task))
+  onClick('run', () => begin(chosen()))
+  onClick('search', search)
+  onClick('edit', () => toggleEditor())
+  onClick('play', () => handOver({ source: chosen() }))
+  onClick('share', copyLink)
+  element('stop').addEventListener('click', () => engine.stop())
+  scenarios.addEventListener('change', () => void work(describe))
+  const file = element<HTMLInputElement>('file')
+  element('open').addEventListener('click', () => file.click())
+  file.addEventListener('change', () => void work(async () => openFile(await file.files![0].text())))
+  for (const button of document.querySelectorAll<HTMLElement>('[data-view]'))
+    button.addEventListener('click', () => runs.show(button.dataset.view as Shown))
+  for (const button of document.querySelectorAll<HTMLElement>('[data-fault]'))
+    button.addEventListener('click', () => {
+      const at = Math.round(runs.at() * 1000) / 1000
+      const node = element<HTMLSelectElement>('node').value
+      runs.change([...runs.changes, { kind: button.dataset.fault as 'crash', node, at }])
+    })
+  addEventListener('keydown', ({ key, target, ctrlKey, metaKey, altKey }) => {
+    const isTyping = (target as Element).closest('input, select, .cm-editor') !== null
+    if (isTyping || ctrlKey || metaKey || altKey) return
+    if (key === 'n') runs.step(1)
+    if (key === 'p') runs.step(-1)
+  })
+  addEventListener('dragover', (event) => {
+    event.preventDefault()
+    document.body.classList.add('dropping')
+  })
+  addEventListener('dragleave', () => document.body.classList.remove('dropping'))
+  addEventListener('drop', (event) => {
+    event.preventDefault()
+    document.body.classList.remove('dropping')
+    const dropped = event.dataTransfer?.files[0]
+    if (dropped !== undefined) void work(async () => openFile(await dropped.text()))
+  })
+}
+
+async function start(): Promise<void> {
+  element('style').textContent = style
+  scenarios.replaceChildren(...Object.keys(names).map((name) => new Option(name)))
+  listen()
+  if (location.hash.length > 1 && location.hash !== EXPLORE)
+    return openLink(await fromHash<Change>(location.hash))
+  if (given.code ?? given.failure) return openGiven(given)
+  await choose(first)
+  await begin(first)
+}
+
+void work(start)

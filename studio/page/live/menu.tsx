@@ -1,0 +1,190 @@
+import type { ComponentChildren, JSX } from 'preact'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import type { FilmMessage } from '../../engine/live/film.js'
+import type { Move } from '../../engine/live/moves.js'
+import { copyLink, savePage, saveTest } from './keep.js'
+import type { Player } from './player.js'
+import { type Picked, RowView, underWay } from './stage.js'
+
+interface Props {
+  readonly player: Player
+}
+
+/** Describes a move as an instruction. */
+export function moveText(move: Move, player: Player): string {
+  switch (move.kind) {
+    case 'deliver':
+    case 'lose':
+      return `${move.kind} ${alike(move, player)[move.nth]?.name ?? move.type} from ${move.from} to ${move.to}`
+    case 'expire':
+      return `let the ${move.timer} timer of ${move.node} run out`
+    case 'request':
+      return `let ${move.node} ask: ${player.film!.requests[move.node].find(({ input }) => JSON.stringify(input) === JSON.stringify(move.input))?.label}`
+    case 'advance':
+      return `wait ${move.ms / 1000} s`
+    case 'partition':
+      return `cut ${move.groups.map((group) => group.join(' ')).join(' off from ')}`
+    default:
+      return 'node' in move ? `${move.kind} ${move.node}` : move.kind
+  }
+}
+
+const alike = (
+  { from, to, type }: Pick<FilmMessage, 'from' | 'to' | 'type'>,
+  player: Player,
+): FilmMessage[] =>
+  underWay(player).filter((other) => other.from === from && other.to === to && other.type === type)
+
+/** The details of what was picked, and what the viewer can do with it. Each button closes it. */
+export function Menu({
+  player,
+  picked,
+  onClose,
+}: Props & { readonly picked: Picked; readonly onClose: () => void }): JSX.Element {
+  const dialog = useRef<HTMLDialogElement>(null)
+  useLayoutEffect(() => dialog.current!.showModal(), [])
+  return (
+    <dialog
+      ref={dialog}
+      aria-label="details and actions"
+      onClose={onClose}
+      onClick={({ target }) => target === dialog.current && dialog.current!.close()}
+    >
+      <form method="dialog">
+        {contentOf(picked, player)}
+        <button class="close">close</button>
+      </form>
+    </dialog>
+  )
+}
+
+function contentOf(picked: Picked, player: Player): ComponentChildren {
+  if ('node' in picked) return <NodeMenu player={player} id={picked.node} />
+  if ('message' in picked) {
+    const { name, from, to, content } = picked.message
+    return [
+      <h2>
+        {name} from {from} to {to}
+      </h2>,
+      <Moves player={player} moves={movesFor(picked.message, player)} />,
+      <Tree value={content} />,
+    ]
+  }
+  switch (picked.list) {
+    case 'messages':
+      return (
+        <Moves player={player} moves={underWay(player).flatMap((message) => movesFor(message, player))} />
+      )
+    case 'partition':
+      return <PartitionMenu player={player} />
+    case 'checks':
+      return <Checks player={player} />
+    case 'keep':
+      return Object.entries({
+        'copy a link': copyLink,
+        'save an offline page': savePage,
+        ...(!player.film!.lab && { 'save as a test': saveTest }),
+      }).map(([text, keep]) => <button onClick={() => void player.work(() => keep(player))}>{text}</button>)
+  }
+}
+
+function movesFor(message: FilmMessage, player: Player): Move[] {
+  const { from, to, type } = message
+  const nth = alike(message, player).findIndex(({ id }) => id === message.id)
+  return nth === -1 ? [] : (['deliver', 'lose'] as const).map((kind) => ({ kind, from, to, type, nth }))
+}
+
+function Moves({ player, moves }: Props & { readonly moves: readonly Move[] }): JSX.Element {
+  return (
+    <>
+      {player.film!.driver !== 'grader' &&
+        moves.map((move) => <button onClick={() => void player.act(move)}>{moveText(move, player)}</button>)}
+    </>
+  )
+}
+
+function NodeMenu({ player, id: node }: Props & { readonly id: string }): JSX.Element {
+  const { nodes, requests } = player.film!
+  const { status, role, timers, rows, fields } = player.frame.cards[nodes.findIndex(({ id }) => id === node)]
+  const moves: Move[] = [
+    ...(Object.hasOwn(requests, node) ? requests[node] : []).map(({ input }) => ({
+      kind: 'request' as const,
+      node,
+      input,
+    })),
+    ...timers.map(({ name: timer }) => ({ kind: 'expire' as const, node, timer })),
+    { kind: 'crash', node },
+  ]
+  return (
+    <>
+      <h2>
+        {node} {role}
+      </h2>
+      <Moves player={player} moves={[...(status === 'down' ? [] : moves), { kind: 'restart', node }]} />
+      {fields ? <Tree value={fields} /> : rows.map((row) => <RowView row={row} />)}
+    </>
+  )
+}
+
+function PartitionMenu({ player }: Props): JSX.Element {
+  const [chosen, choose] = useState<string[]>([])
+  const { nodes } = player.film!
+  const others = nodes.flatMap(({ id, isClient }) => (isClient || chosen.includes(id) ? [] : id))
+  return (
+    <>
+      <h2>Choose one side, or draw a line between the servers</h2>
+      {nodes.map(({ id }) => (
+        <label>
+          <input
+            type="checkbox"
+            onChange={({ currentTarget }) =>
+              choose(currentTarget.checked ? [...chosen, id] : chosen.filter((one) => one !== id))
+            }
+          />{' '}
+          {id}
+        </label>
+      ))}
+      <Moves
+        player={player}
+        moves={
+          chosen.length > 0 && others.length > 0 ? [{ kind: 'partition', groups: [chosen, others] }] : []
+        }
+      />
+    </>
+  )
+}
+
+function Checks({ player: { film, position } }: Props): JSX.Element {
+  const broken = film!.broken.filter(({ frame }) => frame <= position)
+  return (
+    <>
+      {broken.map(({ check, message }) => [<h2>✕ {check}</h2>, <p>{message}</p>])}
+      {film!.checks.map(
+        (name) => broken.every(({ check }) => check !== name) && <p>✓ {name} holds so far</p>,
+      )}
+    </>
+  )
+}
+
+/** Shows data with its objects and lists folded. */
+function Tree({ value }: { readonly value: unknown }): JSX.Element {
+  if (Object(value) !== value) return <b>{String(value)}</b>
+  return (
+    <ul class="tree">
+      {Object.entries(value as object).map(([name, part]: [string, unknown]) => (
+        <li>
+          {Object(part) === part ? (
+            <details>
+              <summary>
+                {name} ({Object.keys(part as object).length})
+              </summary>
+              <Tree value={part} />
+            </details>
+          ) : (
+            [`${name} `, <Tree value={part} />]
+          )}
+        </li>
+      ))}
+    </ul>
+  )
+}

@@ -1,0 +1,222 @@
+import type { Caption, Film, Frame, Play, Source } from '../../engine/live/film.js'
+import type { Move } from '../../engine/live/moves.js'
+import type { Kept } from '../address.js'
+import { Engine, Stopped } from '../engine.js'
+
+/** The real times of a usual message, of the shortest step and of the longest one, ms at normal speed. */
+const PACE = { message: 900, least: 120, most: 2500 }
+/** The real time for which a lesson that plays shows each caption, ms at normal speed. */
+const READING = 4000
+/** The distance from the end of a film at which the next part is requested, in frames. */
+const MARGIN = 100
+
+export const prefersStillness = (): boolean => matchMedia('(prefers-reduced-motion: reduce)').matches
+
+/** The state of the live view: a play, its film, and a position in it. */
+export class Player {
+  play!: Play
+  film: Film | undefined
+  position = 0
+  /** The part of the way to the next frame that has passed. */
+  private part = 0
+  speed = 1
+  /** The frame up to which it plays; undefined while it is paused. */
+  goal: number | undefined
+  /** The number of requests that the engine has not answered. */
+  busy = 0
+  notice = ''
+  error = ''
+  /** The moves of a hint, and the frame from which they lead to a violation. */
+  hint: { readonly moves: readonly Move[]; readonly frame: number } | undefined
+  readonly engine = new Engine((text) => this.tell(text))
+  onChange = (): void => undefined
+  private isLoadingMore = false
+  private animation = 0
+
+  get frame(): Frame {
+    return this.frameAt(this.position)!
+  }
+
+  /** Virtual time, ms. With reduced motion it only jumps. */
+  get now(): number {
+    const { at } = this.frame
+    return prefersStillness() ? at : at + this.part * ((this.frameAt(this.position + 1)?.at ?? at) - at)
+  }
+
+  /** The number of the lesson's steps that have begun, and the caption of the last one. */
+  get step(): { readonly number: number; readonly caption: Caption | undefined } {
+    const { captions } = this.film!
+    const next = captions.findIndex(({ frame }) => frame >= this.position + this.part)
+    const number = next === -1 ? captions.length : next + 1
+    return { number, caption: captions[number - 1] }
+  }
+
+  get last(): number {
+    const { driver, captions, first, frames } = this.film!
+    return driver === 'lesson' ? captions.at(-1)!.frame : first + frames.length - 1
+  }
+
+  get kept(): Kept {
+    return { ...this.play, frame: this.position }
+  }
+
+  frameAt(position: number): Frame | undefined {
+    return this.film!.frames[position - this.film!.first]
+  }
+
+  tell(notice: string): void {
+    this.notice = notice
+    this.onChange()
+  }
+
+  /** Runs a task, and shows its error. */
+  async work(task: () => Promise<void>): Promise<void> {
+    this.busy++
+    this.error = ''
+    this.tell('')
+    await task().catch((error: Error) => {
+      if (error instanceof Stopped) this.notice = 'stopped'
+      else this.error = error.message
+    })
+    this.busy--
+    this.onChange()
+  }
+
+  open({ frame, ...play }: Kept): Promise<void> {
+    this.pause()
+    return this.work(async () => {
+      const film = await this.engine.ask({ kind: 'film', play, around: frame })
+      if (film.driver === 'lesson' && film.isChallenge && film.captions.length === 1)
+        return this.open({ ...play, moves: [] })
+      Object.assign(this, { play, film, position: film.shown, part: 0, hint: undefined })
+    })
+  }
+
+  /** Shows the same play with newer code. */
+  reload(source: Source): Promise<void> {
+    this.engine.stop()
+    const property = this.film?.lab?.property ?? source.property
+    return this.open({ ...this.play, source: { ...source, property } })
+  }
+
+  /** Returns the play that ends at the present. Later moves are forgotten. */
+  upToNow(): Play & { readonly moves: readonly Move[] } {
+    const { play, frame } = this
+    if (this.film!.driver !== 'viewer')
+      return { ...play, ...(this.step.caption && { after: this.step.number }), moves: [] }
+    const { moves, events: count } = frame.place ?? { moves: 0, events: 0 }
+    const ms = Math.floor(this.now - frame.at)
+    const steps: Move[] = [
+      ...(count > 0 ? [{ kind: 'step', count } as const] : []),
+      ...(ms > 0 ? [{ kind: 'advance', ms } as const] : []),
+    ]
+    return { ...play, moves: [...(play.moves ?? []).slice(0, moves), ...steps] }
+  }
+
+  /** Takes over, and makes these moves. */
+  async act(...moves: Move[]): Promise<void> {
+    if (this.busy > 0) return
+    const [play, { hint }] = [this.upToNow(), this]
+    const follows =
+      hint?.frame === this.position && JSON.stringify(moves) === JSON.stringify(hint.moves.slice(0, 1))
+    await this.open({ ...play, moves: [...play.moves, ...moves] })
+    if (follows && hint.moves.length > 1) this.hint = { moves: hint.moves.slice(1), frame: this.position }
+  }
+
+  /** Returns the moves that lead from the present to a violation. */
+  async findHint(): Promise<readonly Move[] | undefined> {
+    this.pause()
+    const frame = this.position
+    if (this.hint?.frame !== frame || this.part > 0)
+      await this.work(async () => {
+        const moves = await this.engine.ask({ kind: 'hint', play: this.upToNow() })
+        this.hint = moves && { moves, frame }
+        this.notice = moves ? '' : 'The search has found no way to violate a check from here.'
+      })
+    return this.hint?.frame === this.position ? this.hint.moves : undefined
+  }
+
+  /** Goes to the next or the previous event. In a lesson, it goes to such a step. */
+  move(by: 1 | -1): void {
+    const { driver, captions } = this.film!
+    const here = this.position + this.part
+    if (driver !== 'lesson') return this.jump(by > 0 ? this.position + 1 : Math.ceil(here) - 1)
+    const target =
+      by > 0 ? captions.find(({ frame }) => frame > here) : captions.findLast(({ frame }) => frame < here)
+    if (target === undefined) return
+    if (by < 0 || this.goal !== undefined || prefersStillness()) this.jump(target.frame)
+    else this.run(target.frame)
+  }
+
+  jump(position: number): void {
+    this.pause()
+    this.part = 0
+    this.show(position)
+  }
+
+  /** Stops at a place where the viewer can act. */
+  hold(): void {
+    if (this.film!.driver === 'lesson') this.jump(this.step.caption!.frame)
+    else this.pause()
+  }
+
+  toggle(): void {
+    if (this.goal === undefined) this.run(Infinity)
+    else this.pause()
+  }
+
+  pause(): void {
+    cancelAnimationFrame(this.animation)
+    this.goal = undefined
+    this.onChange()
+  }
+
+  private run(goal: number): void {
+    this.goal = goal
+    let resumed = performance.now()
+    const tick = (time: number): void => {
+      const { broken, captions, hasMore, driver } = this.film!
+      const next = this.frameAt(this.position + 1)
+      if (this.position >= goal || (this.position >= this.last && !hasMore)) return this.pause()
+      this.animation = requestAnimationFrame(tick)
+      if (next === undefined || time < resumed) return
+      this.part += ((time - resumed) * this.speed) / this.lengthOf(next)
+      resumed = time
+      if (this.part < 1) return this.onChange()
+      this.part = 0
+      this.show(this.position + 1)
+      const caption = driver === 'lesson' ? captions.find(({ frame }) => frame === this.position) : undefined
+      if (caption) resumed += READING / this.speed
+      if (caption?.question ?? broken.some(({ frame }) => frame === this.position)) this.pause()
+    }
+    tick(resumed)
+  }
+
+  /** Returns the real time of the way to a frame, ms. */
+  private lengthOf({ at }: Frame): number {
+    const hops = (at - this.frame.at) / (this.film!.latency || 1)
+    return Math.max(PACE.least, Math.min(PACE.most, hops * PACE.message))
+  }
+
+  private show(wanted: number): void {
+    const { first, start, hasMore } = this.film!
+    const position = (this.position = Math.max(first, start, Math.min(this.last, wanted)))
+    this.tell('')
+    if (
+      this.isLoadingMore ||
+      !((hasMore && position > this.last - MARGIN) || (first > 0 && position < first + MARGIN))
+    )
+      return
+    const { play } = this
+    this.isLoadingMore = true
+    void this.engine
+      .ask({ kind: 'film', play, around: position })
+      .then(
+        (film) => {
+          if (this.play === play && film.frames[this.position - film.first]) this.film = film
+        },
+        (error: Error) => this.tell(error.message),
+      )
+      .finally(() => (this.isLoadingMore = false))
+  }
+}
