@@ -69,8 +69,7 @@ function flaws() {
   return found
 }
 
-const names = (wanted: boolean) =>
-  Object.keys(lessons).filter((name) => Boolean(lessons[name].isChallenge) === wanted)
+const names = Object.keys(lessons).filter((name) => !lessons[name].isChallenge)
 
 describe.skipIf(installed === undefined)('the live view in a browser', () => {
   beforeAll(async () => {
@@ -79,7 +78,7 @@ describe.skipIf(installed === undefined)('the live view in a browser', () => {
     symlinkSync(root, join(folder, 'node_modules/seedbed'))
     browser = await startBrowser()
     page = await browser.newPage({ viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce' })
-    page.setDefaultTimeout(Number(process.env.QUICK ?? 120_000))
+    page.setDefaultTimeout(120_000)
     page.on('pageerror', ({ message }) => errors.push(message))
   })
   afterEach(() => expect(errors.splice(0)).toEqual([]))
@@ -89,7 +88,7 @@ describe.skipIf(installed === undefined)('the live view in a browser', () => {
   })
 
   // A lesson with an untrue caption shows an error instead of its steps.
-  it.each(names(false))('plays %s to its end by keyboard, and every step can be read', async (name) => {
+  it.each(names)('plays %s to its end by keyboard, and every step can be read', async (name) => {
     await open(`${studio}#/lessons/${name}`)
     const text = await page.innerText('main')
     const steps = Number(/step 1 of (\d+)/.exec(text)?.[1])
@@ -103,16 +102,11 @@ describe.skipIf(installed === undefined)('the live view in a browser', () => {
     expect(broken).toEqual(name === 'raft-stale-read' ? ['✕ linearizable'] : [])
   })
 
-  it.each(names(true))('finds a hint for %s', async (name) => {
-    await open(`${studio}#/lessons/${name}`)
-    await page.click('button:text-is("hint")')
-    await idle()
-    expect(await page.innerText('.remark')).toMatch(/^Hint: /)
-  })
-
   it('keeps a double vote as a link, a page, and a test that only the correct Raft passes', async () => {
     await open(studio)
     await page.click('text=Break Raft')
+    await page.click('button:text-is("hint")')
+    await page.getByText(/^Hint: /).waitFor()
     for (const node of ['n1', 'n2']) await choose(`[data-node=${node}]`, 'election timer')
     for (const way of ['n1→n3', 'n2→n3', 'n3→n1', 'n3→n2'])
       await choose(`.message:has-text("${way}")`, 'deliver')

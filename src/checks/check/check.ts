@@ -310,7 +310,7 @@ export function recordInvariant<P>(name: string, watch: Watch<P>): Check {
   return { name, readsNodes: true, monitor: (run) => ({ wrote: judgedBy(watch(run)) }) }
 }
 
-/** Marks the clients of `callers`. They have no fields for checks, and an invariant could take them for servers. */
+/** Marks the clients of `callers`. They have no fields for checks, and an invariant could take them for servers. @internal */
 export const WITHOUT_STATE = Symbol.for('seedbed.without-state')
 
 const isCaller = ({ role, process }: NodeView): boolean =>

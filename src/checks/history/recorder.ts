@@ -71,6 +71,11 @@ export class HistoryRecorder {
     if (this.open.get(process) === id) this.open.delete(process)
   }
 
+  /** Orders the next invocation after the operations of all processes that have completed. @internal */
+  separate(at: number): void {
+    if ([...this.returned.values()].includes(this.momentOf(at))) this.moment += apart(at)
+  }
+
   /** Returns all operations recorded so far, in order of invocation. The array is a snapshot that later events do not change. */
   operations(): readonly Operation[] {
     return this.recorded.slice()

@@ -129,6 +129,8 @@ export class ClientDriver {
     const input = operation === undefined ? this.nextProbe!() : operation.input
     this.begun = world.now
     this.operates(true)
+    // A story has seen the answers of all clients, so its next request is not concurrent with them.
+    if (this.request !== undefined) this.history.separate(toMillis(world.now))
     this.open = this.history.invoke(this.process, input, toMillis(world.now))
     world.invoke(
       node,

@@ -39,10 +39,16 @@ export async function findHint(play: Play, onProgress: (text: string) => void): 
     const random = new RandomStreams(walk).get('hint')
     const taken: Move[] = []
     // Each walk prefers other kinds of moves.
-    const weights = [8, ...Array.from({ length: 5 }, () => random.pick([0, 1, 1, 4]))]
+    const weights = [12, 2, ...Array.from({ length: 4 }, () => random.pick([0, 0, 1, 4]))]
+    // Many flaws need a node that has missed some news. So each walk never delivers some types of messages.
+    const withheld = new Map<string, boolean>()
+    const isOffered = (type: string): boolean => {
+      if (!withheld.has(type)) withheld.set(type, random.int(0, 5) === 0)
+      return !withheld.get(type)
+    }
     const isFound = await fails(function* (sim) {
       while (taken.length < LONGEST_WALK)
-        yield taken[taken.push(draw(random, possibleMoves(sim, world, requests), weights)) - 1]
+        yield taken[taken.push(draw(random, possibleMoves(sim, world, requests, isOffered), weights)) - 1]
     })
     if (isFound) return shortened(taken, (moves) => fails(() => moves))
   }
@@ -52,19 +58,19 @@ export async function findHint(play: Play, onProgress: (text: string) => void): 
 const WAIT: Move = { kind: 'advance', ms: 1000 }
 
 /** Returns the moves that a viewer can make now, by kind. */
-function possibleMoves(sim: Sim, { nodes }: World, requests: Film['requests']): Move[][] {
-  const messages = sim.messages().map(({ from, to, type }) => ({ from, to, type, nth: 0 }))
+function possibleMoves(sim: Sim, { nodes }: World, requests: Film['requests'], isOffered: (type: string) => boolean): Move[][] {
+  const messages = sim.messages().flatMap(({ from, to, type }) => (isOffered(type) ? { from, to, type, nth: 0 } : []))
   const busy = sim.history.flatMap(({ outcome, process }) => (outcome ? [] : String(process).split('.')[0]))
   return [
     messages.map((message) => ({ kind: 'deliver', ...message })),
+    Object.entries(requests).flatMap(([node, all]) =>
+      busy.includes(node) ? [] : all.map(({ input }) => ({ kind: 'request' as const, node, input })),
+    ),
     messages.map((message) => ({ kind: 'lose', ...message })),
     nodes.flatMap(({ id: node, timers }) =>
       [...timers.values()].flatMap(({ armed, name: timer }) =>
         armed ? { kind: 'expire' as const, node, timer } : [],
       ),
-    ),
-    Object.entries(requests).flatMap(([node, all]) =>
-      busy.includes(node) ? [] : all.map(({ input }) => ({ kind: 'request' as const, node, input })),
     ),
     sim.servers.map(({ id: node, up }) => ({ kind: up ? 'crash' : 'restart', node })),
     [WAIT],

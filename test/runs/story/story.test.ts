@@ -355,3 +355,12 @@ describe('a story that hands over', () => {
     )
   })
 })
+
+it('orders a request after the answer that another client got at the same time', async () => {
+  const asking = story(counters, async (sim) => {
+    await sim.ask('c1', 1)
+    await sim.ask('c2', 1)
+  })
+  const [first, second] = (await run(asking, { seed: 0 })).history
+  expect(second.invoked).toBeGreaterThan(first.completed!)
+})
