@@ -1,4 +1,4 @@
-/** What the studio and reports show of Raft. */
+/** The state and the labels of Raft in the studio and in reports. */
 import type { View } from 'seedbed'
 import type { Figure2 } from './core/figure-2.js'
 import type { RaftMessage } from './messages.js'

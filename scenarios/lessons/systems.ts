@@ -137,7 +137,8 @@ export class Shop {
 
   toView(): View {
     return {
-      role: this.breaker.state.name,
+      // "breaker half-open" does not fit beside the name.
+      role: this.breaker.state.name.replace(/^(open|closed)$/, 'breaker $1'),
       'last calls': this.results.slice(-2).map((text) => ({ text })),
       probes: this.probes,
     }
@@ -164,7 +165,7 @@ class Bank {
   }
 
   toView(): View {
-    return { charges: this.charges }
+    return { 'calls since start': this.charges }
   }
 }
 

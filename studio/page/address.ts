@@ -12,7 +12,7 @@ export interface Kept extends Play {
   readonly frame?: number
 }
 
-/** What `seedbed studio` and an offline page put into the page. */
+/** The data that `seedbed studio` and an offline page put into the page. */
 export interface Given {
   /** The texts of a failure file, and of a module with a scenario. */
   readonly failure?: string

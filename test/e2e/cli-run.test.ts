@@ -115,7 +115,7 @@ describe('run --seeds', () => {
     expect(objects(few)[0]).toMatchObject({ unreached: [], reached: { 'the moon was reached': 0 } })
   })
 
-  it.concurrent('ends after Ctrl-C, and keeps and reports the failures found so far', async () => {
+  it('ends after Ctrl-C, and keeps and reports the failures found so far', async () => {
     const args = ['--workers', '1', '--seeds', '100000', '--json']
     const quiet = await seedbed(['run', 'pings.ts', '--set', 'interruptAt=9', ...args], cwd)
     expect(quiet.code).toBe(130)

@@ -3,7 +3,7 @@ import type { Parameters } from 'seedbed'
 import type { LabFiles } from '../../../src/tools/lab/lab-files.js'
 import type { Move } from './moves.js'
 
-/** What is played: a lesson or a scenario of the package, a module that exports one, or the solution of a lab. */
+/** The subject of a play: a lesson or a scenario of the package, a module that exports one, or the solution of a lab. */
 export interface Source {
   readonly lesson?: string
   readonly scenario?: string
@@ -87,7 +87,7 @@ export interface Broken {
 
 export interface Film {
   readonly title: string
-  /** Who acts: a lesson, the grader of a lab, or the viewer. */
+  /** The source of the actions: a lesson, the grader of a lab, or the viewer. */
   readonly driver: 'lesson' | 'grader' | 'viewer'
   readonly isChallenge: boolean
   readonly nodes: readonly { readonly id: string; readonly isClient: boolean; readonly isOfGrader: boolean }[]

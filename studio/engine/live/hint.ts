@@ -58,8 +58,15 @@ export async function findHint(play: Play, onProgress: (text: string) => void): 
 const WAIT: Move = { kind: 'advance', ms: 1000 }
 
 /** Returns the moves that a viewer can make now, by kind. */
-function possibleMoves(sim: Sim, { nodes }: World, requests: Film['requests'], isOffered: (type: string) => boolean): Move[][] {
-  const messages = sim.messages().flatMap(({ from, to, type }) => (isOffered(type) ? { from, to, type, nth: 0 } : []))
+function possibleMoves(
+  sim: Sim,
+  { nodes }: World,
+  requests: Film['requests'],
+  isOffered: (type: string) => boolean,
+): Move[][] {
+  const messages = sim
+    .messages()
+    .flatMap(({ from, to, type }) => (isOffered(type) ? { from, to, type, nth: 0 } : []))
   const busy = sim.history.flatMap(({ outcome, process }) => (outcome ? [] : String(process).split('.')[0]))
   return [
     messages.map((message) => ({ kind: 'deliver', ...message })),

@@ -20,7 +20,7 @@ export interface StudioArguments {
   readonly only?: string
 }
 
-/** What the page opens with. `studio/page/address.ts` reads it. */
+/** The data with which the page opens. `studio/page/address.ts` reads it. */
 interface Given {
   readonly failure?: string
   readonly code?: string
