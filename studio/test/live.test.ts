@@ -102,6 +102,24 @@ describe.skipIf(installed === undefined)('the live view in a browser', () => {
     expect(broken).toEqual(name === 'raft-stale-read' ? ['✕ linearizable'] : [])
   })
 
+  it('lets a viewer take over, draw a partition, play on, and heal it', async () => {
+    await open(`${studio}#/lessons/raft-election`)
+    await page.click('text=take over')
+    await idle()
+    await page.mouse.move(100, 340)
+    await page.mouse.down()
+    await page.mouse.move(750, 340)
+    await page.mouse.up()
+    await page.locator('.cut').nth(1).waitFor()
+    await choose('[data-node=n2]', 'election timer')
+    await page.click('#toggle')
+    await page.locator('[data-node=n2] .role', { hasText: 'leader' }).waitFor()
+    await page.click('#toggle')
+    await page.click('button:text-is("heal")')
+    await idle()
+    expect(await page.locator('.cut').count()).toBe(0)
+  })
+
   it('keeps a double vote as a link, a page, and a test that only the correct Raft passes', async () => {
     await open(studio)
     await page.click('text=Break Raft')
