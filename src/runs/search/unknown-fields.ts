@@ -98,9 +98,9 @@ class Reads {
         get: (_, key) => {
           const hook = bound(monitor, key) as ((...given: unknown[]) => unknown) | undefined
           if (typeof hook !== 'function' && key !== 'changed') return hook
-          return (first: NodeView, ...rest: unknown[]) => {
+          return (first: NodeView<object>, ...rest: unknown[]) => {
             const result = hook?.(views.get(first) ?? first, ...rest)
-            if (key === 'changed') this.look(first as NodeView)
+            if (key === 'changed') this.look(first)
             return result
           }
         },
