@@ -6,3 +6,6 @@ export const CLOCK_GRAIN = 0.002
 /** Returns the node with this ID, which must exist. */
 export const nodeOf = <P = any>(nodes: readonly NodeView[], id: NodeId): NodeView<P> =>
   nodes.find((node) => node.id === id) as NodeView<P>
+
+/** Returns whether a node takes part in a protocol. Clients do not, nor do the servers beside a cluster of programs. */
+export const isMember = ({ role, isBeside }: NodeView): boolean => role === 'server' && isBeside !== true

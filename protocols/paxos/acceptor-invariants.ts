@@ -1,3 +1,4 @@
+import { isMember } from '../common/nodes.js'
 import { readingInvariant, readingMonitor, reportedLast } from 'seedbed/protocols/view'
 import type { AcceptorState } from './acceptor.js'
 import { compareBy } from '../common/compare-by.js'
@@ -181,7 +182,7 @@ export class Votes {
 /** Checks P2a for every register. @internal */
 export const votesSafe = guarantee(
   readingInvariant('votes-safe', (run: RunView) => {
-    const servers = run.nodes.filter(({ role }) => role === 'server').length
+    const servers = run.nodes.filter(isMember).length
     const registers = new Map<string, Votes>()
     const written = new WrittenVotes()
     return (node): string | void => {

@@ -1,3 +1,4 @@
+import { isMember } from '../common/nodes.js'
 import { readingInvariant } from 'seedbed/protocols/view'
 import {
   type Accepted,
@@ -67,7 +68,7 @@ export const majoritiesAnswered: Check = {
   name: 'majorities-answered',
   kind: 'conformance',
   monitor({ nodes }) {
-    const majority = Math.floor(nodes.filter(({ role }) => role === 'server').length / 2) + 1
+    const majority = Math.floor(nodes.filter(isMember).length / 2) + 1
     /** The acceptors that have answered, by ballot and type of answer. */
     const answers = new Map<string, Set<string>>()
     /** The proposers with these messages, and the types of answers that they have received. */
@@ -126,7 +127,7 @@ export const requestsPursued: Check = {
   kind: 'conformance',
   fairPhase: 5_000,
   monitor(run) {
-    const servers = new Map(run.nodes.filter(({ role }) => role === 'server').map((node) => [node.id, node]))
+    const servers = new Map(run.nodes.filter(isMember).map((node) => [node.id, node]))
     const open = new Map<string, Open>()
     const settled = settles('requests-pursued', { within: 5_000 }, (nodes) => {
       const running = new Set(nodes.map(({ id }) => id))

@@ -1,3 +1,4 @@
+import { isMember } from '../common/nodes.js'
 import type { NodeView } from 'seedbed'
 import { sameValue } from 'seedbed/check'
 import { type Expected, fieldsOf, ProcessReader } from 'seedbed/protocols/view'
@@ -16,7 +17,7 @@ const NONE: RegistersView = new Map()
  * @internal
  */
 export function registersOn(node: NodeView): RegistersView {
-  const process = node.role === 'server' ? (node.process as { registers?: unknown } | null) : null
+  const process = isMember(node) ? (node.process as { registers?: unknown } | null) : null
   if (process === null) return NONE
   if (isTable(process.registers) && fieldsOf(process) === undefined) return process.registers
   return new Map([['the register', stateOf(node, process)]])

@@ -1,3 +1,4 @@
+import { isMember } from '../common/nodes.js'
 import { PASS, type SometimesMonitor } from 'seedbed/check'
 import {
   type Check,
@@ -45,7 +46,7 @@ export function readingMonitor(run: RunView, watching: Monitor): Monitor {
       }
     },
     end(end): CheckResult {
-      const servers = run.nodes.filter(({ role }) => role === 'server').length
+      const servers = run.nodes.filter(isMember).length
       for (const [{ up }, sentence] of lacking) {
         if (!up && lacking.size < servers) continue
         const message = tell(`to the end of the run, ${sentence}`)

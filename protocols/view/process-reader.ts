@@ -1,5 +1,5 @@
 import { createProcess } from 'seedbed/kernel'
-import type { Env, NodeView, ProcessFactory } from 'seedbed'
+import { type Env, InputError, type NodeView, type ProcessFactory } from 'seedbed'
 
 /** Functions that return the fields that checks read from a process. @public */
 export type Fields<P = any> = Readonly<Record<string, ((process: P) => unknown) | undefined>>
@@ -12,6 +12,11 @@ const FIELDS = Symbol.for('seedbed.fields')
 
 /** Makes the same processes, each with the functions that return its fields. @public */
 export function seenAs<P extends object>(server: Factory<P>, fields: Fields<P>): ProcessFactory {
+  if (typeof server !== 'function')
+    throw new InputError(
+      'server',
+      `found ${describe(server)}; expected a class or a function. For a program, use cluster(file, { view }) of seedbed/node`,
+    )
   return (env: Env) => {
     const process = createProcess(server as ProcessFactory, env)
     return Object.defineProperty(process, FIELDS, { value: fields })
@@ -22,6 +27,13 @@ export function seenAs<P extends object>(server: Factory<P>, fields: Fields<P>):
 export function fieldsOf(process: object): Fields | undefined {
   return (process as { [FIELDS]?: Fields })[FIELDS]
 }
+
+interface Hosted {
+  readonly exports: unknown
+  readonly view?: unknown
+}
+
+const isProgram = (process: object): process is Hosted => 'loadedModules' in process && 'exports' in process
 
 /** Thrown when a check cannot read a process. The message is for the user who wrote the process. @public */
 export class Unreadable extends Error {
@@ -43,6 +55,8 @@ export interface Expected {
   readonly accepts: (value: unknown) => boolean
   /** Other common names of the field, for the suggestion in the error message. */
   readonly aliases?: readonly string[]
+  /** A shorter name that the field may have in the view of a program. */
+  readonly inView?: string
   /** Whether the field is optional. */
   readonly optional?: true
 }
@@ -67,6 +81,7 @@ export class ProcessReader<F extends string> {
   read(node: NodeView, process: object, field: F): unknown {
     const { accepts, optional } = this.expected[field]
     const found = fieldsOf(process)?.[field]
+    if (found === undefined && isProgram(process)) return this.readProgram(node, process, field)
     const value =
       found === undefined
         ? (process as Record<string, unknown>)[field]
@@ -75,6 +90,24 @@ export class ProcessReader<F extends string> {
     // An optional field of this name may have another meaning.
     if (optional && (found === undefined || value === undefined)) return undefined
     throw this.unreadable(node, process, field, value, found !== undefined)
+  }
+
+  /** Reads the view of a cluster's member, or the exports of a program. A program may add a field when it has started. */
+  private readProgram({ id }: NodeView, program: Hosted, field: F): unknown {
+    const { accepts, optional, what, inView = field } = this.expected[field]
+    const state = Object('view' in program ? program.view : program.exports) as Record<string, unknown>
+    const value = field in state ? state[field] : state[inView]
+    if (accepts(value)) return value
+    if (optional) return undefined
+    const names = Object.keys(state).slice(0, 10).join(', ') || 'nothing'
+    const found =
+      value === undefined
+        ? `${id} shows no "${inView}", but ${names}`
+        : `"${inView}" of ${id} is ${describe(value)}`
+    throw new Unreadable(
+      `${found}; it must be ${what}. Say where it is: cluster(file, { view: (exports) => ({ ${inView}: … }) })`,
+      value === undefined || value === null,
+    )
   }
 
   private ask(node: NodeView, process: object, field: F, found: (process: any) => unknown): unknown {

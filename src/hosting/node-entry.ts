@@ -1,6 +1,8 @@
 /** The entry `seedbed/node`: programs in Node and Go, and those for Maelstrom. */
 export { answersEveryRequest, answersWithoutErrors, staysUp } from './programs/checks.js'
 export { client, type ClientOptions, type ClientSite } from './programs/client.js'
+export { cluster, type ClusterOptions } from './programs/cluster/cluster.js'
+export { memberClient, type MemberClientOptions } from './programs/cluster/member-client.js'
 export {
   deployment,
   scaling,

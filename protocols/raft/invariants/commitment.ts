@@ -1,3 +1,4 @@
+import { isMember } from '../../common/nodes.js'
 import type { Check, NodeView, RunView } from 'seedbed'
 import { readingInvariant, reportedLast } from 'seedbed/protocols/view'
 import { type Committed, committedBeyond } from './figure-3.js'
@@ -33,7 +34,7 @@ export const committedOnQuorum = guarantee(
     }
 
     return (node: NodeView): string | void => {
-      if (node.role !== 'server') return
+      if (!isMember(node)) return
       const server = serverOn(node)
       const log = logs.get(node.id)!
       if (server === null) return log.leave()

@@ -1,3 +1,4 @@
+import { isMember } from '../../common/nodes.js'
 import type { Check, CheckResult, NodeView, Operation, RunView } from 'seedbed'
 import { readingInvariant, reportedLast } from 'seedbed/protocols/view'
 import { serverOn, serversOf } from './server-on.js'
@@ -143,7 +144,7 @@ export function handsOver({ within, settled }: HandsOverOptions): Check {
 
       return {
         changed: (node: NodeView): undefined => {
-          if (node.role !== 'server') return
+          if (!isMember(node)) return
           const [last, server] = [seen.get(node.id), serverOn(node)]
           if (last.up !== node.up || last.incarnation !== node.incarnation)
             disturbances.push({ id: node.id, at: run.now(), up: node.up })

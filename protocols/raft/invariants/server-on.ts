@@ -1,3 +1,4 @@
+import { isMember } from '../../common/nodes.js'
 import { structureKey } from 'seedbed/check'
 import type { Role } from '../core/figure-2.js'
 import type { NodeView, RunView } from 'seedbed'
@@ -31,7 +32,7 @@ const reader = new ProcessReader('asRaft', {
     accepts: (value) => roleOf(value) !== undefined,
     aliases: ['state', 'status', 'kind', 'mode'],
   },
-  currentTerm: { what: 'a whole number', accepts: isCount, aliases: ['term', 'epoch'] },
+  currentTerm: { what: 'a whole number', accepts: isCount, aliases: ['term', 'epoch'], inView: 'term' },
   log: {
     what: 'an array of entries, or { entries, snapshotIndex, snapshotTerm }',
     accepts: isLog,
@@ -141,7 +142,7 @@ const others = new WeakMap<NodeView, OthersServer>()
  * @internal
  */
 export function serverOn(node: NodeView): RaftView | null {
-  if (node.role !== 'server') return null
+  if (!isMember(node)) return null
   const process = node.process as RaftView | null
   if (process === null || (process.log?.keepsEntries === true && fieldsOf(process) === undefined))
     return process
@@ -158,5 +159,5 @@ export function othersServersOf(run: RunView): OthersServer[] {
 
 /** Returns all nodes with Raft servers. */
 export function serversOf(run: RunView): NodeView[] {
-  return run.nodes.filter(({ role }) => role === 'server')
+  return run.nodes.filter(isMember)
 }

@@ -8,6 +8,8 @@ export interface NodeView<P = any> {
   readonly role: string
   /** The node whose second instance this is, if the fault `twins` has started it. Other nodes know both by that name. */
   readonly twinOf?: string | undefined
+  /** Whether it runs beside a cluster, and is no member. @internal */
+  readonly isBeside?: boolean
   /** Whether its process is running. */
   readonly up: boolean
   /** The process itself; null while the node is down. */

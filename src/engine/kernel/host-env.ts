@@ -1,3 +1,4 @@
+import type { Splits } from './splits.js'
 import type { HostDisk } from './disk.js'
 import type { Env, NodeId } from './env.js'
 
@@ -60,6 +61,8 @@ export interface ConnectionFaults {
 
 /** Callbacks for the host of a program. @public */
 export interface HostHooks {
+  /** The view of a cluster's member after its last event. It stands for the fields of a process. @internal */
+  readonly shownState?: Readonly<Record<string, unknown>> | undefined
   /** The defaults of Node with which the program has started. @internal */
   readonly nodeDefaults?: NodeDefaults | undefined
   /** The time zone of the program, such as `Europe/Berlin`. Default: UTC. */
@@ -149,6 +152,8 @@ export interface HostEnv<M = any> extends Env<M> {
   suffers(node: NodeId, kind: string): unknown
   /** The date at which programs see the run begin, in ISO 8601. */
   readonly startDate: string
+  /** @internal */
+  readonly splits?: Splits
   /** The defaults of Node that the plan has recorded. @internal */
   readonly nodeDefaults: NodeDefaults | undefined
   /** Returns how often a node has moved to another address. */

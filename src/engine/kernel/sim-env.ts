@@ -46,6 +46,7 @@ export interface Surroundings {
   readonly placesOfCalls: boolean
   readonly software: Software
   readonly startDate: string
+  readonly splits: HostEnv['splits']
   readonly nodeDefaults: HostEnv['nodeDefaults']
   readonly now: Micros
   /** Ends the process of a node, with this reason. */
@@ -235,6 +236,10 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
 
   suffers(node: NodeId, kind: string): unknown {
     return this.nodeNamed(node).suffers(kind)
+  }
+
+  get splits(): HostEnv['splits'] {
+    return this.world.splits
   }
 
   get startDate(): string {

@@ -1,3 +1,4 @@
+import { Splits } from './splits.js'
 import { letAct } from './acting.js'
 import { Budget } from './budget.js'
 import { Calls } from './calls.js'
@@ -47,6 +48,8 @@ export interface WorldOptions {
   readonly placesOfCalls?: boolean
   /** The date at which programs see the run begin. */
   readonly startDate?: string
+  /** @internal */
+  readonly splits?: Splits
   /** The recorded versions of programs, by node. Default: each node uses the preferred one. */
   readonly software?: Readonly<Record<NodeId, string>>
   /** The recorded defaults of Node. Default: those of the running Node. */
@@ -74,6 +77,8 @@ export class World implements Surroundings, Batch {
   readonly placesOfCalls: boolean
   readonly software: Software
   readonly startDate: string
+  /** @internal */
+  readonly splits: Splits
   readonly nodeDefaults: NodeDefaults | undefined
   /** Called between events. */
   onRest: (() => void) | undefined
@@ -99,6 +104,7 @@ export class World implements Surroundings, Batch {
     this.placesOfCalls = placesOfCalls ?? false
     this.software = new Software(options.software)
     this.startDate = options.startDate ?? START_DATE
+    this.splits = options.splits ?? new Splits()
     this.nodeDefaults = options.nodeDefaults
     this.silence = quiet === true ? new Silence() : undefined
     this.budget = new Budget(limits, roster)

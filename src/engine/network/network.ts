@@ -24,6 +24,13 @@ export interface NetworkOptions {
   readonly fifo?: boolean
   /** Whether damaged messages are recognised and discarded. Default: true. */
   readonly checksums?: boolean
+  /** Whether a TCP write of a program sometimes arrives in two parts. One of more than 16 kB always may. Default: true. */
+  readonly splitWrites?: boolean
+  /**
+   * Returns what reports show for a datagram of a program, or for what it has written to a connection in one event: a text or plain data. It gets a Buffer.
+   * Default, and for the result undefined: JSON and MessagePack are decoded.
+   */
+  readonly decode?: (bytes: any) => unknown
 }
 
 /** Kinds of trouble that never lose a message. */

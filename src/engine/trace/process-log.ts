@@ -1,3 +1,5 @@
+import { stateOf } from '../kernel/member-state.js'
+
 /** The fields of a process as plain data that never changes. Sets are lists, and maps are objects. */
 export type Fields = Readonly<Record<string, unknown>>
 
@@ -47,6 +49,8 @@ export class ProcessLog {
   grader: readonly string[] = []
   /** The names of the checks that wait for something to happen. */
   liveness: readonly string[] = []
+  /** The decoder that the scenario has for the traffic of programs. */
+  decode: ((bytes: Uint8Array) => unknown) | undefined
   privateFieldsOf: (value: object) => readonly (readonly [string, unknown])[] = () => []
   private linesLeft = MOST_PRINTED
   private readonly last = new Map<string, Fields>()
@@ -62,10 +66,18 @@ export class ProcessLog {
     return this.leftInRun > 0
   }
 
-  /** Records the fields of a process after a step, if they have changed. The state of a hosted program is not in its fields. */
-  look({ id, role, process, env }: ObservedNode, position: number): void {
+  /** Records the fields of a process after a step, if they have changed. A hosted program has fields only if it has a view. */
+  look(node: ObservedNode, position: number): void {
+    const [{ id, role, env }, process] = [node, stateOf(node)]
     if (role !== 'client') this.servers.add(id)
-    if (process === null || env === null || env.host || this.grader.includes(id) || !this.isComplete) return
+    if (
+      process === null ||
+      env === null ||
+      (env.host && process === node.process) ||
+      this.grader.includes(id) ||
+      !this.isComplete
+    )
+      return
     const before = this.last.get(id)
     this.skipped = [process, env, env.disk]
     const fields = this.copyFields(process, before, DEEPEST)

@@ -1,3 +1,4 @@
+import { stateOf } from '../kernel/member-state.js'
 import { isPartOfLog, type LogChange, logOf } from './log-of.js'
 import { FewValues, viewOf, viewText } from './view.js'
 
@@ -163,7 +164,8 @@ export class StateLog implements States {
         for (const [at, role] of best) this.roles.push({ at, node, ...(role && { role }) })
   }
 
-  private recordRole({ id, process, env, role: kind }: ObservedNode, at: number): void {
+  private recordRole(node: ObservedNode, at: number): void {
+    const [{ id, env, role: kind }, process] = [node, stateOf(node)]
     const fields = process as Readonly<Record<string, unknown>> | null
     const role = fields === null ? undefined : (viewOf(process)?.role ?? roleOf(fields))
     if (!this.lastRole.has(id) && !env?.host && kind !== 'client') {
@@ -176,10 +178,12 @@ export class StateLog implements States {
     this.roles.push({ at, node: id, ...(role !== undefined && { role }), ...(term && { term }) })
   }
 
-  private recordFields({ id, process }: ObservedNode, at: number): void {
+  private recordFields(node: ObservedNode, at: number): void {
+    const [{ id }, process] = [node, stateOf(node)]
     if (process === null) return
     let known = this.last.get(id)
-    if (known?.process !== process) this.last.set(id, (known = { process, fields: new Map() }))
+    if (known?.process !== node.process!)
+      this.last.set(id, (known = { process: node.process!, fields: new Map() }))
     const changed: Record<string, string> = {}
     const view = viewOf(process) ?? {}
     for (const [name, value] of Object.entries(view)) {

@@ -64,6 +64,7 @@ export function programs(
   const stopped: string[] = []
   /** The nodes of each program with the same options. */
   const equal = new Map<string, string[]>()
+  const byFile = new Map<string, string[]>()
   const processes = Object.entries(files).flatMap(([name, given]) => {
     if (typeof given === 'function' && 'definition' in given)
       throw new InputError(
@@ -93,12 +94,15 @@ export function programs(
     const program = prepared(`programs.${name}`, file!, folder, options, own)
     const key = JSON.stringify([program.file, own])
     equal.set(key, [...(equal.get(key) ?? []), name])
+    byFile.set(program.file, [...(byFile.get(program.file) ?? []), name])
     return [[name, hosting((env: HostEnv) => new Program(env, program))] as const]
   })
   const replicas = [...equal.values()].filter(({ length }) => length > 1)
+  const sameFile = [...byFile.values()].filter(({ length }) => length > 1)
   const servers = {
     ...services(withNeighbours(Object.fromEntries(processes))),
     ...(replicas.length > 0 && { replicas }),
+    ...(sameFile.length > 0 && { sameFile }),
   }
   return steps.length === 0 ? servers : { ...servers, setUp: setUpOf(steps, stopped) }
 }

@@ -1,3 +1,4 @@
+import { isLeader, stateOf } from '../../engine/kernel/member-state.js'
 import type { FairPhase, Recovery, RecoveryRequest, ServerState } from '../../checks/check/index.js'
 import type { Injector } from '../../engine/faults/index.js'
 import type { HistoryRecorder } from '../../checks/history/index.js'
@@ -111,13 +112,13 @@ export class FairPhaseRun {
 
   private serverStates(core: readonly string[]): ServerState[] {
     return serverIds(this.site.parts).map((id) => {
-      const { up, process, stopped } = this.site.world.nodeNamed(id)
+      const { up, process, env, stopped } = this.site.world.nodeNamed(id)
       const isRemoved = this.site.injector.removed.includes(id)
       const state = {
         id,
         up,
         inCore: core.includes(id),
-        leads: leads(process),
+        leads: leads(stateOf({ process, env })),
         ...(isRemoved && { isRemoved }),
       }
       return up || stopped === null ? state : { ...state, stopped: stopped.why, since: toMillis(stopped.at) }
@@ -140,9 +141,9 @@ export class FairPhaseRun {
 }
 
 /** Returns whether a process reports that it is the leader. The field may be a getter that throws. */
-function leads(process: unknown): boolean {
+function leads(state: object | null): boolean {
   try {
-    return (process as { role?: unknown } | null)?.role === 'leader'
+    return isLeader(state)
   } catch {
     return false
   }

@@ -20,6 +20,7 @@ export function inspect(world: World, recorder: Recorder, parts: ScenarioOptions
   const { processes } = trace
   const { turn, silence } = world
   trace.formats = formatsOf(parts.servers)
+  processes.decode = parts.network?.decode
   processes.grader = parts.grader ?? []
   processes.privateFieldsOf = privateFields()
   processes.liveness = parts.checks.flatMap(({ name, fairPhase }) => (fairPhase === undefined ? [] : name))

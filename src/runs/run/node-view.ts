@@ -1,3 +1,4 @@
+import { clusterOf } from '../../engine/kernel/member-state.js'
 import type { MessageView, NodeView } from '../../checks/check/index.js'
 import { isCallMessage, type Micros, type SimNode, toMillis } from '../../engine/kernel/index.js'
 
@@ -9,6 +10,7 @@ export class CurrentNodeView implements NodeView {
   readonly id: string
   readonly role: string
   readonly twinOf: string | undefined
+  readonly isBeside: boolean
   readonly readDisk: NodeView['readDisk']
   events = 0
   readonly #node: SimNode
@@ -20,6 +22,7 @@ export class CurrentNodeView implements NodeView {
     this.id = node.id
     this.role = node.role
     this.twinOf = node.name === node.id ? undefined : node.name
+    this.isBeside = clusterOf(node.factory)?.members.includes(node.name) === false
     this.readDisk = (file) => node.disk.peek(file)
     this.#node = node
   }

@@ -1,3 +1,4 @@
+import type { Split } from '../../engine/kernel/splits.js'
 import { type NodeDefaults, type Override, RandomStreams, withoutTwin } from '../../engine/kernel/index.js'
 import {
   defaultFaultModel,
@@ -40,6 +41,8 @@ export interface Plan {
   readonly delays?: readonly Delay[]
   /** Single messages that are lost. Messages that are sent after the faults have ended are not. */
   readonly losses?: readonly Loss[]
+  /** The only places at which programs receive a TCP write in two parts. Default: the seed decides. */
+  readonly splits?: readonly Split[]
   /** Generates delays for all messages until the faults end. */
   readonly schedule?: Schedule
   /** Whether latencies are not random: each is the median of its model, unless it is overridden. Default: false. */
@@ -166,6 +169,8 @@ const delay = v.strictObject({ link: v.string('a link, such as "n1>n2"'), n: who
 
 const loss = v.strictObject({ link: v.string('a link, such as "n1>n2"'), n: whole })
 
+const split = v.strictObject({ link: v.string('a link, such as "n1>n2"'), after: whole })
+
 const schedule = v.variant(
   'kind',
   [
@@ -207,6 +212,7 @@ const decisionSchemas = {
   overrides: v.optional(v.array(override, 'a list of overrides')),
   delays: v.optional(v.array(delay, 'a list of delays')),
   losses: v.optional(v.array(loss, 'a list of lost messages')),
+  splits: v.optional(v.array(split, 'a list of split writes')),
   schedule: v.optional(schedule),
   calm: v.optional(v.boolean('true or false')),
   chanceOf: v.optional(v.pipe(whole, v.safeInteger('a whole number from 0 on'))),
@@ -233,6 +239,7 @@ export const PARTS_OF_PLANS: Readonly<Record<string, string>> = {
   overrides: 'an override',
   delays: 'a delay',
   losses: 'a lost message',
+  splits: 'a split write',
   schedule: 'a schedule of this kind',
   nodeDefaults: 'the defaults of Node',
 }
@@ -246,8 +253,8 @@ const schema = v.object(decisionSchemas)
  * @throws InputError naming the field, what was found, and what is allowed
  */
 export function validateDecisions(plan: Plan, nodes: readonly string[], field = ''): void {
-  const { overrides, delays, losses, schedule, calm, chanceOf, nodeDefaults } = plan
-  const decisions = { overrides, delays, losses, schedule, calm, chanceOf, nodeDefaults }
+  const { overrides, delays, losses, splits, schedule, calm, chanceOf, nodeDefaults } = plan
+  const decisions = { overrides, delays, losses, splits, schedule, calm, chanceOf, nodeDefaults }
   if (Object.values(decisions).every((decision) => decision === undefined)) return
   const within = field === '' ? '' : `${field}.`
   const result = v.safeParse(schema, decisions, { abortEarly: true })
@@ -256,11 +263,13 @@ export function validateDecisions(plan: Plan, nodes: readonly string[], field = 
   const named = [
     ...(delays ?? []).map(({ link }, i) => [link, `delays[${i}]`]),
     ...(losses ?? []).map(({ link }, i) => [link, `losses[${i}]`]),
+    ...(splits ?? []).map(({ link }, i) => [link, `splits[${i}]`]),
   ]
   for (const [link, entry] of named) {
     const ends = link.split('>')
     const where = `${within}${entry}.link`
-    if (ends.length !== 2 || ends[0] === ends[1])
+    // A program may connect to itself.
+    if (ends.length !== 2 || (ends[0] === ends[1] && !entry.startsWith('splits')))
       throw new InputError(where, `${shown(link)} is not a link from one node to another, such as "n1>n2"`)
     for (const id of ends)
       if (!nodes.includes(withoutTwin(id))) throw unknownWord(where, id, nodes, 'a node of this run')

@@ -80,6 +80,8 @@ export interface RunResult {
   readonly situations?: readonly number[]
   /** The decisions about each sent message, if requested. */
   readonly decisions?: MessageDecisions
+  /** The split writes that the seed has decided, if `decisions` are requested. @internal */
+  readonly splits?: Plan['splits']
 }
 
 /** Returns the field `unused` of a result, without empty lists. */

@@ -1,3 +1,4 @@
+import { Splits } from '../../engine/kernel/splits.js'
 import { PROGRAM_RECORD } from '../../checks/check/smoke-test.js'
 import { InputError } from '../../engine/input/index.js'
 import {
@@ -106,6 +107,7 @@ class SetUpRun implements WorldListener {
       limits: { virtualMs: setUp.steps.reduce((sum, { within }) => sum + within + SLICE, 3 * REST) },
       ...(software && { software }),
       nodeDefaults,
+      splits: new Splits(parts.network?.splitWrites),
       startDate: setUp.startBefore([parts.startDate ?? START_DATE].flat()),
     })
     const program = hosting((env: Env) => createProcess(this.step?.process ?? setUp.idle, env))

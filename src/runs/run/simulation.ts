@@ -1,3 +1,4 @@
+import { Splits } from '../../engine/kernel/splits.js'
 import { inspect } from './inspection.js'
 import type { Recovery, RunEnd, Violation } from '../../checks/check/index.js'
 import {
@@ -31,6 +32,7 @@ import {
 import { InputError } from '../../engine/input/index.js'
 import { Network } from '../../engine/network/index.js'
 import { Coverage, Recorder, StateLog, type Trace } from '../../engine/trace/index.js'
+import { stateOf } from '../../engine/kernel/member-state.js'
 import { Situations } from '../../engine/trace/situations.js'
 import { addNodes } from './add-nodes.js'
 import { ClientDriver } from './client-driver.js'
@@ -136,6 +138,7 @@ export class Simulation implements WorldListener {
       limits: { virtualMs: Math.max(defaultLimits.virtualMs, 2 * duration), ...parts.limits },
       ...(plan.software && { software: plan.software }),
       nodeDefaults: plan.nodeDefaults,
+      splits: new Splits(parts.network?.splitWrites, plan.splits),
       ...(startDate !== undefined && { startDate }),
     })
     if (options.trace) inspect(this.world, this.recorder, parts, options.onStep)
@@ -155,7 +158,7 @@ export class Simulation implements WorldListener {
     if (options.surveys === true)
       this.survey = watchSurvey(this.world, this.connections!, this.history, parts)
     if (plan.smoke === true && this.connections !== undefined)
-      this.smokeTest = new SmokeTest(this.world, this.connections, this.history, expectationsOf(parts.checks))
+      this.smokeTest = new SmokeTest(this.world, this.connections, this.history, parts)
     this.layout = new OtherLayout(parts, () => serverIds(parts).flatMap((id) => [...disks.get(id)!.opened]))
     if (parts.hasOtherServers) for (const disk of disks.values()) disk.onPeek = this.layout.peeked
     // The checks of the scenario judge the seeds. They must not end the smoke test before it has its verdict.
@@ -247,7 +250,7 @@ export class Simulation implements WorldListener {
       ...(this.states && { states: this.states }),
       ...(this.coverage !== null && { coverage: this.covered(this.coverage) }),
       ...(this.situations !== null && { situations: [...this.situations.reached] }),
-      ...(this.options.decisions && { decisions: this.network.decisions() }),
+      ...(this.options.decisions && { decisions: this.network.decisions(), splits: this.world.splits.drawn }),
     }
   }
 
@@ -297,7 +300,7 @@ export class Simulation implements WorldListener {
   handled(node: SimNode): void {
     this.live.adversary?.handled(node)
     if (this.situations !== null && node.process !== null) this.situations.handled(node.index, node.process)
-    if (this.coverage !== null && node.process !== null) this.coverage.visited(node.process)
+    if (this.coverage !== null && node.process !== null) this.coverage.visited(stateOf(node)!)
     this.recordState(node)
     this.monitors.nodeChanged(node)
   }

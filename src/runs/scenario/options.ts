@@ -22,6 +22,8 @@ export interface Servers<F = ProcessFactory, Name extends string = string> {
   readonly setUp?: SetUp
   /** The groups of servers that run one program with the same options. `programs` sets them. @internal */
   readonly replicas?: readonly (readonly NodeId[])[]
+  /** The groups of servers that run one file, with any options. `programs` sets them. @internal */
+  readonly sameFile?: readonly (readonly NodeId[])[]
 }
 
 /** The clients of a scenario: nodes c1, c2, … of the role `client`. Faults of nodes strike them only if the faults name them. @public */

@@ -40,6 +40,7 @@ const fieldsOfServers: Record<keyof Servers, true> = {
   groups: true,
   setUp: true,
   replicas: true,
+  sameFile: true,
 }
 const fieldsOfClients: Record<keyof Clients, true> = { count: true, process: true, workload: true }
 const fieldsOfNetwork: Record<keyof NonNullable<ScenarioOptions['network']>, true> = {
@@ -47,6 +48,8 @@ const fieldsOfNetwork: Record<keyof NonNullable<ScenarioOptions['network']>, tru
   links: true,
   fifo: true,
   checksums: true,
+  splitWrites: true,
+  decode: true,
 }
 
 /**
@@ -79,7 +82,7 @@ export function validateParts(
   validateCustomFaults(name, parts)
   validateHooks(field('beforeRequest'), parts)
   if (limits !== undefined) validateLimits(field('limits'), limits)
-  if (network !== undefined) refuseUnknownFields(field('network'), network, fieldsOfNetwork)
+  if (network !== undefined) validateNetwork(field('network'), network)
   if (faultModel !== undefined) validateFaultModel(field('faultModel'), faultModel)
   if (!(typeof duration === 'number' && duration > 0 && duration < Infinity))
     throw new InputError(field('duration'), `${shown(duration)} is not a number of ms above 0`)
@@ -93,6 +96,15 @@ export function validateParts(
       field('checks'),
       `${needing.name} judges what clients did, and the scenario has no clients: it would look at nothing`,
     )
+}
+
+function validateNetwork(field: string, network: NonNullable<ScenarioOptions['network']>): void {
+  refuseUnknownFields(field, network, fieldsOfNetwork)
+  const { splitWrites = true, decode } = network
+  if (typeof splitWrites !== 'boolean')
+    throw new InputError(`${field}.splitWrites`, `found ${shown(splitWrites)}; expected true or false`)
+  if (decode !== undefined && typeof decode !== 'function')
+    throw new InputError(`${field}.decode`, `found ${shown(decode)}; expected a function`)
 }
 
 /** @throws InputError if a definition of a fault is invalid, names an unknown node, or is listed in `faults` */

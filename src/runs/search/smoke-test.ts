@@ -40,7 +40,7 @@ export async function runSmokeTest(
   // The workload of a story may need what the story prepares.
   if (!isHosting(parts.servers.process) || parts.story !== undefined) return undefined
   if (expectationsOf(parts.checks).skip) return { verdict: 'skipped', endsCampaign: false, warnings: [] }
-  const plan = planOf({ ...fieldsOf(drawPlan({ ...parts, faults: [] }, 0)), smoke: true })
+  const plan = planOf({ ...fieldsOf(drawPlan({ ...parts, faults: [] }, 0)), smoke: true, splits: [] })
   const kept = { trace: true, traceAround: [Infinity], quiet: true, ...(mutant && { mutant }) }
   const result = await run(scenario, { seed: 0, parameters, plan, ...kept })
   const { verdict, violations, undecided, smoke, traffic } = result

@@ -114,7 +114,8 @@ class Reads {
     const spy = (value: unknown, prefix: string): unknown => {
       if (typeof value !== 'object' || value === null) return value
       const get = (_: object, key: string | symbol): unknown => {
-        if (key === 'exports' && isProgram(value)) return spy(value.exports, 'exports.')
+        if ((key === 'exports' || key === 'view') && isProgram(value) && key in value)
+          return spy(value[key], `${key}.`)
         if (typeof key === 'symbol' || PROBED.has(key)) return bound(value, key)
         const path = prefix + key
         if (key in value) {
@@ -133,7 +134,12 @@ class Reads {
   /** Records the fields of a node after one of its events. */
   private look({ process, role }: NodeView<object>): void {
     if (process === null) return
-    const [state, prefix] = isProgram(process) ? [process.exports, 'exports.'] : [process, '']
+    if (!isProgram(process)) return this.lookAt(process, '', role)
+    this.lookAt(process.exports, 'exports.', role)
+    this.lookAt(process.view, 'view.', role)
+  }
+
+  private lookAt(state: unknown, prefix: string, role: string): void {
     if (typeof state !== 'object' || state === null) return
     for (const key of Object.keys(state)) {
       this.known.add(prefix + key)
@@ -153,7 +159,7 @@ class Reads {
   }
 }
 
-const isProgram = (process: object): process is { readonly exports: unknown } =>
+const isProgram = (process: object): process is { readonly exports: unknown; readonly view?: unknown } =>
   'loadedModules' in process && 'exports' in process
 
 /** Reads a field. A method gets the object itself, because private fields cannot be read through a proxy. */

@@ -18,8 +18,9 @@ interface Named {
 export function messageName(message: unknown, nameless = 'message'): string {
   const { type, method, body, error, data } = (message ?? {}) as Named
   if (type === 'seedbed/request') return messageName(body, 'request')
-  if (type === 'seedbed/reply') return error === undefined ? 'reply' : 'error reply'
-  if (type === 'service/request' && typeof method === 'string') return method
+  if (type === 'seedbed/reply' || type === 'member/reply')
+    return error === undefined ? 'reply' : 'error reply'
+  if ((type === 'service/request' || type === 'member/call') && typeof method === 'string') return method
   if (type === 'service/cancel') return 'cancel'
   if (type === 'tcp data' && typeof data === 'string') return httpName(data) ?? type
   return typeof type === 'string' ? type : nameless
@@ -31,15 +32,22 @@ export function messageContent(message: unknown): unknown {
   const { type, ...rest } = message as Named & Readonly<Record<string, unknown>>
   if (type === 'seedbed/request') return messageContent(rest.body)
   if (type === 'seedbed/reply') return rest.error ?? rest.body
-  if (type === 'service/request') return rest.input
+  if (type === 'service/request' || type === 'member/call') return rest.input
+  if (type === 'member/reply')
+    return (rest.error as Error | undefined)?.message ?? rest.refused ?? rest.result
   if (isOfConnection(message)) return typeof rest.data === 'string' ? transferred(rest.data) : undefined
   return rest
 }
 
-/** Returns whether a message belongs to a connection of a hosted program. */
+/** Returns whether a message is a segment or a datagram of a hosted program. */
 export function isOfConnection(message: unknown): boolean {
   const { type } = (message ?? {}) as Named
-  return typeof type === 'string' && type.startsWith('tcp ')
+  return (typeof type === 'string' && type.startsWith('tcp ')) || isDatagram(message)
+}
+
+export function isDatagram(message: unknown): message is { readonly data: string } {
+  const { type, data } = (message ?? {}) as Named
+  return type === 'udp' && typeof data === 'string'
 }
 
 /** Returns the sent message that arrived or was lost; undefined if an excerpt does not contain it. */

@@ -119,6 +119,8 @@ export class Adversary implements RunContext {
     for (const look of this.handledListeners) look()
     const moments = this.moments.at(index)
     if (moments === undefined) return
+    const view = env?.host?.shownState
+    if (view !== undefined) moments.compareView(view, this.scope.servers)
     // The fields of a host say nothing about its program.
     if (this.readsFields && process !== null && env?.host === null) moments.compare(process)
     for (const moment of moments.take()) for (const react of this.momentListeners) react(moment)

@@ -1,3 +1,4 @@
+import { isLeader } from '../../kernel/member-state.js'
 import { EventKind, type NodeId, type World } from '../../kernel/index.js'
 import { dataFieldsOf, labelOf, LONGEST_WORD } from '../../kernel/label.js'
 
@@ -12,6 +13,8 @@ export interface Moment {
   readonly isNew: boolean
   /** The nodes to which it has sent this kind of message. */
   readonly receivers: NodeId[]
+  /** Whether the node is the leader, if its view has a role. */
+  readonly leads?: boolean
 }
 
 /** The number of times from which on a kind of message is daily work for a node. */
@@ -30,6 +33,8 @@ export class Moments {
   /** How often the node has sent each kind of message, and when it last did, ms. */
   private readonly sentKinds = new Map<string, { count: number; at: number }>()
   private readonly words = new Map<string, string | boolean>()
+  private readonly viewed = new Map<string, unknown>()
+  private firstRole: unknown
   private process: object | undefined
   private fields: readonly string[] = []
   /** The moments of its current event. */
@@ -65,6 +70,34 @@ export class Moments {
       if (before !== undefined && isWord(value) && !this.world.nodeIds.includes(value as string))
         this.add(`${field}=${value}`, true, [])
     }
+  }
+
+  /**
+   * Replaces the moments of a program's event by the changes of its view, because all its messages look alike. A new role counts as a broadcast unless it is
+   * the first role of the member.
+   */
+  compareView(view: Readonly<Record<string, unknown>>, servers: readonly NodeId[]): void {
+    const receivers = [...new Set(this.take().flatMap((moment) => moment.receivers))]
+    if (receivers.length > 0) this.add('sends', false, receivers)
+    this.firstRole ??= view.role
+    for (const [field, found] of Object.entries(view)) {
+      const value = Array.isArray(found) ? found.length : typeof found === 'object' ? null : found
+      const isSame = !this.viewed.has(field) || Object.is(this.viewed.get(field), value)
+      this.viewed.set(field, value)
+      if (isSame) continue
+      const rises = field === 'role' && value !== this.firstRole
+      const name = typeof value === 'string' && isWord(value) ? `${field}=${value}` : field
+      // A program may win an election in a later event than that of the last vote.
+      const cause = rises && isLeader(view) ? 'message' : 'initiative'
+      this.pending.push({
+        name,
+        node: this.node,
+        cause,
+        isNew: true,
+        receivers: rises ? servers.filter((id) => id !== this.node) : receivers,
+      })
+    }
+    if ('role' in view) this.pending = this.pending.map((moment) => ({ ...moment, leads: isLeader(view) }))
   }
 
   /** Returns the moments of the event that has ended. */

@@ -140,7 +140,7 @@ function atLeaders(all: readonly Strike[], lengths: Lengths): Generator {
     let due = context.now + context.timeout * random.next()
     context.onMoment((moment) => {
       if (context.now < due || isStruck(context, moment)) return
-      const leads = !moment.isNew && isBroadcast(context, moment)
+      const leads = moment.leads ?? (!moment.isNew && isBroadcast(context, moment))
       if (!leads && context.now < due + 4 * context.timeout) return
       context.leader = leads ? moment.node : undefined
       react(moment)

@@ -1,6 +1,6 @@
 import { type Bare, Incoming, type Numbered, type Segment, type Transfer, WINDOW } from './segment.js'
 import { type Clock, KeepAlive, type Probing, Retry } from './retry.js'
-import { Outgoing } from './outgoing.js'
+import { type Cut, Outgoing } from './outgoing.js'
 
 /** The user of a connection: a socket. Its methods are called when something happens. */
 export interface User {
@@ -22,8 +22,7 @@ export interface ConnectionHost {
   /** The number of this connection, unique within its node. */
   readonly number: number
   send(segment: Segment): void
-  /** Returns a number from 0 up to 1, determined by the seed. */
-  random(): number
+  readonly cut: Cut
   /** Requests a call of `flush` at the end of the event. */
   flushLater(connection: Connection): void
   /** Calls the program after its current code: in the next turn of its event loop, or with `isNext` before all other callbacks. */
@@ -94,7 +93,7 @@ export class Connection {
     this.opening = new Retry(host.clock, () => this.sendHandshake(), giveUp)
     this.outgoing = new Outgoing({
       clock: host.clock,
-      random: () => host.random(),
+      cut: host.cut,
       send: (segment) => this.send(segment),
       giveUp,
     })

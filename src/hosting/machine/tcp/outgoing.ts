@@ -1,3 +1,4 @@
+import type { Splits } from '../../../engine/kernel/splits.js'
 import { type Clock, Retry } from './retry.js'
 import { type Acknowledgement, type Numbered, WINDOW } from './segment.js'
 
@@ -5,8 +6,6 @@ import { type Acknowledgement, type Numbered, WINDOW } from './segment.js'
 const SEGMENT = 16_384
 /** The size of the send buffer in bytes. A writer must wait when it is full. */
 const BUFFER = 16 * SEGMENT
-/** One segment in 16 is split at a random position, so that programs cannot rely on message boundaries. */
-const CUT = 16
 /** The number of retransmissions in Linux: `tcp_retries2`, and the number for a closed socket. */
 const RETRIES = 15
 const RETRIES_WHEN_CLOSED = 8
@@ -20,11 +19,13 @@ interface Sent {
   again: boolean
 }
 
+/** Decides how many of `most` bytes the next segment has. */
+export type Cut = (most: number) => ReturnType<Splits['next']>
+
 /** The functions of the connection that it uses to send. */
 interface Line {
   readonly clock: Clock
-  /** Returns a number from 0 up to 1, determined by the seed. */
-  random(): number
+  readonly cut: Cut
   send(segment: Numbered): void
   /** Called when the other side has not answered for too long. */
   giveUp(): void
@@ -100,8 +101,9 @@ export class Outgoing {
   /** Sends as much data as the other side accepts. If its window is full, sends one segment to learn when there is space. */
   flush(): void {
     while (this.unsent !== '' && this.mayLeave) {
-      const length = this.lengthOfNext()
-      this.transfer({ type: 'tcp data', n: this.count++, data: this.unsent.slice(0, length) })
+      const { length, isJoined } = this.line.cut(Math.min(SEGMENT, this.unsent.length))
+      const data = this.unsent.slice(0, length)
+      this.transfer({ type: 'tcp data', n: this.count++, data, ...(isJoined && { isJoined }) })
       this.unsent = this.unsent.slice(length)
     }
     if (!this.ending || this.endSent || this.unsent !== '' || !this.mayLeave) return
@@ -133,12 +135,6 @@ export class Outgoing {
 
   private get mayLeave(): boolean {
     return this.underway.length < Math.max(1, this.room)
-  }
-
-  private lengthOfNext(): number {
-    const length = Math.min(SEGMENT, this.unsent.length)
-    const cut = length > 1 && this.line.random() * CUT < 1
-    return cut ? 1 + Math.floor(this.line.random() * (length - 1)) : length
   }
 
   private transfer(segment: Numbered): void {

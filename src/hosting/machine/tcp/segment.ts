@@ -29,6 +29,8 @@ export interface Numbered {
   /** The number of the segment, from 0. */
   readonly n: number
   readonly data?: string
+  /** Set if the program receives the data only together with that of the next segment. */
+  readonly isJoined?: true
 }
 
 /** The fields with which each segment acknowledges received data. */
@@ -65,6 +67,7 @@ export class Incoming {
   ended = false
   private readonly early = new Map<number, Numbered>()
   private readonly unread: string[] = []
+  private readonly joined: string[] = []
 
   get hasUnread(): boolean {
     return this.unread.length > 0
@@ -103,7 +106,8 @@ export class Incoming {
     for (let next; this.room > 0 && (next = this.early.get(this.count)) !== undefined;) {
       this.early.delete(this.count++)
       if (next.type === 'tcp fin') this.ended = true
-      else this.unread.push(next.data!)
+      else if (next.isJoined) this.joined.push(next.data!)
+      else this.unread.push(this.joined.splice(0).join('') + next.data!)
     }
   }
 }

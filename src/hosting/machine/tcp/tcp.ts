@@ -255,7 +255,10 @@ export class Tcp {
         if (up) this.onSegment?.(segment, peer)
         if (!mishaps.loses(segment, peer)) effects.send(peer, segment)
       },
-      random: () => effects.attempt(() => this.entropy.next(), 0.5),
+      cut: (most) =>
+        effects.env.splits!.next(`${effects.env.id}>${peer}`, most, () =>
+          effects.attempt(() => this.entropy.next(), 0.5),
+        ),
       flushLater: (connection) => this.toFlush.add(connection),
       soon: (act, isNext) => {
         if (loop === undefined) process.nextTick(act)

@@ -1,8 +1,11 @@
 import type { Violation } from '../../../checks/check/index.js'
-import { SMOKE_TEST, type SmokeTestOptions } from '../../../checks/check/smoke-test.js'
+import { expectationsOf, SMOKE_TEST, type SmokeTestOptions } from '../../../checks/check/smoke-test.js'
 import type { HistoryRecorder } from '../../../checks/history/index.js'
 import { type SimNode, toMillis, type World } from '../../../engine/kernel/index.js'
 import { type Connections, isPassive, recordOf } from './connections.js'
+import type { Traffic } from './traffic.js'
+import { clusterOf } from '../../../engine/kernel/member-state.js'
+import type { ScenarioOptions } from '../../scenario/index.js'
 import { Obstacles } from './obstacles.js'
 import { listed, type Problem, Requests, statusesOf } from './requests.js'
 
@@ -35,6 +38,7 @@ const MOST_OUTPUTS = 3
 
 /** Judges a run without faults: programs must start and connect, and requests must succeed. */
 export class SmokeTest {
+  readonly expected: Required<SmokeTestOptions>
   private readonly ends = new Map<SimNode, Ends>()
   private readonly obstacles: Obstacles
 
@@ -42,8 +46,9 @@ export class SmokeTest {
     private readonly world: World,
     private readonly connections: Connections,
     private readonly history: HistoryRecorder,
-    readonly expected: Required<SmokeTestOptions>,
+    private readonly parts: ScenarioOptions,
   ) {
+    this.expected = expectationsOf(parts.checks)
     this.obstacles = new Obstacles(world, connections, (name) => this.isOptional(name))
   }
 
@@ -125,8 +130,29 @@ export class SmokeTest {
     return this.world.nodes.filter((node) => node.role === 'server' && recordOf(node)?.isFile)
   }
 
+  /** Returns the traffic without the routes that fail at one member of a cluster and succeed at another, as with the 503 of followers. */
+  private traffic(): Traffic {
+    const [{ links }, traffic] = [this.connections, this.connections.traffic()]
+    const clusters = (this.parts.servers.sameFile ?? []).filter(
+      (ids) =>
+        ids.every((id) => clusterOf(this.parts.servers.process)?.members.includes(id)) ||
+        links.some(
+          ({ from, to, isConnected }) =>
+            isConnected && from !== to && ids.includes(from.id) && ids.includes(to.id),
+        ),
+    )
+    const served = traffic.answers.filter((route) => statusesOf(route).some((status) => status < 400))
+    const answers = traffic.answers.filter((one) => {
+      const members = served.includes(one) ? undefined : clusters.find((ids) => ids.includes(one.server))
+      return !served.some(
+        ({ server, route, from }) => members?.includes(server) && route === one.route && from === one.from,
+      )
+    })
+    return { ...traffic, answers }
+  }
+
   private requests(): Requests {
-    return new Requests(this.history.operations(), this.connections.traffic(), this.expected.statuses)
+    return new Requests(this.history.operations(), this.traffic(), this.expected.statuses)
   }
 
   /** Returns whether a name is optional. The name of a replicated program stands for its instances. */
@@ -190,7 +216,7 @@ export class SmokeTest {
 
   /** Judges the answers of a program to other programs. Without clients, these are all requests. */
   private notServing(node: SimNode): Problem | undefined {
-    const routes = this.connections.traffic().answers.filter(({ server }) => server === node.id)
+    const routes = this.traffic().answers.filter(({ server }) => server === node.id)
     const statuses = routes.flatMap(statusesOf)
     if (statuses.length === 0 || routes.some(({ from }) => from === 'clients')) return undefined
     if (statuses.some((status) => status < 400 || this.expected.statuses.includes(status))) return undefined

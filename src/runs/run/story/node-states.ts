@@ -13,7 +13,9 @@ export function stateLines(nodes: readonly SimNode[], condition: string): string
   const differs = (name: string): boolean =>
     new Set(states.flatMap((fields) => fields.get(name) ?? [])).size > 1
   const rank = ([name, text]: readonly [string, string]): number =>
-    words.has(name.replace(/^exports\./, '')) ? 0 : (differs(name) ? 1 : 2) + (/^[[{]/.test(text) ? 2 : 0)
+    words.has(name.replace(/^(exports|view)\./, ''))
+      ? 0
+      : (differs(name) ? 1 : 2) + (/^[[{]/.test(text) ? 2 : 0)
   const lines = states.map((fields, i) => {
     const { id, up, pauses, stopped } = servers[i]
     if (!up) return `${id} is down: ${stopped?.why}`
@@ -24,13 +26,20 @@ export function stateLines(nodes: readonly SimNode[], condition: string): string
   return servers.length > lines.length ? [...lines, `and ${servers.length - lines.length} more`] : lines
 }
 
-/** Returns the fields of a process, or the exports of a program, as short texts. */
+/** Returns the fields of a process, or the view or the exports of a program, as short texts. */
 function fieldsOf({ id, role, timers, process, env }: SimNode): Map<string, string> {
   const log = new ProcessLog()
-  const state = env?.host
-    ? { process: { toJSON: () => ({ ...(process as { exports?: object } | null)?.exports }) }, env: {} }
-    : { process, env }
+  const hasView = env?.host?.shownState !== undefined
+  const state =
+    env?.host && !hasView
+      ? { process: { toJSON: () => ({ ...(process as { exports?: object } | null)?.exports }) }, env: {} }
+      : { process, env }
   log.look({ id, role, timers, ...state }, 0)
   const fields = Object.entries(log.snapshots.at(0)?.fields ?? {})
-  return new Map(fields.map(([name, value]) => [env?.host ? `exports.${name}` : name, shown(value)]))
+  return new Map(
+    fields.map(([name, value]) => [
+      env?.host ? `${hasView ? 'view' : 'exports'}.${name}` : name,
+      shown(value),
+    ]),
+  )
 }

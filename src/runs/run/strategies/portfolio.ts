@@ -1,3 +1,4 @@
+import { clusterOf } from '../../../engine/kernel/member-state.js'
 import { guided, guidedBy } from './guided.js'
 import { incidentsBy } from './incidents.js'
 import { live } from './live.js'
@@ -76,6 +77,12 @@ export const portfolioOfClients = aimedAfterFirstSeeds([
 /** The default for programs. TCP hides most of what `rounds` does. */
 export const portfolioWithoutIncidents = inTurn('portfolio', [...sparse, ...dense])
 
+/** The default for a cluster with a view. Its seeds cost much, so those that react to the view come early. */
+const portfolioOfClusters = inTurn('portfolio', [
+  ...[swarm, swarm, swarm, reactive, reactive, storm, reactive, pos, reactive, learner],
+  ...dense,
+])
+
 /** The seeds among each twenty that have an incident. The seeds from which others learn are not among them. */
 const WITH_INCIDENT = [3, 5, 7, 11, 13, 15, 17, 18]
 
@@ -98,6 +105,7 @@ export function fitted(strategy: Strategy, parts: ScenarioOptions): Strategy {
   const isDefault =
     typeof faults === 'function' && faults.isPlain === true && faultModel?.hasIncidents === true
   if (!hostsPrograms(parts)) return portfolio
+  if (!isDefault && clusterOf(parts.servers.process)?.hasView) return portfolioOfClusters
   return isDefault ? portfolioOfPrograms : portfolioWithoutIncidents
 }
 

@@ -1,3 +1,4 @@
+import { WITHOUT_SPLITS } from '../../../engine/kernel/splits.js'
 import { describeCall } from '../../../checks/check/model.js'
 import { describeFault, type Fault } from '../../../engine/faults/index.js'
 import { ordinal } from '../../../engine/faults/kinds/links.js'
@@ -33,14 +34,15 @@ export function describePlan(plan: Plan, options: DescribePlanOptions = {}): str
   return [
     ...(storyEnd === undefined ? [] : [until < storyEnd ? 'the story' : `the story, until ${storyEnd} ms`]),
     ...(storyEnd !== undefined && plan.faults.length === 0 ? [] : faultLines(plan, until, most)),
+    ...splitLines(plan, most),
     ...endLines(plan, until),
     ...operationLines(plan, until, most),
     ...decisionLines(plan, most),
   ]
 }
 
-function faultLines({ faults }: Plan, until: number, most: number): string[] {
-  if (faults.length === 0) return ['no fault']
+function faultLines({ faults, splits }: Plan, until: number, most: number): string[] {
+  if (faults.length === 0) return splits?.length ? [] : ['no fault']
   const begun = onSeveralNodes(inOrder(faults).filter(({ at }) => at <= until))
   const earlier = begun.slice(0, -most).flat().length
   const lines = begun.slice(-most).map(([fault, ...others]) => {
@@ -49,6 +51,15 @@ function faultLines({ faults }: Plan, until: number, most: number): string[] {
     return describeFault({ ...fault, node: `${nodes.slice(0, -1).join(', ')} and ${nodes.at(-1)}` })
   })
   return earlier > 0 ? [amount(earlier, 'earlier fault'), ...lines] : lines
+}
+
+function splitLines({ splits = [] }: Plan, most: number): string[] {
+  if (splits.length === 0) return []
+  const lines = splits.map(
+    ({ link, after }) =>
+      `split a TCP write from ${link.replace('>', ' to ')}, after byte ${after} of this link`,
+  )
+  return [...(lines.length > most ? [amount(lines.length, 'split TCP write')] : lines), `(${WITHOUT_SPLITS})`]
 }
 
 /** Returns a line for the plan's own duration, if that ends a fault earlier than the line of the fault says. */

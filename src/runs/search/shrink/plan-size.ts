@@ -4,7 +4,7 @@ import type { Plan } from '../../run/index.js'
 export interface PlanSize {
   readonly faults: number
   readonly operations: number
-  /** The number of overrides, delays and losses of single messages. */
+  /** The number of overrides, delays, losses and splits of single messages. */
   readonly decisions: number
 }
 
@@ -18,10 +18,17 @@ export interface PlanSize {
  * ```
  * @public
  */
-export function planSize({ faults, operations, overrides = [], delays = [], losses = [] }: Plan): PlanSize {
+export function planSize({
+  faults,
+  operations,
+  overrides = [],
+  delays = [],
+  losses = [],
+  splits = [],
+}: Plan): PlanSize {
   return {
     faults: faults.length,
     operations: operations.length,
-    decisions: overrides.length + delays.length + losses.length,
+    decisions: overrides.length + delays.length + losses.length + splits.length,
   }
 }

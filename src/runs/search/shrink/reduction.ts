@@ -17,7 +17,7 @@ const SEEDS = 16
 const UNDECIDED = { overrides: undefined, delays: undefined, losses: undefined, calm: undefined }
 
 /** The lists of a plan from which items can be removed. */
-export const LISTS = ['faults', 'operations', 'delays', 'losses', 'overrides'] as const
+export const LISTS = ['faults', 'operations', 'delays', 'losses', 'overrides', 'splits'] as const
 
 /** The changed fields of a plan. A field with the value undefined is removed. */
 export type Change = { readonly [K in keyof Plan]?: Plan[K] | undefined }

@@ -11,7 +11,7 @@ import { MOST_WORK } from '../work.js'
 import { Attempts } from './attempts.js'
 import type { Others } from './other-threads.js'
 import { cutAfter, isLong, largePieces, largePiecesOfPrograms, withMoreTime } from './passes/large-pieces.js'
-import { calmer, fewerDecisions, reseed } from './passes/decisions.js'
+import { calmer, fewerDecisions, fewerSplits, reseed } from './passes/decisions.js'
 import { fewerLinesWithDelays } from './passes/go-delays.js'
 import { withoutIdleEvents } from './passes/idle-events.js'
 import { fewerNodes, plainNames } from './passes/nodes.js'
@@ -310,6 +310,7 @@ async function round(reduction: Reduction, attempts: Attempts, reseeds: boolean)
   attempts.grant(SHARE)
   await attempts.screenIfUseful(reduction.current)
   if (attempts.hasPrograms) {
+    await fewerSplits(reduction)
     await largePiecesOfPrograms(reduction)
     await fewerEvents(reduction)
   }

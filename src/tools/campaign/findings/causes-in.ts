@@ -1,16 +1,67 @@
-import { type Mutant, run, type RunResult, type Scenario } from 'seedbed'
+import { type Mutant, run, type RunResult, type Scenario, type ScenarioOptions } from 'seedbed'
 import { type Failure, serverIds } from 'seedbed/search'
+import { clusterOf } from '../../../engine/kernel/member-state.js'
+import { WITHOUT_SPLITS } from '../../../engine/kernel/splits.js'
+import { Wire } from '../../report/wire/wire.js'
 import { causesOfRun, groupOf, type RunCause } from './causes-of-run.js'
 
 /** Returns the causes of a failed run of a scenario with programs. The run needs a trace. */
-export function causesIn(result: RunResult, scenario: Scenario, mutant?: Mutant): Promise<RunCause[]> {
+export async function causesIn(result: RunResult, scenario: Scenario, mutant?: Mutant): Promise<RunCause[]> {
   const { seed, parameters, plan } = result
   const same = { seed, parameters, outsideModel: true, quiet: true, ...(mutant && { mutant }) }
-  return causesOfRun(result, {
+  const parts = scenario.options(parameters)
+  const causes = await causesOfRun(result, {
     faults: plan.faults,
-    servers: serverIds(scenario.options(parameters)),
+    servers: serverIds(parts),
     run: (faults) => run(scenario, { ...same, plan: { ...plan, faults } }),
   })
+  const [first] = result.violations
+  const joined = followsSplit(result)
+    ? await run(scenario, { ...same, plan: { ...plan, splits: [] } })
+    : undefined
+  const needsSplit = joined?.violations.every(
+    ({ check, node, place, at = 0 }) =>
+      check !== first.check || node !== first.node || place !== first.place || at > first.at! + SOON,
+  )
+  return causes.map((cause) =>
+    ofAnyMember(
+      needsSplit && cause.violation === 0
+        ? { ...cause, group: `${cause.group} split`, detail: BY_SPLIT }
+        : cause,
+      parts,
+    ),
+  )
+}
+
+export const BY_SPLIT = `needs a split TCP write, which arrives as two chunks; ${WITHOUT_SPLITS}`
+
+/** The time within which a program reacts to data, ms. */
+const SOON = 100
+
+/** Returns whether a node has received the first part of a write just before its violation. Only then an experiment is worth a run. */
+function followsSplit({ trace, violations }: RunResult): boolean {
+  const { node, at } = violations.at(0) ?? {}
+  if (trace === null || at === undefined) return false
+  const wire = new Wire(trace)
+  return [...trace].some(
+    (event) => event.node === node && event.at >= at - SOON && wire.splitIn(event) !== undefined,
+  )
+}
+
+/** Gives a cause the same group at all nodes that run one file. Only with `cluster` the id is the same too, because accepted ids of `programs` name the node. */
+function ofAnyMember(cause: RunCause, { servers }: ScenarioOptions): RunCause {
+  const renamed = (text: string, groups: readonly (readonly string[])[] = []): string =>
+    text.replace(
+      /[\w.-]*\w/g,
+      (word) => groups.find((ids) => ids.includes(word))?.[0].replace(/\d+$/, '*') ?? word,
+    )
+  const { id, group, server } = cause
+  return {
+    ...cause,
+    id: renamed(id, [clusterOf(servers.process)?.members ?? []]),
+    group: renamed(group, servers.sameFile),
+    ...(server !== undefined && { server: renamed(server, servers.sameFile) }),
+  }
 }
 
 /**

@@ -1,3 +1,4 @@
+import { BY_SPLIT } from '../../campaign/findings/causes-in.js'
 import { type Finding, type Findings, newFindings, runsOf } from '../../campaign/findings/findings.js'
 import type { Kept } from '../../campaign/kept.js'
 import { INDENT, traceWidth } from '../../campaign/story-layout.js'
@@ -51,7 +52,7 @@ function entry(finding: Finding, kept: Kept | undefined, isInFull: boolean): str
   const [message] = (kept?.shrunk?.failure.violation ?? violation).message.split('\n', 1)
   // The id of an error has its message, and the evidence of a leak ends with its line.
   const evidence = detail ?? (violation.check === 'no-uncaught-errors' ? '' : message)
-  const text = violation.check === 'no-leaks' ? broken(evidence) : [cut(evidence)].filter(Boolean)
+  const text = violation.check === 'no-leaks' || detail === BY_SPLIT ? broken(evidence) : [cut(evidence)].filter(Boolean)
   const runs = [
     ...(seeds.length === 0 ? [] : [`seed${seeds.length === 1 ? '' : 's'} ${some(seeds, MOST.seeds, ' ')}`]),
     ...(outages.length === 0 ? [] : [`when ${some(outages, MOST.outages, ', ')}`]),
@@ -60,7 +61,7 @@ function entry(finding: Finding, kept: Kept | undefined, isInFull: boolean): str
     ...more,
     ...also,
     ...(left > 0 ? [`or ${count(left)} more, which --json lists`] : []),
-    ...(isInFull ? ['described below'] : text),
+    ...(isInFull && detail !== BY_SPLIT ? ['described below'] : text),
     ...runs.map((line) => colour.dim(cut(line))),
     ...(file === undefined ? [] : [`${size}${replayCommand(file)}`]),
   ]

@@ -34,7 +34,7 @@ export function stepsOf(result: RunResult): Pick<Explanation, 'trace' | 'wire' |
   const whole = wholeOf(result)
   const trace = whole.length > MOST_READ ? Excerpt.of(whole, momentsOf(result)) : whole
   const wire = new Wire(trace)
-  return { trace, wire, run: new Steps(trace, wire) }
+  return { trace, wire, run: new Steps(trace, wire, Boolean(result.plan.splits?.length)) }
 }
 
 function wholeOf({ trace }: RunResult): Trace {

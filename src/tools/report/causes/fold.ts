@@ -179,7 +179,7 @@ export class Folding {
   /** Returns whether the line of another step says all: a request with its reply is one line. */
   private isPartOfOtherLine(step: Step): boolean {
     const { event, received, sent } = step
-    if (this.past.ends.includes(step) || this.lastSteps.has(step)) return false
+    if (this.past.ends.includes(step) || this.lastSteps.has(step) || received?.isSplit) return false
     const isHost = this.run.hosts.has(event.node)
     // A program logs the same lines at its first start in every run. They matter only if it ends there.
     if (event.kind === 'start' && event.payload === 1)
@@ -207,15 +207,20 @@ export class Folding {
 
   private isClue(step: Step): boolean {
     const { event, operation, received } = step
-    if (this.near.has(step) || (this.run.hosts.has(event.node) && this.past.named.has(operation!)))
+    if (
+      this.near.has(step) ||
+      received?.isSplit ||
+      (this.run.hosts.has(event.node) && this.past.named.has(operation!))
+    )
       return true
     return this.past.steps.has(step) && received !== undefined && this.isLate(received)
   }
 
   private rankByEffect(step: Step): Rank {
     const { event, operation, results, sent } = step
-    // The state of a program is unknown, so any request may change it.
-    if (this.run.hosts.has(event.node)) return operation === undefined ? Rank.context : Rank.change
+    // The state of a program without a view is unknown, so any request may change it.
+    if (this.run.hosts.has(event.node) && !this.run.lastFields.has(event.node!))
+      return operation === undefined ? Rank.context : Rank.change
     if (sent.length > 0 && sent.every((message) => this.sentAgain.has(message))) return Rank.context
     const isInPast = this.past.steps.has(step)
     const changes = step.changes.filter((one) => !this.isClock(one) && (operation ?? !this.isBusy(one)))

@@ -18,6 +18,8 @@ export interface Message {
   readonly isCall?: boolean
   /** The connection of a program's message. */
   readonly connection?: string
+  /** Whether it is only the first part of a write. */
+  readonly isSplit?: boolean
   /** Whether it only closes a connection. */
   readonly isClosing?: boolean
   /** The reply to a call. */
@@ -66,7 +68,8 @@ export interface Step {
 interface Segment {
   readonly type: string
   readonly id: string
-  readonly up: boolean
+  /** Absent in a datagram. */
+  readonly up?: boolean
 }
 
 /** The kinds of events that are part of the step that has caused them. */
@@ -111,6 +114,7 @@ export class Steps {
   constructor(
     private readonly trace: Trace,
     private readonly wire: Wire,
+    private readonly hasPlannedSplits = false,
   ) {
     this.logs = new LogEntries(trace)
     this.serverIds = trace.processes.servers
@@ -256,11 +260,25 @@ export class Steps {
     return known
   }
 
+  /** Describes the first part of a write, if the plan names splits, or the program logs or ends because of a part without a whole message. */
+  private splitIn(event: TraceEvent): string | undefined {
+    const split = this.wire.splitIn(event)
+    if (split === undefined || this.hasPlannedSplits) return split
+    const kinds = this.wire.textOf(event) === undefined ? ['log', 'exit'] : ['exit']
+    for (let id = event.id + 1; id < this.trace.length; id++) {
+      const { at, node, kind } = this.trace.get(id)
+      if (at > event.at || (node === event.node && kind === 'deliver')) break
+      if (node === event.node && kinds.includes(kind)) return split
+    }
+    return undefined
+  }
+
   private arriveAtProgram(event: TraceEvent, segment: unknown): Message | undefined {
-    const name = this.wire.textOf(event)
+    const split = this.splitIn(event)
+    const name = split ?? this.wire.textOf(event)
     if (name === undefined) return undefined
     const sending = this.wire.firstSendingOf(event)
-    const { id: connection, up, type } = segment as Segment
+    const { id: connection, up = true, type } = segment as Segment
     // A server answers a request that has waited, such as one for a lock, in the step of another request.
     const asked = up || !this.servers.has(event.peer) ? undefined : this.requests.get(connection)
     const origin =
@@ -270,7 +288,16 @@ export class Steps {
     const sender = origin?.event.node === event.peer ? origin : undefined
     const sentAt = sending === undefined ? event.at : this.trace.get(sending).at
     const kinds = { isOfProgram: true, isAnswer: !up, isClosing: type === 'tcp fin' && !name.includes(';') }
-    const message = { ...kinds, connection, sender, to: event.node!, name, sentAt, arrival: event }
+    const message = {
+      ...kinds,
+      connection,
+      isSplit: split !== undefined,
+      sender,
+      to: event.node!,
+      name,
+      sentAt,
+      arrival: event,
+    }
     sender?.sent.push(message)
     return message
   }
@@ -311,7 +338,10 @@ function protocolMessage(
   payload: unknown,
 ): Pick<Message, 'name' | 'content' | 'isAnswer' | 'isCall' | 'isOfProgram'> {
   const type = (payload as { readonly type?: unknown } | null)?.type
-  const [isCall, isAnswer] = [type === 'seedbed/request', type === 'seedbed/reply']
+  const [isCall, isAnswer] = [
+    type === 'seedbed/request' || type === 'member/call',
+    type === 'seedbed/reply' || type === 'member/reply',
+  ]
   return {
     name: messageName(payload),
     content: messageContent(payload),

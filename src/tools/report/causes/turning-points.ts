@@ -57,7 +57,7 @@ export async function turningPoints(
 }
 
 function experimentsOf(plan: Plan): Experiment[] {
-  const { faults, delays = [], losses = [] } = plan
+  const { faults, delays = [], losses = [], splits = [] } = plan
   const message = ({ link, n }: { link: string; n: number }): string =>
     `the ${ordinal(n + 1)} message from ${link.replace('>', ' to ')}`
   return [
@@ -70,6 +70,10 @@ function experimentsOf(plan: Plan): Experiment[] {
     ...delays.map((delay) => ({
       without: `the delay of ${message(delay)}`,
       plan: { ...plan, delays: delays.filter((other) => other !== delay) },
+    })),
+    ...splits.map((split) => ({
+      without: `the split write from ${split.link.replace('>', ' to ')}`,
+      plan: { ...plan, splits: splits.filter((other) => other !== split) },
     })),
     ...losses.map((loss) => ({
       without: `the loss of ${message(loss)}`,

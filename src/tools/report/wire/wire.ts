@@ -1,8 +1,16 @@
 import { shown, thrownAt, withPlace } from '../../../engine/input/index.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
-import { type DecodedMessage, http2Format, type MessageFormat } from '../../../engine/trace/message-format.js'
+import {
+  asText,
+  type DecodedMessage,
+  http2Format,
+  type MessageFormat,
+} from '../../../engine/trace/message-format.js'
 import { startsHttp, transferred } from '../../../engine/trace/http-format.js'
 import { readHttpOrWebSocket } from '../../../engine/trace/websocket-format.js'
+import { isDatagram } from '../messages.js'
+import { plain } from '../values.js'
+import { readFrames } from './frames.js'
 
 /** A numbered part of the data that is sent in one direction of a connection. */
 interface Segment {
@@ -11,6 +19,7 @@ interface Segment {
   readonly up: boolean
   readonly n?: number
   readonly data?: string
+  readonly isJoined?: true
 }
 
 /** The data that is sent in one direction of a connection. */
@@ -56,13 +65,23 @@ export class Wire {
 
   private readonly formats: ReadonlyMap<string, MessageFormat>
 
-  constructor(trace: Trace) {
+  /** The description of each arrival of a write's first part. */
+  private readonly splits = new Map<number, string>()
+  /** The connections that a client has asked for, and that have not been accepted. */
+  private readonly opening = new Set<string>()
+
+  constructor(private readonly trace: Trace) {
     this.formats = trace.formats
     for (const { id, kind, node, peer, payload } of trace)
       if (kind === 'send' && isSegment(payload)) this.sent(payload, id, payload.up ? peer : node)
     for (const event of trace) {
       if (event.kind !== 'deliver' && event.kind !== 'drop') continue
       const sent = event.cause === undefined ? event.payload : trace.get(event.cause).payload
+      if (isDatagram(sent))
+        this.texts.set(
+          event.id,
+          this.datagramText(isDatagram(event.payload) ? event.payload.data : sent.data),
+        )
       if (!isSegment(sent)) continue
       if (event.kind === 'drop' || event.payload === sent) this.ended(event, sent)
       else this.texts.set(event.id, `${damagedText(event.payload)}, corrupted`)
@@ -75,6 +94,11 @@ export class Wire {
    */
   textOf({ id }: TraceEvent): string | undefined {
     return this.texts.get(id)
+  }
+
+  /** Describes the data of an event in which a program receives only the first part of a write. */
+  splitIn({ id }: TraceEvent): string | undefined {
+    return this.splits.get(id)
   }
 
   /**
@@ -90,7 +114,9 @@ export class Wire {
     return this.sendings.get(id) ?? cause
   }
 
-  private sent({ id, up, n, data = '' }: Segment, event: number, server: string | undefined): void {
+  private sent({ type, id, up, n, data = '' }: Segment, event: number, server: string | undefined): void {
+    if (type === 'tcp syn' && !this.streams.has(`${id} true`)) this.opening.add(id)
+    else if (type !== 'tcp rst') this.opening.delete(id)
     if (n === undefined) return
     const key = `${id} ${up}`
     let stream = this.streams.get(key)
@@ -114,14 +140,77 @@ export class Wire {
 
   private ended({ id, kind }: TraceEvent, segment: Segment): void {
     const { type, n } = segment
-    if (type === 'tcp rst') return void this.texts.set(id, 'connection reset')
+    if (type === 'tcp rst')
+      return void this.texts.set(
+        id,
+        this.opening.has(segment.id)
+          ? `connection refused at port ${/:(\d+) /.exec(segment.id)?.[1]}`
+          : 'connection reset',
+      )
     if (type === 'tcp syn' && kind === 'drop') return void this.texts.set(id, 'connects')
     const stream = this.streams.get(`${segment.id} ${segment.up}`)
     if (n === undefined || stream === undefined) return
     this.sendings.set(id, stream.sendings.get(n))
     if (kind === 'deliver') this.follow(id, segment, stream.sendings.get(n))
+    const isNext = kind === 'deliver' && stream.next === n && !stream.arrived.has(n + 1)
+    if (isNext && !segment.isJoined && this.isContinued(stream, n)) {
+      const [first, rest] = [stream.parts.get(n)!, stream.parts.get(n + 1)!]
+      this.splits.set(
+        id,
+        `split write, ${first.length} of ${first.length + rest.length} bytes: ${asText(first)}`.replace(
+          /: \d+ bytes$/,
+          '',
+        ),
+      )
+    }
     const texts = kind === 'drop' ? this.lost(segment, n) : this.arrived(segment, stream, n)
     if (texts.length > 0) this.texts.set(id, joined(texts))
+  }
+
+  /** Returns whether the next segment has more data of the same write. */
+  private isContinued({ parts, sendings }: Stream, n: number): boolean {
+    if (!parts.get(n + 1) || !sendings.has(n)) return false
+    const [first, second] = [n, n + 1].map((one) => this.trace.get(sendings.get(one)!))
+    return first.cause === second.cause && first.at === second.at
+  }
+
+  private datagramText(data: string): string {
+    return (
+      this.decoded(data) ??
+      readFrames(data)
+        ?.map(({ text }) => text)
+        .join('; ') ??
+      (asText(data) || '0 bytes')
+    )
+  }
+
+  /** Returns what the decoder of the scenario makes of a write. */
+  private decoded(data: string): string | undefined {
+    try {
+      const value = this.trace.processes.decode?.(Buffer.from(data, 'latin1'))
+      return value === undefined || typeof value === 'string' ? value : plain(value, 1_000)
+    } catch (error) {
+      return notDecoded(error) + asText(data)
+    }
+  }
+
+  /** Returns a message for each write of a stream that has a text. */
+  private writesOf(
+    stream: Stream,
+    numbers: readonly number[],
+    textOf: (data: string) => string | undefined,
+  ): Placed[] {
+    const writes: Placed[] = []
+    let [first, data] = [0, '']
+    for (const last of numbers) {
+      if (data === '') first = last
+      data += stream.parts.get(last)!
+      if (data === '' || this.isContinued(stream, last)) continue
+      const text = textOf(data)
+      if (text !== undefined) writes.push({ message: { text, from: 0, to: data.length }, first, last })
+      data = ''
+    }
+    return writes
   }
 
   private follow(event: number, { id, up, type }: Segment, sending: number | undefined): void {
@@ -165,13 +254,23 @@ export class Wire {
       while (place >= ends[at]) at++
       return numbers[at]
     }
-    const asSent = (remark = ''): Placed[] => numbers.flatMap((n) => plainly(stream.parts.get(n)!, n, remark))
+    const asSent = (remark = ''): Placed[] =>
+      this.writesOf(
+        stream,
+        numbers,
+        (data) => this.decoded(data) ?? transferred(data)?.replace(/^/, () => remark),
+      )
+    const hasDecoder = (): boolean => this.writesOf(stream, numbers, (data) => this.decoded(data)).length > 0
     try {
       const format = this.formatOf(id, stream.server, bytes)
       stream.messages =
-        format
-          ?.read(bytes, up, () => this.askedIn(id))
-          .map(checked)
+        (format
+          ? format.read(bytes, up, () => this.askedIn(id))
+          : hasDecoder()
+            ? undefined
+            : readFrames(bytes)
+        )
+          ?.map(checked)
           .filter(({ text, to, from }) => text !== '' && to > from && from < bytes.length)
           .map((message) => ({
             message,
@@ -180,9 +279,7 @@ export class Wire {
           })) ?? asSent()
     } catch (error) {
       // A report must also be possible if a program has sent nonsense, or the format has a mistake.
-      stream.messages = asSent(
-        `(not decoded: ${withPlace(error instanceof Error ? error.message : String(error), thrownAt(error))}) `,
-      )
+      stream.messages = asSent(notDecoded(error))
     }
     return stream.messages
   }
@@ -229,12 +326,8 @@ function checked(message: DecodedMessage): DecodedMessage {
   throw new TypeError(`read returned ${shown(message)}; expected { text, from, to }`)
 }
 
-function plainly(data: string, n: number, remark: string): Placed[] {
-  const text = transferred(data)
-  return text === undefined || data === ''
-    ? []
-    : [{ message: { text: remark + text, from: 0, to: data.length }, first: n, last: n }]
-}
+const notDecoded = (error: unknown): string =>
+  `(not decoded: ${withPlace(error instanceof Error ? error.message : String(error), thrownAt(error))}) `
 
 function damagedText(segment: unknown): string {
   const { data } = (segment ?? {}) as { readonly data?: unknown }

@@ -1,4 +1,4 @@
-import type { Plan } from '../../../run/index.js'
+import type { Plan, RunResult } from '../../../run/index.js'
 import { run } from '../../../run/run.js'
 import { minimise, rounderTimes } from '../minimise.js'
 import type { Change, Reduction } from '../reduction.js'
@@ -35,6 +35,17 @@ export async function calmer(reduction: Reduction): Promise<void> {
   if (calm !== true) await reduction.takeWithSomeChance({ calm: true })
 }
 
+/** Lists the split writes that a failure of programs needs. An early split lets the plan end early. */
+export async function fewerSplits(reduction: Reduction): Promise<void> {
+  if (reduction.plan.splits !== undefined || reduction.parts.network?.splitWrites === false) return
+  if ((await reduction.takePlan({ splits: [] })) || reduction.isOver) return
+  const { splits = [] } = await decisionsOf(reduction)
+  const last = splits.findLast(({ link }) => link.endsWith(`>${reduction.violation.node}`))
+  const single = last ? [{ ...last, after: 1 + (last.after % 16) }, last] : []
+  if (await reduction.takeFirst(single.map((split) => ({ splits: [split] })))) return
+  if (await reduction.takePlan({ splits })) await reduction.without('splits')
+}
+
 async function ownChance(reduction: Reduction): Promise<void> {
   const { chanceOf, ...plan } = reduction.plan
   if (chanceOf !== undefined) await reduction.takeWhole(plan)
@@ -44,7 +55,7 @@ async function withoutSchedule(reduction: Reduction): Promise<void> {
   const { schedule, ...plan } = reduction.plan
   if (schedule === undefined) return
   if ((await reduction.takeWhole(plan)) || reduction.isOver) return
-  const { delays } = await decisionsOf(reduction)
+  const { delays } = (await decisionsOf(reduction)).decisions!
   await takeFew(reduction, 'delays', { ...plan, delays })
 }
 
@@ -59,7 +70,7 @@ async function takeFew(reduction: Reduction, list: 'delays' | 'overrides', plan:
 async function useMedianLatencies(reduction: Reduction): Promise<void> {
   const { calm, overrides = [] } = reduction.plan
   if (calm === true || (await reduction.takeWithSomeChance({ calm: true })) || reduction.isOver) return
-  const { latencies } = await decisionsOf(reduction)
+  const { latencies } = (await decisionsOf(reduction)).decisions!
   const named = new Set(overrides.map(({ stream, n }) => `${stream} ${n}`))
   const drawn = latencies.filter(({ stream, n }) => !named.has(`${stream} ${n}`))
   await takeFew(reduction, 'overrides', {
@@ -70,10 +81,9 @@ async function useMedianLatencies(reduction: Reduction): Promise<void> {
 }
 
 /** Returns the decisions about each message under the current plan. */
-async function decisionsOf({ scenario, current, mutant }: Reduction) {
+function decisionsOf({ scenario, current, mutant }: Reduction): Promise<RunResult> {
   const kept = { outsideModel: true, decisions: true, quiet: true }
-  const { decisions } = await run(scenario, { ...current, ...kept, ...(mutant && { mutant }) })
-  return decisions!
+  return run(scenario, { ...current, ...kept, ...(mutant && { mutant }) })
 }
 
 async function roundDecisions(reduction: Reduction): Promise<void> {

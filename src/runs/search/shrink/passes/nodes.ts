@@ -13,7 +13,7 @@ function renamed(plan: Plan, rename: Rename): Plan {
     const [from, to] = name.split('>').map((id) => rename(id))
     return from !== undefined && to !== undefined ? `${from}>${to}` : undefined
   }
-  const { faults, operations, delays, losses, overrides } = plan
+  const { faults, operations, delays, losses, splits, overrides } = plan
   const relinked = <T extends { readonly link: string }>(all: readonly T[]): readonly T[] =>
     all.flatMap((one) => {
       const name = link(one.link)
@@ -28,6 +28,7 @@ function renamed(plan: Plan, rename: Rename): Plan {
     }),
     ...(delays && { delays: relinked(delays) }),
     ...(losses && { losses: relinked(losses) }),
+    ...(splits && { splits: relinked(splits) }),
     ...(overrides && {
       overrides: overrides.flatMap((override) => {
         const [kind, of, ...rest] = override.stream.split('/')

@@ -1,0 +1,144 @@
+import { shown, thrownAt, withPlace } from '../../../engine/input/index.js'
+import type { HostEnv, NodeId } from '../../../engine/kernel/index.js'
+import { isLeader } from '../../../engine/kernel/member-state.js'
+import { Program, type Running } from '../../machine/program.js'
+
+type State = Readonly<Record<string, unknown>>
+
+/** A client's call of a function that a member exports. */
+export interface MemberCall {
+  readonly type: 'member/call'
+  readonly id: number
+  readonly method: string
+  readonly input: unknown
+  readonly needsLeader: boolean
+}
+
+/** The result of the function, its error, or the reason why it was not called. */
+export type Outcome =
+  | { readonly result: unknown }
+  | { readonly error: { readonly name: string; readonly message: string; readonly code?: string | number } }
+  | { readonly refused: string }
+
+export type MemberReply = { readonly type: 'member/reply'; readonly id: number } & Outcome
+
+/** What all members of a cluster share during a run. */
+class Shared {
+  /** The calls that have arrived. The network may duplicate one, also across a restart. */
+  readonly calls = new Set<string>()
+  hasView = false
+  hasFailed = false
+  /** The error of a view before the member has had a state. */
+  early: string | undefined
+  /** A mistake in the view or in the exports of a member that has started. */
+  late: string | undefined
+
+  release(): void {}
+
+  /** Checks skip a member without a view, so a broken view must not pass. */
+  doubt(): string | undefined {
+    return this.late ?? (this.hasView || this.hasFailed ? undefined : this.early)
+  }
+}
+
+/** A program that is a member of a cluster. It has a view, and clients call its exports. */
+export class Member extends Program {
+  readonly #read: ((exports: any) => unknown) | undefined
+  readonly #shared: Shared
+  #state: State | undefined
+  #hasServed = false
+
+  constructor(env: HostEnv, options: Running, read: ((exports: any) => unknown) | undefined) {
+    super(env, options)
+    this.#read = read
+    const belongings = env.belongingsOf(env.nodes('server')[0])
+    if (!belongings.has('cluster')) belongings.set('cluster', new Shared())
+    this.#shared = belongings.get('cluster') as Shared
+  }
+
+  get shownState(): State | undefined {
+    return this.#state
+  }
+
+  /** What checks read: the result of the cluster's `view`, or else the exports. */
+  get view(): unknown {
+    return this.#read === undefined ? this.exports : this.#state
+  }
+
+  override receive(message: unknown, from: NodeId): Promise<void> {
+    const call = message as MemberCall | null
+    if (call?.type !== 'member/call') return super.receive(message, from)
+    return this.act(() => {
+      const [{ calls }, { id }] = [this.#shared, call]
+      if (calls.has(`${from} ${id}`)) return
+      calls.add(`${from} ${id}`)
+      const answer = (outcome: Outcome): void =>
+        this.effects.send(from, { type: 'member/reply', id, ...outcome })
+      this.loop.input(() => void this.#carryOut(call).then(answer))
+    })
+  }
+
+  /** Reads the view in each event of the program, so that it sees the simulated clock, and a trace changes nothing. */
+  override atRest(): void {
+    if (this.#read !== undefined && this.exports !== undefined) this.#look(this.#read)
+    super.atRest()
+  }
+
+  protected override dieOf(error: unknown): void {
+    this.#shared.hasFailed = true
+    super.dieOf(error)
+  }
+
+  #look(read: (exports: unknown) => unknown): void {
+    const shared = this.#shared
+    let problem: string
+    try {
+      const state = read(this.exports)
+      if (typeof state === 'object' && state !== null && !('then' in state) && !Array.isArray(state)) {
+        this.#state = state as State
+        shared.hasView = true
+        return
+      }
+      problem = `returned ${state instanceof Promise ? 'a promise' : shown(state)}; expected an object such as { role, term }`
+    } catch (error) {
+      problem = `threw ${withPlace(String(error), thrownAt(error))}`
+    }
+    if (!this.effects.over)
+      shared[this.#state === undefined ? 'early' : 'late'] ??= `the view of ${this.node} ${problem}`
+  }
+
+  async #carryOut({ method, input, needsLeader }: MemberCall): Promise<Outcome> {
+    const [exports, state] = [Object(this.exports) as State, this.#state]
+    if (this.view === undefined) return { refused: 'is not ready' }
+    if (typeof exports[method] !== 'function') {
+      // A member may export its functions when it has started. A function that it lacks after that would never be tested.
+      if (this.#hasServed)
+        this.#shared.late ??= `${this.node} exports no function ${shown(method)}; export it, or remove it from the workload`
+      return { refused: `exports no function ${shown(method)}` }
+    }
+    this.#hasServed = true
+    if (needsLeader && state !== undefined && 'role' in state && !isLeader(state))
+      return { refused: `has the role ${String(state.role)}, not leader` }
+    let result: unknown
+    try {
+      result = await (exports[method] as (input: unknown) => unknown)(structuredClone(input))
+    } catch (thrown) {
+      const { name = 'Error', message = thrown, code } = Object(thrown) as State
+      const hasCode = typeof code === 'string' || typeof code === 'number'
+      return {
+        error: {
+          name: String(name),
+          message: typeof message === 'string' ? message : shown(message),
+          ...(hasCode && { code }),
+        },
+      }
+    }
+    try {
+      // Sending freezes a value, and the program may still use it. Checkers take null for no value.
+      return { result: structuredClone(result) ?? null }
+    } catch {
+      this.#shared.late ??= `${method}() of ${this.node} returned an object with functions; expected plain data`
+      return { result: null }
+    }
+  }
+}
