@@ -200,7 +200,7 @@ export default defineConfig({
         'test/hosting/node/programs/**',
         'test/tools/races/programs/**',
         'servers/*/test/{programs,probes}/**',
-        'bench/clients/*.cjs',
+        'bench/{clients,clusters}/*.cjs',
         'bench/races/services/**/*.js',
       ],
       rules: {

@@ -19,6 +19,7 @@ const benchmarks = {
     file: 'bench/stories.ts',
     does: 'measures the cost of a story, and a search that begins after one',
   },
+  clusters: { file: 'bench/clusters.mjs', does: 'finds flaws in a hosted Raft, with and without a view' },
   campaigns: {
     file: 'bench/campaigns.mjs',
     does: 'compares the command, simTest and fast-check on published flaws',

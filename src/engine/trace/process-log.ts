@@ -41,6 +41,8 @@ export class ProcessLog {
   readonly servers = new Set<string>()
   /** The console output of handlers in a quiet run, by the number of events that were recorded by then. */
   readonly printed = new Map<number, { readonly node: string; readonly text: string }[]>()
+  /** The first lookup of each unknown host by a program, by the number of events that were recorded by then. */
+  readonly lookups = new Map<number, { readonly node: string; readonly hosts: readonly string[] }>()
   /** The source lines that have sent or written, by the event that was being handled. */
   readonly lines = new Map<number, (() => string | undefined)[]>()
   /** The calls that a story has made, each with the number of events that were recorded by then. */
@@ -52,6 +54,7 @@ export class ProcessLog {
   /** The decoder that the scenario has for the traffic of programs. */
   decode: ((bytes: Uint8Array) => unknown) | undefined
   privateFieldsOf: (value: object) => readonly (readonly [string, unknown])[] = () => []
+  private readonly hostsSeen = new Map<string, number>()
   private linesLeft = MOST_PRINTED
   private readonly last = new Map<string, Fields>()
   private leftInRun = MOST_IN_RUN
@@ -90,6 +93,14 @@ export class ProcessLog {
   print(node: string | undefined, position: number, text: string): void {
     if (node === undefined || this.linesLeft-- <= 0) return
     if (!this.printed.get(position)?.push({ node, text })) this.printed.set(position, [{ node, text }])
+  }
+
+  /** Records the unknown hosts that a program has added in its last event. A failed lookup is no event itself. */
+  lookedUp(node: string, position: number, hosts: ReadonlySet<string> | undefined): void {
+    const seen = this.hostsSeen.get(node) ?? 0
+    if (hosts === undefined || hosts.size === seen) return
+    this.hostsSeen.set(node, hosts.size)
+    this.lookups.set(position, { node, hosts: [...hosts].slice(seen) })
   }
 
   /** Records what is known at the end of a run. */

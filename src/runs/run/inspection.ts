@@ -1,10 +1,11 @@
 /** Lets a run with a trace record what a reader needs besides its events. */
 import { laterLine } from '../../engine/kernel/guard/calling-line.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
-import type { World } from '../../engine/kernel/index.js'
+import type { SimNode, World } from '../../engine/kernel/index.js'
 import type { Recorder, TraceEvent } from '../../engine/trace/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import { privateFields } from './private-fields.js'
+import { recordOf } from './smoke/connections.js'
 import { formatsOf } from './programs.js'
 
 /** Called just before a process handles an event. */
@@ -36,4 +37,10 @@ export function inspect(world: World, recorder: Recorder, parts: ScenarioOptions
     const event = trace.get(trace.length - 1)
     if (STEPS.has(event.kind)) outsideHandlers(() => onStep(event, world.nodeNamed(event.node!).process))
   }
+}
+
+/** Records the state of a node after one of its events. */
+export function lookAt(node: SimNode, { trace, events }: Recorder): void {
+  trace!.processes.look(node, events)
+  trace!.processes.lookedUp(node.id, events, recordOf(node)?.unknownHosts)
 }

@@ -1,5 +1,5 @@
 import { Splits } from '../../engine/kernel/splits.js'
-import { inspect } from './inspection.js'
+import { inspect, lookAt } from './inspection.js'
 import type { Recovery, RunEnd, Violation } from '../../checks/check/index.js'
 import {
   defaultFaultModel,
@@ -355,7 +355,7 @@ export class Simulation implements WorldListener {
       states.look(node, toMillis(this.world.now))
       this.world.turn.endLooking(acting)
     }
-    if (this.options.trace) recorder.trace!.processes.look(node, recorder.events)
+    if (this.options.trace) lookAt(node, recorder)
   }
 
   /** The waits of the trace. An excerpt has none, so that its memory does not depend on the length of the run. */

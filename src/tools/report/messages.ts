@@ -32,7 +32,11 @@ export function messageContent(message: unknown): unknown {
   const { type, ...rest } = message as Named & Readonly<Record<string, unknown>>
   if (type === 'seedbed/request') return messageContent(rest.body)
   if (type === 'seedbed/reply') return rest.error ?? rest.body
-  if (type === 'service/request' || type === 'member/call') return rest.input
+  if (type === 'service/request') return rest.input
+  if (type === 'member/call') {
+    const { f, ...others } = Object(rest.input) as Readonly<Record<string, unknown>>
+    return f === rest.method ? others : rest.input
+  }
   if (type === 'member/reply')
     return (rest.error as Error | undefined)?.message ?? rest.refused ?? rest.result
   if (isOfConnection(message)) return typeof rest.data === 'string' ? transferred(rest.data) : undefined

@@ -54,7 +54,12 @@ export function memberClient(options: MemberClientOptions = {}): ProcessFactory 
   return (env: ClientEnv) => {
     const client = new MemberClient(env, { call, at, isRejected, timeout })
     // Reports would show the fields of the client itself.
-    return { [WITHOUT_STATE]: true, invoke: client.invoke.bind(client), receive: client.receive.bind(client), timeout: client.timeout.bind(client) }
+    return {
+      [WITHOUT_STATE]: true,
+      invoke: client.invoke.bind(client),
+      receive: client.receive.bind(client),
+      timeout: client.timeout.bind(client),
+    }
   }
 }
 

@@ -52,7 +52,8 @@ function entry(finding: Finding, kept: Kept | undefined, isInFull: boolean): str
   const [message] = (kept?.shrunk?.failure.violation ?? violation).message.split('\n', 1)
   // The id of an error has its message, and the evidence of a leak ends with its line.
   const evidence = detail ?? (violation.check === 'no-uncaught-errors' ? '' : message)
-  const text = violation.check === 'no-leaks' || detail === BY_SPLIT ? broken(evidence) : [cut(evidence)].filter(Boolean)
+  const text =
+    violation.check === 'no-leaks' || detail === BY_SPLIT ? broken(evidence) : [cut(evidence)].filter(Boolean)
   const runs = [
     ...(seeds.length === 0 ? [] : [`seed${seeds.length === 1 ? '' : 's'} ${some(seeds, MOST.seeds, ' ')}`]),
     ...(outages.length === 0 ? [] : [`when ${some(outages, MOST.outages, ', ')}`]),

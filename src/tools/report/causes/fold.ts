@@ -1,3 +1,4 @@
+import { isLeader } from '../../../engine/kernel/member-state.js'
 import type { Fault } from '../../../engine/faults/index.js'
 import { patternOf } from '../../../engine/trace/log-level.js'
 import type { Plan } from '../../../runs/run/index.js'
@@ -65,6 +66,8 @@ export class Folding {
   private readonly middles: ReadonlySet<Step>
   /** The messages that a client has sent before. */
   private readonly sentAgain: ReadonlySet<Message>
+  /** The last steps in which a program became the leader, or ceased to be it. Its messages may not say so. */
+  private readonly successions: ReadonlySet<Step>
   private readonly near: ReadonlySet<Step>
   private readonly hasFewOperations: boolean
   private readonly hasFewFaults: boolean
@@ -94,6 +97,11 @@ export class Folding {
     this.repeats = repeatsIn(repeatable, rootOf, this.isClock)
     this.fatal = new Set(
       this.steps.map(({ event, previous }) => (event.kind === 'exit' ? previous : undefined)),
+    )
+    this.successions = new Set(
+      this.steps
+        .filter(({ event, changes }) => run.hosts.has(event.node) && changes.some(isSuccession))
+        .slice(-OF_CHAIN),
     )
     this.greetings = greetingsIn(this.steps)
     this.isBusy = busyFields(
@@ -179,7 +187,7 @@ export class Folding {
   /** Returns whether the line of another step says all: a request with its reply is one line. */
   private isPartOfOtherLine(step: Step): boolean {
     const { event, received, sent } = step
-    if (this.past.ends.includes(step) || this.lastSteps.has(step) || received?.isSplit) return false
+    if (this.past.ends.includes(step) || this.lastSteps.has(step) || isMishap(step)) return false
     const isHost = this.run.hosts.has(event.node)
     // A program logs the same lines at its first start in every run. They matter only if it ends there.
     if (event.kind === 'start' && event.payload === 1)
@@ -197,7 +205,7 @@ export class Folding {
     const { event, logs } = step
     const isOfLife = OF_LIFE.has(event.kind) && event.payload !== 1
     if (this.past.ends.includes(step) || this.isOfPlan(step)) return Rank.landmark
-    if (isOfLife && this.hasFewEndings) return Rank.landmark
+    if ((isOfLife && this.hasFewEndings) || this.successions.has(step)) return Rank.landmark
     if (this.repeats.has(step)) return Rank.folded
     if (isOfLife) return event.kind === 'fault' ? Rank.context : Rank.change
     if (this.lastSteps.has(step) || logs.some(({ severity }) => severity !== undefined)) return Rank.clue
@@ -209,7 +217,7 @@ export class Folding {
     const { event, operation, received } = step
     if (
       this.near.has(step) ||
-      received?.isSplit ||
+      isMishap(step) ||
       (this.run.hosts.has(event.node) && this.past.named.has(operation!))
     )
       return true
@@ -279,6 +287,15 @@ export class Folding {
 
 /** The kinds of steps in which a process ends, begins, or gets a command. */
 const OF_LIFE = new Set(['crash', 'exit', 'start', 'pause', 'resume', 'operate', 'fault'])
+
+/** Returns whether a program gets only a part of a write, or cannot connect. */
+const isMishap = ({ received, unknownHosts }: Step): boolean =>
+  unknownHosts !== undefined ||
+  received?.isSplit === true ||
+  (received?.isOfProgram === true && received.name.startsWith('connection refused'))
+
+const isSuccession = ({ path, from, to }: Change): boolean =>
+  path === 'role' && [from, to].some((role) => isLeader({ role }))
 
 const transitOf = ({ arrival, sentAt }: Message): number => (arrival?.at ?? sentAt) - sentAt
 

@@ -109,6 +109,7 @@ export class StepTexts {
         results.map((event) => this.result(event, step)),
         MOST_SENT,
       ),
+      ...atMost(step.unknownHosts ?? [], MOST_SENT).map((host) => `finds no host "${brief(host, OF_VALUE)}"`),
       ...logs.flatMap((log) =>
         lines.has(log) ? [`logs ${keepingError(log.text, log.severity ? OF_ERROR : OF_PROGRAM)}`] : [],
       ),

@@ -61,6 +61,8 @@ export interface Step {
   readonly results: TraceEvent[]
   readonly logs: LogEntry[]
   readonly sent: Message[]
+  /** The hosts that its program has looked up in vain for the first time. */
+  unknownHosts?: readonly string[]
   /** The source lines that have sent or written. */
   lines?: readonly (() => string | undefined)[]
 }
@@ -135,6 +137,9 @@ export class Steps {
   private addFromCode(event: TraceEvent): void {
     const [step, lines] = [this.ofEvent[event.id], this.trace.processes.lines.get(event.id)]
     if (step && lines) step.lines = [...(step.lines ?? []), ...lines]
+    const lookup = this.trace.processes.lookups.get(event.id + 1)
+    const asking = lookup && this.current.get(lookup.node)
+    if (asking) asking.unknownHosts = [...(asking.unknownHosts ?? []), ...lookup.hosts]
     for (const { node, text } of this.trace.processes.printed.get(event.id + 1) ?? [])
       this.current.get(node)?.logs.push({ event, text, severity: undefined })
   }
