@@ -176,6 +176,8 @@ const ofPrograms = (): Overlay => ({
   'time/seedbed.go': added('time.go'),
   'time/zoneinfo_wasip1.go': [first(/initLocal\(/, 'useZoneOfEnvironment()')],
   'net/net_fake.go': added('sockets.go'),
+  'net/seedbed_datagrams.go': added('datagrams.go'),
+  'net/udpsock_posix.go': [first(/listenIPv[46]MulticastUDP\(c /, 'return joinGroup(c.fd, ifi, ip)')],
   'net/interface_stub.go': added('names.go'),
   'net/sockopt_fake.go': null,
   'net/tcpsockopt_stub.go': null,

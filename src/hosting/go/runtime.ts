@@ -8,6 +8,7 @@ import { realCwd } from '../machine/portable.js'
 import { fill } from '../machine/effects.js'
 import { refusal } from '../machine/refusal.js'
 import { Instance, RuntimeError } from './binary.js'
+import { datagramCalls } from './datagrams.js'
 import { delayCalls } from './delays.js'
 import { fileCalls, WORKING_DIRECTORY } from './files.js'
 import {
@@ -118,6 +119,7 @@ export class GoRuntime implements Runtime {
       ...this.waiting.calls,
       ...(this.supervisor?.calls(memory) ?? delayCalls(machine.effects, module, memory)),
       ...fileCalls(() => machine.fileSystem, machine.cwd ?? realCwd(), memory, fds, randomDevice(machine)),
+      ...datagramCalls(machine, memory, fds, this.waiting.wake),
       ...socketCalls(machine, memory, fds, this.waiting.wake),
     }
     const imports = importsFor(

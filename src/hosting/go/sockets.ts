@@ -1,6 +1,8 @@
 import { Failure } from '../machine/errors.js'
+import { canonical, type Endpoint, isLoopback, LOOPBACK } from '../machine/ip.js'
 import type { Machine } from '../machine/runtime.js'
 import type { Connection, User } from '../machine/tcp/connection.js'
+import { Datagrams, setEndpoint } from './datagrams.js'
 import {
   type Calls,
   type Descriptor,
@@ -17,17 +19,11 @@ import {
 const CHUNK = 65_536
 /** The time after which Linux reports that a machine does not exist, ms. */
 const UNREACHABLE = 3000
-const LOOPBACK = '127.0.0.1'
 const [SHUT_READ, SHUT_WRITE] = [1, 2]
 
 /** The options of a socket, in the order of their numbers in the overlay. Times are seconds. */
 const OPTIONS = ['keepAlive', 'idle', 'interval', 'count', 'linger'] as const
 type SocketOption = (typeof OPTIONS)[number]
-
-interface Address {
-  readonly ip: string
-  readonly port: number
-}
 
 /** One end of a connection. */
 class Socket extends Inbox implements User {
@@ -43,8 +39,8 @@ class Socket extends Inbox implements User {
   constructor(
     wake: () => void,
     private readonly connection: Connection | undefined,
-    readonly local: Address,
-    readonly remote: Address,
+    readonly local: Endpoint,
+    readonly remote: Endpoint,
   ) {
     super(wake)
     this.isOpen = connection?.up === false
@@ -140,24 +136,27 @@ class Listener implements Descriptor {
   flags: number = FLAG.nonBlocking
   readonly isWritable = false
   readonly waiting: Socket[] = []
-  readonly local: Address
-  readonly remote: Address = { ip: '0.0.0.0', port: 0 }
+  readonly local: Endpoint
+  readonly remote: Endpoint = { ip: '0.0.0.0', port: 0 }
+  private readonly ip: string
 
   constructor(
     private readonly machine: Machine,
     wake: () => void,
-    { ip, port }: Address,
+    { ip, port }: Endpoint,
   ) {
     const { addresses, node, tcp } = machine
-    if (addresses.nodeAt(ip) !== node) throw new Failure('EADDRNOTAVAIL')
-    const taken = tcp.listen(port, ip, (connection, from, remotePort) => {
+    if (!addresses.isOwn(ip)) throw new Failure('EADDRNOTAVAIL')
+    const taken = tcp.listen(port, ip, (connection, from, remotePort, route) => {
       const [here, there] = [node, from].map((id) => (from === node ? LOOPBACK : addresses.of(id)))
-      const local = { ip: here, port: this.local.port }
-      this.waiting.push(new Socket(wake, connection, local, { ip: there, port: remotePort }))
+      const local = { ip: route?.target ?? here, port: this.local.port }
+      this.waiting.push(new Socket(wake, connection, local, { ip: route?.source ?? there, port: remotePort }))
       wake()
     })
     if (taken === undefined) throw new Failure('EADDRINUSE')
-    this.local = { ip, port: taken }
+    this.ip = ip
+    // Programs log this address, so `::` would change the digests of stored runs.
+    this.local = { ip: ip === '::' ? '0.0.0.0' : ip, port: taken }
     machine.record.ports.add(taken)
   }
 
@@ -166,7 +165,7 @@ class Listener implements Descriptor {
   }
 
   close(): void {
-    this.machine.tcp.unlisten(this.local.port, this.local.ip)
+    this.machine.tcp.unlisten(this.local.port, this.ip)
     for (const socket of this.waiting.splice(0)) {
       socket.set('linger', 0)
       socket.close()
@@ -174,54 +173,58 @@ class Listener implements Descriptor {
   }
 }
 
-function connect(machine: Machine, wake: () => void, remote: Address, fromPort: number): Socket {
-  const { addresses, node, tcp } = machine
+function connect(machine: Machine, wake: () => void, remote: Endpoint, from: Endpoint): Socket {
+  const { addresses, tcp } = machine
+  if (!addresses.isOwn(from.ip)) throw new Failure('EADDRNOTAVAIL')
   const to = addresses.nodeAt(remote.ip)
-  const ip = to === node ? LOOPBACK : addresses.of(node)
+  if (to === undefined) machine.record.unknownHosts.add(remote.ip)
+  const route = addresses.routeOfConnection(remote.ip, from.ip)
+  const ip = route.source
   if (to === undefined) {
-    machine.record.unknownHosts.add(remote.ip)
-    const socket = new Socket(wake, undefined, { ip, port: fromPort }, remote)
+    const socket = new Socket(wake, undefined, { ip, port: from.port }, remote)
     machine.timers.after(UNREACHABLE, () => socket.failed('EHOSTUNREACH'))
     return socket
   }
-  const { connection, localPort } = tcp.connect(to, remote.port, fromPort || undefined, undefined, remote.ip)
+  const { connection, localPort } = tcp.connect(to, remote.port, from.port || undefined, undefined, route)
   connection.open()
-  return new Socket(wake, connection, { ip, port: localPort }, remote)
+  return new Socket(wake, connection, { ip, port: localPort }, { ...remote, ip: route.target })
 }
 
 /** Returns the calls for TCP and host names. */
 export function socketCalls(machine: Machine, memory: Memory, fds: Descriptors, wake: () => void): Calls {
   const socket = (fd: number): Socket => fds.as(fd, Socket, 'ENOTSOCK')
   const setIp = (at: number, ip: string): 0 => {
-    // The only address of IPv6 that exists is that of the loopback interface.
-    memory.bytes(at, 4).set((ip.includes(':') ? LOOPBACK : ip).split('.').map(Number))
+    memory.bytes(at, 4).set(ip.split('.').map(Number))
     return 0
   }
   return {
     listen: (at: number, length: number, port: number, out: number) =>
       memory.setU32(out, fds.add(new Listener(machine, wake, { ip: memory.text(at, length), port }))),
-    connect: (at: number, length: number, port: number, fromPort: number, out: number) =>
-      memory.setU32(out, fds.add(connect(machine, wake, { ip: memory.text(at, length), port }, fromPort))),
+    connect(at: number, length: number, port: number, ...rest: number[]) {
+      const [fromAt, fromLength, fromPort, out] = rest
+      const from = { ip: memory.text(fromAt, fromLength), port: fromPort }
+      return memory.setU32(out, fds.add(connect(machine, wake, { ip: memory.text(at, length), port }, from)))
+    },
     connected: (fd: number) => socket(fd).status,
     address(fd: number, ofPeer: number, ipOut: number, portOut: number) {
       const found = fds.get(fd)
-      if (!(found instanceof Socket || found instanceof Listener)) return ERRNO.ENOTSOCK
-      const { ip, port } = ofPeer === 0 ? found.local : found.remote
-      return setIp(ipOut, ip) + memory.setU32(portOut, port)
+      if (!(found instanceof Socket || found instanceof Listener || found instanceof Datagrams))
+        return ERRNO.ENOTSOCK
+      return setEndpoint(memory, ofPeer === 0 ? found.local : found.remote, ipOut, portOut)
     },
     set_option: (fd: number, option: number, value: number) => (socket(fd).set(OPTIONS[option], value), 0),
     resolve(at: number, length: number, out: number) {
       const host = memory.text(at, length).replace(/\.$/, '')
       if (host.toLowerCase() === 'localhost') return setIp(out, LOOPBACK)
       if (machine.effects.env.suffers(machine.node, 'dns-failure') !== undefined) return ERRNO.EAGAIN
-      const node = machine.addresses.nodeAt(host) ?? machine.addresses.nodeAt(host.toLowerCase())
+      const node = machine.addresses.nodeAt(host)
       if (node !== undefined) return setIp(out, machine.addresses.of(node))
       machine.record.unknownHosts.add(host)
       return ERRNO.ENOENT
     },
     name_of(at: number, length: number, out: number, room: number) {
       const ip = memory.text(at, length)
-      const name = /^(127\.|::1$)/.test(ip) ? 'localhost' : machine.addresses.nodeAt(ip)
+      const name = isLoopback(canonical(ip)) ? 'localhost' : machine.addresses.nodeAt(ip)
       return memory.bytes(out, room).write(name ?? '')
     },
     own_address: (out: number) => setIp(out, machine.addresses.of(machine.node)),

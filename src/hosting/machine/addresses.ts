@@ -1,11 +1,15 @@
 import type { HostEnv, NodeId, ProcessFactory } from '../../engine/kernel/index.js'
+import { Failure } from './errors.js'
 import { oldWritersOf } from './failovers.js'
+import { canonical, isLoopback, isUnicast, isV6, isWildcard, LOOPBACK, type Route } from './ip.js'
 
-const HERE = /^(localhost|127(\.\d+){3}|::1?|0\.0\.0\.0|)$/
+const HERE = /^(localhost|127(\.\d+){3}|::1?|0\.0\.0\.0|)$/i
+
+export const isLocalhost = (host: string): boolean => /^localhost\.?$/i.test(host)
 
 /** The host names and IP addresses of nodes. The host name is the name of the node. */
 export class Addresses {
-  private readonly nodes: readonly NodeId[]
+  readonly nodes: readonly NodeId[]
   private readonly own: NodeId
 
   constructor(private readonly env: HostEnv) {
@@ -14,13 +18,40 @@ export class Addresses {
   }
 
   /** Returns the node with this host name or address, or undefined. Subdomains belong to the node too, as in `photos.s3`. */
-  nodeAt(host: string): NodeId | undefined {
+  nodeAt(given: string): NodeId | undefined {
+    const host = canonical(given).replace(/(?<=[a-z].*)\.$/i, '')
     if (HERE.test(host)) return this.own
     const node = this.nodes.find((id) => id === host || this.of(id) === host)
     if (node !== undefined || /\.\d+$/.test(host))
       return node ?? this.nodes.find((id) => this.isOld(id, host))
     // Host names ignore case, and a URL converts them to small letters.
     return this.nodes.find((id) => `.${host}`.toLowerCase().endsWith(`.${id}`.toLowerCase()))
+  }
+
+  /** Returns whether a socket of this machine can be bound to an address. */
+  isOwn(ip: string): boolean {
+    return this.nodeAt(ip) === this.own
+  }
+
+  /**
+   * Returns the addresses of packets to `ip` from a socket that is bound to `from`. Both are canonical.
+   *
+   * @throws Failure if Linux has no such route
+   */
+  route(ip: string, from = '::'): Route {
+    const loopback = isV6(ip) ? '::1' : LOOPBACK
+    const target = isWildcard(ip) ? loopback : ip
+    const usual = isLoopback(target) ? loopback : this.of(this.own)
+    const source = isWildcard(from) ? usual : from
+    if (isV6(source) !== isV6(target) || (isV6(target) && target !== '::1')) throw new Failure('ENETUNREACH')
+    if (isLoopback(source) && isUnicast(target) && !this.isOwn(target)) throw new Failure('EINVAL')
+    return { source, target: isWildcard(ip) ? source : target }
+  }
+
+  /** Does the same for a connection of TCP. */
+  routeOfConnection(ip: string, from?: string): Route {
+    if (!isUnicast(ip)) throw new Failure('ENETUNREACH')
+    return this.route(ip, from)
   }
 
   /** Returns whether a failover has left an old writer of this node at an address. */

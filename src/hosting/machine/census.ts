@@ -1,8 +1,9 @@
-/** Counts what a program holds: connections, transactions, timers and listeners. */
+/** Counts what a program holds: connections, UDP sockets, transactions, timers and listeners. */
 import { type Census, type Holding, QUIET, TRANSACTIONS } from '../../checks/check/leaks.js'
 import type { Segment } from './tcp/segment.js'
 import type { Tcp } from './tcp/tcp.js'
 import type { Timers } from './timers.js'
+import type { Udp } from './udp/udp.js'
 
 /** Matches the state with which PostgreSQL ends each answer: idle, or in a transaction. */
 // oxlint-disable-next-line no-control-regex -- the bytes of a message
@@ -35,18 +36,25 @@ export class CensusOfProgram implements Census {
   /** The lines that have last used connections, by their ids, and those that have set timers. */
   private readonly connectionLines = new Map<string, string>()
   private readonly timerLines = new WeakMap<object, string | undefined>()
+  private readonly socketLines = new WeakMap<object, string | undefined>()
   private readonly inTransaction = new Set<string>()
   private readonly called = new Set<string>()
   private readonly listeners = new Map<object, Map<unknown, Listeners>>()
 
   constructor(
     private readonly tcp: Tcp,
+    private readonly udp: Udp,
     private readonly timers: Timers,
   ) {}
 
   /** Is called when the program sets a timer. */
   sets(timer: object): void {
     this.timerLines.set(timer, this.tcp.tap?.line?.())
+  }
+
+  /** Is called when the program binds a UDP socket. */
+  binds(socket: object): void {
+    this.socketLines.set(socket, this.tcp.tap?.line?.())
   }
 
   /** Is called when the program opens a connection, or writes to it. */
@@ -84,6 +92,7 @@ export class CensusOfProgram implements Census {
       if (this.inTransaction.has(id)) add(TRANSACTIONS, this.connectionLines.get(id))
       add(`connections to ${peer}`, this.connectionLines.get(id))
     }
+    for (const socket of this.udp.sockets) add('UDP sockets', this.socketLines.get(socket))
     // A timer that is shorter than the pause has been set again and again. A longer one may still end.
     for (const timer of this.timers.all)
       if (this.timerLines.has(timer) && (timer._repeat !== null || timer._idleTimeout < QUIET))

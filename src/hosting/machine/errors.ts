@@ -15,10 +15,21 @@ export function systemError(syscall: string, code: string, more = ''): NodeJS.Er
   return Object.assign(new Error(`${syscall} ${code}${more}`), { errno: errnoOf(code), code, syscall })
 }
 
-/** The error code of a failed call on files. `fileError` adds the name and the paths of the call. */
+/** The error code of a failed call on files or sockets. `fileError` adds the name and the paths of the call. */
 export class Failure extends Error {
   constructor(readonly code: string) {
     super(code)
+  }
+}
+
+/** Calls `act`. Returns 0, or the number of the `Failure` that it throws. */
+export function statusOf(act: () => unknown): number {
+  try {
+    act()
+    return 0
+  } catch (error) {
+    if (error instanceof Failure) return errnoOf(error.code)
+    throw error
   }
 }
 

@@ -22,6 +22,8 @@ import { isSegment } from './tcp/segment.js'
 import { refusalOf, Tcp } from './tcp/tcp.js'
 import { Threads } from './threads.js'
 import { Timers } from './timers.js'
+import { isUdp, refusalOfDatagram } from './udp/datagram.js'
+import { Udp } from './udp/udp.js'
 
 /** The code that an incarnation runs, and its options. */
 export interface Running extends ProgramOptions {
@@ -37,8 +39,9 @@ export interface Running extends ProgramOptions {
 /** The time after which a supervisor restarts a program, ms. */
 const RESTART = 1000
 
-/** Returns the answer of a machine whose process is down: it refuses connections. */
-const whileDown = (message: unknown): unknown => (isSegment(message) ? refusalOf(message) : undefined)
+/** Returns the answer of a machine whose process is down: it refuses connections and datagrams. */
+const whileDown = (message: unknown): unknown =>
+  isSegment(message) ? refusalOf(message) : refusalOfDatagram(message)
 
 /** One incarnation of an ordinary program on its machine, as the process of a simulated node. */
 export class Program implements Machine, HostHooks, ClientProcess {
@@ -49,6 +52,7 @@ export class Program implements Machine, HostHooks, ClientProcess {
   readonly #threads: Threads
   readonly #addresses: Addresses
   readonly #tcp: Tcp
+  readonly #udp: Udp
   readonly #census: CensusOfProgram
   readonly #output: Machine['output']
   readonly #record: RecordOfProgram
@@ -69,14 +73,16 @@ export class Program implements Machine, HostHooks, ClientProcess {
     this.#loop = new Loop(timers)
     this.#threads = new Threads(effects, timers, this.#loop)
     this.#addresses = new Addresses(env)
-    this.#tcp = new Tcp(effects, timers, localhostOf(effects, options))
-    this.#census = new CensusOfProgram(this.#tcp, timers)
+    const localhost = localhostOf(effects, options)
+    this.#tcp = new Tcp(effects, timers, localhost)
     const stdout = new Output((text) => this.line('stdout', text))
     const stderr = new Output((text) => this.line('stderr', text))
     this.#output = { stdout, stderr }
     this.#record = RecordOfProgram.of(env, options, () =>
       [stdout, stderr].flatMap(({ rest }) => (rest === '' ? [] : portable(rest))),
     )
+    this.#udp = new Udp(effects, this.#addresses, localhost, this.#record.unknownHosts)
+    this.#census = new CensusOfProgram(this.#tcp, this.#udp, timers)
     this.#runtime = options.runtime(this, options)
     env.hosts(this)
   }
@@ -147,6 +153,11 @@ export class Program implements Machine, HostHooks, ClientProcess {
   }
 
   /** @internal */
+  get udp(): Udp {
+    return this.#udp
+  }
+
+  /** @internal */
   get census(): CensusOfProgram {
     return this.#census
   }
@@ -192,6 +203,7 @@ export class Program implements Machine, HostHooks, ClientProcess {
 
   receive(message: unknown, from: NodeId): Promise<void> {
     return this.act(() => {
+      if (isUdp(message)) this.#udp.receive(message, from)
       if (!isSegment(message)) return
       const deliver = (): void => this.#tcp.receive(message, from)
       if (this.#runtime.receive === undefined) deliver()

@@ -12,6 +12,7 @@ import type { Segment } from './tcp/segment.js'
 import type { Tcp } from './tcp/tcp.js'
 import type { Threads } from './threads.js'
 import type { Timers } from './timers.js'
+import type { Udp } from './udp/udp.js'
 
 export type Origin = 'uncaughtException' | 'unhandledRejection'
 
@@ -27,6 +28,7 @@ export interface Machine {
   readonly threads: Threads
   readonly addresses: Addresses
   readonly tcp: Tcp
+  readonly udp: Udp
   readonly fileSystem: FileSystem
   readonly volume: WatchedVolume
   readonly record: RecordOfProgram

@@ -4,6 +4,7 @@ import type { Running } from '../machine/program.js'
 import { Program } from '../machine/program.js'
 import { atLine, programLine } from '../../engine/kernel/guard/index.js'
 import { isSegment } from '../machine/tcp/segment.js'
+import { isUdp } from '../machine/udp/datagram.js'
 import { type Body, errorText, STARTER } from './messages.js'
 import { written, type Written } from './client.js'
 import { StartUp } from './start-up.js'
@@ -73,7 +74,7 @@ export class MaelstromNode extends Program {
   }
 
   override receive(message: unknown, from: NodeId): Promise<void> {
-    if (isSegment(message)) return super.receive(message, from)
+    if (isSegment(message) || isUdp(message)) return super.receive(message, from)
     return this.act(() => {
       const body = message as Body
       // The program may call a service before it answers `init`.

@@ -22,6 +22,7 @@ export interface Incarnation extends Pick<
   | 'threads'
   | 'addresses'
   | 'tcp'
+  | 'udp'
   | 'volume'
   | 'record'
   | 'census'
@@ -36,7 +37,7 @@ export interface Incarnation extends Pick<
   readonly modules?: Readonly<Record<string, { readonly exports: unknown } | undefined>>
   /** The connection of this program whose callbacks have last run in the current event. */
   activeConnection?: Opened | undefined
-  /** Watchers, ports and workers that keep the program running. */
+  /** Watchers, UDP sockets, ports and workers that keep the program running. */
   readonly handles: Set<object>
   /** The program's own `process`, `console`, `fetch` and other globals of Node. */
   readonly globals: Record<string, unknown>

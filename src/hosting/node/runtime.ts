@@ -56,6 +56,7 @@ class NodeRuntime implements Runtime, Incarnation {
   readonly threads
   readonly addresses
   readonly tcp
+  readonly udp
   readonly record
   readonly census
   readonly handles = new Set<object>()
@@ -84,6 +85,7 @@ class NodeRuntime implements Runtime, Incarnation {
     this.threads = machine.threads
     this.addresses = machine.addresses
     this.tcp = machine.tcp
+    this.udp = machine.udp
     this.record = machine.record
     this.census = machine.census
     const { env } = machine.effects

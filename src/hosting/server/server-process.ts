@@ -16,11 +16,12 @@ import { beginServer } from '../node/incarnation.js'
 import { isSegment } from '../machine/tcp/segment.js'
 import { refusalOf, Tcp } from '../machine/tcp/tcp.js'
 import { Timers } from '../machine/timers.js'
+import { isUdp, refusalOfDatagram } from '../machine/udp/datagram.js'
 
 /** A supervisor restarts the server one second after it exits. */
 const EXIT: ExitOptions = {
   restartAfter: 1000,
-  whileDown: (message) => (isSegment(message) ? refusalOf(message) : undefined),
+  whileDown: (message) => (isSegment(message) ? refusalOf(message) : refusalOfDatagram(message)),
 }
 
 /** The methods through which the simulation drives a server. */
@@ -154,6 +155,11 @@ export abstract class ServerProcess implements Process, HostHooks {
 
   /** @internal */
   receive(message: unknown, from: NodeId): Promise<void> {
+    if (isUdp(message)) {
+      const refusal = refusalOfDatagram(message)
+      if (refusal !== undefined) this.#effects.send(from, refusal)
+      return RESOLVED
+    }
     if (!isSegment(message)) return this.receiveFromNode(message, from) ?? RESOLVED
     this.#tcp.receive(message, from)
     return RESOLVED
@@ -287,7 +293,8 @@ export abstract class ServerProcess implements Process, HostHooks {
   protected connectTo(host: string, port: number, handler: UplinkHandler): Uplink | undefined {
     const node = this.nodeAt(host)
     if (node === undefined) return undefined
-    const { connection } = this.#tcp.connect(node, port, undefined, undefined, host)
+    const route = { source: this.#addresses.of(this.#effects.env.id), target: host }
+    const { connection } = this.#tcp.connect(node, port, undefined, undefined, route)
     const closed = (): void => {
       connection.close()
       handler.closed()

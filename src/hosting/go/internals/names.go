@@ -27,6 +27,9 @@ func (*Resolver) lookupIP(_ context.Context, network, name string) ([]IPAddr, er
 	if errno == syscall.EAGAIN {
 		return nil, &DNSError{Err: "server misbehaving", Name: name, IsTemporary: true}
 	}
+	if errno == 0 && ip[0] == 127 && ipVersion(network) == '6' {
+		return []IPAddr{{IP: IPv6loopback}}, nil
+	}
 	if errno != 0 || ipVersion(network) == '6' {
 		return nil, noRecord(name)
 	}
@@ -76,7 +79,7 @@ func interfaceTable(index int) (found []Interface, _ error) {
 	hostOwnAddress(unsafe.Pointer(&ip))
 	for _, one := range []Interface{
 		{Index: 1, MTU: 65536, Name: "lo", Flags: FlagUp | FlagRunning | FlagLoopback},
-		{Index: 2, MTU: 1500, Name: "eth0", Flags: FlagUp | FlagRunning, HardwareAddr: append(HardwareAddr{2, 0}, ip[:]...)},
+		{Index: 2, MTU: 1500, Name: "eth0", Flags: FlagUp | FlagRunning | FlagBroadcast | FlagMulticast, HardwareAddr: append(HardwareAddr{2, 0}, ip[:]...)},
 	} {
 		if index == 0 || index == one.Index {
 			found = append(found, one)

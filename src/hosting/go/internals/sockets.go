@@ -16,7 +16,7 @@ import (
 func hostListen(ip unsafe.Pointer, size, port int32, fd unsafe.Pointer) syscall.Errno
 
 //go:wasmimport seedbed connect
-func hostConnect(ip unsafe.Pointer, size, port, localPort int32, fd unsafe.Pointer) syscall.Errno
+func hostConnect(ip unsafe.Pointer, size, port int32, localIP unsafe.Pointer, localSize, localPort int32, fd unsafe.Pointer) syscall.Errno
 
 //go:wasmimport seedbed connected
 func hostConnected(fd int32) syscall.Errno
@@ -31,10 +31,10 @@ func hostSetOption(fd, option, value int32) syscall.Errno
 func bytesOf(text string) unsafe.Pointer { return unsafe.Pointer(unsafe.StringData(text)) }
 
 func addressOf(fd *netFD, ofPeer int32) *TCPAddr {
-	var ip [4]byte
+	ip := make(IP, IPv6len)
 	var port int32
-	hostAddress(int32(fd.pfd.Sysfd), ofPeer, unsafe.Pointer(&ip), unsafe.Pointer(&port))
-	return &TCPAddr{IP: IPv4(ip[0], ip[1], ip[2], ip[3]), Port: int(port)}
+	hostAddress(int32(fd.pfd.Sysfd), ofPeer, unsafe.Pointer(&ip[0]), unsafe.Pointer(&port))
+	return &TCPAddr{IP: ip, Port: int(port)}
 }
 
 func ofDescriptor(number int) *netFD {
@@ -45,15 +45,37 @@ func ofDescriptor(number int) *netFD {
 }
 
 func textOf(address *TCPAddr) string {
-	if address.isWildcard() {
+	if len(address.IP) == 0 {
 		return "0.0.0.0"
 	}
 	return address.IP.String()
 }
 
+// A node has no other address of IPv6 than ::1.
+func boundText(address *TCPAddr, family int, only6 bool) string {
+	if !address.isWildcard() {
+		return textOf(address)
+	}
+	if family == syscall.AF_INET {
+		return "0.0.0.0"
+	}
+	if only6 {
+		return "::1"
+	}
+	return "::"
+}
+
+func endpointOf(address sockaddr) *TCPAddr {
+	if ofUDP, ok := address.(*UDPAddr); ok {
+		return (*TCPAddr)(ofUDP)
+	}
+	ofTCP, _ := address.(*TCPAddr)
+	return ofTCP
+}
+
 func refuseNetwork(network string) error {
-	name := map[string]string{"ud": "UDP", "un": "a Unix socket", "ip": "raw IP"}[network[:2]]
-	runtime.SeedbedRefuse(`net with "`+network+`"`, name+" is not simulated, only TCP")
+	name := map[string]string{"un": "a Unix socket", "ip": "raw IP"}[network[:2]]
+	runtime.SeedbedRefuse(`net with "`+network+`"`, name+" is not simulated, only TCP and UDP")
 	return errors.New(name + " is not simulated by seedbed")
 }
 
@@ -64,12 +86,11 @@ func (noSocket) Control(use func(uintptr)) error { use(^uintptr(0)); return nil 
 func (noSocket) Read(func(uintptr) bool) error   { return syscall.ENOTCONN }
 func (noSocket) Write(func(uintptr) bool) error  { return syscall.ENOTCONN }
 
-func socket(ctx context.Context, network string, _, _, _ int, _ bool, local, remote sockaddr, control func(context.Context, string, string, syscall.RawConn) error) (*netFD, error) {
-	if network[:2] != "tc" {
+func socket(ctx context.Context, network string, family, _, _ int, only6 bool, local, remote sockaddr, control func(context.Context, string, string, syscall.RawConn) error) (*netFD, error) {
+	if network[:2] != "tc" && network[:2] != "ud" {
 		return nil, refuseNetwork(network)
 	}
-	from, _ := local.(*TCPAddr)
-	to, _ := remote.(*TCPAddr)
+	from, to := endpointOf(local), endpointOf(remote)
 	if from == nil {
 		from = &TCPAddr{}
 	}
@@ -78,17 +99,31 @@ func socket(ctx context.Context, network string, _, _, _ int, _ bool, local, rem
 		address = from
 	}
 	if control != nil {
-		if err := control(ctx, "tcp4", address.String(), noSocket{}); err != nil {
+		name := "tcp4"
+		if network[0] == 'u' {
+			name = "udp4"
+		}
+		if err := control(ctx, name, address.String(), noSocket{}); err != nil {
 			return nil, err
 		}
 	}
+	if network[0] == 'u' {
+		return datagramSocket(network, family, only6, from, to)
+	}
 	var number int32
-	if ip := textOf(address); to == nil {
-		if errno := hostListen(bytesOf(ip), int32(len(ip)), int32(from.Port), unsafe.Pointer(&number)); errno != 0 {
+	own := boundText(from, family, only6)
+	if to == nil {
+		if errno := hostListen(bytesOf(own), int32(len(own)), int32(from.Port), unsafe.Pointer(&number)); errno != 0 {
 			return nil, os.NewSyscallError("bind", errno)
 		}
-	} else if errno := hostConnect(bytesOf(ip), int32(len(ip)), int32(to.Port), int32(from.Port), unsafe.Pointer(&number)); errno != 0 {
-		return nil, os.NewSyscallError("connect", errno)
+	} else {
+		ip := textOf(to)
+		errno := hostConnect(bytesOf(ip), int32(len(ip)), int32(to.Port), bytesOf(own), int32(len(own)), int32(from.Port), unsafe.Pointer(&number))
+		if errno == syscall.EADDRNOTAVAIL {
+			return nil, os.NewSyscallError("bind", errno)
+		} else if errno != 0 {
+			return nil, os.NewSyscallError("connect", errno)
+		}
 	}
 	fd := ofDescriptor(int(number))
 	err := fd.init()
@@ -122,15 +157,21 @@ func setOption(fd *netFD, option int32, value, ifZero int) error {
 	if value == 0 {
 		value = ifZero
 	}
-	// After Close, the number of the descriptor may belong to another socket.
+	return fd.call("setsockopt", func(n int32) syscall.Errno { return hostSetOption(n, option, int32(value)) })
+}
+
+// After Close, the number of the descriptor may belong to another socket.
+func (fd *netFD) call(name string, act func(number int32) syscall.Errno) error {
 	var errno syscall.Errno
-	if err := fd.pfd.RawControl(func(number uintptr) { errno = hostSetOption(int32(number), option, int32(value)) }); err != nil {
-		return err
+	err := fd.pfd.RawControl(func(number uintptr) { errno = act(int32(number)) })
+	return errorOfCall(name, err, errno)
+}
+
+func errorOfCall(name string, err error, errno syscall.Errno) error {
+	if err == nil && errno != 0 {
+		return os.NewSyscallError(name, errno)
 	}
-	if errno != 0 {
-		return os.NewSyscallError("setsockopt", errno)
-	}
-	return nil
+	return err
 }
 
 func setKeepAlive(fd *netFD, on bool) error {
@@ -159,7 +200,6 @@ func setKeepAliveInterval(fd *netFD, d time.Duration) error {
 func setKeepAliveCount(fd *netFD, count int) error { return setOption(fd, 3, count, 9) }
 func setLinger(fd *netFD, seconds int) error       { return setOption(fd, 4, seconds, 0) }
 func setNoDelay(fd *netFD, _ bool) error           { return ignoreOption(fd) }
-func setReadBuffer(fd *netFD, _ int) error         { return ignoreOption(fd) }
 func setWriteBuffer(fd *netFD, _ int) error        { return ignoreOption(fd) }
 func ignoreOption(fd *netFD) error                 { return fd.pfd.RawControl(func(uintptr) {}) }
 func sysSocket(_, _, _ int) (int, error)           { return 0, syscall.ENOSYS }
@@ -168,27 +208,12 @@ func (*netFD) dup() (*os.File, error)              { return nil, syscall.ENOSYS 
 // No socket has a fakeNetFD. The rest of the package only has to compile.
 type fakeNetFD struct{ neverCalled }
 
-type (
-	anyAddress = syscall.Sockaddr
-	address4   = *syscall.SockaddrInet4
-	address6   = *syscall.SockaddrInet6
-)
-
 type neverCalled interface {
 	Conn
 	accept(Addr) (*netFD, error)
 	closeRead() error
 	closeWrite() error
-	readFrom([]byte) (int, anyAddress, error)
-	readFromInet4([]byte, address4) (int, error)
-	readFromInet6([]byte, address6) (int, error)
-	readMsg([]byte, []byte, int) (int, int, int, anyAddress, error)
-	readMsgInet4([]byte, []byte, int, address4) (int, int, int, error)
-	readMsgInet6([]byte, []byte, int, address6) (int, int, int, error)
-	writeMsg([]byte, []byte, anyAddress) (int, int, error)
-	writeMsgInet4([]byte, []byte, address4) (int, int, error)
-	writeMsgInet6([]byte, []byte, address6) (int, int, error)
-	writeTo([]byte, anyAddress) (int, error)
-	writeToInet4([]byte, address4) (int, error)
-	writeToInet6([]byte, address6) (int, error)
+	readFrom([]byte) (int, syscall.Sockaddr, error)
+	readMsg([]byte, []byte, int) (int, int, int, syscall.Sockaddr, error)
+	writeTo([]byte, syscall.Sockaddr) (int, error)
 }

@@ -1,6 +1,7 @@
 import type { HostHooks, NodeId } from '../../../engine/kernel/index.js'
 import type { Effects } from '../effects.js'
 import { writerSuffix } from '../failovers.js'
+import { covers, isLoopback, LOOPBACK, overlap, type Route } from '../ip.js'
 import type { Loop } from '../loop.js'
 import type { Timers } from '../timers.js'
 import { Connection, type ConnectionHost } from './connection.js'
@@ -14,10 +15,9 @@ const FIRST_PORT = 32_768
 const PORTS = 28_000
 /** The number of ports for listeners at port 0. They follow those of outgoing connections. */
 const FREE_PORTS = 4096
-const ANYWHERE = ['::', '0.0.0.0']
 
-/** The callback of a server for a new connection. */
-export type Accept = (connection: Connection, from: NodeId, port: number) => void
+/** The callback of a server for a new connection. Only one from the same machine has a route. */
+export type Accept = (connection: Connection, from: NodeId, port: number, route?: Route) => void
 
 interface Listener {
   readonly port: number
@@ -25,9 +25,6 @@ interface Listener {
   readonly accept: Accept
   readonly loop: Loop | undefined
 }
-
-/** Loopback addresses, which only programs of the same machine can reach. */
-const LOOPBACK = /^(127\.|::1$|::ffff:127\.)/
 
 /** The connections and listening ports of one incarnation of a program. */
 export class Tcp {
@@ -46,6 +43,8 @@ export class Tcp {
   onSegment: ((segment: Segment, peer: NodeId) => void) | undefined
   private readonly connections = new Map<string, Connection>()
   private readonly listeners = new Set<Listener>()
+  /** The addresses of the connections of this machine to itself, which their segments do not carry. */
+  private readonly routes = new WeakMap<Connection, Route>()
   private readonly toFlush = new Set<Connection>()
   private readonly clock: Clock
   /** The timers of connections, as opposed to those of the program. */
@@ -84,22 +83,24 @@ export class Tcp {
    * Opens a connection to a port of a node, from the given local port or a free one.
    *
    * @param loop - the event loop that calls its user. Simulated servers and Go programs have none
-   * @param address - the address that the program has asked for. After a failover, it may be that of an old writer
+   * @param route - the addresses that the program has asked for. After a failover, the target may be an old writer
    */
   connect(
     node: NodeId,
     port: number,
     from?: number,
     loop?: Loop,
-    address?: string,
+    route?: Route,
   ): { readonly connection: Connection; readonly localPort: number } {
     const isVacant = node === this.effects.env.id && this.listenersAt(port).length === 0
     const to = (isVacant ? this.localhost.forward?.[port] : undefined) ?? node
     const number = this.nextNumber++
     const localPort = from ?? FIRST_PORT + (number % PORTS)
     const { env } = this.effects
-    const id = `${env.id}:${localPort}>${to}:${port} ${number.toString(36)}${writerSuffix(env, to, address)}`
-    return { connection: this.make(id, true, to, loop), localPort }
+    const id = `${env.id}:${localPort}>${to}:${port} ${number.toString(36)}${writerSuffix(env, to, route?.target)}`
+    const connection = this.make(id, true, to, loop)
+    if (to === env.id && route !== undefined) this.routes.set(connection, route)
+    return { connection, localPort }
   }
 
   /**
@@ -143,7 +144,7 @@ export class Tcp {
   /** Whether other nodes can reach none of the ports. */
   get isPrivate(): boolean {
     const { listeners } = this
-    return listeners.size > 0 && [...listeners].every(({ address }) => LOOPBACK.test(address))
+    return listeners.size > 0 && [...listeners].every(({ address }) => isLoopback(address))
   }
 
   unlisten(port: number, address: string): void {
@@ -170,17 +171,19 @@ export class Tcp {
     if (type !== 'tcp syn') return this.refuse(segment, from)
     const { env } = this.effects
     if (env.suffers(env.id, 'refuse-connections') !== undefined) return this.refuse(segment, from)
-    const asked = this.listenerFor(port, from)
+    const client = this.connections.get(keyOf(id, true))
+    const route = client && this.routes.get(client)
+    const asked = this.listenerFor(port, from, route)
     if (asked === undefined) {
       const [hidden] = this.listenersAt(port)
-      if (hidden !== undefined) this.localhost.refused(from, port, hidden.address)
+      if (hidden !== undefined && route?.target !== '::1') this.localhost.refused(from, port, hidden.address)
       return this.refuse(segment, from)
     }
     const connection = this.make(id, false, from, asked.loop)
     connection.accept(() => {
-      const listener = this.listenerFor(port, from)
+      const listener = this.listenerFor(port, from, route)
       if (listener === undefined || listener.loop !== asked.loop) connection.reset()
-      else listener.accept(connection, from, remotePort)
+      else listener.accept(connection, from, remotePort, route)
     })
   }
 
@@ -290,17 +293,19 @@ export class Tcp {
     return [...this.listeners].filter((listener) => listener.port === port)
   }
 
-  private listenerFor(port: number, from: NodeId): Listener | undefined {
-    const isOwn = from === this.effects.env.id || this.localhost.isReachable
-    return this.listenersAt(port).find(({ address }) => isOwn || !LOOPBACK.test(address))
+  private listenerFor(port: number, from: NodeId, route: Route | undefined): Listener | undefined {
+    const all = this.listenersAt(port)
+    const { isReachable } = this.localhost
+    if (route === undefined)
+      return all.find(({ address }) => isReachable || from === this.effects.env.id || !isLoopback(address))
+    const at = (target: string): Listener | undefined => all.find(({ address }) => covers(address, target))
+    if (isReachable && !isLoopback(route.target)) return all[0]
+    // The name `localhost` resolves to 127.0.0.1 alone, but real clients also try ::1.
+    return at(route.target) ?? (route.target === LOOPBACK ? at('::1') : undefined)
   }
 
   private isTaken(port: number, address: string): boolean {
-    const anywhere = ANYWHERE.includes(address)
-    return [...this.listeners].some(
-      (other) =>
-        other.port === port && (anywhere || other.address === address || ANYWHERE.includes(other.address)),
-    )
+    return this.listenersAt(port).some((other) => overlap(other.address, address))
   }
 }
 

@@ -7,6 +7,7 @@ import v8 from 'node:v8'
 import { InputError } from '../../../engine/input/index.js'
 import { routeChannels } from './channels.js'
 import { routeClocks } from './clocks.js'
+import { routeDatagrams } from './datagrams.js'
 import { routeContexts, routeGlobals, routeObjectUrls } from './globals.js'
 import { routeFiles, routeFolder } from './files.js'
 import { routeKeys } from './keys.js'
@@ -59,6 +60,7 @@ export function standIn(): void {
   routeTimers()
   routeRandomness()
   routeNetwork()
+  routeDatagrams()
   routeContexts()
   routeFiles()
   routeFolder()

@@ -1,5 +1,7 @@
 import net from 'node:net'
+import { isLocalhost } from '../../machine/addresses.js'
 import { nodeError } from '../../machine/errors.js'
+import { canonical, isLoopback, LOOPBACK, numericHost } from '../../machine/ip.js'
 import type { Incarnation } from '../incarnation.js'
 import { type Answer, answerLater, type AnyFunction, promiseLater, route } from './route.js'
 import dns from 'node:dns'
@@ -8,6 +10,7 @@ type Callback = (error: unknown, address?: unknown, family?: number) => void
 
 interface LookupOptions {
   readonly all?: boolean
+  readonly hints?: number
   readonly family?: number | 'IPv4' | 'IPv6'
 }
 
@@ -94,17 +97,21 @@ function lookup(
   if (!host) return []
   const known = net.isIP(host)
   if (known !== 0) return [{ address: host, family: known as 4 | 6 }]
-  if (host !== 'localhost' && effects.env.suffers(own, 'dns-failure') !== undefined)
-    throw unresolved('EAI_AGAIN', 'getaddrinfo', host)
+  if (isLocalhost(host))
+    return [isV6(options) ? { address: '::1', family: 6 } : { address: LOOPBACK, family: 4 }]
   const node = addresses.nodeAt(host)
-  if (node !== undefined && !isV6(options))
-    return [{ address: host === 'localhost' ? '127.0.0.1' : addresses.of(node), family: 4 }]
-  if (node === undefined) record.unknownHosts.add(host)
+  const numeric = node === undefined || host.startsWith('127.') ? numericHost(host) : undefined
+  if (numeric === undefined && effects.env.suffers(own, 'dns-failure') !== undefined)
+    throw unresolved('EAI_AGAIN', 'getaddrinfo', host)
+  const address = numeric ?? (node && addresses.of(node))
+  if (address === undefined) record.unknownHosts.add(host)
+  else if (!isV6(options)) return [{ address, family: 4 }]
+  else if (options.hints! & dns.V4MAPPED) return [{ address: `::ffff:${address}`, family: 6 }]
   throw unresolved('ENOTFOUND', 'getaddrinfo', host)
 }
 
 function lookupService({ addresses }: Incarnation, address: string, port: number): object {
-  const node = addresses.nodeAt(address)
+  const node = isLoopback(canonical(address)) ? 'localhost' : addresses.nodeAt(address)
   if (node === undefined) throw unresolved('ENOTFOUND', 'getnameinfo', address)
   return { hostname: node, service: String(port) }
 }
@@ -152,7 +159,7 @@ function ask({ addresses }: Incarnation, name: string, host: string, { ttl = fal
   const node = addresses.nodeAt(host)
   if (node === undefined) return fail('ENOTFOUND')
   if (name === 'reverse') return net.isIP(host) === 0 ? fail('EINVAL') : [node]
-  const address = addresses.of(node)
+  const address = isLocalhost(host) ? LOOPBACK : addresses.of(node)
   if (name === 'resolveAny') return [{ type: 'A', address, ttl: TTL }]
   if (name !== 'resolve4') return fail('ENODATA')
   return [ttl ? { address, ttl: TTL } : address]

@@ -70,9 +70,10 @@ export function routeNetwork(): void {
       if (this._handle === null) trackConnections(this)
       return servers.listen.apply(this, given)
     },
-    _listen2(this: Server, incarnation, address: string | null, port: number, family: number, backlog, fd) {
+    _listen2(this: Server, incarnation, address: string | null, port: number, family: number, ...rest) {
+      const [backlog, fd, flags = 0] = rest as (number | undefined)[]
       this._handle ??= Object.assign(
-        listenAt(incarnation, address, port, fd as number | undefined, isHttp(this)),
+        listenAt(incarnation, address, port, fd, { isHttp: isHttp(this), isV6Only: (flags & 1) === 1 }),
         { owner: this },
       )
       return servers._listen2.call(this, address ?? '::', port, address === null ? 6 : family, backlog, fd)

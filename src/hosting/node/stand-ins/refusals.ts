@@ -37,7 +37,6 @@ const refusedOfModules: Refused = [
   ],
   ['ffi', 'dlopen DynamicLibrary', 'native code cannot be simulated'],
   ['http', 'setGlobalProxyFromEnv', 'a simulation has no global proxy, pass its address to an agent'],
-  ['dgram', 'createSocket Socket', 'a simulation has no datagrams, only connections'],
   [
     'inspector',
     'open close waitForDebugger Session',

@@ -71,7 +71,7 @@ export function agreedWith(
   { remoteAddress = '', remotePort }: net.Socket,
 ): string | false {
   const { agreed } = negotiationsOf(incarnation, incarnation.node)
-  const key = `${incarnation.addresses.nodeAt(remoteAddress.replace('::ffff:', ''))}:${remotePort}`
+  const key = `${incarnation.addresses.nodeAt(remoteAddress)}:${remotePort}`
   const chosen = agreed.get(key) ?? false
   agreed.delete(key)
   return chosen

@@ -3,7 +3,8 @@ import net from 'node:net'
 import type { Incarnation } from '../incarnation.js'
 import { inContext } from '../../machine/effects.js'
 import type { Connection, User } from '../../machine/tcp/connection.js'
-import { errnoOf, systemError } from '../../machine/errors.js'
+import { errnoOf, statusOf, systemError } from '../../machine/errors.js'
+import { addressInfo, canonical, type Endpoint } from '../../machine/ip.js'
 import { forgetTimeout } from './idle.js'
 import { onReadOf, owner, type SocketOfNode, type Written } from './internals.js'
 import type { Probing } from '../../machine/tcp/retry.js'
@@ -55,7 +56,7 @@ export class SocketHandle implements User {
   private reader: Reader | undefined
   private local: Address = {}
   private remote: Address = {}
-  private boundTo: number | undefined
+  private boundTo: Endpoint | undefined
 
   /** @param opener - holds the stack of the call that connects it */
   constructor(
@@ -99,38 +100,37 @@ export class SocketHandle implements User {
       incarnation.loop.add('poll', () => this.failed(address.startsWith('\0') ? 'ECONNREFUSED' : 'ENOENT'))
       return 0
     }
-    const to = incarnation.addresses.nodeAt(address)
-    if (to === undefined) {
-      incarnation.record.unknownHosts.add(address)
-      incarnation.timers.after(UNREACHABLE, () => this.failed('EHOSTUNREACH'))
-      return 0
-    }
-    const { connection, localPort } = incarnation.tcp.connect(
-      to,
-      port,
-      this.boundTo,
-      incarnation.loop,
-      address,
-    )
-    incarnation.census.uses(connection.id)
-    const family = net.isIPv6(address) ? 'IPv6' : 'IPv4'
-    const here = to === incarnation.node ? address : incarnation.addresses.of(incarnation.node)
-    this.use(connection, { address: here, family, port: localPort }, { address, family, port })
+    return statusOf(() => this.open(address, port))
+  }
+
+  private open(address: string, port: number): void {
+    const { addresses, record, timers, tcp, loop, census } = this.incarnation
+    const to = addresses.nodeAt(address)
+    if (to === undefined) record.unknownHosts.add(address)
+    const route = addresses.routeOfConnection(canonical(address), this.boundTo?.ip)
+    if (to === undefined) return void timers.after(UNREACHABLE, () => this.failed('EHOSTUNREACH'))
+    const { connection, localPort } = tcp.connect(to, port, this.boundTo?.port || undefined, loop, route)
+    census.uses(connection.id)
+    const isV6 = net.isIPv6(address)
+    const local = addressInfo({ ip: route.source, port: localPort }, isV6)
+    this.use(connection, local, addressInfo({ ip: route.target, port }, isV6))
     connection.open()
-    return 0
   }
 
   connect6(request: Request, address: string, port: number): number {
     return this.connect(request, address, port)
   }
 
-  bind(_address: string, port: number): number {
-    if (port > 0) this.boundTo = port
+  bind(address: string, port: number, family = 4): number {
+    if (net.isIP(address) !== family) return errnoOf('EINVAL')
+    if (!this.incarnation.addresses.isOwn(address)) return errnoOf('EADDRNOTAVAIL')
+    this.boundTo = { ip: canonical(address), port }
+    this.local = addressInfo(this.boundTo, family === 6)
     return 0
   }
 
   bind6(address: string, port: number): number {
-    return this.bind(address, port)
+    return this.bind(address, port, 6)
   }
 
   readStart(): number {

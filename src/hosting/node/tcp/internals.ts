@@ -52,6 +52,10 @@ function hidden(holder: object, description: string): unknown {
   return symbol && Reflect.get(holder, symbol)
 }
 
+/** Returns the object in which a socket of `node:dgram` keeps its handle. */
+export const stateOfUdp = (socket: object) =>
+  hidden(socket, 'state symbol') as { handle: { readonly lookup: unknown; close(): void } }
+
 /** The option `onread` of a socket: a buffer of the program for received data. */
 export interface OnRead {
   readonly buffer: Uint8Array | (() => Uint8Array)

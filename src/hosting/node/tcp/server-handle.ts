@@ -4,8 +4,14 @@ import type { Incarnation } from '../incarnation.js'
 import { errnoOf } from '../../machine/errors.js'
 import { type Socket, SocketHandle } from './handle.js'
 import { oldWriterOf } from '../../machine/failovers.js'
+import { addressInfo, canonical, LOOPBACK, scopeOf } from '../../machine/ip.js'
 import type { Accept } from '../../machine/tcp/tcp.js'
 import { refusal } from '../../machine/refusal.js'
+
+interface Options {
+  readonly isHttp: boolean
+  readonly isV6Only: boolean
+}
 
 /** The handle of a Node server. It listens at a port of a simulated node. */
 class ServerHandle {
@@ -20,43 +26,46 @@ class ServerHandle {
     private readonly incarnation: Incarnation,
     private readonly address: string,
     public port: number,
-    private readonly isHttp: boolean,
+    private readonly options: Options,
   ) {}
+
+  /** The address at which it receives. */
+  private get ip(): string {
+    return scopeOf(canonical(this.address), this.options.isV6Only)
+  }
 
   listen(): number {
     const { incarnation, address } = this
-    if (incarnation.addresses.nodeAt(address) !== incarnation.node) return errnoOf('EADDRNOTAVAIL')
+    if (!incarnation.addresses.isOwn(address)) return errnoOf('EADDRNOTAVAIL')
     const isV6 = net.isIPv6(address)
-    const shown = (ip: string): string => (isV6 && net.isIPv4(ip) ? `::ffff:${ip}` : ip)
-    const family = isV6 ? 'IPv6' : 'IPv4'
-    const accept: Accept = (connection, from, remotePort) => {
+    const accept: Accept = (connection, from, remotePort, route) => {
       const [here, there] =
         from === incarnation.node
-          ? ['127.0.0.1', '127.0.0.1']
+          ? [route?.target ?? LOOPBACK, route?.source ?? LOOPBACK]
           : [incarnation.node, from].map((id) => incarnation.addresses.of(id))
       const asked = oldWriterOf(incarnation.effects.env, connection.id)?.address ?? here
-      const local = { address: shown(asked), family, port: this.port }
-      const remote = { address: shown(there), family, port: remotePort }
+      const local = addressInfo({ ip: asked, port: this.port }, isV6)
+      const remote = addressInfo({ ip: there, port: remotePort }, isV6)
       const client = SocketHandle.of(incarnation, connection, local, remote)
       this.scope.runInAsyncScope(() => this.onconnection(0, client))
     }
-    const port = incarnation.tcp.listen(this.port, address, accept, incarnation.loop)
+    const port = incarnation.tcp.listen(this.port, this.ip, accept, incarnation.loop)
     if (port === undefined) return errnoOf('EADDRINUSE')
     this.port = port
     incarnation.tcp.servers.add(this)
     incarnation.record.ports.add(port)
-    if (this.isHttp) incarnation.record.httpPorts.add(port)
+    if (this.options.isHttp) incarnation.record.httpPorts.add(port)
     return 0
   }
 
   close(): void {
     this.incarnation.tcp.servers.delete(this)
-    this.incarnation.tcp.unlisten(this.port, this.address)
+    this.incarnation.tcp.unlisten(this.port, this.ip)
   }
 
   getsockname(found: object): number {
     const { address, port } = this
-    Object.assign(found, { address, family: net.isIPv6(address) ? 'IPv6' : 'IPv4', port })
+    Object.assign(found, addressInfo({ ip: canonical(address), port }, net.isIPv6(address)))
     return 0
   }
 
@@ -89,11 +98,11 @@ export function listenAt(
   address: string | null,
   port: number,
   fd: number | undefined,
-  isHttp: boolean,
+  options: Options,
 ): ServerHandle {
   if (typeof fd === 'number')
     throw refusal(incarnation, 'listen', `${fd} is an open file, and a simulation has ports only`)
   if (port < 0)
     throw refusal(incarnation, 'listen', `${address} is a local socket, and a simulation has ports only`)
-  return new ServerHandle(incarnation, address ?? '::', port, isHttp)
+  return new ServerHandle(incarnation, address ?? '::', port, options)
 }

@@ -151,6 +151,10 @@ export class Thread implements Incarnation {
     return this.main.addresses
   }
 
+  get udp(): Incarnation['udp'] {
+    return this.main.udp
+  }
+
   get census(): Incarnation['census'] {
     return this.main.census
   }
