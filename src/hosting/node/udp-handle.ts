@@ -91,7 +91,8 @@ export class UdpHandle {
   }
 
   setMulticastInterface(address: string): number {
-    return this.call((socket) => socket.multicastFrom(parsed(address)))
+    if (isIP(address) === 0) return errnoOf('EINVAL')
+    return this.call((socket) => socket.multicastFrom(canonical(address)))
   }
 
   addMembership = (group: string, at?: string): number => this.setMembership(true, group, at)

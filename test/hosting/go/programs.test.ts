@@ -84,6 +84,35 @@ describe.skipIf(!hasGo)('a Go program', { timeout: COLD }, () => {
         '/data <nil>',
       ],
     ],
+    [
+      'sends and receives datagrams',
+      'datagrams',
+      [
+        '<nil> listen udp4 127.0.0.1:53: bind: address already in use',
+        'ques true',
+        '0 <nil>',
+        'write: message too long',
+        '2 read udp [::]:53: i/o timeout',
+        'read: connection refused',
+        '239. 32 10.0.0.1',
+        '10.2 32 10.0.0.1',
+      ],
+    ],
+    [
+      'connects to all forms of addresses',
+      'addresses',
+      [
+        '10.0.0.1 10.0.0.1:1',
+        '10.0.0.1 10.0.0.1:2',
+        '::1 [::1]:1',
+        '127.0.0.1 127.0.0.1:2',
+        '127.0.0.1 127.0.0.1:2',
+        'connect: connection refused',
+        'connect: connection refused',
+        'connect: network is unreachable',
+        'bind: cannot assign requested address',
+      ],
+    ],
     ['handles a signal until it stops doing so', 'signal', ['terminated']],
     ['may call itself 200,000 times', 'deep', ['20000100000 20000100000', '50']],
     ['has an empty standard input', 'input', ['[] <nil>']],
@@ -131,7 +160,7 @@ describe.skipIf(!hasGo)('a Go program', { timeout: COLD }, () => {
   })
 
   it.each([
-    ['udp', 'called net with "udp" (network.go:71): UDP is not simulated, only TCP'],
+    ['unix', 'called net with "unix" (network.go:71): a Unix socket is not simulated, only TCP and UDP'],
     ['exec', 'called os/exec with "ls" (main.go:33): a simulation has no other processes'],
   ])('is told that there is no %s', async (name, reason) => {
     expect((await linesOfProbe(name))[0]).toContain(reason)

@@ -20,7 +20,6 @@ const refused: readonly (readonly [module: string, functions: string, because: s
     'fork',
     'a simulation has no other processes. Start the file of a worker, with the option replicas for several',
   ],
-  ['dgram', 'createSocket', 'a simulation has no datagrams, only connections'],
   ['inspector', 'open Session', 'a debugger belongs to the process that runs the simulation'],
   [
     'fs',

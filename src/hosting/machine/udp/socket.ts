@@ -43,7 +43,8 @@ export class UdpSocket {
   /** The address at which it receives. */
   readonly scope: string
   readonly isShared: boolean
-  private readonly bound: Endpoint
+  private readonly asked: Endpoint
+  private port: number
   /** The own address while it is connected. */
   private source: string | undefined
   /** The accepted sources by group and interface. `*` stands for all. */
@@ -62,21 +63,23 @@ export class UdpSocket {
     if (isUnicast(ip) && !host.addresses.isOwn(ip)) throw new Failure('EADDRNOTAVAIL')
     this.scope = ip === LOOPBACK && host.localhost.isReachable ? '0.0.0.0' : scopeOf(ip, isV6Only)
     this.isShared = isShared
-    this.bound = { ip, port: host.claim(port, this.scope, isShared) }
+    this.asked = { ip, port }
+    this.port = host.claim(port, this.scope, isShared)
     host.sockets.add(this)
   }
 
   get local(): Endpoint {
-    return this.source === undefined ? this.bound : { ...this.bound, ip: this.source }
+    return { ip: this.source ?? this.asked.ip, port: this.port }
   }
 
   get isReadable(): boolean {
     return this.isRefused || this.unread.length > 0
   }
 
-  /** Sets the only peer, or removes it. */
+  /** Sets the only peer, or removes it. Then Linux takes back a port that it has chosen. */
   connect(to: Endpoint | undefined): void {
     const route = to && this.routeTo(to.ip)
+    this.port = to === undefined ? this.asked.port : this.usablePort()
     this.source = route?.source
     this.peer = to && { ip: route!.target, port: to.port }
   }
@@ -87,7 +90,7 @@ export class UdpSocket {
     const { source, target } = this.routeTo(to.ip)
     if (bytes.length > LARGEST[isV6(target) ? 'v6' : 'v4']) throw new Failure('EMSGSIZE')
     this.reportRefusal()
-    const header = { source, fromPort: this.bound.port, target, toPort: to.port }
+    const header = { source, fromPort: this.usablePort(), target, toPort: to.port }
     const { loops = true, ttl = 1 } = isMulticast(target) ? this.multicast : {}
     this.host.send(
       { type: 'udp', ...header, data: bytes.toString('latin1'), ...(this.peer && { connected: true }) },
@@ -145,6 +148,10 @@ export class UdpSocket {
 
   close(): void {
     this.host.sockets.delete(this)
+  }
+
+  private usablePort(): number {
+    return (this.port ||= this.host.claim(0, this.scope, false))
   }
 
   private reportRefusal(): void {

@@ -31,7 +31,7 @@ export class Udp implements UdpHost {
   claim(wanted: number, scope: string, isShared: boolean): number {
     const { effects } = this
     const { env } = effects
-    const rivals = [...this.sockets].filter((one) => overlap(one.scope, scope))
+    const rivals = [...this.sockets].filter((one) => one.local.port > 0 && overlap(one.scope, scope))
     const mayShare = isShared && wanted !== 0
     const taken = new Set(rivals.filter((one) => !(mayShare && one.isShared)).map((one) => one.local.port))
     if (taken.has(wanted) || taken.size >= PORTS) throw new Failure('EADDRINUSE')

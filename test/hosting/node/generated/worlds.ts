@@ -90,7 +90,7 @@ function disturbances(): (event: TraceEvent) => boolean {
     const count = underway.get(direction) ?? 0
     if (n !== undefined) underway.set(direction, count + (kind === 'send' ? 1 : -1))
     if (kind === 'deliver') return type === 'tcp rst' && count > 0
-    if (data === undefined) return false
+    if (data === undefined || type === 'udp') return false
     const isSplit = lastShort === `${cause} ${direction}`
     lastShort = data.length < SEGMENT ? `${cause} ${direction}` : undefined
     return isSplit

@@ -25,7 +25,6 @@ export const differences: Readonly<Record<string, Readonly<Record<string, string
     child_process: 'a simulation has no other processes',
     cluster: 'a simulation has no other processes',
     createHook: 'it would see the whole process',
-    dgram: 'a simulation has connections, and no datagrams',
     inspector: 'a debugger belongs to the process that runs the simulation',
     openAsBlob: 'it reads real files in native code',
     trace_events: 'it would change the process that runs the simulation',

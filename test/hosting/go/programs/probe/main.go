@@ -25,10 +25,10 @@ var show = fmt.Println
 var kept map[string]bool
 
 var probes = map[string]func(){
-	"files": files, "sockets": sockets, "pressure": pressure, "names": names, "udp": udp, "redis": redis, "spin": spin,
+	"files": files, "sockets": sockets, "pressure": pressure, "names": names, "unix": unix, "redis": redis, "spin": spin,
 	"modes": modes, "locks": locks, "records": records, "control": control, "ids": ids, "polling": polling, "paths": paths, "ports": ports,
 	"panic": mistakes.Index, "deadlock": mistakes.Deadlock, "unlock": mistakes.Unlock, "overflow": mistakes.Overflow,
-	"memory": mistakes.Memory, "nil": mistakes.Nil,
+	"memory": mistakes.Memory, "nil": mistakes.Nil, "datagrams": datagrams, "addresses": addresses,
 	"exit": func() { os.Exit(2) },
 	"exec": func() { show(exec.Command("ls").Run()) },
 	"start": func() {

@@ -68,7 +68,7 @@ func names() {
 	show(net.Dial("tcp", "nowhere:80"))
 }
 
-func udp() { show(net.ListenPacket("udp", ":53")) }
+func unix() { show(net.Listen("unix", "/tmp/socket")) }
 
 func redis() {
 	time.Sleep(time.Second)

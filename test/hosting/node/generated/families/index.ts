@@ -1,3 +1,4 @@
+import { datagrams } from './datagrams.js'
 import { files } from './files.js'
 import { fetches, http, http2, pipelining } from './http.js'
 import { promises, timers } from './loop.js'
@@ -26,5 +27,5 @@ const mixtures = code`await Promise.all([${part}, ${part}])`
 
 /** The generators of programs, by name. */
 export const families: Readonly<Record<string, Source>> = Object.fromEntries(
-  Object.entries({ ...single, mixtures }).map(([name, source]) => [name, source.map(numbered)]),
+  Object.entries({ ...single, mixtures, datagrams }).map(([name, source]) => [name, source.map(numbered)]),
 )

@@ -19,14 +19,6 @@ cases({
       .on('error', () => {})
       .process.kill()
   },
-  dgram: async () => {
-    const socket = require('node:dgram').createSocket('udp4')
-    socket.bind(0, '127.0.0.1')
-    await once(socket, 'listening')
-    socket.send('x', socket.address().port, '127.0.0.1')
-    console.log(String((await once(socket, 'message'))[0]))
-    socket.close()
-  },
   http2: async () => {
     const http2 = require('node:http2')
     const server = http2.createServer((_request, response) => response.end('two')).listen(0, '127.0.0.1')

@@ -33,6 +33,10 @@ async function run(source, pace) {
       await once(server.listen(0, '127.0.0.1'), 'listening')
       return { host: '127.0.0.1', port: server.address().port }
     },
+    async bind(socket) {
+      await once(socket.bind(0, '127.0.0.1'), 'listening')
+      return socket.address()
+    },
     folder: () => folders[folders.push(fs.mkdtempSync(path.join(os.tmpdir(), 'generated-'))) - 1],
   })
   running.delete(errors)

@@ -1,4 +1,5 @@
 // Runs generated programs one after the other, on the nodes `client` and `server`. Both follow the same timetable in virtual time.
+const { once } = require('node:events')
 const fs = require('node:fs')
 const timers = require('node:timers/promises')
 const execute = require('./vocabulary.cjs')
@@ -24,6 +25,12 @@ async function run({ source, isApart }) {
       port++
       if (has('server')) server.listen(port)
       return { host: isApart ? 'server' : '127.0.0.1', port }
+    },
+    async bind(socket, side) {
+      port++
+      if (has(side)) await once(socket.bind(side === 'server' ? port : 0), 'listening')
+      // A name would need a lookup, which takes longer.
+      return { address: isApart ? '10.0.0.2' : '127.0.0.1', port }
     },
     folder: () =>
       fs.mkdirSync(`/tmp/generated-${++folders}`, { recursive: true }) && `/tmp/generated-${folders}`,

@@ -2,7 +2,7 @@
 const fs = require('node:fs')
 
 const modules = Object.fromEntries(
-  ['crypto', 'dns', 'fs', 'http', 'http2', 'net', 'stream', 'tls', 'zlib'].map((name) => [
+  ['crypto', 'dgram', 'dns', 'fs', 'http', 'http2', 'net', 'stream', 'tls', 'zlib'].map((name) => [
     name,
     require(`node:${name}`),
   ]),
@@ -67,8 +67,8 @@ class Strand {
 /**
  * Runs the source of a program. Returns the lines of its strands, by name.
  *
- * The world has `settle()`, which waits until nothing happens any more; `has(side)`, whether the client or the server runs in this process; `listen(server)`,
- * which returns the address; `folder()`, which returns an empty one; `pace`, the factor for delays; and `limit`, the time after which a program hangs, ms.
+ * The world has `settle()`, which waits until nothing happens any more; `has(side)`, whether the client or the server runs in this process; `listen(server)`
+ * and `bind(socket, side)`, which return the address; `folder()`, which returns an empty one; `pace`, the factor for delays; and `limit`, the time after which a program hangs, ms.
  */
 module.exports = async function execute(source, world) {
   const strands = {}
@@ -89,6 +89,10 @@ module.exports = async function execute(source, world) {
       server.on('connection', (socket) => cleanUps.push(() => socket.destroy()))
       cleanUps.push(() => server.close())
       return world.listen(server)
+    },
+    bind({ socket, side }) {
+      cleanUps.push(() => socket[Symbol.asyncDispose]())
+      return world.bind(socket, side)
     },
     /** Lets one side act, and waits until both have done all that follows from it. */
     async step(actor, other, phase, act, reaction) {
