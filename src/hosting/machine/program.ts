@@ -1,3 +1,4 @@
+import { readFileSync, statSync } from 'node:fs'
 import {
   actingHost,
   CRASH_SIGNAL,
@@ -185,6 +186,13 @@ export class Program implements Machine, HostHooks, ClientProcess {
   /** The exports of the program, which checks can read. */
   get exports(): unknown {
     return this.#runtime.exports
+  }
+
+  /** Returns the text of its first file, in which the search for misspelled exports looks for assignments. @internal */
+  readSource(): string {
+    const { file = '' } = this.options
+    const isText = this.language === 'Node' && statSync(file, { throwIfNoEntry: false })?.isFile() === true
+    return isText ? readFileSync(file, 'utf8') : ''
   }
 
   /** The ports at which it listens. */

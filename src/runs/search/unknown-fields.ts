@@ -76,7 +76,7 @@ class Reads {
     })
   }
 
-  /** A field that only a bug would set never exists in a correct system. An assignment in a method of the process shows that the name is right. */
+  /** A field that only a bug would set never exists in a correct system. An assignment in a method of the process, or in the file of a program, shows that the name is right. */
   private isAssigned(path: string): boolean {
     const name = path.replace(/^exports\./, '').replace(/\W/g, '\\$&')
     const assignment = new RegExp(`\\.${name}\\s*(\\?\\?|\\|\\|)?=[^=]`)
@@ -98,9 +98,9 @@ class Reads {
         get: (_, key) => {
           const hook = bound(monitor, key) as ((...given: unknown[]) => unknown) | undefined
           if (typeof hook !== 'function' && key !== 'changed') return hook
-          return (first: NodeView, ...rest: unknown[]) => {
+          return (first: NodeView<object>, ...rest: unknown[]) => {
             const result = hook?.(views.get(first) ?? first, ...rest)
-            if (key === 'changed') this.look(first as NodeView)
+            if (key === 'changed') this.look(first)
             return result
           }
         },
@@ -124,6 +124,8 @@ class Reads {
           this.misses.set(`${check} ${path}`, { check, path, place: readerOf(new Error()) })
         return bound(value, key)
       }
+      if (!proxies.has(value) && isProgram(value))
+        this.sources.add((value as { readSource?(): string }).readSource?.() ?? '')
       if (!proxies.has(value)) proxies.set(value, new Proxy(value, { get }))
       return proxies.get(value)
     }
