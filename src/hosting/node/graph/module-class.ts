@@ -125,7 +125,8 @@ export function moduleClassFor(loading: Loading): {
       const file = String(from).startsWith('file:') ? fileURLToPath(from) : String(from)
       // Node's own function throws the error.
       if (!path.isAbsolute(file)) return nodeModule.createRequire(from)
-      return requireOf(new Module(file))
+      // As in Node, a final slash names a folder.
+      return requireOf(new Module(file.endsWith(path.sep) ? `${file}noop.js` : file))
     },
   }
   const inherited = propertiesOf('node:module', nodeModule)

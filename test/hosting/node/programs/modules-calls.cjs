@@ -60,6 +60,11 @@ for (const attempt of attempts) {
   }
 }
 
+say(
+  'from a folder',
+  require('node:module').createRequire(`${__dirname}/`)('./modules-calls.cjs') === module.exports,
+)
+
 const missing = ['not-installed', '@not/installed', './modules/none.mjs', './modules/missing.mjs']
 void (async () => {
   for (const id of [...missing, './modules/missing-of-commonjs.mjs', 'node:none'])
