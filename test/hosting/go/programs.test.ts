@@ -54,6 +54,16 @@ describe.skipIf(!hasGo)('a Go program', { timeout: COLD }, () => {
     ])
   })
 
+  it('keeps writes with O_SYNC and O_DSYNC through a crash', async () => {
+    const servers = programs({ probe: probe('flags') })
+    const faults = [at(500).crash('probe').until(600)]
+    const result = await run(scenario({ name: 'flags', servers, faults, duration: 1000, checks: [] }), {
+      seed: 1,
+      trace: true,
+    })
+    expect(linesOf(result)).toEqual(['"" <nil> "x" <nil> "x" <nil>'])
+  })
+
   it('has sockets with deadlines, half-close, resets and the errors of Linux', async () => {
     expect(await linesOfProbe('sockets')).toEqual([
       'true',

@@ -62,3 +62,12 @@ func Flock(fd, how int) error {
 		runtime.Gosched()
 	}
 }
+
+// Flags of Linux. The last three change nothing for the files of a simulation.
+const (
+	O_DSYNC    = O_SYNC
+	O_RSYNC    = O_SYNC
+	O_NOATIME  = 0
+	O_NOCTTY   = 0
+	O_NONBLOCK = 0
+)

@@ -58,6 +58,19 @@ func modes() {
 	show(text("/etc/passwd"))
 }
 
+// Writes files with and without synchronous flags, and shows them after a restart.
+func openFlags() {
+	if _, err := os.Stat("/data/0"); err == nil {
+		show(text("/data/0"), text("/data/1"), text("/data/2"))
+	} else {
+		for i, flag := range []int{0, os.O_SYNC, syscall.O_DSYNC} {
+			file, _ := os.OpenFile(fmt.Sprint("/data/", i), os.O_CREATE|os.O_WRONLY|flag, 0o644)
+			file.WriteString("x")
+		}
+	}
+	time.Sleep(time.Hour)
+}
+
 func locks() {
 	one, _ := os.Create("/data/lock")
 	other, _ := os.Open("/data/lock")

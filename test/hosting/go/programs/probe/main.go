@@ -26,7 +26,7 @@ var kept map[string]bool
 
 var probes = map[string]func(){
 	"files": files, "sockets": sockets, "pressure": pressure, "names": names, "udp": udp, "redis": redis, "spin": spin,
-	"modes": modes, "locks": locks, "records": records, "control": control, "ids": ids, "polling": polling, "paths": paths, "ports": ports,
+	"modes": modes, "locks": locks, "flags": openFlags, "records": records, "control": control, "ids": ids, "polling": polling, "paths": paths, "ports": ports,
 	"panic": mistakes.Index, "deadlock": mistakes.Deadlock, "unlock": mistakes.Unlock, "overflow": mistakes.Overflow,
 	"memory": mistakes.Memory, "nil": mistakes.Nil,
 	"exit": func() { os.Exit(2) },
