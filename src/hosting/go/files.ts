@@ -8,7 +8,8 @@ import { PERMISSIONS_AT } from './internals.js'
 import { Mappings } from './mappings.js'
 import { type Calls, type Descriptor, type Descriptors, ERRNO, FLAG, type Memory, TYPE } from './memory.js'
 
-const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants
+const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } =
+  fs.constants
 /** The flags of `open` by the bits of WASI. */
 const OPEN_FLAGS = [O_CREAT, O_DIRECTORY, O_EXCL, O_TRUNC]
 const [MAY_READ, MAY_WRITE] = [2n, 64n]
@@ -212,11 +213,10 @@ export function fileCalls(
       const [fd, lookup, text, length, how, rights, , flags, out] = given
       const [name, mode] = [named(fd, text, length), takeMode(0o666)]
       if (/^\/dev\/u?random$/.test(name)) return memory.setU32(out, fds.add(random))
-      if (!(lookup & FOLLOW) && !(how & 1) && system().inodeAt(real(name), false) instanceof Link)
-        return ERRNO.ELOOP
       const access = rights & MAY_WRITE ? (rights & MAY_READ ? O_RDWR : O_WRONLY) : O_RDONLY
       const bits = OPEN_FLAGS.reduce((all, bit, i) => ((how >> i) & 1 ? all | bit : all), access)
-      const opened = system().openFile(real(name), bits | (flags & FLAG.append ? O_APPEND : 0), mode)
+      const more = (flags & FLAG.append ? O_APPEND : 0) | (lookup & FOLLOW ? 0 : O_NOFOLLOW)
+      const opened = system().openFile(real(name), bits | more, mode)
       const open = new OpenFile(system(), mappings, opened, name, flags, access !== O_WRONLY)
       // The file may have become empty.
       if (bits & O_TRUNC) mappings.change(open.inode, 0, 0, () => {})

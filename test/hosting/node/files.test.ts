@@ -1,14 +1,17 @@
 import { execFileSync } from 'node:child_process'
+import fs from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { at, run, scenario, seconds, type ScenarioOptions } from 'seedbed'
 import { client, programs } from 'seedbed/node'
+import { inProgram } from './stand-ins.lab.js'
 
 const program = (name: string) => fileURLToPath(new URL(`./programs/${name}`, import.meta.url))
 
 describe('files behave in a simulation as in plain Node', () => {
   it.each([
     ['files', 'files-calls.mjs', `seedbed-files-${process.pid}`],
+    ['flags of open', 'files-flags.cjs', ''],
     ['modules', 'modules-calls.cjs', ''],
     ['dates in a time zone', 'time-zone.cjs', ''],
   ])('%s', async (_, name, argument) => {
@@ -82,6 +85,21 @@ describe('files of a program', () => {
       // The name of the last one was flushed with those of all files, its content was not.
       ['early', 'flushed', ''],
     ])
+  })
+
+  it('are durable with O_SYNC, O_DSYNC or the option flush', async () => {
+    expect(await said('files-synchronous.cjs', { faults: [at(500).crash('node').until(600)] })).toEqual([
+      ['plain'],
+    ])
+  })
+
+  it.each([
+    ['O_DIRECT', fs.constants.O_DIRECT],
+    ['O_PATH', 0o1000_0000],
+    ['O_TMPFILE', 0o2000_0002 | fs.constants.O_DIRECTORY],
+  ])('refuse %s', async (name, flags) => {
+    const { violations } = await inProgram(() => fs.promises.open('/data', flags).catch(() => null))
+    expect(violations).toEqual([expect.stringContaining(`called fs.open with ${name}`)])
   })
 
   it('are empty, old or new when a program ends while it replaces them', async () => {

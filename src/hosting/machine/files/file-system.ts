@@ -5,7 +5,8 @@ import { Failure } from '../errors.js'
 import type { Place } from './tree.js'
 import type { Volume } from './volume.js'
 
-const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_RDONLY, O_TRUNC, O_WRONLY } = fs.constants
+const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_RDONLY, O_SYNC, O_TRUNC, O_WRONLY } =
+  fs.constants
 const { R_OK, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG, W_OK } = fs.constants
 const rightsFor = (how: number): number => (how === O_RDONLY ? R_OK : how === O_WRONLY ? W_OK : R_OK | W_OK)
 
@@ -18,6 +19,16 @@ interface OpenFile {
   readonly path: string
   readonly flags: number
   position: number
+}
+
+/** @throws Failure when an existing file cannot be opened with these flags */
+function checkOpening(inode: Inode, flags: number): void {
+  // Linux also empties a file that is opened only for reading.
+  const rights = rightsFor(flags & O_ACCMODE) | ((flags & O_TRUNC) === 0 ? 0 : W_OK)
+  if (inode instanceof Folder && (rights !== R_OK || (flags & O_CREAT) !== 0)) throw new Failure('EISDIR')
+  if (!(inode instanceof Folder) && (flags & O_DIRECTORY) !== 0) throw new Failure('ENOTDIR')
+  if (inode instanceof Link) throw new Failure('ELOOP')
+  if (!inode.allows(rights)) throw new Failure('EACCES')
 }
 
 /** The system calls on the files of one node, with the open files of one program. Methods throw a `Failure` with an error code. */
@@ -35,19 +46,15 @@ export class FileSystem {
 
   openFile(file: string, flags: number, mode: number): number {
     const isNew = (flags & O_CREAT) !== 0 && (flags & O_EXCL) !== 0
-    const how = flags & O_ACCMODE
-    let { inode } = this.volume.tree.at(file, !isNew)
+    if ((flags & O_CREAT) !== 0 && (flags & O_DIRECTORY) !== 0) throw new Failure('EINVAL')
+    let { inode } = this.volume.tree.at(file, !isNew && (flags & O_NOFOLLOW) === 0)
     if (inode === undefined) {
       if ((flags & O_CREAT) === 0) throw new Failure('ENOENT')
       inode = this.make(this.volume.tree.at(file), file, S_IFREG | (mode & ~process.umask()))
     } else {
       if (isNew) throw new Failure('EEXIST')
-      if (inode instanceof Folder && (how !== O_RDONLY || (flags & O_CREAT) !== 0))
-        throw new Failure('EISDIR')
-      if (!(inode instanceof Folder) && (flags & O_DIRECTORY) !== 0) throw new Failure('ENOTDIR')
-      if (!inode.allows(rightsFor(how))) throw new Failure('EACCES')
-      if (inode instanceof File && (flags & O_TRUNC) !== 0 && how !== O_RDONLY)
-        this.volume.resize(inode, file, 0)
+      checkOpening(inode, flags)
+      if (inode instanceof File && (flags & O_TRUNC) !== 0) this.volume.resize(inode, file, 0)
     }
     this.open.set(this.nextFd, { inode, path: file, flags, position: 0 })
     return this.nextFd++
@@ -82,6 +89,7 @@ export class FileSystem {
       const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1')
       this.volume.keep(inode, file.path, { at, bytes: text })
       inode.write(bytes, at)
+      if ((file.flags & (O_SYNC | O_DSYNC)) !== 0) this.volume.flush(inode)
     }
     if (position === null) file.position = at + bytes.byteLength
     return bytes.byteLength

@@ -3,7 +3,7 @@ import path from 'node:path'
 import { promisify } from 'node:util'
 import { inContext } from '../../machine/effects.js'
 import { AbortError } from '../../machine/errors.js'
-import { Calls, FileHandle, type Host, type Operation, type Steps } from './calls.js'
+import { Calls, delayOfDisk, FileHandle, type Host, type Operation, type Steps } from './calls.js'
 import { copiesOf, withStreams } from './copies.js'
 import type { FileSystem } from '../../machine/files/file-system.js'
 import { globOf } from './glob.js'
@@ -137,9 +137,7 @@ function inThreads(host: Host, steps: Steps, { file, signal, done }: Work): void
         (error) => resume('throw', error),
       )
     else {
-      const { env } = host.effects
-      const takes =
-        host.effects.attempt(() => env.suffers(env.id, 'disk-slow') as number | undefined, undefined) ?? 0
+      const takes = delayOfDisk(host)
       const number = typeof file === 'number' ? file : undefined
       host.threads.run(() => resume('next', value), { file: number, effect: () => steps.next(value), takes })
     }

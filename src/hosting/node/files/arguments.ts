@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { nodeError } from '../../machine/errors.js'
 
 // The original functions. They are called with invalid arguments only, to throw Node's own errors.
-const { accessSync, chmodSync, fstatSync, writeFileSync, writeSync } = fs
+const { accessSync, chmodSync, fstatSync, openSync, writeFileSync, writeSync } = fs
 const { O_APPEND, O_CREAT, O_EXCL, O_RDONLY, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY } = fs.constants
 
 /** A path as the program wrote it, for messages, and as an absolute path. */
@@ -27,31 +27,30 @@ export function fdOf(given: unknown): number {
   return given as number
 }
 
-const flags: Readonly<Record<string, number>> = {
+const [WRITE, APPEND] = [O_TRUNC | O_CREAT | O_WRONLY, O_APPEND | O_CREAT | O_WRONLY]
+const letters = {
   r: O_RDONLY,
-  rs: O_RDONLY | O_SYNC,
-  'r+': O_RDWR,
-  'rs+': O_RDWR | O_SYNC,
-  w: O_TRUNC | O_CREAT | O_WRONLY,
-  'w+': O_TRUNC | O_CREAT | O_RDWR,
-  a: O_APPEND | O_CREAT | O_WRONLY,
-  'a+': O_APPEND | O_CREAT | O_RDWR,
-  as: O_APPEND | O_CREAT | O_WRONLY | O_SYNC,
-  'as+': O_APPEND | O_CREAT | O_RDWR | O_SYNC,
+  'rs sr': O_SYNC,
+  w: WRITE,
+  'wx xw': WRITE | O_EXCL,
+  a: APPEND,
+  'ax xa': APPEND | O_EXCL,
+  'as sa': APPEND | O_SYNC,
+}
+const flags = new Map<unknown, number>()
+for (const [names, bits] of Object.entries(letters))
+  for (const name of names.split(' ')) flags.set(name, bits).set(`${name}+`, (bits & ~O_WRONLY) | O_RDWR)
+
+/** @throws TypeError or RangeError (Node's own) for invalid flags */
+export function flagsOf(given: unknown): number {
+  if (typeof given === 'number' && (given | 0) === given) return given
+  return flags.get(given ?? 'r') ?? openSync('', given as string)
 }
 
-/** @throws TypeError when Node does not know the flags */
-export function flagsOf(given: unknown): number {
-  if (typeof given === 'number') return given
-  const text = (typeof given === 'string' ? given : given === undefined || given === null ? 'r' : '?')
-    .replace('sr', 'rs')
-    .replace('sa', 'as')
-  // `x`, as in `wx` or `xw+`, means that the file must not exist.
-  const isNew = text.includes('x')
-  const known = flags[text.replace('x', '')]
-  if (known !== undefined && (!isNew || (known & O_CREAT) !== 0)) return isNew ? known | O_EXCL : known
-  const message = `The argument 'flags' is invalid. Received ${typeof given === 'string' ? `'${given}'` : String(given)}`
-  throw nodeError(TypeError, 'ERR_INVALID_ARG_VALUE', message)
+/** @throws TypeError (Node's own) when the option `flush` is no boolean */
+export function flushOf({ flush }: Options): boolean {
+  if (typeof (flush ?? false) !== 'boolean') writeFileSync('', '', { flush: flush as boolean })
+  return flush === true
 }
 
 /** @throws TypeError or RangeError (Node's own) when the value is not a file mode */

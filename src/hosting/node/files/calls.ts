@@ -4,6 +4,7 @@ import type { Path } from './arguments.js'
 import type { FileSystem } from '../../machine/files/file-system.js'
 import type { Inode } from '../../machine/files/inodes.js'
 import { Failure, fileError, nodeError } from '../../machine/errors.js'
+import { refusal } from '../../machine/refusal.js'
 import { EventEmitter } from 'node:events'
 import fs from 'node:fs'
 import readline from 'node:readline'
@@ -18,9 +19,25 @@ export type Operation = (...given: any[]) => Steps
 
 /** The parts of a program that its files use. */
 export interface Host {
+  readonly node: string
   readonly effects: Effects
   readonly threads: Threads
 }
+
+const { O_DIRECT, O_DIRECTORY, O_RDWR, O_WRONLY } = fs.constants
+
+/** The flags of `open` that are not simulated. Node has no names for the two that are numbers here. */
+const REFUSED_FLAGS = [
+  ['O_DIRECT', O_DIRECT, 'Leave it out, and use O_DSYNC for durable writes'],
+  ['O_PATH', 0o1000_0000, 'Use O_RDONLY'],
+  ['O_TMPFILE', 0o2000_0000 | O_DIRECTORY, 'Create a file and unlink it'],
+  ['O_WRONLY | O_RDWR', O_WRONLY | O_RDWR, 'Use one of them'],
+] as const
+
+/** Returns the time that the fault `disk-slow` adds to an asynchronous operation, ms. */
+export const delayOfDisk = ({ effects }: Host): number =>
+  effects.attempt(() => effects.env.suffers(effects.env.id, 'disk-slow') as number | undefined, undefined) ??
+  0
 
 /** Calls to the operating system, with Node's error messages. */
 export class Calls {
@@ -39,6 +56,9 @@ export class Calls {
   }
 
   open(file: Path, flags: number, mode = 0o666): number {
+    for (const [name, bits, remedy] of REFUSED_FLAGS)
+      if ((flags & bits) === bits)
+        throw refusal(this.host, `fs.open with ${name}`, `it is not simulated. ${remedy}`)
     return this.call('open', (files) => files.openFile(file.full, flags, mode), file)
   }
 

@@ -1,7 +1,17 @@
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
-import { bytesOf, encoded, fdOf, flagsOf, modeOf, optionsOf, type Path, pathOf } from './arguments.js'
+import {
+  bytesOf,
+  encoded,
+  fdOf,
+  flagsOf,
+  flushOf,
+  modeOf,
+  optionsOf,
+  type Path,
+  pathOf,
+} from './arguments.js'
 import { Failure, nodeError } from '../../machine/errors.js'
 import type { Calls, Operation, Steps } from './calls.js'
 import { Folder, type Inode, Link } from '../../machine/files/inodes.js'
@@ -221,16 +231,17 @@ export function wholeFilesOf(calls: Calls): Record<string, Operation> {
 
   const writing = (defaultFlag: string, takesStreams = false): Operation =>
     function* (given: unknown, data: unknown, options: unknown) {
-      const { encoding, flag, mode, flush: flushes } = optionsOf(options)
+      const { encoding, flag, mode } = optionsOf(options)
+      const flushes = flushOf(optionsOf(options))
       const target: unknown = typeof given === 'number' ? given : pathOf(given) && given
-      const flags = flagsOf(flag ?? defaultFlag)
+      const flags = flagsOf(flag || defaultFlag)
       const bits = modeOf(mode ?? undefined, 0o666)
       const stream = takesStreams && isStream(data) ? data : undefined
       const bytes = stream === undefined ? bytesOf(data, encoding) : new Uint8Array()
       yield
       yield* using(target, flags, bits, function* (fd) {
         yield* stream === undefined ? writeAll(fd, bytes) : writeStream(fd, stream, encoding)
-        if (flushes === true) calls.call('fsync', (files) => files.flush(fd))
+        if (flushes) calls.call('fsync', (files) => files.flush(fd))
       })
     }
 
