@@ -7,6 +7,7 @@ const deterministic = ['src/{engine,checks,runs}/**/*.ts', 'protocols/**/*.ts', 
 /** Folders whose functions have at most 15 branches. Add new and moved code. */
 const withFewBranches = [
   'src/hosting/{machine,programs,maelstrom,go,http2,sync}',
+  'src/hosting/node/native/level',
   'src/tools/{campaign,files,load,test}',
   'src/tools/init',
   'src/tools/cli/init',

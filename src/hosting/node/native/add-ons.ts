@@ -5,6 +5,8 @@ import { resolve } from '../graph/resolve.js'
 import type { Incarnation } from '../incarnation.js'
 import { realCwd } from '../../machine/portable.js'
 import { withFastScrypt } from './hashes.js'
+import { classicLevelBinding } from './level/classic-level.js'
+import { leveldownBinding } from './level/leveldown.js'
 import { argon2Binding, bcryptBinding, rustArgon2Binding, rustBcryptBinding } from './password-bindings.js'
 import { packageOf, whyNotNative } from './remedies.js'
 import { betterSqliteBinding } from './sqlite/better-sqlite3.js'
@@ -12,13 +14,15 @@ import { sqliteBinding } from './sqlite/sqlite3.js'
 import { ownerOf, Unusable } from './unusable.js'
 
 /** The replacements of native code, by package. The JavaScript of these packages runs unchanged. */
-const bindings = new Map<string | undefined, (incarnation: Incarnation) => object>([
+const bindings = new Map<string | undefined, (incarnation: Incarnation, from: string) => object>([
   ['bcrypt', bcryptBinding],
   ['argon2', argon2Binding],
   ['@node-rs/bcrypt', rustBcryptBinding],
   ['@node-rs/argon2', rustArgon2Binding],
   ['better-sqlite3', betterSqliteBinding],
   ['sqlite3', sqliteBinding],
+  ['classic-level', classicLevelBinding],
+  ['leveldown', leveldownBinding],
 ])
 
 const NOBLE_SCRYPT = /[/\\]@noble[/\\]hashes[/\\](esm[/\\])?scrypt\.js$/
@@ -100,7 +104,8 @@ export function graphFor(
         whyNotNative(parent?.filename ?? ''),
       )
     if (make === undefined) return load.call(this, id, parent, isMain)
-    return finder === undefined ? make(incarnation) : finder(() => make(incarnation))
+    const binding = (): object => make(incarnation, parent!.filename!)
+    return finder === undefined ? binding() : finder(binding)
   }
   return graph
 }
