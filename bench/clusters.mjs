@@ -24,7 +24,7 @@ const scenarioOf = (flaw, hasView) =>
         workload: kvWorkload({ keys: 2, operations: 15, mix: { cas: 0, delete: 0 } }),
       },
     ),
-    faults: nemesis(),
+    faults: nemesis({ only: ['crash', 'partition', 'pause', 'latency', 'loss', 'clog'] }),
     duration: 10_000,
     checks: [
       linearizable(kv()),

@@ -326,6 +326,13 @@ export class Program implements Machine, HostHooks, ClientProcess {
     })
   }
 
+  /** Lets the uptime count from now, for a late start. While it is 0, a program may try functions that are not simulated. */
+  protected resetUptime(): void {
+    const uptime = this.#effects.uptime.bind(this.#effects)
+    const launched = uptime()
+    this.#effects.uptime = () => Math.round(1000 * (uptime() - launched)) / 1000
+  }
+
   protected signal(name: 'SIGTERM'): void {
     this.#runtime.signal(name)
   }

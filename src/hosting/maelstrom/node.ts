@@ -50,10 +50,7 @@ export class MaelstromNode extends Program {
   override timeout(name: string): Promise<void> {
     if (name === SET_UP) return this.#launchAfterDelay()
     if (name !== LAUNCH) return super.timeout(name)
-    // The uptime counts from here. While it is 0, a program may try functions that are not simulated.
-    const uptime = this.effects.uptime.bind(this.effects)
-    const launched = uptime()
-    this.effects.uptime = () => Math.round(1000 * (uptime() - launched)) / 1000
+    this.resetUptime()
     return this.#launch()
   }
 

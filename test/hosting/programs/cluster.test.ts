@@ -81,6 +81,16 @@ describe('a cluster', () => {
     expect(undecided.join()).toMatch(reason)
   })
 
+  it('starts its members 1 ms apart, and keeps early connections for them', async () => {
+    const file = program(`const began = Date.now() % 1000
+      net.createServer(() => console.log(NAME, began, process.uptime() < 0.02)).listen(1)
+      if (NAME === 'n1') net.connect(1, 'n12')`)
+    const { trace } = await ran(cluster(file, { count: 12 }))
+    expect([...trace!].flatMap(({ kind, payload }) => (kind === 'log' ? payload : []))).toEqual([
+      'n12 11 true',
+    ])
+  })
+
   it('waits for the first state of a member', async () => {
     const servers = cluster(program('setTimeout(() => (exports.state = { n: 1 }), 50)'), { view })
     const checks = [ensure('one', ({ n3 }) => n3.view.n === 1)]

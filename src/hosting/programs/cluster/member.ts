@@ -22,6 +22,8 @@ export type Outcome =
 
 export type MemberReply = { readonly type: 'member/reply'; readonly id: number } & Outcome
 
+const LAUNCH = 'launch'
+
 /** What all members of a cluster share during a run. */
 class Shared {
   /** The calls that have arrived. The network may duplicate one, also across a restart. */
@@ -47,6 +49,9 @@ export class Member extends Program {
   readonly #shared: Shared
   #state: State | undefined
   #hasServed = false
+  #isLaunched = false
+  /** The messages that have arrived before its program has started. */
+  readonly #early: [message: unknown, from: NodeId][] = []
 
   constructor(env: HostEnv, options: Running, read: ((exports: any) => unknown) | undefined) {
     super(env, options)
@@ -65,7 +70,28 @@ export class Member extends Program {
     return this.#read === undefined ? this.exports : this.#state
   }
 
+  /** Members start 1 ms apart. Real machines rarely start in the same ms, and some libraries elect the oldest member. */
+  override start(): Promise<void> {
+    this.effects.env.setTimer(LAUNCH, this.addresses.indexOf(this.node))
+    return Promise.resolve()
+  }
+
+  override timeout(name: string): Promise<void> {
+    if (name !== LAUNCH) return super.timeout(name)
+    const next = this.#isLaunched ? this.#early.shift() : undefined
+    if (this.#early.length > 0) this.effects.env.setTimer(LAUNCH, 0)
+    if (next !== undefined) return this.receive(...next)
+    this.#isLaunched = true
+    this.resetUptime()
+    return super.start()
+  }
+
+  override sigterm(): Promise<void> {
+    return this.#isLaunched ? super.sigterm() : this.terminate('killed by SIGTERM')
+  }
+
   override receive(message: unknown, from: NodeId): Promise<void> {
+    if (!this.#isLaunched) return Promise.resolve(void this.#early.push([message, from]))
     const call = message as MemberCall | null
     if (call?.type !== 'member/call') return super.receive(message, from)
     return this.act(() => {
@@ -80,6 +106,7 @@ export class Member extends Program {
 
   /** Reads the view in each event of the program, so that it sees the simulated clock, and a trace changes nothing. */
   override atRest(): void {
+    if (!this.#isLaunched) return
     if (this.#read !== undefined && this.exports !== undefined) this.#look(this.#read)
     super.atRest()
   }
