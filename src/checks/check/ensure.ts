@@ -69,11 +69,12 @@ export function ensure<S extends object = Readonly<Record<string, any>>>(
   }
 }
 
-/** Returns whether a node runs. A hosted program runs when it has loaded, and so has its exports or its view. */
+/** Returns whether a node runs. A hosted program runs when it has loaded, and so has its exports. */
 function isRunning(node: NodeView): boolean {
   const process = node.process as object | null
-  if (process === null || !('loadedModules' in process && 'exports' in process)) return process !== null
-  return ('view' in process ? process.view : process.exports) !== undefined
+  return (
+    process !== null && !('loadedModules' in process && 'exports' in process && process.exports === undefined)
+  )
 }
 
 /**

@@ -11,7 +11,7 @@ export const stateOf = ({ process, env }: WithState): object | null =>
   process && ((env?.host as { readonly shownState?: object } | null | undefined)?.shownState ?? process)
 
 /** Returns whether a process or a view says that it is the leader. */
-export function isLeader(state: object | null | undefined): boolean {
+export function isLeader(state: unknown): boolean {
   const role = (state as { readonly role?: unknown } | null | undefined)?.role
   return typeof role === 'string' && role.toLowerCase() === 'leader'
 }

@@ -14,6 +14,7 @@ export class CurrentNodeView implements NodeView {
   readonly readDisk: NodeView['readDisk']
   events = 0
   readonly #node: SimNode
+  readonly #isOfCluster: boolean
 
   constructor(
     node: SimNode,
@@ -25,6 +26,7 @@ export class CurrentNodeView implements NodeView {
     this.isBeside = clusterOf(node.factory)?.members.includes(node.name) === false
     this.readDisk = (file) => node.disk.peek(file)
     this.#node = node
+    this.#isOfCluster = clusterOf(node.factory) !== undefined
   }
 
   now(): number {
@@ -40,7 +42,11 @@ export class CurrentNodeView implements NodeView {
   }
 
   get process(): unknown {
-    return this.#node.process
+    const { process } = this.#node
+    // For checks, a member of a cluster runs when it has its first view.
+    return this.#isOfCluster && (process as { readonly isStarting?: boolean } | null)?.isStarting
+      ? null
+      : process
   }
 
   get incarnation(): number {

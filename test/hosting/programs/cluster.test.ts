@@ -73,7 +73,7 @@ describe('a cluster', () => {
   })
 
   it.each([
-    ['always throws', ({ raft }: any) => raft.state, /the view of n1 threw TypeError/],
+    ['always throws', ({ raft }: any) => raft.state, /the view of n\d threw TypeError/],
     ['throws for a leader', ({ state }: any) => (state.term ? state.a.b : state), /the view of n2 threw/],
     ['is async', () => Promise.resolve({}), /returned a promise/],
   ])('is undecided if its view %s', async (_, broken, reason) => {

@@ -1,6 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest'
 import { run, type Parameters, type Scenario } from 'seedbed'
+import cluster from '../../../examples/cluster/cluster.scenario.js'
 import events from '../../../examples/events/events.scenario.js'
 import grpc from '../../../examples/grpc/grpc.scenario.js'
 import jobs from '../../../examples/jobs/jobs.scenario.js'
@@ -60,6 +61,11 @@ describe('ordinary programs: ', () => {
     while (found.length === 0 && seed < 7) found = await violated(of, wrong, ++seed)
     expect(found).toEqual([check])
     for (const next of [seed, seed + 1]) expect(await violated(of, right, next)).toEqual([])
+  })
+
+  it('a cluster of antietcd reads stale values only if its configuration allows that', async () => {
+    expect(await violated(cluster, { stale: true }, 16)).toEqual(['linearizable'])
+    expect(await violated(cluster, { stale: false }, 16)).toEqual([])
   })
 
   it.skipIf(!hasBetterSqlite)('SQLite loses commits with synchronous = OFF, and none with FULL', async () => {

@@ -72,7 +72,7 @@ const known = {
 export function cluster<V extends object = any>(
   file: string | URL,
   options?: ClusterOptions<V>,
-): Servers<ProcessFactory & Makes<{ readonly view: V | undefined; readonly exports: any }>>
+): Servers<ProcessFactory & Makes<{ readonly view: V; readonly exports: any }>>
 export function cluster(file: string | URL, options: ClusterOptions = {}): Servers {
   refuseUnknownFields('cluster', options, known)
   const { count = 3, port = 7000, view, quorum, beside = {}, args, env, files, ...common } = options

@@ -61,6 +61,10 @@ export class Member extends Program {
     this.#shared = belongings.get('cluster') as Shared
   }
 
+  get isStarting(): boolean {
+    return this.language === 'Node' && this.view === undefined
+  }
+
   get shownState(): State | undefined {
     return this.#state
   }
@@ -108,6 +112,9 @@ export class Member extends Program {
   override atRest(): void {
     if (!this.#isLaunched) return
     if (this.#read !== undefined && this.exports !== undefined) this.#look(this.#read)
+    if (!this.isStarting) this.#shared.hasView = true
+    else if (this.effects.uptime() > 0)
+      this.#shared.early ??= `${this.node} has no exports, because its top-level await has not ended`
     super.atRest()
   }
 
@@ -123,15 +130,14 @@ export class Member extends Program {
       const state = read(this.exports)
       if (typeof state === 'object' && state !== null && !('then' in state) && !Array.isArray(state)) {
         this.#state = state as State
-        shared.hasView = true
         return
       }
       problem = `returned ${state instanceof Promise ? 'a promise' : shown(state)}; expected an object such as { role, term }`
     } catch (error) {
       problem = `threw ${withPlace(String(error), thrownAt(error))}`
     }
-    if (!this.effects.over)
-      shared[this.#state === undefined ? 'early' : 'late'] ??= `the view of ${this.node} ${problem}`
+    if (this.#state === undefined) shared.early = `the view of ${this.node} ${problem}`
+    else if (!this.effects.over) shared.late ??= `the view of ${this.node} ${problem}`
   }
 
   async #carryOut({ method, input, needsLeader }: MemberCall): Promise<Outcome> {
@@ -150,15 +156,7 @@ export class Member extends Program {
     try {
       result = await (exports[method] as (input: unknown) => unknown)(structuredClone(input))
     } catch (thrown) {
-      const { name = 'Error', message = thrown, code } = Object(thrown) as State
-      const hasCode = typeof code === 'string' || typeof code === 'number'
-      return {
-        error: {
-          name: String(name),
-          message: typeof message === 'string' ? message : shown(message),
-          ...(hasCode && { code }),
-        },
-      }
+      return failureOf(thrown)
     }
     try {
       // Sending freezes a value, and the program may still use it. Checkers take null for no value.
@@ -167,5 +165,17 @@ export class Member extends Program {
       this.#shared.late ??= `${method}() of ${this.node} returned an object with functions; expected plain data`
       return { result: null }
     }
+  }
+}
+
+function failureOf(thrown: unknown): Outcome {
+  const { name = 'Error', message = thrown, code } = Object(thrown) as State
+  const hasCode = typeof code === 'string' || typeof code === 'number'
+  return {
+    error: {
+      name: String(name),
+      message: typeof message === 'string' ? message : shown(message),
+      ...(hasCode && { code }),
+    },
   }
 }

@@ -284,12 +284,7 @@ export class Steps {
     if (name === undefined) return undefined
     const sending = this.wire.firstSendingOf(event)
     const { id: connection, up = true, type } = segment as Segment
-    // A server answers a request that has waited, such as one for a lock, in the step of another request.
-    const asked = up || !this.servers.has(event.peer) ? undefined : this.requests.get(connection)
-    const origin =
-      asked !== undefined && asked.id < sending! ? this.ofEvent[asked.id] : this.ofEvent[sending ?? -1]
-    if (event.kind === 'deliver' && up) this.requests.set(connection, event)
-    else if (event.kind === 'deliver') this.requests.delete(connection)
+    const origin = this.originOf(event, connection, up, sending)
     const sender = origin?.event.node === event.peer ? origin : undefined
     const sentAt = sending === undefined ? event.at : this.trace.get(sending).at
     const kinds = { isOfProgram: true, isAnswer: !up, isClosing: type === 'tcp fin' && !name.includes(';') }
@@ -305,6 +300,22 @@ export class Steps {
     }
     sender?.sent.push(message)
     return message
+  }
+
+  /** Returns the step that has sent the data of a program. */
+  private originOf(
+    event: TraceEvent,
+    connection: string,
+    up: boolean,
+    sending: number | undefined,
+  ): Step | undefined {
+    // A server answers a request that has waited, such as one for a lock, in the step of another request.
+    const asked = up || !this.servers.has(event.peer) ? undefined : this.requests.get(connection)
+    const origin =
+      asked !== undefined && asked.id < sending! ? this.ofEvent[asked.id] : this.ofEvent[sending ?? -1]
+    if (event.kind === 'deliver' && up) this.requests.set(connection, event)
+    else if (event.kind === 'deliver') this.requests.delete(connection)
+    return origin
   }
 
   private write(write: Write, step: Step): void {

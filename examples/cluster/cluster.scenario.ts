@@ -2,13 +2,17 @@ import { callers, kv, kvWorkload, linearizable, nemesis, scenario, seconds } fro
 import { cluster, memberClient } from 'seedbed/node'
 import { electionSafety } from 'seedbed/protocols/raft'
 
+interface Exports {
+  db: { cluster: { raft: { state: string; term: number } } }
+}
+
 export default scenario({
   name: 'cluster',
   parameters: { stale: true },
   build: ({ stale }) => ({
     servers: cluster('./member.cjs', {
       env: { STALE: String(stale) },
-      view: ({ db }) => ({ role: db.cluster.raft.state, term: db.cluster.raft.term }),
+      view: ({ db }: Exports) => ({ role: db.cluster.raft.state, term: db.cluster.raft.term }),
     }),
     clients: callers(memberClient({ at: 'any' }), {
       workload: kvWorkload({ keys: 1, operations: 15, mix: { cas: 0, delete: 0 } }),
