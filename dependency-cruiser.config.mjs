@@ -129,6 +129,8 @@ const modulesOf = {
     ],
     test: ['input', 'scenario', 'run', 'search', 'report', 'files', 'load', 'campaign'],
     vitest: ['input', 'scenario', 'files', 'load', 'campaign', 'test'],
+    // A process on real sockets and files.
+    real: ['input', 'kernel'],
     cli: null,
   },
 }

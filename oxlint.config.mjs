@@ -8,7 +8,7 @@ const deterministic = ['src/{engine,checks,runs}/**/*.ts', 'protocols/**/*.ts', 
 const withFewBranches = [
   'src/hosting/{machine,programs,maelstrom,go,http2,sync}',
   'src/hosting/node/native/level',
-  'src/tools/{campaign,files,load,test}',
+  'src/tools/{campaign,files,load,real,test}',
   'src/tools/init',
   'src/tools/cli/init',
   'src/tools/requests',

@@ -20,6 +20,7 @@ const benchmarks = {
     does: 'measures the cost of a story, and a search that begins after one',
   },
   clusters: { file: 'bench/clusters.mjs', does: 'finds flaws in a hosted Raft, with and without a view' },
+  real: { file: 'bench/real.mjs', does: 'compares Raft on real sockets and files with etcd' },
   campaigns: {
     file: 'bench/campaigns.mjs',
     does: 'compares the command, simTest and fast-check on published flaws',

@@ -198,6 +198,8 @@ export interface SometimesMonitor {
 
 /** A property of runs. Each run has its own monitor. @public */
 export interface Check {
+  /** The name of the model against which it judges the history. @internal */
+  readonly modelName?: string
   /** The name of the property in kebab case, such as `election-safety`. */
   readonly name: string
   /**

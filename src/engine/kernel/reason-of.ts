@@ -6,3 +6,28 @@ export function reasonOf(error: unknown): string {
     return 'a value that has no text'
   }
 }
+
+const bugs: ReadonlySet<string> = new Set(['TypeError', 'ReferenceError', 'AssertionError'])
+
+/** RangeErrors that the engine throws at a line of the program, not in one of its own functions. */
+const rangeOfEngine =
+  /^(Invalid (array|string|typed array) length|Maximum call stack size exceeded|Division by zero)/
+
+/**
+ * Returns whether an error shows a bug in the code that threw it. Other errors are answers to a request. Classes are recognised by name,
+ * because a test runner may load code into a realm with its own classes.
+ */
+export function isBug(error: unknown): boolean {
+  if (Object.prototype.toString.call(error) !== '[object Error]') return false
+  const { name, message } = error as Error
+  if (name !== 'RangeError') return bugs.has(name)
+  if (rangeOfEngine.test(message)) return true
+  // A program may throw a RangeError, for example for an amount that is too large. RangeErrors of the engine and of Node begin in their own
+  // functions.
+  const { stack = '' } = error as Error
+  const [innermost] = stack
+    .slice(stack.indexOf(message) + message.length)
+    .trimStart()
+    .split('\n', 1)
+  return /\((<anonymous>|node:.*)\)$/.test(innermost)
+}

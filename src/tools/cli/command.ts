@@ -1,4 +1,4 @@
-/** Runs one command: in a thread that `main.ts` supervises, or in the main thread for `list`, `check` and a process that is debugged. */
+/** Runs one command: in a thread that `main.ts` supervises, or in the main thread for `list`, `check`, `real` and a process that is debugged. */
 import { thrownAt, withPlace } from '../../engine/input/index.js'
 import { errorText } from '../files/error-text.js'
 import type { Exit } from './exit-code.js'

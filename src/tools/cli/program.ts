@@ -14,6 +14,7 @@ import { nodeCommand } from './node/command.js'
 import { withoutMisplacedSecrets } from './queue/address.js'
 import { campaignsCommand, workerCommand } from './queue/command.js'
 import { racesCommand } from './races/command.js'
+import { realCommand } from './real/command.js'
 import { replayCommand } from './replay/command.js'
 import { runCommand } from './run/command.js'
 import { shrinkCommand } from './shrink/command.js'
@@ -67,6 +68,7 @@ export async function main(args: readonly string[]): Promise<Exit> {
     .addCommand(checkCommand(done))
     .addCommand(exploreCommand(done))
     .addCommand(mutantsCommand(done))
+    .addCommand(realCommand(done))
     .commandsGroup('Courses:')
     .addCommand(labCommand(done))
     .addCommand(maelstromCommand(done))

@@ -167,6 +167,7 @@ export function linearizable<S, I, O>(model: Model<S, I, O>, options: Linearizab
     name: 'linearizable',
     needsClients: true,
     judgesEarly: true,
+    modelName: model.name,
     monitor: () => ({
       end({ history }): CheckResult {
         const result = judge(history)

@@ -1,0 +1,186 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Plan, ScenarioOptions } from 'seedbed'
+import { historyLines, HistoryRecorder } from 'seedbed/history'
+import { RandomStreams } from 'seedbed/kernel'
+import { type RealNode, startNode } from 'seedbed/real'
+import { clientIds, drawPlan, serverIds } from 'seedbed/search'
+import { InputError } from '../../../engine/input/index.js'
+import { hostsPrograms } from '../../../runs/run/programs.js'
+import { errorText } from '../../files/error-text.js'
+import { quoted, quotedPath } from '../../files/quoted.js'
+import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
+import { Exit } from '../exit-code.js'
+import { exclude } from '../options.js'
+import { print, printNote } from '../output/print.js'
+import { loadParts, type Source } from './parts.js'
+import { freePorts, ServerProcess } from './server-process.js'
+
+export interface RealArguments extends Source {
+  readonly seed: number
+  readonly kills: number
+  readonly history: string
+}
+
+const MOST_SERVERS = 30
+/** The time for which the last operations may go on after the duration of the scenario, ms. */
+const PATIENCE = 10_000
+/** In one of so many rounds, all servers are killed. Only then must the data come from their disks. */
+const ALL_AT_ONCE = 5
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+
+/** Runs the workload of a scenario against real processes, and writes its history. */
+export async function runWorkload(name: string, options: RealArguments): Promise<Exit> {
+  exclude(options.lab, '--lab', { '--set': options.set, '--mutant': options.mutant })
+  if (options.only !== undefined && options.lab === undefined) throw new InputError('--only', 'needs --lab')
+  assertWritableFile(options.history, '--history')
+  const parts = await loadParts(name, options)
+  if (hostsPrograms(parts) || parts.clients === undefined)
+    throw new InputError(
+      'scenario',
+      `${name} has ${parts.clients ? 'programs' : 'no clients'}; expected servers and clients that use Env`,
+    )
+  if (parts.servers.count > MOST_SERVERS)
+    throw new InputError('scenario', `found ${parts.servers.count} servers; expected at most ${MOST_SERVERS}`)
+  const run = new RealRun(name, parts, options)
+  const exit = await run.play()
+  const history = run.history.operations()
+  if (history.length > 0) writeWhole(options.history, [...historyLines(history, 'json'), ''].join('\n'))
+  const count = (outcome?: string): number => history.filter((one) => one.outcome === outcome).length
+  print(
+    `\nok ${count('ok')} · failed ${count('fail')} · outcome unknown ${count('info') + count()} · kills ${run.kills}`,
+  )
+  if (exit === Exit.passed && run.kills < options.kills)
+    print(`The workload has ended before all ${options.kills} kills. Give the scenario a longer duration.`)
+  const model = parts.checks.find(({ modelName }) => modelName)?.modelName ?? 'MODEL'
+  if (history.length > 0)
+    print(`Judge the history: npx seedbed check ${quotedPath(options.history)} --model ${quoted(model)}`)
+  return exit === Exit.passed && count('ok') === 0 ? Exit.undecided : exit
+}
+
+/** The servers have their own processes. The clients share this one, so that their history has one clock. */
+class RealRun {
+  readonly history = new HistoryRecorder()
+  private readonly folder = mkdtempSync(join(tmpdir(), 'seedbed-real-'))
+  private readonly servers: ServerProcess[] = []
+  private readonly clients: Promise<RealNode>[] = []
+  private readonly ending = new AbortController()
+  private begun = 0
+
+  constructor(
+    private readonly name: string,
+    private readonly parts: ScenarioOptions,
+    private readonly options: RealArguments,
+  ) {}
+
+  get kills(): number {
+    return this.servers.reduce((sum, { kills }) => sum + kills, 0)
+  }
+
+  async play(): Promise<Exit> {
+    const { signal } = this.ending
+    const interrupt = (): void => this.ending.abort(Exit.interrupted)
+    const endServers = (): Promise<void>[] => this.servers.map((server) => server.end())
+    for (const name of SIGNALS) process.on(name, interrupt)
+    process.on('exit', endServers)
+    this.drive().then(
+      () => this.ending.abort(Exit.passed),
+      (error) => this.fail(errorText(error)),
+    )
+    await new Promise((resolve) => signal.addEventListener('abort', resolve))
+    await Promise.allSettled([...endServers(), ...this.clients.map(async (client) => (await client).stop())])
+    rmSync(this.folder, { recursive: true, force: true })
+    for (const name of SIGNALS) process.off(name, interrupt)
+    process.off('exit', endServers)
+    return signal.reason as Exit
+  }
+
+  private fail(reason: string): void {
+    if (!this.ending.signal.aborted) printNote(reason)
+    this.ending.abort(Exit.failed)
+  }
+
+  private async drive(): Promise<void> {
+    const { name, parts, options } = this
+    const [ids, clients, ports] = [serverIds(parts), clientIds(parts), await freePorts(parts.servers.count)]
+    const { operations } = drawPlan({ ...parts, faults: [] }, options.seed)
+    const servers = Object.fromEntries(ids.map((id, i) => [id, ports[i]]))
+    const optionsOf = (id: string): Parameters<typeof startNode>[1] => ({
+      id,
+      servers,
+      clients,
+      folder: join(this.folder, id),
+    })
+    this.ending.signal.throwIfAborted()
+    for (const id of ids) {
+      const started = (pid: number): void => print(`${id} runs as process ${pid} at 127.0.0.1:${servers[id]}`)
+      this.servers.push(
+        new ServerProcess([name, options, optionsOf(id)], {
+          started,
+          failed: (reason) => this.fail(`${id} has ended with ${reason}`),
+        }),
+      )
+    }
+    await this.allStarted()
+    this.clients.push(
+      ...clients.map((id) => startNode(parts.clients!.process, { ...optionsOf(id), log() {} })),
+    )
+    const nodes = await Promise.all(this.clients)
+    print(`Clients send ${operations.length} requests within ${parts.duration / 1000} s.`)
+    this.begun = performance.now()
+    this.killServers().catch((error) => this.fail(errorText(error)))
+    const asking = nodes.map((node, i) =>
+      this.ask(
+        node,
+        operations.filter(({ client }) => client === clients[i]),
+      ),
+    )
+    await Promise.race([
+      Promise.all(asking),
+      this.until(parts.duration + PATIENCE),
+      ...nodes.map(({ stopped }) => stopped),
+    ])
+    // A client may have ended with an error in its last operation.
+    await Promise.all(nodes.map((node) => node.stop()))
+  }
+
+  private async ask(node: RealNode, operations: Plan['operations']): Promise<void> {
+    let unknown = 0
+    for (const { client, at, input } of operations) {
+      await this.until(at)
+      // An operation with an unknown outcome stays open, so its client goes on under a new name.
+      const id = this.history.invoke(unknown === 0 ? client : `${client}.${unknown}`, input, this.now)
+      const answer = await node.invoke(input)
+      this.history.complete(id, answer.outcome, answer.output, this.now)
+      if (answer.outcome === 'info') unknown++
+    }
+  }
+
+  /** Spreads the kills over the first four fifths of the run. Each waits until all servers run again. */
+  private async killServers(): Promise<void> {
+    const [{ kills, seed }, { servers }] = [this.options, this]
+    const random = new RandomStreams(seed).get('kills')
+    for (let round = 1; this.kills < kills; round++) {
+      await this.until((0.8 * this.parts.duration * (this.kills + 1)) / (kills + 1))
+      const strikesAll = round % ALL_AT_ONCE === 2 && this.kills + servers.length <= kills
+      for (const server of strikesAll ? servers : [random.pick(servers)]) server.kill()
+      await this.allStarted()
+    }
+  }
+
+  private async allStarted(): Promise<void> {
+    await Promise.all(this.servers.map((server) => server.started()))
+    this.ending.signal.throwIfAborted()
+  }
+
+  private get now(): number {
+    return performance.now() - this.begun
+  }
+
+  private async until(ms: number): Promise<void> {
+    if (ms > this.now) await sleep(ms - this.now, undefined, { ref: false })
+    this.ending.signal.throwIfAborted()
+  }
+}

@@ -1,0 +1,173 @@
+import { randomInt } from 'node:crypto'
+import { type Disk, DiskError } from '../../engine/kernel/disk.js'
+import { type CallOptions, CallTimeoutError, type ClientEnv, RemoteError } from '../../engine/kernel/env.js'
+import type { Process } from '../../engine/kernel/process.js'
+import { RandomStream } from '../../engine/kernel/random.js'
+import { isBug, reasonOf } from '../../engine/kernel/reason-of.js'
+import { seal } from '../../engine/kernel/seal.js'
+import type { Alarm, Events } from './events.js'
+import type { Roles } from './options.js'
+import { decode, encode } from './values.js'
+
+export type Outcome = 'ok' | 'fail' | 'info'
+
+/** The parts of a node that its environment uses. */
+interface Surroundings {
+  readonly roles: Roles
+  readonly events: Events
+  readonly process: Process
+  transmit(to: string, text: string): void
+  log(text: string, data?: unknown): void
+  completed(outcome: Outcome, output: unknown): void
+  /** Stops the node because of an error. */
+  abort(error: unknown): void
+}
+
+/** The fields of a call and of its reply, as in the simulator. */
+interface Envelope {
+  readonly type?: unknown
+  readonly id: number
+  readonly body?: unknown
+  readonly error?: string
+}
+
+const RANDOM_VALUES = 2 ** 47
+
+/** The environment of a process on a real machine. */
+export class RealEnv implements ClientEnv {
+  readonly peers: readonly string[]
+  private readonly timers = new Map<string, Alarm>()
+  private readonly streams = new Map<string, RandomStream>()
+  private readonly calls = new Map<string, (reply: Envelope) => void>()
+  /** A late reply to an earlier process on this node must not fit a new call. */
+  private nextCall = randomInt(RANDOM_VALUES)
+
+  constructor(
+    readonly id: string,
+    readonly disk: Disk,
+    private readonly node: Surroundings,
+  ) {
+    const { server, client } = node.roles
+    this.peers = (server.includes(id) ? server : client).filter((other) => other !== id)
+  }
+
+  nodes(role: string): readonly string[] {
+    return role === 'server' || role === 'client' ? this.node.roles[role] : []
+  }
+
+  knows(id: string): boolean {
+    return this.nodes('server').includes(id) || this.nodes('client').includes(id)
+  }
+
+  send(to: string, message: unknown): void {
+    const [{ node }, text] = [this, encode(message)]
+    if (!this.knows(to))
+      throw this.mistake(
+        new RangeError(`there is no node "${to}"; there are ${Object.values(node.roles).flat().join(', ')}`),
+      )
+    if (to === this.id) node.events.add(() => this.deliver(decode(text), to))
+    else if (!node.events.isOver) node.transmit(to, text)
+  }
+
+  setTimer(name: string, ms: number): void {
+    this.cancelTimer(name)
+    const fire = (): unknown => {
+      this.timers.delete(name)
+      return this.node.process.timeout!(name)
+    }
+    this.timers.set(name, this.after(ms, `timer "${name}"`, fire))
+  }
+
+  cancelTimer(name: string): void {
+    this.node.events.cancel(this.timers.get(name))
+    this.timers.delete(name)
+  }
+
+  now(): number {
+    return this.node.events.now
+  }
+
+  uptime(): number {
+    return this.node.events.uptime
+  }
+
+  random(stream: string): RandomStream {
+    if (!this.streams.has(stream))
+      this.streams.set(stream, new RandomStream(stream, () => () => randomInt(RANDOM_VALUES) / RANDOM_VALUES))
+    return this.streams.get(stream)!
+  }
+
+  log(text: string, data?: unknown): void {
+    seal(data)
+    this.node.log(text, data)
+  }
+
+  note(): void {}
+
+  sleep(ms: number): Promise<void> {
+    let wake: () => void
+    this.after(ms, 'sleep', () => wake())
+    return new Promise((resolve) => (wake = resolve))
+  }
+
+  call<R>(to: string, request: unknown, { timeout }: CallOptions): Promise<R> {
+    const id = this.nextCall++
+    this.send(to, { type: 'seedbed/request', id, body: request })
+    let settle: (reply?: Envelope) => void
+    const alarm = this.after(timeout, `call to ${to}`, () => settle())
+    return new Promise((resolve, reject) => {
+      settle = (reply) => {
+        this.calls.delete(`${to} ${id}`)
+        this.node.events.cancel(alarm)
+        if (reply === undefined) reject(new CallTimeoutError(to, timeout))
+        else if (reply.error === undefined) resolve(reply.body as R)
+        else reject(new RemoteError(to, reasonOf(reply.error)))
+      }
+      this.calls.set(`${to} ${id}`, settle)
+    })
+  }
+
+  ok(output?: unknown): void {
+    this.node.completed('ok', output)
+  }
+
+  fail(reason?: unknown): void {
+    this.node.completed('fail', reason)
+  }
+
+  info(reason?: unknown): void {
+    this.node.completed('info', reason)
+  }
+
+  /** Handles a message in its event. */
+  deliver(message: unknown, from: string): unknown {
+    const envelope = message as Envelope | undefined
+    if (envelope?.type === 'seedbed/reply')
+      return this.calls.get(`${from} ${reasonOf(envelope.id)}`)?.(envelope)
+    return envelope?.type === 'seedbed/request'
+      ? this.serve(envelope, from)
+      : this.node.process.receive?.(message, from)
+  }
+
+  private async serve({ id, body }: Envelope, from: string): Promise<void> {
+    const { process } = this.node
+    try {
+      if (process.serve === undefined) throw new Error(`${this.id} serves no requests`)
+      this.send(from, { type: 'seedbed/reply', id, body: await process.serve(body, from) })
+    } catch (error) {
+      if (error instanceof DiskError || isBug(error)) throw error
+      this.send(from, { type: 'seedbed/reply', id, error: reasonOf(error) })
+    }
+  }
+
+  private after(ms: number, what: string, act: () => unknown): Alarm {
+    if (ms >= 0 && ms < Infinity) return this.node.events.after(ms, act)
+    throw this.mistake(new RangeError(`${what} of ${this.id}: ${ms} is not a number of ms from 0 on`))
+  }
+
+  /** A wrong use of the environment fails a simulation even if the process catches the error. So it stops a real node. */
+  private mistake(error: Error): Error {
+    this.node.abort(error)
+    return error
+  }
+}

@@ -1,0 +1,196 @@
+import { spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import fs from 'node:fs'
+import net from 'node:net'
+import { hostname } from 'node:os'
+import { join } from 'node:path'
+import { buildSync } from 'esbuild'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import type { ClientEnv, Env } from 'seedbed'
+import type { RealTransport } from 'seedbed/real'
+import { frameOf } from '../../../src/tools/real/frames.js'
+import { localNodes } from './nodes.js'
+
+const echo = () => ({ serve: (request: unknown) => request })
+const patient = { timeout: 20_000 }
+const frames = (...texts: string[]) => Buffer.concat(texts.map((text) => frameOf(Buffer.from(text))))
+
+it('the entry has no part of the simulator, and takes less than 50 kB', () => {
+  const { outputFiles, metafile } = buildSync({
+    entryPoints: ['src/tools/real/index.ts'],
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    minify: true,
+    write: false,
+    metafile: true,
+  })
+  expect(outputFiles[0].contents.length).toBeLessThan(50_000)
+  const shared = Object.keys(metafile.inputs).flatMap(
+    (file) => /^src\/(?!tools\/real).*\/(.*)\.ts$/.exec(file)?.[1] ?? [],
+  )
+  expect(shared.sort()).toEqual([
+    'disk',
+    'env',
+    'hash',
+    'input-error',
+    'process',
+    'random',
+    'reason-of',
+    'seal',
+  ])
+})
+
+describe('the network of a real node', () => {
+  it.each([
+    [Buffer.from('GET / HTTP/1.1\r\n'), 'a frame has the version 71; expected 1'],
+    [frames('x'.repeat(300)), 'expected at most 256'],
+    [frames('z>a'), 'it greets with "z>a"'],
+    [frames('c1>b'), 'it greets with "c1>b"'],
+    [frames('b>a', '{"cut'), 'a frame has no valid message'],
+    [frames('b>a', '['.repeat(70) + ']'.repeat(70)), 'a frame has no valid message'],
+    [Buffer.concat([frames('b>a'), Buffer.from([1, 1, 0, 0, 1, 0, 0, 0, 0])]), 'expected at most 16777216'],
+  ])('closes a connection with a wrong frame, and goes on (%#)', async (bytes, message) => {
+    const { start, ports, logs } = await localNodes()
+    await start('a', echo)
+    const socket = net.connect(ports.a, '127.0.0.1').resume()
+    socket.write(bytes)
+    await once(socket, 'close')
+    expect(logs.join()).toContain(message)
+    expect(await (await start('c1', echo)).call('a', 1, patient)).toBe(1)
+  })
+
+  it('loses messages beyond the limit of a queue', async () => {
+    const { start, logs } = await localNodes()
+    await start('b', () => ({ receive() {} }))
+    await start('a', (env: Env) => ({ start: () => [1, 2, 3].forEach(() => env.send('b', 'x'.repeat(3e6))) }))
+    expect(logs).toContain('loses messages for b: its queue is full')
+  })
+
+  it('connects again to a server that has restarted', async () => {
+    const { start } = await localNodes()
+    const client = await start('c1', echo)
+    for (const n of [1, 2]) {
+      const server = await start('a', () => ({ serve: () => n }))
+      expect(await vi.waitFor(() => client.call('a', 0, { timeout: 200 }), patient)).toBe(n)
+      await server.stop()
+    }
+  })
+
+  it.each([
+    [
+      { listen: '0.0.0.0:7000' },
+      'listen: found "0.0.0.0:7000"; expected a loopback address, or the option tls, or insecure: true',
+    ],
+    [{ servers: { a: 7000, b: 'b.invalid:7000' } }, 'servers.b: found'],
+    [{ servers: { a: 70_000 } }, 'expected a port from 1 to 65535'],
+    [{ clients: ['a'] }, 'expected a unique name'],
+    [{ tls: {} }, 'tls.ca: is missing'],
+  ])('refuses %j before it writes a file', async (options, message) => {
+    const { start, root } = await localNodes()
+    await expect(start('a', echo, options)).rejects.toThrow(message)
+    expect(fs.readdirSync(root)).toEqual([])
+  })
+
+  it('requires a client certificate with TLS', async ({ skip }) => {
+    const { start, root, logs } = await localNodes()
+    const words =
+      'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out cert -subj /CN=nodes -addext subjectAltName=IP:127.0.0.1'
+    skip(spawnSync('openssl', words.split(' '), { cwd: root }).status !== 0, 'openssl is not installed')
+    const [key, cert] = ['key', 'cert'].map((name) => fs.readFileSync(join(root, name)))
+    const serve = vi.fn(() => 'secret')
+    await start('a', () => ({ serve }), { tls: { key, cert, ca: cert } })
+    const stranger = await start('c1', echo, { tls: { ca: cert } })
+    await expect(stranger.call('a', 0, { timeout: 200 })).rejects.toThrow('no reply')
+    await vi.waitFor(() => expect(logs.join()).toContain('refuses a TLS connection'), patient)
+    await stranger.stop()
+    expect(serve).not.toHaveBeenCalled()
+    expect(await (await start('c1', echo, { tls: { key, cert, ca: cert } })).call('a', 0, patient)).toBe(
+      'secret',
+    )
+  })
+
+  it('may be another transport', async () => {
+    const { start } = await localNodes()
+    const ends: Record<string, Parameters<RealTransport['start']>[0]> = {}
+    const through = (id: string) =>
+      start(id, echo, {
+        servers: ['a', 'b'],
+        transport: {
+          start: (receive) => void (ends[id] = receive),
+          send: (to, bytes) => ends[to](id, bytes),
+          stop() {},
+        },
+      })
+    await through('b')
+    expect(await (await through('a')).call('b', 7n, patient)).toBe(7n)
+  })
+})
+
+describe('the disk of a real node', () => {
+  it('belongs to one node and one process', async () => {
+    const { start, root } = await localNodes()
+    const [first, folder] = [await start('a', echo), join(root, 'a')]
+    await expect(start('a', echo)).rejects.toThrow('is used by another node of this process')
+    const lock = fs.readdirSync(folder).find((name) => name.startsWith('lock-'))!
+    await first.stop()
+    await expect(start('b', echo, { folder })).rejects.toThrow('expected "seedbed journal 1 of b"')
+    const ofOtherThread = join(folder, lock.replace(/^(lock-\d+-\d*)-\d+/, '$1-999'))
+    fs.writeFileSync(ofOtherThread, '')
+    await expect(start('a', echo)).rejects.toThrow(`is used by the process ${process.pid}`)
+    const { pid } = spawnSync(process.execPath, ['--version'])
+    fs.renameSync(ofOtherThread, join(folder, `lock-${pid}-1-0-${encodeURIComponent(hostname())}`))
+    await start('a', echo)
+  })
+
+  it('ends the node when fsync fails, even if the process catches the error', async () => {
+    const { start } = await localNodes()
+    const send = vi.fn()
+    const node = await start(
+      'a',
+      (env: Env) => ({
+        operate() {
+          env.disk.append('log', 1)
+          for (const _ of [1, 2]) expect(() => env.disk.flush()).toThrow('EIO')
+          env.send('b', 'stored')
+        },
+      }),
+      { transport: { start() {}, send, stop() {} } },
+    )
+    const fsync = vi.spyOn(fs, 'fsyncSync').mockImplementationOnce(() => {
+      throw new Error('EIO')
+    })
+    onTestFinished(() => fsync.mockRestore())
+    node.operate('write')
+    await expect(node.stopped).rejects.toThrow(/cannot flush .*EIO/)
+    expect([send.mock.calls, fsync.mock.calls.length]).toEqual([[], 1])
+  })
+
+  it('compacts its journal, and is flushed after sigterm', async () => {
+    const { start, root } = await localNodes()
+    const process = ({ disk }: Env) => ({
+      found: disk.read<string>('state').map((text) => text.slice(0, 3)),
+      serve: (n: number) => [disk.replace('state', [String(n).repeat(1e6)]), disk.flush()],
+      sigterm: () => disk.append('state', 'end'),
+    })
+    const node = await start('a', process)
+    for (let n = 1; n <= 7; n++) await node.call('a', n, patient)
+    await node.stop()
+    expect(fs.statSync(join(root, 'a/journal')).size).toBeLessThan(3e6)
+    expect((await start('a', process)).process.found).toEqual(['777', 'end'])
+  })
+})
+
+it('the numbers of operations grow across restarts, and a stop ends open operations', async () => {
+  const { start } = await localNodes()
+  const client = (env: ClientEnv) => ({
+    start() {},
+    invoke: (answers: boolean, id: number) => answers && env.ok(id),
+  })
+  const first = await start('c1', client)
+  const { output } = await first.invoke(true)
+  const open = Promise.all([first.invoke(false), first.invoke(true)])
+  await first.stop()
+  expect((await open).map(({ outcome }) => outcome)).toEqual(['info', 'fail'])
+  expect((await (await start('c1', client)).invoke(true)).output).toBeGreaterThan(output + 1000)
+})
