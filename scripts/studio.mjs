@@ -6,7 +6,7 @@ import { entries, root } from './entries.mjs'
 import { mnemonistPlugin } from './mnemonist.mjs'
 
 /** Entries for the tests of users, and the manifest. */
-const forTests = /^seedbed\/(campaign|test|fast-check|package\.json)$/
+const forTests = /^seedbed\/(campaign|real|test|fast-check|package\.json)$/
 
 /** Returns the entries of the package that run in a browser, by the names that a user imports. */
 export const browserModules = () =>

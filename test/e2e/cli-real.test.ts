@@ -34,7 +34,7 @@ it('three terminals keep a value through kills', async () => {
       env: { ...process.env, FORCE_COLOR: '0' },
     })
     const [lines, ended] = [createInterface({ input: child.stdout }), once(child, 'exit')]
-    const kill = async () => void (await Promise.all([ended, child.kill('SIGKILL')]))
+    const kill = async () => void (child.kill('SIGKILL') && (await ended))
     onTestFinished(kill)
     // On a busy machine, a request may time out before the others have started.
     const type = async (text: string): Promise<string> => {

@@ -91,7 +91,7 @@ describe('the packed library in an empty project', () => {
       published.filter(
         (file) =>
           /^dist.*\.c?js$/.test(file) &&
-          !/^dist.(cli|test|campaign|[\w-]+-\w{8}\.)/.test(file) &&
+          !/^dist.(cli|test|campaign|real|[\w-]+-\w{8}\.)/.test(file) &&
           !forNode.some((name) => file.startsWith(join('dist', name))),
       ),
     )

@@ -55,7 +55,7 @@ function check(field: string, value: unknown, isValid: boolean, expected: string
 /** Checks the options other than addresses. @throws InputError */
 export function rolesOf(options: RealNodeOptions): Roles {
   refuseUnknownFields('startNode', options, known)
-  const { id, servers, clients = [], folder, transport, tls = {}, log = String } = options
+  const { id, servers, clients = [], transport } = options
   const server = Array.isArray(servers) ? (servers as string[]) : Object.keys(Object(servers) as object)
   const hasAddresses = transport !== undefined || !Array.isArray(servers)
   check(
@@ -79,6 +79,12 @@ export function rolesOf(options: RealNodeOptions): Roles {
       'a unique name such as "n1"',
     )
   if (!all.includes(id)) throw unknownWord('startNode.id', String(id), all, 'a server or a client')
+  checkOthers(options)
+  return { server: Object.freeze([...server]), client: Object.freeze([...clients]) }
+}
+
+function checkOthers(options: RealNodeOptions): void {
+  const { folder, transport, tls = {}, log = String } = options
   check('folder', folder, typeof folder === 'string' && folder !== '', 'the path of a folder')
   // The value may be a key.
   check('tls', typeof tls, typeof tls === 'object' && tls !== null, 'an object such as { key, cert, ca }')
@@ -92,7 +98,6 @@ export function rolesOf(options: RealNodeOptions): Roles {
   )
   if (transport && options.tls)
     throw new InputError('startNode.tls', 'cannot be used with transport, which must encrypt by itself')
-  return { server: Object.freeze([...server]), client: Object.freeze([...clients]) }
 }
 
 export interface Address {
