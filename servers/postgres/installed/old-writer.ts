@@ -5,13 +5,29 @@ import type { Connection } from './connection.js'
 
 const READ_WRITE = /^(begin|start transaction|set ((local|session) )?transaction) .*\bread write\b/
 const NOT_READ_ONLY = /^set ((local|session) )?transaction_read_only (=|to) '?(off|false|no|0)\b/
+const SERIALIZABLE = /^(begin|start transaction|set ((local|session) )?transaction) .*\bserializable\b/
+const WAL_CONTROL = /\bpg_(current_wal_(insert_|flush_)?lsn|switch_wal) \(/
+const OF_PRIMARY =
+  /^(listen|notify|vacuum|analyze|reindex|cluster|prepare transaction|(commit|rollback) prepared)\b/
 
 /** Returns the code and the message with which a standby rejects a statement that a read-only transaction allows. */
 function errorOf(code: string): readonly [code: string, message: string] | undefined {
   if (READ_WRITE.test(code) || NOT_READ_ONLY.test(code))
     return ['0A000', 'cannot set transaction read-write mode during recovery']
-  const name = /^(listen|notify) /.exec(code)?.[1] ?? (/\bpg_notify \(/.test(code) ? 'notify' : undefined)
-  return name === undefined ? undefined : ['25006', `cannot execute ${name.toUpperCase()} during recovery`]
+  if (SERIALIZABLE.test(code)) return ['0A000', 'cannot use serializable mode in a hot standby']
+  // A call within CASE may never be evaluated. Health checks guard it in this way.
+  const calls = /\bcase\b/.test(code) ? '' : code
+  if (WAL_CONTROL.test(calls)) return ['55000', 'recovery is in progress']
+  const name = /\b(txid_current|pg_current_xact_id) \(/.test(calls)
+    ? 'pg_current_xact_id()'
+    : commandOf(code)?.toUpperCase()
+  return name === undefined ? undefined : ['25006', `cannot execute ${name} during recovery`]
+}
+
+/** Returns the name of a command that only a primary carries out. */
+function commandOf(code: string): string | undefined {
+  if (/^lock (?!.* in (access share|row share|row exclusive) mode)/.test(code)) return 'lock table'
+  return OF_PRIMARY.exec(code)?.[1] ?? (/\bpg_notify \(/.test(code) ? 'notify' : undefined)
 }
 
 /** Returns SQL that has the result which the given SQL has on a standby. */

@@ -74,7 +74,14 @@ interface Grant {
 
 const now = (): number => Math.floor(Date.now() / 1000)
 const inBase64 = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url')
-const refusal = (error: string, status = 400): StubResponse => ({ status, body: { error } })
+const formOf = (body: unknown): Grant =>
+  (isObject(body) ? body : Object.fromEntries(new URLSearchParams(String(body)))) as Grant
+const INVALID_TOKEN: StubResponse = {
+  status: 401,
+  headers: { 'www-authenticate': 'Bearer error="invalid_token"' },
+  body: { error: 'invalid_token' },
+}
+const refusal = (error: string): StubResponse => ({ status: 400, body: { error } })
 
 /** Follows OpenID Connect Core 1.0 and Discovery 1.0, RFC 6749 and RFC 7636. Providers differ in their paths, so only the end of a path counts, and any other path has the keys. */
 class Issuer {
@@ -99,9 +106,15 @@ class Issuer {
         path: /\/\.well-known\/(openid-configuration|oauth-authorization-server)/,
         answer: (request: StubRequest) => this.metadata(request),
       },
-      { method: 'GET', path: /\/auth(orize)?$/, answer: (request: StubRequest) => this.authorize(request) },
+      ...['GET', 'POST'].flatMap((method) => [
+        {
+          method,
+          path: /\/auth(orize)?$/,
+          answer: ({ query, body }: StubRequest) => this.authorize(method === 'GET' ? query : formOf(body)),
+        },
+        { method, path: /\/userinfo$/, answer: (request: StubRequest) => this.userInfo(request) },
+      ]),
       { method: 'POST', path: /\/token$/, answer: (request: StubRequest) => this.token(request) },
-      { method: 'GET', path: /\/userinfo$/, answer: (request: StubRequest) => this.userInfo(request) },
       { method: 'GET', path: /^/, answer: { keys } },
     ]
     return {
@@ -127,25 +140,31 @@ class Issuer {
     }
   }
 
-  private authorize({ query }: StubRequest): StubResponse {
-    const { redirect_uri: back = '', state, login_hint: user = 'user1' } = query as Grant
+  private authorize(query: Grant): StubResponse {
+    const { redirect_uri: back = '', state, login_hint: user = 'user1' } = query
     if (query.response_type !== 'code') return refusal('unsupported_response_type')
     if (!URL.canParse(back) || !('client_id' in query)) return refusal('invalid_request')
+    const wantsTime = 'max_age' in query || query.claims?.includes('auth_time') === true
     const [code, location] = [randomUUID(), new URL(back)]
-    this.codes.set(code, { ...query, user, end: String(now() + CODE_LIFETIME) })
+    this.codes.set(code, {
+      ...query,
+      user,
+      auth_time: wantsTime ? String(now()) : undefined,
+      end: String(now() + CODE_LIFETIME),
+    })
     location.searchParams.set('code', code)
     if (state !== undefined) location.searchParams.set('state', state)
     return { status: 302, headers: { location: location.href } }
   }
 
   private token({ body, headers }: StubRequest): StubResponse {
-    const given = (isObject(body) ? body : Object.fromEntries(new URLSearchParams(String(body)))) as Grant
+    const given = formOf(body)
     const basic = /^Basic (.*)/.exec(String(headers.authorization))?.[1]
     const client_id =
-      given.client_id ?? (basic && unescape(Buffer.from(basic, 'base64').toString().split(':')[0]))
+      given.client_id ?? (basic && formOf(`id=${Buffer.from(basic, 'base64').toString().split(':')[0]}`).id)
     const grant = this.grantOf({ ...given, client_id })
     if (typeof grant === 'string') return refusal(grant)
-    const { user, nonce, scope } = grant
+    const { user, nonce, scope, auth_time: time } = grant
     const common = { iss: this.issuer, iat: now(), exp: now() + TOKEN_LIFETIME, azp: client_id }
     const [client, own] = [
       client_id ?? 'seedbed',
@@ -166,7 +185,7 @@ class Issuer {
         token_type: 'Bearer',
         expires_in: TOKEN_LIFETIME,
         ...(user !== undefined && {
-          id_token: this.signed({ ...common, ...own, aud: client, nonce }),
+          id_token: this.signed({ ...common, ...own, aud: client, nonce, auth_time: time && Number(time) }),
           refresh_token: refreshToken,
         }),
       },
@@ -178,7 +197,11 @@ class Issuer {
     const { grant_type: type, username, refresh_token: token = '' } = given
     if (type === 'client_credentials') return { ...given, user: undefined }
     if (type === 'password') return username ? { ...given, user: username } : 'invalid_request'
-    if (type === 'refresh_token') return this.refreshTokens.get(token) ?? 'invalid_grant'
+    const earlier = this.refreshTokens.get(token)
+    if (type === 'refresh_token')
+      return earlier && earlier.client_id === (given.client_id ?? earlier.client_id)
+        ? earlier
+        : 'invalid_grant'
     return type === 'authorization_code' ? (this.redeem(given) ?? 'invalid_grant') : 'unsupported_grant_type'
   }
 
@@ -200,10 +223,9 @@ class Issuer {
     const [, text = '', payload = '', signature = ''] =
       /^Bearer ([\w-]+\.([\w-]+))\.([\w-]+)$/i.exec(String(headers.authorization)) ?? []
     if (!verify('sha256', Buffer.from(text), this.publicKey, Buffer.from(signature, 'base64url')))
-      return refusal('invalid_token', 401)
+      return INVALID_TOKEN
     const all = Object.entries(JSON.parse(Buffer.from(payload, 'base64url').toString()) as Claims)
-    if (all.some(([name, value]) => name === 'exp' && Number(value) <= now()))
-      return refusal('invalid_token', 401)
+    if (all.some(([name, value]) => name === 'exp' && Number(value) <= now())) return INVALID_TOKEN
     return {
       status: 200,
       body: Object.fromEntries(all.filter(([name]) => !/^(iss|aud|azp|iat|exp|scope)$/.test(name))),

@@ -362,6 +362,7 @@ test('a recording in the folder is found, and a note counts what is left out', a
     ...['http://localhost:3000/a.css', 'https://cdn.example/font', 'data:text/css,'].map((url) => asset(url)),
     ...Array.from({ length: 9 }, () => post('https://tracker.example/collect')),
     post('http://localhost:3000/d', 204, 'OPTIONS'),
+    post('http://localhost:3000/', 200, 'CONNECT'),
     post('http://localhost:3000/lost', 0),
     post('http://localhost:3000/logout'),
   )

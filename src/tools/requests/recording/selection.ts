@@ -18,7 +18,7 @@ const isAsset = (entry: Entry): boolean =>
 
 /** Returns whether the browser has sent a request by itself, or keeps its connection open. */
 const isOfBrowser = ({ method, status, type, headers, url }: Entry): boolean =>
-  method === 'OPTIONS' ||
+  ['OPTIONS', 'CONNECT'].includes(method) ||
   status === 101 ||
   (method === 'GET' && type.includes('event-stream')) ||
   url.searchParams.has('EIO') ||
