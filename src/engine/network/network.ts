@@ -27,7 +27,7 @@ export interface NetworkOptions {
   /** Whether a TCP write of a program sometimes arrives in two parts. One of more than 16 kB always may. Default: true. */
   readonly splitWrites?: boolean
   /**
-   * Returns what reports show for a datagram of a program, or for what it has written to a connection in one event: a text or plain data. It gets a Buffer.
+   * Converts a Buffer to a text or plain data for reports. The Buffer has one datagram, or the data that a program has written to a connection in one event.
    * Default, and for the result undefined: JSON and MessagePack are decoded.
    */
   readonly decode?: (bytes: any) => unknown

@@ -1,3 +1,4 @@
+import { Splits } from '../../../engine/kernel/splits.js'
 import type { HostHooks, NodeId } from '../../../engine/kernel/index.js'
 import type { Effects } from '../effects.js'
 import { writerSuffix } from '../failovers.js'
@@ -54,6 +55,7 @@ export class Tcp {
   /** Whether a segment is arriving, and has not called the program yet. */
   private isArriving = false
   private readonly entropy
+  private readonly splits: Splits
   private nextNumber: number
   private freePortsTried = 0
 
@@ -74,6 +76,7 @@ export class Tcp {
       behindProgram: (act) => this.behindProgram(act),
       flush: () => this.flush(),
     })
+    this.splits = effects.env.splits ?? new Splits()
     this.entropy = effects.env.random('tcp')
     // Connections of an earlier incarnation must not get the same numbers.
     this.nextNumber = Math.floor(this.entropy.next() * 2 ** 32)
@@ -259,7 +262,7 @@ export class Tcp {
         if (!mishaps.loses(segment, peer)) effects.send(peer, segment)
       },
       cut: (most) =>
-        effects.env.splits!.next(`${effects.env.id}>${peer}`, most, () =>
+        this.splits.next(`${effects.env.id}>${peer}`, most, () =>
           effects.attempt(() => this.entropy.next(), 0.5),
         ),
       flushLater: (connection) => this.toFlush.add(connection),

@@ -31,7 +31,7 @@ const LARGEST = { v4: 65_507, v6: 65_527 }
 /** `rmem_default`, `rmem_max` and the same for sending in Linux, bytes. */
 const BUFFER = 212_992
 const LEAST_BUFFER = { receive: 2304, send: 4608 }
-/** About the room that Linux needs for a datagram besides its data, bytes. */
+/** The approximate memory that Linux needs for a datagram besides its data, bytes. */
 const OVERHEAD = 832
 
 /** A bound UDP socket. It takes canonical addresses, and its methods throw a `Failure` with the error of Linux. */
@@ -53,7 +53,7 @@ export class UdpSocket {
   private filled = 0
   private isRefused = false
 
-  /** @param notify - is called for each datagram or error that can be read, and is told whether no other socket gets it */
+  /** @param notify - is called for each datagram or error that can be read. Its argument says whether no other socket gets that datagram */
   constructor(
     private readonly host: UdpHost,
     { ip, port }: Endpoint,

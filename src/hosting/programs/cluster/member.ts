@@ -24,7 +24,7 @@ export type MemberReply = { readonly type: 'member/reply'; readonly id: number }
 
 const LAUNCH = 'launch'
 
-/** What all members of a cluster share during a run. */
+/** The facts that all members of a cluster share during a run. */
 class Shared {
   /** The calls that have arrived. The network may duplicate one, also across a restart. */
   readonly calls = new Set<string>()
@@ -69,7 +69,7 @@ export class Member extends Program {
     return this.#state
   }
 
-  /** What checks read: the result of the cluster's `view`, or else the exports. */
+  /** The state for checks: the result of the cluster's `view`, or else the exports. */
   get view(): unknown {
     return this.#read === undefined ? this.exports : this.#state
   }
