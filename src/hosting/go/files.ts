@@ -134,15 +134,18 @@ function setStatus(memory: Memory, out: number, inode: Inode): 0 {
   return 0
 }
 
-/** Returns the call `flock`, without waiting. A node has one process, so only its own open files compete for a lock. */
-function locking(fds: Descriptors): Calls[string] {
-  let holders: OpenFile[] = []
+/** The open files that have taken a lock. The processes of a test share their file system. */
+const lockers = new WeakMap<FileSystem, OpenFile[]>()
+
+/** Returns the call `flock`, without waiting. */
+function locking(system: () => FileSystem, fds: Descriptors): Calls[string] {
   return (fd: number, how: number) => {
     const file = fds.as(fd, OpenFile, 'EINVAL')
     if (![SHARED, EXCLUSIVE, UNLOCKED].includes(how)) return ERRNO.EINVAL
     // As in Linux, a change of the kind gives up the former lock first.
     file.lock = UNLOCKED
-    holders = holders.filter(({ lock }) => lock !== UNLOCKED)
+    const holders = (lockers.get(system()) ?? []).filter(({ lock }) => lock !== UNLOCKED)
+    lockers.set(system(), holders)
     if (how === UNLOCKED) return 0
     if (holders.some(({ inode, lock }) => inode === file.inode && [lock, how].includes(EXCLUSIVE)))
       return ERRNO.EAGAIN
@@ -179,11 +182,13 @@ function mappingCalls(fds: Descriptors, mappings: Mappings): Calls {
  *
  * @param system - returns the node's file system, which is read from the disk on first use
  * @param cwd - the real working directory
+ * @param seenCwd - the same folder as the program sees it
  * @param random - the device `/dev/urandom`
  */
 export function fileCalls(
   system: () => FileSystem,
   cwd: string,
+  seenCwd: string,
   memory: Memory,
   fds: Descriptors,
   random: Descriptor,
@@ -194,7 +199,7 @@ export function fileCalls(
   const named = (fd: number, at: number, length: number): string =>
     path.posix.resolve(fd === root ? '/' : file(fd).name, pathIn(memory.bytes(at, length)))
   const real = (name: string): string =>
-    /^\/seedbed(\/|$)/.test(name) ? path.resolve(cwd, path.posix.relative(WORKING_DIRECTORY, name)) : name
+    /^\/seedbed(\/|$)/.test(name) ? path.resolve(cwd, path.posix.relative(seenCwd, name)) : name
   const at = (fd: number, text: number, length: number): string => real(named(fd, text, length))
   type Name = Parameters<typeof at>
   /** The permissions of the file or folder that the next call creates. */
@@ -264,7 +269,7 @@ export function fileCalls(
       system().set(inode, real(name), { mode })
       return 0
     },
-    fd_lock: locking(fds),
+    fd_lock: locking(system, fds),
     path_create_directory: (...name: Name) => (system().makeFolder(at(...name), takeMode(0o777)), 0),
     path_remove_directory: (...name: Name) => (system().removeFolder(at(...name)), 0),
     path_unlink_file: (...name: Name) => (system().unlink(at(...name)), 0),
@@ -283,7 +288,7 @@ export function fileCalls(
     path_readlink(...given: [...Name, number, number, number]) {
       const [fd, text, length, into, room, out] = given
       const target = system().readlink(at(fd, text, length))
-      const shown = target.startsWith(cwd + path.sep) ? WORKING_DIRECTORY + target.slice(cwd.length) : target
+      const shown = target.startsWith(cwd + path.sep) ? seenCwd + target.slice(cwd.length) : target
       return memory.setU32(out, Buffer.from(shown).copy(memory.bytes(into, room)))
     },
   }

@@ -36,7 +36,7 @@ export const added = (name: string): string =>
   readFileSync(packedFile(`src/hosting/go/internals/${name}`), 'utf8').replaceAll('\r', '')
 
 /** Adds a statement at the beginning of each function whose head begins like this. Line numbers stay the same. */
-const first = (head: RegExp, statement: string): Edit => [
+export const first = (head: RegExp, statement: string): Edit => [
   new RegExp(`^func ${head.source}.*\\{$`, 'gm'),
   `$& ${statement};`,
 ]

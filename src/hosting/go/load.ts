@@ -9,6 +9,7 @@ import { reportUse } from '../machine/used-files.js'
 import { cached } from './cache.js'
 import { overlay } from './internals.js'
 import { type GoModule, moduleOf } from './module.js'
+import { overlayWithProcesses } from './processes/overlay.js'
 import { isFresh, type Stamps, stampsOf } from './sources.js'
 import { type Build, Go, type OfTests } from './toolchain.js'
 
@@ -43,7 +44,8 @@ function buildOf(field: string, source: string, tests?: OfTests): Build {
   if (!isFolder && source.endsWith('.wasm'))
     return { stamps: stampsOf([source]), bytes: readFileSync(source), ownPackages: [] }
   const go = new Go(field, isFolder ? source : path.dirname(source), tests)
-  return cached(hashOf([source, version(), overlay(tests !== undefined), go.settings, tests]), () =>
+  const overlays = [overlay(tests !== undefined), tests?.processes && overlayWithProcesses()]
+  return cached(hashOf([source, version(), overlays, go.settings, tests]), () =>
     go.build(isFolder ? undefined : path.basename(source)),
   )
 }
@@ -61,8 +63,9 @@ export function loadGo(field: string, file: string, tests?: OfTests): GoModule {
     const key = JSON.stringify([source, tests, variables.map((name) => [name, process.env[name]])])
     let known = loaded.get(key)
     if (known === undefined || !isFresh(known.stamps)) {
-      const { bytes, ownPackages, stamps, tested = [] } = buildOf(field, source, tests)
-      loaded.set(key, (known = { stamps, module: { ...moduleOf(field, file, bytes, ownPackages), tested } }))
+      const { bytes, ownPackages, stamps, tested = [], hasProcesses = false } = buildOf(field, source, tests)
+      const module = { ...moduleOf(field, file, bytes, ownPackages), tested, hasProcesses }
+      loaded.set(key, (known = { stamps, module }))
       if (loaded.size > MOST_LOADED) loaded.delete(loaded.keys().next().value!)
     }
     for (const [used, stamp] of Object.entries(known.stamps))

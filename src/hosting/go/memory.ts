@@ -10,6 +10,7 @@ export const ERRNO = {
   EADDRNOTAVAIL: 4,
   EAGAIN: 6,
   EBADF: 8,
+  ECHILD: 12,
   ECONNREFUSED: 14,
   ECONNRESET: 15,
   EDESTADDRREQ: 17,
@@ -34,6 +35,7 @@ export const ERRNO = {
   EPERM: 63,
   EPIPE: 64,
   ESPIPE: 70,
+  ESRCH: 71,
   ETIMEDOUT: 73,
 } as const
 
@@ -102,6 +104,8 @@ export class Memory {
 export interface Descriptor {
   readonly type: number
   flags: number
+  /** The number of further references to it, which child processes have inherited. */
+  copies?: number
   /** Whether `read` or an accept would not have to wait. */
   readonly isReadable: boolean
   readonly isWritable: boolean
@@ -142,7 +146,19 @@ export class Descriptors {
   close(fd: number): void {
     const descriptor = this.get(fd)
     this.open[fd] = undefined
-    descriptor.close?.()
+    if (descriptor.copies) descriptor.copies--
+    else descriptor.close?.()
+  }
+
+  closeAll(): void {
+    for (const [fd, descriptor] of this.open.entries()) if (descriptor !== undefined) this.close(fd)
+  }
+
+  /** Returns a descriptor for another process. It stays open until both have closed it. */
+  share(fd: number): Descriptor {
+    const descriptor = this.get(fd)
+    descriptor.copies = (descriptor.copies ?? 0) + 1
+    return descriptor
   }
 }
 

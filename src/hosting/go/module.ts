@@ -34,6 +34,8 @@ export interface GoModule {
   readonly ownPackages: readonly string[]
   /** For tests: the files with the code that they test. */
   readonly tested?: readonly string[]
+  /** For tests: whether they can start processes. */
+  readonly hasProcesses?: boolean
 }
 
 /**

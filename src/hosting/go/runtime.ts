@@ -33,7 +33,7 @@ const LONGEST_REPORT = 100_000
 /** The reactions of a program to a signal, by the numbers of the overlay. */
 const [BY_DEFAULT, DELIVERED] = [0, 1]
 /** The signals that programs can handle, by their numbers in WASI. */
-const SIGNALS: Readonly<Record<number, NodeJS.Signals>> = {
+export const SIGNALS: Readonly<Record<number, NodeJS.Signals>> = {
   1: 'SIGHUP',
   2: 'SIGINT',
   3: 'SIGQUIT',
@@ -72,17 +72,20 @@ export interface Supervisor extends Budget {
   refuses(call: string, reason: string): void
 }
 
+/** The arguments of a program, beginning with its name, and its variables as NAME=VALUE. */
+export type Invocation = Readonly<Record<'args' | 'environ', readonly string[]>>
+
 /** One incarnation of a Go program: an instance of its module, and the system calls that connect it to its node. */
 export class GoRuntime implements Runtime {
   readonly language = 'Go'
-  private readonly memory = new Memory()
-  private readonly fds = new Descriptors()
-  private readonly waiting: Waiting
+  protected readonly memory = new Memory()
+  protected readonly fds = new Descriptors()
+  protected readonly waiting: Waiting
   private readonly stdin: Inbox
   private readonly signals: Inbox
   /** The signals whose default action the program has replaced, each with its number if it is delivered. */
   private readonly handled = new Map<string, number | undefined>()
-  private readonly steps: GoSteps
+  protected readonly steps: GoSteps
   private instance!: Exports
   /** The text on standard error since a panic or a fatal error began. */
   private report: string | undefined
@@ -90,7 +93,7 @@ export class GoRuntime implements Runtime {
   constructor(
     private readonly machine: Machine,
     private readonly module: GoModule,
-    private readonly options: Running,
+    protected readonly options: Running,
     private readonly supervisor?: Supervisor,
   ) {
     const { memory, fds } = this
@@ -110,18 +113,9 @@ export class GoRuntime implements Runtime {
   }
 
   start(): void {
-    const { machine, module, memory, fds } = this
+    const { machine, module, memory } = this
     this.openStreams()
-    const calls: Calls = {
-      ...this.startCalls(this.options),
-      ...this.descriptorCalls(),
-      ...this.processCalls(),
-      ...this.waiting.calls,
-      ...(this.supervisor?.calls(memory) ?? delayCalls(machine.effects, module, memory)),
-      ...fileCalls(() => machine.fileSystem, machine.cwd ?? realCwd(), memory, fds, randomDevice(machine)),
-      ...datagramCalls(machine, memory, fds, this.waiting.wake),
-      ...socketCalls(machine, memory, fds, this.waiting.wake),
-    }
+    const calls = this.calls()
     const imports = importsFor(
       module,
       (name) => this.guarded(name, calls[name] ?? (() => ERRNO.ENOSYS)),
@@ -129,7 +123,7 @@ export class GoRuntime implements Runtime {
     )
     this.instance = new Instance(module.compiled, imports).exports as Exports
     memory.use(this.instance.memory)
-    machine.effects.env.choose([module.name])
+    machine.effects.env.choose([this.version])
     this.run(() => this.instance._start())
     if (this.options.input !== true) this.stdin.ended()
   }
@@ -140,7 +134,7 @@ export class GoRuntime implements Runtime {
 
   signal(name: string): void {
     if (!this.handled.has(name)) {
-      if (!IGNORED_SIGNALS.has(name)) this.machine.terminate(`killed by ${name}`)
+      if (!IGNORED_SIGNALS.has(name)) this.kill(name)
       return
     }
     this.machine.loop.add('poll', () => {
@@ -149,16 +143,74 @@ export class GoRuntime implements Runtime {
     })
   }
 
+  /** The working directory of the machine as the program sees it. */
+  protected get folder(): string {
+    return WORKING_DIRECTORY
+  }
+
+  /** The software of the node, as plans record it. */
+  protected get version(): string {
+    return this.module.name
+  }
+
+  protected invocation(): Invocation {
+    const { args = [], env = {} } = this.options
+    const variables = Object.entries({ HOME: '/data', USER: 'app', ...env, PWD: this.folder })
+    return {
+      args: ['main', ...args],
+      environ: variables.flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`])),
+    }
+  }
+
+  protected openStreams(): void {
+    const { stdout, stderr } = this.machine.output
+    this.fds.add(this.stdin)
+    for (const output of [stdout, stderr])
+      this.fds.add(outputTo((text) => (this.supervisor?.wrote(text), output.write(text))))
+  }
+
+  protected calls(): Calls {
+    const { machine, module, memory, fds } = this
+    const cwd = machine.cwd ?? realCwd()
+    return {
+      ...this.startCalls(this.invocation()),
+      ...this.descriptorCalls(),
+      ...this.processCalls(),
+      ...this.waiting.calls,
+      ...(this.supervisor?.calls(memory) ?? delayCalls(machine.effects, module, memory)),
+      ...fileCalls(() => machine.fileSystem, cwd, this.folder, memory, fds, randomDevice(machine)),
+      ...datagramCalls(machine, memory, fds, this.waiting.wake),
+      ...socketCalls(machine, memory, fds, this.waiting.wake),
+    }
+  }
+
+  protected exit(code: number): never {
+    this.supervisor?.exits(code)
+    return this.machine.exit(code)
+  }
+
+  protected die(error: Error): void {
+    this.supervisor?.dies(error)
+    this.machine.uncaught(error, 'uncaughtException')
+  }
+
+  protected kill(signal: string): void {
+    this.machine.terminate(`killed by ${signal}`)
+  }
+
   /** Runs code of the program until it waits or ends. */
   private run(enter: () => void): void {
     try {
       enter()
     } catch (thrown) {
       if (thrown === WAITS || thrown === CRASH_SIGNAL) return
-      const error = this.errorOf(thrown)
-      this.supervisor?.dies(error as Error)
-      this.machine.uncaught(error, 'uncaughtException')
+      this.die(this.errorOf(thrown) as Error)
     }
+  }
+
+  private keepReport(text: string): void {
+    if (beginsReport(text)) this.report ??= ''
+    if (this.report !== undefined && this.report.length < LONGEST_REPORT) this.report += text
   }
 
   private errorOf(thrown: unknown): unknown {
@@ -189,28 +241,9 @@ export class GoRuntime implements Runtime {
     }
   }
 
-  private openStreams(): void {
-    const { stdout, stderr } = this.machine.output
-    this.fds.add(this.stdin)
-    this.fds.add(outputTo((text) => (this.supervisor?.wrote(text), stdout.write(text))))
-    this.fds.add(
-      outputTo((text) => {
-        if (beginsReport(text)) this.report ??= ''
-        if (this.report !== undefined && this.report.length < LONGEST_REPORT) this.report += text
-        this.supervisor?.wrote(text)
-        stderr.write(text)
-      }),
-    )
-  }
-
-  private startCalls({ args = [], env = {} }: Running): Calls {
+  private startCalls({ args, environ }: Invocation): Calls {
     const { memory } = this
-    const variables = Object.entries({ HOME: '/data', USER: 'app', ...env, PWD: WORKING_DIRECTORY })
-    const lists = {
-      args: ['main', ...args],
-      environ: variables.flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`])),
-    }
-    const calls = Object.entries(lists).flatMap(([name, list]) => {
+    const calls = Object.entries({ args, environ }).flatMap(([name, list]) => {
       const texts = list.map((text) => Buffer.from(`${text}\0`))
       const sizes = (count: number, size: number): number =>
         memory.setU32(count, texts.length) + memory.setU32(size, Buffer.concat(texts).length)
@@ -229,13 +262,16 @@ export class GoRuntime implements Runtime {
 
   private descriptorCalls(): Calls {
     const { memory, fds } = this
+    const stderr = fds.get(2)
     const result = (out: number, count: number = -ERRNO.EBADF): number =>
       count < 0 ? -count : memory.setU32(out, count)
     return {
       fd_read: (fd: number, vector: number, _count: number, out: number) =>
         result(out, fds.get(fd).read?.(memory.vector(vector))),
-      fd_write: (fd: number, vector: number, _count: number, out: number) =>
-        result(out, fds.get(fd).write?.(memory.vector(vector))),
+      fd_write: (fd: number, vector: number, _count: number, out: number) => {
+        if (fd === 2 && fds.get(fd) === stderr) this.keepReport(memory.vector(vector).toString())
+        return result(out, fds.get(fd).write?.(memory.vector(vector)))
+      },
       fd_close: (fd: number) => (fds.close(fd), 0),
       fd_fdstat_get(fd: number, out: number) {
         const { type, flags } = fds.get(fd)
@@ -254,8 +290,7 @@ export class GoRuntime implements Runtime {
       host_name: (at: number, room: number) => memory.bytes(at, room).write(machine.node),
       proc_exit: (code: number) => {
         if (code === EXIT_OF_PANIC && this.report !== undefined) throw errorOfReport(this.module, this.report)
-        this.supervisor?.exits(code)
-        return machine.exit(code)
+        return this.exit(code)
       },
       signal_open: () => this.fds.add(this.signals),
       signal_action: (number: number, action: number) => {

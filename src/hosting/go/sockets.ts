@@ -19,7 +19,7 @@ import {
 const CHUNK = 65_536
 /** The time after which Linux reports that a machine does not exist, ms. */
 const UNREACHABLE = 3000
-const [SHUT_READ, SHUT_WRITE] = [1, 2]
+export const [SHUT_READ, SHUT_WRITE] = [1, 2]
 
 /** The options of a socket, in the order of their numbers in the overlay. Times are seconds. */
 const OPTIONS = ['keepAlive', 'idle', 'interval', 'count', 'linger'] as const

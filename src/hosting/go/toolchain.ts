@@ -15,6 +15,7 @@ import { InputError } from '../../engine/input/index.js'
 import { type Edit, fileIn, overlay, TESTED, TESTED_RANGE } from './internals.js'
 import { adviceOnLibrary, type Changes, outsideCache, Ports, type Target } from './libraries.js'
 import { assertTested } from './module.js'
+import { overlayWithProcesses, usesProcesses } from './processes/overlay.js'
 import {
   inputsOf,
   type Package,
@@ -49,6 +50,7 @@ export interface Build {
   readonly ownPackages: readonly string[]
   /** For tests: the files with the code that they test, as tracebacks name them. */
   readonly tested?: readonly string[]
+  readonly hasProcesses?: boolean
   /** The files and folders on which the result depends, as they were before the build. */
   readonly stamps: Stamps
 }
@@ -57,6 +59,10 @@ export interface Build {
 export interface OfTests {
   /** Build tags, separated by commas. */
   readonly tags: string
+  /** Whether tests that use processes or Unix sockets get them. */
+  readonly processes?: boolean
+  /** Asks for the program of the package after all, as a process that tests start. */
+  readonly isChild?: boolean
 }
 
 /** The command `go` in the folder of a package. */
@@ -64,6 +70,7 @@ export class Go {
   readonly settings: Settings
   private command = process.env.SEEDBED_GO || 'go'
   private env: NodeJS.ProcessEnv = { ...process.env }
+  private hasProcesses = false
 
   /** @throws InputError when Go is missing or untested, or the module needs another version */
   constructor(
@@ -104,8 +111,10 @@ export class Go {
     let packages: Package[] = []
     let own: Package[] = []
     try {
+      this.hasProcesses = this.needsProcesses()
       const flags = ['-trimpath', '-buildvcs=false', '-overlay', this.writeOverlay(scratch)]
-      const { tests, folder } = this
+      const { folder, hasProcesses } = this
+      const tests = this.tests?.isChild ? undefined : this.tests
       const target = tests ? ['.'] : this.targetFor(file)
       const all = this.list(['-deps', `-test=${!!tests}`, ...flags, ...target], [...PACKAGE_FIELDS, 'Stale'])
       packages = (tests ? packagesOfTests(all) : all).filter(({ Standard }) => Standard !== true)
@@ -125,7 +134,7 @@ export class Go {
       const out = path.join(scratch, 'main.wasm')
       const command = tests ? ['test', '-c', '-vet=off'] : ['build']
       const ofPorts = this.compile([...command, ...flags, '-o', out, ...target], packages, scratch)
-      const tested = tests && { tested: testedFiles(folder, [...own, ...local]) }
+      const tested = this.tests && { tested: testedFiles(folder, [...own, ...local]), hasProcesses }
       return { bytes: readFileSync(out), ownPackages, stamps: { ...ofPorts, ...stamps }, ...tested }
     } catch (error) {
       if (error instanceof InputError) error.message += adviceFor(error.message, packages, own)
@@ -133,6 +142,14 @@ export class Go {
     } finally {
       rmSync(scratch, { recursive: true, force: true })
     }
+  }
+
+  private needsProcesses(): boolean {
+    const { processes = false, isChild = false } = this.tests ?? {}
+    if (!processes || isChild) return processes
+    return packagesOfTests(this.list(['-deps', '-test', '.'], PACKAGE_FIELDS)).some(
+      (one) => one.Module?.Main === true && usesProcesses(one),
+    )
   }
 
   /** Runs the build. Libraries that do not compile are tried with other files. Returns the stamps of the packages that only those import. */
@@ -248,22 +265,21 @@ export class Go {
   /** Writes the files of the overlay into a folder, and returns the file for the option `-overlay`. */
   private writeOverlay(scratch: string, ofLibraries: Changes = {}): string {
     const root = this.rootFor(scratch)
-    const replaced = Object.entries({ ...overlay(this.tests !== undefined), ...ofLibraries }).map(
-      ([name, change], i) => {
-        const original = fileIn(root, name)
-        if (change === null) return [original, '']
-        if (typeof change === 'object' && 'file' in change) return [original, change.file]
-        const text = typeof change === 'string' ? change : edited(original, change)
-        if (text === undefined)
-          throw new InputError(
-            this.field,
-            `seedbed cannot adapt ${original} of this version of Go; use ${TESTED_RANGE}`,
-          )
-        const copy = path.join(scratch, `${i}${path.extname(name)}`)
-        writeFileSync(copy, text)
-        return [original, copy]
-      },
-    )
+    const ofGo = this.hasProcesses ? overlayWithProcesses() : overlay(this.tests !== undefined)
+    const replaced = Object.entries({ ...ofGo, ...ofLibraries }).map(([name, change], i) => {
+      const original = fileIn(root, name)
+      if (change === null) return [original, '']
+      if (typeof change === 'object' && 'file' in change) return [original, change.file]
+      const text = typeof change === 'string' ? change : edited(original, change)
+      if (text === undefined)
+        throw new InputError(
+          this.field,
+          `seedbed cannot adapt ${original} of this version of Go; use ${TESTED_RANGE}`,
+        )
+      const copy = path.join(scratch, `${i}${path.extname(name)}`)
+      writeFileSync(copy, text)
+      return [original, copy]
+    })
     const file = path.join(scratch, 'overlay.json')
     writeFileSync(file, JSON.stringify({ Replace: Object.fromEntries(replaced) as object }))
     return file

@@ -93,6 +93,12 @@ export class Waiting {
     this.resume(wait.call, wait.last, wasIdle)
   }
 
+  /** Ends the wait of a program that will never continue. */
+  stop(): void {
+    this.wait = undefined
+    this.timer?.close()
+  }
+
   /** The node's monotonic clock, ns. */
   private get uptime(): number {
     return ORIGIN + Math.round(this.machine.effects.uptime() * MS)

@@ -27,7 +27,7 @@ export interface TestOptions extends Scale {
   /** The most steps of the run. */
   readonly steps: number
   /** Returns whether goroutines may be delayed in a file, by its name in tracebacks. */
-  readonly isDelayed: (file: string) => boolean
+  readonly isDelayed: (file: string, module: GoModule) => boolean
   /** The name of the package's folder. */
   readonly folder: string
 }
@@ -59,6 +59,9 @@ export interface TestFacts {
 
 export class TestRun implements Supervisor {
   readonly steps: number
+  earlier = 0
+  /** The panics of the processes that nobody has waited for, by their IDs. */
+  private readonly panics = new Map<number, TestRun['failure']>()
   private readonly written: Written[] = []
   private readonly output = new Output((text) => this.add({ text, at: this.now }))
   private readonly delays: LineDelays
@@ -69,13 +72,13 @@ export class TestRun implements Supervisor {
 
   constructor(
     private readonly machine: Machine,
-    private readonly module: GoModule,
+    private module: GoModule,
     options: TestOptions,
   ) {
     const { isDelayed, folder } = options
     const nameOf = (file: string): string => {
       const [name, parent] = [path.posix.basename(file), path.posix.basename(path.posix.dirname(file))]
-      const isUnique = module.tested!.filter((one) => one.endsWith(`/${name}`)).length === 1
+      const isUnique = this.module.tested!.filter((one) => path.posix.basename(one) === name).length === 1
       return isUnique || parent === folder ? name : `${parent}/${name}`
     }
     this.steps = options.steps
@@ -83,8 +86,8 @@ export class TestRun implements Supervisor {
       machine.effects,
       options,
       {
-        nameOf: (file) => (isDelayed(file) ? nameOf(file) : undefined),
-        isOwn: (frame) => isOwn(module, frame),
+        nameOf: (file) => (isDelayed(file, this.module) ? nameOf(file) : undefined),
+        isOwn: (frame) => isOwn(this.module, frame),
       },
       ({ place, at, ms }) => {
         const text = `seedbed: at ${(at / 1000).toFixed(3)}s, a goroutine is delayed by ${ms} ms ${place}`
@@ -112,11 +115,36 @@ export class TestRun implements Supervisor {
   }
 
   dies(error: Error): void {
-    const [, place] = /([^/\s(]+\.go:\d+):1\)$/.exec(error.stack ?? '') ?? []
-    const [message] = error.message.replace(/ \[recovered.*\]/, '').split('\n')
     // The package `testing` reports a panic as a failure without a message, just before the program dies.
     if (this.failure?.at === this.now) this.failure = undefined
-    this.fail(place === undefined || message.includes('test timed out') ? message : `${message} at ${place}`)
+    this.fail(messageOf(error))
+  }
+
+  /** Adds the code of a program that the test starts. A package that the test contains too keeps its role there. */
+  includes({ ownPackages, tested = [] }: GoModule): void {
+    const { module } = this
+    // Tracebacks name no package for a program that was built from a list of files.
+    const further = tested
+      .map((file) => file.replace(/^command-line-arguments\//, ''))
+      .filter((file) => !module.ownPackages.includes(path.posix.dirname(file)))
+    this.module = {
+      ...module,
+      ownPackages: [...new Set([...module.ownPackages, ...ownPackages])],
+      tested: [...new Set([...module.tested!, ...further])],
+    }
+  }
+
+  /** Records the panic of another process. It counts as the cause if the test fails before it has waited for this process. */
+  childDies(pid: number, name: string, error: Error): void {
+    const [message, at] = [messageOf(error), this.now]
+    const text = `seedbed: process ${pid} (${name}) has died: ${message}`
+    this.panics.set(pid, { message, at })
+    this.add({ text, at })
+    this.machine.line('stdout', text)
+  }
+
+  waitedFor(pid: number): void {
+    this.panics.delete(pid)
   }
 
   refuses(call: string, reason: string): void {
@@ -183,7 +211,7 @@ export class TestRun implements Supervisor {
   }
 
   private fail(message = 'the test has failed without a message'): void {
-    this.failure ??= { message, at: this.now }
+    this.failure ??= [...this.panics.values()].at(0) ?? { message, at: this.now }
   }
 
   /** Returns the last line of this instant with the indented lines after it. When a test fails, this is its message. */
@@ -215,6 +243,13 @@ export class TestRun implements Supervisor {
       ...omitted(after.length - SHOWN_LINES),
     ]
   }
+}
+
+/** Returns the first line of a panic, with its place. */
+function messageOf(error: Error): string {
+  const [, place] = /([^/\s(]+\.go:\d+):1\)$/.exec(error.stack ?? '') ?? []
+  const [message] = error.message.replace(/ \[recovered.*\]/, '').split('\n')
+  return place === undefined || message.includes('test timed out') ? message : `${message} at ${place}`
 }
 
 /** Shortens Go's report of a panic to the user's frames. Goroutines that wait at the same place are listed once. After a timeout, these show a deadlock. */
