@@ -10,7 +10,8 @@ import { withNeighbours } from '../machine/addresses.js'
 import { Program, type Running } from '../machine/program.js'
 import { loadGo } from '../go/load.js'
 import { isOwn } from '../go/panics.js'
-import { GoRuntime } from '../go/runtime.js'
+import { Commands } from '../go/processes/commands.js'
+import { testProcess } from '../go/processes/process.js'
 import { projectOfGo, stampOf } from '../go/sources.js'
 import { TEST_DEFAULTS, type TestParameters } from '../go/tests/parameters.js'
 import { Go } from '../go/toolchain.js'
@@ -58,11 +59,12 @@ export function goTestPackages(
 
 function partsOf(folder: string, given: TestParameters): ScenarioOptions {
   const { run, tags, timeout, period, longest } = given
-  const module = loadGo('', folder, { tags })
+  const module = loadGo('', folder, { tags, processes: given.processes === 1 })
+  const commands = new Commands(folder, module, tags)
   const [spared, added] = [patternOf('spare', given.spare), patternOf('delay-in', given['delay-in'])]
-  const isDelayed = (file: string): boolean =>
+  const isDelayed = (file: string, code: typeof module): boolean =>
     !spared.test(file) &&
-    (module.tested!.includes(file) || (added.test(file) && isOwn(module, { name: '', file, line: 0 })))
+    (code.tested!.includes(file) || (added.test(file) && isOwn(code, { name: '', file, line: 0 })))
   const options = {
     period,
     longest,
@@ -87,7 +89,7 @@ function partsOf(folder: string, given: TestParameters): ScenarioOptions {
     restartAfter: Infinity,
     mayFail: true,
     runtime: (machine, running) =>
-      new GoRuntime(machine, module, running, new TestRun(machine, module, options)),
+      testProcess(machine, running, new TestRun(machine, module, options), commands),
   }
   return {
     servers: services(withNeighbours({ test: hosting((env: HostEnv) => new Program(env, program)) })),

@@ -6,6 +6,8 @@ export const TEST_DEFAULTS = {
   args: '[]',
   env: '[]',
   tags: '',
+  /** With 1, tests can use processes and Unix sockets. Failures that were stored without it need their former module. */
+  processes: 0,
   /** The limit of virtual time, ms. */
   timeout: 600_000,
   /** The limit of work, in billions of steps. */

@@ -154,6 +154,7 @@ function campaignOptions(given: GoTestArguments, usualSeeds: number): CampaignOp
     spare,
     'delay-in': delayIn,
     env: variables,
+    processes: 1,
     args: JSON.stringify(argumentsOf(given)),
   })
   return {
