@@ -1,6 +1,7 @@
 /**
  * Everything that depends on undocumented parts of Go: the changes to its standard library, the layout of its modules and stacks, and the text of its
- * tracebacks. The code that is added to the standard library is in the folder `internals`. `test/hosting/go/internals.test.ts` shows what a new version has changed.
+ * tracebacks. The code that is added to the standard library is in the folder `internals`, and `processes/overlay.ts` has further changes.
+ * `test/hosting/go/internals.test.ts` shows what a new version has changed.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'
@@ -244,7 +245,7 @@ export function resumable(binary: Binary): Buffer | undefined {
 
 /** The exports of such a module. */
 export interface Exports {
-  readonly memory: { readonly buffer: ArrayBuffer }
+  readonly memory: { readonly buffer: ArrayBuffer; grow(pages: number): number }
   readonly stackPointer: { value: number }
   _start(): void
   dispatch(): void

@@ -30,6 +30,8 @@ import { Waiting, WAITS } from './waiting.js'
 
 /** The most characters that are kept of the report of a panic. */
 const LONGEST_REPORT = 100_000
+/** The pages of 64 KiB that a process of a test gets in advance. Memories that grow in small steps make V8 collect garbage four times as often. */
+const FIRST_HEAP = 320
 /** The reactions of a program to a signal, by the numbers of the overlay. */
 const [BY_DEFAULT, DELIVERED] = [0, 1]
 /** The signals that programs can handle, by their numbers in WASI. */
@@ -122,6 +124,7 @@ export class GoRuntime implements Runtime {
       this.steps.refill,
     )
     this.instance = new Instance(module.compiled, imports).exports as Exports
+    if (module.hasProcesses) this.instance.memory.grow(FIRST_HEAP)
     memory.use(this.instance.memory)
     machine.effects.env.choose([this.version])
     this.run(() => this.instance._start())

@@ -15,12 +15,13 @@ import {
   versionOf,
 } from '../../../src/hosting/go/internals.js'
 import { loadGo } from '../../../src/hosting/go/load.js'
+import { overlayWithProcesses } from '../../../src/hosting/go/processes/overlay.js'
 import { edited, Go } from '../../../src/hosting/go/toolchain.js'
 import { COLD, folderOf, go, hasGo, output, settingOf } from './installed.js'
 
 describe.skipIf(!hasGo)('the installed Go', { timeout: COLD }, () => {
   const root = hasGo ? settingOf(go, 'GOROOT') : ''
-  const changes = [overlay(), overlay(true)].flatMap((one) => Object.entries(one))
+  const changes = [overlay(), overlay(true), overlayWithProcesses()].flatMap((one) => Object.entries(one))
 
   it('has each file that the overlay replaces', () => {
     const missing = changes.filter(([name]) => !name.includes('seedbed') && !existsSync(fileIn(root, name)))
