@@ -15,7 +15,8 @@ import { InputError } from '../../engine/input/index.js'
 import { type Edit, fileIn, overlay, TESTED, TESTED_RANGE } from './internals.js'
 import { adviceOnLibrary, type Changes, outsideCache, Ports, type Target } from './libraries.js'
 import { assertTested } from './module.js'
-import { overlayWithProcesses, usesProcesses } from './processes/overlay.js'
+import { overlayWithProcesses } from './processes/overlay.js'
+import { usesProcesses, withoutTransport } from './processes/packages.js'
 import {
   inputsOf,
   type Package,
@@ -135,6 +136,7 @@ export class Go {
       const command = tests ? ['test', '-c', '-vet=off'] : ['build']
       const ofPorts = this.compile([...command, ...flags, '-o', out, ...target], packages, scratch)
       const tested = this.tests && { tested: testedFiles(folder, [...own, ...local]), hasProcesses }
+      if (tested?.hasProcesses) tested.tested = withoutTransport(tested.tested, folder, own)
       return { bytes: readFileSync(out), ownPackages, stamps: { ...ofPorts, ...stamps }, ...tested }
     } catch (error) {
       if (error instanceof InputError) error.message += adviceFor(error.message, packages, own)

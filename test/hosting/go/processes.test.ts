@@ -3,7 +3,21 @@ import { type Parameters, run } from 'seedbed'
 import { goTestScenario } from 'seedbed/node'
 import { describe, expect, it } from 'vitest'
 import type { GoTestDetails } from '../../../src/engine/faults/kinds/settings.js'
+import { withoutTransport } from '../../../src/hosting/go/processes/packages.js'
 import { COLD, folderOf, hasGo, linesOf } from './installed.js'
+
+it("spares the packages behind a tester's Unix sockets", () => {
+  const own = [
+    { ImportPath: 'sockets', Dir: folderOf('processes'), GoFiles: ['processes_test.go'], Imports: ['rpc'] },
+    { ImportPath: 'rpc', Imports: ['gob', 'raft'] },
+    { ImportPath: 'raft', Dir: 'raft', Imports: ['gob', 'log'] },
+    { ImportPath: 'gob' },
+    { ImportPath: 'log' },
+  ]
+  const tested = ['gob/a.go', 'raft/a.go', 'log/a.go']
+  expect(withoutTransport(tested, 'raft', own)).toEqual(['raft/a.go', 'log/a.go'])
+  expect(withoutTransport([...tested, 'sockets/a.go'], 'raft', own)).toContain('gob/a.go')
+})
 
 describe.skipIf(!hasGo)('the processes of a Go test', { timeout: COLD }, () => {
   const scenario = goTestScenario(folderOf('processes'))

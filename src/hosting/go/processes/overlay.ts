@@ -2,17 +2,9 @@
  * The changes to Go's standard library for processes, pipes and Unix sockets. Only tests that use them get these changes, because any other code in a
  * module changes its runs, and stored failures would no longer replay.
  */
-import { readFileSync } from 'node:fs'
-import path from 'node:path'
 import { added, type Edit, first, type Overlay, overlay } from '../internals.js'
-import type { Package } from '../sources.js'
 
 export const ONLY_OWN_PROGRAMS = 'a test can start only itself and the programs of its module, by their paths'
-
-export const usesProcesses = ({ Dir = '', GoFiles = [] }: Package): boolean =>
-  GoFiles.some((name) =>
-    /"os\/exec"|"unix"|\bos\.(StartProcess|Pipe)\(/.test(readFileSync(path.resolve(Dir, name), 'utf8')),
-  )
 
 /** The methods of a status. As in Linux, its upper byte is the exit code, and its lower byte the signal. */
 const STATUS = {
