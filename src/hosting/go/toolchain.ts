@@ -114,7 +114,7 @@ export class Go {
     try {
       this.hasProcesses = this.needsProcesses()
       const flags = ['-trimpath', '-buildvcs=false', '-overlay', this.writeOverlay(scratch)]
-      const { folder, hasProcesses } = this
+      const { folder } = this
       const tests = this.tests?.isChild ? undefined : this.tests
       const target = tests ? ['.'] : this.targetFor(file)
       const all = this.list(['-deps', `-test=${!!tests}`, ...flags, ...target], [...PACKAGE_FIELDS, 'Stale'])
@@ -135,8 +135,7 @@ export class Go {
       const out = path.join(scratch, 'main.wasm')
       const command = tests ? ['test', '-c', '-vet=off'] : ['build']
       const ofPorts = this.compile([...command, ...flags, '-o', out, ...target], packages, scratch)
-      const tested = this.tests && { tested: testedFiles(folder, [...own, ...local]), hasProcesses }
-      if (tested?.hasProcesses) tested.tested = withoutTransport(tested.tested, folder, own)
+      const tested = this.factsForTests([...own, ...local])
       return { bytes: readFileSync(out), ownPackages, stamps: { ...ofPorts, ...stamps }, ...tested }
     } catch (error) {
       if (error instanceof InputError) error.message += adviceFor(error.message, packages, own)
@@ -144,6 +143,13 @@ export class Go {
     } finally {
       rmSync(scratch, { recursive: true, force: true })
     }
+  }
+
+  private factsForTests(own: readonly Package[]): Pick<Build, 'tested' | 'hasProcesses'> {
+    const { tests, folder, hasProcesses } = this
+    if (tests === undefined) return {}
+    const tested = testedFiles(folder, own)
+    return { tested: hasProcesses ? withoutTransport(tested, folder, own) : tested, hasProcesses }
   }
 
   private needsProcesses(): boolean {
