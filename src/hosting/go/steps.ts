@@ -20,6 +20,8 @@ const EXAMINED_OF_BUDGET = 1e6
 /** A limit for the steps of a whole run, which replaces the limit between two waits. */
 export interface Budget {
   readonly steps: number
+  /** The steps of all processes before each was last idle. */
+  earlier: number
   /** @param loop - the place of a loop, if the program has not been idle for half of its steps */
   exhausted(loop: readonly Frame[] | undefined): never
 }
@@ -40,8 +42,6 @@ interface Examined {
  */
 export class GoSteps {
   private spent = 0
-  /** The steps before the program was last idle. */
-  private earlier = 0
   private granted = 0
   private examined: Examined | undefined
 
@@ -53,7 +53,7 @@ export class GoSteps {
   ) {}
 
   waited(): void {
-    this.earlier += this.spent
+    if (this.budget) this.budget.earlier += this.spent
     this.spent = 0
     this.examined = undefined
   }
@@ -70,9 +70,9 @@ export class GoSteps {
     const { budget } = this
     const window = budget ? EXAMINED_OF_BUDGET : Math.ceil(steps.limit * EXAMINED)
     this.spent += this.granted
-    if (this.spent <= (budget ? budget.steps - this.earlier : steps.limit))
+    if (this.spent <= (budget ? budget.steps - budget.earlier : steps.limit))
       return (this.granted = Math.min(BATCH, window))
-    if (budget && this.spent < this.earlier) budget.exhausted(undefined)
+    if (budget && this.spent < budget.earlier) budget.exhausted(undefined)
     const { places, calls, until } = (this.examined ??= {
       places: new Map<number, Set<number>>(),
       calls: new Set<number>(),

@@ -55,6 +55,8 @@ export interface Build {
 
 /** Asks for the tests of a package instead of its program. */
 export interface OfTests {
+  /** Whether packages of the product have delays even if a tester imports them. */
+  readonly shared?: boolean
   /** Build tags, separated by commas. */
   readonly tags: string
 }
@@ -125,7 +127,7 @@ export class Go {
       const out = path.join(scratch, 'main.wasm')
       const command = tests ? ['test', '-c', '-vet=off'] : ['build']
       const ofPorts = this.compile([...command, ...flags, '-o', out, ...target], packages, scratch)
-      const tested = tests && { tested: testedFiles(folder, [...own, ...local]) }
+      const tested = tests && { tested: testedFiles(folder, [...own, ...local], tests.shared) }
       return { bytes: readFileSync(out), ownPackages, stamps: { ...ofPorts, ...stamps }, ...tested }
     } catch (error) {
       if (error instanceof InputError) error.message += adviceFor(error.message, packages, own)

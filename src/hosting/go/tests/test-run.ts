@@ -59,6 +59,7 @@ export interface TestFacts {
 
 export class TestRun implements Supervisor {
   readonly steps: number
+  earlier = 0
   private readonly written: Written[] = []
   private readonly output = new Output((text) => this.add({ text, at: this.now }))
   private readonly delays: LineDelays
