@@ -1,5 +1,5 @@
 // @module-tag long
-import { cpSync, rmSync } from 'node:fs'
+import { cpSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { bugs, plant } from '../../bench/go-test/bugs.mjs'
@@ -23,7 +23,7 @@ describe.skipIf(!hasGo)('seedbed go test', { timeout: COLD }, () => {
   beforeAll(async () => {
     cpSync(folderOf('tested'), join(project.folder, 'bank'), { recursive: true })
     project.write('bank/go.mod', 'module example.com/bank\n\ngo 1.22\n')
-    all = await goTest('./... -skip MuchWork --steps 1 --junit tests.xml')
+    all = await goTest('./... -skip "MuchWork|Hurried|Owner|Collector" --steps 1 --junit tests.xml')
   }, COLD)
 
   it('counts each verdict, and exits with 1', () => {
@@ -41,8 +41,8 @@ describe.skipIf(!hasGo)('seedbed go test', { timeout: COLD }, () => {
     expect(partOf('TestRace')).toContain('Short delays are enough')
   })
 
-  it('labels a failure that needs a long delay', () => {
-    expect(partOf('TestSlowRace')).toContain('only with long delays')
+  it('reports a race that needs a long delay', () => {
+    expect(partOf('TestSlowRace')).toMatch(/^--- FAIL[^]*only with long delays/)
   })
 
   it('passes correct code, although its goroutines are delayed', () => {
@@ -93,6 +93,34 @@ describe.skipIf(!hasGo)('seedbed go test', { timeout: COLD }, () => {
     expect(text).toContain('short=true greeting=hello MODE=a=b')
     expect(text).toContain('\t3 passed\n')
     expect(code).toBe(0)
+  })
+
+  it('leaves a check undecided that assumes a fast machine, and goes on with its seeds', async () => {
+    const { code, text } = await goTest('-run Hurried --seeds 8')
+    const [, passed, undecided] = /^--- UNDECIDED: TestHurried .* (\d) passed, (\d) undecided/m.exec(text)!
+    expect(Number(passed) + Number(undecided)).toBe(8)
+    expect(text).toMatch(/also fails when the whole machine pauses \(3 of [^]*Replay: /)
+    expect(code).toBe(3)
+  })
+
+  it('runs parallel tests together, in a package that is named through a link', async () => {
+    const link = join(project.folder, 'link')
+    symlinkSync(join(project.folder, 'bank'), link, 'junction')
+    const { tests } = objectIn(await goTest(`"${link}/..." -run "Owner|Options" --seeds 1 --json`, 'link'))
+    const pass = { verdict: 'pass' }
+    const together = ['TestOwnerOne', 'TestOwnerTwo']
+    expect(tests).toMatchObject([pass, pass, pass, { test: 'ParallelTests', verdict: 'fail', together }])
+  })
+
+  it("does not block the start of Go's collector", async () =>
+    expect((await goTest('-run Collector --seeds 1')).text).toContain('--- PASS: TestCollector'))
+
+  it('takes the files and the length of delays from its options', async () => {
+    const { text } = await goTest(
+      '-run Safe -v --seed 1 --spare account.go --delay-in _test --longest-delay 3',
+    )
+    const delays = text.match(/delayed by .*/g)!
+    for (const one of delays) expect(one).toMatch(/by [1-3] ms \w+ account_test.go/)
   })
 
   it('does not take skipped tests for a pass', async () => {

@@ -1,4 +1,5 @@
 /** The scenario of `seedbed go test`: one test of a Go package on one node. */
+import { existsSync, realpathSync } from 'node:fs'
 import path from 'node:path'
 import type { Check, CheckResult } from '../../checks/check/index.js'
 import { smokeTest } from '../../checks/check/smoke-test.js'
@@ -46,7 +47,7 @@ export function goTestPackages(
   patterns: readonly string[],
   tags: string,
 ): { readonly name: string; readonly folder: string; readonly hasTests: boolean }[] {
-  return new Go('', folder, { tags }).packagesOf(patterns).map((found) => {
+  return new Go('', folder, { tags }).packagesOf(patterns.map(withoutLinks)).map((found) => {
     const { Dir, ImportPath, Error, TestGoFiles, XTestGoFiles } = found
     const hasTests = TestGoFiles !== undefined || XTestGoFiles !== undefined
     // Other errors are reported by the build, with advice.
@@ -56,9 +57,17 @@ export function goTestPackages(
   })
 }
 
+/** Resolves the links in an absolute pattern. Go compares it with the working directory, which has none. */
+function withoutLinks(pattern: string): string {
+  const parent = path.dirname(pattern)
+  if (!path.isAbsolute(pattern) || parent === pattern) return pattern
+  if (!pattern.includes('...') && existsSync(pattern)) return realpathSync(pattern)
+  return path.join(withoutLinks(parent), path.basename(pattern))
+}
+
 function partsOf(folder: string, given: TestParameters): ScenarioOptions {
   const { run, tags, timeout, period, longest } = given
-  const module = loadGo('', folder, { tags })
+  const module = loadGo('', folder, { tags, shared: given.shared === 1 })
   const [spared, added] = [patternOf('spare', given.spare), patternOf('delay-in', given['delay-in'])]
   const isDelayed = (file: string): boolean =>
     !spared.test(file) &&
@@ -67,6 +76,7 @@ function partsOf(folder: string, given: TestParameters): ScenarioOptions {
     period,
     longest,
     most: given.delays,
+    pause: given.pause,
     tasks: textsIn('tasks', given.tasks),
     steps: given.steps * 1e9,
     isDelayed,

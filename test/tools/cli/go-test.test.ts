@@ -2,6 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { Rhythm } from '../../../src/hosting/go/tests/rhythm.js'
 import { withGoFlags } from '../../../src/tools/cli/go/command.js'
 import { levelsOf } from '../../../src/tools/cli/go/select-tests.js'
+import { SpeedExperiment } from '../../../src/tools/cli/go/speed-experiment.js'
+import { runsWithin } from '../../../src/tools/cli/go/test-campaign.js'
+import type { TestedSeed } from '../../../src/tools/cli/go/worker-tasks.js'
 import { Turns } from '../../../src/tools/cli/go/turns.js'
 import { parseReference, parseRunnable, writeReference } from '../../../src/tools/files/reference.js'
 
@@ -21,6 +24,12 @@ describe("Go's flags", () => {
   it.each([
     ['-race', 'run go test with it as well'],
     ['-coverprofile=c.out', 'use it with go test'],
+    ['-cpu 1,4', 'one thread'],
+    ['-vet=off', 'never runs go vet'],
+    ['-p 2', '--workers'],
+    ['-mod=vendor', 'GOFLAGS'],
+    ['-C raft', 'change to the folder'],
+    ['-trimpath', 'how the tests are built'],
     ['-seeds 5', 'two hyphens'],
     ['-v=yes', 'neither true nor false'],
   ])('%s is refused', (line, advice) => expect(() => rewritten(line)).toThrow(advice))
@@ -52,6 +61,47 @@ it('the next job of a test comes before the jobs of a later test', async () => {
   await Promise.all([test(1), test(0)])
   expect(order).toEqual(['0.0', '0.1', '1.0', '1.1'])
 })
+
+describe('the experiment with the speed of the machine', () => {
+  const failure = (message: string, more = {}) =>
+    ({
+      seed: 99,
+      end: 'failed',
+      code: 1,
+      delays: 1,
+      log: ['--- FAIL: T'],
+      message,
+      ...more,
+    }) as unknown as TestedSeed
+  const late = failure('a.go:1: took 70 ms')
+  type Runs = (seed: number) => TestedSeed | false
+  const never: Runs = () => false
+  const explain = (one: TestedSeed, paused: Runs, fast: Runs) =>
+    new SpeedExperiment(
+      async (seed, { pause }) => (pause ? paused : fast)(seed) || failure('', { end: 'passed' }),
+      600,
+      10,
+    ).explain(one)
+
+  it('explains a failure that pauses cause too, with other values', async () =>
+    expect(await explain(late, () => failure('a.go:1: took 90 ms'), never)).toEqual({
+      paused: 3,
+      failed: 3,
+      fast: 10,
+    }))
+
+  it.each<[string, TestedSeed, Runs, Runs]>([
+    ['pauses break another check', late, () => failure('a.go:2: took 70 ms'), never],
+    ['pauses cause it only once', late, (seed) => seed === 2 && late, never],
+    ['delays of 1 ms cause it too', late, () => late, (seed) => seed === 10 && late],
+    ['it had no delays', { ...late, delays: 0 }, () => late, never],
+    ['the program has crashed', { ...late, code: undefined }, () => late, never],
+    ['the program has ended itself', { ...late, log: [] }, () => late, never],
+  ])('keeps a failure if %s', async (_, ...given) => expect(await explain(...given)).toBeUndefined())
+})
+
+it('a test with more work gets fewer runs of shrinking, but always some', () =>
+  expect([0, 2e8, 1e10].map(runsWithin)).toEqual([500, 45, 10]))
 
 it('a run without delays shows the period, and tells tasks from loops', () => {
   const rhythm = new Rhythm()

@@ -5,6 +5,7 @@ import { type RandomStream, setting } from '../../../engine/kernel/index.js'
 import type { Effects } from '../../machine/effects.js'
 import { type Frame, parseReport } from '../internals.js'
 import type { Calls, Memory } from '../memory.js'
+import { Pauses } from './pauses.js'
 import { Rhythm } from './rhythm.js'
 
 /** The answers for a point without delays, for one that counts as a point of its caller, for a line of a tester, and for the start of a test function. */
@@ -30,6 +31,8 @@ export interface Scale {
   readonly tasks: readonly string[]
   /** The number of delays after which there are no more. With 0, there is no limit. */
   readonly most: number
+  /** The longest pause of the whole machine. Above 0, pauses replace the delays. */
+  readonly pause: number
 }
 
 export interface Files {
@@ -69,6 +72,7 @@ export class LineDelays {
   private readonly rests = new Map<number, number>()
   /** The lines of the tested code that have started goroutines. */
   private readonly starts: string[] = []
+  private pauses: Pauses | undefined
   private used = 0
   /** The end of the latest delay of more than a period, ms. */
   private longUntil = 0
@@ -90,6 +94,7 @@ export class LineDelays {
       },
       delay_at_line: (line: number, goroutine: number, locks: number, points: number, creator: number) => {
         const now = this.effects.uptime()
+        if (this.scale.pause > 0) return this.pause(line, now, goroutine, creator)
         if (line === OF_TESTER) this.testerAt = now
         else if (this.scale.longest === 0) this.rhythm.passed(line, now, goroutine, this.starts[creator])
         else if (this.lines[line].longest > 0)
@@ -122,6 +127,17 @@ export class LineDelays {
       )
     }
     return this.numbers.get(place)!
+  }
+
+  private pause(line: number, now: number, goroutine: number, creator: number): number {
+    const pauses = (this.pauses ??= new Pauses(this.effects.env.random('pauses'), this.scale.pause))
+    const ms = pauses.waitOf(
+      goroutine,
+      now,
+      line === OF_TESTER || this.lines[line].place.startsWith('before'),
+    )
+    if (line !== OF_TESTER) pauses.passed(line, now, creator === OF_TEST)
+    return ms
   }
 
   /** Returns the longest delay that a goroutine may get now, ms. */

@@ -17,9 +17,16 @@ export const TEST_DEFAULTS = {
   tasks: '[]',
   /** The number of delays after which there are no more. With 0, there is no limit. */
   delays: 0,
+  /** The longest pause of the whole machine, ms. Above 0, pauses replace the delays. */
+  pause: 0,
+  /** With 1, packages of the product have delays even if a tester imports them. Failures that were stored without it replay only without them. */
+  shared: 0,
   /** Patterns for files that have no delays, and for further files that have them. */
   spare: '',
   'delay-in': '',
 }
+
+/** The default of `-parallel`. Go's own is the number of processors, which is 1 in WebAssembly. */
+export const PARALLEL = 8
 
 export type TestParameters = Readonly<typeof TEST_DEFAULTS>

@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import { InputError, shown } from '../../../engine/input/index.js'
-import { TEST_DEFAULTS } from '../../../hosting/go/tests/parameters.js'
+import { PARALLEL, TEST_DEFAULTS } from '../../../hosting/go/tests/parameters.js'
 import { MOST_WORKERS } from '../../campaign/threads/engine-settings.js'
 import { FAILURES } from '../../files/reference.js'
 import type { Exit } from '../exit-code.js'
@@ -23,7 +23,7 @@ Exit codes:
   0  passed
   1  a test failed
   2  wrong usage or input, or no test matches
-  3  undecided: a test has used up its steps, or all tests were skipped`
+  3  undecided: a test has used up its steps or assumes a faster machine, or all tests were skipped`
 
 /** The flags of `go test` that are followed by a value, and those that are not. */
 const [WITH_VALUE, SWITCHES] = [/^(run|skip|list|timeout|count|tags|parallel)$/, /^(v|short|failfast)$/]
@@ -32,7 +32,22 @@ const [WITH_VALUE, SWITCHES] = [/^(run|skip|list|timeout|count|tags|parallel)$/,
 const REFUSED: readonly (readonly [RegExp, string])[] = [
   [/^(race|msan|asan)$/, 'Go has no such detector for WebAssembly; run go test with it as well'],
   [/^bench/, 'virtual time says nothing about speed; run benchmarks with go test'],
-  [/^(cover|fuzz)|profile$/, 'use it with go test'],
+  [/^(cover|fuzz)|profile|^(trace|outputdir|artifacts|fullpath)$/, 'use it with go test'],
+  [
+    /^cpu$/,
+    'each run has one thread, and its seed decides the order of goroutines; --seeds tries more orders',
+  ],
+  [/^vet$/, 'it never runs go vet; leave the flag out'],
+  [/^p$/, '--workers sets the number of runs at a time'],
+  [
+    /^(mod|modfile|modcacherw|(asm|gc|ld)flags|pgo)$/,
+    'give it to Go in the variable GOFLAGS, also for a replay',
+  ],
+  [/^C$/, 'change to the folder first'],
+  [
+    /^([acnox]|work|(tool)?exec|overlay|trimpath|build(vcs|mode)|compiler|gccgoflags|installsuffix|linkshared|pkgdir)$/,
+    'seedbed decides how the tests are built and started; leave the flag out',
+  ],
   [/^json$/, "--json prints the result in seedbed's own format"],
   [/^shuffle$/, 'each test runs in a program of its own, so their order has no effect'],
 ]
@@ -42,7 +57,7 @@ export function withGoFlags(args: readonly string[]): string[] {
   if (args[0] !== 'go' || args[1] !== 'test') return [...args]
   const result: string[] = []
   for (let i = 0; i < args.length; i++) {
-    const [, hyphens, name = '', value] = /^(--?)(?:test\.)?([a-z]+)(?:=(.*))?$/s.exec(args[i]) ?? []
+    const [, hyphens, name = '', value] = /^(--?)(?:test\.)?([a-z]+|C)(?:=(.*))?$/s.exec(args[i]) ?? []
     if (name === 'args') return [...result, `--args=${JSON.stringify(args.slice(i + 1))}`]
     if (WITH_VALUE.test(name)) {
       const text = value ?? args[++i]
@@ -89,7 +104,7 @@ export function goCommand(done: (exit: Exit) => void): Command {
     .option('--short', 'as in go test')
     .option(
       '--parallel <n>',
-      'as in go test, for the subtests of one test',
+      `the most tests with t.Parallel that run at a time (default: ${PARALLEL})`,
       wholeNumber('-parallel', 1, 1_000),
     )
     .option('--tags <list>', 'build tags, as in go test')
@@ -132,7 +147,7 @@ export function goCommand(done: (exit: Exit) => void): Command {
     .option('--no-shrink', 'do not shrink failures')
     .option(
       '--shrink-for <time>',
-      'time limit for shrinking each failure, such as 30s',
+      'time limit for shrinking each failure, such as 30s (default: a limit of work)',
       budget('--shrink-for'),
     )
     .option('--out <folder>', 'the folder for failure files', FAILURES)

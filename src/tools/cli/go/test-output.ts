@@ -8,21 +8,14 @@ import { keptJson } from '../files/keep-failures.js'
 import { colour } from '../output/print.js'
 import { amount, count } from '../output/table.js'
 import { continueCommand } from '../shrink/shrunk-line.js'
-import type { Outcome } from './test-campaign.js'
-import type { TestedSeed } from './worker-tasks.js'
+import type { NeedsSpeed } from './speed-experiment.js'
+import { decisive, type Outcome } from './test-campaign.js'
 
 export type Verdict = 'FAIL' | 'UNDECIDED' | 'PASS' | 'SKIP'
 
 /** The most lines with delays, and the most further seeds, that are named. */
 const MOST_NAMED = 8
 const NOT_RUN = 'no seed has run within the budget'
-
-/** Returns the run that decides the verdict of a test. */
-function decisive({ runs }: Outcome): TestedSeed | undefined {
-  return (['failed', 'undecided', 'passed', 'skipped'] as const)
-    .map((wanted) => runs.find(({ end }) => end === wanted))
-    .find((one) => one !== undefined)
-}
 
 export function verdictOf(outcome: Outcome): Verdict {
   const words = {
@@ -59,30 +52,38 @@ function delayLines(kept: Kept): string[] {
     ...lines.slice(0, MOST_NAMED).map(({ place, ms }) => `    ${colour.bold(place)}, by up to ${ms} ms`),
     ...(more > 0 ? [`    and ${more} more`] : []),
     ...(isLong
-      ? [
-          `The failure was seen only with long delays, of more than ${short} ms.`,
-          'A wrong result or a panic is a bug. A timeout may only mean that the test assumes a faster machine.',
-        ]
+      ? [`The failure was seen only with long delays, of more than ${short} ms.`]
       : [`Short delays are enough: none is longer than ${short} ms.`]),
   ]
 }
 
-function failureLines(kept: Kept, runs: readonly TestedSeed[]): string[] {
+const speedLines = ({ paused, failed, fast }: NeedsSpeed): string[] => [
+  'This check assumes a fast machine, so its failure does not prove a bug.',
+  `It also fails when the whole machine pauses (${failed} of ${paused} runs), but not with delays of 1 ms (0 of ${fast}).`,
+  'If it must hold on a machine of any speed, it is a bug.',
+]
+
+function failureLines(kept: Kept, outcome: Outcome): string[] {
+  const first = decisive(outcome)!
+  const { needsSpeed } = first
   const { shrunk, story, file } = kept
-  const others = runs.filter(({ end }) => end === 'failed').slice(1)
+  const others = outcome.runs.filter(({ end }) => end === first.end).slice(1)
   const named = others
     .slice(0, MOST_NAMED)
-    .map(({ seed, message }) => `Seed ${seed} fails too: ${message.split('\n')[0]}`)
+    .map(
+      ({ seed, message }) =>
+        `Seed ${seed} ${needsSpeed ? 'is undecided' : 'fails'} too: ${message.split('\n')[0]}`,
+    )
   const smallest = shrunk?.file ?? file
   return [
     ...(shrunk?.story ?? story).happened
-      .filter((line) => !line.startsWith('--- FAIL'))
+      .filter((line) => outcome.test.together !== undefined || !line.startsWith('--- FAIL'))
       .map((line) => line.replace(/^ {4}(?=\S+\.go:\d+: |--- )/, '')),
     '',
-    ...delayLines(kept),
+    ...(needsSpeed ? speedLines(needsSpeed) : delayLines(kept)),
     ...(smallest === undefined ? [] : [`Replay: ${replayCommand(smallest)}`]),
-    ...(smallest !== undefined && shrunk?.stop !== undefined
-      ? [`Shrink further: ${continueCommand(smallest)}`]
+    ...(smallest !== undefined && (needsSpeed || shrunk?.exhausted)
+      ? [`${needsSpeed ? 'Find its lines' : 'Shrink further'}: ${continueCommand(smallest)}`]
       : []),
     ...named,
     ...(others.length > named.length ? [`and ${amount(others.length - named.length, 'more seed')}`] : []),
@@ -91,11 +92,18 @@ function failureLines(kept: Kept, runs: readonly TestedSeed[]): string[] {
 
 /** Returns the lines below the heading of a test. */
 function detailLines(outcome: Outcome): string[] {
-  const { kept, runs } = outcome
-  if (kept !== undefined) return failureLines(kept, runs)
+  const { kept, test } = outcome
+  const members = test.together
+    ? [`The tests with t.Parallel, in one program: ${namesOf(test.together)}`]
+    : []
+  if (kept !== undefined) return [...members, ...failureLines(kept, outcome)]
   const { end, message } = decisive(outcome) ?? { message: NOT_RUN }
-  return end === 'passed' ? [] : message.split('\n')
+  return end === 'passed' ? members : [...members, ...message.split('\n')]
 }
+
+const namesOf = (names: readonly string[]): string =>
+  names.slice(0, MOST_NAMED).join(', ') +
+  (names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '')
 
 /** Returns the numbers of runs by their end, such as `seed 7; 7 passed, 1 failed`. */
 function tally(outcome: Outcome): string {
@@ -155,11 +163,14 @@ export function testJson(outcome: Outcome): object {
   return {
     package: test.package,
     test: test.name,
+    together: test.together,
     verdict: verdictOf(outcome).toLowerCase(),
     runs: runs.length,
     passed: runs.filter(({ end }) => end === 'passed').length,
     delays: runs.reduce((sum, one) => sum + one.delays, 0),
-    others: runs.flatMap(({ end, seed, message }) => (end === 'passed' ? [] : { seed, end, message })),
+    others: runs.flatMap(({ end, seed, message, needsSpeed }) =>
+      end === 'passed' ? [] : { seed, end, message, needsSpeed },
+    ),
     ...(delays && { failure: { ...keptJson(kept), lines: delays.lines, needsLongDelays: delays.isLong } }),
   }
 }

@@ -55,6 +55,8 @@ export async function testPackages(
         return campaign.run({ folder, seed: 0, logs: true, parameters: { ...options.parameters, args } })
       })
       tests.push(...selected.map((one) => ({ ...one, folder, package: name })))
+      if (list === undefined && selected.length > 1)
+        tests.push({ name: 'ParallelTests', run: '', together: [], folder, package: name })
     }
     if (list !== undefined && tests.length > 0) return listTests(tests, given)
     output.outcomes = tests.map((test) => ({ test, runs: [] }))
@@ -153,6 +155,7 @@ function campaignOptions(given: GoTestArguments, usualSeeds: number): CampaignOp
     steps,
     spare,
     'delay-in': delayIn,
+    shared: 1,
     env: variables,
     args: JSON.stringify(argumentsOf(given)),
   })
@@ -187,7 +190,8 @@ class Output {
   get shown(): Outcome[] {
     const { failfast, budget } = this.given
     const failed = this.outcomes.findIndex((one) => verdictOf(one) === 'FAIL')
-    const isLeftOut = ({ runs }: Outcome, i: number): boolean =>
+    const isLeftOut = ({ test, runs }: Outcome, i: number): boolean =>
+      test.together?.length === 0 ||
       runs[0]?.end === 'absent' ||
       (failfast === true && failed !== -1 && (budget === undefined ? i > failed : runs.length === 0))
     return this.outcomes.filter((one, i) => !isLeftOut(one, i))
@@ -234,7 +238,7 @@ class Output {
     const texts = failed.filter((one) => !this.printed.has(one)).map((one) => testText(one, false))
     saveInterimResult(
       this.given.json ? jsonText({ ...jsonOf(failed), interrupted: true }) : printable(texts.join('\n')),
-      Exit.failed,
+      EXITS[worstOf(failed)],
     )
   }
 }

@@ -1,7 +1,7 @@
 /** The work of `seedbed go test` in a worker thread. */
 import { type Parameters, run, type Scenario } from 'seedbed'
 import type { Check } from 'seedbed/check'
-import type { TestFacts } from '../../../hosting/go/tests/test-run.js'
+import type { TestFacts, TestRun } from '../../../hosting/go/tests/test-run.js'
 import type { Program } from '../../../hosting/machine/program.js'
 import { type Recorded, recordOf } from '../../campaign/story.js'
 import { cannotRun } from '../../files/bad-input.js'
@@ -18,6 +18,10 @@ export interface GoTestTask {
 /** One run of a test. */
 export interface TestedSeed extends TestFacts {
   readonly seed: number
+  /** Its work, without that of its last instant. */
+  readonly steps: number
+  /** The tests and subtests that have called `t.Parallel`. They are listed only for seed 0. */
+  readonly parallel: readonly string[]
   /** Present if it has failed. */
   readonly recorded?: Recorded
 }
@@ -33,12 +37,12 @@ const NOT_ENDED: TestFacts = {
 }
 
 export async function runGoTest({ folder, parameters, seed, logs }: GoTestTask): Promise<TestedSeed> {
-  let facts: TestFacts | undefined
+  let test: TestRun | undefined
   const observer: Check = {
     name: 'facts',
     monitor: () => ({
       kinds: ['seedbed/ended'],
-      noted: ({ process }) => void (facts = ((process as Program).exports as { facts: TestFacts }).facts),
+      noted: ({ process }) => void (test = (process as Program).exports as TestRun),
     }),
   }
   const scenario = await loadScenario({ goPackage: folder }, 'package')
@@ -51,7 +55,17 @@ export async function runGoTest({ folder, parameters, seed, logs }: GoTestTask):
   const options = { seed, parameters, strategy: 'swarm', trace: true, quiet: true }
   const result = await run(observed, options).catch(cannotRun(seed))
   const { verdict, violations, undecided } = result
-  const known = { ...(facts ?? NOT_ENDED), ...(!logs && verdict !== 'fail' && { log: [] }), seed }
+  const { facts, earlier: steps = 0 } = test ?? {}
+  const parallel = (seed === 0 ? [...result.trace!] : []).flatMap(({ kind, payload }) =>
+    kind === 'log' ? (/=== PAUSE (\S+)/.exec(String(payload))?.[1] ?? []) : [],
+  )
+  const known = {
+    ...(facts ?? NOT_ENDED),
+    ...(!logs && verdict !== 'fail' && { log: [] }),
+    seed,
+    steps,
+    parallel,
+  }
   if (verdict === 'fail')
     return { ...known, end: 'failed', message: violations[0].message, recorded: recordOf(result) }
   const isOpen = facts === undefined || (verdict === 'undecided' && facts.end === 'passed')
