@@ -58,6 +58,8 @@ export interface Build {
 
 /** Asks for the tests of a package instead of its program. */
 export interface OfTests {
+  /** Whether packages of the product have delays even if a tester imports them. */
+  readonly shared?: boolean
   /** Build tags, separated by commas. */
   readonly tags: string
   /** Whether tests that use processes or Unix sockets get them. */
@@ -148,7 +150,7 @@ export class Go {
   private factsForTests(own: readonly Package[]): Pick<Build, 'tested' | 'hasProcesses'> {
     const { tests, folder, hasProcesses } = this
     if (tests === undefined) return {}
-    const tested = testedFiles(folder, own)
+    const tested = testedFiles(folder, own, this.tests?.shared)
     return { tested: hasProcesses ? withoutTransport(tested, folder, own) : tested, hasProcesses }
   }
 
