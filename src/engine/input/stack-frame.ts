@@ -21,7 +21,11 @@ export function placeOf({ path, line }: Frame): string {
 
 /** Returns the path of a module. It may be a URL or a path, depending on how the module was loaded. Vite adds a query. */
 function plainPath(name: string): string {
-  if (!name.startsWith('file://')) return name.replaceAll('\\', '/').replace(/\?[^/]*$/, '')
+  if (!name.startsWith('file://'))
+    return name
+      .replace(/^\/(?=[A-Z]:)/, '')
+      .replaceAll('\\', '/')
+      .replace(/\?[^/]*$/, '')
   const path = name.replace(/^file:\/\/(\/(?=[A-Za-z]:))?/, '').replace(/\?.*$/, '')
   try {
     return decodeURIComponent(path)

@@ -4,11 +4,12 @@ import { existsSync } from 'node:fs'
 import { frameOf, InputError, shown } from '../../engine/input/index.js'
 import { isOwnCode, packageFolderOf } from '../../engine/kernel/own-code.js'
 import { reportUse } from './used-files.js'
+import { fromHostCwd, onMachine, pathOfUrl } from './host/paths.js'
 
-const PACKAGE_FOLDER = packageFolderOf(fileURLToPath(import.meta.url)) ?? fileURLToPath(import.meta.url)
+const PACKAGE_FOLDER = packageFolderOf(pathOfUrl(import.meta.url)) ?? pathOfUrl(import.meta.url)
 
 /** Returns whether a file contains the code of seedbed or of one of its servers. */
-export const isOwnFile = (file: string): boolean => isOwnCode(file, PACKAGE_FOLDER)
+export const isOwnFile = (file: string): boolean => isOwnCode(onMachine(file), PACKAGE_FOLDER)
 
 /**
  * Returns the folder of the module that called this package, from the stack trace. Returns the working directory if the stack does not show it. `src/tools/test`
@@ -37,5 +38,5 @@ export function located(field: string, file: string | URL, folder: string): stri
     file instanceof URL || file.startsWith('file:') ? fileURLToPath(file) : path.resolve(folder, file)
   if (!existsSync(found)) throw new InputError(field, `there is no file ${found}`)
   reportUse({ path: found })
-  return found
+  return fromHostCwd(found)
 }

@@ -1,11 +1,28 @@
 import { getSystemErrorMap, inspect } from 'node:util'
+import { ERROR_NUMBERS } from './linux.js'
 
 /** Returns an error with a code, like Node's own errors. */
 export const nodeError = (Kind: ErrorConstructor, code: string, message: string, more = {}): Error =>
   Object.assign(new Kind(message), { code, ...more })
 
+/** libuv knows more errors than `os.constants`. */
+const NUMBERS: typeof ERROR_NUMBERS = {
+  ...ERROR_NUMBERS,
+  EUNATCH: 49,
+  ENONET: 64,
+  ESOCKTNOSUPPORT: 94,
+  ESHUTDOWN: 108,
+  EHOSTDOWN: 112,
+  EREMOTEIO: 121,
+}
+
+/** The result of `util.getSystemErrorMap()` on Linux. */
+export const SYSTEM_ERRORS = new Map(
+  Array.from(getSystemErrorMap(), ([errno, entry]) => [-(NUMBERS[entry[0]] ?? -errno), entry]),
+)
+
 /** The number and the text of each error of the operating system, by code. */
-const known = new Map([...getSystemErrorMap()].map(([errno, [code, text]]) => [code, { errno, text }]))
+const known = new Map([...SYSTEM_ERRORS].map(([errno, [code, text]]) => [code, { errno, text }]))
 
 /** Returns the number of an error of the operating system, which is negative. */
 export const errnoOf = (code: string): number => known.get(code)!.errno

@@ -1,11 +1,10 @@
 /** Keeps the folders of a machine out of log lines. They are part of the digest of a run, which must be the same everywhere. */
-import path from 'node:path'
-import process from 'node:process'
-import { pathToFileURL } from 'node:url'
+import path from 'node:path/posix'
 import { MACHINE_FOLDERS } from './files/machine-folders.js'
+import { hostCwd, onMachine, urlOfPath } from './host/paths.js'
 
-// The original function, because a program has its own working directory.
-export const realCwd = process.cwd.bind(process)
+/** Returns the working directory of the simulation, as a path of the machine. A program may have another one. */
+export const realCwd = (): string => onMachine(hostCwd())
 
 export const PACKAGES = '/node_modules/'
 const STORE_OF_PNPM = /node_modules\/\.pnpm\/[^/\s]+\/(?=node_modules\/)/g
@@ -34,7 +33,7 @@ function namesOf(folder: string): readonly (readonly [name: string, relative: st
     const folders = [folder]
     for (let at = path.dirname(folder); !MACHINE_FOLDERS.has(at) && !hasOneName(at); at = path.dirname(at))
       folders.push(at)
-    const forms = (one: string): string[] => [...new Set([pathToFileURL(one).href, `file://${one}`, one])]
+    const forms = (one: string): string[] => [...new Set([urlOfPath(one), `file://${one}`, one])]
     names.set(
       folder,
       folders.flatMap((one) => forms(one).map((name) => [name, path.relative(folder, one)] as const)),

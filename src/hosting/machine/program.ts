@@ -25,6 +25,7 @@ import { Threads } from './threads.js'
 import { Timers } from './timers.js'
 import { isUdp, refusalOfDatagram } from './udp/datagram.js'
 import { Udp } from './udp/udp.js'
+import { onMachine } from './host/paths.js'
 
 /** The code that an incarnation runs, and its options. */
 export interface Running extends ProgramOptions {
@@ -122,7 +123,8 @@ export class Program implements Machine, HostHooks, ClientProcess {
   }
 
   get cwd(): string | undefined {
-    return this.options.cwd?.toString()
+    const { cwd } = this.options
+    return cwd === undefined ? undefined : onMachine(cwd.toString())
   }
 
   get effects(): Effects {
@@ -171,7 +173,7 @@ export class Program implements Machine, HostHooks, ClientProcess {
   get volume(): WatchedVolume {
     if (this.#volume === undefined) {
       const { project, files = {} } = this.options
-      const seen = [this.cwd ?? realCwd(), realCwd(), ...(project === undefined ? [] : [project])]
+      const seen = [this.cwd ?? realCwd(), realCwd(), ...(project === undefined ? [] : [onMachine(project)])]
       const to = (output: Output) => (bytes: Uint8Array) => output.write(Buffer.from(bytes).toString())
       const { stdout, stderr } = this.#output
       this.#volume = new WatchedVolume(this.#effects, seen, files, { stdout: to(stdout), stderr: to(stderr) })

@@ -1,6 +1,6 @@
-import { constants } from 'node:os'
+import { SIGNAL_NUMBERS } from './linux.js'
 
-export const SIGNAL_NUMBERS = constants.signals as Readonly<Record<string, number>>
+export { SIGNAL_NUMBERS }
 
 /** Returns the name of a signal that is given by its name or its number; undefined if there is no such signal. */
 export const signalNamed = (signal: unknown): string | undefined =>

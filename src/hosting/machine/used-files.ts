@@ -1,4 +1,5 @@
 import { channel } from 'node:diagnostics_channel'
+import { onHost } from './host/paths.js'
 
 /** A real file that a run depends on, which may not exist; or the name of a module that was not found. */
 export type Use = { readonly path: string } | { readonly notFound: string }
@@ -7,7 +8,7 @@ export type Use = { readonly path: string } | { readonly notFound: string }
 const uses = channel('seedbed:used-files')
 
 export function reportUse(use: Use): void {
-  if (uses.hasSubscribers) uses.publish(use)
+  if (uses.hasSubscribers) uses.publish('path' in use ? { path: onHost(use.path) } : use)
 }
 
 /** Calls `listen` each time a run uses a file. Returns a function that ends this. */

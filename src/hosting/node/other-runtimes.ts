@@ -6,6 +6,7 @@ import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import type { Output } from '../machine/output.js'
 import { portable } from '../machine/portable.js'
 import type { Machine } from '../machine/runtime.js'
+import { onHost } from '../machine/host/paths.js'
 
 // The original functions, because these are real files.
 const { existsSync, readFileSync } = fs
@@ -40,7 +41,7 @@ function signIn(text: string): Sign | undefined {
   const found = `imports "${portable(id)}"`
   const known = IMPORTS.find(([names]) => names.test(id))
   if (known !== undefined) return { runtime: known[1], found, advice: known[2] }
-  const map = from === undefined ? undefined : importMapWith(id, path.dirname(from))
+  const map = from === undefined ? undefined : importMapWith(id, path.dirname(onHost(from)))
   return map === undefined
     ? undefined
     : { runtime: 'Deno', found: `${found}, which only ${map} defines`, advice: INSTALL }

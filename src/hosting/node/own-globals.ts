@@ -11,6 +11,7 @@ import { type GlobalName, GlobalNames } from './global-names.js'
 import { defaultsOf } from './node-defaults.js'
 import { portableStack, STACK_DEPTH } from './portable-stack.js'
 import { isReviewed, propertiesOf, refusing } from './stand-ins/unreviewed.js'
+import { propertiesOfLinux } from './stand-ins/platform.js'
 
 /** The global variables and process-wide settings of one program. They are in place only while its code runs. */
 export class OwnGlobals {
@@ -165,7 +166,7 @@ export function modulesOfNode(own: Readonly<Record<string, unknown>>): (name: st
   const load = (name: string): unknown => {
     if (known.has(name)) return known.get(name)
     // Some of Node's modules start timers or other work when they are first loaded.
-    const module = outsideHandlers(() => require(name) as unknown)
+    const module = outsideHandlers(() => require(name === 'node:path' ? 'node:path/posix' : name) as unknown)
     if (!copies.has(module)) copies.set(module, copyOf(name, module, load))
     known.set(name, copies.get(module))
     return known.get(name)
@@ -178,7 +179,7 @@ const randomValues = (into: ArrayBufferView): unknown => globalThis.crypto.getRa
 /** Copies a module. A module that is a function, such as `events`, is not copied. */
 function copyOf(name: string, module: unknown, load: (name: string) => unknown): unknown {
   if (typeof module !== 'object' || module === null) return isReviewed(name) ? module : refusing(name, module)
-  const properties = propertiesOf(name, module)
+  const properties = Object.assign(propertiesOf(name, module), propertiesOfLinux(name))
   for (const key of Object.keys(properties)) {
     // A module may be a property of another one, such as `fs/promises`.
     if (isBuiltin(`${name}/${key}`))

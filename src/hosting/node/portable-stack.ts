@@ -1,10 +1,10 @@
 /** Keeps the folders of a machine and the frames of Node out of the stack traces of programs. */
-import path from 'node:path'
-import { fileURLToPath } from 'node:url'
+import path from 'node:path/posix'
 import { keepLaterFrames } from '../../engine/input/index.js'
 import { isOwnFile } from '../machine/callers-folder.js'
 import { PACKAGES, realCwd } from '../machine/portable.js'
 import { positionInSource } from './graph/compile.js'
+import { onMachine, pathOfUrl } from '../machine/host/paths.js'
 
 /** The number of stack frames that are captured. */
 export const STACK_DEPTH = 50
@@ -57,7 +57,7 @@ function portableFile(name: string, folder: string): string {
 
 function pathOf(file: string): string {
   try {
-    return file.startsWith('file:') ? fileURLToPath(file) : file
+    return file.startsWith('file:') ? pathOfUrl(file) : onMachine(file)
   } catch {
     return file
   }

@@ -6,6 +6,8 @@ import realProcess from 'node:process'
 import { Console } from 'node:console'
 import { PassThrough, Writable } from 'node:stream'
 import { refusing, unreviewedOf } from './stand-ins/unreviewed.js'
+import { valueOnMachine } from '../machine/host/paths.js'
+import { LINUX } from '../machine/linux.js'
 
 /** The values from which the `process` of a program is made. */
 interface ProcessOptions {
@@ -37,11 +39,13 @@ export function processOf(options: ProcessOptions): NodeJS.Process {
   const stdin = Object.assign(new PassThrough(), { fd: 0 })
   if (!input) stdin.end()
   const own = {
+    ...LINUX,
     stdin,
     stdout: streamTo(1, output.stdout),
     stderr: streamTo(2, output.stderr),
     env: environmentOf({ NODE_ENV: 'production', ...env }),
-    argv: [realProcess.execPath, file, ...args],
+    argv: [realProcess.execPath, file, ...args].map(valueOnMachine),
+    execPath: valueOnMachine(realProcess.execPath),
     argv0: 'node',
     execArgv: [],
     mainModule: undefined,
@@ -143,7 +147,8 @@ function streamTo(fd: number, output: Pick<Output, 'write'>): Writable {
 /** Returns the `process.env` of one program. As in Node, each value is converted to a string. */
 function environmentOf(values: Readonly<Record<string, string | undefined>>): NodeJS.ProcessEnv {
   const env = new Proxy<Record<string, string>>({}, { set, defineProperty })
-  for (const [name, value] of Object.entries(values)) if (value !== undefined) env[name] = value
+  for (const [name, value] of Object.entries(values))
+    if (value !== undefined) env[name] = valueOnMachine(value)
   return env
 }
 

@@ -1,6 +1,5 @@
 import type { EventEmitter } from 'node:events'
 import { isBuiltin } from 'node:module'
-import path from 'node:path'
 import type { PassThrough } from 'node:stream'
 import { CRASH_SIGNAL } from '../../engine/kernel/index.js'
 import { errorOfRejection } from '../machine/errors.js'
@@ -23,6 +22,7 @@ import { consoleOf, processOf } from './process.js'
 import { standIn } from './stand-ins/index.js'
 import { explainByConnection } from './tcp/origin.js'
 import { Workers } from './workers/workers.js'
+import { absolute, onHost } from '../machine/host/paths.js'
 
 // Replace Node's functions now: packages that a client imports after this module store references to them.
 standIn()
@@ -150,11 +150,11 @@ class NodeRuntime implements Runtime, Incarnation {
 
   start(): unknown {
     const { file, main, preload = [], args = [] } = this.options
-    Object.assign(this.process.env, variablesOfNext(file ?? '', args, this.cwd ?? '.'))
+    Object.assign(this.process.env, variablesOfNext(file ?? '', args, onHost(absolute('.'))))
     this.loop.wake('timers')
     if (file !== undefined && this.options.input === true) this.otherRuntimes.starts(file)
-    for (const one of preload) this.graph.preload(one)
-    const exports = file === undefined ? main?.() : this.graph.start(path.resolve(file))
+    for (const one of preload) this.graph.preload(absolute(one))
+    const exports = file === undefined ? main?.() : this.graph.start(absolute(file))
     const keep = (all: unknown): unknown => (this.exports = all)
     return exports instanceof Promise ? this.idleness.startsUntil(exports.then(keep)) : keep(exports)
   }

@@ -1,15 +1,16 @@
 import { EventEmitter } from 'node:events'
 import { createRequire } from 'node:module'
-import path from 'node:path'
+import path from 'node:path/posix'
 import { compile, type Compiled, compileText } from './graph/compile.js'
 import type { Graph } from './graph/graph.js'
 import { textOf } from './graph/packages.js'
 import { isOfNode, resolve } from './graph/resolve.js'
 import { current, type Incarnation } from './incarnation.js'
 import { modulesOfNode } from './own-globals.js'
+import { onMachine } from '../machine/host/paths.js'
 
 /** The first file of the package undici. */
-export const UNDICI = createRequire(import.meta.url).resolve('undici')
+export const UNDICI = onMachine(createRequire(import.meta.url).resolve('undici'))
 
 /**
  * The only version of undici that is shared. Before you raise it, read the top-level variables of the files that `fetch` uses: each one that

@@ -116,5 +116,5 @@ function workingDirectory(field: string, cwd: unknown, folder: string): string {
   const found = isUrl ? fileURLToPath(cwd) : typeof cwd === 'string' ? path.resolve(folder, cwd) : undefined
   if (found === undefined || statSync(found, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new InputError(field, `found ${shown(found ?? cwd)}; expected the path of a folder that exists`)
-  return realpathSync(found)
+  return realpathSync.native(found)
 }

@@ -6,8 +6,10 @@
  * replaced even within quotes if the variable exists.
  */
 export function quotedPath(path: string, platform: NodeJS.Platform = process.platform): string {
+  // Git Bash removes backslashes, and Node accepts slashes on Windows too.
+  const slashed = platform === 'win32' ? path.replaceAll('\\', '/') : path
   // A dash at the beginning would make it an option.
-  return quoted(path.startsWith('-') ? `./${path}` : path, platform)
+  return quoted(path.startsWith('-') ? `./${slashed}` : slashed, platform)
 }
 
 /** Returns a regular expression that matches exactly these texts in this order, as an argument of a command. */
@@ -25,7 +27,7 @@ export function quotedPattern(
 /** Returns any other text as an argument of a command. */
 export function quoted(text: string, platform: NodeJS.Platform = process.platform): string {
   if (platform !== 'win32') return /^[\w./@:=+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
-  if (/^[\w./\\:+-]+$/.test(text)) return text
+  if (/^[\w./:+-]+$/.test(text)) return text
   if (/[$`“”„]/.test(text)) return `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`
   // Backslashes are special only before a quote.
   return `"${text.replace(/\\+$/, '$&$&')}"`

@@ -1,13 +1,13 @@
-import fs from 'node:fs'
-import path from 'node:path'
+import path from 'node:path/posix'
 import { Device, File, Folder, Link, type Inode } from './inodes.js'
 import { Failure } from '../errors.js'
 import type { Place } from './tree.js'
 import type { Volume } from './volume.js'
+import { FILE_CONSTANTS } from '../linux.js'
 
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_RDONLY, O_SYNC, O_TRUNC, O_WRONLY } =
-  fs.constants
-const { R_OK, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG, W_OK } = fs.constants
+  FILE_CONSTANTS
+const { R_OK, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG, W_OK } = FILE_CONSTANTS
 const rightsFor = (how: number): number => (how === O_RDONLY ? R_OK : how === O_WRONLY ? W_OK : R_OK | W_OK)
 
 /** The mask for the flags that open a file for reading, writing or both. */
@@ -35,6 +35,8 @@ function checkOpening(inode: Inode, flags: number): void {
 export class FileSystem {
   private readonly open = new Map<number, OpenFile>()
   private nextFd = FIRST_FD
+  /** Returns the permissions that new files do not get. */
+  umask = (): number => 0o022
 
   constructor(private readonly volume: Volume) {
     for (const [fd, name] of ['stdin', 'stdout', 'stderr'].entries()) {
@@ -50,7 +52,7 @@ export class FileSystem {
     let { inode } = this.volume.tree.at(file, !isNew && (flags & O_NOFOLLOW) === 0)
     if (inode === undefined) {
       if ((flags & O_CREAT) === 0) throw new Failure('ENOENT')
-      inode = this.make(this.volume.tree.at(file), file, S_IFREG | (mode & ~process.umask()))
+      inode = this.make(this.volume.tree.at(file), file, S_IFREG | (mode & ~this.umask()))
     } else {
       if (isNew) throw new Failure('EEXIST')
       checkOpening(inode, flags)
@@ -136,7 +138,7 @@ export class FileSystem {
   makeFolder(file: string, mode: number): void {
     const place = this.volume.tree.at(file, false)
     if (place.inode !== undefined) throw new Failure('EEXIST')
-    this.make(place, file, S_IFDIR | (mode & ~process.umask()))
+    this.make(place, file, S_IFDIR | (mode & ~this.umask()))
   }
 
   removeFolder(file: string): void {

@@ -1,7 +1,8 @@
 import fs from 'node:fs'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
+import { FILE_CONSTANTS } from '../linux.js'
 
-const { S_IFCHR, S_IFDIR, S_IFLNK, S_IFREG } = fs.constants
+const { S_IFCHR, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG } = FILE_CONSTANTS
 // The originals, before the simulation replaces them.
 const { readFileSync } = fs
 
@@ -151,7 +152,7 @@ export class Folder extends Inode {
   }
 }
 
-const { Dirent, Stats, statSync, constants } = fs
+const { Dirent, Stats, statSync } = fs
 const BigIntStats = Object.getPrototypeOf(statSync('/', { bigint: true })) as object
 
 const HAS_FRAGMENT_SIZE = 'frsize' in fs.statfsSync('/')
@@ -180,17 +181,17 @@ export function statsOf(inode: Inode, { bigint = false }: { readonly bigint?: un
 
 /** libuv's numbers for types of folder entries, by file type. */
 const kinds: Readonly<Record<number, number>> = {
-  [constants.S_IFREG]: 1,
-  [constants.S_IFDIR]: 2,
-  [constants.S_IFLNK]: 3,
-  [constants.S_IFCHR]: 6,
+  [S_IFREG]: 1,
+  [S_IFDIR]: 2,
+  [S_IFLNK]: 3,
+  [S_IFCHR]: 6,
 }
 
 type Kind = (name: string, kind: number, folder: string) => fs.Dirent
 
 /** Returns a folder entry as `readdir` returns it. */
 export function entryOf(name: string, { mode }: Inode, folder: string): fs.Dirent {
-  const kind = kinds[mode & constants.S_IFMT]
+  const kind = kinds[mode & S_IFMT]
   return Reflect.construct(Dirent as unknown as Kind, [name, kind, folder]) as fs.Dirent
 }
 

@@ -1,11 +1,14 @@
 import fs from 'node:fs'
-import path from 'node:path'
+import { sep } from 'node:path'
+import path from 'node:path/posix'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { hashString } from '../../../engine/kernel/index.js'
 import { Device, File, Folder, Link, type Inode } from './inodes.js'
 import { MACHINE_FOLDERS } from './machine-folders.js'
 import { Failure } from '../errors.js'
 import { reportUse } from '../used-files.js'
+import { hasExactName, withCommittedLineEnds } from '../host/checkout.js'
+import { absolute, onHost, onMachine } from '../host/paths.js'
 
 /** The modification time of all project files: a day before the run begins. Real times would differ between machines. */
 const BUILT = Date.UTC(2029, 11, 31)
@@ -28,7 +31,7 @@ export interface Place {
 /** The folders and file names of a node. They include the real files of the program's project, which are never changed. */
 export class Tree {
   private readonly root = new Folder(FIRST_OF_PROJECT, 0o755, BUILT, {
-    path: path.resolve('/'),
+    path: '/',
     whole: false,
   })
   /** The real folders that lead from a folder of the machine to the project, by path. They depend on its location, so no listing shows them. */
@@ -49,7 +52,7 @@ export class Tree {
     for (const folder of seen) this.folderFor(folder)
     for (const [file, content] of Object.entries(given)) {
       const bytes = typeof content === 'string' ? Buffer.from(content) : content
-      const { dir, base } = path.parse(path.resolve(file))
+      const { dir, base } = path.parse(absolute(file))
       this.folderFor(dir).entries.set(base, new File(this.numberOf(file), 0o644, BUILT, bytes))
     }
   }
@@ -84,7 +87,7 @@ export class Tree {
   /** Returns the names in a folder, sorted as in Node. */
   namesIn(folder: Folder): string[] {
     const { real, removed, entries } = folder
-    const inProject = real?.whole === true ? outsideHandlers(() => readdirSync(real.path)) : []
+    const inProject = real?.whole === true ? outsideHandlers(() => readdirSync(onHost(real.path))) : []
     const names = new Set([...entries.keys(), ...inProject.filter((name) => !removed.has(name))])
     for (const name of folder.unlisted) names.delete(name)
     return [...names].sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
@@ -92,7 +95,7 @@ export class Tree {
 
   /** Returns the path with all symbolic links resolved. */
   realpath(file: string): string {
-    const full = path.resolve(file)
+    const full = absolute(file)
     let found = this.wayTo(full) ?? path.parse(full).root
     for (const part of full.slice(found.length).split(path.sep)) {
       if (part === '') continue
@@ -129,30 +132,32 @@ export class Tree {
   }
 
   /** Returns the simulated file, folder or link for a real one. */
-  private inProject(real: string, whole: boolean): Inode | undefined {
+  private inProject(file: string, whole: boolean): Inode | undefined {
+    const real = onHost(file)
     const stats = lstatSync(real, { throwIfNoEntry: false })
-    if (stats === undefined) return undefined
-    const number = this.numberOf(real)
+    if (stats === undefined || (whole && !hasExactName(real))) return undefined
+    const number = this.numberOf(file)
     if (stats.isSymbolicLink()) {
-      const target = statSync(real, { throwIfNoEntry: false }) && realpathSync(real)
+      const target = statSync(real, { throwIfNoEntry: false }) && onMachine(realpathSync(real))
       if (target !== undefined && !this.seen.some((folder) => isWithin(target, folder)))
         return this.inProject(target, whole)
-      return new Link(number, BUILT, readlinkSync(real))
+      return new Link(number, BUILT, onMachine(readlinkSync(real)).replaceAll(sep, '/'))
     }
-    if (stats.isDirectory()) return new Folder(number, 0o755, BUILT, { path: real, whole })
+    if (stats.isDirectory()) return new Folder(number, 0o755, BUILT, { path: file, whole })
     // Real permissions of group and others depend on the umask with which the project was cloned.
     const mode = (stats.mode & 0o100) === 0 ? 0o644 : 0o755
-    return stats.isFile() ? new File(number, mode, BUILT, { path: real, size: stats.size }) : undefined
+    if (!stats.isFile()) return undefined
+    return new File(number, mode, BUILT, withCommittedLineEnds(real) ?? { path: real, size: stats.size })
   }
 
   /** Returns the inode number of a file that exists from the beginning. It does not depend on the location of the project. */
   private numberOf(file: string): number {
-    const moves = this.seen.some((one) => isWithin(path.resolve(file), one)) || this.isNearProject(file)
+    const moves = this.seen.some((one) => isWithin(absolute(file), one)) || this.isNearProject(file)
     return moves ? this.numberInProject(file) : numberFor(file)
   }
 
   private numberInProject(file: string): number {
-    return numberFor(path.relative(this.seen[0], file))
+    return numberFor(path.relative(this.seen[0], absolute(file)))
   }
 
   /** Creates a folder with all its parents. */

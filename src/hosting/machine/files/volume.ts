@@ -1,5 +1,4 @@
-import fs from 'node:fs'
-import path from 'node:path'
+import path from 'node:path/posix'
 import { CorruptRecordError, DiskFullError } from '../../../engine/kernel/index.js'
 import type { Effects } from '../effects.js'
 import { File, Folder, Link, type Device, type Inode } from './inodes.js'
@@ -7,8 +6,9 @@ import { MACHINE_FOLDERS } from './machine-folders.js'
 import { Failure } from '../errors.js'
 import { realCwd } from '../portable.js'
 import { Tree, type Place } from './tree.js'
+import { FILE_CONSTANTS } from '../linux.js'
 
-const { S_IFDIR, S_IFMT } = fs.constants
+const { S_IFDIR, S_IFMT } = FILE_CONSTANTS
 const FIRST_NUMBER = 1000
 /** The time after which Linux writes unflushed data to the disk, ms: `vm.dirty_expire_centisecs`. */
 const WRITE_BACK = 30_000

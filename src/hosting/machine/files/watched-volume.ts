@@ -1,4 +1,4 @@
-import path from 'node:path'
+import path from 'node:path/posix'
 import { Folder, type Inode } from './inodes.js'
 import { Volume } from './volume.js'
 

@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import path from 'node:path'
+import path from 'node:path/posix'
 import { promisify } from 'node:util'
 import { inContext } from '../../machine/effects.js'
 import { AbortError } from '../../machine/errors.js'
@@ -25,6 +25,7 @@ export interface FilesApi {
 
 /** Returns the functions of `fs` for one program: synchronous, with callbacks, and with promises. The latter two run in the thread pool. */
 export function filesApi(files: FileSystem, host: Host): FilesApi {
+  files.umask = () => process.umask()
   const calls = new Calls(files, host)
   const operations = operationsOf(calls)
   Object.assign(operations, copiesOf(calls), { glob: globOf(calls) })

@@ -1,11 +1,11 @@
 import fs from 'node:fs'
-import path from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { nodeError } from '../../machine/errors.js'
+import { FILE_CONSTANTS } from '../../machine/linux.js'
+import { absolute, pathOfUrl } from '../../machine/host/paths.js'
 
 // The original functions. They are called with invalid arguments only, to throw Node's own errors.
 const { accessSync, chmodSync, fstatSync, openSync, writeFileSync, writeSync } = fs
-const { O_APPEND, O_CREAT, O_EXCL, O_RDONLY, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY } = fs.constants
+const { O_APPEND, O_CREAT, O_EXCL, O_RDONLY, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY } = FILE_CONSTANTS
 
 /** A path as the program wrote it, for messages, and as an absolute path. */
 export interface Path {
@@ -15,9 +15,9 @@ export interface Path {
 
 /** @throws TypeError (Node's own) when the value is not a path */
 export function pathOf(given: unknown): Path {
-  const text = Buffer.isBuffer(given) ? given.toString() : given instanceof URL ? fileURLToPath(given) : given
+  const text = Buffer.isBuffer(given) ? given.toString() : given instanceof URL ? pathOfUrl(given) : given
   if (typeof text !== 'string' || text.includes('\0')) return accessSync(given as string) as never
-  return { shown: text, full: path.resolve(text) }
+  return { shown: text, full: absolute(text) }
 }
 
 /** @throws TypeError or RangeError (Node's own) when the value is not a file descriptor */

@@ -9,6 +9,7 @@ import { EventEmitter } from 'node:events'
 import fs from 'node:fs'
 import readline from 'node:readline'
 import { promisify } from 'node:util'
+import { FILE_CONSTANTS } from '../../machine/linux.js'
 
 /**
  * The steps of a function of `fs`. The code between two `yield`s runs as one piece of work in the thread pool; other work may run in between. The code
@@ -24,7 +25,7 @@ export interface Host {
   readonly threads: Threads
 }
 
-const { O_DIRECT, O_DIRECTORY, O_RDWR, O_WRONLY } = fs.constants
+const { O_DIRECT, O_DIRECTORY, O_RDWR, O_WRONLY } = FILE_CONSTANTS
 
 /** The flags of `open` that are not simulated. Node has no names for the two that are numbers here. */
 const REFUSED_FLAGS = [

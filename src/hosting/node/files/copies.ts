@@ -1,6 +1,4 @@
-import fs from 'node:fs'
-import os from 'node:os'
-import path from 'node:path'
+import path from 'node:path/posix'
 import {
   bytesOf,
   encoded,
@@ -15,8 +13,9 @@ import {
 import { Failure, nodeError } from '../../machine/errors.js'
 import type { Calls, Operation, Steps } from './calls.js'
 import { Folder, type Inode, Link } from '../../machine/files/inodes.js'
+import { ERROR_NUMBERS, FILE_CONSTANTS } from '../../machine/linux.js'
 
-const { COPYFILE_EXCL, O_CREAT, O_EXCL, O_RDONLY, O_TRUNC, O_WRONLY } = fs.constants
+const { COPYFILE_EXCL, O_CREAT, O_EXCL, O_RDONLY, O_TRUNC, O_WRONLY } = FILE_CONSTANTS
 const PIECE = 512 * 1024
 
 interface CopyOptions {
@@ -193,7 +192,7 @@ function refused(
   file: string,
 ): Error {
   const error = nodeError(Error, code, `${what}: ${syscall} returned ${errno} (${about}) ${file}`)
-  const details = { name: 'SystemError', errno: os.constants.errno[errno], syscall, path: file }
+  const details = { name: 'SystemError', errno: ERROR_NUMBERS[errno], syscall, path: file }
   return Object.assign(error, details)
 }
 

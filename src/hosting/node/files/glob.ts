@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import path from 'node:path'
+import path from 'node:path/posix'
 import { pathOf } from './arguments.js'
 import type { Calls, Operation } from './calls.js'
 import { entryOf, Folder, type Inode } from '../../machine/files/inodes.js'

@@ -1,13 +1,14 @@
-import fs, { type Dirent } from 'node:fs'
+import type { Dirent } from 'node:fs'
 import { inContext } from '../../machine/effects.js'
 import { fileError, nodeError } from '../../machine/errors.js'
 import type { Calls, Host, Operation } from './calls.js'
-import path from 'node:path'
+import path from 'node:path/posix'
 import { bytesOf, encoded, fdOf, flagsOf, modeOf, optionsOf, type Path, pathOf, spanOf } from './arguments.js'
 import { entryOf, Folder, type Inode, statfsOf, statsOf } from '../../machine/files/inodes.js'
 import { wholeFilesOf } from './copies.js'
+import { FILE_CONSTANTS } from '../../machine/linux.js'
 
-const { F_OK, O_RDWR } = fs.constants
+const { F_OK, O_RDWR } = FILE_CONSTANTS
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789'
 
 const secondsToMs = (time: unknown): number => (time instanceof Date ? time.getTime() : Number(time) * 1000)
@@ -246,7 +247,7 @@ export function operationsOf(calls: Calls): Record<string, Operation> {
       yield
       calls.call('opendir', (files) => files.list(file.full), file)
       const entries = yield* operations.readdir(given, { ...options, withFileTypes: true })
-      return new OpenFolder(file.shown, entries as fs.Dirent[], calls.host)
+      return new OpenFolder(file.shown, entries as Dirent[], calls.host)
     },
     rmdir: simple('rmdir', (file) => calls.files.removeFolder(file.full)),
     unlink: simple('unlink', (file) => calls.files.unlink(file.full)),

@@ -1,6 +1,6 @@
 import { EventEmitter, on } from 'node:events'
 import type fs from 'node:fs'
-import path from 'node:path'
+import path from 'node:path/posix'
 import { inContext } from '../../machine/effects.js'
 import { AbortError, Failure, fileError, nodeError } from '../../machine/errors.js'
 import type { Incarnation } from '../incarnation.js'

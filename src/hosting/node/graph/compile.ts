@@ -12,6 +12,7 @@ import { compilerVersion } from './swc.js'
 import { linked, transform, type Transformed } from './transform.js'
 import { type CompilerOptions, tsconfigOf } from './tsconfig.js'
 import { isWasm, wrapperOf } from './wasm-module.js'
+import { errorOnMachine, onHost, onMachine } from '../../machine/host/paths.js'
 
 /** The name that compiled code calls in place of `import`. The function itself is `import()`. */
 export interface Importer {
@@ -54,17 +55,27 @@ const shiftsByFile = new Map<string, Shifts>()
 /** @throws SyntaxError with the position in the file */
 export function compile(file: string): Compiled {
   let known = compiled.get(file)
-  const source = (): string => (isWasm(file) ? wrapperOf(file) : sourceOf(file))
-  if (known === undefined) compiled.set(file, (known = outsideHandlers(() => read(file, source()))))
+  const source = (): string => (isWasm(file) ? wrapperOf(onHost(file)) : sourceOf(file))
+  if (known === undefined) compiled.set(file, (known = compileText(file, outsideHandlers(source))))
   return known
 }
 
 /** Compiles text as the content of a file. The compiler's own calls are not simulated. */
-export const compileText = (file: string, text: string): Compiled => outsideHandlers(() => read(file, text))
+export function compileText(file: string, text: string): Compiled {
+  try {
+    return outsideHandlers(() => read(onHost(file), text))
+  } catch (error) {
+    throw errorOnMachine(error)
+  }
+}
 
 /** Returns the position in the source for the position of a stack frame. They differ only for code that the compiler has moved, and after a count of steps. */
 export function positionInSource(file: string, line: number, column: number): [line: number, column: number] {
-  return inSource(movedByFile.get(file) ?? {}, line, originalColumn(shiftsByFile.get(file), line, column))
+  return inSource(
+    movedByFile.get(onHost(file)) ?? {},
+    line,
+    originalColumn(shiftsByFile.get(onHost(file)), line, column),
+  )
 }
 
 /** The errors of the engine for syntax that only ES modules have. */
@@ -119,11 +130,15 @@ function script(filename: string, source: string, head: string, code: string): B
   const key = `${head.length} ${filename}`
   const text = counted(filename, key, `(${head}${code}\n})`, head.length + 1)
   const create = (cachedData: Uint8Array | undefined): vm.Script =>
-    new vm.Script(text, { filename, columnOffset: -head.length - 1, ...(cachedData && { cachedData }) })
+    new vm.Script(text, {
+      filename: onMachine(filename),
+      columnOffset: -head.length - 1,
+      ...(cachedData && { cachedData }),
+    })
   try {
     return Cache.of(path.dirname(filename)).script(key, hashOf(text), create).runInThisContext() as Body
   } catch (error) {
-    throw fromEngine(error, filename, source)
+    throw fromEngine(error, onMachine(filename), source)
   }
 }
 

@@ -1,5 +1,4 @@
-import path from 'node:path'
-import { pathToFileURL } from 'node:url'
+import path from 'node:path/posix'
 import { nodeError } from '../../machine/errors.js'
 import { reportUse } from '../../machine/used-files.js'
 import { type Body, compile, type Compiled, compileText, type Importer } from './compile.js'
@@ -7,6 +6,7 @@ import { isTypeScript, textOf } from './packages.js'
 import { isOfNode, resolve } from './resolve.js'
 import { type Module, moduleClassFor, namespaceOf } from './module-class.js'
 import { wasmModuleOf } from './wasm-module.js'
+import { onHost, urlOfPath } from '../../machine/host/paths.js'
 
 /** An ES module may export the result of `require` under this name. */
 const FOR_REQUIRE = 'module.exports'
@@ -27,7 +27,7 @@ interface Host {
   readonly nodePath: readonly string[]
 }
 
-/** The loaded modules of one incarnation of a program. The next incarnation loads them again. */
+/** The loaded modules of one incarnation of a program. The next incarnation loads them again. Paths are those of the machine. */
 export class Graph {
   /** The exports of ES modules, which `import` returns unchanged. `__esModule` cannot identify them, because CommonJS modules may have it too. */
   private readonly esmExports = new WeakSet<object>()
@@ -129,7 +129,7 @@ export class Graph {
     if (kind === 'esm') Object.defineProperty(exports, '__esModule', { value: true })
     const importer = (async (id: unknown) =>
       this.importLater(this.find(filename, String(id)), module)) as Importer
-    importer.sourceNow = (id) => wasmModuleOf(this.find(filename, id))
+    importer.sourceNow = (id) => wasmModuleOf(onHost(this.find(filename, id)))
     importer.source = async (id) => importer.sourceNow(String(id))
     let meta: ImportMeta | undefined
     if (kind === 'esm') {
@@ -266,11 +266,11 @@ function likeTsc(exports: object): object {
 
 /** Returns the `import.meta` of a module, including `main`, which newer versions of Node have. */
 function metaOf(filename: string, main: boolean): ImportMeta {
-  const url = pathToFileURL(filename).href
+  const url = urlOfPath(filename)
   const find = (id: string): string => {
     if (/^(\.{0,2}\/|\w+:)/.test(id)) return new URL(id, url).href
     const file = resolve(filename, id, 'import')
-    return isOfNode(file) ? file : pathToFileURL(file).href
+    return isOfNode(file) ? file : urlOfPath(file)
   }
   return { dirname: path.dirname(filename), filename, main, resolve: find, url } as ImportMeta
 }

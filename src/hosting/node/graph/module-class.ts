@@ -1,8 +1,8 @@
 import nodeModule from 'node:module'
-import path from 'node:path'
-import { fileURLToPath } from 'node:url'
+import path from 'node:path/posix'
 import { propertiesOf } from '../stand-ins/unreviewed.js'
 import { packageFolders, textOf } from './packages.js'
+import { onHost, onMachine, pathOfUrl } from '../../machine/host/paths.js'
 
 /** A CommonJS `module` object of a program. */
 export interface Module {
@@ -49,6 +49,8 @@ interface Loading {
   main(): Module | undefined
 }
 
+const pathsOf = (folder: string): string[] => packageFolders(onHost(folder)).map((one) => onMachine(one))
+
 const isPrefixed = /^node:/
 
 /** The `require` function of a module. */
@@ -66,7 +68,7 @@ export function moduleClassFor(loading: Loading): {
     this.filename = id
     this.loaded = false
     this.children = []
-    this.paths = [...packageFolders(this.path)]
+    this.paths = pathsOf(this.path)
     Object.defineProperty(this, 'parent', { value: parent ?? null, writable: true, configurable: true })
     parent?.children.push(this)
   } as unknown as ModuleClass
@@ -113,6 +115,7 @@ export function moduleClassFor(loading: Loading): {
         throw loading.refuseNative(file, module.parent?.filename)
       },
     },
+    _nodeModulePaths: (folder: string) => pathsOf(path.resolve(folder)),
     _load: (id, parent) => loading.load(Module._resolveFilename(id, parent, false), parent),
     _resolveFilename(id, parent, _isMain, options) {
       const froms = options?.paths?.map((folder) => path.resolve(folder, 'from.js')) ?? [
@@ -122,7 +125,7 @@ export function moduleClassFor(loading: Loading): {
       return isPrefixed.test(id) ? file : file.replace(isPrefixed, '')
     },
     createRequire(from: string | URL) {
-      const file = String(from).startsWith('file:') ? fileURLToPath(from) : String(from)
+      const file = String(from).startsWith('file:') ? pathOfUrl(from) : String(from)
       // Node's own function throws the error.
       if (!path.isAbsolute(file)) return nodeModule.createRequire(from)
       // As in Node, a final slash names a folder.

@@ -2,15 +2,18 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { withAnnouncedVersion } from './announced-version.js'
+import { withCommittedLineEnds } from '../../machine/host/checkout.js'
+import { onHost } from '../../machine/host/paths.js'
 
 // The original functions, because the loader reads real files. They run outside the program: Yarn's Plug'n'Play replaces them by ones with timers.
 const { existsSync, readFileSync } = fs
 
 /** Reads the code of a file, without its byte order mark and its `#!` line. */
 export function sourceOf(file: string): string {
+  const real = onHost(file)
   const text = withAnnouncedVersion(
     file,
-    outsideHandlers(() => readFileSync(file, 'utf8')),
+    outsideHandlers(() => withCommittedLineEnds(real)?.toString() ?? readFileSync(real, 'utf8')),
   )
   const code = text.startsWith('\uFEFF') ? text.slice(1) : text
   return code.startsWith('#!') ? code.replace(/^.*/, '') : code
@@ -56,7 +59,7 @@ export function packageOf(folder: string): Package {
 }
 
 /** Returns the folder of the project or package that contains a file. */
-export const projectOf = (file: string): string => packageOf(path.dirname(file)).folder
+export const projectOf = (file: string): string => packageOf(path.dirname(onHost(file))).folder
 
 const searched = new Map<string, readonly string[]>()
 

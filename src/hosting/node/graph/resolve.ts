@@ -7,12 +7,13 @@ import { Cache } from './cache.js'
 import { isInstalled, isTypeScript } from './packages.js'
 import { type By, inPackages, isPath, search } from './search.js'
 import { inputsOf } from './stamps.js'
+import { errorOnMachine, onHost, onMachine } from '../../machine/host/paths.js'
 
 /** The results so far, by the importing file and the name. */
 const found: Record<By, Map<string, Map<string, string>>> = { import: new Map(), require: new Map() }
 
 /**
- * Returns the file that a module imports by a name, or the name of one of Node's modules with the prefix `node:`.
+ * Returns the file that a module imports by a name, or the name of one of Node's modules with the prefix `node:`. Paths are those of the machine.
  *
  * @param by - the kind of import. Packages may have different files for `import` and `require`
  * @param nodePath - further folders with packages
@@ -25,11 +26,11 @@ export function resolve(from: string, id: string, by: By, nodePath: readonly str
     // Node ignores NODE_PATH for `import`, but TypeScript is usually compiled to `require`.
     const folders = !isPath(id) && (by === 'require' || isTypeScript(from)) ? nodePath : []
     for (const folder of folders) {
-      const file = outsideHandlers(() => inPackages(folder, id, by))
-      if (file !== undefined) return file
+      const file = outsideHandlers(() => inPackages(onHost(folder), id, by))
+      if (file !== undefined) return onMachine(file)
     }
     reportUse({ notFound: id })
-    throw error
+    throw errorOnMachine(error)
   }
 }
 
@@ -50,7 +51,7 @@ export const nodeName = (id: string): string => (isOfNode(id) ? id : `node:${id}
 function find(from: string, id: string, by: By): string {
   if (isBuiltin(id)) return nodeName(id)
   if (isOfNode(id)) throw nodeError(Error, 'ERR_UNKNOWN_BUILTIN_MODULE', `No such built-in module: ${id}`)
-  return outsideHandlers(() => cached(from, id, by))
+  return onMachine(outsideHandlers(() => cached(onHost(from), onHost(id), by)))
 }
 
 /** Uses the cache for installed packages. The project's own files are few, change often and depend on `tsconfig.json`. */

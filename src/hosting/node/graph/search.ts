@@ -7,6 +7,8 @@ import { type PathConditionsMap, resolveExports, resolveImports } from 'resolve-
 import { nodeError } from '../../machine/errors.js'
 import { isInstalled, isTypeScript, type Package, packageFolders, packageOf } from './packages.js'
 import { tsconfigOf } from './tsconfig.js'
+import { hasExactName } from '../../machine/host/checkout.js'
+import { hostCwd, onHost, pathOfUrl } from '../../machine/host/paths.js'
 
 export type By = 'import' | 'require'
 
@@ -28,7 +30,7 @@ export const packageName = (id: string): string => /^(?:@[^/]+\/)?[^/]*/.exec(id
  */
 export function search(from: string, id: string, by: By): string {
   if (by === 'require' && !isTypeScript(from)) return required(from, id)
-  if (id.startsWith('file:')) return search(from, fileURLToPath(id), by)
+  if (id.startsWith('file:')) return search(from, onHost(pathOfUrl(id)), by)
   const folder = path.dirname(from)
   const found = isPath(id)
     ? byPath(folder, id)
@@ -38,7 +40,7 @@ export function search(from: string, id: string, by: By): string {
   if (found !== undefined) return found.startsWith('node:') ? found : realpathSync.native(found)
   try {
     // Node also looks in NODE_PATH, and has its own errors for the `exports` of packages.
-    return createRequire(from).resolve(id)
+    return byNode(from, id)
   } catch (error) {
     throw by === 'import' && (error as { code?: unknown }).code === 'MODULE_NOT_FOUND'
       ? notFound(from, id)
@@ -49,7 +51,7 @@ export function search(from: string, id: string, by: By): string {
 /** Follows Node's rules. But tools and workers name the sources of a project by their compiled names, which ts-node and tsx accept. */
 function required(from: string, id: string): string {
   try {
-    return createRequire(from).resolve(id)
+    return byNode(from, id)
   } catch (error) {
     const target = path.resolve(path.dirname(from), id)
     const source = isPath(id) && /\.[cm]?js$/.test(id) && !isInstalled(target) ? asFile(target) : undefined
@@ -57,6 +59,21 @@ function required(from: string, id: string): string {
     return realpathSync.native(source)
   }
 }
+
+/** Asks Node. As on Linux, a name in another case is not found. */
+function byNode(from: string, id: string): string {
+  const file = createRequire(from).resolve(id)
+  if (hasExactCase(file)) return file
+  throw nodeError(Error, 'MODULE_NOT_FOUND', `Cannot find module '${id}'\nRequire stack:\n- ${from}`, {
+    requireStack: [from],
+  })
+}
+
+/** Checks the names of an existing path within the project. */
+const hasExactCase = (file: string): boolean =>
+  isInstalled(file) ||
+  !file.startsWith(hostCwd() + path.sep) ||
+  (hasExactName(file) && hasExactCase(path.dirname(file)))
 
 function byPath(folder: string, id: string): string | undefined {
   const target = path.resolve(folder, id)
@@ -144,7 +161,8 @@ function inFolder(target: string): string | undefined {
 function kindAt(name: string): 'file' | 'folder' | undefined {
   try {
     const found = statSync(name, { throwIfNoEntry: false })
-    return found && (found.isDirectory() ? 'folder' : 'file')
+    if (found === undefined || !hasExactCase(name)) return undefined
+    return found.isDirectory() ? 'folder' : 'file'
   } catch {
     return undefined
   }

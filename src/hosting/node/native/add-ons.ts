@@ -1,4 +1,4 @@
-import path from 'node:path'
+import path from 'node:path/posix'
 import { Graph } from '../graph/graph.js'
 import { namespaceOf } from '../graph/module-class.js'
 import { resolve } from '../graph/resolve.js'
@@ -12,6 +12,7 @@ import { packageOf, whyNotNative } from './remedies.js'
 import { betterSqliteBinding } from './sqlite/better-sqlite3.js'
 import { sqliteBinding } from './sqlite/sqlite3.js'
 import { ownerOf, Unusable } from './unusable.js'
+import { IS_LIKE_HOST } from '../../machine/linux.js'
 
 /** The replacements of native code, by package. The JavaScript of these packages runs unchanged. */
 const bindings = new Map<string | undefined, (incarnation: Incarnation, from: string) => object>([
@@ -65,7 +66,8 @@ export function graphFor(
     builtin,
     replaced,
     nodePath: (env.NODE_PATH ?? '')
-      .split(path.delimiter)
+      // The colon of a drive separates nothing.
+      .split(/(?<!(?:^|:)\/[A-Z]):/)
       .flatMap((folder) => (folder === '' ? [] : path.resolve(incarnation.cwd ?? realCwd(), folder))),
     refuseNative: (file, parent = '') =>
       unusable.refuse(
@@ -103,11 +105,22 @@ export function graphFor(
         `require of ${id}`,
         whyNotNative(parent?.filename ?? ''),
       )
-    if (make === undefined) return load.call(this, id, parent, isMain)
+    if (make === undefined) return load.call(this, installedFor(id), parent, isMain)
     const binding = (): object => make(incarnation, parent!.filename!)
     return finder === undefined ? binding() : finder(binding)
   }
   return graph
+}
+
+const { platform, arch } = process
+
+/** Returns the name of the package with a binary that npm has installed in place of that for Linux. Both are refused alike. */
+function installedFor(id: string): string {
+  if (IS_LIKE_HOST) return id
+  return id.replace(/linux-x64(-gnu|-glibc)?/g, (_, library: string = '') => {
+    const ending = platform === 'win32' && library === '-gnu' ? '-msvc' : ''
+    return `${platform}-${arch}${platform === 'linux' ? library : ending}`
+  })
 }
 
 /** Returns the `import()` of a file. */

@@ -1,9 +1,8 @@
 /** Finds out whether a program is prepared for a module that cannot be loaded. */
-import path from 'node:path'
 import type * as Swc from '@swc/core'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { compile, positionInSource } from '../graph/compile.js'
-import { isTypeScript, packageOf, textOf } from '../graph/packages.js'
+import { isTypeScript, projectOf, textOf } from '../graph/packages.js'
 import { parseSync } from '../graph/swc.js'
 
 /**
@@ -22,7 +21,7 @@ export function hasFallback(isLoaded: (file: string) => boolean): boolean {
         asking = undefined
         return false
       }
-      const { folder } = packageOf(path.dirname(file))
+      const folder = projectOf(file)
       asking ??= folder
       return folder === asking && isCaught(file, site)
     })

@@ -4,6 +4,7 @@ import { changes, unwatchFile, watch, watchFile } from '../files/watch.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { type Answer, type AnyFunction, replace, route } from './route.js'
 import process from 'node:process'
+import { realCwd } from '../../machine/portable.js'
 
 /** The functions of `fs`, without `Sync`. Node has only some forms of each. */
 const SIMULATED =
@@ -78,7 +79,7 @@ const masks = new WeakMap<Incarnation, number>()
 /** Gives each program its own working directory. */
 export function routeFolder(): void {
   const originals: Record<'cwd' | 'chdir' | 'umask', AnyFunction> = route(process, {
-    cwd: ({ main }) => folders.get(main) ?? main.cwd ?? originals.cwd.call(process),
+    cwd: ({ main }) => folders.get(main) ?? main.cwd ?? realCwd(),
     chdir(incarnation, folder: unknown): void {
       // Node's own function throws the error.
       if (typeof folder !== 'string') return void originals.chdir.call(process, folder)

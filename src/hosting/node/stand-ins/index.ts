@@ -17,6 +17,7 @@ import { routeMachine } from './machine.js'
 import { routeMeasurements } from './measurements.js'
 import { routeNames } from './names.js'
 import { routeNetwork } from './network.js'
+import { routeErrorNames } from './platform.js'
 import { routePorts } from './ports.js'
 import { routeRandomness } from './randomness.js'
 import { routeRefusals } from './refusals.js'
@@ -71,6 +72,7 @@ export function standIn(): void {
   routeThreads()
   routeLanguage()
   routeMachine()
+  routeErrorNames()
   routeMeasurements()
   routeUtil()
   routeObjectUrls()

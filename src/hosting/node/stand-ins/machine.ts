@@ -11,6 +11,7 @@ import { nodeError } from '../../machine/errors.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { localeOf } from './locales.js'
 import { replace, route, routeProperties, type Answer, type AnyFunction } from './route.js'
+import { LINUX } from '../../machine/linux.js'
 
 const GIB = 2 ** 30
 const CORES = 4
@@ -25,7 +26,7 @@ const always =
   () =>
     typeof value === 'object' ? structuredClone(value) : value
 
-/** Replaces the functions that describe the machine. Programs always see the same small, idle machine, except for the real platform and processor type. */
+/** Replaces the functions that describe the machine. Programs always see the same small, idle machine. */
 export function routeMachine(): void {
   routeSystem()
   routeProcess()
@@ -41,6 +42,7 @@ export function routeMachine(): void {
   const { Navigator } = globalThis as unknown as { readonly Navigator?: { readonly prototype: object } }
   const navigator = {
     hardwareConcurrency: () => CORES,
+    platform: () => 'Linux x86_64',
     language: localeOf,
     languages: (incarnation: Incarnation) => [localeOf(incarnation)],
   }
@@ -62,6 +64,10 @@ function routeSystem(): void {
     totalmem: always(8 * GIB),
     freemem: always(4 * GIB),
     uptime: (incarnation) => (incarnation.effects.now() - incarnation.effects.startDate) / 1000,
+    platform: always(LINUX.platform),
+    arch: always(LINUX.arch),
+    type: always('Linux'),
+    machine: always('x86_64'),
     release: always('6.1.0'),
     version: always('#1 SMP'),
     userInfo(_life, options?: { readonly encoding?: string }) {
@@ -144,8 +150,7 @@ function routeProcess(): void {
   // Packages with native code read the C library from this report.
   const header = {
     nodejsVersion: process.version,
-    platform: process.platform,
-    arch: process.arch,
+    ...LINUX,
     glibcVersionRuntime: '2.36',
   }
   route(process.report, { getReport: always({ header, sharedObjects: [] }) })

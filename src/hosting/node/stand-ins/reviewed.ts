@@ -78,16 +78,16 @@ const ofEachProgram: Names = {
   process: 'getBuiltinModule',
 }
 
-/** Facts about the installed Node, its platform, and the real files of the project. Packages choose their code by them. */
+/** Facts about the installed Node and the real files of the project. Packages choose their code by them. */
 const ofInstallation: Names = {
   module:
     '_findPath _pathCache _readPackage _resolveLookupPaths _stat findPackageJSON findSourceMap getSourceMapsSupport globalPaths',
   // They are undefined on Linux, and simulated elsewhere.
   fs: 'lchmod lchmodSync',
-  os: 'arch endianness machine platform type',
+  os: 'endianness',
   // Packages read constants and the sources of Node from `binding`.
   process:
-    'allowedNodeEnvironmentFlags arch binding config debugPort execPath features platform release sourceMapsEnabled version versions',
+    'allowedNodeEnvironmentFlags binding config debugPort features release sourceMapsEnabled version versions',
   util: 'getCallSite getCallSites',
   v8: 'cachedDataVersionTag',
 }

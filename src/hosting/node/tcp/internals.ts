@@ -89,3 +89,7 @@ export function beginTracking(server: net.Server): Tracking | undefined {
     timer: hidden(server, 'http.server.connectionsCheckingInterval') as NodeJS.Timeout,
   }
 }
+
+/** Returns the object in whose property `errmap` Node looks up the numbers of errors. */
+export const libuvBinding = () =>
+  (process as unknown as { binding(name: string): { errmap?: Map<number, unknown> } }).binding('uv')

@@ -1,11 +1,11 @@
 import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks'
-import path from 'node:path'
-import { fileURLToPath } from 'node:url'
+import path from 'node:path/posix'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { isOwnFile } from '../../machine/callers-folder.js'
 import { positionInSource } from '../graph/compile.js'
 import { realCwd } from '../../machine/portable.js'
 import { originOf } from './source-maps.js'
+import { onHost, onMachine, pathOfUrl } from '../../machine/host/paths.js'
 
 /** A request of a trial, as the cause of work in the programs. */
 export interface Owner {
@@ -128,8 +128,8 @@ function linesOnStack(needsRunningCode: boolean): Record<'lines' | 'inPackages',
     const home = homeOf(name)
     if (home === undefined || (home === 'package' && (needsRunningCode || lines.size > 0))) continue
     const position = positionInSource(name, site.getLineNumber() ?? 0, site.getColumnNumber() ?? 0)
-    const [file, line] = originOf(pathOf(name), ...position)
-    const text = `${path.relative(realCwd(), file).replaceAll(path.sep, '/')}:${line}`
+    const [file, line] = originOf(onHost(pathOf(name)), ...position)
+    const text = `${path.relative(realCwd(), onMachine(file))}:${line}`
     // A bundle contains its packages.
     if (homeOf(file) === 'service') lines.add(text)
     else if (homeOf(file) === 'package' && lines.size === 0) inPackages.add(text)
@@ -145,7 +145,7 @@ function ofRunningCode(sites: readonly NodeJS.CallSite[]): readonly NodeJS.CallS
   return end === -1 ? sites : sites.slice(0, end)
 }
 
-const pathOf = (name: string): string => (name.startsWith('file:') ? fileURLToPath(name) : name)
+const pathOf = (name: string): string => (name.startsWith('file:') ? pathOfUrl(name) : onMachine(name))
 
 /** Matches the files of drivers, query builders and libraries for control flow. Their lines are the same for the statements of all callers. */
 const CLIENT =
@@ -157,9 +157,8 @@ const homes = new Map<string, 'service' | 'package' | undefined>()
 function homeOf(name: string): 'service' | 'package' | undefined {
   if (!homes.has(name)) {
     const file = pathOf(name)
-    const slashed = file.replaceAll(path.sep, '/')
-    const home = slashed.includes('/node_modules/') ? 'package' : 'service'
-    homes.set(name, path.isAbsolute(file) && !isOwnFile(file) && !CLIENT.test(slashed) ? home : undefined)
+    const home = file.includes('/node_modules/') ? 'package' : 'service'
+    homes.set(name, path.isAbsolute(file) && !isOwnFile(file) && !CLIENT.test(file) ? home : undefined)
   }
   return homes.get(name)
 }

@@ -1,7 +1,6 @@
 import { EventEmitter } from 'node:events'
-import path from 'node:path'
+import path from 'node:path/posix'
 import { PassThrough, Writable } from 'node:stream'
-import { fileURLToPath } from 'node:url'
 import { inspect, types } from 'node:util'
 import v8 from 'node:v8'
 import workerThreads, { type WorkerOptions } from 'node:worker_threads'
@@ -12,6 +11,7 @@ import { refusal } from '../../machine/refusal.js'
 import { Port } from './port.js'
 import { Thread } from './thread.js'
 import { Workers } from './workers.js'
+import { pathOfUrl } from '../../machine/host/paths.js'
 
 const environments = new WeakMap<Incarnation, Map<unknown, unknown>>()
 
@@ -28,7 +28,7 @@ function sourceOf(given: unknown, options: WorkerOptions): { file: string; code:
   if (options.eval === true) return { file: evaluated, code: String(given) }
   if (given instanceof URL && given.protocol === 'data:')
     throw refusal(current()!, 'Worker with a data: URL', 'pass a file, or the code with the option eval')
-  if (given instanceof URL) return { file: fileURLToPath(given), code: undefined }
+  if (given instanceof URL) return { file: pathOfUrl(given), code: undefined }
   if (typeof given !== 'string') {
     const message = `The "filename" argument must be of type string or an instance of URL. Received ${inspect(given)}`
     throw nodeError(TypeError, 'ERR_INVALID_ARG_TYPE', message)

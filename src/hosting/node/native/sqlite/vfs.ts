@@ -1,11 +1,12 @@
 import crypto from 'node:crypto'
 import fs from 'node:fs'
-import path from 'node:path'
+import path from 'node:path/posix'
 import type { Callback, Sqlite } from './wasm.js'
+import { FILE_CONSTANTS } from '../../../machine/linux.js'
 
 // SQLite's interface to the operating system: https://sqlite.org/vfs.html. `fs`, `Date` and `crypto` are those of the running program.
 
-const { O_CREAT, O_EXCL, O_RDONLY, O_RDWR } = fs.constants
+const { O_CREAT, O_EXCL, O_RDONLY, O_RDWR } = FILE_CONSTANTS
 const [OK, BUSY, IOERR, NOTFOUND, FULL, CANTOPEN, SHORT_READ, DELETE_NOENT] = [
   0, 5, 10, 12, 13, 14, 522, 5898,
 ]
