@@ -1,15 +1,15 @@
 import { isUtf8 } from 'node:buffer'
-import fs from 'node:fs'
-import path from 'node:path'
+import path from 'node:path/posix'
 import { Failure } from '../machine/errors.js'
 import type { FileSystem } from '../machine/files/file-system.js'
 import { File, Folder, type Inode, Link } from '../machine/files/inodes.js'
 import { PERMISSIONS_AT } from './internals.js'
 import { Mappings } from './mappings.js'
 import { type Calls, type Descriptor, type Descriptors, ERRNO, FLAG, type Memory, TYPE } from './memory.js'
+import { FILE_CONSTANTS } from '../machine/linux.js'
 
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } =
-  fs.constants
+  FILE_CONSTANTS
 /** The flags of `open` by the bits of WASI. */
 const OPEN_FLAGS = [O_CREAT, O_DIRECTORY, O_EXCL, O_TRUNC]
 const [MAY_READ, MAY_WRITE] = [2n, 64n]
