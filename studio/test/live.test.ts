@@ -1,6 +1,6 @@
 // @module-tag long
 import { spawn, spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import axe from 'axe-core'
@@ -9,6 +9,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } 
 import { lessons } from 'seedbed/scenarios/lessons'
 import { root } from '../../scripts/entries.mjs'
 import { installed, startBrowser, studio } from './browser.js'
+import { linkFolder } from '../../test/host.js'
 
 let browser: Browser
 let page: Page
@@ -75,7 +76,7 @@ describe.skipIf(installed === undefined)('the live view in a browser', () => {
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'seedbed-live-'))
     mkdirSync(join(folder, 'node_modules'))
-    symlinkSync(root, join(folder, 'node_modules/seedbed'))
+    linkFolder(root, join(folder, 'node_modules/seedbed'))
     browser = await startBrowser()
     page = await browser.newPage({ viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce' })
     page.setDefaultTimeout(120_000)

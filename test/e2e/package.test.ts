@@ -1,10 +1,11 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { builtinModules, SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module'
 import { dirname, join, normalize } from 'node:path'
 import { describe, expect, inject, it } from 'vitest'
 import { bundledLibraries } from '../../scripts/bundled.mjs'
 import { entries, root } from '../../scripts/entries.mjs'
+import { linkFolder } from '../host.js'
 
 const project = inject('project')
 const installed = join(project, 'node_modules/seedbed')
@@ -47,7 +48,7 @@ describe('the packed library in an empty project', () => {
   it('finds PGlite in a project below the folder that has seedbed', { tags: ['long'] }, () => {
     const cwd = join(project, 'packages/shop')
     mkdirSync(join(cwd, 'node_modules'), { recursive: true })
-    symlinkSync(join(root, 'node_modules/@electric-sql'), join(cwd, 'node_modules/@electric-sql'))
+    linkFolder(join(root, 'node_modules/@electric-sql'), join(cwd, 'node_modules/@electric-sql'))
     const program = `require('seedbed/postgres').postgres({ server: false }); console.log('found')`
     const start = (folder: string) =>
       execFileSync(process.execPath, ['--eval', program], { cwd: folder, stdio: 'pipe' })
@@ -197,7 +198,11 @@ describe('the packed library in an empty project', () => {
   })
 
   it.runIf(existsSync(join(installed, 'dist/cli/main.js')))('starts the command by its name', () => {
-    const output = execFileSync(join(project, 'node_modules/.bin/seedbed'), ['--help'], { encoding: 'utf8' })
+    const output = execFileSync(`${join('node_modules/.bin/seedbed')} --help`, {
+      cwd: project,
+      shell: true,
+      encoding: 'utf8',
+    })
     expect(output).toContain('seedbed')
   })
 })

@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import type { TestProject } from 'vitest/node'
 import { root } from '../../scripts/entries.mjs'
+import { isWindows, linkFolder } from '../host.js'
 
 declare module 'vitest' {
   interface ProvidedContext {
@@ -28,7 +29,8 @@ export default function setup(tests: TestProject): () => void {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 2],
   }).trim()
-  execFileSync('tar', ['-xzf', tarball, '-C', installed, '--strip-components=1'])
+  // The tar of Git Bash takes a drive for the name of a host.
+  execFileSync('tar', ['-xzf', `../../${basename(tarball)}`, '--strip-components=1'], { cwd: installed })
 
   const manifest = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')) as {
     dependencies: Record<string, string>
@@ -40,11 +42,12 @@ export default function setup(tests: TestProject): () => void {
   )
   for (const name of [...Object.keys(manifest.dependencies), ...optional]) {
     mkdirSync(dirname(join(modules, name)), { recursive: true })
-    symlinkSync(join(root, 'node_modules', name), join(modules, name))
+    linkFolder(join(root, 'node_modules', name), join(modules, name))
   }
   mkdirSync(join(modules, '.bin'))
   for (const [name, path] of Object.entries(manifest.bin)) {
-    symlinkSync(join('../seedbed', path), join(modules, '.bin', name))
+    if (isWindows) writeFileSync(join(modules, '.bin', `${name}.cmd`), `@node "%~dp0../seedbed/${path}" %*`)
+    else symlinkSync(join('../seedbed', path), join(modules, '.bin', name))
   }
   writeFileSync(join(project, 'package.json'), '{ "private": true }\n')
 

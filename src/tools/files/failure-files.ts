@@ -29,7 +29,7 @@ export function failurePath(failure: Failure, reference: Reference, folder: stri
   const identity = [writeReference(reference, folder), mutant, parameters]
   for (let number = 1; ; number++) {
     const parts = [name, mutant, number === 1 ? undefined : number, 'seed', seed]
-    const path = join(folder, `${parts.filter((part) => part !== undefined).join('-')}.json`)
+    const path = join(folder, `${portableName(parts.filter((part) => part !== undefined).join('-'))}.json`)
     if (statOf(path) === undefined) return path
     const kept = contentOf(path)
     const isOfIt = isDeepStrictEqual([kept.scenario, kept.mutant, kept.parameters], identity)
@@ -37,6 +37,10 @@ export function failurePath(failure: Failure, reference: Reference, folder: stri
       return path
   }
 }
+
+/** Replaces what Windows forbids in a file name. There, `aux.x` names a device. */
+const portableName = (name: string): string =>
+  name.replace(/[<>:"/\\|?*\p{Cc}]/gu, '-').replace(/^(con|prn|aux|nul|com\d|lpt\d)\./i, '$1-')
 
 /** Returns the fields of a failure file of any version, or none if it cannot be read. */
 function contentOf(path: string): Partial<Failure> {

@@ -51,7 +51,8 @@ export function writeWhole(path: string, given: string): void {
  */
 export function assertWritableFolder(path: string, option: string): void {
   let existing = resolve(path)
-  while (statOf(existing) === undefined) existing = dirname(existing)
+  // On Windows, even the root may be missing.
+  while (statOf(existing) === undefined && existing !== dirname(existing)) existing = dirname(existing)
   if (!statOf(existing)?.isDirectory()) {
     throw new InputError(option, `nothing can be written to ${path}: ${existing} is not a folder`)
   }

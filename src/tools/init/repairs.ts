@@ -1,4 +1,5 @@
 /** Changes a project after its start has failed. */
+import { sep } from 'node:path'
 import type { InputError } from '../../engine/input/index.js'
 import { PLACEHOLDER } from './env-files.js'
 import { nameOf } from './files.js'
@@ -20,7 +21,7 @@ export function afterFailedStep(project: Project, { field, message }: InputError
   // The steps after a migration need its tables.
   const lost = failed.isOptional === true ? [failed] : steps.slice(steps.indexOf(failed))
   const setUp = steps.map((step) => (lost.includes(step) ? { ...step, isDisabled: true } : step))
-  const note = `a step of \`setUp\` is commented out: ${message.replace(/^\S+ /, '').replaceAll(`${process.cwd()}/`, '')}`
+  const note = `a step of \`setUp\` is commented out: ${message.replace(/^\S+ /, '').replaceAll(process.cwd() + sep, '')}`
   return withProgram(project, name, { setUp }, note)
 }
 

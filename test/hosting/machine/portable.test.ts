@@ -1,11 +1,11 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { at, run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
-import { portable } from '../../../src/hosting/machine/portable.js'
+import { portable, realCwd } from '../../../src/hosting/machine/portable.js'
 import { written } from '../node/stand-ins.lab.js'
 
 /** Makes a folder the working directory until the test ends. */
@@ -31,6 +31,7 @@ import('missing').catch((error) => console.log(error.message))`,
     [`${project}/shop.mjs`]: `import { inspect } from 'node:util'
 import parser from 'parser'
 import parse from '../library/parse.cjs'
+import { lacksLinks, linkFolder } from '../../host.js'
 console.log(parse(parser).stack)
 console.log(JSON.stringify(parse(parser).stack))
 console.log(parse(parser).stack.length, inspect(parse(parser), { colors: true }))
@@ -40,7 +41,7 @@ console.log(import.meta.url)`,
     mkdirSync(dirname(join(root, name)), { recursive: true })
     writeFileSync(join(root, name), code)
   }
-  if (parser.includes('.pnpm')) symlinkSync(join(root, parser), join(root, project, 'node_modules/parser'))
+  if (parser.includes('.pnpm')) linkFolder(join(root, parser), join(root, project, 'node_modules/parser'))
   workIn(join(root, project))
   return written(pathToFileURL(join(root, project, 'shop.mjs')))
 }
@@ -60,11 +61,12 @@ describe('a program that logs stack traces', () => {
     ])
   })
 
-  it.each([
+  it.for([
     ['in a workspace', 'packages/shop', 'node_modules/parser'],
     ['with pnpm', 'shop', 'shop/node_modules/.pnpm/parser@1.0.0/node_modules/parser'],
     ['in a folder with spaces', 'my projects (new)/shöp', 'my projects (new)/node_modules/parser'],
-  ])('has the same log and digest %s', async (_where, project, parser) => {
+  ])('has the same log and digest %s', async ([, project, parser], { skip }) => {
+    skip(parser.includes('.pnpm') && lacksLinks())
     const plain = await installed('shop', 'shop/node_modules/parser')
     expect(await installed(project, parser)).toEqual(plain)
   })
@@ -72,8 +74,8 @@ describe('a program that logs stack traces', () => {
 
 describe('a log line', () => {
   it('loses the working directory only where it begins a path', () => {
-    const folder = newFolder()
-    workIn(folder)
+    workIn(newFolder())
+    const folder = realCwd()
     for (const before of ['', 'open ', "'", '=', '\\n', '\u001b[32m', 'file://'])
       expect(portable(`${before}${folder}/a.json`)).toBe(`${before.replace('file://', '')}a.json`)
     for (const before of ['http:/', '/api', 'http://shop:3000'])
@@ -107,7 +109,7 @@ fs.renameSync('logs/draft', 'logs/copy')
 console.log(fs.readFileSync('logs/copy', 'utf8'))
 setInterval(() => {}, 1000)`,
     )
-    process.chdir(folder)
+    workIn(folder)
     const faults = [at(100).crash('counter').lasting(100)]
     const of = scenario({
       name: 'files',
@@ -119,7 +121,6 @@ setInterval(() => {}, 1000)`,
     const { digest, trace } = await run(of, { seed: 1, strategy: 'random', trace: true })
     return { digest, lines: [...trace!].flatMap(({ kind, payload }) => (kind === 'log' ? [payload] : [])) }
   }
-  workIn(newFolder())
   const first = await resultIn(newFolder())
   expect(first.lines).toEqual(['x', 'xx'])
   expect(await resultIn(newFolder())).toEqual(first)

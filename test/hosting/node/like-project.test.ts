@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
@@ -42,7 +42,7 @@ it("finds pnpm's hoisted packages only through NODE_PATH", async () => {
     }),
   )
   const violations = async (env: Record<string, string>): Promise<number> => {
-    const servers = programs({ main: join(cwd.pathname, 'main.cjs') }, { cwd, env })
+    const servers = programs({ main: join(fileURLToPath(cwd), 'main.cjs') }, { cwd, env })
     return (await run(scenario({ name: 'pnpm', servers, duration: 10, checks: [] }), { seed: 1 })).violations
       .length
   }

@@ -1,6 +1,6 @@
 // @module-tag long
 import { execFile } from 'node:child_process'
-import { readdirSync, readFileSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
@@ -8,6 +8,7 @@ import { promisify } from 'node:util'
 import { buildSync } from 'esbuild'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type Files, project, write } from './modules-project.js'
+import { lacksLinks, linkFolder } from '../../host.js'
 
 const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url))
 const driver = here(`../../../build/modules-driver-${process.pid}.mjs`)
@@ -89,12 +90,12 @@ it.each<[string, Files, object]>([
   expect((await load(folder)).exports).toEqual({ ...exports, ...expected })
 })
 
-it('notices a removed package, and a link to another', async () => {
+it.skipIf(lacksLinks())('notices a removed package, and a link to another', async () => {
   const folder = project({ ...FILES, 'store/leaf/index.js': value('new') })
   await load(folder)
   rmSync(join(folder, 'node_modules/leaf'), { recursive: true })
   expect((await load(folder)).exports).toBe('MODULE_NOT_FOUND')
-  symlinkSync(join(folder, 'store/leaf'), join(folder, 'node_modules/leaf'))
+  linkFolder(join(folder, 'store/leaf'), join(folder, 'node_modules/leaf'))
   expect((await load(folder)).exports).toEqual({ ...exports, leaf: 'new' })
 })
 

@@ -18,6 +18,7 @@ import { cachedTemplate, ServerChannel, Installations, InstalledServer, waitUnti
 import { installations, installedRedis } from '../../../examples/installed-redis/installed-redis.mjs'
 import { root } from '../../../scripts/entries.mjs'
 import { serverSuite } from '../../server-suite.js'
+import { lacksUnix } from '../../host.js'
 
 const [redis] = installations.all()
 if (redis === undefined)
@@ -61,7 +62,7 @@ function echo(): InstalledServer {
   return server
 }
 
-describe.skipIf(process.platform === 'win32')('the base for installed servers', () => {
+describe.skipIf(lacksUnix('signals'))('the base for installed servers', () => {
   it('waitUntil gives up at its limit', () => {
     expect(() => waitUntil('a miracle', () => false, 5)).toThrow('waited 0.005 s of real time for a miracle')
   })

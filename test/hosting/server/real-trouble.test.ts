@@ -2,8 +2,11 @@ import { type Check, type HostEnv, run, scenario, type ScenarioOptions } from 's
 import { programs } from 'seedbed/node'
 import { runOutages } from 'seedbed/search'
 import { defineServer, giveUp, InstalledServer, ServerPool, serverProgram, waitUntil } from 'seedbed/server'
-import { afterAll, expect, it } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import { faultsTable } from '../../../src/tools/cli/output/describe.js'
+import { lacksUnix } from '../../host.js'
+
+const it = test.skipIf(lacksUnix('signals'))
 
 const servers: InstalledServer[] = []
 const pool = new ServerPool(

@@ -1,10 +1,13 @@
 import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { quoted, quotedPath, quotedPattern } from '../../../src/tools/files/quoted.js'
+import { lacksUnix } from '../../host.js'
 
 /** What a POSIX shell makes of an argument. */
 const read = (argument: string): string =>
   execFileSync('sh', ['-c', `printf %s ${argument}`], { encoding: 'utf8' })
+
+const lacksSh = lacksUnix('sh')
 
 const paths = [
   'seedbed-failures/orders-seed-3.json',
@@ -16,7 +19,7 @@ const paths = [
 ]
 
 describe('an argument of a printed command', () => {
-  it('reaches a command unchanged', () => {
+  it.skipIf(lacksSh)('reaches a command unchanged', () => {
     for (const path of paths) expect(read(quotedPath(path, 'linux'))).toBe(path)
     expect(read(quoted('limit=a b', 'darwin'))).toBe('limit=a b')
   })
@@ -24,18 +27,18 @@ describe('an argument of a printed command', () => {
   it('is never an option, and has quotes only if necessary', () => {
     expect(quotedPath('-x.json', 'linux')).toBe('./-x.json')
     expect(quotedPath('a/b-1.min.json', 'linux')).toBe('a/b-1.min.json')
-    expect(quotedPath('a\\b-1.min.json', 'win32')).toBe('a\\b-1.min.json')
+    expect(quotedPath('a\\b-1.min.json', 'win32')).toBe('a/b-1.min.json')
   })
 
-  it('is quoted for both shells of Windows', () => {
-    expect(quotedPath('C:\\my files\\c#\\a.json', 'win32')).toBe('"C:\\my files\\c#\\a.json"')
-    expect(quotedPath("it's\\a & b\\a.json", 'win32')).toBe(`"it's\\a & b\\a.json"`)
-    expect(quotedPath('my files\\', 'win32')).toBe('"my files\\\\"')
+  it('is quoted for all shells of Windows', () => {
+    expect(quotedPath('C:\\my files\\c#\\a.json', 'win32')).toBe('"C:/my files/c#/a.json"')
+    expect(quotedPath("it's\\a & b\\a.json", 'win32')).toBe(`"it's/a & b/a.json"`)
+    expect(quoted('files\\', 'win32')).toBe('"files\\\\"')
   })
 
   it('is quoted for PowerShell if that would replace a part of it', () => {
-    expect(quotedPath('$Recycle.Bin\\a.json', 'win32')).toBe("'$Recycle.Bin\\a.json'")
-    expect(quotedPath("it's $5\\a.json", 'win32')).toBe("'it''s $5\\a.json'")
+    expect(quotedPath('$Recycle.Bin\\a.json', 'win32')).toBe("'$Recycle.Bin/a.json'")
+    expect(quotedPath("it's $5\\a.json", 'win32')).toBe("'it''s $5/a.json'")
   })
 })
 
@@ -48,18 +51,21 @@ describe('the name of a test as a pattern', () => {
     '100% `code`',
   ]
 
-  it.each(['linux', 'win32'] as const)('matches only this name: %s', (platform) => {
-    for (const name of names) {
-      const shown = quotedPattern([name], platform)
-      const pattern = platform === 'win32' ? shown.replace(/^"(.*)"$/, '$1') : read(shown)
-      expect(name).toMatch(new RegExp(pattern))
-      expect(pattern).not.toMatch(/^-/)
-      expect('keeps orders v (twice)').not.toMatch(new RegExp(pattern))
-      if (platform === 'win32') expect(pattern).not.toMatch(/["$%`]/)
-    }
-  })
+  it.each<NodeJS.Platform>(lacksSh ? ['win32'] : ['linux', 'win32'])(
+    'matches only this name: %s',
+    (platform) => {
+      for (const name of names) {
+        const shown = quotedPattern([name], platform)
+        const pattern = platform === 'win32' ? shown.replace(/^"(.*)"$/, '$1') : read(shown)
+        expect(name).toMatch(new RegExp(pattern))
+        expect(pattern).not.toMatch(/^-/)
+        expect('keeps orders v (twice)').not.toMatch(new RegExp(pattern))
+        if (platform === 'win32') expect(pattern).not.toMatch(/["$%`]/)
+      }
+    },
+  )
 
-  it('begins with the names of its suites, with any separator', () => {
+  it.skipIf(lacksSh)('begins with the names of its suites, with any separator', () => {
     const pattern = new RegExp(read(quotedPattern(['a (b)', 'c.'], 'linux')))
     for (const name of ['a (b) c.', 'a (b) > c.']) expect(name).toMatch(pattern)
     expect('a (b) > cd').not.toMatch(pattern)

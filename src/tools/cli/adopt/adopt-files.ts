@@ -1,4 +1,5 @@
-import { relative, resolve } from 'node:path'
+import { readdirSync } from 'node:fs'
+import { basename, dirname, join, relative, resolve } from 'node:path'
 import { validateFailure } from 'seedbed/search'
 import { InputError, shown, unknownWord } from '../../../engine/input/index.js'
 import { isOf } from '../../campaign/judge-fix.js'
@@ -26,7 +27,7 @@ interface Adoption extends Regression {
 /** Adds failure files to the stored failures of their tests. It checks all files before it writes any. */
 export async function adoptFiles(files: readonly string[], options: AdoptArguments): Promise<Exit> {
   const checked: (Adoption & { readonly isNew: boolean })[] = []
-  for (const stored of files.map(readFailureFile)) {
+  for (const stored of files.flatMap(expanded).map(readFailureFile)) {
     const one = await adoptionOf(stored, options).catch((error: unknown) => {
       throw refused(error, `${stored.file} cannot be adopted`, stored.file)
     })
@@ -43,6 +44,15 @@ export async function adoptFiles(files: readonly string[], options: AdoptArgumen
     print(`${label('replay')}${replayCommand(`${file}#${idOf(failure)}`)}`)
   }
   return Exit.passed
+}
+
+/** Expands a pattern such as `downloads/*.json`, which cmd.exe and PowerShell pass on unchanged. */
+function expanded(pattern: string): string[] {
+  const folder = dirname(pattern)
+  const parts = basename(pattern).split('*')
+  if (parts.length !== 2 || !statOf(folder)?.isDirectory()) return [pattern]
+  const names = readdirSync(folder).filter((name) => name.startsWith(parts[0]) && name.endsWith(parts[1]))
+  return names.length === 0 ? [pattern] : names.sort().map((name) => join(folder, name))
 }
 
 async function adoptionOf(stored: StoredFailure, { into, test: wanted }: AdoptArguments): Promise<Adoption> {

@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path'
 import { InputError, shown } from '../../../engine/input/index.js'
 import { keepSmokeTest, smokeWarnings } from '../../campaign/smoke-test.js'
 import { isInputError } from '../../files/bad-input.js'
-import { quoted } from '../../files/quoted.js'
+import { quotedPath } from '../../files/quoted.js'
 import { FAILURES } from '../../files/reference.js'
 import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
 import {
@@ -39,6 +39,7 @@ import { examinationOf } from '../run/examination.js'
 import { prepare } from '../run/prepare.js'
 import { smokeFailureLines, smokeJson } from '../run/smoke-test.js'
 import { trafficLines } from '../run/traffic-output.js'
+import { withRelativePaths } from '../../files/relative-paths.js'
 
 /** The options of `seedbed init`. */
 export interface InitArguments {
@@ -103,9 +104,7 @@ async function readProject(
       offered.push(...(await serversOfPackage(name)))
     } catch (error) {
       if (!isInputError(error)) throw error
-      notes.push(
-        `the servers of a package are not used: ${error.message.replaceAll(`${process.cwd()}/`, '')}`,
-      )
+      notes.push(`the servers of a package are not used: ${withRelativePaths(error.message)}`)
     }
   const project = await projectIn(
     process.cwd(),
@@ -312,9 +311,9 @@ async function smokeTest(
   )
   const job = await prepare(resolve(file), { strategy: 'portfolio', out: FAILURES, shrink: false })
   const result = (await keepSmokeTest(examinationOf(job)))!
-  const next = `npx seedbed run ${quoted(file)}`
+  const next = `npx seedbed run ${quotedPath(file)}`
   const isPass = result.verdict === 'pass'
-  const races = `${label('races')}npx seedbed races ${quoted(file)}`
+  const races = `${label('races')}npx seedbed races ${quotedPath(file)}`
   const isLocked = needsLogin && result.verdict === 'undecided'
   const verdict =
     isPass && lacksStep

@@ -10,6 +10,7 @@ import { continueCommand, shrunkLine } from '../shrink/shrunk-line.js'
 import { label, storyLines } from './layout.js'
 import { colour } from './print.js'
 import { count, table } from './table.js'
+import { withRelativePaths } from '../../files/relative-paths.js'
 
 /** Returns a table of faults: how often each was injected, and how often it had an effect. */
 export function faultsTable(faults: FaultCounts): string {
@@ -110,11 +111,6 @@ export function failureLines(failure: PrintedFailure, shrunk?: KeptShrunk): stri
 export function keptLines({ failure, file, shrunk, unshrunk, story }: Kept): string[] {
   const lines = failureLines({ ...failure, file, story }, shrunk)
   return unshrunk === undefined ? lines : [...lines, `${label('not shrunk')}${withRelativePaths(unshrunk)}`]
-}
-
-/** Makes the paths in a text relative to the working directory. */
-export function withRelativePaths(text: string): string {
-  return text.replaceAll(`${process.cwd()}/`, '')
 }
 
 /** Returns the files of a failure and the command that replays it. */

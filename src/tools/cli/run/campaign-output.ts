@@ -12,7 +12,6 @@ import { keptJson } from '../files/keep-failures.js'
 import {
   verdictWord,
   faultsTable,
-  withRelativePaths,
   keptLines,
   operationsLines,
   softwareLines,
@@ -31,6 +30,7 @@ import type { Job } from './prepare.js'
 import { reasonLines, smokeFailureLines, smokeJson } from './smoke-test.js'
 import { fieldWarnings } from '../../campaign/warnings.js'
 import { answerLines, warningLines, trafficLines } from './traffic-output.js'
+import { withRelativePaths } from '../../files/relative-paths.js'
 
 /** A judgement with the results of the command's further work. */
 export interface Shown extends Judgement {

@@ -1,6 +1,7 @@
 import type { KeptSmokeTest } from '../../campaign/smoke-test.js'
-import { fileLines, withRelativePaths, keptLines } from '../output/describe.js'
+import { fileLines, keptLines } from '../output/describe.js'
 import { label } from '../output/layout.js'
+import { withRelativePaths } from '../../files/relative-paths.js'
 
 /** Describes a smoke test that did not pass. */
 export function smokeFailureLines({ verdict, message = '', kept }: KeptSmokeTest): string[] {
