@@ -7,6 +7,7 @@ import { at, run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
 import { portable, realCwd } from '../../../src/hosting/machine/portable.js'
 import { written } from '../node/stand-ins.lab.js'
+import { lacksLinks, linkFolder } from '../../host.js'
 
 /** Makes a folder the working directory until the test ends. */
 function workIn(folder: string): void {
@@ -31,7 +32,6 @@ import('missing').catch((error) => console.log(error.message))`,
     [`${project}/shop.mjs`]: `import { inspect } from 'node:util'
 import parser from 'parser'
 import parse from '../library/parse.cjs'
-import { lacksLinks, linkFolder } from '../../host.js'
 console.log(parse(parser).stack)
 console.log(JSON.stringify(parse(parser).stack))
 console.log(parse(parser).stack.length, inspect(parse(parser), { colors: true }))
