@@ -1,4 +1,4 @@
-import { relative, resolve } from 'node:path'
+import { relative, resolve, sep } from 'node:path'
 import { fileAt } from './entry.js'
 import type { Variables } from './env-files.js'
 import { isFile, type Package } from './files.js'
@@ -62,5 +62,5 @@ export const callTo = ({ first, rest, shell }: Command, file: string | undefined
 function sourceArgument(folder: string, word: string): string {
   const [, option = '', path] = /^(--?[\w-]+=)?(.*\.[cm]?js)$/.exec(word) ?? []
   const file = path === undefined || isFile(resolve(folder, path)) ? undefined : fileAt(folder, path)
-  return file === undefined ? word : option + relative(folder, file)
+  return file === undefined ? word : option + relative(folder, file).replaceAll(sep, '/')
 }

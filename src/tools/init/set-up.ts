@@ -1,4 +1,4 @@
-import { basename, dirname, join, relative } from 'node:path'
+import { basename, dirname, join, relative, sep } from 'node:path'
 import type { Call } from './call.js'
 import { callsOf } from './commands.js'
 import { installedAt } from './entry.js'
@@ -242,7 +242,7 @@ export const WITHOUT_MIGRATIONS: readonly Decision<Site, string>[] = [
       const installed = installedAt(own.folder, 'prisma')
       const { version } = settingsIn(installed && join(installed, 'package.json'))
       const option = Number.parseInt(String(version)) < 7 ? '--to-schema-datamodel' : '--to-schema'
-      return `npx prisma migrate diff --from-empty ${option} ${relative(own.folder, schema)} --script --output schema.sql`
+      return `npx prisma migrate diff --from-empty ${option} ${relative(own.folder, schema).replaceAll(sep, '/')} --script --output schema.sql`
     },
   },
 ]

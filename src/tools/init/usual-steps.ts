@@ -1,5 +1,5 @@
 /** Finds the migrations and seed scripts of projects that have no script for them. */
-import { relative } from 'node:path'
+import { relative, sep } from 'node:path'
 import { quote } from 'shell-quote'
 import { type Call, deeper, type Shell } from './call.js'
 import { callsOf } from './commands.js'
@@ -122,7 +122,7 @@ export const PUSHES: readonly Decision<Folder, Call[]>[] = [
     decide({ own, sources: { files }, shell }) {
       const config = files.find((file) => /[\\/]drizzle\.config\.([cm]?[jt]s|json)$/.test(file))
       if (config === undefined || !own.installed.includes('drizzle-kit')) return undefined
-      const words = ['drizzle-kit', 'push', '--force', '--config', relative(own.folder, config)]
+      const words = ['drizzle-kit', 'push', '--force', '--config', relative(own.folder, config).replaceAll(sep, '/')]
       return callsOf(quote(words), shell).flatMap((call) =>
         call.file === undefined ? [] : { ...call, isSimulated: true },
       )
@@ -154,7 +154,7 @@ export const UNSCRIPTED_SEEDS: readonly Decision<Folder, Call[]>[] = [
       )
       return file === undefined || isImported
         ? undefined
-        : callsOf(quote(['node', relative(own.folder, file)]), deeper(shell, 'seed'))
+        : callsOf(quote(['node', relative(own.folder, file).replaceAll(sep, '/')]), deeper(shell, 'seed'))
     },
   },
 ]

@@ -11,6 +11,7 @@ import { compared, differing } from './like-node/compare.js'
 import { exportsOf } from './modules-project.js'
 import { missing, reviewed, walked } from './reviewed-names.js'
 import { inProgram, written } from './stand-ins.lab.js'
+import { lacksUnix } from '../../host.js'
 
 type Exports = Record<string, unknown>
 
@@ -144,7 +145,7 @@ it('each simulated function of fs exists', async () => {
   expect(output).toEqual([])
 })
 
-it('the newer functions of fs give the same results as in this Node', async () => {
+it.skipIf(lacksUnix('POSIX paths in plain Node'))('the newer functions of fs give the same results as in this Node', async () => {
   const cases = await compared('fs-newer.cjs', true)
   expect(cases.map(({ title }) => title)).toContain('end')
   expect(differing(cases)).toEqual([])

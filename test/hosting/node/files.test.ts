@@ -5,10 +5,12 @@ import { describe, expect, it } from 'vitest'
 import { at, run, scenario, seconds, type ScenarioOptions } from 'seedbed'
 import { client, programs } from 'seedbed/node'
 import { inProgram } from './stand-ins.lab.js'
+import { FILE_CONSTANTS } from '../../../src/hosting/machine/linux.js'
+import { lacksUnix } from '../../host.js'
 
 const program = (name: string) => fileURLToPath(new URL(`./programs/${name}`, import.meta.url))
 
-describe('files behave in a simulation as in plain Node', () => {
+describe.skipIf(lacksUnix('POSIX files in plain Node'))('files behave in a simulation as in plain Node', () => {
   it.each([
     ['files', 'files-calls.mjs', `seedbed-files-${process.pid}`],
     ['flags of open', 'files-flags.cjs', ''],
@@ -94,9 +96,9 @@ describe('files of a program', () => {
   })
 
   it.each([
-    ['O_DIRECT', fs.constants.O_DIRECT],
+    ['O_DIRECT', FILE_CONSTANTS.O_DIRECT],
     ['O_PATH', 0o1000_0000],
-    ['O_TMPFILE', 0o2000_0002 | fs.constants.O_DIRECTORY],
+    ['O_TMPFILE', 0o2000_0002 | FILE_CONSTANTS.O_DIRECTORY],
   ])('refuse %s', async (name, flags) => {
     const { violations } = await inProgram(() => fs.promises.open('/data', flags).catch(() => null))
     expect(violations).toEqual([expect.stringContaining(`called fs.open with ${name}`)])

@@ -119,7 +119,7 @@ it('a timer with a negative delay is called after 1 ms, and later if its callbac
 
 it('a file of the project is read as bytes and as text', async () => {
   const file = fileURLToPath(import.meta.url)
-  const expected = readFileSync(file).length
+  const expected = Buffer.byteLength(readFileSync(file, 'utf8').replaceAll('\r\n', '\n'))
   const { output } = await inProgram(() => [
     readFileSync(file).length,
     Buffer.byteLength(readFileSync(file, 'utf8')),

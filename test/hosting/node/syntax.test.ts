@@ -40,7 +40,7 @@ const programs: Files = {
   'types.mts': `import { two, type Two } from './typed.ts'\nconsole.log(two satisfies number, import.meta.main)`,
   'requires.cjs': `console.log(require('./add.mjs')['a + b'](1, 2), process.mainModule === module)`,
   'own-object.mjs': `import { Object } from './one.mjs'\nimport * as many from './many.mjs'\nconsole.log(Object, many.Object(), many.add(1, many.three))`,
-  'meta.mjs': `console.log(import.meta.filename === import.meta.dirname + '/meta.mjs', process.mainModule)`,
+  'meta.mjs': `import { sep } from 'node:path'\nconsole.log(import.meta.filename === import.meta.dirname + sep + 'meta.mjs', process.mainModule)`,
   'detected-by-await.js': 'console.log(await Promise.resolve(1))',
   'detected-by-loop.js': 'for await (const one of [1]) console.log(one)',
   'detected-by-name.js': 'const require = 1\nconsole.log(require)',

@@ -1,18 +1,19 @@
+import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parseReference, writeReference } from '../../../src/tools/files/reference.js'
 
 describe('a reference to a scenario', () => {
   it.each([
     ['raft-kv', { name: 'raft-kv' }],
-    ['mine.ts', { file: '/base/mine.ts' }],
-    ['./mine', { file: '/base/mine' }],
-    ['../a/mine.mjs#quick', { file: '/a/mine.mjs', member: 'quick' }],
-    ['/abs/mine.cts', { file: '/abs/mine.cts' }],
-    ['./mine#quick', { file: '/base/mine', member: 'quick' }],
-    ['c#/mine.ts', { file: '/base/c#/mine.ts' }],
-    ['c#/mine', { file: '/base/c#/mine' }],
-    ['mine#2.ts', { file: '/base/mine#2.ts' }],
-    ['c#/mine#2.ts#quick', { file: '/base/c#/mine#2.ts', member: 'quick' }],
+    ['mine.ts', { file: resolve('/base/mine.ts') }],
+    ['./mine', { file: resolve('/base/mine') }],
+    ['../a/mine.mjs#quick', { file: resolve('/a/mine.mjs'), member: 'quick' }],
+    ['/abs/mine.cts', { file: resolve('/abs/mine.cts') }],
+    ['./mine#quick', { file: resolve('/base/mine'), member: 'quick' }],
+    ['c#/mine.ts', { file: resolve('/base/c#/mine.ts') }],
+    ['c#/mine', { file: resolve('/base/c#/mine') }],
+    ['mine#2.ts', { file: resolve('/base/mine#2.ts') }],
+    ['c#/mine#2.ts#quick', { file: resolve('/base/c#/mine#2.ts'), member: 'quick' }],
   ])('%s', (typed, reference) => {
     expect(parseReference(typed, '/base')).toEqual(reference)
   })

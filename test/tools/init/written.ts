@@ -28,7 +28,7 @@ export function folderWith(files: Files): string {
 
 /** Returns the project in a folder, and its scenario with single spaces. */
 export async function read(root: string, chosen: Partial<Chosen> = {}): Promise<[Project, string]> {
-  const local = (file: string): string => relative(root, file) || '.'
+  const local = (file: string): string => relative(root, file).replaceAll('\\', '/') || '.'
   const project = await projectIn(root, { programs: {}, ...chosen }, local)
   const visits = { requests: [], atLocalhost: false, duration: 10, expected: {}, command: 'init' }
   const text = scenarioText({ ...project, ...visits }, local)

@@ -105,7 +105,7 @@ export function graphFor(
         `require of ${id}`,
         whyNotNative(parent?.filename ?? ''),
       )
-    if (make === undefined) return load.call(this, installedFor(id), parent, isMain)
+    if (make === undefined) return load.call(this, installedFor(id, parent?.filename), parent, isMain)
     const binding = (): object => make(incarnation, parent!.filename!)
     return finder === undefined ? binding() : finder(binding)
   }
@@ -114,13 +114,18 @@ export function graphFor(
 
 const { platform, arch } = process
 
-/** Returns the name of the package with a binary that npm has installed in place of that for Linux. Both are refused alike. */
-function installedFor(id: string): string {
-  if (IS_LIKE_HOST) return id
-  return id.replace(/linux-x64(-gnu|-glibc)?/g, (_, library: string = '') => {
+/** Returns the binary that npm has installed in place of that for Linux. Both are refused alike. */
+function installedFor(id: string, from = ''): string {
+  if (IS_LIKE_HOST || !id.includes('linux-x64')) return id
+  const ofHost = id.replace(/linux-x64(-gnu|-glibc)?/g, (_, library: string = '') => {
     const ending = platform === 'win32' && library === '-gnu' ? '-msvc' : ''
     return `${platform}-${arch}${platform === 'linux' ? library : ending}`
   })
+  try {
+    return resolve(from, ofHost, 'require')
+  } catch {
+    return id
+  }
 }
 
 /** Returns the `import()` of a file. */

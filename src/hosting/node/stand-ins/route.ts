@@ -43,6 +43,7 @@ export function route<K extends string>(
   for (const [name, answer] of Object.entries<Answer>(answers) as [K, Answer][]) {
     const original = (holder as Record<K, AnyFunction>)[name]
     const { enumerable = true, configurable = true } = Object.getOwnPropertyDescriptor(holder, name) ?? {}
+    if (original === undefined && OF_UNIX.test(name)) addForPrograms(holder, name, answer)
     // Some versions of Node lack a function, or do not allow to replace it: see `modulesOfNode`.
     if (typeof original !== 'function' || !configurable) continue
     originals[name] = original
@@ -50,6 +51,14 @@ export function route<K extends string>(
     replace(holder, name, { value, writable: true, enumerable })
   }
   return originals as Record<K, AnyFunction>
+}
+
+/** The functions of `process` that Windows lacks. */
+const OF_UNIX = /^(?:[gs]ete?[gu]id|(?:get|set|init)groups)$/
+
+function addForPrograms(holder: object, name: string, answer: Answer): void {
+  const value = routed(() => undefined, answer)
+  replace(holder, name, { get: () => (current() === null ? undefined : value), enumerable: true })
 }
 
 /** Replaces a function without arguments, for programs and for simulated servers. All other code calls the original function. */
