@@ -122,7 +122,13 @@ export const PUSHES: readonly Decision<Folder, Call[]>[] = [
     decide({ own, sources: { files }, shell }) {
       const config = files.find((file) => /[\\/]drizzle\.config\.([cm]?[jt]s|json)$/.test(file))
       if (config === undefined || !own.installed.includes('drizzle-kit')) return undefined
-      const words = ['drizzle-kit', 'push', '--force', '--config', relative(own.folder, config).replaceAll(sep, '/')]
+      const words = [
+        'drizzle-kit',
+        'push',
+        '--force',
+        '--config',
+        relative(own.folder, config).replaceAll(sep, '/'),
+      ]
       return callsOf(quote(words), shell).flatMap((call) =>
         call.file === undefined ? [] : { ...call, isSimulated: true },
       )

@@ -145,11 +145,14 @@ it('each simulated function of fs exists', async () => {
   expect(output).toEqual([])
 })
 
-it.skipIf(lacksUnix('POSIX paths in plain Node'))('the newer functions of fs give the same results as in this Node', async () => {
-  const cases = await compared('fs-newer.cjs', true)
-  expect(cases.map(({ title }) => title)).toContain('end')
-  expect(differing(cases)).toEqual([])
-})
+it.skipIf(lacksUnix('POSIX paths in plain Node'))(
+  'the newer functions of fs give the same results as in this Node',
+  async () => {
+    const cases = await compared('fs-newer.cjs', true)
+    expect(cases.map(({ title }) => title)).toContain('end')
+    expect(differing(cases)).toEqual([])
+  },
+)
 
 describe('a name that a later version of Node adds', () => {
   it.each([

@@ -10,34 +10,37 @@ import { lacksUnix } from '../../host.js'
 
 const program = (name: string) => fileURLToPath(new URL(`./programs/${name}`, import.meta.url))
 
-describe.skipIf(lacksUnix('POSIX files in plain Node'))('files behave in a simulation as in plain Node', () => {
-  it.each([
-    ['files', 'files-calls.mjs', `seedbed-files-${process.pid}`],
-    ['flags of open', 'files-flags.cjs', ''],
-    ['modules', 'modules-calls.cjs', ''],
-    ['dates in a time zone', 'time-zone.cjs', ''],
-  ])('%s', async (_, name, argument) => {
-    const file = program(name)
-    const env = { TZ: 'Europe/Berlin', LC_ALL: 'de_DE.UTF-8' }
-    const plain = execFileSync(process.execPath, [file, argument], {
-      encoding: 'utf8',
-      env: { ...process.env, ...env },
+describe.skipIf(lacksUnix('POSIX files in plain Node'))(
+  'files behave in a simulation as in plain Node',
+  () => {
+    it.each([
+      ['files', 'files-calls.mjs', `seedbed-files-${process.pid}`],
+      ['flags of open', 'files-flags.cjs', ''],
+      ['modules', 'modules-calls.cjs', ''],
+      ['dates in a time zone', 'time-zone.cjs', ''],
+    ])('%s', async (_, name, argument) => {
+      const file = program(name)
+      const env = { TZ: 'Europe/Berlin', LC_ALL: 'de_DE.UTF-8' }
+      const plain = execFileSync(process.execPath, [file, argument], {
+        encoding: 'utf8',
+        env: { ...process.env, ...env },
+      })
+      const of = scenario({
+        name: 'calls',
+        servers: programs({ node: { file, args: [argument] } }, { env, restartAfter: Infinity }),
+        duration: seconds(1),
+        checks: [],
+      })
+      // Packages patch what the whole process has: the second run finds none of that.
+      for (const seed of [1, 2]) {
+        const { trace, violations } = await run(of, { seed, trace: true })
+        expect(violations).toEqual([])
+        const said = [...trace!].filter(({ kind }) => kind === 'log')
+        expect(said.map(({ payload }) => `${payload as string}\n`).join('')).toBe(plain)
+      }
     })
-    const of = scenario({
-      name: 'calls',
-      servers: programs({ node: { file, args: [argument] } }, { env, restartAfter: Infinity }),
-      duration: seconds(1),
-      checks: [],
-    })
-    // Packages patch what the whole process has: the second run finds none of that.
-    for (const seed of [1, 2]) {
-      const { trace, violations } = await run(of, { seed, trace: true })
-      expect(violations).toEqual([])
-      const said = [...trace!].filter(({ kind }) => kind === 'log')
-      expect(said.map(({ payload }) => `${payload as string}\n`).join('')).toBe(plain)
-    }
-  })
-})
+  },
+)
 
 describe('files of a program', () => {
   /** What the log holds after `told`, one request each 100 ms, and a last look. */
