@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, sep } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Failure } from 'seedbed/search'
 import { refuseTooLarge } from './read-failure.js'
@@ -29,7 +29,10 @@ export function failurePath(failure: Failure, reference: Reference, folder: stri
   const identity = [writeReference(reference, folder), mutant, parameters]
   for (let number = 1; ; number++) {
     const parts = [name, mutant, number === 1 ? undefined : number, 'seed', seed]
-    const path = join(folder, `${portableName(parts.filter((part) => part !== undefined).join('-'))}.json`)
+    const path = join(
+      folder,
+      `${portableName(parts.filter((part) => part !== undefined).join('-'))}.json`,
+    ).replaceAll(sep, '/')
     if (statOf(path) === undefined) return path
     const kept = contentOf(path)
     const isOfIt = isDeepStrictEqual([kept.scenario, kept.mutant, kept.parameters], identity)
