@@ -1,5 +1,5 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, posix } from 'node:path'
 import { transformSync } from 'esbuild'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { root } from '../scripts/entries.mjs'
@@ -72,7 +72,7 @@ it('the README has at most 130 lines', () => {
 
 it('docs/README.md lists each page of docs/ and servers/', () => {
   const listed = Array.from(textOf('docs/README.md').matchAll(/\]\(([^)#]+)/g), ([, link]) =>
-    join('docs', link),
+    posix.join('docs', link),
   )
   const pages = files().filter((file) => /^(docs\/\w+|servers(\/\w+)?)\/[\w-]+\.md$/.test(file))
   expect(pages.length).toBeGreaterThan(40)

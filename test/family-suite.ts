@@ -5,6 +5,7 @@ import type { Family } from '../protocols/family.js'
 import { root } from '../scripts/entries.mjs'
 import { huntOf, keptFailures, replayed } from './families/kept-failures.js'
 import { promises } from './families/promises.js'
+import { pathsBelow } from './host.js'
 
 /** The fields that `adaptable` adds to a factory. */
 interface Made {
@@ -101,7 +102,7 @@ export function familySuite(folder: string, { scenarios, mutants }: Family): voi
 
     it('names files that are there', () => {
       const named = [...text.matchAll(/`([a-z/-]+\.ts)`/g)].map(([, file]) => file)
-      const files = readdirSync(root + folder, { recursive: true, encoding: 'utf8' })
+      const files = pathsBelow(root + folder)
       const there = (file: string): boolean =>
         files.some((path) => path === file || path.endsWith(`/${file}`)) || existsSync(root + file)
       expect(named.filter((file) => !there(file))).toEqual([])

@@ -1,7 +1,7 @@
 /** What tests need from the system on which they run. */
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, sep } from 'node:path'
 
 export const isWindows = process.platform === 'win32'
 
@@ -27,3 +27,7 @@ export function lacksLinks(): boolean {
     rmSync(folder, { recursive: true })
   }
 }
+
+/** Lists everything below a folder, with slashes on every system. */
+export const pathsBelow = (folder: string): string[] =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((path) => path.replaceAll(sep, '/'))

@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from '../scripts/entries.mjs'
+import { pathsBelow } from './host.js'
 
 /** An example of the documentation: a fenced block marked `ts`. */
 export interface Snippet {
@@ -16,20 +17,22 @@ const places = ['src', 'servers', 'protocols', 'scenarios', 'README.md', 'CONTRI
 
 /** All examples of the sources' comments and of the pages. */
 export function snippets(): Snippet[] {
-  return files().flatMap((file) => snippetsOf(file, readFileSync(join(root, file), 'utf8')))
+  return files().flatMap((file) =>
+    snippetsOf(file, readFileSync(join(root, file), 'utf8').replaceAll('\r\n', '\n')),
+  )
 }
 
 /** Returns the sources and the pages, relative to the root. */
 export function files(): string[] {
   return places.flatMap((place) => {
     try {
-      const inside = readdirSync(join(root, place), { recursive: true, encoding: 'utf8' })
+      const inside = pathsBelow(join(root, place))
       return (
         inside
           .filter((name) => /\.(ts|md)$/.test(name))
-          .map((name) => join(place, name))
+          .map((name) => `${place}/${name}`)
           // The API reference repeats the examples of the sources.
-          .filter((name) => !name.startsWith(join('docs', 'api')))
+          .filter((name) => !name.startsWith('docs/api'))
           .sort()
       )
     } catch (error) {

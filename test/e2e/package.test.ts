@@ -1,15 +1,15 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { builtinModules, SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module'
-import { dirname, join, normalize } from 'node:path'
+import { dirname, join, posix } from 'node:path'
 import { describe, expect, inject, it } from 'vitest'
 import { bundledLibraries } from '../../scripts/bundled.mjs'
 import { entries, root } from '../../scripts/entries.mjs'
-import { linkFolder } from '../host.js'
+import { linkFolder, pathsBelow } from '../host.js'
 
 const project = inject('project')
 const installed = join(project, 'node_modules/seedbed')
-const published = readdirSync(installed, { recursive: true, encoding: 'utf8' })
+const published = pathsBelow(installed)
 /** Returns the text of a file. Long strings in CommonJS continue on the next line, and are joined. */
 const text = (file: string) => readFileSync(join(installed, file), 'utf8').replaceAll('\\\n', '')
 /** The adapter for vitest works within vitest alone, which has no CommonJS: `sim-test.test.ts` tries it there. */
@@ -93,7 +93,7 @@ describe('the packed library in an empty project', () => {
         (file) =>
           /^dist.*\.c?js$/.test(file) &&
           !/^dist.(cli|test|campaign|[\w-]+-\w{8}\.)/.test(file) &&
-          !forNode.some((name) => file.startsWith(join('dist', name))),
+          !forNode.some((name) => file.startsWith(`dist/${name}`)),
       ),
     )
     expect(loaded.size).toBeGreaterThan(0)
@@ -114,8 +114,7 @@ describe('the packed library in an empty project', () => {
     for (const { name, needsNode } of anywhere) {
       // What needs Node is an ES module, which Node can `require`.
       const code = needsNode ? ['js'] : ['js', 'cjs']
-      for (const end of [...code, 'd.ts', 'd.cts'])
-        expect(published).toContain(join('dist', `${name}.${end}`))
+      for (const end of [...code, 'd.ts', 'd.cts']) expect(published).toContain(`dist/${name}.${end}`)
     }
   })
 
@@ -173,7 +172,7 @@ describe('the packed library in an empty project', () => {
     )
     const broken = pages.flatMap((page) =>
       [...text(page).matchAll(/\]\((?!\w+:|#)([^)\s#]+)|\bsrc="(?!\w+:)([^"]+)"/g)]
-        .map(([, link, source]) => normalize(join(dirname(page), link ?? source)).replace(/\/$/, ''))
+        .map(([, link, source]) => posix.join(dirname(page), link ?? source).replace(/\/$/, ''))
         .filter((target) => !published.includes(target))
         .map((target) => `${page} → ${target}`),
     )

@@ -1,7 +1,8 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { builtPath, root } from '../../../scripts/entries.mjs'
+import { pathsBelow } from '../../host.js'
 
 const HISTORIES = [
   'atMostOnceAnswered',
@@ -106,12 +107,10 @@ const text = (...path: string[]): string => readFileSync(join(root, ...path), 'u
 function publicChecks(): string[] {
   const names = new Set(text('test/public-names.txt').split(/\s+/))
   const files = ['src', 'servers']
-    .flatMap((place) =>
-      readdirSync(join(root, place), { recursive: true }).map((file) => `${place}/${String(file)}`),
-    )
+    .flatMap((place) => pathsBelow(join(root, place)).map((file) => `${place}/${file}`))
     .filter((file) => file.endsWith('.ts') && !file.startsWith('servers/common/'))
   return files.flatMap((file) => {
-    const source = text(file)
+    const source = text(file).replaceAll('\r\n', '\n')
     return [...source.matchAll(/^export (?:function|const) (\w+)/gm)].flatMap(({ 1: name, index }) => {
       const [head] = /^[^]*?(?:\): [^\n]*\{|= \{|=>)\n/.exec(source.slice(index)) ?? ['']
       const isCheck = /: Check (\{|= \{|=>)\n$/.test(head) && !head.includes('\nexport ')

@@ -39,7 +39,7 @@ it('has one example for each rule, and no other', () => {
 
 it('sees all tables, and a reason for each list of words', () => {
   for (const file of files) {
-    const text = readFileSync(new URL(file, folder), 'utf8')
+    const text = readFileSync(new URL(file, folder), 'utf8').replaceAll('\r\n', '\n')
     expect(text, file).not.toMatch(
       file.startsWith('words') ? /(?<!\*\/)\nexport/ : /^const [A-Z_]+(: readonly Decision| = new Words)/m,
     )
