@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, readdirSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { adapted, type Mutant, type Parameters, type Scenario } from 'seedbed'
 import type { Family } from '../protocols/family.js'
