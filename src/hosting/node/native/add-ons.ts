@@ -47,6 +47,7 @@ const esbuildOfLoader = (): object => ({
 interface ModuleClass {
   readonly _cache: Record<string, { readonly loaded: boolean } | undefined>
   _load: (id: string, parent?: { readonly filename?: string }, isMain?: boolean) => unknown
+  _resolveFilename: (id: string, parent?: { readonly filename?: string }, ...rest: unknown[]) => string
 }
 
 /**
@@ -81,7 +82,10 @@ export function graphFor(
     inPlaceOf: (file, parent) => unusable.inPlaceOf(file, parent),
   })
   const modules = graph.load('node:module') as ModuleClass
-  const { _load: load } = modules
+  const { _load: load, _resolveFilename: find } = modules
+  if (!IS_LIKE_HOST)
+    modules._resolveFilename = (id, parent, ...rest) =>
+      find(installedFor(id, parent?.filename), parent, ...rest)
   modules._load = function _load(id, parent, isMain) {
     // pino loads transports with `import()` inside `new Function`, where it does not reach the modules of a program.
     if (id === 'real-require' && parent?.filename !== undefined)
@@ -105,7 +109,7 @@ export function graphFor(
         `require of ${id}`,
         whyNotNative(parent?.filename ?? ''),
       )
-    if (make === undefined) return load.call(this, installedFor(id, parent?.filename), parent, isMain)
+    if (make === undefined) return load.call(this, id, parent, isMain)
     const binding = (): object => make(incarnation, parent!.filename!)
     return finder === undefined ? binding() : finder(binding)
   }
@@ -116,7 +120,7 @@ const { platform, arch } = process
 
 /** Returns the binary that npm has installed in place of that for Linux. Both are refused alike. */
 function installedFor(id: string, from = ''): string {
-  if (IS_LIKE_HOST || !id.includes('linux-x64')) return id
+  if (!id.includes('linux-x64')) return id
   const ofHost = id.replace(/linux-x64(-gnu|-glibc)?/g, (_, library: string = '') => {
     const ending = platform === 'win32' && library === '-gnu' ? '-msvc' : ''
     return `${platform}-${arch}${platform === 'linux' ? library : ending}`
