@@ -150,7 +150,7 @@ export class Go {
   private factsForTests(own: readonly Package[]): Pick<Build, 'tested' | 'hasProcesses'> {
     const { tests, folder, hasProcesses } = this
     if (tests === undefined) return {}
-    const tested = testedFiles(folder, own, this.tests?.shared)
+    const tested = testedFiles(folder, own, tests.shared)
     return { tested: hasProcesses ? withoutTransport(tested, folder, own) : tested, hasProcesses }
   }
 

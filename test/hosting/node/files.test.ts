@@ -5,37 +5,42 @@ import { describe, expect, it } from 'vitest'
 import { at, run, scenario, seconds, type ScenarioOptions } from 'seedbed'
 import { client, programs } from 'seedbed/node'
 import { inProgram } from './stand-ins.lab.js'
+import { FILE_CONSTANTS } from '../../../src/hosting/machine/linux.js'
+import { lacksUnix } from '../../host.js'
 
 const program = (name: string) => fileURLToPath(new URL(`./programs/${name}`, import.meta.url))
 
-describe('files behave in a simulation as in plain Node', () => {
-  it.each([
-    ['files', 'files-calls.mjs', `seedbed-files-${process.pid}`],
-    ['flags of open', 'files-flags.cjs', ''],
-    ['modules', 'modules-calls.cjs', ''],
-    ['dates in a time zone', 'time-zone.cjs', ''],
-  ])('%s', async (_, name, argument) => {
-    const file = program(name)
-    const env = { TZ: 'Europe/Berlin', LC_ALL: 'de_DE.UTF-8' }
-    const plain = execFileSync(process.execPath, [file, argument], {
-      encoding: 'utf8',
-      env: { ...process.env, ...env },
+describe.skipIf(lacksUnix('POSIX files in plain Node'))(
+  'files behave in a simulation as in plain Node',
+  () => {
+    it.each([
+      ['files', 'files-calls.mjs', `seedbed-files-${process.pid}`],
+      ['flags of open', 'files-flags.cjs', ''],
+      ['modules', 'modules-calls.cjs', ''],
+      ['dates in a time zone', 'time-zone.cjs', ''],
+    ])('%s', async (_, name, argument) => {
+      const file = program(name)
+      const env = { TZ: 'Europe/Berlin', LC_ALL: 'de_DE.UTF-8' }
+      const plain = execFileSync(process.execPath, [file, argument], {
+        encoding: 'utf8',
+        env: { ...process.env, ...env },
+      })
+      const of = scenario({
+        name: 'calls',
+        servers: programs({ node: { file, args: [argument] } }, { env, restartAfter: Infinity }),
+        duration: seconds(1),
+        checks: [],
+      })
+      // Packages patch what the whole process has: the second run finds none of that.
+      for (const seed of [1, 2]) {
+        const { trace, violations } = await run(of, { seed, trace: true })
+        expect(violations).toEqual([])
+        const said = [...trace!].filter(({ kind }) => kind === 'log')
+        expect(said.map(({ payload }) => `${payload as string}\n`).join('')).toBe(plain)
+      }
     })
-    const of = scenario({
-      name: 'calls',
-      servers: programs({ node: { file, args: [argument] } }, { env, restartAfter: Infinity }),
-      duration: seconds(1),
-      checks: [],
-    })
-    // Packages patch what the whole process has: the second run finds none of that.
-    for (const seed of [1, 2]) {
-      const { trace, violations } = await run(of, { seed, trace: true })
-      expect(violations).toEqual([])
-      const said = [...trace!].filter(({ kind }) => kind === 'log')
-      expect(said.map(({ payload }) => `${payload as string}\n`).join('')).toBe(plain)
-    }
-  })
-})
+  },
+)
 
 describe('files of a program', () => {
   /** What the log holds after `told`, one request each 100 ms, and a last look. */
@@ -94,9 +99,9 @@ describe('files of a program', () => {
   })
 
   it.each([
-    ['O_DIRECT', fs.constants.O_DIRECT],
+    ['O_DIRECT', FILE_CONSTANTS.O_DIRECT],
     ['O_PATH', 0o1000_0000],
-    ['O_TMPFILE', 0o2000_0002 | fs.constants.O_DIRECTORY],
+    ['O_TMPFILE', 0o2000_0002 | FILE_CONSTANTS.O_DIRECTORY],
   ])('refuse %s', async (name, flags) => {
     const { violations } = await inProgram(() => fs.promises.open('/data', flags).catch(() => null))
     expect(violations).toEqual([expect.stringContaining(`called fs.open with ${name}`)])

@@ -1,4 +1,4 @@
-import path from 'node:path'
+import path from 'node:path/posix'
 import { Graph } from '../graph/graph.js'
 import { namespaceOf } from '../graph/module-class.js'
 import { resolve } from '../graph/resolve.js'
@@ -12,6 +12,7 @@ import { packageOf, whyNotNative } from './remedies.js'
 import { betterSqliteBinding } from './sqlite/better-sqlite3.js'
 import { sqliteBinding } from './sqlite/sqlite3.js'
 import { ownerOf, Unusable } from './unusable.js'
+import { IS_LIKE_HOST } from '../../machine/linux.js'
 
 /** The replacements of native code, by package. The JavaScript of these packages runs unchanged. */
 const bindings = new Map<string | undefined, (incarnation: Incarnation, from: string) => object>([
@@ -46,6 +47,7 @@ const esbuildOfLoader = (): object => ({
 interface ModuleClass {
   readonly _cache: Record<string, { readonly loaded: boolean } | undefined>
   _load: (id: string, parent?: { readonly filename?: string }, isMain?: boolean) => unknown
+  _resolveFilename: (id: string, parent?: { readonly filename?: string }, ...rest: unknown[]) => string
 }
 
 /**
@@ -65,7 +67,8 @@ export function graphFor(
     builtin,
     replaced,
     nodePath: (env.NODE_PATH ?? '')
-      .split(path.delimiter)
+      // The colon of a drive separates nothing.
+      .split(/(?<!(?:^|:)\/[A-Z]):/)
       .flatMap((folder) => (folder === '' ? [] : path.resolve(incarnation.cwd ?? realCwd(), folder))),
     refuseNative: (file, parent = '') =>
       unusable.refuse(
@@ -79,7 +82,10 @@ export function graphFor(
     inPlaceOf: (file, parent) => unusable.inPlaceOf(file, parent),
   })
   const modules = graph.load('node:module') as ModuleClass
-  const { _load: load } = modules
+  const { _load: load, _resolveFilename: find } = modules
+  if (!IS_LIKE_HOST)
+    modules._resolveFilename = (id, parent, ...rest) =>
+      find(installedFor(id, parent?.filename), parent, ...rest)
   modules._load = function _load(id, parent, isMain) {
     // pino loads transports with `import()` inside `new Function`, where it does not reach the modules of a program.
     if (id === 'real-require' && parent?.filename !== undefined)
@@ -108,6 +114,22 @@ export function graphFor(
     return finder === undefined ? binding() : finder(binding)
   }
   return graph
+}
+
+const { platform, arch } = process
+
+/** Returns the binary that npm has installed in place of that for Linux. Both are refused alike. */
+function installedFor(id: string, from = ''): string {
+  if (!id.includes('linux-x64')) return id
+  const ofHost = id.replace(/linux-x64(-gnu|-glibc)?/g, (_, library: string = '') => {
+    const ending = platform === 'win32' && library === '-gnu' ? '-msvc' : ''
+    return `${platform}-${arch}${platform === 'linux' ? library : ending}`
+  })
+  try {
+    return resolve(from, ofHost, 'require')
+  } catch {
+    return id
+  }
 }
 
 /** Returns the `import()` of a file. */
