@@ -57,7 +57,7 @@ export class Commands {
       .find((one) => hasMain(one) || namesIn(one).some((name) => hasMain(path.join(one, name))))
     if (source === undefined) return ONLY_OWN_PROGRAMS
     try {
-      return loadGo('', source, { tags: this.tags, processes: true, isChild: true })
+      return loadGo('', source, { tags: this.tags, processes: true, shared: true, isChild: true })
     } catch (error) {
       if (error instanceof InputError) return error.message
       throw error
