@@ -117,10 +117,10 @@ describe.skipIf(!hasGo)('seedbed go test', { timeout: COLD }, () => {
 
   it('takes the files and the length of delays from its options', async () => {
     const { text } = await goTest(
-      '-run Safe -v --seed 1 --spare account.go --delay-in _test --longest-delay 3',
+      '-run Hurried -v --seed 1 --spare account.go --delay-in _test --longest-delay 3',
     )
     const delays = text.match(/delayed by .*/g)!
-    for (const one of delays) expect(one).toMatch(/by [1-3] ms \w+ account_test.go/)
+    for (const one of delays) expect(one).toMatch(/by [1-3] ms \w+ machine_test.go/)
   })
 
   it('does not take skipped tests for a pass', async () => {
@@ -148,7 +148,7 @@ describe.skipIf(!hasGo)('seedbed go test', { timeout: COLD }, () => {
   })
 
   it('finds a bug in the Raft of the example, and passes a test that it does not affect', async () => {
-    const bug = bugs.find(({ name }) => name === 'lost-wake-up')!
+    const bug = bugs.find(({ name }) => name === 'reply-before-save')!
     plant(bug, join(project.folder, 'lab'))
     const found = await goTest(`./raft -run '${bug.test}|TestElections' --seeds 4 --no-shrink --json`, 'lab')
     expect(objectIn(found).tests.map(({ verdict }: { verdict: string }) => verdict)).toEqual(['pass', 'fail'])
