@@ -6,6 +6,8 @@ import type { TestedSeed } from './worker-tasks.js'
 export const MOST_TRIES = 60
 /** The runs with pauses that must have the failure. A rare bug may strike in one of them by chance. */
 const REPEATS = 3
+/** The longest pause of a run, in longest delays. Several delays add up, but with long pauses an earlier assertion may always fail first. */
+const PAUSES = [1 / 3, 1, 4]
 
 /** The evidence that a failure depends on the speed of the machine. */
 export interface NeedsSpeed {
@@ -52,8 +54,7 @@ export class SpeedExperiment {
     let [paused, failed] = [0, 0]
     while (failed < REPEATS) {
       if (++paused > tries) return undefined
-      // With long pauses, an earlier assertion may always fail first.
-      const pause = Math.ceil(longest / (paused % 3 === 0 ? 3 : 1))
+      const pause = Math.ceil(longest * PAUSES[paused % PAUSES.length])
       if (await recurs(paused, { longest: 0, pause })) failed++
     }
     for (let seed = 1; seed <= tries; seed++) if (await recurs(seed, { longest: 1 })) return undefined
