@@ -56,7 +56,9 @@ export function sharePulse(): void {
 }
 
 /** Ends blocked threads. The request is repeated, because Node loses one that arrives during a hook of a promise. */
-export async function endThreads(threads: readonly (Pick<Worker, 'terminate'> & Partial<Worker>)[]): Promise<void> {
+export async function endThreads(
+  threads: readonly (Pick<Worker, 'terminate'> & Partial<Worker>)[],
+): Promise<void> {
   // Each request adds a listener.
   for (const thread of threads) thread.setMaxListeners?.(0)
   const end = (): Promise<unknown> => Promise.all(threads.map((thread) => thread.terminate()))
