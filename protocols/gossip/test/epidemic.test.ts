@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { constant, run, scenario } from 'seedbed'
 import { CausalBroadcast, causalBroadcast, type Message } from 'seedbed/protocols/gossip'

@@ -1,3 +1,4 @@
+// @module-tag long
 import { run, type Scenario } from 'seedbed'
 import { expect, it } from 'vitest'
 

@@ -1,3 +1,4 @@
+// @module-tag long
 import { runInNewContext } from 'node:vm'
 import { describe, expect, it } from 'vitest'
 import { interpolated } from '../../../src/engine/input/index.js'

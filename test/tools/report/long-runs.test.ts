@@ -1,3 +1,4 @@
+// @module-tag long
 import { beforeAll, describe, expect, it } from 'vitest'
 import { at, run, scenario, type Env, type RunResult, type TraceEvent } from 'seedbed'
 import { momentsOf, runReport } from 'seedbed/report'

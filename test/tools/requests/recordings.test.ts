@@ -377,7 +377,7 @@ test('a recording in the folder is found, and a note counts what is left out', a
     'PUT /e/{id}/f',
   ])
   expect(source.notes[0]).toMatch(
-    /flow\.har: 7 of 21 requests are sent\. Left out: 2 for assets, 1 for preflights, prefetches or streams, 1 without an answer, 9 to other hosts, 1 that log out$/,
+    /flow\.har: 7 of 22 requests are sent\. Left out: 2 for assets, 2 for preflights, prefetches or streams, 1 without an answer, 9 to other hosts, 1 that log out$/,
   )
 })
 

@@ -1,4 +1,3 @@
-import { isLeader } from '../../../engine/kernel/member-state.js'
 import type { Fault } from '../../../engine/faults/index.js'
 import { patternOf } from '../../../engine/trace/log-level.js'
 import type { Plan } from '../../../runs/run/index.js'
@@ -295,7 +294,7 @@ const isMishap = ({ received, unknownHosts }: Step): boolean =>
   (received?.isOfProgram === true && received.name.startsWith('connection refused'))
 
 const isSuccession = ({ path, from, to }: Change): boolean =>
-  path === 'role' && [from, to].some((role) => isLeader({ role }))
+  path === 'role' && [from, to].some((role) => typeof role === 'string' && role.toLowerCase() === 'leader')
 
 const transitOf = ({ arrival, sentAt }: Message): number => (arrival?.at ?? sentAt) - sentAt
 

@@ -187,7 +187,7 @@ export class Wire {
   /** Returns what the decoder of the scenario makes of a write. */
   private decoded(data: string): string | undefined {
     try {
-      const value = this.trace.processes.decode?.(Buffer.from(data, 'latin1'))
+      const value = this.trace.processes.decode?.(bufferOf(data))
       return value === undefined || typeof value === 'string' ? value : plain(value, 1_000)
     } catch (error) {
       return notDecoded(error) + asText(data)
@@ -325,6 +325,13 @@ function checked(message: DecodedMessage): DecodedMessage {
   if (typeof text === 'string' && Number.isInteger(from) && Number.isInteger(to)) return message
   throw new TypeError(`read returned ${shown(message)}; expected { text, from, to }`)
 }
+
+/** Only runs of programs have bytes to decode, and they need Node. */
+const bufferOf = (data: string): Uint8Array =>
+  (globalThis as unknown as { Buffer: { from(text: string, encoding: string): Uint8Array } }).Buffer.from(
+    data,
+    'latin1',
+  )
 
 const notDecoded = (error: unknown): string =>
   `(not decoded: ${withPlace(error instanceof Error ? error.message : String(error), thrownAt(error))}) `

@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest'
 import { checkLinearizability, type Model } from '../../../../src/checks/check/index.js'
 import { randomHistory, workloads } from '../random-history.js'

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { checkLinearizability } from '../../../../src/checks/check/index.js'
 import { differential, type Checker } from './differential.js'

@@ -6,7 +6,7 @@ const words = {
   /** Returns a UDP socket that logs what it receives, and calls `then` when all nodes have started. */
   udp(at, then = () => {}) {
     const socket = require('node:dgram').createSocket({ type: 'udp4', reuseAddr: true })
-    socket.on('message', (data, { address }) => console.log(`${data} from ${address}`))
+    socket.on('message', (data, { address }) => console.log(`${String(data)} from ${address}`))
     socket.on('error', ({ code }) => console.log(code))
     return socket.bind(at, () => setTimeout(then, 1, socket))
   },

@@ -15,5 +15,5 @@ const ways = {
 process.chdir('/data')
 if (fs.existsSync('plain'))
   console.log(JSON.stringify(Object.keys(ways).filter((name) => fs.statSync(name).size === 0)))
-else for (const [name, write] of Object.entries(ways)) write(name)
+else for (const [name, write] of Object.entries(ways)) void write(name)
 setInterval(() => {}, 1000)
