@@ -56,11 +56,14 @@ function ofAnyMember(cause: RunCause, { servers }: ScenarioOptions): RunCause {
       (word) => groups.find((ids) => ids.includes(word))?.[0].replace(/\d+$/, '*') ?? word,
     )
   const { id, group, server } = cause
+  const members = clusterOf(servers.process)?.members ?? []
+  // An id begins with its check and the failing program. The peers of another program stay apart, because it may use each in its own way.
+  const own = servers.sameFile?.filter((ids) => ids.includes(id.split(' ')[1]) || ids.includes(members[0]))
   return {
     ...cause,
-    id: renamed(id, [clusterOf(servers.process)?.members ?? []]),
-    group: renamed(group, servers.sameFile),
-    ...(server !== undefined && { server: renamed(server, servers.sameFile) }),
+    id: renamed(id, [members]),
+    group: renamed(group, own),
+    ...(server !== undefined && { server: renamed(server, own) }),
   }
 }
 
