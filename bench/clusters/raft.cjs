@@ -6,7 +6,10 @@ const { createInterface } = require('node:readline')
 const { NAME, PEER_NAMES, FLAW } = process.env
 const peers = PEER_NAMES.split(',')
 const file = fs.openSync('/data/state', 'as+')
-const stored = fs.readFileSync('/data/state', 'utf8').split('\n').findLast((line) => line.endsWith(';'))
+const stored = fs
+  .readFileSync('/data/state', 'utf8')
+  .split('\n')
+  .findLast((line) => line.endsWith(';'))
 const raft = { role: 'follower', term: 0, votedFor: null, log: [], commitIndex: 0, lastApplied: 0 }
 Object.assign(raft, stored && JSON.parse(stored.slice(0, -1)))
 const [data, sockets, waiting] = [{}, {}, new Map()]
@@ -30,7 +33,8 @@ const isMajority = (others) => others + 1 > (peers.length + 1) / 2
 
 function wait() {
   clearTimeout(timer)
-  timer = raft.role === 'leader' ? setTimeout(replicate, 150) : setTimeout(campaign, 400 + 400 * Math.random())
+  timer =
+    raft.role === 'leader' ? setTimeout(replicate, 150) : setTimeout(campaign, 400 + 400 * Math.random())
 }
 
 function campaign() {
@@ -49,7 +53,13 @@ function campaign() {
 function replicate() {
   for (const peer of peers) {
     const prev = next[peer] ?? raft.log.length
-    send(peer, { type: 'append', prev, prevTerm: termAt(prev), entries: raft.log.slice(prev), commit: raft.commitIndex })
+    send(peer, {
+      type: 'append',
+      prev,
+      prevTerm: termAt(prev),
+      entries: raft.log.slice(prev),
+      commit: raft.commitIndex,
+    })
   }
   wait()
 }
@@ -96,7 +106,8 @@ const handlers = {
     if (raft.role !== 'leader') return
     next[from] = index
     if (ok) match[from] = Math.max(match[from] ?? 0, index)
-    if (termAt(index) === raft.term && isMajority(peers.filter((peer) => match[peer] >= index).length)) commit(index)
+    if (termAt(index) === raft.term && isMajority(peers.filter((peer) => match[peer] >= index).length))
+      commit(index)
   },
 }
 
@@ -113,13 +124,20 @@ function receive(line) {
   if (message.term === raft.term) handlers[message.type](message)
 }
 
-net.createServer((input) => createInterface({ input: input.on('error', () => {}) }).on('line', receive).on('error', () => {})).listen(7000)
+net
+  .createServer((input) =>
+    createInterface({ input: input.on('error', () => {}) })
+      .on('line', receive)
+      .on('error', () => {}),
+  )
+  .listen(7000)
 wait()
 
 exports.raft = raft
 exports.execute = (command) => {
   if (raft.role !== 'leader') throw new Error('not the leader')
-  if (FLAW === 'local-reads' && command.f === 'get' && termAt(raft.commitIndex) === raft.term) return data[command.key]
+  if (FLAW === 'local-reads' && command.f === 'get' && termAt(raft.commitIndex) === raft.term)
+    return data[command.key]
   const entry = { term: raft.term, command }
   raft.log.push(entry)
   persist()

@@ -2,7 +2,13 @@ const AntiEtcd = require('antietcd')
 
 const { NAME, PEER_NAMES, STALE } = process.env
 const cluster = [NAME, ...PEER_NAMES.split(',')].map((id) => `${id}=http://${id}:7000`).join()
-const db = new AntiEtcd({ port: 7000, node_id: NAME, cluster, cluster_key: 'k', stale_read: STALE === 'true' })
+const db = new AntiEtcd({
+  port: 7000,
+  node_id: NAME,
+  cluster,
+  cluster_key: 'k',
+  stale_read: STALE === 'true',
+})
 void db.start()
 
 exports.db = db
