@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 
 /** Whether better-sqlite3 is installed. It is no dependency, because its installation runs a compiler. */
-export const hasBetterSqlite = existsSync(new URL('../../node_modules/better-sqlite3', import.meta.url))
+export const hasBetterSqlite = existsSync(new URL('../../../node_modules/better-sqlite3', import.meta.url))
 
 if (!hasBetterSqlite)
   console.warn(
