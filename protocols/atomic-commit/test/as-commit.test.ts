@@ -1,3 +1,4 @@
+// @module-tag long
 import { everyFaultBut, nemesis, run, scenario, uniform, type Env, type ProcessFactory } from 'seedbed'
 import { asCommit, commitInvariants, type CommitFields } from 'seedbed/protocols/atomic-commit'
 import { expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag long
 import { familySuite } from '../../../test/family-suite.js'
 import { family } from '../family.js'
 

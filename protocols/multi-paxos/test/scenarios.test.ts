@@ -1,3 +1,4 @@
+// @module-tag long
 import { readFileSync } from 'node:fs'
 import { run, type Mutant } from 'seedbed'
 import { MultiPaxos, multiPaxos } from 'seedbed/protocols/multi-paxos'

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { run } from 'seedbed'
 import { sagaDirtyRead } from 'seedbed/scenarios'

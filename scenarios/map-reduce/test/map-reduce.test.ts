@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest'
 import { at, run, variant } from 'seedbed'
 import { mapReduce } from 'seedbed/scenarios'

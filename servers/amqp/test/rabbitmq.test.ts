@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { at, run, scenario, seconds } from 'seedbed'
 import { type FaultSource, onlyFaults } from 'seedbed/faults'

@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest'
 import { run, scenario, type Check } from 'seedbed'
 import {

@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest'
 import { at, type Fault, run, scenario } from 'seedbed'
 import { kubernetes, operatorTrial, type OperatorTrialOptions } from 'seedbed/kubernetes'

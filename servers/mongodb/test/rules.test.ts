@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest'
 import { type Check, run, scenario } from 'seedbed'
 import {

@@ -1,3 +1,4 @@
+// @module-tag long
 import { defineServer, option, type ServerDefinition } from 'seedbed/server'
 import { describe, expect, it } from 'vitest'
 import { nats } from '../../../examples/nats/seedbed-nats/index.js'

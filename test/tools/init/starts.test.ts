@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest'
 import { InputError } from '../../../src/engine/input/index.js'
 import { PLACEHOLDER } from '../../../src/tools/init/env-files.js'

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it, vi } from 'vitest'
 import { stringify } from 'yaml'
 import { type Call, FakeService, missed, type Reply, shop } from './fake-service.js'

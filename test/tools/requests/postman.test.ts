@@ -1,3 +1,4 @@
+// @module-tag long
 /** The expected requests are those of newman 6, unless a test says otherwise. `npm run bench -- like-newman` compares whole collections. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { Reply } from './fake-service.js'
