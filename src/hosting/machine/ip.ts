@@ -34,7 +34,7 @@ export const isV6 = (ip: string): boolean => ip.includes(':')
 export const isWildcard = (ip: string): boolean => ip === '::' || ip === '0.0.0.0'
 export const isLoopback = (ip: string): boolean => ip.startsWith('127.') || ip === '::1'
 export const isMulticast = (ip: string): boolean => /^(22[4-9]\.|23\d\.|ff\w\w:)/.test(ip)
-/** All nodes share one link, whatever the second byte of their addresses is. */
+/** All nodes share one link, even if their addresses differ in the second byte. */
 export const isBroadcast = (ip: string): boolean => /^(255\.255|127\.255|10\.\d+)\.255\.255$/.test(ip)
 export const isUnicast = (ip: string): boolean => !isMulticast(ip) && !isBroadcast(ip)
 

@@ -65,8 +65,10 @@ export async function startNode<P extends object>(
 const GRACE = 5000
 /** The most messages that wait for the process, and the most operations that wait for a client. */
 const MOST_WAITING = 100_000
-/** The file with the highest number that an operation may have had, and the numbers that one flush reserves. */
-const [NUMBERS, RESERVED] = ['seedbed/operations', 1000]
+/** The file that stores the highest reserved operation number. */
+const NUMBERS = 'seedbed/operations'
+/** The count of operation numbers that each flush reserves. */
+const RESERVED = 1000
 
 interface Operation {
   readonly input: unknown

@@ -64,7 +64,7 @@ export class Commands {
     }
   }
 
-  /** Returns the real path of a file of the module. Names must match exactly, whatever the case rules of the disk. */
+  /** Returns the real path of a file of the module. Names must match exactly, even on a disk that ignores case. */
   private realPathOf(file: string): string | undefined {
     let found = this.project
     for (const name of path.posix.relative(MODULE, file).split('/').filter(Boolean)) {

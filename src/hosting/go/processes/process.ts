@@ -114,7 +114,7 @@ class Process extends GoRuntime {
   }
 }
 
-/** What a process gets from its parent. */
+/** The arguments, variables and streams that a process gets from its parent. */
 interface Inheritance extends Invocation {
   readonly parent: number
   readonly streams: readonly Descriptor[]

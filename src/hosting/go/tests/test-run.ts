@@ -60,7 +60,7 @@ export interface TestFacts {
 export class TestRun implements Supervisor {
   readonly steps: number
   earlier = 0
-  /** The panics of the processes that nobody has waited for, by their IDs. */
+  /** The panic of each process whose parent has not waited for it, by process ID. */
   private readonly panics = new Map<number, TestRun['failure']>()
   private readonly written: Written[] = []
   private readonly output = new Output((text) => this.add({ text, at: this.now }))
