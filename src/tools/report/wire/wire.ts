@@ -260,7 +260,9 @@ export class Wire {
         numbers,
         (data) => this.decoded(data) ?? transferred(data)?.replace(/^/, () => remark),
       )
-    const hasDecoder = (): boolean => this.writesOf(stream, numbers, (data) => this.decoded(data)).length > 0
+    const hasDecoder = (): boolean =>
+      this.trace.processes.decode !== undefined &&
+      this.writesOf(stream, numbers, (data) => this.decoded(data)).length > 0
     try {
       const format = this.formatOf(id, stream.server, bytes)
       stream.messages =
