@@ -15,9 +15,22 @@ export const COUNTER = '$seedbedSteps'
 /** The steps that code may take before it has to ask for more. */
 export const BATCH = 100_000
 
+/** A position in compiled code: the number of its file, its line and its column. */
+type Position = [file: number, line: number, column: number]
+
 /** Compiled code subtracts its steps from `left`. Below 0 it calls `refill` with the offset of the loop or function in its file. */
 class Counter {
   left = BATCH
+  /** Receives the conditions and the errors of programs, once something observes them. */
+  watcher:
+    | { took(holds: boolean, ...at: Position): void; caught(error: unknown, ...at: Position): void }
+    | undefined = undefined
+
+  /** Returns the value of a condition. */
+  took<T>(value: T, file: number, line: number, column: number): T {
+    this.watcher?.took(Boolean(value), file, line, column)
+    return value
+  }
 
   /** Subtracts the steps of a slow operation, and those for the length of its text or buffer. Returns the value. The next loop asks for more. */
   spend<T>(steps: number, value: T): T {

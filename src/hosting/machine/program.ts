@@ -32,6 +32,8 @@ export interface Running extends ProgramOptions {
   readonly file?: string
   /** The folder whose files the program sees, besides its working directory. */
   readonly project?: string
+  /** The variables as the scenario states them, without the values of private files. */
+  readonly statedEnv?: ProgramOptions['env']
   /** Whether the program receives standard input. */
   readonly input?: boolean
   /** Creates the runtime of an incarnation. It must not run code of the program yet. */
@@ -100,6 +102,10 @@ export class Program implements Machine, HostHooks, ClientProcess {
 
   get variables(): Running['env'] {
     return this.options.env
+  }
+
+  get statedVariables(): Running['env'] {
+    return this.options.statedEnv
   }
 
   get loadedModules(): number {

@@ -1,4 +1,5 @@
 /** Keeps the folders of a machine and the frames of Node out of the stack traces of programs. */
+import { current } from './incarnation.js'
 import path from 'node:path/posix'
 import { keepLaterFrames } from '../../engine/input/index.js'
 import { isOwnFile } from '../machine/callers-folder.js'
@@ -16,6 +17,7 @@ const SHOWN = 10
  * reveal the simulation. Paths are relative, because programs send stack traces in answers too.
  */
 export function portableStack(error: Error, frames: readonly NodeJS.CallSite[]): string {
+  current()?.record.observer?.failed(error)
   const { stackTraceLimit } = Error
   const own = frames.filter((frame) => !isOutside(frame.getFileName()))
   const shown = own.slice(0, stackTraceLimit === STACK_DEPTH ? SHOWN : stackTraceLimit)

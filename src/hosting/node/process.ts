@@ -1,3 +1,4 @@
+import type { Observer } from '../machine/record.js'
 import type { Output } from '../machine/output.js'
 import { IGNORED_SIGNALS, SIGNAL_NUMBERS, signalNamed } from '../machine/signals.js'
 import { nodeError, systemError } from '../machine/errors.js'
@@ -14,6 +15,7 @@ interface ProcessOptions {
   readonly file: string
   readonly args: readonly string[]
   readonly env: Readonly<Record<string, string | undefined>>
+  readonly observer?: Observer | undefined
   readonly pid: number
   /** Whether the program receives standard input. Otherwise it is empty. */
   readonly input: boolean
@@ -43,7 +45,7 @@ export function processOf(options: ProcessOptions): NodeJS.Process {
     stdin,
     stdout: streamTo(1, output.stdout),
     stderr: streamTo(2, output.stderr),
-    env: environmentOf({ NODE_ENV: 'production', ...env }),
+    env: environmentOf({ NODE_ENV: 'production', ...env }, options.observer),
     argv: [realProcess.execPath, file, ...args].map(valueOnMachine),
     execPath: valueOnMachine(realProcess.execPath),
     argv0: 'node',
@@ -145,8 +147,17 @@ function streamTo(fd: number, output: Pick<Output, 'write'>): Writable {
 }
 
 /** Returns the `process.env` of one program. As in Node, each value is converted to a string. */
-function environmentOf(values: Readonly<Record<string, string | undefined>>): NodeJS.ProcessEnv {
-  const env = new Proxy<Record<string, string>>({}, { set, defineProperty })
+function environmentOf(
+  values: Readonly<Record<string, string | undefined>>,
+  observer?: Observer,
+): NodeJS.ProcessEnv {
+  const observed: ProxyHandler<Record<string, string>> | undefined = observer && {
+    get(all, name): unknown {
+      if (typeof name === 'string') observer.used(name, Boolean(all[name]))
+      return Reflect.get(all, name)
+    },
+  }
+  const env = new Proxy<Record<string, string>>({}, { set, defineProperty, ...observed })
   for (const [name, value] of Object.entries(values))
     if (value !== undefined) env[name] = valueOnMachine(value)
   return env

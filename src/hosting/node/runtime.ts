@@ -96,6 +96,7 @@ class NodeRuntime implements Runtime, Incarnation {
       file: options.file ?? 'client',
       args: options.args ?? [],
       env: options.env ?? {},
+      observer: machine.record.observer,
       pid: machine.pid,
       input: options.input ?? false,
       exit: (code) => this.exit(code),

@@ -90,6 +90,7 @@ export function prepared(
   return withRuntime(field, {
     ...all,
     env,
+    statedEnv: Object.assign({}, ...options.map((one) => one.env)) as Running['env'],
     ...(Array.isArray(all.args) && { args: all.args.map(filled) }),
     replace: replaced,
     file: located(field, file, folder),

@@ -29,7 +29,6 @@ export interface Service {
   readonly volumes: readonly { readonly source: string; readonly target: string }[]
   readonly secrets: readonly Mount[]
   readonly configs: readonly Mount[]
-  readonly healthCheck: string
   /** Whether it starts only with a profile that is not chosen. */
   readonly isOptional: boolean
 }
@@ -120,7 +119,6 @@ function serviceOf(name: string, fields: Fields, model: Fields): Omit<Service, '
     })),
     secrets: mounts('secrets'),
     configs: mounts('configs'),
-    healthCheck: stringsIn(fieldsOf(fields.healthcheck).test).join(' '),
   }
 }
 

@@ -27,7 +27,6 @@ export interface Image {
   readonly environment: Variables
   readonly workingDir: string
   readonly copies: readonly Mount[]
-  readonly healthCheck?: string
 }
 
 /** How an image is built. */
@@ -126,7 +125,7 @@ class Stages {
           command: this.hasOwnCommand ? command : undefined,
         }
       default:
-        return name === 'HEALTHCHECK' ? { healthCheck: text } : undefined
+        return undefined
     }
   }
 

@@ -13,8 +13,13 @@ export { IssuerSearch, type Trial } from './issuer.js'
 export { extensionsIn } from './kinds.js'
 export { withMailHosts } from './mail-hosts.js'
 export { type Project, projectIn } from './project.js'
-export { afterFailedStep, withMissingVariables, withOtherStart, withSqlInstead } from './repairs.js'
-export { RequestFinder } from './requests.js'
+export {
+  afterFailedStep,
+  withAddresses,
+  withMissingVariables,
+  withOtherStart,
+  withSqlInstead,
+} from './repairs.js'
 export { scenarioText, serversOf, type Step, type System, type Visits } from './scenario-text.js'
 export { type Survey, survey, unvisited } from './survey.js'
 export { WebCalls } from './web-calls.js'

@@ -1,5 +1,6 @@
 import { basename, join, posix, resolve } from 'node:path'
 import { InputError } from '../../engine/input/index.js'
+import { urlOf } from './addresses.js'
 import type { Call } from './call.js'
 import { type Companion, type ExportedServer, forwardTo, type Requested } from './companion.js'
 import { composeFilesIn, servicesIn } from './compose.js'
@@ -8,7 +9,7 @@ import { installedAt, standaloneServer } from './entry.js'
 import { PLACEHOLDER, type Variables } from './env-files.js'
 import { environmentOf, inventedIn, isNext, type Program } from './environment.js'
 import { firstFile, isFile, nameOf, packageIn, readText, type Sources, sourcesIn } from './files.js'
-import { kindsWith } from './kinds.js'
+import { isDatabase, kindsWith } from './kinds.js'
 import { dependenciesOf } from './products.js'
 import { packagesIn, Starts } from './programs.js'
 import { collected, type Decision, isAmong } from './rules.js'
@@ -42,14 +43,16 @@ export interface Project extends System {
   readonly invented: ReadonlyMap<string, Readonly<Record<string, string>>>
   /** The servers with the SQL migrations of the project, if set-up steps are to apply these instead. */
   readonly withSql?: readonly Companion[] | undefined
-  /** The facts from which the requests of each program are guessed. */
+  /** Returns the servers with statements before their SQL migrations. */
+  readonly afterSql: (statements: readonly string[]) => readonly Companion[]
+  /** The URL of each database, by its name. */
+  readonly urls: ReadonlyMap<string, string>
+  /** The facts with which a failed start of each program is repaired. */
   readonly hints: ReadonlyMap<string, Hints>
 }
 
 export interface Hints {
   readonly sources: Sources
-  readonly variables: Variables
-  readonly healthCheck: string
   /** The variables that the code reads, and that have no value and no default. */
   readonly unset: readonly string[]
   /** Another command that may start the program. */
@@ -195,6 +198,8 @@ export async function projectIn(
       .replace(/-$/, ''),
     programs: Object.fromEntries(programs),
     companions,
+    afterSql: (statements) => companionsWith([...statements, ...sql, ...spareSql]),
+    urls: new Map(servers.filter(({ kind }) => isDatabase(kind)).map((one) => [one.name, urlOf(one)])),
     withSql: spareSql.length > 0 ? companionsWith([...sql, ...spareSql]) : undefined,
     // Libraries read some variables themselves, such as PGHOST. Others would override the defaults in the code.
     env: Object.fromEntries(
@@ -207,19 +212,14 @@ export async function projectIn(
     notes: [...new Set([...notes, ...companions.flatMap((one) => one.notes)])],
     invented,
     hints: new Map(
-      all.map(({ name, sources: own, variables, service, image, call }) => [
+      all.map(({ name, sources: own, call }) => [
         name,
         {
           sources: own,
-          variables,
           unset: unset.get(name)!,
           otherStart: (named.length > 0 ? [] : finder.others(call))
             .map((one) => commandOf(one, (text) => privates.hidden(text, used)))
             .at(0),
-          healthCheck: privates.hidden(
-            `${service?.healthCheck ?? ''} ${image?.healthCheck ?? ''}`,
-            service?.uses ?? [],
-          ),
         },
       ]),
     ),

@@ -12,7 +12,7 @@ import { partOf } from './variable-names.js'
 /** Returns the project without the cause of a failed set-up step, or without that step. Returns undefined for other errors. */
 export function afterFailedStep(project: Project, { field, message }: InputError): Project | undefined {
   const [, name, index] = /^programs\.(.*)\.setUp\[(\d+)\]$/.exec(field) ?? []
-  if (name === undefined) return undefined
+  if (name === undefined) return withSchema(project, message)
   const repaired = withMissingVariables(project, new Map([[name, message]]))
   if (repaired !== undefined) return repaired
   const steps = project.programs[name].setUp!
@@ -23,6 +23,40 @@ export function afterFailedStep(project: Project, { field, message }: InputError
   const setUp = steps.map((step) => (lost.includes(step) ? { ...step, isDisabled: true } : step))
   const note = `a step of \`setUp\` is commented out: ${message.replace(/^\S+ /, '').replaceAll(process.cwd() + sep, '')}`
   return withProgram(project, name, { setUp }, note)
+}
+
+/** Creates the schema that SQL migrations miss. Their tool creates that of its own table first. */
+function withSchema(project: Project, error: string): Project | undefined {
+  const name = /schema ("[\w-]+") does not exist/.exec(error)?.[1]
+  const first = `CREATE SCHEMA IF NOT EXISTS ${name}`
+  if (name === undefined || project.companions.some(({ text }) => text.includes(first))) return undefined
+  const afterSql: Project['afterSql'] = (others) => project.afterSql([...others, first])
+  return afterSql([]).some(({ text }) => text.includes(first))
+    ? { ...project, afterSql, companions: afterSql([]) }
+    : undefined
+}
+
+/** Returns projects that each give one unset variable the URL of a database to which nobody has connected. Names of URLs come first. */
+export function withAddresses(project: Project, { contacted }: Survey): Project[] {
+  const url = [...project.urls].find(([server]) => !contacted.has(server))?.[1]
+  const isUrl = (variable: string): number => Number(partOf(wordsIn(variable)) === 'url')
+  return [...(url === undefined ? [] : project.hints)].flatMap(([name, hints]) =>
+    hints.unset
+      .toSorted((a, b) => isUrl(b) - isUrl(a))
+      .slice(0, 3)
+      .map((variable) => ({
+        ...withProgram(
+          project,
+          name,
+          { env: { ...project.programs[name].env, [variable]: url! } },
+          `${name} finds its database by ${variable}`,
+        ),
+        hints: new Map(project.hints).set(name, {
+          ...hints,
+          unset: hints.unset.filter((one) => one !== variable),
+        }),
+      })),
+  )
 }
 
 /** Returns the project with its SQL migrations in place of the steps that were to apply them. Such a step often starts a native tool. */

@@ -53,6 +53,8 @@ interface Parts extends System, Visits {
   /** The subcommand that writes the scenario. */
   readonly command: string
   readonly name: string
+  /** The file whose requests replace `requests`. */
+  readonly flow?: string | undefined
   /** The options of the smoke test. */
   readonly expected: SmokeTestOptions
 }
@@ -119,11 +121,18 @@ export function scenarioText(parts: Parts, fromScenario: (file: string) => strin
     ...(hasVisitors ? ['answersEveryRequest()', 'recovers({ within: 60_000 })'] : []),
     ...(expects ? [`smokeTest(${code(expected, 2)})`] : []),
   ]
-  const clients = hasVisitors ? `  clients: visitors(${code(requests, 2, 60)}, { mustSucceed: true }),\n` : ''
+  const visitors = parts.flow
+    ? `visitorsOf(${code(fromScenario(parts.flow))})`
+    : `visitors(${code(requests, 2, 60)}, { mustSucceed: true })`
+  const clients = hasVisitors ? `  clients: ${visitors},\n` : ''
+  const imports = [
+    ...companions.map(({ imported }) => imported),
+    ...(parts.flow ? ["import { visitorsOf } from 'seedbed/races'"] : []),
+  ]
   return `// Written by \`seedbed ${command}\`. This is an ordinary scenario: edit it and add your own checks.
 ${notes.map((note) => `${comment(`Note: ${note.split('\n', 1)[0]}.`)}\n`).join('')}import { nemesis, recovers, scenario, seconds } from 'seedbed'
-import { answersEveryRequest, inProduction, programs, ${expects ? 'smokeTest, ' : ''}staysUp, visitors } from 'seedbed/node'
-${[...new Set(companions.map(({ imported }) => `${imported}\n`))].join('')}
+import { answersEveryRequest, inProduction, programs, ${expects ? 'smokeTest, ' : ''}staysUp${parts.flow ? '' : ', visitors'} } from 'seedbed/node'
+${[...new Set(imports.map((line) => `${line}\n`))].join('')}
 export default scenario({
   name: ${code(name)},
   servers: programs({

@@ -1,4 +1,4 @@
-import { dirname } from 'node:path'
+import { dirname, isAbsolute } from 'node:path'
 import { parse } from 'shell-quote'
 import { databaseIn } from './addresses.js'
 import { type Companion, declared } from './companion.js'
@@ -41,7 +41,7 @@ export function companionOf(
     ...kind.options?.({
       variables,
       databases,
-      sql: sql.map(path),
+      sql: sql.map((one) => (isAbsolute(one) ? path(one) : one)),
       command: service?.command ?? '',
       container,
       note,

@@ -194,6 +194,7 @@ function preparationOf(site: Site, before: readonly Call[]): Preparation {
       .map(
         (folder) => `\`schema\` has only those files of ${nameOf(folder)} that its meta/_journal.json lists`,
       ),
+    ...(hasNativePrisma(site) ? [NATIVE_PRISMA] : []),
     ...(lacksPrismaClient(site) ? ['the Prisma client may be missing: run npx prisma generate'] : []),
   ]
   return {
@@ -239,9 +240,7 @@ export const WITHOUT_MIGRATIONS: readonly Decision<Site, string>[] = [
     decide({ own, sources: { files, prisma } }) {
       const schema = files.find((file) => file.endsWith('.prisma'))
       if (schema === undefined || !/postgres|mysql/.test(prisma)) return undefined
-      const installed = installedAt(own.folder, 'prisma')
-      const { version } = settingsIn(installed && join(installed, 'package.json'))
-      const option = Number.parseInt(String(version)) < 7 ? '--to-schema-datamodel' : '--to-schema'
+      const option = isBeforeSeven(own, 'prisma') ? '--to-schema-datamodel' : '--to-schema'
       return `npx prisma migrate diff --from-empty ${option} ${relative(own.folder, schema).replaceAll(sep, '/')} --script --output schema.sql`
     },
   },
@@ -258,7 +257,7 @@ function unusable(site: Site, calls: readonly Call[], hasSchema: boolean): strin
     .map((call) =>
       isNative(call)
         ? `"${call.text}" starts a native program, and no SQL migrations were found: ${remedy}`
-        : `"${call.text}" is not an installed Node program: install it and add it to \`setUp\`, or ${remedy}`,
+        : `"${call.text}" is not an installed Node program: install ${USUAL_COMMANDS.find(({ command: one }) => one.split(' ')[0] === call.text.split(' ')[0])?.tool ?? 'it'} and init again, add it to \`setUp\`, or ${remedy}`,
     )
   return command === undefined
     ? notes
@@ -280,6 +279,17 @@ function scripted({ own, shell, kinds, servers }: Site, rules: readonly Listing[
     .map(({ name }) => callsOf(`npm run '${name}'`, shell).filter(({ args }) => !args.some(isOtherWork)))
   return lists.find((calls) => calls.some(isRunnable)) ?? lists.find((calls) => calls.length > 0) ?? []
 }
+
+function isBeforeSeven({ folder }: Package, name: string): boolean {
+  const installed = installedAt(folder, name)
+  return Number.parseInt(String(settingsIn(installed && join(installed, 'package.json')).version)) < 7
+}
+
+const NATIVE_PRISMA = `Prisma's native engine cannot run in a simulation: use Prisma 7, or engineType = "client" with a driver adapter`
+const hasNativePrisma = ({ own, sources }: Site): boolean =>
+  sources.prisma !== '' &&
+  isBeforeSeven(own, '@prisma/client') &&
+  !/"(client|queryCompiler)"/.test(sources.prisma)
 
 const lacksPrismaClient = ({ own, sources }: Site): boolean =>
   sources.prisma.includes('prisma-client-js') &&

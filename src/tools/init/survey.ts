@@ -1,14 +1,4 @@
-import {
-  callers as clientsOf,
-  type Check,
-  type MessageView,
-  type NodeView,
-  run,
-  scenario,
-  seconds,
-  type Servers,
-} from 'seedbed'
-import { client } from 'seedbed/node'
+import { type Check, type MessageView, type NodeView, run, scenario, seconds, type Servers } from 'seedbed'
 import type { ProgramRecord } from '../../checks/check/smoke-test.js'
 
 /** The results of a start of the programs without faults and without clients. */
@@ -25,6 +15,8 @@ export interface Survey {
   readonly calledPorts: ReadonlySet<string | undefined>
   /** The names that programs have looked up, and that no node has. */
   readonly unknownHosts: readonly string[]
+  /** The servers to which a program has connected. */
+  readonly contacted: ReadonlySet<string>
   /** Whether a program listens only at `localhost`. */
   readonly atLocalhost: boolean
   /** The last time at which a program opened a new port, or a server got its first connection, ms. */
@@ -42,13 +34,6 @@ export interface Survey {
   /** The output of each program that has ended with an error and has opened no port. */
   readonly complaints: ReadonlyMap<string, string>
 }
-
-/**
- * Sends requests to an HTTP port of a program, from a client in the simulation.
- *
- * @param callsOf - returns the number of messages with data that a program has sent to other servers so far
- */
-export type Visit = (name: string, port: number, callsOf: (name: string) => number) => Promise<void>
 
 interface Hosted {
   readonly record: ProgramRecord
@@ -78,20 +63,22 @@ const NO_TABLE = /C42P01\W|#42S02/
 
 /** The time that programs have to open their ports, ms. */
 const PATIENCE = seconds(60)
-/** The time that the visits may take in addition, ms. */
-const VISITS = seconds(240)
 /** The number of failed starts after which a program is given up. Each may cost seconds. */
 const MOST_STARTS = 10
-/** The same before visits, for a program that has called nobody and so waits for nothing. */
+/** The same before a repair, for a program that has called nobody and so waits for nothing. */
 const FEW_STARTS = 2
 
 /**
  * Starts the programs once and finds where they listen.
  *
  * @param names - the programs among the servers
- * @param visit - called for each HTTP port when the programs have started
+ * @param isForRepair - whether it waits until each program has started or has been given up
  */
-export async function survey(names: readonly string[], servers: Servers, visit?: Visit): Promise<Survey> {
+export async function survey(
+  names: readonly string[],
+  servers: Servers,
+  isForRepair = false,
+): Promise<Survey> {
   const records = new Map<string, ProgramRecord>()
   const failed = new Map<string, ProgramRecord>()
   const finished = new Set<string>()
@@ -101,27 +88,15 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
   let [atLocalhost, readyAt, opened] = [false, 0, 0]
   // A program that calls another one may be waiting for it.
   const isGivenUp = (id: string): boolean =>
-    (failures.get(id) ?? 0) >= (visit === undefined || callers.has(id) ? MOST_STARTS : FEW_STARTS) &&
+    (failures.get(id) ?? 0) >= (!isForRepair || callers.has(id) ? MOST_STARTS : FEW_STARTS) &&
     (names.length === 1 || !callers.has(id))
   const isReady = (id: string): boolean =>
     names.includes(id) ? finished.has(id) || (records.get(id)?.ports.size ?? 0) > 0 : contacted.has(id)
-  const calls = new Map<string, number>()
   const [notHttp, calledPorts] = [new Set<string | undefined>(), new Set<string | undefined>()]
-  let [hasStarted, hasVisited] = [false, visit === undefined]
-  let lacksTable = false
-  let visits: Promise<void> | undefined
-  const visitAll = async (): Promise<void> => {
-    do await new Promise((resolve) => void setTimeout(resolve, 1000))
-    while (!hasStarted)
-    for (const name of names)
-      for (const port of records.get(name)?.httpPorts ?? [])
-        await visit!(name, port, (id) => calls.get(id) ?? 0)
-    hasVisited = true
-  }
-  const visitor = client(() => Promise.resolve(void (visits ??= visitAll())))
+  let [hasStarted, lacksTable] = [false, false]
   const observer: Check = {
     name: 'survey',
-    fairPhase: PATIENCE + (visit === undefined ? 0 : VISITS),
+    fairPhase: PATIENCE,
     monitor: (view) => ({
       kinds: ['seedbed/ended'],
       noted({ id, process }: NodeView<Hosted>, _kind, { reason }: { readonly reason: string }) {
@@ -141,8 +116,6 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
       },
       sent({ from, to, body }: MessageView) {
         if (![from, to].every((id) => servers.names!.includes(id))) return undefined
-        if (from !== to && (body as { readonly data?: string }).data)
-          calls.set(from, (calls.get(from) ?? 0) + 1)
         notHttp.add(portOfOtherProtocol(body as Partial<Opening>))
         lacksTable ||= NO_TABLE.test((body as Partial<Opening>).data ?? '')
         calledPorts.add(portOf(body as Partial<Opening>))
@@ -156,17 +129,14 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
         hasStarted ||=
           view.now() >= PATIENCE ||
           servers.names!.every(isReady) ||
-          (visit === undefined
-            ? names.some(isGivenUp)
-            : names.some(isGivenUp) && names.every((id) => isReady(id) || isGivenUp(id)))
-        return !hasStarted || !hasVisited
+          (names.some(isGivenUp) && (!isForRepair || names.every((id) => isReady(id) || isGivenUp(id))))
+        return !hasStarted
       },
     }),
   }
   const calm = scenario({
     name: 'survey',
     servers,
-    ...(visit && { clients: clientsOf(visitor, { count: 1, requests: 1, request: () => null }) }),
     duration: seconds(5),
     checks: [observer],
     defaultChecks: false,
@@ -207,6 +177,7 @@ export async function survey(names: readonly string[], servers: Servers, visit?:
     otherPorts,
     calledPorts,
     unknownHosts,
+    contacted,
     atLocalhost,
     readyAt,
     hasActed,

@@ -103,11 +103,13 @@ export const USUAL_SEEDERS: readonly UsualCommand[] = [
   },
 ]
 
+/** A library counts without its command, which people run through npx. A note then asks for it. */
 export const usualCalls = ({ own, sources, shell }: Folder, commands: readonly UsualCommand[]): Call[] =>
   commands
     .filter(
       ({ tool, word }) =>
-        own.installed.includes(tool) &&
+        (own.installed.includes(tool) ||
+          own.installed.includes(tool.replace(/-cli$/, '').replace(/\/cli$/, '/core'))) &&
         sources.files.some((file) => hasWord(wordsIn(file.slice(own.folder.length)), word)),
     )
     .flatMap(({ command }) => callsOf(command, shell))

@@ -8,6 +8,7 @@ import {
 } from './judge/judge.js'
 import type { Log } from './judge/logs.js'
 import { type Context, learnNoise, normalise } from './judge/normalise.js'
+import { timeNamesOf } from './judge/times.js'
 import { crowded, type Starvation } from './pool/crowd.js'
 import type { HttpRequest } from '../requests/index.js'
 import { isSuccess } from './trials/http.js'
@@ -112,10 +113,7 @@ export class Experiment {
 
   /** Compares a trial with the serial orders. */
   judge(how: Disturbance, { first, last, starvation }: Course): Difference | undefined {
-    const reference = (label: string, outcome: Outcome): Reference => ({
-      label,
-      ...normalise(outcome, this.context),
-    })
+    const reference = this.referencesAmong([...this.serial, { first, last }])
     const [a, b = mirrored(a)] = this.serial
     if ('crowd' in how)
       return starvation && judgeCrowd(reference('', last), reference('A, then B', a.last), starvation)
@@ -136,6 +134,15 @@ export class Experiment {
       this.setting.requests[0],
       this.setting.logs,
     )
+  }
+
+  /** Returns the function that makes the outcomes of these courses comparable. */
+  protected referencesAmong(courses: readonly Course[]): (label: string, outcome: Outcome) => Reference {
+    const timeOf = timeNamesOf(
+      courses.flatMap(({ first, last }) => [first, last]),
+      this.context.now,
+    )
+    return (label, outcome) => ({ label, ...normalise(outcome, this.context, timeOf) })
   }
 
   private read(trial: Trial, outcome: Outcome): Promise<Outcome> {

@@ -1,3 +1,4 @@
+import { keyOfBranch } from '../../hosting/node/code-observer.js'
 import type { Scenario } from '../../runs/scenario/index.js'
 import { parseShard, type Shard } from '../../runs/search/index.js'
 import { keepPrivate } from '../files/private-text.js'
@@ -273,6 +274,9 @@ class Finder {
       unusedAccepted: part.acceptedIn(survey).filter(isUnused),
       sources: survey.sources.map(({ name }) => name),
       routes: hidden(routes),
+      branchesNotRun: hidden(
+        survey.branches.filter((one) => !own.some(({ taken }) => taken.has(keyOfBranch(one)))),
+      ),
       counts: countsOf(own),
       notes: hidden([...this.notesOf(own), ...judged.notes]),
     }

@@ -1,4 +1,7 @@
 export { findRaces, findRacesWith } from './find-races.js'
+export { findFlow } from './flow/find-flow.js'
+export { orGuess } from './flow/text.js'
+export { visitorsOf } from './flow/visitors.js'
 export type { RacesOptions } from './options.js'
 export { describeRaces } from './report/text.js'
 export type { RaceFinding, RaceKind, RacesResult } from './result.js'

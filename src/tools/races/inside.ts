@@ -1,4 +1,5 @@
 /** Lets sources of requests look into a service, and change its data. */
+import type { Conduct } from '../../hosting/node/code-observer.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import type { DataColumn, DataEdit, DataRow, DataTables } from '../../hosting/server/index.js'
 import { codeAmong, filesIn, type Inside, type Session } from '../requests/index.js'
@@ -9,11 +10,11 @@ import type { Outcome } from './trials/trial.js'
 
 /** The parts of a walk that this file uses. */
 interface Walk extends Pick<Session, 'send' | 'attempt'> {
-  readonly visits: readonly {
+  readonly visits: readonly (Conduct & {
     readonly base: Snapshot
     readonly outcome: Outcome
     readonly isUndone?: boolean
-  }[]
+  })[]
 }
 
 export class InsideOfWalk implements Inside {
@@ -28,8 +29,15 @@ export class InsideOfWalk implements Inside {
   ) {}
 
   get last(): Inside['last'] {
-    const { outcome, isUndone = false } = this.walk.visits.at(-1) ?? {}
-    return { isUndone, statements: outcome?.steps ?? [], changes: outcome?.changes ?? [] }
+    const { outcome, isUndone = false, branches, error, variables } = this.walk.visits.at(-1) ?? {}
+    return {
+      isUndone,
+      branches,
+      error,
+      variables,
+      statements: outcome?.steps ?? [],
+      changes: outcome?.changes ?? [],
+    }
   }
 
   get seeded(): DataTables {
@@ -38,6 +46,22 @@ export class InsideOfWalk implements Inside {
 
   get variables(): readonly string[] {
     return this.service.variables
+  }
+
+  get stated(): Inside['stated'] {
+    return this.service.stated
+  }
+
+  /** Returns the unset variables without a default that the code has read in a request with an error, or that this error or its line names. */
+  unsetFor({ error, variables }: Conduct): string[] {
+    const words = `${error?.text} ${error?.code}`.split(/\W/)
+    const isNeeded = (name: string): boolean =>
+      this.code.some((text) => new RegExp(`\\b${name}\\b(?!['"\\])\\s]*[|?&=!])`).test(text))
+    return [...(error ? this.service.observer.variables : [])]
+      .flatMap(([name, isSet]) =>
+        !isSet && /^[A-Z]\w+$/.test(name) && (variables.has(name) || words.includes(name)) ? name : [],
+      )
+      .filter(isNeeded)
   }
 
   get code(): readonly string[] {

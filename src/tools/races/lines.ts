@@ -1,10 +1,8 @@
 /** Finds the lines that have asked for a statement. */
-import { readFileSync, statSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { linesIn } from '../../hosting/node/waits/source-maps.js'
 import { callersOf, placeOf } from '../../hosting/node/waits/places.js'
 import type { Step } from './trials/line.js'
 
-const LARGEST_SOURCE = 5_000_000
 /** The number of words of a statement by which it is recognised in code. */
 const WORDS = 3
 
@@ -60,18 +58,4 @@ function codeAt(line: string, continued: RegExp): string {
   const [, file = '', number] = /^(.*):(\d+)$/.exec(line) ?? []
   const [first = '', ...next] = linesIn(file).slice(Number(number) - 1, Number(number) + 2)
   return continued.test(first) ? [first, ...next].join(' ') : first
-}
-
-/** Returns the lines of a source file; none if it cannot be read. */
-export function linesIn(file: string): string[] {
-  try {
-    const stats = statSync(resolve(file))
-    if (!stats.isFile() || stats.size > LARGEST_SOURCE) return []
-    return readFileSync(file, 'utf8')
-      .replace(/^\uFEFF/, '')
-      .trimEnd()
-      .split('\n')
-  } catch {
-    return []
-  }
 }

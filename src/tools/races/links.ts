@@ -1,13 +1,13 @@
 import {
   type HttpAnswer,
   type HttpRequest,
+  type Inside,
   isId,
   occurrencesOf,
   rewritten,
   searchable,
   valueInText,
 } from '../requests/index.js'
-import type { Outcome } from './trials/trial.js'
 
 /**
  * Matches a link: the position of an answer, its part, and the place in this part. `|url` marks a value that is encoded for a URL. The part `effect` is for values
@@ -24,7 +24,7 @@ export interface Answered extends HttpAnswer {
 const WORD = /[\w-]{16,}(?:\.[\w-]{16,})*|\b\d{6,9}\b/g
 
 /** Returns the words in the rows that a request has added or changed, by table and field. */
-export function effectsOf({ changes }: Pick<Outcome, 'changes'>): Record<string, string[]> {
+export function effectsOf({ changes }: Pick<Inside['last'], 'changes'>): Record<string, string[]> {
   const words: Record<string, string[]> = {}
   for (const { table, row, change } of changes)
     for (const [field, value] of change === 'removed' ? [] : Object.entries(row)) {
@@ -160,7 +160,7 @@ const cookiesOf = ({ headers }: HttpAnswer): [string, string][] =>
     .flat()
     .map((line) => /^([^=]*)=?([^;]*)/.exec(line)!.slice(1) as [string, string])
 
-function mapped(request: HttpRequest, change: (text: string) => string): HttpRequest {
+export function mapped(request: HttpRequest, change: (text: string) => string): HttpRequest {
   const { url, headers, body } = request
   return {
     ...request,

@@ -15,7 +15,10 @@ export class RateLimits {
   /** The routes for which nothing has helped. */
   private readonly hopeless = new Set<string>()
 
-  constructor(private readonly service: Service) {}
+  constructor(
+    private readonly service: Service,
+    private readonly note: (text: string) => void,
+  ) {}
 
   /**
    * Sends a request again while it is refused with status 429: after a wait, and then after a restart, which clears a counter in memory.
@@ -30,6 +33,8 @@ export class RateLimits {
     data: () => Promise<Snapshot>,
   ): Promise<HttpAnswer> {
     if (first.status !== TOO_MANY_REQUESTS || this.hopeless.has(route)) return first
+    if (this.waited + this.restarts === 0)
+      this.note(`a rate limit at ${route} slows the search: raise it in \`env\``)
     const stated = 1000 * Number(first.headers['retry-after'])
     let answer = first
     for (const ms of stated > 0 ? [stated] : WINDOWS) {

@@ -1,10 +1,49 @@
-/** Says what would help a route that has never succeeded. */
-import { complaintsIn, decided, type Decision, when } from '../requests/index.js'
+/** Says why a route has never succeeded, and what would help. */
+import { relative } from 'node:path'
+import type { MessageFormat } from '../../engine/trace/message-format.js'
+import {
+  complaintsIn,
+  decided,
+  type Decision,
+  filesIn,
+  PASSWORD,
+  textOrNothing,
+  when,
+} from '../requests/index.js'
+import { isRefused } from './judge/failures.js'
 import type { Remedy } from './result.js'
+import { answerOf } from './steps.js'
 import type { Visit } from './walk.js'
 
+export interface Setting {
+  readonly formats: ReadonlyMap<string, MessageFormat>
+  /** The folder of the service, and whether its requests are in a flow. */
+  readonly folder: string
+  readonly hasFlow: boolean
+}
+
+export const errorSentence = ({ text, place }: NonNullable<Visit['error']>): string =>
+  `${place ?? 'a package'} throws "${text.replace(/\s+/g, ' ').slice(0, 300)}"`
+
+/** Returns what was observed behind a refusal: the failed statement, the exception, or the condition that was true. */
+export function causeOf({ outcome, error, unset, branches }: Visit, { formats }: Setting): string {
+  const [step, last] = [outcome.steps.findLast(isRefused), branches.at(-1)]
+  if (step !== undefined)
+    return `${step.server} answers "${answerOf(step, formats.get(step.server)).join('; ').slice(0, 200)}" to "${step.text.slice(0, 120)}"${error?.place ? ` of ${error.place}` : ''}`
+  if (error !== undefined)
+    return errorSentence(error) + (unset.length > 0 ? `, and ${unset.join(', ')} is not set` : '')
+  return last?.holds ? `it ends after "${last.code.slice(0, 120)}" in ${last.place}` : ''
+}
+
+/** Returns the table that an error of PostgreSQL, MySQL or SQLite misses. */
+export const lackedTable = (error: string): string | undefined =>
+  /(?<=(?<!of )relation \S*)\w+(?=\W+ does not exist)|(?<=Table \S*)\w+(?=' doesn't exist)|(?<=no such table: )\w+/.exec(
+    error,
+  )?.[0]
+
 /** The last request of a route, and what else is known about the service. */
-export interface Failed extends Pick<Visit, 'request' | 'answer' | 'statements'> {
+export interface Failed extends Pick<Visit, 'request' | 'answer' | 'statements' | 'unset'>, Setting {
+  readonly cause: string
   /** Whether any route has answered with another status than 404. */
   readonly hasRoutes: boolean
   /** Whether the scenario has an `oidcIssuer`. */
@@ -30,11 +69,42 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
       }),
   },
   {
+    name: 'missing table',
+    reason: 'The database names it, and so does the file that creates it.',
+    decide({ cause, folder }) {
+      const table = lackedTable(cause)
+      if (table === undefined) return undefined
+      const creates = new RegExp(`create ?table.{0,40}\\b${table}\\b`, 'i')
+      const found = filesIn(folder).find(
+        (one) => /\.(sql|md|[cm]?[jt]s)$/.test(one) && creates.test(textOrNothing(one, 1e6)),
+      )
+      const file = HARMLESS.exec(relative(folder, found ?? folder).replaceAll('\\', '/'))?.[0]
+      if (file?.endsWith('s'))
+        return {
+          advice: `${file} creates the table ${table}, and has not run. Add the program that runs it to the scenario`,
+          line: "setUp: [{ file: './FILE', args: [] }],",
+        }
+      const advice = `${file ?? 'No file'} has SQL for the table ${table}. Give the tables to the database in the scenario`
+      return { advice, line: `schema: './${file?.endsWith('.sql') ? file : 'FILE.sql'}',` }
+    },
+  },
+  {
+    name: 'unset variable',
+    reason: 'The code has read it before its error.',
+    decide: ({ unset: [name], cause }) =>
+      when(cause.endsWith(' is not set'), {
+        advice: `Give ${name} a value in the \`env\` of the scenario`,
+        line: `${name}: 'VALUE',`,
+      }),
+  },
+  {
     name: 'missing service',
     reason: 'A call to a host that does not exist fails, and the route with it.',
-    decide({ answer, unknownHosts }) {
+    decide({ answer, cause, unknownHosts }) {
       const hosts = unknownHosts.filter((one) => HARMLESS.test(one))
-      const host = hosts.find((one) => answer.text.includes(one)) ?? when(answer.status >= 500, hosts.at(-1))
+      const host =
+        hosts.find((one) => (cause + answer.text).includes(one)) ??
+        when(answer.status >= 500 && /^$|fetch failed|connect/i.test(cause), hosts.at(-1))
       return when(host !== undefined, {
         advice: `The service has called ${host}, which the scenario lacks. Add it to the programs`,
         line: `'${host}': stub({ 'POST /PATH': {} }),`,
@@ -52,10 +122,22 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
       }),
   },
   {
+    name: 'login in the flow',
+    reason: 'The search takes its users and its headers from the requests of the flow.',
+    decide: ({ answer: { status }, request, hasFlow, hasIssuer }) =>
+      when(
+        hasFlow && !hasIssuer && (status === 401 || status === 403) && !PASSWORD.test(request.body ?? ''),
+        {
+          advice: `Who may send this? In the flow, ${request.user ? 'log in such a user and' : 'make a login succeed, or'} give this request the header`,
+          line: 'authorization: Bearer TOKEN',
+        },
+      ),
+  },
+  {
     name: 'no user',
     reason: 'The request had no credentials, because no sign-up or login has succeeded.',
-    decide: ({ answer, request }) =>
-      when(answer.status === 401 && request.user === undefined, {
+    decide: ({ answer, request, hasFlow }) =>
+      when(answer.status === 401 && !hasFlow && request.user === undefined, {
         advice: `Nobody is logged in. Write the login into a .http file, name an account of the seed data with ${ACCOUNT}, or give a token`,
         line: "--header 'Authorization: Bearer TOKEN'",
       }),
@@ -63,8 +145,8 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
   {
     name: 'other credentials',
     reason: 'A route that refuses a logged-in user wants a key or a signature.',
-    decide: ({ answer }) =>
-      when(answer.status === 401, {
+    decide: ({ answer, hasFlow }) =>
+      when(answer.status === 401 && !hasFlow, {
         advice: 'The login of a user is not enough. Give the key that this route wants',
         line: "--header 'NAME: KEY'",
       }),
@@ -73,16 +155,16 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
     name: 'missing claim',
     reason: 'The rights of a user from an issuer are in its token.',
     decide: ({ answer, hasIssuer }) =>
-      when(answer.status === 403 && hasIssuer === true, {
-        advice: 'The token lacks a right. Add it to the options of oidcIssuer',
+      when([401, 403].includes(answer.status) && hasIssuer === true, {
+        advice: 'The token lacks a claim or a right. Add it to the options of oidcIssuer',
         line: "claims: { NAME: 'VALUE' },",
       }),
   },
   {
     name: 'missing right',
     reason: 'No seeded account and no other value in the row of a user has helped.',
-    decide: ({ answer }) =>
-      when(answer.status === 403, {
+    decide: ({ answer, hasFlow }) =>
+      when(answer.status === 403 && !hasFlow, {
         advice: 'No user had this right. Create one in the setUp of the program, and name it',
         line: ACCOUNT,
       }),
@@ -90,7 +172,7 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
   {
     name: 'refused value',
     reason: 'The answer names the field.',
-    decide({ answer, request: { url, body = '' }, statements }) {
+    decide({ answer, request: { url, body = '' }, statements, hasFlow }) {
       const names = complaintsIn(answer).map(({ path }) => path.at(-1)!)
       const own = names.filter(
         (name) =>
@@ -101,17 +183,15 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
         advice: 'Give a value that the service accepts',
         line: [...new Set(own)]
           .slice(0, 3)
-          .map((name) => `--value ${name}=VALUE`)
+          .map((name) => (hasFlow ? `"${name}": VALUE,` : `--value ${name}=VALUE`))
           .join(' '),
       })
     },
   },
 ]
 
-const RECORDING: Remedy = {
-  advice:
-    'Write a request that succeeds into a .http file, or record it in your running service and add --requests flow.har',
-  line: 'npx playwright open --save-har=flow.har http://localhost:3000',
-}
-
-export const remedyFor = (failed: Failed): Remedy => decided(REMEDIES, failed) ?? RECORDING
+export const remedyFor = (failed: Failed): Remedy =>
+  decided(REMEDIES, failed) ?? {
+    advice: `Which request does the service accept? Write it into ${failed.hasFlow ? 'the flow' : 'a .http file'}`,
+    line: failed.request.route,
+  }

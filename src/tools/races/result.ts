@@ -188,6 +188,12 @@ export interface RacesResult {
   /** The files and URLs from which the requests come. */
   readonly sources: readonly string[]
   readonly routes: readonly RouteResult[]
+  /** The `if` and `case` conditions in the code of writing routes that never had the result `holds`, each with its line. A shard counts only its own trials. */
+  readonly branchesNotRun?: readonly {
+    readonly place: string
+    readonly code: string
+    readonly holds: boolean
+  }[]
   /** The numbers of requests that were tried, of pairs that were raced and left out, and of trials. */
   readonly counts: Readonly<
     Record<'requests' | 'pairs' | 'skippedPairs' | 'concurrent' | 'interrupted', number>

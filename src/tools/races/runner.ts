@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { InputError } from '../../engine/input/index.js'
 import type { MessageFormat } from '../../engine/trace/message-format.js'
 import { definitionOf } from '../../hosting/server/define-server.js'
@@ -12,7 +13,7 @@ import {
   REFERENCE,
   type Session,
   type Source,
-  sourcesOf,
+  isFlow,
   substituteFor,
   withValues,
 } from '../requests/index.js'
@@ -21,6 +22,7 @@ import { requestsOfClients } from './client-requests.js'
 import type { SetUpInput } from './confirm.js'
 import { longerIdsOf } from './distinct-ids.js'
 import { causeOf, findingOf } from './findings.js'
+import { sourcesWith } from './flow/source.js'
 import type { RacesOptions } from './options.js'
 import { CHECK, type Link, linkedRacesOf } from './scenario.js'
 import { Search, type Watch } from './search.js'
@@ -35,7 +37,7 @@ import { Walk } from './walk.js'
 /** The result of a batch, as plain data. */
 export interface Searched extends Pick<
   Search,
-  'batch' | 'isDone' | 'counts' | 'raced' | 'skipped' | 'noise'
+  'batch' | 'isDone' | 'counts' | 'raced' | 'skipped' | 'noise' | 'taken'
 > {
   readonly survey: Survey
   readonly candidates: readonly Candidate[]
@@ -78,10 +80,22 @@ export class RaceRunner implements Runners {
   constructor(
     private readonly scenario: Scenario,
     private readonly options: RacesOptions,
+    /** Present if the requests will be saved. */
+    private readonly saving?: { readonly file: string | undefined },
   ) {
     this.races = linkedRacesOf(scenario, this.link)
     this.parameters = configure(scenario, options.parameters ?? {})
     this.formats = formatsOf(this.races.options(this.parameters).servers)
+  }
+
+  /** The file of the flow, which may not exist. */
+  get flow(): string {
+    const name = `${this.scenario.name.replace(/[^\w-]+/g, '-')}.flow.http`
+    return this.saving?.file ?? this.flowOfClients ?? resolve(this.options.folder ?? '', name)
+  }
+
+  get flowOfClients(): string | undefined {
+    return (this.scenario.options(this.parameters).clients?.process as { flow?: string } | undefined)?.flow
   }
 
   async search(batch: number, watch: Watch): Promise<Searched> {
@@ -102,7 +116,11 @@ export class RaceRunner implements Runners {
       break
     }
     const { isDone, counts, raced, skipped, noise, notes } = search
-    const survey = surveyOf(sources, search, this.servers(software))
+    const survey = surveyOf(sources, search, this.servers(software), {
+      formats: this.formats,
+      folder: this.options.folder ?? '.',
+      hasFlow: this.saving !== undefined || isFlow(sources[0]?.name ?? ''),
+    })
     const { all = false } = this.options
     const candidates = candidatesOf(search, {
       all,
@@ -121,7 +139,7 @@ export class RaceRunner implements Runners {
       candidates,
       notes: [...notes],
     })
-    return { ...searched, privateValues: sender.secrets.all }
+    return { ...searched, taken: search.taken, privateValues: sender.secrets.all }
   }
 
   async confirm(attempts: readonly Attempt[]): Promise<Confirmed | string> {
@@ -190,8 +208,16 @@ export class RaceRunner implements Runners {
   private async readSources(): Promise<Source[]> {
     const { options } = this
     const { requests, folder = process.cwd() } = options
-    const inputs = requests === undefined ? await requestsOfClients(this.scenario, this.parameters) : []
-    return sourcesOf(options, { folder, inputs, visit: (act) => this.visit(act) })
+    const inputs =
+      requests === undefined && !this.flowOfClients
+        ? await requestsOfClients(this.scenario, this.parameters)
+        : []
+    return sourcesWith(this.flow, options, {
+      folder,
+      inputs,
+      ...(this.saving && { flow: 'saving' }),
+      visit: (act) => this.visit(act),
+    })
   }
 
   /** @param software - the versions that nodes have chosen among the installed ones */

@@ -1,3 +1,4 @@
+import { keyOfBranch } from '../../hosting/node/code-observer.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import { WorkSearch } from './background/work-search.js'
 import { type Batch, batchesOf, routeOf } from './batches.js'
@@ -32,6 +33,8 @@ export interface Watch {
   /** `total` counts the tasks of this batch. */
   onProgress(progress: RacesProgress): void
   isAborted(): boolean
+  /** Runs in the simulation when all requests have been sent. */
+  afterWalk?(walk: Walk, service: Service): Promise<void>
   /** Returns whether the search ends after the walk, because other threads take over. */
   readonly handsOver?: ((batches: readonly Batch[]) => boolean) | undefined
 }
@@ -54,6 +57,8 @@ export class Search {
   readonly raced = new Set<string>()
   readonly skipped = new Map<string, string>()
   readonly notes = new Set<string>()
+  /** The branches that the code of the service has taken. */
+  readonly taken = new Set<string>()
   visits: readonly Visit[] = []
   unknownHosts: readonly string[] = []
   hasIssuer = false
@@ -80,6 +85,7 @@ export class Search {
   async continue(service: Service): Promise<void> {
     this.runs++
     const walk = await this.walk(service)
+    await this.watch.afterWalk?.(walk, service)
     const formerNames = new Map(this.sources.flatMap((source) => [...(source.formerNames ?? [])]))
     const { tasks, skippedPairs } = tasksOf(walk, this.options, formerNames)
     this.counts.skippedPairs = skippedPairs
@@ -96,6 +102,7 @@ export class Search {
       const mayRenew = done > first && this.runs < RUNS
       const isFinished = await this.carryOut(task, service, mayRenew)
       this.restarts += service.restarts - before
+      for (const branch of service.observer.branches) this.taken.add(keyOfBranch(branch))
       if (!isFinished) return
     }
     this.isDone = true

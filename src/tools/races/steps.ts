@@ -27,7 +27,7 @@ export function stepsOf(
 }
 
 /** Returns the texts of the messages that answer a step. A server answers the statements of a round in their order. */
-function answerOf({ sent, asked }: Step, format: MessageFormat | undefined): string[] {
+export function answerOf({ sent, asked }: Step, format: MessageFormat | undefined): string[] {
   if (sent === undefined) return []
   const { round, at } = sent
   const textsOf = (messages: readonly { readonly text: string }[]): string[] =>

@@ -1,16 +1,17 @@
 /** Describes a walk as plain data. Every batch of a search has the same walk. */
+import { type Branch, keyOfBranch } from '../../hosting/node/code-observer.js'
 import { fieldsOf, isReading, type Source } from '../requests/index.js'
 import type { Batch } from './batches.js'
 import { meet } from './judge/schedules.js'
 import { signUpsAndLogins } from './logins.js'
-import { remedyFor } from './remedies.js'
+import { causeOf, remedyFor, type Setting } from './remedies.js'
 import type { RacesResult, RouteResult } from './result.js'
 import type { Search } from './search.js'
 import { isSuccess, shownAnswer } from './trials/http.js'
 import { isWriter, type Visit, writesOf } from './walk.js'
 
 export interface Survey extends Pick<RacesResult, 'servers'> {
-  readonly sources: readonly Pick<Source, 'name' | 'routes' | 'notes' | 'unread'>[]
+  readonly sources: readonly Pick<Source, 'name' | 'routes' | 'notes' | 'unread' | 'version'>[]
   readonly formerNames: ReadonlyMap<string, string>
   readonly batches: readonly Batch[]
   /** The result of each route unless a task changes it. */
@@ -19,19 +20,33 @@ export interface Survey extends Pick<RacesResult, 'servers'> {
   readonly writers: ReadonlyMap<string, readonly string[]>
   readonly logins: ReadonlySet<string>
   readonly tables: readonly string[]
+  /** The other results of the conditions that writing requests have tested, those at the end of a request first. */
+  readonly branches: readonly Branch[]
   /** The servers at which a transaction was committed. */
   readonly committers: readonly string[]
 }
 
-export function surveyOf(sources: readonly Source[], search: Search, servers: Survey['servers']): Survey {
+export function surveyOf(
+  sources: readonly Source[],
+  search: Search,
+  servers: Survey['servers'],
+  setting: Setting,
+): Survey {
   const { visits, batches } = search
   const logins = signUpsAndLogins(visits)
   return {
     servers,
-    sources: sources.map(({ name, routes, notes, unread = [] }) => ({ name, routes, notes, unread })),
+    sources: sources.map(({ name, routes, notes, unread = [], version }) => ({
+      name,
+      routes,
+      notes,
+      unread,
+      version,
+    })),
     formerNames: new Map(sources.flatMap(({ formerNames = [] }) => [...formerNames])),
     batches,
-    routes: routesOf(sources, search, logins),
+    routes: routesOf(sources, search, logins, setting),
+    branches: otherBranchesIn(visits),
     writers: writersOf(visits),
     logins,
     tables: Object.keys(visits.at(-1)?.base.tables ?? {}),
@@ -39,10 +54,29 @@ export function surveyOf(sources: readonly Source[], search: Search, servers: Su
   }
 }
 
+function otherBranchesIn(visits: readonly Visit[]): Branch[] {
+  const taken = new Set(visits.flatMap(({ branches }) => branches.map(keyOfBranch)))
+  const tested = visits.filter(isWriter).flatMap(({ branches }) => [...branches.toReversed().entries()])
+  return [...new Set(tested.sort(([a], [b]) => a - b).map(([, branch]) => branch))]
+    .map((branch) => ({ ...branch, holds: !branch.holds }))
+    .filter((branch) => !taken.has(keyOfBranch(branch)) && /\b(if|case|default)\b/.test(branch.code))
+}
+
+/** Returns the visit that stands for a route: its last success, its request in the flow, or the last of those that got furthest. */
+export function lastOf(visits: readonly Visit[], route: string): Visit | undefined {
+  const rankOf = ({ answer, step, statements }: Visit): number =>
+    isSuccess(answer) ? 3 : step ? 2 : Math.sign(statements.length)
+  return visits
+    .filter(({ request }) => request.route === route)
+    .sort((a, b) => rankOf(a) - rankOf(b))
+    .at(-1)
+}
+
 function routesOf(
   sources: readonly Source[],
   { visits, unsupported, unknownHosts, hasIssuer }: Search,
   logins: Survey['logins'],
+  setting: Setting,
 ): RouteResult[] {
   const unsent = new Map(sources.flatMap((source) => [...(source.unsent ?? [])]))
   const all = new Set([...sources.flatMap(({ routes }) => routes), ...unsent.keys()])
@@ -57,11 +91,11 @@ function routesOf(
     // A mutation says that it writes. Only a login is taken not to.
     const mayRead = !route.startsWith('mutation ') || logins.has(route)
     if (mayRead && successes.some(onlyReads)) return { route, state: 'reads' }
-    const last = successes.at(-1) ?? own.at(-1)
+    const last = lastOf(own, route)
     if (last === undefined)
       return { route, state: 'failed', ...(unsent.has(route) && { reason: unsent.get(route)! }) }
     const { death } = last.outcome
-    const logged = last.logged === undefined ? '' : `the service logs "${last.logged.trim()}"`
+    const cause = causeOf(last, setting)
     const text = death ? `${death.node} ends with "${death.reason}"` : last.answer.text
     const answer = shownAnswer({ ...last.answer, text })
     return successes.length === 0
@@ -69,8 +103,8 @@ function routesOf(
           route,
           state: 'failed',
           answer,
-          ...(logged && { reason: logged }),
-          remedy: remedyFor({ ...last, hasRoutes, unknownHosts, hasIssuer }),
+          ...(cause && { reason: cause }),
+          remedy: remedyFor({ ...last, ...setting, cause, hasRoutes, unknownHosts, hasIssuer }),
         }
       : { route, state: 'skipped', reason: 'it has changed no data that the search can see', answer }
   })

@@ -1,3 +1,4 @@
+import type { Conduct } from '../../hosting/node/code-observer.js'
 import type { DataStatement, DataTables } from '../../hosting/server/index.js'
 import { InsideOfWalk } from './inside.js'
 import { identifiersIn } from './judge/normalise.js'
@@ -11,7 +12,7 @@ import { type Service, sleep, type Snapshot } from './trials/service.js'
 import { type Outcome, type Pace, Trial } from './trials/trial.js'
 
 /** A request of a source, with its answer and its effects. */
-export interface Visit extends Sending {
+export interface Visit extends Sending, Conduct {
   /** Its position in the walk. */
   readonly n: number
   readonly request: HttpRequest
@@ -21,8 +22,8 @@ export interface Visit extends Sending {
   readonly outcome: Outcome
   /** Its statements. The last write also names the tables that triggers, cascades and workers have changed. */
   readonly statements: readonly DataStatement[]
-  /** The first error that programs have logged, if the status is from 500 on. */
-  readonly logged?: string | undefined
+  /** The variables without a value that may have caused its error. */
+  readonly unset: readonly string[]
   readonly pace: Pace
   /** Whether programs have sent statements or messages long after the answer. */
   readonly hasPollers: boolean
@@ -74,7 +75,7 @@ export class Walk implements Session {
     folder?: string,
   ) {
     this.inside = new InsideOfWalk(this, service, folder)
-    this.limits = new RateLimits(service)
+    this.limits = new RateLimits(service, (text) => this.note(text))
   }
 
   get origins(): readonly string[] {
@@ -166,8 +167,9 @@ export class Walk implements Session {
     const [base, earlier] = [await this.snapshot(), await service.sent()]
     const trial = await Trial.of(service, base.tables, [request], { patience: SHORT, linger: SHORT })
     const { tables, sent } = service.sender.hooks.length > 0 ? trial.before : { ...base, sent: earlier }
-    const findError = service.watchErrors()
+    service.observer.release()
     const early = await trial.alone(0)
+    const conduct = service.observer.conduct()
     const answer = early.answers[0]!
     const patience = Math.ceil(2 * board.longestGap) + SHORT
     const { traffic } = board
@@ -193,7 +195,8 @@ export class Walk implements Session {
       base,
       outcome,
       statements: widened(outcome),
-      logged: answer.status >= 500 ? findError() : undefined,
+      ...conduct,
+      unset: isSuccess(answer) ? [] : this.inside.unsetFor(conduct),
       pace,
       hasPollers,
       committers: [...board.committers],
@@ -203,12 +206,16 @@ export class Walk implements Session {
     return answer
   }
 
-  async attempt<T>(act: () => Promise<T | undefined>): Promise<T | undefined> {
-    const [base, n] = [await this.snapshot(), this.visits.length]
+  async attempt<T>(act: () => Promise<T | undefined>, replacesLast = false): Promise<T | undefined> {
+    const base = await this.snapshot()
+    const replaced = replacesLast ? this.visits.splice(-1) : []
+    const n = this.visits.length
+    for (const last of replaced) await this.service.restore((this.base = last.base))
     const result = await act()
     if (result !== undefined) return result
-    this.visits.length = n
+    this.visits.splice(n, Infinity, ...replaced)
     for (const [identifier, born] of this.born) if (born >= n) this.born.delete(identifier)
+    for (const { outcome, request } of replaced) this.remember([outcome.changes, request], n)
     await this.service.restore((this.base = base))
     return undefined
   }

@@ -47,6 +47,8 @@ export interface Attempt {
   bound: ReadonlyMap<string, () => Scalar>
   /** The values that links of the document give to fields; undefined until the linked route has succeeded. */
   readonly stated: Map<string, Scalar | undefined>
+  /** Further headers. `OWN_TOKEN` stands for the token of the user. */
+  keys?: HttpRequest['headers'] | undefined
   /** The tokens in mails. */
   mailed: readonly string[]
 }
@@ -94,6 +96,7 @@ interface Alternative {
   readonly index: number
 }
 
+export const OWN_TOKEN = '\0token\0'
 const BEARER: Credential = { place: 'header', name: 'authorization', prefix: 'Bearer ' }
 
 /** Builds requests from a document and from what is known about the service. */
@@ -101,6 +104,8 @@ export class Builder {
   readonly users: User[] = []
   /** The text before a token in `authorization`, if the service wants another one than the document says. */
   prefix: string | undefined
+  /** The `keys` of all routes. */
+  readonly keys: Record<string, string> = {}
   private readonly given: ReadonlyMap<string, Scalar>
 
   /** @param isAccountGiven - whether the address and the password among the values of the options are those of a user */
@@ -139,6 +144,9 @@ export class Builder {
     )
     const fields = links.fields.map((field) => ({ ...field, value: sentValues.get(slotOf(field)) }))
     this.sign(attempt, parts, links)
+    for (const [name, key] of Object.entries({ ...this.keys, ...(parts.header as object), ...attempt.keys }))
+      if (user.token !== undefined || !String(key).includes(OWN_TOKEN))
+        parts.header[name] = typeof key === 'string' ? key.replace(OWN_TOKEN, () => user.token!) : key
     const { path, query, headers } = serialised(operation, parts)
     const request = {
       route,
@@ -285,7 +293,7 @@ const typed = (value: Scalar, schema: Schema): Scalar =>
       : value
 
 /** Returns the single values in a value, with the names of their fields. */
-const scalarsIn = (value: unknown, name = ''): [string, Scalar][] =>
+export const scalarsIn = (value: unknown, name = ''): [string, Scalar][] =>
   isScalar(value)
     ? [[name, value]]
     : Object.entries(value ?? {}).flatMap(([key, one]) => scalarsIn(one, Array.isArray(value) ? name : key))

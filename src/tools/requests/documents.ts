@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import { isAbsolute, relative, sep } from 'node:path'
 import { type Document, isAlias, LineCounter, parseDocument, visit } from 'yaml'
@@ -167,3 +168,6 @@ function refuseDepth(name: string, value: unknown, keys: string[] = []): void {
     keys.pop()
   }
 }
+
+/** Returns a short text that differs for different values. */
+export const versionOf = (value: unknown): string => hash('sha1', JSON.stringify(value)).slice(0, 6)

@@ -6,7 +6,6 @@ import { headerName, Omissions, type Step, UPLOAD } from './steps.js'
 import { sampleFor, type Upload } from './uploads.js'
 import { type Program, programOf } from './written/expressions.js'
 import { NamedFiles } from './written/files.js'
-import { environmentNear } from './written/http-environment.js'
 
 const REQUEST =
   /^(GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS|GRAPHQL|[A-Z]{3,12}(?=\s+(?:https?:|\/|\{\{)))\s+(\S.*)$/i
@@ -22,7 +21,7 @@ const FOREIGN_WRITE = /^(GRPC|curl[^]*\s(-X *(?!GET)\w|--request (?!GET)|-[dF]\b
 const SWALLOWED = /^(POST|PUT|PATCH|DELETE) +((?:https?:|\/|\{\{)\S*)/
 
 const DEFINITION = /^\s*@([^\s=]+)\s*=(.*)$/
-const LABEL = /@name[\s=]+(\S+)/
+const LABEL = /@name[ \t=]+(\S+)/g
 /** A line that continues the URL. */
 const MORE_URL = /^\s*[?&]|^\s+\/(?!\/)/
 const HEADER = /^\s*((?:[\w.-]|\{\{[^{}]*\}\})+)\s*:(.*)$/
@@ -60,13 +59,18 @@ export function readHttpFile(
   file: string,
   folder: string,
   environment: ReadonlyMap<string, string>,
-): { steps: Step[]; notes: string[]; unsent: Map<string, string> } {
-  const reader = new HttpFile(file, folder, new Map([...environmentNear(file, folder), ...environment]))
+): { steps: Step[]; notes: string[]; unsent: Map<string, string>; errors: InputError[] } {
+  const reader = new HttpFile(file, folder, environment)
   for (const block of blocksOf(textOf(file))) reader.read(block)
   const { name, steps, notes, files, omissions } = reader
   if (steps.length === 0)
     throw omissions.errors.at(0) ?? new InputError(name, 'there is no request in it, such as "POST /orders"')
-  return { steps, notes: [...omissions.notes, ...notes, ...files.notes(name)], unsent: omissions.unsent }
+  return {
+    steps,
+    notes: [...omissions.notes, ...notes, ...files.notes(name)],
+    unsent: omissions.unsent,
+    errors: omissions.errors,
+  }
 }
 
 /** Reads the parts of a file. Its methods take the lines that they have read from the list. */
@@ -88,7 +92,7 @@ class HttpFile {
   }
 
   read({ lines, scripts }: Block): void {
-    const { label, before } = this.preamble(lines)
+    const { comments, before } = this.preamble(lines)
     const after = lines.filter(({ text }) => SCRIPT_FILE.exec(text)?.[1] === '>')
     const rest = lines.filter(({ text }, i) => i === 0 || !REDIRECTION.test(text))
     // People define variables after the request whose answer they use.
@@ -98,7 +102,8 @@ class HttpFile {
     if (FOREIGN.test(rest[0].text.trim())) return this.skip(rest)
     const steps = this.omissions.tried(rest[0].text.trim(), () => ({
       ...this.step(rest),
-      name: label,
+      comments,
+      name: [...comments.matchAll(LABEL)].at(-1)?.[1],
       before: this.programs('<', scripts, before),
       after: this.programs('>', scripts, after),
     }))
@@ -157,13 +162,13 @@ class HttpFile {
     this.definitions.get(variable)!.push({ text: value.trim(), number })
   }
 
-  /** Reads the lines before a request. Returns its name, and the lines that name its scripts. */
-  private preamble(lines: Line[]): { label: string | undefined; before: Line[] } {
+  /** Reads the lines before a request. Returns its comments, and the lines that name its scripts. */
+  private preamble(lines: Line[]): { comments: string; before: Line[] } {
     const isScript = ({ text }: Line): boolean => SCRIPT_FILE.exec(text)?.[1] === '<'
     const taken = takeWhile(lines, (line) => isSilent(line) || isScript(line))
     for (const line of taken) this.define(line)
-    const labels = taken.filter(({ text }) => COMMENT.test(text)).map(({ text }) => LABEL.exec(text)?.[1])
-    return { label: labels.findLast(Boolean), before: taken.filter(isScript) }
+    const comments = taken.map(({ text }) => text).filter((text) => COMMENT.test(text))
+    return { comments: comments.join('\n'), before: taken.filter(isScript) }
   }
 
   private skip(lines: readonly Line[]): void {
@@ -262,7 +267,7 @@ function blocksOf(whole: string): Block[] {
     const [start = '', side] = SCRIPT_START.exec(text) ?? []
     if (side !== undefined) scripts.push({ side, number: i + 1, text: '', isClosed: false })
     const script = scripts.at(-1)
-    if (text.trimStart().startsWith('###')) blocks.push({ lines: [], scripts: [] })
+    if (text.trimStart().startsWith('###')) blocks.push({ lines: [{ text, number: i + 1 }], scripts: [] })
     else if (script === undefined || script.isClosed) lines.push({ text, number: i + 1 })
     else {
       script.text += `${text.slice(start.length).split('%}')[0]}\n`

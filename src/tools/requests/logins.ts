@@ -1,9 +1,22 @@
 /** Lets sources share their users, because often only a written request or a recording can log in. */
-import type { Session, Source } from './source.js'
+import type { HttpAnswer, HttpRequest, Inside, Session, Source } from './source.js'
 import type { User } from './user.js'
 
-/** The logged-in users of all sources. */
+/** A request of the saved flow that has succeeded. */
+export interface Done extends Pick<Inside['last'], 'changes'> {
+  readonly request: HttpRequest
+  readonly data: unknown
+  /** Its words that must differ in another request. */
+  readonly unique: readonly string[]
+  readonly answer: HttpAnswer
+  readonly user: User
+}
+
+/** The logged-in users of all sources, and what the saved flow has done before them. */
 class Logins {
+  readonly done: Done[] = []
+  /** The routes that need no search, and the versions of the sources that the flow contains. */
+  readonly settled = new Set<string>()
   /** Whether a source without users has had a request denied. */
   wasMissed = false
   private readonly users: User[] = []
@@ -30,6 +43,8 @@ export async function playAll(sources: readonly Source[], session: Session): Pro
   const logins = loginsOf(session)
   const lacking: Source[] = []
   for (const source of sources) {
+    const { routes, version, isRecording } = source
+    if (!isRecording && [...routes, version ?? routes[0]].every((one) => logins.settled.has(one))) continue
     logins.wasMissed = false
     await source.play(session)
     if (logins.wasMissed && logins.borrow().length === 0) lacking.push(source)

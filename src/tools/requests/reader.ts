@@ -13,6 +13,7 @@ import { scriptSource } from './script.js'
 import { isHttpFile, textOrNothing } from './search.js'
 import type { RequestOptions, Source } from './source.js'
 import { PRODUCTION } from './words/files.js'
+import { environmentNear } from './written/http-environment.js'
 
 const WRITING_METHOD = /\b(post|put|patch|delete)\b/i
 
@@ -30,6 +31,8 @@ export class Reader {
     private readonly options: RequestOptions,
     private readonly folder: string,
     private readonly isNamed: boolean,
+    /** Whether the requests will be saved. Recordings and environments are then left out, because they may be private. */
+    private readonly isForFlow = false,
   ) {}
 
   /** @param text - returns the text of the document */
@@ -46,7 +49,7 @@ export class Reader {
 
   files(all: readonly string[]): Source[] {
     const isRecording = (file: string): boolean => isRecordingFile(file) || /\.zip$/i.test(file)
-    const recordings = all.filter(isRecording).flatMap((file) =>
+    const recordings = (this.isForFlow ? [] : all.filter(isRecording)).flatMap((file) =>
       this.tried(
         () => recordingSource(file, this.options),
         () =>
@@ -71,7 +74,7 @@ export class Reader {
       .filter(({ name, value }) => {
         const variables = isOpenApi(value) || isCollection(value) ? undefined : environmentIn(value)
         // The secrets of production are of no use in a simulation.
-        if (this.isNamed || !PRODUCTION.isIn(name))
+        if (this.isNamed || !(this.isForFlow || PRODUCTION.isIn(name)))
           for (const [key, one] of variables ?? []) this.environment.set(key, one)
         return variables === undefined
       })
@@ -82,9 +85,11 @@ export class Reader {
         () => textOrNothing(document.file, Infinity),
       ),
     )
+    const variablesOf = (file: string): Map<string, string> =>
+      new Map(this.isForFlow ? [] : [...environmentNear(file, this.folder), ...this.environment])
     const scripts = files.filter(isHttpFile).flatMap((file) =>
       this.tried(
-        () => ({ name: nameOf(file), ...readHttpFile(file, this.folder, this.environment) }),
+        () => ({ name: nameOf(file), ...readHttpFile(file, this.folder, variablesOf(file)) }),
         () => textOrNothing(file, Infinity),
       ),
     )

@@ -1,6 +1,5 @@
 import { unwrapped } from './calls/call.js'
-import { callIn } from './calls/written.js'
-import { refuseManyRoutes } from './documents.js'
+import { refuseManyRoutes, versionOf } from './documents.js'
 import { signIn } from './issuer.js'
 import { loginsOf } from './logins.js'
 import { tokensIn } from './mails.js'
@@ -12,7 +11,7 @@ import { toldApart, withPath } from './step-urls.js'
 import { Omissions, type Prepared, prepared, type Step, withCall } from './steps.js'
 import { User } from './user.js'
 import { acorn } from './written/expressions.js'
-import { asOther, cookieOf, filled } from './written/step-request.js'
+import { asOther, requestOf } from './written/step-request.js'
 import { StepVariables } from './written/step-variables.js'
 
 /** The largest number of undone steps with which a refused one is tried again. */
@@ -42,13 +41,17 @@ export function scriptSource(
   if (usable.length === 0) throw omissions.errors[0]
   const all = toldApart(usable.map(({ now }) => now))
   const names = all.map(({ operation }, i) => [operation.route, usable[i].before] as const)
+  const version = versionOf(
+    all.map(({ operation, target, headers, body }) => [operation, target, headers, body]),
+  )
   return {
     name,
+    version,
     routes: [...new Set(all.map(({ operation }) => operation.route))],
     notes: [...left.notes, ...omissions.notes],
     unsent: new Map([...(left.unsent ?? []), ...omissions.unsent]),
     formerNames: new Map(names.filter(([now, before]) => now !== before)),
-    play: (session) => new Script(session, all, options).play(name),
+    play: (session) => new Script(session, all, options).play(name, version),
   }
 }
 
@@ -96,11 +99,13 @@ class Script {
     this.variables = new StepVariables(this.player, options, () => this.user)
   }
 
-  async play(document: string): Promise<void> {
+  async play(document: string, version: string): Promise<void> {
     await this.player.locate()
     if (await signIn(this.session, this.user)) this.player.users.push(this.user)
-    for (const step of this.steps) await this.send(step)
-    const retried = this.steps.filter(
+    const { settled } = loginsOf(this.session)
+    const steps = this.steps.filter(({ operation }) => !settled.has(version) || !settled.has(operation.route))
+    for (const step of steps) await this.send(step)
+    const retried = steps.filter(
       ({ operation: { route }, target, body }) =>
         !this.reached.has(route) && (target + JSON.stringify(body)).includes('{{'),
     )
@@ -144,7 +149,13 @@ class Script {
 
   private async exchange(step: Prepared, isUndone: boolean): Promise<Sent> {
     const { operation } = step
-    const { request, data, path } = this.requestOf(step)
+    const { request, data, path } = requestOf(
+      step,
+      this.user,
+      (text) => this.variables.fill(text, step),
+      (to) => this.player.addresses.urlOf(operation, to),
+      this.options,
+    )
     const sender = this.senderOf(request)
     const variants = await this.variantsOf(operation, request, sender)
     const { addresses } = this.player
@@ -225,28 +236,5 @@ class Script {
     )
     if (known === undefined) users.push(user)
     return known ?? user
-  }
-
-  private requestOf(step: Prepared): { request: HttpRequest; data: unknown; path: string } {
-    const { operation, method } = step
-    const { headers, content, data, path } = filled(step, (text) => this.variables.fill(text, step))
-    const parts = { header: {}, query: {}, cookie: {} }
-    this.user.sign(parts, [])
-    const request = {
-      route: operation.route,
-      method,
-      url: this.player.addresses.urlOf(operation, path),
-      headers: {
-        ...parts.header,
-        ...(this.user.cookies.size > 0 && { cookie: cookieOf(this.user) }),
-        ...headers,
-        ...(content && { 'content-type': content.type }),
-        ...this.options.headers,
-      },
-      ...(content && { body: content.body }),
-      ...(content?.isBinary && { isBinary: true }),
-    }
-    const call = operation.call && callIn({ method, target: path, body: content?.body }, headers)
-    return { request, data: call ? call.input : data, path }
   }
 }

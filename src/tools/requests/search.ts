@@ -64,13 +64,17 @@ export function textOrNothing(file: string, largest: number): string {
 
 export const isHttpFile = (file: string): boolean => /\.(http|rest)$/i.test(file)
 
+/** Returns whether a file is a saved flow, whose requests are sent exactly as they are written. */
+export const isFlow = (file: string): boolean =>
+  isHttpFile(file) && /^# @flow\b/m.test(textOrNothing(file, 1e7))
+
 /** Returns the files that look like OpenAPI documents, Postman collections or environments, or `.http` files. */
 export function documentsAmong(files: readonly string[]): string[] {
   const settings = files.filter((file) => DATA_FILE.test(file)).slice(0, MOST_READ)
   const isHuge = (file: string): boolean => NAMED_AS_DOCUMENT.test(file) && (sizeOf(file) ?? 0) > 1e7
   return [
     ...settings.filter((file) => isHuge(file) || DOCUMENT_MARK.test(textOrNothing(file, 1e7))),
-    ...files.filter(isHttpFile),
+    ...files.filter((file) => isHttpFile(file) && !isFlow(file)),
   ]
 }
 

@@ -1,6 +1,8 @@
-import type { DataStatement } from '../../hosting/server/index.js'
+import { isObject } from '../../engine/input/index.js'
 import { Addresses } from './addresses.js'
-import { type Attempt, Builder, type Built } from './builder.js'
+import { type Attempt, Builder, type Built, OWN_TOKEN, scalarsIn } from './builder.js'
+import { complaintsIn } from './complaints.js'
+import { type Done, loginsOf } from './logins.js'
 import { unwrapped } from './calls/call.js'
 import { tokensIn } from './mails.js'
 import { kindOfPath, kindsOf, Memory } from './memory.js'
@@ -13,7 +15,8 @@ import type { HttpAnswer, HttpRequest, Inside, RequestOptions, Session } from '.
 import { statedValues } from './stated-links.js'
 import { User } from './user.js'
 import { Values } from './values.js'
-import { PASSWORD } from './words/fields.js'
+import { CSRF } from './words/answers.js'
+import { IDENTITY, PASSWORD, REQUEST_KEY } from './words/fields.js'
 import { INVITATION, WHO_AM_I } from './words/routes.js'
 
 /** The largest number of readings of all tables. */
@@ -30,10 +33,9 @@ const NEW_ID = /(?<=:"?)(?=[\w-]*\d)[\w-]{9,40}(?=[",}])/g
 const PLACE = /^(path|query|header|cookie)\./
 
 /** A request, with its answer and what the service has done for it. */
-export interface Exchange extends Pick<Inside['last'], 'changes' | 'isUndone'> {
+export interface Exchange extends Readonly<Inside['last']> {
   readonly built: Built
   readonly answer: HttpAnswer
-  readonly statements: readonly DataStatement[]
 }
 
 /** A route, and how far it has come. */
@@ -53,7 +55,7 @@ export interface Progress extends Attempt {
 /** Sends single requests of routes, and remembers what the successful ones have shown. */
 export class Sender {
   readonly memory = new Memory()
-  readonly values = new Values(Date.now())
+  readonly values: Values
   readonly addresses: Addresses
   readonly builder: Builder
   readonly routes: readonly Progress[]
@@ -81,9 +83,37 @@ export class Sender {
     for (const { route, parameters } of operations.flatMap(({ links = [] }) => links))
       for (const name of Object.keys(parameters))
         this.byRoute.get(route)?.stated.set(name.replace(PLACE, ''), undefined)
+    const { done, settled } = loginsOf(session)
+    // The flow has used the first values.
+    this.values = new Values(Date.now(), 10_000 * done.length)
     this.addresses = new Addresses(session, options)
     this.origins = new Origins(session)
     this.builder = new Builder(options, this.addresses, this.memory, this.values, this.isAccountGiven)
+    for (const one of done) this.follow(one)
+    for (const route of this.routes) route.isDone ||= settled.has(route.operation.route)
+  }
+
+  /** Learns from a request of the saved flow. Its headers and the fields of its sign-up may be the facts that the search has lacked. */
+  private follow({ request: { route: name, headers }, data, unique, answer, changes, user }: Done): void {
+    if (user.isLoggedIn && !this.users.includes(user)) this.users.push(user)
+    for (const [key, value] of Object.entries(headers))
+      if (!/^(content-|cookie)/.test(key) && !CSRF.test(key) && !REQUEST_KEY.isIn(key))
+        this.builder.keys[key] = user.tokens.reduce((text, token) => text.replace(token, OWN_TOKEN), value)
+    const route = this.byRoute.get(name)
+    if (route === undefined) return
+    this.learn(
+      route.operation,
+      { data, inPath: {} },
+      unwrapped(route.operation, answer),
+      user,
+      false,
+      changes,
+    )
+    if (isObject(data)) route.added = { example: data, required: Object.keys(data) }
+    const fixed = scalarsIn(route.role === 'sign-up' ? data : {}).filter(
+      ([key, value]) => !IDENTITY.test(plain(key)) && !unique.some((word) => String(value).includes(word)),
+    )
+    route.bound = new Map(fixed.map(([key, value]) => [key, () => value]))
   }
 
   get users(): User[] {
@@ -152,8 +182,8 @@ export class Sender {
         undoesRemoval: !isEnrolling,
         variants: variants.map(from),
       })
-      const seen = this.session.inside?.last ?? { statements: [], changes: [], isUndone }
-      return { built: { ...built, request }, answer: unwrapped(operation, answer), ...seen }
+      const seen: Inside['last'] = this.session.inside?.last ?? { statements: [], changes: [], isUndone }
+      return { built: { ...built, request }, answer: explained(unwrapped(operation, answer), seen), ...seen }
     })
     Object.assign(route, { tries: route.tries + 1, writes: this.writes, latest })
     return latest
@@ -168,11 +198,6 @@ export class Sender {
     if (id !== undefined && !route.isEnrolling && !isReading(route.operation)) this.newIds.unshift(id)
     for (const [next, name, value] of statedValues(route.operation, built, answer))
       this.byRoute.get(next)?.stated.set(name.replace(PLACE, ''), value)
-  }
-
-  private noteMaker(route: Progress): void {
-    for (const { table, change } of this.session.inside?.last.changes ?? [])
-      if (change === 'added') this.makers.set(table, route)
   }
 
   private isUndone({ role, operation, isEnrolling = false }: Progress): boolean {
@@ -212,6 +237,7 @@ export class Sender {
     answer: HttpAnswer,
     user: User,
     isOwn: boolean,
+    changes = this.session.inside?.last.changes ?? [],
   ): void {
     const route = this.byRoute.get(operation.route)!
     const isAccount = isEntry(route.role)
@@ -219,7 +245,7 @@ export class Sender {
     const origin = isReading(operation) ? 'read' : 'written'
     route.isDone = true
     if (origin === 'written') this.writes++
-    this.noteMaker(route)
+    for (const { table, change } of changes) if (change === 'added') this.makers.set(table, route)
     if (isAccount && isOwn) user.identify(sent.data, answer)
     if (!isAccount || isOwn) giveCredentials(user, answer, route.role, isOwn)
     if (WHO_AM_I.is(operation.path.split('/').at(-1)!) && !operation.path.endsWith('}'))
@@ -232,7 +258,13 @@ export class Sender {
   }
 }
 
-function giveCredentials(user: User, answer: HttpAnswer, role: Role, isOwn: boolean): void {
+/** Returns a refusal that names no field with the error behind it, which many services keep to themselves. */
+function explained(answer: HttpAnswer, { error }: Inside['last']): HttpAnswer {
+  if (error === undefined || answer.status < 400 || complaintsIn(answer).length > 0) return answer
+  return { ...answer, json: undefined, text: `${error.text.replace(/^\w+: /, '')}\n${answer.text}` }
+}
+
+export function giveCredentials(user: User, answer: HttpAnswer, role: Role, isOwn: boolean): void {
   const [wasIn, count, restore] = [user.isLoggedIn, user.tokens.length, user.save()]
   user.receive(answer, isOwn || role === 'refresh')
   const hasNothing = user.tokens.length === count && answer.headers['set-cookie'] === undefined

@@ -39,6 +39,8 @@ export interface Sending {
   readonly undoesRemoval?: boolean
   /** Whether a person has written it, as a step of a flow. Default: false. */
   readonly isWritten?: boolean
+  /** Its name in the saved flow, if it comes from there. */
+  readonly step?: string
   /** Requests of the same route that race with this one: from another user, or with other values. They are used only if they succeed in its place. */
   readonly variants?: readonly HttpRequest[]
 }
@@ -49,8 +51,19 @@ export interface Inside {
   readonly last: {
     readonly isUndone: boolean
     readonly statements: readonly DataStatement[]
-    readonly changes: readonly { readonly table: string; readonly change: string; readonly row: DataRow }[]
+    readonly changes: readonly {
+      readonly table: string
+      readonly change: string
+      readonly row: DataRow
+      readonly before?: DataRow
+    }[]
+    /** The conditions that its code has tested, the first error there, and the variables that it has read. */
+    readonly branches?: readonly { readonly code: string }[]
+    readonly error?: { readonly text: string }
+    readonly variables?: ReadonlyMap<string, boolean>
   }
+  /** The variables that the scenario itself states, and that programs have read. */
+  readonly stated: ReadonlyMap<string, string>
   /** The data before the first request. */
   readonly seeded: DataTables
   /** The values of the environment variables of its programs. */
@@ -78,8 +91,8 @@ export interface Session {
   note?(text: string): void
   /** Sends a request, and waits until the service has finished its work. Each request that succeeds and writes is raced later. */
   send(request: HttpRequest, sending?: Sending): Promise<HttpAnswer>
-  /** Calls `act`, which sends requests. If it returns undefined, the data is restored and these requests are forgotten. */
-  attempt<T>(act: () => Promise<T | undefined>): Promise<T | undefined>
+  /** Calls `act`, which sends requests. If it returns undefined, the data is restored and these requests are forgotten. With `replacesLast`, they take the place of the last request. */
+  attempt<T>(act: () => Promise<T | undefined>, replacesLast?: boolean): Promise<T | undefined>
   /** Returns the mails, messages and calls to stubs so far, by names such as `mail/mails`. */
   sent(): Promise<DataTables>
   /** Returns the data of all servers, by names such as `db/users`. */
@@ -94,6 +107,8 @@ export interface Source {
   readonly name: string
   /** Whether `name` is a HAR file, whose values may be private. Default: false. */
   readonly isRecording?: boolean
+  /** A hash of its requests, if a person has written them. */
+  readonly version?: string
   /** All its routes, in the form of `HttpRequest.route`. */
   readonly routes: readonly string[]
   /** Routes that may write and are not sent, each with the reason. Default: none. */

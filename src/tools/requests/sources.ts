@@ -5,6 +5,7 @@ import { nameOf } from './documents.js'
 import { isReading } from './operation.js'
 import { Reader } from './reader.js'
 import { isRecordingFile } from './recording/recording.js'
+import { withGuesses } from './running/guessed.js'
 import { observe } from './running/observe.js'
 import { atBestEndpoint, below, completed, offeredBy, playedSource } from './running/offered.js'
 import type { Inspect } from './running/reach.js'
@@ -28,6 +29,8 @@ export interface Site {
   readonly folder: string
   /** The inputs that the clients of the scenario would send. Those of `visitors` are requests. */
   readonly inputs: readonly unknown[]
+  /** Whether a flow is being saved, or is sent before these sources. Default: there is none. */
+  readonly flow?: 'saving' | 'saved' | undefined
   /** Starts the service in a simulation of its own, and returns the result of `act`. It costs a start of all programs. */
   visit<T>(act: (session: Session, inspect?: Inspect) => Promise<T>): Promise<T>
 }
@@ -105,7 +108,7 @@ async function ofUrls(
 const isUrl = (text: string): boolean => /^https?:\/\//i.test(text) && URL.canParse(text)
 
 async function searched(options: RequestOptions, site: Site): Promise<Source[]> {
-  const reader = new Reader(options, site.folder, false)
+  const reader = new Reader(options, site.folder, false, site.flow === 'saving')
   const files = filesIn(site.folder)
   const written = reader.files([
     ...documentsAmong(files),
@@ -118,7 +121,7 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
   const paths = documentPaths(code)
   const { answers, observed } = await site.visit(async (session, inspect) => ({
     answers: mayServe ? await fetchDocuments(session, { paths }, options) : [],
-    observed: await observe(session, inspect, options, files),
+    observed: await withGuesses(await observe(session, inspect, options, files), session, site.flow && code),
   }))
   const offered = offeredBy(observed, () => reader.schema(files.filter(isGraphqlFile)))
   const served = answers.flatMap((one) =>
@@ -132,7 +135,7 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
   const documents = [...served, ...written.filter((one) => !isHttp(one))]
   const found = [...distinct(documents), ...written.filter(isHttp)]
   // Visitors would hide that the document of the service is broken.
-  if (found.length === 0 && reader.errors.length > 0) throw reader.errors[0]
+  if (found.length === 0 && reader.errors.length > 0 && !site.flow) throw reader.errors[0]
   const visitors = found.length === 0 ? visitorsSource(site.inputs, options) : undefined
   const sources = completed(
     {
@@ -144,10 +147,14 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
     options,
   )
   const first = sources.at(0)
+  if (first === undefined && site.flow && reader.unread.length === 0) return []
   if (first === undefined)
-    throw new InputError(
-      'requests',
-      `found no OpenAPI document, Postman collection, .http file or .har file in ${nameOf(site.folder)} or at the service, and the scenario has no visitors. Name one, or write a .http file with a line such as "POST /orders"`,
+    throw (
+      reader.errors.at(0) ??
+      new InputError(
+        'requests',
+        `found no OpenAPI document, Postman collection, .http file or .har file in ${nameOf(site.folder)} or at the service, and the scenario has no visitors. Name one, or write a .http file with a line such as "POST /orders"`,
+      )
     )
   const skipped = reader.errors.slice(0, 5).map(({ message }) => `not used: ${message}`)
   const sent = new Set(sources.flatMap(({ routes }) => routes).map(routeKey))

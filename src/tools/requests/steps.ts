@@ -27,6 +27,8 @@ export interface Step {
   readonly place: string
   /** The name by which later steps refer to its answer. */
   readonly name?: string
+  /** The comments before it, with its title. */
+  readonly comments?: string
   readonly method: string
   readonly url: string
   /** Names are in lower case, except for variables in them. */

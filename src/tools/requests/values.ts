@@ -46,14 +46,16 @@ interface Context {
 
 /** Generates plausible values that fit their schemas. The same calls give the same values. */
 export class Values {
-  private seed = 0
   private parts = 0
   private discarded = 0
   /** The scalars of the current value that the user or the service has asked for. */
   private readonly trusted = new Set<unknown>()
 
   /** @param now - the time of the simulation, ms */
-  constructor(readonly now: number) {}
+  constructor(
+    readonly now: number,
+    private seed = 0,
+  ) {}
 
   draw<T>(arbitrary: Arbitrary<T>): T {
     return sample(noBias(arbitrary), { seed: ++this.seed, numRuns: 1 })[0]

@@ -1,5 +1,6 @@
 import { routeOfCall } from './calls/call.js'
 import { callIn } from './calls/written.js'
+import { versionOf } from './documents.js'
 import { fieldsOf, isReading, textIn } from './operation.js'
 import type { HttpRequest, RequestOptions, Source } from './source.js'
 
@@ -47,6 +48,7 @@ export function visitorsSource(inputs: readonly unknown[], options: RequestOptio
   return {
     name: 'the visitors of the scenario',
     routes: [...routes.keys()],
+    version: versionOf(groups),
     formerNames,
     notes: [],
     async play(session) {

@@ -1,6 +1,7 @@
 import path from 'node:path'
 import vm from 'node:vm'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
+import { withReports } from './branches.js'
 import { Cache, hashOf } from './cache.js'
 import { inSource, type Moved } from './layout.js'
 import { IMPORT, withImportVariable } from './lexer.js'
@@ -51,6 +52,7 @@ const HEAD = `function (exports, require, module, __filename, __dirname, ${IMPOR
 const compiled = new Map<string, Compiled>()
 const movedByFile = new Map<string, Moved>()
 const shiftsByFile = new Map<string, Shifts>()
+const filesByNumber = new Map<number, string>()
 
 /** @throws SyntaxError with the position in the file */
 export function compile(file: string): Compiled {
@@ -76,6 +78,16 @@ export function positionInSource(file: string, line: number, column: number): [l
     line,
     originalColumn(shiftsByFile.get(onHost(file)), line, column),
   )
+}
+
+/** Returns the file and the position in it for a report of compiled code. */
+export function reportedAt(
+  number: number,
+  line: number,
+  column: number,
+): [file: string, line: number, column: number] {
+  const file = filesByNumber.get(number)!
+  return [file, ...inSource(movedByFile.get(file) ?? {}, line, column)]
 }
 
 /** The errors of the engine for syntax that only ES modules have. */
@@ -149,7 +161,13 @@ function script(filename: string, source: string, head: string, code: string): B
  */
 function counted(file: string, key: string, code: string, start: number): string {
   if (!isCounted(code)) return code
-  const steps = Cache.of(path.dirname(file)).steps(key, hashOf(code), () => stepsIn(code, isOfPackage(file)))
+  const hash = hashOf(code)
+  // Programs can read the text of their functions, so it must not contain a path.
+  const number = Number.parseInt(hash.slice(0, 7), 16)
+  if (!isOfPackage(file)) filesByNumber.set(number, file)
+  const steps = Cache.of(path.dirname(file)).steps(key, hash, () =>
+    isOfPackage(file) ? stepsIn(code, true) : withReports(code, stepsIn(code), number),
+  )
   shiftsByFile.set(file, shiftsOf(code, steps, start))
   return inserted(code, steps)
 }

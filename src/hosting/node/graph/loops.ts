@@ -57,22 +57,30 @@ export const withSteps = (file: string, code: string): string =>
 export function stepsIn(code: string, isLight = false): Insertion[] {
   // The engine warns about asm.js that has other statements.
   if (!(isLight ? MAY_NOT_END : MAY_LOOP).test(code) || code.includes('use asm')) return []
-  const { parse } = require('acorn') as typeof Acorn
-  const walk = new Walk(code, isLight)
+  const [tree, walk] = [syntaxTreeOf(code), new Walk(code, isLight)]
   try {
-    walk.visit(
-      parse(code, {
-        ecmaVersion: 'latest',
-        allowAwaitOutsideFunction: true,
-        allowReturnOutsideFunction: true,
-        allowImportExportEverywhere: true,
-      }),
-    )
+    if (tree !== undefined) walk.visit(tree)
   } catch {
-    // The engine reports syntax errors.
+    // Generated code may be nested more deeply than the stack allows.
     return []
   }
   return walk.insertions.filter(([, text]) => text !== '').sort(([a], [b]) => a - b)
+}
+
+/** Returns undefined for invalid code, which the engine reports. */
+export function syntaxTreeOf(code: string, locations = false): Acorn.Program | undefined {
+  const { parse } = require('acorn') as typeof Acorn
+  try {
+    return parse(code, {
+      ecmaVersion: 'latest',
+      locations,
+      allowAwaitOutsideFunction: true,
+      allowReturnOutsideFunction: true,
+      allowImportExportEverywhere: true,
+    })
+  } catch {
+    return undefined
+  }
 }
 
 /** Returns the code with its insertions. */
@@ -121,7 +129,8 @@ const spending = (cost: number): string =>
   `(typeof ${COUNTER}=="object"?${COUNTER}:{spend:(n,v)=>v}).spend(${cost},`
 
 /** Matches the expressions that count steps at the beginning of a block. */
-export const STEP = /0,\(typeof \$seedbedSteps[^;]*?\.spend\(\d+,0\)|typeof \$seedbedSteps[^;,]*/
+export const STEP =
+  /0,\(typeof \$seedbedSteps[^;]*?\.spend\(\d+,0\)|typeof \$seedbedSteps[^;,]*(?:(?:,\d+){3}\))?/
 
 class Walk {
   readonly insertions: [offset: number, text: string][] = []

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { SourceMap, type SourceMapPayload } from 'node:module'
 import path from 'node:path'
 import { unescape } from 'node:querystring'
@@ -70,4 +70,20 @@ function pathsOf(name: string, map: string, root: string): string[] {
   return parts.map((_, i) =>
     path.resolve(parts.slice(0, parts.length - i).join(path.sep) + path.sep, inProject),
   )
+}
+
+const LARGEST_SOURCE = 5_000_000
+
+/** Returns the lines of a source file; none if it cannot be read. */
+export function linesIn(file: string): string[] {
+  try {
+    const stats = statSync(file)
+    if (!stats.isFile() || stats.size > LARGEST_SOURCE) return []
+    return readFileSync(file, 'utf8')
+      .replace(/^\uFEFF/, '')
+      .trimEnd()
+      .split('\n')
+  } catch {
+    return []
+  }
 }

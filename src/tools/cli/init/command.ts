@@ -4,11 +4,12 @@ import type { InitArguments } from './init.js'
 
 const help = `
 Reads package.json, the compose file, Dockerfiles and .env.example in the current folder, and writes a scenario with the
-programs, their servers, variables, migrations and seed scripts. It looks for requests that succeed, runs the scenario once
-without faults, and says what it could not work out. The project's code runs only in the simulation. No file is overwritten.
+programs, their servers, variables, migrations and seed scripts. It saves the requests that succeed as a flow, and shows
+the first cause if no write reaches the database. The project's code runs only in the simulation. No edit is overwritten.
 
 Examples:
   seedbed init
+  seedbed init shop.scenario.mjs    after an edit: tries again, and adds new requests to the flow
   seedbed init --compose docker/compose.dev.yaml --env-file .env.sample
   seedbed init api=src/server.ts worker=src/worker.ts`
 
@@ -16,7 +17,10 @@ export function initCommand(done: (exit: Exit) => void): Command {
   const collect = (file: string, before: readonly string[] = []): string[] => [...before, file]
   return new Command('init')
     .description('write a scenario for the service in this folder, and run it once without faults')
-    .argument('[programs...]', 'files to run in place of those that are found, as file or name=file')
+    .argument(
+      '[programs...]',
+      'files to run in place of those that are found, as file or name=file; or a scenario',
+    )
     .option('--compose <file>', 'the compose file; may be given several times', collect)
     .option('--env-file <file>', 'the file with the variables')
     .option('--with <servers>', 'servers that the scenario gets in any case, as for seedbed node', collect)

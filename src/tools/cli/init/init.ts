@@ -1,45 +1,32 @@
-import { existsSync, lstatSync } from 'node:fs'
+import { existsSync, lstatSync, readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { orGuess } from 'seedbed/races'
 import { InputError, shown } from '../../../engine/input/index.js'
-import { keepSmokeTest, smokeWarnings } from '../../campaign/smoke-test.js'
 import { isInputError } from '../../files/bad-input.js'
-import { quotedPath } from '../../files/quoted.js'
 import { FAILURES } from '../../files/reference.js'
+import { withRelativePaths } from '../../files/relative-paths.js'
 import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
 import {
-  afterFailedStep,
   type ExportedServer,
   extensionsIn,
-  IssuerSearch,
   nameOf,
   type Project,
   projectIn,
-  RequestFinder,
   scenarioText,
-  serversOf,
   type Step,
-  type Survey,
-  survey,
   type System,
-  type Trial,
-  unvisited,
-  type Visits,
-  WebCalls,
-  withMailHosts,
-  withMissingVariables,
-  withOtherStart,
-  withSqlInstead,
 } from '../../init/index.js'
+import type { FoundFlow } from '../../races/flow/find-flow.js'
+import { isFlow, jsonIn, textOf, textOrNothing } from '../../requests/index.js'
 import { Exit } from '../exit-code.js'
 import { requestedIn, serversOfPackage } from '../node/companions.js'
-import { DURATION, fileFor, fromFolder, named } from '../node/run-programs.js'
+import { fileFor, fromFolder, named } from '../node/run-programs.js'
 import { label } from '../output/layout.js'
-import { colour, print, printJson } from '../output/print.js'
+import { print, printJson } from '../output/print.js'
 import { examinationOf } from '../run/examination.js'
 import { prepare } from '../run/prepare.js'
-import { smokeFailureLines, smokeJson } from '../run/smoke-test.js'
-import { trafficLines } from '../run/traffic-output.js'
-import { withRelativePaths } from '../../files/relative-paths.js'
+import { type Draft, guessedVisits, tried } from './tried.js'
+import { flowOf, labelled, verdictOn } from './verdict.js'
 
 /** The options of `seedbed init`. */
 export interface InitArguments {
@@ -51,17 +38,9 @@ export interface InitArguments {
   readonly json?: boolean
 }
 
-/** A scenario before it is written. */
-interface Draft extends System, Visits {
-  readonly lacksTable?: boolean
-  /** The message of an error that keeps it from running. */
-  readonly error?: string
-  /** Whether its visitors have only requests that are refused without a login. */
-  readonly needsLogin?: boolean
-}
-
-/** Writes a scenario for the project in the working directory, and runs its smoke test. */
+/** Writes a scenario and a flow for the project in the working directory, and runs its smoke test. */
 export async function init(given: readonly string[], options: InitArguments): Promise<Exit> {
+  if (given.length === 1 && isScenario(given[0])) return initAgain(given[0], options)
   const { out, run, json = false } = options
   if (out !== undefined) checkOut(out)
   assertWritableFile(out ?? 'scenario.mjs', '--out')
@@ -69,10 +48,23 @@ export async function init(given: readonly string[], options: InitArguments): Pr
   const show = (lines: readonly string[]): void => (json ? undefined : print(lines.join('\n')))
   const project = await readProject(given, options, fromScenario)
   show(describe(project))
-  const draft = run ? await tried(project) : { ...project, ...guessedVisits(project), notes: project.notes }
-  const text = scenarioText({ ...draft, command: 'init', name: project.name, expected: {} }, fromScenario)
+  const flow = flowFileFor(resolve(dirname(out ?? '.'), project.name))
+  const draft: Draft = run
+    ? await tried(project, flow)
+    : { ...project, ...guessedVisits(project), notes: project.notes }
+  const hasFlow = run && draft.requests.length > 0
+  const text = scenarioText(
+    { ...draft, flow: hasFlow ? flow : undefined, command: 'init', name: project.name, expected: {} },
+    fromScenario,
+  )
   if (out !== undefined) checkOut(out)
   const file = out ?? fileFor(project.name, text)
+  if (hasFlow)
+    save(
+      flow,
+      draft.found?.isLonger ? draft.found : undefined,
+      draft.found?.text ?? orGuess(draft.requests[0].url),
+    )
   writeWhole(file, text)
   const added = draft.companions.filter(
     ({ name, text }) => !project.companions.some((one) => one.name === name && one.text === text),
@@ -82,10 +74,60 @@ export async function init(given: readonly string[], options: InitArguments): Pr
     `${label('scenario')}${file}`,
     ...draft.notes.flatMap((note) => labelled('note', note.split('\n'))),
   ])
-  const tested = run ? await smokeTest(file, draft) : undefined
+  const tested = run ? await verdictOn(file, draft.found, lacksStep(draft)) : undefined
   if (tested !== undefined) show(tested.lines)
   if (json) printJson({ scenario: file, ...asJson(project, draft), ...tested?.json })
   return tested?.exit ?? Exit.passed
+}
+
+const lacksStep = ({ programs }: Draft): boolean =>
+  Object.values(programs).some(({ setUp }) =>
+    setUp?.some(({ isDisabled, isOptional }) => isDisabled && !isOptional),
+  )
+
+/** `--out` allows any name, so the header of a written scenario counts too. */
+const isScenario = (file: string): boolean =>
+  /(^|[./\\])scenario\.[cm]?[jt]s$/.test(file) ||
+  textOrNothing(file, 1e6).startsWith('// Written by `seedbed ')
+
+/** Returns the flow of an earlier call, or else a new file. */
+function flowFileFor(path: string): string {
+  for (let n = 1; ; n++) {
+    const file = `${path}${n === 1 ? '' : `-${n}`}.flow.http`
+    if (lstatSync(file, { throwIfNoEntry: false }) === undefined || isFlow(file)) return file
+  }
+}
+
+/** Writes a new flow, or replaces an existing one by its longer form, with the same line ends. */
+function save(file: string, longer: FoundFlow | undefined, first: string): void {
+  if (!existsSync(file)) return writeWhole(file, first)
+  if (longer === undefined) return
+  if (!isFlow(file))
+    throw new InputError(nameOf(file), 'expected the line "# @flow"; add it, or rename the file')
+  if (textOf(file) !== longer.before)
+    throw new InputError(nameOf(file), 'it was edited meanwhile; run init again')
+  writeWhole(file, readFileSync(file).includes('\r') ? longer.text.replaceAll('\n', '\r\n') : longer.text)
+}
+
+/** Tries an existing scenario, and adds the requests that have become possible to its flow. */
+async function initAgain(file: string, { json, run, ...others }: InitArguments): Promise<Exit> {
+  const [option] = [...Object.keys(others), ...(run ? [] : ['no-run'])]
+  if (option !== undefined)
+    throw new InputError(`--${option.replace('File', '-file')}`, 'cannot be used with an existing scenario')
+  const job = await prepare(resolve(file), {
+    strategy: 'portfolio',
+    out: FAILURES,
+    shrink: false,
+  })
+  const { scenario, parameters } = examinationOf(job).code
+  const found = await flowOf(scenario, { folder: dirname(resolve(file)) })
+  if (found !== undefined) save(found.file, found, found.text)
+  // Node loads the scenario only once, and its visitors have read the shorter flow.
+  ;(scenario.options(parameters).clients?.process as { reread?: () => void } | undefined)?.reread?.()
+  const tested = await verdictOn(file, found)
+  if (json) printJson({ scenario: file, ...tested.json })
+  else print(tested.lines.join('\n'))
+  return tested.exit
 }
 
 /** Reads the project with the servers of `--with` and of its packages. A package that cannot be loaded gives a note. */
@@ -121,7 +163,7 @@ function existing(path: string): string {
 
 function asJson(
   { name, files, invented }: Project,
-  { programs, companions, requests, notes }: Draft,
+  { programs, companions, requests: guessed, found, notes }: Draft,
 ): object {
   const command = ({ file, args = [] }: Step): object => ({ file: nameOf(file), args })
   const own = Object.entries(programs).map(([host, { setUp = [], ...program }]) => ({
@@ -131,6 +173,8 @@ function asJson(
     setUp: setUp.map((step) => ({ ...command(step), isDisabled: step.isDisabled === true })),
   }))
   const servers = companions.map(({ name: host, text }) => ({ name: host, code: text }))
+  const requests =
+    found?.successes.map(({ method, url, body }) => ({ method, url, body: jsonIn(body ?? '') })) ?? guessed
   return { name, read: files, programs: own, servers, requests, notes }
 }
 
@@ -140,9 +184,6 @@ function checkOut(out: string): void {
   if (lstatSync(out, { throwIfNoEntry: false }) !== undefined)
     throw new InputError('--out', `${out} exists; give a new file`)
 }
-
-const labelled = (heading: string, lines: readonly string[]): string[] =>
-  lines.map((line, i) => `${label(i === 0 ? heading : '')}${line}`)
 
 const serverLines = (companions: System['companions']): string[] =>
   labelled(
@@ -173,162 +214,4 @@ function describe({ files, programs, companions, invented }: Project): string[] 
       }),
     ),
   ]
-}
-
-/** Returns `GET /` at the port that the variables of each program name. */
-function guessedVisits({ programs }: System): Visits {
-  const requests = Object.entries(programs).map(([name, { env = {} }]) => {
-    const port = [env.PORT, env.APP_PORT, env.HTTP_PORT, env.SERVER_PORT].find((one) =>
-      /^\d{1,5}$/.test(one ?? ''),
-    )
-    return { url: `http://${name}:${port ?? 3000}/` }
-  })
-  return { requests, atLocalhost: true, duration: DURATION, notes: [] }
-}
-
-/**
- * Starts the programs and tries their routes. Set-up steps that fail are left out, because the programs may work without them.
- *
- * @param trial - the issuer that has been added to the project; null after one was of no use
- */
-async function tried(project: Project, trial?: Trial | null): Promise<Draft> {
-  const calls = new WebCalls()
-  const issuer = new IssuerSearch(calls, trial ?? undefined)
-  const finder = new RequestFinder(project.hints, issuer.probe)
-  let found: Survey
-  try {
-    found = await calls.during(() =>
-      survey(Object.keys(project.programs), serversOf(project, true), finder.visit),
-    )
-  } catch (error) {
-    if (!isInputError(error)) throw error
-    // The smoke test shows any other error again, and the user can correct the scenario.
-    return (
-      (await triedAfter(error as InputError, project, trial)) ?? {
-        ...guessedVisits(project),
-        ...issuer.end(project),
-        error: (error as InputError).message,
-      }
-    )
-  }
-  const changed =
-    withMissingVariables(project, found.complaints) ??
-    withOtherStart(project, found) ??
-    withForwards(project, found)
-  if (changed !== undefined) return tried(changed, trial)
-  if (found.lacksTable && project.withSql !== undefined) {
-    const other = await tried(withSqlInstead(project), trial)
-    return other.lacksTable === false ? other : tried({ ...project, withSql: undefined }, trial)
-  }
-  if (issuer.isInVain) return tried(trial!.before, null)
-  const withIssuer = trial === undefined ? issuer.begin(project) : undefined
-  if (withIssuer !== undefined) return tried(...withIssuer)
-  const webHosts = calls.all.map(({ url }) => url.hostname)
-  const withMail = await withMailHosts(project, found, webHosts, new RequestFinder(project.hints).visit)
-  return withMail === undefined ? draftOf(issuer.end(project), found, finder) : tried(withMail, trial)
-}
-
-/** Tries a project again after a failed set-up step. Returns undefined for other errors. */
-async function triedAfter(
-  error: InputError,
-  project: Project,
-  trial?: Trial | null,
-): Promise<Draft | undefined> {
-  const shorter = afterFailedStep(project, error)
-  if (shorter === undefined) return undefined
-  const draft = await tried(shorter, trial)
-  if (draft.error === undefined || shorter.withSql === project.withSql) return draft
-  const notes = [...project.notes, `the SQL migrations are not used: ${draft.error}`]
-  return tried({ ...project, withSql: undefined, notes }, trial)
-}
-
-function draftOf(project: Project, found: Survey, finder: RequestFinder): Draft {
-  const { ports, allPorts, atLocalhost, readyAt, hasFailed } = found
-  const isDown = hasFailed && [...allPorts.values()].every(({ size }) => size === 0)
-  const successful = [...finder.found.values()].flat()
-  const roots = [...ports].flatMap(([name, at]) => at.map((port) => ({ url: `http://${name}:${port}/` })))
-  // Without a success, a failing request lets the smoke test show the cause.
-  const choices = [
-    successful,
-    finder.refused,
-    finder.failing,
-    roots,
-    isDown ? guessedVisits(project).requests : [],
-  ]
-  const requests = choices.find((some) => some.length > 0) ?? []
-  const unset = [...project.hints].flatMap(([name, { unset: names }]) =>
-    (hasFailed || finder.failing.length > 0) && names.length > 0
-      ? [`${name} may need variables in \`env\`: ${names.slice(0, 12).join(', ')}`]
-      : [],
-  )
-  const notes = [
-    ...project.notes,
-    ...finder.notes,
-    ...unset,
-    ...(requests.length === 0
-      ? ['no program listens at an HTTP port, so there are no visitors: add `clients` that use the service']
-      : []),
-    ...(isDown ? ['no program has started, so the ports in `visitors` are guesses'] : []),
-    ...unvisited(found),
-  ]
-  return {
-    ...project,
-    requests,
-    lacksTable: found.lacksTable,
-    needsLogin: requests === finder.refused,
-    atLocalhost: atLocalhost || hasFailed,
-    duration: DURATION + Math.floor(readyAt / 1000),
-    notes,
-  }
-}
-
-/** Lets programs reach each other at the addresses of `localhost` that their code or variables contain. Returns undefined if nothing changes. */
-function withForwards(project: Project, { allPorts }: Survey): Project | undefined {
-  const changed = Object.entries(project.programs).flatMap(([name, program]) => {
-    const forward = { ...(program.forward ?? project.forward) }
-    const texts = [...project.hints.get(name)!.sources.code.values(), ...Object.values(program.env ?? {})]
-    const added = [...allPorts]
-      .flatMap(([other, ports]) => [...ports].map((port) => [port, other] as const))
-      .filter(([port]) => !(port in forward) && allPorts.get(name)?.has(port) !== true)
-      .filter(([port]) =>
-        texts.some((text) => text.includes(`localhost:${port}`) || text.includes(`127.0.0.1:${port}`)),
-      )
-    return added.length === 0
-      ? []
-      : [[name, { ...program, forward: { ...forward, ...Object.fromEntries(added) } }] as const]
-  })
-  return changed.length === 0
-    ? undefined
-    : { ...project, programs: { ...project.programs, ...Object.fromEntries(changed) } }
-}
-
-async function smokeTest(
-  file: string,
-  { programs, needsLogin = false }: Draft,
-): Promise<{ lines: string[]; json: object; exit: Exit }> {
-  const lacksStep = Object.values(programs).some(({ setUp }) =>
-    setUp?.some(({ isDisabled, isOptional }) => isDisabled && !isOptional),
-  )
-  const job = await prepare(resolve(file), { strategy: 'portfolio', out: FAILURES, shrink: false })
-  const result = (await keepSmokeTest(examinationOf(job)))!
-  const next = `npx seedbed run ${quotedPath(file)}`
-  const isPass = result.verdict === 'pass'
-  const races = `${label('races')}npx seedbed races ${quotedPath(file)}`
-  const isLocked = needsLogin && result.verdict === 'undecided'
-  const verdict =
-    isPass && lacksStep
-      ? `${colour.yellow('works in part')}: a set-up step has failed · edit ${file}, then: ${next}`
-      : isPass
-        ? `${colour.green('works')} without faults\n${label('faults')}${next}\n${races}`
-        : isLocked
-          ? `${colour.yellow('starts')}, but visitors need a login\n${label('faults')}edit ${file}, then: ${next}\n${races}`
-          : `${colour.red('does not work yet')} · edit ${file}, then: ${next}`
-  const lines = [
-    ...trafficLines(result.traffic, smokeWarnings(result)),
-    ...(isPass || isLocked ? [] : ['', ...smokeFailureLines(result)]),
-    '',
-    `${colour.bold(job.scenario.name)} · ${verdict}`,
-  ]
-  const exit = isPass && !lacksStep ? Exit.passed : result.verdict === 'fail' ? Exit.failed : Exit.undecided
-  return { lines, json: { smokeTest: smokeJson(result), traffic: result.traffic }, exit }
 }

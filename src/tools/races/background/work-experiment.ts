@@ -1,7 +1,7 @@
 import * as v from 'valibot'
 import { type Course, type Disturbance, Experiment, type Setting } from '../experiment.js'
-import { type Difference, judgeRace, type Reference } from '../judge/judge.js'
-import { canonical, compared, normalise } from '../judge/normalise.js'
+import { type Difference, judgeRace } from '../judge/judge.js'
+import { canonical, compared } from '../judge/normalise.js'
 import type { HttpRequest } from '../../requests/index.js'
 import { tablesOf } from '../set-up.js'
 import { isRequest, isSuccess } from '../trials/http.js'
@@ -68,8 +68,9 @@ export class WorkExperiment extends Experiment {
   /** Whether the serial orders show that the parties meet: they end differently, or both change one row. */
   get meets(): boolean {
     const [a, b = a] = this.serial
-    const [own, other] = [a, b].map(({ last }) => normalise(last, this.context))
-    const [ofA, ofB] = [a, b].map(({ first }) => normalise(first, this.context).rows)
+    const normal = this.referencesAmong([a, b])
+    const [own, other] = [a, b].map(({ last }) => normal('', last))
+    const [ofA, ofB] = [a, b].map(({ first }) => normal('', first).rows)
     return (
       a === b ||
       own.state !== other.state ||
@@ -106,10 +107,7 @@ export class WorkExperiment extends Experiment {
   override judge(how: Disturbance, { first, last }: Course): Difference | undefined {
     if (!('schedule' in how) || !this.isReached) return undefined
     const { isSame, plan } = this
-    const normal = (label: string, outcome: Outcome): Reference => ({
-      label,
-      ...normalise(outcome, this.context),
-    })
+    const normal = this.referencesAmong([...this.serial, { first, last }])
     const [a, b = a] = this.serial
     const serial = [normal('A, then B', a.last), normal('B, then A', b.last)]
     const alone = [normal('', a.first), normal('', b.first)]

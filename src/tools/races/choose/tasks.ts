@@ -12,6 +12,7 @@ import {
   mirroredGroup,
   readersGroup,
   withDisjointFields,
+  withOtherValue,
   withReversedLists,
   withSwappedRows,
 } from './variations.js'
@@ -64,7 +65,7 @@ export function tasksOf(
     derive,
   })
   const varied = writers.flatMap((visit) =>
-    [withDisjointFields(visit), withReversedLists(visit), withSwappedRows(visit)]
+    [withDisjointFields(visit), withReversedLists(visit), withSwappedRows(visit), withOtherValue(visit)]
       .filter((candidates) => candidates.length > 0)
       .map((candidates) => derived(visit, () => groupOf(walk, visit, candidates))),
   )

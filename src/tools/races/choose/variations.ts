@@ -2,7 +2,7 @@
 import type { HttpRequest } from '../../requests/index.js'
 import { isSuccess } from '../trials/http.js'
 import { isWriter, type Visit, type Walk } from '../walk.js'
-import { alternativesOf, isScalar, partsOf, withBody, withParts } from './altered.js'
+import { alternativesOf, isScalar, mapped, partsOf, withBody, withParts } from './altered.js'
 import type { Group } from './groups.js'
 import { mirrored, ofOtherUsers } from './users.js'
 
@@ -102,6 +102,31 @@ export function withSwappedRows(visit: Visit): Candidates {
       }),
     )
     .slice(0, FIELDS)
+}
+
+/** Returns pairs in which the second party has another value: the next choice in a list of the changed row, or else a larger number. */
+export function withOtherValue({ request, variants = [], outcome }: Visit): Candidates {
+  const cells: [path: string, value: unknown][] = []
+  mapped(
+    outcome.changes.map(({ before }) => before),
+    (cell, path) => void cells.push([path.replace(/\d+/g, ''), cell]),
+  )
+  const parts = [...partsOf(request)].filter(
+    ([place, value]) => place.startsWith('/') && isScalar(value) && outcome.steps.length > 1,
+  )
+  const other = variants.find(({ user }) => user !== request.user) ?? request
+  return parts
+    .flatMap(([place, value]): Candidates => {
+      const [path] = cells.find(([, cell]) => cell === value) ?? []
+      const next =
+        typeof value === 'number' && value < 1e6
+          ? value + 1
+          : cells.find(([at, cell]) => at === path && cell !== value)?.[1]
+      return isScalar(next)
+        ? [...new Set([other, request])].map((one) => [request, withParts(one, new Map([[place, next]]))])
+        : []
+    })
+    .slice(0, 2 * FIELDS)
 }
 
 /** Returns two users who do the same to each other: with the data before a visit, or else at the end of the walk, when all users have logged in. */

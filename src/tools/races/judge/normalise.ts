@@ -3,17 +3,13 @@ import type { DataRow } from '../../../hosting/server/index.js'
 import type { HttpRequest } from '../../requests/index.js'
 import { type Change, rowIdOf, minus } from '../trials/changes.js'
 import type { Outcome } from '../trials/trial.js'
+import { TIME, timeNamesOf } from './times.js'
 
-const DAY = 86_400_000
-/**
- * The time after now at which the next day begins: 8 h 52 min 48 s. The same deadline differs by some seconds between trials, so a border at a
- * usual period, such as 8, 9 or 12 hours, would put it on two days.
- */
-const DAY_BORDER = ((8 * 60 + 52) * 60 + 48) * 1000
 /** Marks the path of a field that programs change in the background. Whether it is null does not count either. */
 const SOMETIMES = '?'
-const DATE = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?`
-const TIME = new RegExp(String.raw`${DATE}|(?<![\da-f])[12]\d{9}(?:\d{3})?(?:\.\d+)?(?![\da-f])`, 'g')
+/** Mark the path of a field whose new time was equal in two serial trials, and of one whose time has differed. */
+const [FIXED, MOVING] = ['=', '~']
+
 /** Matches UUIDs, ObjectIds, and integers from `FIRST_ID` on. */
 const ID = /(?<![\da-z])(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{24}|7\d{8})(?![\da-z])/gi
 /** Matches JSON Web Tokens, hashes of passwords, and long hexadecimal numbers. */
@@ -63,9 +59,27 @@ export interface Context {
   readonly noise: ReadonlySet<string>
 }
 
-/** Replaces new ids, times, tokens and noise, and sorts rows and lists. */
-export function normalise(outcome: Outcome, shared: Context): Normal {
-  const context = { ...shared, now: outcome.now ?? shared.now }
+/** Returns whether a row has this number as its id. Other counters differ between serial trials, and become noise. */
+const isIssued = (id: string, { tables = [], changes }: Outcome): boolean =>
+  [changes.map(({ row }) => row), ...tables.flatMap((one) => Object.values(one))].some((rows) =>
+    rows.some(
+      (row) =>
+        String(row._id ?? row.id ?? (/id$/i.test(Object.keys(row)[0]) && Object.values(row)[0])) === id,
+    ),
+  )
+
+/**
+ * Replaces new ids, times, tokens and noise, and sorts rows and lists.
+ *
+ * @param timeOf - must be the same for all outcomes that are compared
+ */
+export function normalise(
+  outcome: Outcome,
+  shared: Context,
+  timeOf = timeNamesOf([outcome], shared.now),
+): Normal {
+  const isKnown = (id: string): boolean => shared.isKnown(id) || (id.length === 9 && !isIssued(id, outcome))
+  const context = { ...shared, isKnown, timeOf: (text: string) => timeOf(text, outcome.now ?? shared.now) }
   const changes = outcome.changes.filter(({ table }) => !context.noise.has(table))
   const homes = new Map(
     changes
@@ -130,7 +144,7 @@ class Normaliser {
   private found: (readonly [id: string, path: string])[] = []
 
   constructor(
-    private readonly context: Context,
+    private readonly context: Context & { readonly timeOf: (text: string) => string },
     /** The ids of new rows. They may have any form, such as that of nanoid. */
     private readonly keys: readonly string[],
     private readonly nameOf: (id: string) => string,
@@ -183,7 +197,7 @@ class Normaliser {
 
   private masked(text: string, path: string): string {
     if (text.length < 9) return text
-    const { isKnown } = this.context
+    const { isKnown, noise, timeOf } = this.context
     const asNew = (id: string): string => {
       this.found.push([id, path])
       return `<${this.nameOf(id)}>`
@@ -192,19 +206,7 @@ class Normaliser {
       .reduce((rest, key) => rest.replaceAll(key, asNew), text)
       .replace(TOKEN, (token) => (isKnown(token) ? `<token ${token.slice(-6)}>` : '<new token>'))
       .replace(ID, (id) => (isKnown(id) ? id : asNew(id)))
-      .replace(TIME, (time) => this.timeOf(time))
-  }
-
-  /** Keeps the day of a time, so that a lost extension of a deadline is still seen. */
-  private timeOf(text: string): string {
-    const isNumber = !text.includes(':')
-    const zone = /Z|[+-]\d\d(:?\d\d)?$/.test(text.slice(10)) ? '' : 'Z'
-    const ms = isNumber
-      ? Number(text) * (Number(text) < 1e10 ? 1000 : 1)
-      : Date.parse(text.replace(' ', 'T').replace(/(?<=:[\d.]+[+-]\d\d)$/, ':00') + zone)
-    const days = Math.floor((ms - this.context.now - DAY_BORDER) / DAY) + 1
-    if (isNumber && Math.abs(days) > 400) return text
-    return days === 0 ? '<now>' : `<now ${days > 0 ? '+' : '-'} ${Math.abs(days)} d>`
+      .replace(TIME, (time) => (noise.has(path + FIXED) && !noise.has(path + MOVING) ? time : timeOf(time)))
   }
 }
 
@@ -248,9 +250,28 @@ export function learnNoise(a: Outcome, b: Outcome, context: Context, noise: Set<
     changes.filter(({ table }) => !written.has(table)).flatMap(changedFields),
   )
   for (const path of [...minus(own, other, String), ...minus(other, own, String)]) noise.add(path + SOMETIMES)
-  const [first, second] = [a, b].map((outcome) => normalise(outcome, context).leaves)
+  learnTimes(a, b, noise)
+  const timeOf = timeNamesOf([a, b], context.now)
+  const [first, second] = [a, b].map((outcome) => normalise(outcome, context, timeOf).leaves)
   const valuesOf = (values: readonly string[] = []): string => [...values].sort().join()
   for (const path of new Set([...first.keys(), ...second.keys()]))
     if (valuesOf(first.get(path)) !== valuesOf(second.get(path))) noise.add(path)
   return true
+}
+
+/** A value that only looks like a time, or a deadline that is extended, is the same in each trial. It is then compared exactly. */
+function learnTimes(a: Outcome, b: Outcome, noise: Set<string>): void {
+  const timesAt = ({ changes }: Outcome, path: string): string =>
+    changes
+      .flatMap(
+        ({ table, row }) =>
+          (path.startsWith(`${table}.`) && String(row[path.slice(table.length + 1)]).match(TIME)) || [],
+      )
+      .sort()
+      .join()
+  const isApart = Math.abs(Number(a.times?.[0]) - Number(b.times?.[0])) >= 1000
+  const fixed = [...noise].filter((path) => path.endsWith(FIXED)).map((path) => path.slice(0, -1))
+  for (const path of new Set([...a.changes.flatMap(changedFields), ...fixed]))
+    if (timesAt(a, path) !== timesAt(b, path)) noise.add(path + MOVING)
+    else if (isApart && timesAt(a, path) !== '') noise.add(path + FIXED)
 }

@@ -3,7 +3,7 @@ import { isAbsolute, relative } from 'node:path'
 import { counted } from '../../report/html/page.js'
 import { brief } from '../../report/values.js'
 import type { HttpRequest } from '../../requests/index.js'
-import { linesIn } from '../lines.js'
+import { linesIn } from '../../../hosting/node/waits/source-maps.js'
 import type { RaceFinding, RaceKind, RaceStep, RacesResult, Remedy, RouteResult } from '../result.js'
 import { isRequest } from '../trials/http.js'
 import { answerText, bodyText, nameOfRequest, withStatus } from './compared.js'
@@ -60,8 +60,9 @@ export function headline(result: RacesResult): string[] {
 }
 
 /** Returns the lines about the whole search, each with its heading. */
-export function overview(result: RacesResult): [heading: string, text: string][] {
+export function overview(result: RacesResult, mostBranches = Infinity): [heading: string, text: string][] {
   const { findings, minor, unusedAccepted, sources, routes, counts, undecided, share } = result
+  const branches = result.verdict === 'pass' ? (result.branchesNotRun ?? []) : []
   const having = (wanted: RouteResult['state']): number =>
     routes.filter(({ state }) => state === wanted).length
   const kinds = [...new Set(minor.map(({ kind }) => kind))].map(
@@ -82,6 +83,17 @@ export function overview(result: RacesResult): [heading: string, text: string][]
       share.signUpAndLogin.length > 0 && `not counted as writing routes: ${share.signUpAndLogin.join(', ')}`,
     ],
     ['trials', `${counts.concurrent} concurrent, ${counts.interrupted} interrupted${leftOut}`],
+    ...branches
+      .slice(0, mostBranches)
+      .map(({ place, code, holds }, i): [string, string] => [
+        i === 0 ? 'never ran' : '',
+        brief(`${place}${holds ? '' : ' the else of'} ${code}`, 84),
+      ]),
+    [
+      '',
+      branches.length > mostBranches &&
+        `and ${branches.length - mostBranches} more; --report and --json list all`,
+    ],
   ]
   return lines.filter((line): line is [string, string] => line[1] !== false)
 }
@@ -89,7 +101,11 @@ export function overview(result: RacesResult): [heading: string, text: string][]
 /** Returns the routes that were not tested, each with its last answer or another reason. */
 export function untested({
   routes,
-}: RacesResult): { readonly route: string; readonly why: string; readonly remedy: Remedy | undefined }[] {
+}: Pick<RacesResult, 'routes'>): {
+  readonly route: string
+  readonly why: string
+  readonly remedy: Remedy | undefined
+}[] {
   return (['failed', 'skipped'] as const)
     .flatMap((wanted) => routes.filter(({ state }) => state === wanted))
     .map(({ route, answer, reason, remedy }) => {

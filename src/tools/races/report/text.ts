@@ -33,6 +33,7 @@ const GAP = 2
 const MOST_STEPS = 9
 const MOST_OUTPUT = 10
 const MOST_UNTESTED = 20
+const MOST_BRANCHES = 10
 const MOST_NAMED = 4
 /** The largest number of lines for the routes of one refusal and its text. */
 const MOST_REFUSAL = 10
@@ -64,7 +65,7 @@ export class RacesText {
       ...newFindings(result).flatMap((finding, i) => [...this.findingLines(finding, `${i + 1}. `), '']),
       [bold(fitted(result.scenario, 40, 1)[0]), word, ...headline(result).map(visible)].join(' · '),
       '',
-      ...overview(result).flatMap(([heading, text]) => this.paragraph(heading, text)),
+      ...overview(result, MOST_BRANCHES).flatMap(([heading, text]) => this.paragraph(heading, text)),
       ...this.labelled('not tested', [
         ...routes.slice(0, MOST_UNTESTED).flatMap(({ text, remedy }, i) => {
           const isRepeated = routes.slice(0, i).some((one) => one.remedy?.line === remedy?.line)

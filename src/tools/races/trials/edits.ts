@@ -9,12 +9,13 @@ const SCHEME = 'table:/'
 export const editOf = ({ table, ...cells }: DataEdit, sentence: string): HttpRequest => ({
   route: sentence,
   method: EDIT,
-  url: SCHEME + encodeURI(table),
+  url: tableUrl(table),
   headers: {},
   body: JSON.stringify(cells),
 })
 
-export const isEdit = ({ method }: HttpRequest): boolean => method === EDIT
+export const tableUrl = (table: string): string => SCHEME + encodeURI(table)
+export const isEdit = ({ method }: Pick<HttpRequest, 'method'>): boolean => method === EDIT
 
 /** Carries out an edit. Its status is 409 if the server refuses it. */
 export async function applyEdit(

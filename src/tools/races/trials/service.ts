@@ -1,4 +1,4 @@
-import { stripVTControlCharacters } from 'node:util'
+import { CodeObserver, type Conduct } from '../../../hosting/node/code-observer.js'
 import { PROGRAM_RECORD } from '../../../checks/check/smoke-test.js'
 import { InputError } from '../../../engine/input/index.js'
 import type { HostEnv, Process, ProcessFactory } from '../../../engine/kernel/index.js'
@@ -45,6 +45,10 @@ export class Service {
   })
   /** The number of times that the client has restarted the programs. */
   restarts = 0
+  readonly observer = new CodeObserver()
+  /** The first error during the start, and the ports to which programs have connected, as `name:port`. */
+  startError: Conduct['error']
+  readonly calledPorts = this.board.calledPorts
   private readonly servers = new Map<string, ServerDefinition>()
   private readonly programs = new Map<string, Partial<Program>>()
   private waiting: { readonly isDone: () => boolean; readonly end: () => void } | undefined
@@ -63,6 +67,7 @@ export class Service {
   host(env: HostEnv, create: () => Process): Process {
     const isServer = this.servers.has(env.id)
     env.belongingsOf(env.id).set(isServer ? WITHOUT_PAUSES : TAP, this.board)
+    if (!isServer && env.id !== DRIVER) this.observer.attach(env)
     const process = create()
     if (!isServer && env.id !== DRIVER) this.programs.set(env.id, process as Partial<Program>)
     return process
@@ -73,6 +78,20 @@ export class Service {
     return [...this.servers]
       .filter(([, server]) => !('data' in server || 'received' in server))
       .map(([node]) => node)
+  }
+
+  get databases(): string[] {
+    return [...this.servers].filter(([, { data }]) => data !== undefined).map(([node]) => node)
+  }
+
+  /** See `Inside.stated`. */
+  get stated(): Map<string, string> {
+    const all = this.files.flatMap((node) => Object.entries(this.programs.get(node)!.statedVariables ?? {}))
+    return new Map(
+      all.flatMap(([name, value]) =>
+        value && this.observer.variables.has(name) ? [[name, String(value)]] : [],
+      ),
+    )
   }
 
   get origins(): string[] {
@@ -116,6 +135,7 @@ export class Service {
     await sleep(2000)
     await this.refuseLoop()
     await this.ready()
+    this.startError = this.observer.conduct().error
     await this.atServers('prepare', ({ data }, server) => data?.prepare?.(server, FIRST_ID))
   }
 
@@ -137,16 +157,6 @@ export class Service {
         .map((line) => `  ${node}: ${line}`),
     )
     return new InputError('', [`${what}; \`seedbed run\` shows why they do not start`, ...output].join('\n'))
-  }
-
-  /** Returns a function that finds the first error which programs have logged since this call. */
-  watchErrors(): () => string | undefined {
-    const readers = this.files.map((node) => this.recordOf(node)!.readOn())
-    return () =>
-      readers
-        .flatMap((read) => read())
-        .map((line) => stripVTControlCharacters(line))
-        .find((line) => /error|exception/i.test(line))
   }
 
   /** Returns a request as it is sent now. The statements of a login in a hook are neither held nor work in the background. */

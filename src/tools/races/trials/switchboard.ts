@@ -30,6 +30,7 @@ export class Switchboard implements Tap, Board {
   readonly incomplete = new Set<Line>()
   /** The tables that statements without a request have read so far. */
   readonly polled = new Set<string>()
+  readonly calledPorts = new Set<string | undefined>()
   holds = false
   /** Decides which statements are held, in trials with work in the background. */
   dispatcher: Pick<Board, 'claim'> | undefined
@@ -69,6 +70,7 @@ export class Switchboard implements Tap, Board {
 
   attach(program: Tapped, connection: Connection, socket: User, scope: object): Line {
     const reader = connection.up ? this.exchange.readerFor(connection.peer) : undefined
+    this.calledPorts.add(/>(\S*)/.exec(connection.id)?.[1])
     // MySQL speaks first, so nothing that was written gives its greeting a cause.
     if (reader !== undefined) this.causes.set(connection.id, this.owners.current())
     return new Line(this, program, connection, socket, scope, reader)

@@ -41,6 +41,9 @@ export interface Outcome {
   readonly reads?: readonly HttpAnswer[]
   /** The time with which its times are compared, if the trials are far apart, ms since 1970. */
   readonly now?: number
+  /** The times of its start and its end, and the data at these times. */
+  readonly times?: readonly number[]
+  readonly tables?: readonly DataTables[]
 }
 
 /** The time in which all parts of an answer arrive, ms. */
@@ -52,6 +55,7 @@ const BUSY = 3000
 export class Trial {
   private readonly answers: (HttpAnswer | undefined)[]
   private readonly owners: Owner[] = []
+  private readonly began = Date.now()
   private death: Death | undefined
 
   private constructor(
@@ -219,10 +223,15 @@ export class Trial {
   /** Returns what has happened so far. */
   async outcome(): Promise<Outcome> {
     const { service, answers, before } = this
-    const changes = [
-      ...changesBetween(before.tables, await service.tables()),
-      ...sentBetween(before.sent, await service.sent()),
-    ]
-    return { answers: [...answers], changes, steps: [...service.board.executed], death: this.death }
+    const tables = [before.tables, await service.tables()] as const
+    const changes = [...changesBetween(...tables), ...sentBetween(before.sent, await service.sent())]
+    return {
+      answers: [...answers],
+      changes,
+      steps: [...service.board.executed],
+      death: this.death,
+      tables,
+      times: [this.began, Date.now()],
+    }
   }
 }

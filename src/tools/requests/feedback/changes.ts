@@ -16,6 +16,8 @@ export interface Change {
   readonly isFree?: boolean
   /** Changes the route or the data. Returns false if it cannot. */
   apply(): boolean | Promise<boolean>
+  /** Replaces the usual test of whether the request has come further. */
+  readonly isFurther?: (next: Exchange) => boolean
   /** Is called if the request has come further. */
   keep?(): void
 }

@@ -18,6 +18,7 @@ import {
   type Stuck,
   suppliesFor,
 } from './changes.js'
+import { keysFor, workFor } from './observed.js'
 import { Reached, refusalOf, stageOf } from './progress.js'
 import { variationsFor } from './variations.js'
 
@@ -102,9 +103,10 @@ export class Feedback {
   }
 
   /** Takes note of a success. If the first one of a route has not changed the data, as with an update to the stored value, its request is varied until it does. */
-  async accept(route: Progress, idle: Exchange): Promise<void> {
+  async accept(route: Progress, first: Exchange): Promise<void> {
     const { sender } = this
     const mayWrite = !route.isDone && !route.isEnrolling && isShared(route.role)
+    const idle = mayWrite && first.statements.length > 0 ? await this.withMoreWork(route, first) : first
     sender.accept(route, idle)
     if (mayWrite && route.role === 'create') await adoptAccount(sender, route, idle)
     if (!mayWrite || idle.changes.length > 0 || idle.statements.length === 0) return
@@ -116,6 +118,16 @@ export class Feedback {
       const { next, isKept } = await this.tried(route, change, writes)
       if (isKept) return sender.accept(route, next!)
     }
+  }
+
+  /** Returns a request that does more than the last one, and has taken its place; or else that one. */
+  private async withMoreWork(route: Progress, first: Exchange): Promise<Exchange> {
+    const { sender } = this
+    for (const change of workFor({ sender, route, refusal: first, data: await Data.of(sender.session) })) {
+      const { next, isKept } = await this.tried(route, change, change.isFurther!, true)
+      if (isKept) return next!
+    }
+    return first
   }
 
   private searchFor({ operation, isEnrolling, user }: Progress): Search {
@@ -145,8 +157,10 @@ export class Feedback {
       if (this.left-- <= 0) return undefined
       if (!change.isFree) search.left--
       search.tried.add(key)
-      const { next, isKept } = await this.tried(route, change, (one) =>
-        search.reached.isFurther(one, refusal, change.aim),
+      const { next, isKept } = await this.tried(
+        route,
+        change,
+        (one) => change.isFurther?.(one) ?? search.reached.isFurther(one, refusal, change.aim),
       )
       if (isKept) return next
       if (next?.answer.status === 429) return undefined
@@ -160,6 +174,7 @@ export class Feedback {
     route: Progress,
     change: Change,
     isFurther: (next: Exchange) => boolean,
+    replacesLast = false,
   ): Promise<{ next: Exchange | undefined; isKept: boolean }> {
     const { sender, spare = route.user } = this
     const before = { ...route, corrections: new Map(route.corrections) }
@@ -168,9 +183,11 @@ export class Feedback {
     const kept = await sender.session.attempt(async () => {
       next = (await change.apply()) ? await sender.exchange(route) : undefined
       return next && when(isFurther(next), next)
-    })
+    }, replacesLast)
     if (kept === undefined) {
-      Object.assign(route, { added: undefined, isBare: false }, before, { writes: sender.writes })
+      Object.assign(route, { added: undefined, keys: undefined, isBare: false }, before, {
+        writes: sender.writes,
+      })
       for (const restore of restorers) restore()
     } else change.keep?.()
     return { next, isKept: kept !== undefined }
@@ -181,6 +198,8 @@ export class Feedback {
     const { built, answer, statements } = refusal
     const { status } = answer
     const isInvalid = complaintsIn(answer).length > 0 && !isDenied(answer) && statements.length === 0
+    if (isDenied(answer) && statements.length === 0 && !this.stuck.has(stageOf(refusal)))
+      yield* keysFor(stuck)
     if (route.role === 'login' && route.isEnrolling && !isInvalid)
       return yield* this.grants(stuck, route.user)
     if (status !== 401) yield { key: 'corrections', aim: true, apply: () => correct(route, built, answer) }

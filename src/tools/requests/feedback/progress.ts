@@ -60,6 +60,8 @@ export class Reached {
     if (isDenied(before.answer) && status !== before.answer.status && status < 500) return true
     if (typeof aim === 'boolean') return aim
     const now = next.built.fields.find(({ name }) => name === aim.name) ?? aim
-    return mentions(before, aim) && !mentions(next, now)
+    const passesCheck =
+      status < 500 && !next.error && Number(next.branches?.length) > Number(before.branches?.length)
+    return mentions(before, aim) ? !mentions(next, now) : passesCheck
   }
 }

@@ -3,12 +3,22 @@ import { integer } from 'fast-check'
 import { type SentField, slotOf } from '../builder.js'
 import { complaintsIn } from '../complaints.js'
 import { literalsOnLinesWith, patternsNear } from '../data/literals.js'
-import { isNumeric, isScalar, isSuccess, itemsOf, type Scalar, textIn } from '../operation.js'
+import {
+  isNumeric,
+  isScalar,
+  isSuccess,
+  itemsOf,
+  plain,
+  type Scalar,
+  type Schema,
+  textIn,
+} from '../operation.js'
 import { matches, textsFor } from '../patterns.js'
-import type { Exchange } from '../sender.js'
+import type { Exchange, Progress } from '../sender.js'
 import { USUAL_PASSWORD } from '../value-rules.js'
 import type { Values } from '../values.js'
 import { bind, type Change, fieldsIn, type Stuck } from './changes.js'
+import { comparedWith, conditionsOn } from './observed.js'
 import { mentions } from './progress.js'
 
 /** The largest numbers of new ids and of regular expressions that are tried for a field. */
@@ -26,7 +36,10 @@ export function variationsFor(stuck: Stuck): Change[] {
     ? [{ key: 'optional fields', aim: true, apply }]
     : []
   // The only statement of a denied request has read its user.
-  return status === 403 && refusal.statements.length <= 1 ? optional : [...optional, ...otherValues(stuck)]
+  const isTested = refusal.built.fields.some(({ name }) => conditionsOn(refusal, name).length > 0)
+  return status === 403 && refusal.statements.length <= 1 && !isTested
+    ? optional
+    : [...optional, ...otherValues(stuck)]
 }
 
 function otherValues(stuck: Stuck): Change[] {
@@ -51,13 +64,19 @@ function otherValues(stuck: Stuck): Change[] {
         position,
         key: `${slotOf(field)} as ${kind}`,
         aim: field,
-        apply: () => bind(route, field, make),
+        apply: () => (typeof make === 'function' ? bind(route, field, make) : retype(route, field, make)),
       })),
     )
     .sort((a, b) => a.position - b.position)
 }
 
-type Variation = readonly [kind: string, make: () => Scalar]
+type Variation = readonly [kind: string, make: (() => Scalar) | Schema]
+
+/** Gives another type to a field of which only the name may be known. */
+function retype(route: Progress, field: SentField, schema: Schema): true {
+  route.corrections.set(plain(field.name), schema)
+  return true
+}
 
 const constants = (values: readonly unknown[]): Variation[] =>
   [...new Set(values.filter(isScalar))].map((value) => [String(value), () => value])
@@ -81,8 +100,8 @@ function valuesFor(stuck: Stuck, field: SentField): Variation[] {
     return constants(
       [
         ...nearLimits,
+        ...(place === 'path' ? [] : [2, 100, 1, 0]),
         ...ids.filter((id) => /^\d+$/.test(String(id))),
-        ...(place === 'path' ? [] : [2, 100, 1]),
       ].filter((one) => String(one) !== String(value)),
     )
   // A lookup of any id shows the table, and `suppliesFor` then takes the right one.
@@ -99,7 +118,11 @@ function valuesFor(stuck: Stuck, field: SentField): Variation[] {
           ...(/^[\d.]+$/.test(textIn(value)) ? limits.map(String) : []),
         ]),
         ...shapesFor(stuck, field, limits),
-        ...constants(answered),
+        // An id is a number too, but as a capacity it is never used up.
+        ['number', { type: 'integer' }],
+        ...constants([...comparedWith(stuck, field), ...answered]),
+        ['list', { type: 'array', minItems: 2 }],
+        ['flag', { type: 'boolean' }],
         ...formsOf(stuck.sender.values, ids),
       ]
     : []

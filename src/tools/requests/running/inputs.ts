@@ -131,7 +131,7 @@ function validated({ program, method, path }: Route, { value, name, from }: Reac
 const BODY = String.raw`(?:\(?await\s+)?(?:[\w$]+\.)*(?:(?:req\w*|[a-z])\.body\b(?:\(\))?|(?:req\w*|[a-z])\.(?:json|all)\(\))\)?`
 
 /** Returns the properties of the body that a function reads. */
-function fieldsReadIn(code: string): string[] {
+export function fieldsReadIn(code: string): string[] {
   const aliases = [...code.matchAll(new RegExp(String.raw`(?<![\w$.])(\w+)\s*=\s*${BODY}(?![.?[\w]\S)`, 'g'))]
   const source = `(?:${[BODY, ...aliases.map(([, name]) => String.raw`(?<![\w$.])${name}\b`)].join('|')})`
   const patterns = code.matchAll(

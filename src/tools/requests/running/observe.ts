@@ -189,7 +189,7 @@ async function atRealEndpoints(get: Get, operations: readonly Operation[]): Prom
   return operations.filter(({ call }) => call === undefined || real.size === 0 || real.has(call.endpoint))
 }
 
-function operationOf(
+export function operationOf(
   method: string,
   written: string,
   origin: string,

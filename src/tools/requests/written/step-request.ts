@@ -1,7 +1,8 @@
 /** Turns a step into the request that its own tool would send. */
+import { callIn } from '../calls/written.js'
 import { asBytes, type Body, encoded, escaped } from '../encoding.js'
 import { HEADER_NAME, jsonIn } from '../operation.js'
-import type { HttpRequest } from '../source.js'
+import type { HttpRequest, RequestOptions } from '../source.js'
 import { mapped, type Prepared, type Step, textWith, TRANSPORT_HEADERS, UPLOAD } from '../steps.js'
 import { Upload } from '../uploads.js'
 import type { User } from '../user.js'
@@ -13,7 +14,7 @@ const BASIC_PAIR = /^Basic +(\S*[ :].*)$/
 type Fill = (text: string) => string
 
 /** Returns the parts of a step with the values of its variables, and in `data` the fields of its body. */
-export function filled(
+function filled(
   step: Prepared,
   fill: Fill,
 ): { path: string; headers: Record<string, string>; content?: Body; data: unknown } {
@@ -83,4 +84,34 @@ export function asOther(request: HttpRequest, sender: User, other: User): HttpRe
     headers: { ...headers, ...parts.header, ...('cookie' in headers && { cookie: cookieOf(other) }) },
     user: other.label,
   }
+}
+
+/** Returns the request of a step with the cookies of a user, and in `data` the fields of its body or the input of its call. */
+export function requestOf(
+  step: Prepared,
+  user: User,
+  fill: Fill,
+  urlOf: (path: string) => string,
+  options: RequestOptions,
+): { request: HttpRequest; data: unknown; path: string } {
+  const { operation, method } = step
+  const { headers, content, data, path } = filled(step, fill)
+  const parts = { header: {}, query: {}, cookie: {} }
+  user.sign(parts, [])
+  const request = {
+    route: operation.route,
+    method,
+    url: urlOf(path),
+    headers: {
+      ...parts.header,
+      ...(user.cookies.size > 0 && { cookie: cookieOf(user) }),
+      ...headers,
+      ...(content && { 'content-type': content.type }),
+      ...options.headers,
+    },
+    ...(content && { body: content.body }),
+    ...(content?.isBinary && { isBinary: true }),
+  }
+  const call = operation.call && callIn({ method, target: path, body: content?.body }, headers)
+  return { request, data: call ? call.input : data, path }
 }

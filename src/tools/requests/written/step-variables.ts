@@ -43,7 +43,7 @@ export class StepVariables {
 
   /** @param user - returns the user of the latest login */
   constructor(
-    private readonly player: Player,
+    private readonly player: Pick<Player, 'values' | 'memory'>,
     private readonly options: RequestOptions,
     private readonly user: () => User,
   ) {}
@@ -168,7 +168,7 @@ export class StepVariables {
     return value
   }
 
-  private exchanged(name: string): unknown {
+  exchanged(name: string): unknown {
     const [, label, side, part, path] = FROM_EXCHANGE.exec(name) ?? []
     const { request, answer } = this.exchanges.get(label) ?? {}
     if (request === undefined || answer === undefined) return undefined

@@ -1,0 +1,142 @@
+/** Says whether a service works in its scenario, and else shows the first cause and the line to change. */
+import { resolve } from 'node:path'
+import { findFlow } from 'seedbed/races'
+import { type KeptSmokeTest, keepSmokeTest, smokeWarnings } from '../../campaign/smoke-test.js'
+import { isInputError } from '../../files/bad-input.js'
+import { quotedPath } from '../../files/quoted.js'
+import { FAILURES } from '../../files/reference.js'
+import { nameOf } from '../../init/index.js'
+import type { FoundFlow } from '../../races/flow/find-flow.js'
+import { visible } from '../../report/text/safe-text.js'
+import { folded } from '../../report/text/width.js'
+import { filesIn, isRecordingFile } from '../../requests/index.js'
+import { Exit } from '../exit-code.js'
+import { label } from '../output/layout.js'
+import { colour } from '../output/print.js'
+import { ShownSearch } from '../races/progress.js'
+import { examinationOf } from '../run/examination.js'
+import { prepare } from '../run/prepare.js'
+import { smokeFailureLines, smokeJson } from '../run/smoke-test.js'
+import { trafficLines } from '../run/traffic-output.js'
+
+const [WIDTH, MOST_NOTES] = [86, 5]
+
+export const labelled = (heading: string, lines: readonly string[]): string[] =>
+  lines.map((line, i) => `${label(i === 0 ? heading : '')}${line}`)
+
+const paragraph = (heading: string, text: string): string[] => labelled(heading, folded(visible(text), WIDTH))
+
+/** Returns undefined if the programs do not start. The smoke test then shows why. */
+export async function flowOf(
+  ...[scenario, options]: Parameters<typeof findFlow>
+): Promise<FoundFlow | undefined> {
+  const progress = new ShownSearch()
+  try {
+    return await findFlow(scenario, { ...options, onProgress: (state) => progress.show(state, true) })
+  } catch (error) {
+    if (isInputError(error) && ['', 'programs'].includes((error as { field?: string }).field ?? ''))
+      return undefined
+    throw error
+  } finally {
+    progress.end()
+  }
+}
+
+/** Returns the words of a good verdict; undefined if the service has not shown its work. */
+function successOf({
+  written,
+  writing,
+  databases,
+  hasRead,
+  successes,
+  untested,
+}: FoundFlow): string | undefined {
+  if (written.length > 0) return 'works without faults'
+  if (databases.length === 0) {
+    const refused = untested.filter(({ status }) => status === 0 || status >= 400)
+    const hasWritten = writing === 0 || untested.length > refused.length
+    return successes.length > 0 && hasWritten
+      ? 'answers without faults, and has no database server'
+      : undefined
+  }
+  if (writing === 0 && hasRead) return 'reads its database without faults, and has no writing route'
+  return filesIn('.').some(isRecordingFile) ? 'starts; only races sends its recording' : undefined
+}
+
+/** Returns the first cause, and the line to change. */
+function causeLines({ file, untested, startError, hasRead }: FoundFlow): string[] {
+  const early = startError === undefined || hasRead ? [] : paragraph('at start', startError)
+  if (untested.length === 0) return early
+  const [{ route, why, remedy, line }] = untested
+  return [
+    ...early,
+    ...paragraph('cause', `${route}: ${why}`),
+    ...(line === undefined ? [] : labelled('request', [`${nameOf(file)}:${line}`])),
+    ...(remedy === undefined
+      ? []
+      : [...paragraph('change', `${remedy.advice}:`), `${label('')}→ ${visible(remedy.line)}`]),
+    ...(untested.length > 1
+      ? paragraph('also', `${untested.length - 1} more routes were not tested; the flow has their refusals`)
+      : []),
+  ]
+}
+
+function flowLines(found: FoundFlow): string[] {
+  const { file, written, writing, databases, notes } = found
+  const share =
+    databases.length === 0
+      ? ''
+      : `: ${written.length} of ${writing} writing routes have changed ${databases.join(' or ')}`
+  return [
+    ...labelled('flow', [nameOf(file) + share]),
+    ...notes.slice(0, MOST_NOTES).flatMap((note) => paragraph('note', note)),
+  ]
+}
+
+function wordsOf({ verdict, endsCampaign }: KeptSmokeTest, found: FoundFlow | undefined): string | undefined {
+  if (found === undefined)
+    return verdict === 'pass' ? 'runs without faults, and has got no writing request' : undefined
+  // A failure after successful requests is a finding, and no fault of the scenario.
+  return endsCampaign && found.written.length === 0 ? undefined : successOf(found)
+}
+
+/** @param lacksStep - whether a migration has failed */
+export async function verdictOn(
+  file: string,
+  found: FoundFlow | undefined,
+  lacksStep = false,
+): Promise<{ lines: string[]; json: object; exit: Exit }> {
+  const job = await prepare(resolve(file), { strategy: 'portfolio', out: FAILURES, shrink: false })
+  const result = (await keepSmokeTest(examinationOf(job)))!
+  const command = (heading: string, name: string): string =>
+    `${label(heading)}npx seedbed ${name} ${quotedPath(file)}`
+  const success = wordsOf(result, found)
+  const works = success !== undefined && !lacksStep
+  const causes = found === undefined ? [] : causeLines(found)
+  const failure = success
+    ? `${colour.yellow('runs in part')}: a set-up step has failed`
+    : colour.red('does not work yet')
+  const isExplained = !works && causes.length > 0 && result.verdict !== 'fail'
+  const lines = [
+    ...(found === undefined ? [] : flowLines(found)),
+    ...(isExplained ? [] : smokeLines(result)),
+    ...(causes.length > 0 ? ['', ...causes] : []),
+    '',
+    `${colour.bold(job.scenario.name)} · ${works ? colour.green(success) : failure}`,
+    ...(!works || causes.length > 0 ? [command('again', 'init')] : []),
+    ...(works ? [command('faults', 'run'), ...(found?.writing ? [command('races', 'races')] : [])] : []),
+  ]
+  const flow = found && {
+    file: nameOf(found.file),
+    writing: found.writing,
+    written: found.written,
+    untested: found.untested,
+  }
+  const exit = works ? Exit.passed : result.verdict === 'fail' ? Exit.failed : Exit.undecided
+  return { lines, json: { flow, smokeTest: smokeJson(result), traffic: result.traffic }, exit }
+}
+
+const smokeLines = (result: KeptSmokeTest): string[] => [
+  ...trafficLines(result.traffic, smokeWarnings(result)),
+  ...(['pass', 'skipped'].includes(result.verdict) ? [] : ['', ...smokeFailureLines(result)]),
+]
