@@ -43,15 +43,8 @@ export const COMMANDS: readonly (Listing & { readonly calls: (command: Command) 
   },
   {
     name: 'waits-for-server',
-    reason: 'These commands wait, and then run what follows --.',
-    list: 'wait-for* dockerize',
-    calls: ({ rest, shell }) =>
-      rest.includes('--') ? follow(rest.slice(rest.indexOf('--') + 1), shell) : [],
-  },
-  {
-    name: 'secret-manager',
-    reason: 'These commands fetch variables from a service, and then run what follows --.',
-    list: 'doppler infisical op',
+    reason: 'These commands wait for a server or fetch variables from it, and then run what follows --.',
+    list: 'wait-for* dockerize doppler infisical op',
     calls: ({ rest, shell }) =>
       rest.includes('--') ? follow(rest.slice(rest.indexOf('--') + 1), shell) : [],
   },

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseDocument } from 'yaml'
 import { InputError, isObject } from '../../engine/input/index.js'
-import { fieldsOf, lineAt, nameOf, textOf as documentText } from '../requests/index.js'
+import { fieldsOf, fromJson, lineAt, nameOf, textOf as documentText } from '../requests/index.js'
 import { isAmong, type Listing, listOf } from './rules.js'
 
 export { fieldsOf, lineAt, nameOf }
@@ -100,18 +100,7 @@ export function packageIn(folder: string): Package {
 }
 
 function objectIn(file: string): Readonly<Record<string, unknown>> {
-  const text = readText(file)
-  let json: unknown
-  try {
-    json = JSON.parse(text)
-  } catch (error) {
-    const { message } = error as Error
-    // Node does not name the position of every error.
-    const position =
-      /position (\d+)/.exec(message)?.[1] ?? parseDocument(text, { schema: 'json' }).errors[0]?.pos[0]
-    const cause = message.replace(/ in JSON at .*|, (\.\.\.)?".*/s, '')
-    throw invalid(file, lineAt(text, Number(position ?? text.length)), `this is not JSON: ${cause}`)
-  }
+  const json = fromJson(nameOf(file), readText(file))
   if (!isObject(json)) throw invalid(file, 1, 'expected an object')
   return json
 }
@@ -155,7 +144,7 @@ export interface Sources {
   readonly files: readonly string[]
   /** The text of each JavaScript and TypeScript file. */
   readonly code: ReadonlyMap<string, string>
-  /** The providers in its Prisma schema. */
+  /** The providers and engines in its Prisma schema. */
   readonly prisma: string
 }
 
@@ -167,7 +156,7 @@ export function sourcesIn(folder: string): Sources {
     statOf(file)!.size < 200_000
   const prisma = files
     .filter((file) => file.endsWith('.prisma'))
-    .flatMap((file) => readText(file).match(/provider\s*=.*/g) ?? [])
+    .flatMap((file) => readText(file).match(/(provider|engineType|previewFeatures)\s*=.*/g) ?? [])
   return {
     folder,
     files,

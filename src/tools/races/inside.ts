@@ -1,8 +1,9 @@
 /** Lets sources of requests look into a service, and change its data. */
+import { missingFields } from '../../hosting/node/missing-fields.js'
 import type { Conduct } from '../../hosting/node/code-observer.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import type { DataColumn, DataEdit, DataRow, DataTables } from '../../hosting/server/index.js'
-import { codeAmong, filesIn, type Inside, type Session } from '../requests/index.js'
+import { codeAmong, filesIn, type HttpRequest, type Inside, type Session } from '../requests/index.js'
 import { editOf } from './trials/edits.js'
 import { isSuccess } from './trials/http.js'
 import type { Service, Snapshot } from './trials/service.js'
@@ -71,6 +72,12 @@ export class InsideOfWalk implements Inside {
 
   async columns(): Promise<Record<string, readonly DataColumn[]>> {
     return (this.schema ??= await this.service.columns())
+  }
+
+  async missingIn(request: HttpRequest): Promise<string[][]> {
+    return missingFields(request.body!, () =>
+      this.walk.attempt(async () => void (await this.walk.send(request))),
+    )
   }
 
   mayEdit(table: string): boolean {

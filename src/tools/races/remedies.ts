@@ -42,7 +42,7 @@ export const lackedTable = (error: string): string | undefined =>
   )?.[0]
 
 /** The last request of a route, and what else is known about the service. */
-export interface Failed extends Pick<Visit, 'request' | 'answer' | 'statements' | 'unset'>, Setting {
+export interface Failed extends Pick<Visit, 'request' | 'answer' | 'statements' | 'unset' | 'base'>, Setting {
   readonly cause: string
   /** Whether any route has answered with another status than 404. */
   readonly hasRoutes: boolean
@@ -87,6 +87,15 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
       const advice = `${file ?? 'No file'} has SQL for the table ${table}. Give the tables to the database in the scenario`
       return { advice, line: `schema: './${file?.endsWith('.sql') ? file : 'FILE.sql'}',` }
     },
+  },
+  {
+    name: 'invalid statement',
+    reason: 'No value of a request makes a column exist.',
+    decide: ({ cause }) =>
+      when(/error (42703|42S22|1054)/.test(cause), {
+        advice: 'The statement does not fit the tables. Correct it, or add the missing migration',
+        line: "schema: './FILE.sql',",
+      }),
   },
   {
     name: 'unset variable',
@@ -177,7 +186,8 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
       const own = names.filter(
         (name) =>
           HARMLESS.test(name) &&
-          ((statements.length === 0 && answer.status < 500) || (url + body).includes(name)),
+          answer.status < 500 &&
+          (statements.length === 0 || (url + body).includes(name)),
       )
       return when(own.length > 0, {
         advice: 'Give a value that the service accepts',
@@ -185,6 +195,19 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
           .slice(0, 3)
           .map((name) => (hasFlow ? `"${name}": VALUE,` : `--value ${name}=VALUE`))
           .join(' '),
+      })
+    },
+  },
+  {
+    name: 'empty table',
+    reason: 'No other id can help.',
+    decide({ statements, base: { tables }, cause }) {
+      const table = statements
+        .findLast(({ reads }) => reads.length > 0)
+        ?.reads.find((one) => !tables[one]?.length)
+      return when(/^[\w/-]+$/.test(table ?? '') && !/ answers "|(Type|Validation)Error/.test(cause), {
+        advice: `It has found no row in ${table}. Correct the request that creates one, or add seed data`,
+        line: "setUp: ['./FILE'],",
       })
     },
   },

@@ -165,9 +165,10 @@ const namesIn = (value: unknown): string[] =>
     .flat()
     .flatMap((item) => Object.entries(fieldsOf(item)).flatMap(([key, one]) => [plain(key), ...namesIn(one)]))
 
-function withField(schema: Schema, [name, ...rest]: readonly string[]): Schema {
+export function withField(schema: Schema, [name, ...rest]: readonly string[]): Schema {
   if (name === undefined) return schema
+  if (/^\d+$/.test(name)) return { type: 'array', items: withField(fieldsOf(schema.items), rest) }
   const properties = fieldsOf(schema.properties)
   const all = { ...properties, [name]: withField(fieldsOf(properties[name]), rest) }
-  return { properties: all, required: Object.keys(all) }
+  return { ...schema, properties: all, required: Object.keys(all) }
 }

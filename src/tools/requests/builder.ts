@@ -102,8 +102,6 @@ const BEARER: Credential = { place: 'header', name: 'authorization', prefix: 'Be
 /** Builds requests from a document and from what is known about the service. */
 export class Builder {
   readonly users: User[] = []
-  /** The text before a token in `authorization`, if the service wants another one than the document says. */
-  prefix: string | undefined
   /** The `keys` of all routes. */
   readonly keys: Record<string, string> = {}
   private readonly given: ReadonlyMap<string, Scalar>
@@ -144,9 +142,6 @@ export class Builder {
     )
     const fields = links.fields.map((field) => ({ ...field, value: sentValues.get(slotOf(field)) }))
     this.sign(attempt, parts, links)
-    for (const [name, key] of Object.entries({ ...this.keys, ...(parts.header as object), ...attempt.keys }))
-      if (user.token !== undefined || !String(key).includes(OWN_TOKEN))
-        parts.header[name] = typeof key === 'string' ? key.replace(OWN_TOKEN, () => user.token!) : key
     const { path, query, headers } = serialised(operation, parts)
     const request = {
       route,
@@ -244,21 +239,21 @@ export class Builder {
   }
 
   /** Adds the credentials of the user, or those of the options. */
-  private sign({ operation, role, user, pick, security = -1 }: Attempt, parts: Parts, links: Links): void {
+  private sign(
+    { operation, role, user, pick, keys, security = -1 }: Attempt,
+    parts: Parts,
+    links: Links,
+  ): void {
     const stated = operation.otherCredentials?.[security] ?? operation.credentials
-    const credentials = (stated.length > 0 ? stated : [BEARER]).map((one) =>
-      one.place === 'header' && one.name === 'authorization'
-        ? { ...one, prefix: this.prefix ?? one.prefix }
-        : one,
-    )
+    const credentials = stated.length > 0 ? stated : [BEARER]
     // A route that has no field for the refresh token expects it in place of the access token.
     const isRefreshing = role === 'refresh' && !links.hasToken
     if (isRefreshing) links.alternatives.push({ name: 'authorization', index: 1 })
-    user.sign(
-      parts,
-      credentials,
-      isRefreshing && pick === undefined ? (user.refreshToken ?? user.token) : user.token,
-    )
+    const token = isRefreshing && pick === undefined ? (user.refreshToken ?? user.token) : user.token
+    user.sign(parts, credentials, token)
+    for (const [name, key] of Object.entries({ ...this.keys, ...keys }))
+      if (key.includes(OWN_TOKEN) ? token !== undefined : name !== 'authorization' || !token || keys?.[name])
+        parts.header[name] = key.replace(OWN_TOKEN, () => token!)
     for (const { place, name, prefix } of credentials)
       if (place !== 'basic' && this.given.has(plain(name)))
         parts[place][name] = prefix + String(this.given.get(plain(name)))

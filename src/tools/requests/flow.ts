@@ -142,7 +142,11 @@ export class FlowPass {
       return this.variables.fill(changed.replace(REFERENCE, valueOf), step)
     }
     const origin = !isReading(step.operation) && { origin: /^[^/]*\/\/[^/]*|/.exec(step.origin)![0] }
-    const headers: Record<string, string> = { ...origin, ...step.headers, ...this.variables.followScripts(step) }
+    const headers: Record<string, string> = {
+      ...origin,
+      ...step.headers,
+      ...this.variables.followScripts(step),
+    }
     if (headers.origin === '') delete headers.origin
     const { request, data } = requestOf(
       { ...step, headers },

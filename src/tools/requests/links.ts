@@ -150,6 +150,7 @@ export const LINKS: readonly Decision<Need, Scalar[] | null>[] = [
       const { place, name, schema, example } = need
       const isAccount = ACCOUNT_NUMBER.ends(name) && (DESTINATION.begins(name) || SENDER.begins(name))
       const isId = ID.test(name) || schema.format === 'uuid' || LOOKS_LIKE_ID.test(textIn(example))
+      if (need.role === 'sign-up' && IDENTITY.test(need.key.replace(/id$/, ''))) return null
       return place === 'path' || isId || isAccount ? idsFor(need) : undefined
     },
   },

@@ -5,7 +5,7 @@ import { Enrolment } from './enrol.js'
 import { Feedback } from './feedback/feedback.js'
 import { loginsOf } from './logins.js'
 import { kindsOf, type Memory } from './memory.js'
-import { isReading, isSuccess, jsonIn, type Operation, plain, schemeOf } from './operation.js'
+import { isReading, isSuccess, jsonIn, type Operation, plain } from './operation.js'
 import { fieldNames, isEntry, type Role } from './roles.js'
 import { decided } from './rules.js'
 import { type Progress, Sender } from './sender.js'
@@ -20,16 +20,6 @@ import { CART, ENDS_LOGIN, LOGOUT } from './words/routes.js'
 const [MOST_IN_A_ROW, MOST_TRIES] = [5, 8]
 /** The largest numbers of passes over the routes that wait for others, and of new supplies. */
 const [MOST_PASSES, MOST_RESTOCKS] = [50, 4]
-const PREFIXES = ['Bearer ', 'Token ', '', 'JWT ']
-
-/** The requests that are sent in a row for one route. */
-interface Series {
-  readonly route: Progress
-  /** The prefix of the token at the start, and those that may still be tried. */
-  readonly prefix: string | undefined
-  readonly prefixes: string[]
-  readonly refused: Set<User>
-}
 
 const isCart = ({ operation }: Progress): boolean => CART.isIn(operation.path)
 
@@ -41,8 +31,6 @@ export class Player {
   private readonly sender: Sender
   private readonly enrolment: Enrolment
   private readonly feedback: Feedback
-  /** The number of routes for which other prefixes of the token may still be tried. */
-  private doubts = 2
   private restocks = 0
 
   constructor(
@@ -225,8 +213,7 @@ export class Player {
   /** Changes the request after each refusal. */
   private async sendInARow(route: Progress, most: number): Promise<boolean> {
     const { sender } = this
-    const prefixes = this.doubts > 0 && !route.isEnrolling ? [...PREFIXES] : []
-    const series = { route, prefixes, prefix: sender.builder.prefix, refused: new Set<User>() }
+    const refused = new Set<User>()
     route.pick = undefined
     route.tried.clear()
     for (let n = 0; n < most && route.tries < MOST_TRIES; n++) {
@@ -234,38 +221,21 @@ export class Player {
       const { built, answer } = exchange
       if (n === 0) route.firstUrl = built.request.url
       if (isSuccess(answer)) {
-        if (sender.builder.prefix !== series.prefix) this.doubts = 0
         await this.feedback.accept(route, exchange)
         return true
       }
-      if (!this.tryOtherPrefix(series, built, answer) && !(await this.remedy(series, built, answer))) break
+      if (!(await this.remedy(route, refused, built, answer))) break
     }
-    sender.builder.prefix = series.prefix
     return false
   }
 
-  /** Changes the word before the token after status 401, because documents often name none. Returns whether one is left to try. */
-  private tryOtherPrefix(
-    { route, prefixes, prefix }: Series,
-    { request }: Built,
-    { status }: HttpAnswer,
-  ): boolean {
-    const isUnknown = status === 401 && ['create', 'update', 'read', 'finish'].includes(route.role)
-    if (
-      !isUnknown ||
-      prefixes.length === 0 ||
-      route.user.token === undefined ||
-      route.user !== this.sender.actor
-    )
-      return false
-    if (prefixes.length === PREFIXES.length) this.doubts--
-    prefixes.splice(prefixes.indexOf(schemeOf(request.headers.authorization ?? '')), 1)
-    this.sender.builder.prefix = prefixes[0] ?? prefix
-    return prefixes.length > 0
-  }
-
   /** Changes the user, the supplies or the request after a refusal. Returns false if there is nothing left to change. */
-  private async remedy({ route, refused }: Series, built: Built, answer: HttpAnswer): Promise<boolean> {
+  private async remedy(
+    route: Progress,
+    refused: Set<User>,
+    built: Built,
+    answer: HttpAnswer,
+  ): Promise<boolean> {
     if (route.isEnrolling) return adjust(route, built, answer)
     refused.add(route.user)
     const others = this.users.filter((one) => !refused.has(one))

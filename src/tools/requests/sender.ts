@@ -29,8 +29,6 @@ const USUAL_FIELDS: Partial<Record<Role, Schema>> = {
 
 /** Matches a value in JSON that has the form of a generated id. */
 const NEW_ID = /(?<=:"?)(?=[\w-]*\d)[\w-]{9,40}(?=[",}])/g
-/** Matches the place before the name of a parameter in a link. */
-const PLACE = /^(path|query|header|cookie)\./
 
 /** A request, with its answer and what the service has done for it. */
 export interface Exchange extends Readonly<Inside['last']> {
@@ -81,8 +79,7 @@ export class Sender {
       if (!this.byRoute.has(one.route)) this.byRoute.set(one.route, this.progressOf(one, this.anonymous))
     this.routes = [...this.byRoute.values()]
     for (const { route, parameters } of operations.flatMap(({ links = [] }) => links))
-      for (const name of Object.keys(parameters))
-        this.byRoute.get(route)?.stated.set(name.replace(PLACE, ''), undefined)
+      for (const name of Object.keys(parameters)) this.byRoute.get(route)?.stated.set(name, undefined)
     const { done, settled } = loginsOf(session)
     // The flow has used the first values.
     this.values = new Values(Date.now(), 10_000 * done.length)
@@ -197,7 +194,7 @@ export class Sender {
     const id = answer.text.match(NEW_ID)?.find((one) => !JSON.stringify(built.request).includes(one))
     if (id !== undefined && !route.isEnrolling && !isReading(route.operation)) this.newIds.unshift(id)
     for (const [next, name, value] of statedValues(route.operation, built, answer))
-      this.byRoute.get(next)?.stated.set(name.replace(PLACE, ''), value)
+      this.byRoute.get(next)?.stated.set(name, value)
   }
 
   private isUndone({ role, operation, isEnrolling = false }: Progress): boolean {
@@ -218,7 +215,7 @@ export class Sender {
     const { role, operation, user } = route
     const other = this.users.find((one) => one !== user && one.isLoggedIn)
     const fresh =
-      ['sign-up', 'create', 'finish'].includes(role) &&
+      ['sign-up', 'create', 'update', 'finish'].includes(role) &&
       operation.body !== undefined &&
       this.builder.build({ ...route, isFresh: true }).request
     // The other user acts on the same things.

@@ -72,6 +72,8 @@ export interface Inside {
   readonly code: readonly string[]
   /** Returns the columns of the tables that have a schema. */
   columns(): Promise<Readonly<Record<string, readonly DataColumn[]>>>
+  /** Sends a request without keeping its effects. Returns the paths of the fields that the code has looked for in its JSON, in vain. */
+  missingIn(request: HttpRequest): Promise<string[][]>
   mayEdit(table: string): boolean
   /**
    * Changes or adds a row, and returns it; undefined if the server refuses that.

@@ -1,6 +1,6 @@
 import { type Files, shop, START, withEnv } from './written.js'
 
-/** A project, and a text that its scenario or its requests have only with the rule. After `not`, they have it only without the rule. */
+/** A project, and a text that its scenario has only with the rule. After `not`, it has the text only without the rule. */
 type Example = readonly [files: Files, text: string] | readonly [files: Files, not: 'not', text: string]
 
 const PLACEHOLDER = "'seedbed-placeholder-0123456789ab'"
@@ -32,19 +32,6 @@ const product = (...clients: string[]): Files => ({
   },
 })
 const STEP = "setUp: ['a.js']"
-const posting = (schema: object): Files => ({
-  'api.json': {
-    openapi: '3.0.0',
-    paths: { '/a': { post: { requestBody: { content: { 'application/json': { schema } } } } } },
-  },
-})
-const field = (name: string, own: object = {}): Files =>
-  posting({ required: [name], properties: { [name]: { type: 'string', ...own } } })
-const reading = (name: string): Files => code(`app.post('/a', (request) => request.body.${name})`)
-const OPTIONAL = posting({
-  required: ['a'],
-  properties: { a: { type: 'integer', example: 7 }, b: { type: 'integer', example: 8 } },
-})
 const TWO_PROGRAMS = (environment: string): Files =>
   compose(
     `api: { build: ., environment: [${environment}] }`,
@@ -54,8 +41,8 @@ const TWO_PROGRAMS = (environment: string): Files =>
 /** One example for each rule, by its name. */
 export const EXAMPLES: Readonly<Record<string, Example>> = {
   // Files
-  'folder-of-copies': [{ 'vendor/a.js': "app.get('/theirs')" }, 'not', '/theirs'],
-  'folder-of-tests': [{ 'test/a.js': "app.get('/fake')" }, 'not', '/fake'],
+  'folder-of-copies': [{ 'vendor/a.js': 'process.env.JWT_SECRET' }, 'not', 'JWT'],
+  'folder-of-tests': [{ 'test/a.js': 'process.env.JWT_SECRET' }, 'not', 'JWT'],
   'example-file': [{ 'env.sample': 'A=b' }, "A: 'b'"],
   'folder-of-settings': [{ 'configs/.env.example': 'A=b' }, "A: 'b'"],
   'example-of-other-stage': [{ '.env.ci.example': 'A=ci', '.env.latest.example': 'A=b' }, "A: 'b'"],
@@ -99,7 +86,6 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
   'package-manager': [{ ...starting('yarn go'), Dockerfile: 'FROM node\nCMD pnpm go' }, RUNS],
   bun: [starting('bun run go'), RUNS],
   'waits-for-server': [starting('./wait-for-it.sh db:5432 -- node run.js'), RUNS],
-  'secret-manager': [starting('doppler run -- node run.js'), RUNS],
   shell: [starting('bash -c "node run.js"'), RUNS],
   'several-commands': [starting('concurrently "tsc -w" npm:go'), RUNS],
   runner: [starting('tsx watch run.js'), RUNS],
@@ -283,36 +269,4 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
     withEnv('S3_BUCKET=photos\nAWS_REGION=', 'minio'),
     "S3_BUCKET: 'photos', AWS_REGION: 'us-east-1'",
   ],
-
-  // Routes
-  'route-that-ends': [code("app.get('/auth/logOut')"), 'not', 'logOut'],
-  'route-that-deletes': [code("app.get('/cache/clear')"), 'not', '/clear'],
-  'route-about-service': [code("app.get('/metrics')"), 'not', '/metrics'],
-  'verb-with-object': [code("app.get('/flushall')"), 'not', '/flushall'],
-  'path-of-health-check': [
-    { Dockerfile: 'FROM node\nHEALTHCHECK CMD curl localhost:80/alive' },
-    'GET /alive ',
-  ],
-  'paths-combined': [code("app.use('/items', items); items.get('/new')"), 'GET /items/new '],
-  'usual-path': [{}, 'GET /health '],
-
-  // Bodies
-  'number-field': [reading('unitPrice'), '"unitPrice":1'],
-  'flag-field': [reading('isOpen'), '"isOpen":true'],
-  'address-field': [reading('userEmail'), '"userEmail":"{id}@example.com"'],
-  'password-field': [reading('newpassword'), '"newpassword":"Password-123!"'],
-  'fields-read': [code("app.post('/a'); const { paid, userId } = request.body"), '[{"paid":"test-{id}"}]'],
-  'usual-fields': [code("app.post('/a')"), '"title"'],
-  'login-fields': [code("app.post('/a'); verify(username)"), '"username"'],
-  'body-of-all-fields': [reading('colour'), '"colour"'],
-  'body-of-schema': [
-    code("app.post('/a'); Joi.object({\n  colour: Joi.string()\n})"),
-    '{"colour":"test-{id}"}',
-  ],
-  'unique-address': [field('contact', { format: 'email' }), '"contact":"{id}@example.com"'],
-  'unique-name': [field('user_name', { example: 'ann' }), '[{"user_name":"test-{id}"}]'],
-  'unique-text': [field('isbn'), '"isbn":"test-{id}"'],
-  'required-fields': [OPTIONAL, '{"a":7}'],
-  'all-fields': [OPTIONAL, '{"a":7,"b":8}'],
-  'without-examples': [field('isbn', { example: '1' }), '"isbn":"test-{id}"'],
 }

@@ -1,8 +1,6 @@
 // @module-tag long
 import { readdirSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { describedRoutes } from '../../../src/tools/init/described-routes.js'
-import { guessedRoutes } from '../../../src/tools/init/routes.js'
 import type { Rule } from '../../../src/tools/init/rules.js'
 import { EXAMPLES } from './examples.js'
 import { folderWith, read } from './written.js'
@@ -17,20 +15,7 @@ const rules = modules
   .flatMap((exported) => Object.values(exported).filter(isTable))
   .flatMap((table) => table.map((rule) => [rule.name, rule, table] as const))
 
-/** Returns the scenario of a project, and the requests that would be tried. */
-async function resultIn(root: string): Promise<string> {
-  const [{ hints }, text] = await read(root)
-  const routes = [...hints.values()].flatMap((own) => [
-    ...describedRoutes(own.sources).routes,
-    ...guessedRoutes(own),
-  ])
-  return [
-    text,
-    ...routes.map(({ path, bodies }) =>
-      bodies === undefined ? `GET ${path} ` : `POST ${path} ${JSON.stringify(bodies)}`,
-    ),
-  ].join('\n')
-}
+const resultIn = async (root: string) => (await read(root))[1]
 
 it('has one example for each rule, and no other', () => {
   expect(rules.map(([name]) => name).sort()).toEqual(Object.keys(EXAMPLES).sort())

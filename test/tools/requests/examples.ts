@@ -1,6 +1,7 @@
 /** For each guess in src/tools/requests, an input that it decides. The result has the text only with the rule, or after `not` only without it. */
-import { documentPaths, routeKey, sourcesOf } from '../../../src/tools/requests/index.js'
+import { routeKey, sourcesOf } from '../../../src/tools/requests/index.js'
 import { kindsOf } from '../../../src/tools/requests/memory.js'
+import { documentPaths } from '../../../src/tools/requests/search.js'
 import { FakeService, folderWith, missed, type Reply, siteOf } from './fake-service.js'
 import {
   blamed,

@@ -76,7 +76,13 @@ function causeLines({ file, untested, startError, hasRead }: FoundFlow): string[
       ? []
       : [...paragraph('change', `${remedy.advice}:`), `${label('')}→ ${visible(remedy.line)}`]),
     ...(untested.length > 1
-      ? paragraph('also', `${untested.length - 1} more routes were not tested; the flow has their refusals`)
+      ? paragraph(
+          'also',
+          `not tested: ${untested
+            .slice(1, MOST_NOTES + 1)
+            .map((one) => one.route)
+            .join(', ')}${untested.length > MOST_NOTES + 1 ? ', …' : ''}. The flow has their refusals`,
+        )
       : []),
   ]
 }

@@ -99,9 +99,7 @@ export function overview(result: RacesResult, mostBranches = Infinity): [heading
 }
 
 /** Returns the routes that were not tested, each with its last answer or another reason. */
-export function untested({
-  routes,
-}: Pick<RacesResult, 'routes'>): {
+export function untested({ routes }: Pick<RacesResult, 'routes'>): {
   readonly route: string
   readonly why: string
   readonly remedy: Remedy | undefined

@@ -18,7 +18,7 @@ import {
   type Stuck,
   suppliesFor,
 } from './changes.js'
-import { keysFor, workFor } from './observed.js'
+import { fieldsFor, keysFor, workFor } from './observed.js'
 import { Reached, refusalOf, stageOf } from './progress.js'
 import { variationsFor } from './variations.js'
 
@@ -74,7 +74,8 @@ export class Feedback {
   /** Leads on a route that a user may not use at all, so that later routes find what it creates. */
   async gainRights(route: Progress): Promise<boolean> {
     const { latest: refusal, user } = route
-    if (refusal?.answer.status !== 403 || !user.isLoggedIn || isReading(route.operation)) return false
+    if (refusal === undefined || !isDenied(refusal.answer) || !user.isLoggedIn || isReading(route.operation))
+      return false
     const { sender } = this
     return (
       !namesThing({ sender, route, refusal, data: await Data.of(sender.session) }) && this.reach(route, 0)
@@ -113,7 +114,7 @@ export class Feedback {
     const data = await Data.of(sender.session)
     const stuck = { sender, route, refusal: idle, data }
     const writes = ({ answer, changes }: Exchange): boolean => isSuccess(answer) && changes.length > 0
-    const kinds = [columnsFor, variationsFor, suppliesFor]
+    const kinds = [fieldsFor, columnsFor, variationsFor, suppliesFor]
     for (const change of kinds.flatMap((changesOf) => changesOf(stuck).slice(0, MOST.idle))) {
       const { next, isKept } = await this.tried(route, change, writes)
       if (isKept) return sender.accept(route, next!)
@@ -205,6 +206,7 @@ export class Feedback {
     if (status !== 401) yield { key: 'corrections', aim: true, apply: () => correct(route, built, answer) }
     else if (route.user.isLoggedIn)
       yield { key: 'new login', aim: false, apply: () => this.enrolment.logIn(route.user) }
+    if (!isDenied(answer)) yield* fieldsFor(stuck)
     yield* suppliesFor(stuck)
     yield* columnsFor(stuck)
     const mayNeedRights = !route.isEnrolling && !isInvalid

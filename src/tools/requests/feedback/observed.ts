@@ -1,10 +1,11 @@
 /** The changes that take their values from what a request has read: rows, conditions in the code, and variables. */
+import { withField } from '../attempts.js'
 import { OWN_TOKEN, scalarsIn, type SentField, slotOf } from '../builder.js'
 import { meets } from '../data/data.js'
-import { isSuccess, type Scalar, textIn } from '../operation.js'
+import { fieldsOf, isSuccess, plain, type Scalar, textIn } from '../operation.js'
 import type { Exchange } from '../sender.js'
 import { bind, type Change, type Stuck } from './changes.js'
-import { stageOf } from './progress.js'
+import { isSetback, stageOf } from './progress.js'
 
 /** The largest numbers of headers, of values for each header or field, and of values for a request that has succeeded. */
 const MOST = { headers: 4, values: 6, afterSuccess: 8 }
@@ -28,25 +29,43 @@ export function keysFor(stuck: Stuck): Change[] {
   const read = new Set(data?.inside.code.flatMap((text) => text.toLowerCase().match(HEADER) ?? []))
   const places = [
     ...[...read].slice(0, MOST.headers).map((name) => [name, '']),
-    ['authorization', 'Bearer '],
-    ['authorization', ''],
+    ...['Bearer ', '', 'Token ', 'JWT '].map((prefix) => ['authorization', prefix]),
   ]
   return places.flatMap(([name, prefix]) => {
     let wrong: string | undefined
     const withKey = (value: string) => ({ keys: { ...route.keys, [name]: prefix + value } })
-    return [...(route.user.token && read.has(name) ? [OWN_TOKEN] : []), ...keysIn(stuck)].map(
-      (value): Change => ({
-        ...{ key: `${name}: ${prefix}${value}`, aim: false, isFree: true },
-        async apply() {
-          wrong ??= stageOf(await sender.exchange({ ...route, ...withKey('wrong') }))
-          return Boolean(Object.assign(route, withKey(value)))
-        },
-        isFurther: (next) => stageOf(next) !== wrong && next.answer.status !== 429,
-        keep: () => void Object.assign(sender.builder.keys, route.keys),
-      }),
-    )
+    return [
+      ...(route.user.token ? [OWN_TOKEN] : []),
+      ...(/^(Bearer )?$/.test(prefix) ? keysIn(stuck) : []),
+    ].map((value): Change => ({
+      ...{ key: `${name}: ${prefix}${value}`, aim: false, isFree: true },
+      async apply() {
+        wrong ??= stageOf(await sender.exchange({ ...route, ...withKey('wrong') }))
+        return Boolean(Object.assign(route, withKey(value)))
+      },
+      isFurther: (next) => stageOf(next) !== wrong && next.answer.status !== 429,
+      keep: () => void Object.assign(sender.builder.keys, route.keys),
+    }))
   })
 }
+
+/** Adds the fields that the code looks for in the body. With `list`, that field becomes a list or an object, whichever the code takes it for. */
+export async function addReadFields(
+  { route, refusal: { built }, data }: Stuck,
+  list?: string,
+): Promise<boolean> {
+  if (data === undefined || route.operation.call || !built.request.body?.startsWith('{')) return false
+  const body = JSON.stringify({ ...fieldsOf(built.data), ...(list && { [list]: [{}] }) })
+  const paths = await data.inside.missingIn({ ...built.request, body })
+  if (list && !paths.some(([first]) => first === list))
+    route.corrections.set(plain(list), { type: 'array', minItems: 2 })
+  route.added = paths.reduce(withField, route.added ?? {})
+  return paths.length > 0 || list !== undefined
+}
+
+export const fieldsFor = (stuck: Stuck): Change[] => [
+  { key: 'fields', aim: true, apply: () => addReadFields(stuck), isFurther: (next) => !isSetback(next, stuck.refusal) },
+]
 
 /** Returns the lines of the conditions that may test a field, the latest first. */
 export const conditionsOn = ({ branches = [] }: Exchange, name: string): string[] =>

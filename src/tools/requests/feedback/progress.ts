@@ -31,7 +31,7 @@ export function mentions({ answer }: Exchange, { name, value }: SentField): bool
 const isTaken = ({ answer }: Exchange): boolean =>
   answer.status === 409 || TAKEN.test(answer.text.slice(0, 500))
 
-const isSetback = (next: Exchange, before: Exchange): boolean =>
+export const isSetback = (next: Exchange, before: Exchange): boolean =>
   [0, 429].includes(next.answer.status) ||
   (next.answer.status === 401 && before.answer.status !== 401) ||
   next.statements.length < before.statements.length

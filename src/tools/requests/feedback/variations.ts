@@ -14,11 +14,11 @@ import {
   textIn,
 } from '../operation.js'
 import { matches, textsFor } from '../patterns.js'
-import type { Exchange, Progress } from '../sender.js'
+import type { Exchange } from '../sender.js'
 import { USUAL_PASSWORD } from '../value-rules.js'
 import type { Values } from '../values.js'
 import { bind, type Change, fieldsIn, type Stuck } from './changes.js'
-import { comparedWith, conditionsOn } from './observed.js'
+import { addReadFields, comparedWith, conditionsOn } from './observed.js'
 import { mentions } from './progress.js'
 
 /** The largest numbers of new ids and of regular expressions that are tried for a field. */
@@ -64,19 +64,19 @@ function otherValues(stuck: Stuck): Change[] {
         position,
         key: `${slotOf(field)} as ${kind}`,
         aim: field,
-        apply: () => (typeof make === 'function' ? bind(route, field, make) : retype(route, field, make)),
+        apply: () =>
+          typeof make === 'function'
+            ? bind(route, field, make)
+            : make.type === 'array'
+              ? addReadFields(stuck, field.name)
+              : route.corrections.set(plain(field.name), make).size > 0,
       })),
     )
     .sort((a, b) => a.position - b.position)
 }
 
+/** A schema gives another type to a field of which only the name may be known. */
 type Variation = readonly [kind: string, make: (() => Scalar) | Schema]
-
-/** Gives another type to a field of which only the name may be known. */
-function retype(route: Progress, field: SentField, schema: Schema): true {
-  route.corrections.set(plain(field.name), schema)
-  return true
-}
 
 const constants = (values: readonly unknown[]): Variation[] =>
   [...new Set(values.filter(isScalar))].map((value) => [String(value), () => value])
@@ -121,7 +121,7 @@ function valuesFor(stuck: Stuck, field: SentField): Variation[] {
         // An id is a number too, but as a capacity it is never used up.
         ['number', { type: 'integer' }],
         ...constants([...comparedWith(stuck, field), ...answered]),
-        ['list', { type: 'array', minItems: 2 }],
+        ['list', { type: 'array' }],
         ['flag', { type: 'boolean' }],
         ...formsOf(stuck.sender.values, ids),
       ]

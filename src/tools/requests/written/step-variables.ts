@@ -174,7 +174,7 @@ export class StepVariables {
     if (request === undefined || answer === undefined) return undefined
     if (part === 'headers') return headerIn(side === 'request' ? request : answer, path)
     const text = side === 'request' ? request.body : answer.text
-    if (/^[$*]?$/.test(path)) return text
+    if (/^[$*]?$/.test(path)) return path === '$' && text?.startsWith('"') ? jsonIn(text) : text
     const json =
       side === 'request' ? (jsonIn(text ?? '') ?? Object.fromEntries(new URLSearchParams(text))) : answer.json
     const value = atJsonPath(json, path)
