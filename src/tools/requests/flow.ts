@@ -7,12 +7,12 @@ import { readHttpFile } from './http-file.js'
 import { OF_ISSUER } from './issuer.js'
 import { Memory } from './memory.js'
 import { isReading, isSuccess } from './operation.js'
-import { isEntry, roleOf } from './roles.js'
+import { isEntry, type Role, roleOf } from './roles.js'
 import { giveCredentials } from './sender.js'
 import type { HttpAnswer, HttpRequest, RequestOptions } from './source.js'
 import { withPath } from './step-urls.js'
 import { type Prepared, prepared, withCall } from './steps.js'
-import { User } from './user.js'
+import { NOBODY, User } from './user.js'
 import { Values } from './values.js'
 import { inert } from './variables.js'
 import { acorn } from './written/expressions.js'
@@ -22,14 +22,13 @@ import { StepVariables } from './written/step-variables.js'
 export interface FlowStep extends Prepared {
   readonly name: string
   readonly origin: string
+  readonly role: Role
   /** The comments such as `# @user admin`, by their first word. */
   readonly marks: ReadonlyMap<string, string>
   /** Its words that must differ each time that it is sent. */
   readonly unique: readonly string[]
 }
 
-/** The user of requests that keep no cookies and no token. */
-export const NOBODY = 'nobody'
 /** Matches a variable that names an earlier step. Other tools know only the parts `request` and `response`. */
 const REFERENCE = /\{\{\s*(%?)([^\s.{}]+)\.(request|response|cookie|effect|text)\.([^{}]*)\}\}/g
 
@@ -87,6 +86,7 @@ export function readFlow(file: string, routes: readonly string[] = []): FlowStep
       operation: { ...step.operation, route },
       name,
       origin: origins[i] ?? usual,
+      role: roleOf(step.operation),
       marks,
       unique,
     }
@@ -111,23 +111,22 @@ export class FlowPass {
   private readonly answers = new Map<string, ValueAt>()
   private readonly variables: StepVariables
 
-  /** @param salt - gives the pass its own unique words and generated values. Default: the words stay */
+  /** @param salt - gives the pass its own values for variables such as `$guid` */
   constructor(
     private readonly options: RequestOptions,
-    private readonly salt = '',
+    salt = '',
   ) {
     const values = new Values(Date.now(), Number.parseInt(versionOf(salt), 16))
     this.variables = new StepVariables({ values, memory: new Memory() }, options, () => this.userNamed())
   }
 
-  /** Returns the request of a step, in which the `unique` words are changed. Returns the variable instead if no answer has given one a value. */
+  /** Returns the request of a step, in which the words with a salt are changed. Returns the variable instead if no answer has given one a value. */
   build(
     step: FlowStep,
-    unique: readonly string[] = [],
+    salts: ReadonlyMap<string, string> = new Map(),
   ): { request: HttpRequest; data: unknown; user: User } | string {
     const user = this.userNamed(step.marks.get('user'))
     let missing: string | undefined
-    const own = unique.filter((word) => !step.operation.route.includes(word))
     const valueOf = (whole: string, inUrl: string, name: string, part: string, place: string): string => {
       const value = part.startsWith('re')
         ? this.variables.exchanged(`${name}.${part}.${place.trim()}`)
@@ -137,7 +136,7 @@ export class FlowPass {
     }
     const fill = (text: string): string => {
       const changed = text.replace(/\{\{.*?\}\}|"\w+":|\w+/g, (word) =>
-        own.includes(word) ? varied(word, this.salt) : word,
+        salts.has(word) && !step.operation.route.includes(word) ? varied(word, salts.get(word)!) : word,
       )
       return this.variables.fill(changed.replace(REFERENCE, valueOf), step)
     }
@@ -165,11 +164,13 @@ export class FlowPass {
     answer: HttpAnswer,
     valueAt: ValueAt,
   ): void {
+    this.answers.delete(step.name)
+    this.variables.exchanges.delete(step.name)
     if (!isSuccess(answer) || step.marks.has('undo')) return
     this.answers.set(step.name, valueAt)
     this.variables.exchanges.set(step.name, { request, answer })
     this.variables.followScripts(step, { request, answer })
-    const [role, result] = [roleOf(step.operation), unwrapped(step.operation, answer)]
+    const [role, result] = [step.role, unwrapped(step.operation, answer)]
     const logsIn = step.marks.has('user') && !user.isLoggedIn && !['read', 'sign-up'].includes(role)
     if (logsIn || isEntry(role)) user.identify(data, result)
     giveCredentials(user, result, logsIn ? 'login' : role, logsIn || isEntry(role))

@@ -13,7 +13,7 @@ import { fieldNames, isEntry, isShared, type Role, roleOf, usesMail } from './ro
 import { collected } from './rules.js'
 import type { HttpAnswer, HttpRequest, Inside, RequestOptions, Session } from './source.js'
 import { statedValues } from './stated-links.js'
-import { User } from './user.js'
+import { NOBODY, User } from './user.js'
 import { Values } from './values.js'
 import { CSRF } from './words/answers.js'
 import { IDENTITY, PASSWORD, REQUEST_KEY } from './words/fields.js'
@@ -92,7 +92,7 @@ export class Sender {
 
   /** Learns from a request of the saved flow. Its headers and the fields of its sign-up may be the facts that the search has lacked. */
   private follow({ request: { route: name, headers }, data, unique, answer, changes, user }: Done): void {
-    if (user.isLoggedIn && !this.users.includes(user)) this.users.push(user)
+    if (user.isLoggedIn && user.label !== NOBODY && !this.users.includes(user)) this.users.push(user)
     for (const [key, value] of Object.entries(headers))
       if (!/^(content-|cookie)/.test(key) && !CSRF.test(key) && !REQUEST_KEY.isIn(key))
         this.builder.keys[key] = user.tokens.reduce((text, token) => text.replace(token, OWN_TOKEN), value)

@@ -158,3 +158,6 @@ export class User {
       parts.header[plain(cookie).includes('xsrf') ? 'x-xsrf-token' : 'x-csrf-token'] = csrf
   }
 }
+
+/** The user of requests that keep no cookies and no token. */
+export const NOBODY = 'nobody'

@@ -17,11 +17,22 @@ afterAll(() => rmSync(home, { recursive: true }))
 
 function club(flow?: string) {
   if (flow !== undefined) writeFileSync(file, flow)
-  const servers = programs({ club: { file: './programs/club/server.cjs', env: { CLUB: 'chess' } }, db: mongodb() })
-  return scenario({ name: 'club', servers, ...(flow && { clients: visitorsOf(file) }), duration: 2000, checks: [] })
+  const servers = programs({
+    club: { file: './programs/club/server.cjs', env: { CLUB: 'chess' } },
+    db: mongodb(),
+  })
+  return scenario({
+    name: 'club',
+    servers,
+    ...(flow && { clients: visitorsOf(file) }),
+    duration: 2000,
+    checks: [],
+  })
 }
-const blockOf = (text: string, route: string) => text.split(/^(?=###)/m).find((one) => one.startsWith(`### ${route}\n`))!
-const search = (flow: string, more = {}) => findRaces(club(flow), { folder, only: ['votes'], pairs: 0, interrupt: false, ...more })
+const blockOf = (text: string, route: string) =>
+  text.split(/^(?=###)/m).find((one) => one.startsWith(`### ${route}\n`))!
+const search = (flow: string, more = {}) =>
+  findRaces(club(flow), { folder, only: ['votes'], pairs: 0, interrupt: false, ...more })
 const LOST_VOTE = 'data in db/polls: POST /polls/{id}/votes twice by two users'
 
 let first: FoundFlow, second: FoundFlow, edited: string
@@ -34,7 +45,10 @@ beforeAll(async () => {
 
 it('sends a variable as the key, and names the condition that refuses the sign-up', () => {
   expect(first.written).toEqual([])
-  expect(first.untested[0]).toMatchObject({ route: 'POST /signup', why: expect.stringMatching(/!== PHRASE.*server\.cjs:15: 400/) })
+  expect(first.untested[0]).toMatchObject({
+    route: 'POST /signup',
+    why: expect.stringMatching(/!== PHRASE.*server\.cjs:15: 400/),
+  })
   expect(first.text.split('\n')[first.untested[0].line! - 1]).toBe('# POST http://club:3000/signup')
   expect(edited).toContain('\nx-club: chess\n')
 })
@@ -42,12 +56,17 @@ it('sends a variable as the key, and names the condition that refuses the sign-u
 it('keeps one corrected request, and finds the others from it', () => {
   expect(second.text).toContain(edited)
   expect(second.written).toEqual(['POST /polls', 'POST /polls/{id}/votes'])
-  expect(blockOf(second.text, 'POST /polls')).toMatch(/^x-member: \{\{login\.response\.body\.\$\.token\}\}$[^]*"answers":\[\{"label"/m)
+  expect(blockOf(second.text, 'POST /polls')).toMatch(
+    /^x-member: \{\{login\.response\.body\.\$\.token\}\}$[^]*"answers":\[\{"label"/m,
+  )
 })
 
 it('shows the exception that a handler hides, with its line and the unset variable', () => {
   expect(second.untested).toMatchObject([
-    { why: expect.stringMatching(/server\.cjs:\d+ throws "TypeError.*EXPORT_FOLDER is not set/), remedy: { line: "EXPORT_FOLDER: 'VALUE'," } },
+    {
+      why: expect.stringMatching(/server\.cjs:\d+ throws "TypeError.*EXPORT_FOLDER is not set/),
+      remedy: { line: "EXPORT_FOLDER: 'VALUE'," },
+    },
   ])
 })
 
@@ -60,11 +79,15 @@ it('races only the saved requests, whatever their line ends, with a vote that co
   const { findings, counts, routes } = await search(`\uFEFF${second.text.replaceAll('\n', '\r\n')}`)
   expect(findings.map(({ id }) => id)).toEqual([LOST_VOTE])
   expect(counts.requests).toBe(second.text.match(/^POST /gm)!.length)
-  expect(routes.find(({ route }) => route === 'POST /exports')!.reason).toMatch(/commented out in .*EXPORT_FOLDER/)
+  expect(routes.find(({ route }) => route === 'POST /exports')!.reason).toMatch(
+    /commented out in .*EXPORT_FOLDER/,
+  )
 })
 
 it('searches for a route that the flow lacks, and lists the branches that a pass has not run', async () => {
-  const result = await search(second.text.replace(blockOf(second.text, 'POST /polls/{id}/votes'), ''), { accepted: [LOST_VOTE] })
+  const result = await search(second.text.replace(blockOf(second.text, 'POST /polls/{id}/votes'), ''), {
+    accepted: [LOST_VOTE],
+  })
   expect(result).toMatchObject({ verdict: 'pass', findings: [{ id: LOST_VOTE }] })
   const codes = result.branchesNotRun!.map(({ code }) => code).join()
   expect(codes).toContain('length > 1000')
@@ -74,7 +97,9 @@ it('searches for a route that the flow lacks, and lists the branches that a pass
 
 it('gives each visitor its own accounts and polls', async () => {
   const { history, digest } = await run(club(second.text), { seed: 1 })
-  const statuses = history.flatMap(({ outcome, output }) => (outcome === 'ok' ? (output as { status: number }).status : []))
+  const statuses = history.flatMap(({ outcome, output }) =>
+    outcome === 'ok' ? (output as { status: number }).status : [],
+  )
   expect(statuses.length).toBeGreaterThan(20)
   expect(new Set(statuses)).toEqual(new Set([201]))
   expect((await run(club(second.text), { seed: 1 })).digest).toBe(digest)

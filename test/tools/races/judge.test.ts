@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { judgeInterruption, judgeRace } from '../../../src/tools/races/judge/judge.js'
-import { normalise } from '../../../src/tools/races/judge/normalise.js'
+import { learnNoise, normalise } from '../../../src/tools/races/judge/normalise.js'
 import { interruptionsOf, schedulesOf } from '../../../src/tools/races/judge/schedules.js'
+import { timeNamesOf } from '../../../src/tools/races/judge/times.js'
 import { filled, Generated } from '../../../src/tools/races/links.js'
 import { Memory } from '../../../src/tools/requests/memory.js'
 import { type Change, changesBetween } from '../../../src/tools/races/trials/changes.js'
@@ -44,7 +45,7 @@ function outcome(changes: Change[], statuses: (number | undefined)[] = [200, 200
       cause: { owner: { by } },
     })),
   ) as never
-  return { label: '', ...normalise({ answers, changes, steps, death: undefined }, context) }
+  return { label: '', ...normalise({ answers, changes, steps, death: undefined, times: [context.now, context.now + 600_000] }, context) }
 }
 
 const logs = [
@@ -167,15 +168,29 @@ it('a declined retry after an interruption is at most minor, and one that claims
   expect(judged([], [409, {}])).toBeUndefined()
 })
 
-it('keeps a deadline of usual length on one day, and sees its extension by a day', () => {
-  const until = (hours: number, seconds = 0) =>
-    outcome([
-      added('holds', { id: 1, until: new Date(context.now + (hours * 3600 + seconds) * 1000).toISOString() }),
-    ])
-  for (const hours of [0, 8, 9, 12, 24, 36]) {
-    expect(kindOf(until(hours, -60), until(hours, 60))).toBeUndefined()
-    expect(kindOf(until(hours), until(hours + 24))).toBe('data')
-  }
+describe('a changed cell', () => {
+  const trial = (second: number, value: unknown) => ({
+    ...{ answers: [], steps: [], death: undefined, times: [0, 1].map((end) => context.now + 1000 * (second + end)) },
+    changes: [changed('holds', { id: 1, value: 0 }, { id: 1, value })],
+  })
+  const at = (second: number) => new Date(context.now + 1000 * second).toISOString()
+
+  // The trials begin after 0, 2 and 4 s. The last one is the race.
+  it.each([
+    ['a deadline that moves with the clock', [at(900), at(902), at(904)], true],
+    ['a deadline in seconds since 1970', [1893457000, 1893457002, 1893457004], true],
+    ['a deadline that lacks a minute', [at(900), at(902), at(844)], false],
+    ['a fixed deadline that lacks a second', [at(900), at(900), at(899)], false],
+    ['an amount that looks like a time', [1893456002, 1893456002, 1893456001], false],
+    ['an amount that looks like an id', [750000200, 750000200, 750000100], false],
+    ['a counter that is no id', [700000005, 700000006, 700000007], true],
+  ])('with %s', (_, values, isEqual) => {
+    const own = { ...context, noise: new Set<string>() }
+    const [first, ...later] = values.map((value, i) => trial(2 * i, value))
+    learnNoise(first, later[0], own, own.noise)
+    const [serial, race] = later.map((one) => normalise(one, own, timeNamesOf(later, own.now)).state)
+    expect(race === serial).toBe(isEqual)
+  })
 })
 
 it('finds changed rows by their key, and counts equal rows', () => {

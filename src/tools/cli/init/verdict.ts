@@ -11,6 +11,7 @@ import { visible } from '../../report/text/safe-text.js'
 import { folded } from '../../report/text/width.js'
 import { filesIn, isRecordingFile } from '../../requests/index.js'
 import { Exit } from '../exit-code.js'
+import { fileLines } from '../output/describe.js'
 import { label } from '../output/layout.js'
 import { colour } from '../output/print.js'
 import { ShownSearch } from '../races/progress.js'
@@ -99,11 +100,12 @@ function flowLines(found: FoundFlow): string[] {
   ]
 }
 
-function wordsOf({ verdict, endsCampaign }: KeptSmokeTest, found: FoundFlow | undefined): string | undefined {
+function wordsOf({ verdict }: KeptSmokeTest, found: FoundFlow | undefined): string | undefined {
   if (found === undefined)
     return verdict === 'pass' ? 'runs without faults, and has got no writing request' : undefined
-  // A failure after successful requests is a finding, and no fault of the scenario.
-  return endsCampaign && found.written.length === 0 ? undefined : successOf(found)
+  if (verdict === 'pass' || verdict === 'skipped') return successOf(found)
+  // The search for races does not need the smoke test.
+  return found.written.length > 0 ? 'writes to its database, but does not pass the smoke test' : undefined
 }
 
 /** @param lacksStep - whether a migration has failed */
@@ -122,10 +124,10 @@ export async function verdictOn(
   const failure = success
     ? `${colour.yellow('runs in part')}: a set-up step has failed`
     : colour.red('does not work yet')
-  const isExplained = !works && causes.length > 0 && result.verdict !== 'fail'
+  const isExplained = !works && found !== undefined && successOf(found) === undefined && causes.length > 0
   const lines = [
     ...(found === undefined ? [] : flowLines(found)),
-    ...(isExplained ? [] : smokeLines(result)),
+    ...(isExplained ? [] : smokeLines(result, found !== undefined)),
     ...(causes.length > 0 ? ['', ...causes] : []),
     '',
     `${colour.bold(job.scenario.name)} · ${works ? colour.green(success) : failure}`,
@@ -142,7 +144,14 @@ export async function verdictOn(
   return { lines, json: { flow, smokeTest: smokeJson(result), traffic: result.traffic }, exit }
 }
 
-const smokeLines = (result: KeptSmokeTest): string[] => [
+const smokeLines = (result: KeptSmokeTest, isBrief: boolean): string[] => [
   ...trafficLines(result.traffic, smokeWarnings(result)),
-  ...(['pass', 'skipped'].includes(result.verdict) ? [] : ['', ...smokeFailureLines(result)]),
+  ...(['pass', 'skipped'].includes(result.verdict)
+    ? []
+    : ['', ...(isBrief ? briefLines(result) : smokeFailureLines(result))]),
+]
+
+const briefLines = ({ message = '', kept }: KeptSmokeTest): string[] => [
+  ...paragraph('smoke', message.split('\nlast output')[0].replaceAll('\n', '; ')),
+  ...(kept?.file === undefined ? [] : fileLines(kept.file)),
 ]

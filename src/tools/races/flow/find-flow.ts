@@ -138,7 +138,10 @@ export async function findFlow(
     lacksTable: open.some(({ reason = '' }) => lackedTable(reason) !== undefined),
     notes: [
       ...sources.flatMap(({ notes }) => notes),
-      ...searched.notes,
+      ...searched.notes.filter((note) => !open.some(({ route }) => note.includes(` ${route} is refused`))),
+      ...(/^EDIT /m.test(text)
+        ? ['only races applies the EDIT steps of the flow; for faults, seed such rows']
+        : []),
       ...(given || runner.flowOfClients
         ? []
         : [`for faults, give the scenario clients: visitorsOf('./${basename(file)}') of seedbed/races`]),

@@ -10,7 +10,6 @@ import {
   OF_ISSUER,
   readFlow,
   type RequestOptions,
-  roleOf,
   type Session,
   type Site,
   type Source,
@@ -72,7 +71,7 @@ export async function sourcesWith(own: string, options: RequestOptions, site: Si
 }
 
 async function send(step: FlowStep, pass: FlowPass, session: Session): Promise<void> {
-  const { name, marks, unique, place, operation } = step
+  const { name, marks, unique, place, role } = step
   const built = pass.build(step)
   if (typeof built === 'string') return session.note!(`${place}: not sent, because ${built} has no value`)
   const { user } = built
@@ -81,8 +80,10 @@ async function send(step: FlowStep, pass: FlowPass, session: Session): Promise<v
     : built.request
   const other = [...pass.users.values()].find((one) => one !== user && one.isLoggedIn)
   const variants = [
-    ...(other && user.isLoggedIn && isShared(roleOf(operation)) ? [asOther(request, user, other)] : []),
-    ...(unique.length > 0 ? [(pass.build(step, unique) as typeof built).request] : []),
+    ...(other && user.isLoggedIn && isShared(role) ? [asOther(request, user, other)] : []),
+    ...(unique.length > 0
+      ? [(pass.build(step, new Map(unique.map((word) => [word, name]))) as typeof built).request]
+      : []),
   ]
   const answer = await session.send(request, {
     step: name,

@@ -10,12 +10,17 @@ import {
   type HttpAnswer,
   isReading,
   nameOf,
+  NOBODY,
   readFlow,
 } from '../../requests/index.js'
 import { valueIn } from '../links.js'
 import { isEdit } from '../trials/edits.js'
 import { ask, isSuccess } from '../trials/http.js'
 
+/** After so many errors in a row, a visitor signs up again. A request or a crash may have removed its account. */
+const MOST_ERRORS = 15
+
+const enters = ({ role }: FlowStep): boolean => role === 'sign-up' || role === 'login'
 const writes = ({ operation, marks }: FlowStep): boolean => !isReading(operation) && !marks.has('reads')
 
 /**
@@ -44,20 +49,45 @@ export function visitorsOf(file: string | URL): Clients {
   )
 }
 
-/** Nothing restores the data here, so the requests that spoil it come last. */
+/** Returns the steps for campaigns. Hashes of passwords are slow, so accounts that nothing uses are left out. */
 function stepsIn(flow: string): FlowStep[] {
-  const steps = readFlow(flow).filter((step) => !isEdit(step) && !step.marks.has('refused'))
+  const all = readFlow(flow).filter(({ marks }) => !marks.has('refused'))
+  // Only the search for races can edit rows, and so give these users their rights.
+  const isEdited = (user = '\0'): boolean =>
+    all.some(
+      (step) => isEdit(step) && step.operation.route.includes(` of ${user.replace('seeded user ', '')} in `),
+    )
+  const steps: FlowStep[] = []
+  for (const step of all.toReversed()) {
+    const [user, later] = [
+      step.marks.get('user'),
+      JSON.stringify(steps.map(({ url, headers, body }) => [url, headers, body])),
+    ]
+    const isUsed =
+      [`${step.name}.`, ...step.unique].some((word) => later.includes(word)) ||
+      (user !== NOBODY && steps.some(({ marks }) => marks.get('user') === user))
+    const isFirst = all.find(({ operation }) => operation.route === step.operation.route) === step
+    if (
+      !isEdit(step) &&
+      !isEdited(user) &&
+      (!enters(step) || isUsed || isFirst || (writes(step) && step.unique.length === 0))
+    )
+      steps.unshift(step)
+  }
+  if (steps.length === 0) steps.push(...all.filter((step) => !isEdit(step)))
   if (!steps[0]?.origin)
     throw new InputError(nameOf(flow), 'expected a request such as POST http://api:3000/orders')
+  // Nothing restores the data here, so the requests that spoil it come last.
   return steps.sort((a, b) => Number(a.marks.has('undo')) - Number(b.marks.has('undo')))
 }
 
 class Visitor {
   private pass!: FlowPass
-  private unique: readonly string[] = []
-  /** The numbers of steps and of operations that it has begun. */
-  private sent = 0
-  private visits = 0
+  /** The salt of each unique word, and the steps that have succeeded with the present accounts. */
+  private readonly salts = new Map<string, string>()
+  private readonly done = new Set<FlowStep>()
+  private readonly counts = { steps: 0, visits: 0, errors: 0 }
+  private needsAccounts = true
 
   /** @param read - selects the read that it repeats. Otherwise a route that never recovers would be hidden by the others */
   constructor(
@@ -67,22 +97,22 @@ class Visitor {
   ) {}
 
   async visit(): Promise<{ status: number; body: string }> {
-    const { steps } = this
-    const own = ++this.visits
+    const { steps, counts, done } = this
+    const [own, start] = [++counts.visits, steps.length * Math.ceil(counts.steps / steps.length)]
+    if (counts.errors >= MOST_ERRORS) [counts.steps, counts.errors, this.needsAccounts] = [start, 0, true]
     let best: HttpAnswer | undefined
     // An operation that has timed out leaves the rest to the next one.
-    for (
-      let left = 2 * steps.length - (this.sent % steps.length || steps.length);
-      left > 0 && own === this.visits;
-      left--
-    ) {
-      if (this.sent % steps.length === 0) this.begin(`${current()!.node} ${this.sent}`)
-      const step = steps[this.sent++ % steps.length]
-      const answer = await this.send(step)
+    while (counts.steps < start + steps.length && own === counts.visits) {
+      if (counts.steps % steps.length === 0) this.begin(`${current()!.node} ${counts.steps}`)
+      const step = steps[counts.steps++ % steps.length]
+      const answer = enters(step) && done.has(step) ? undefined : await this.send(step)
       if (isSuccess(answer) || best === undefined) best = answer
       if (!isSuccess(answer) || !writes(step)) continue
-      const reads = steps.filter(({ operation }) => isReading(operation) && !operation.route.includes('{'))
+      const reads = [...done].filter(
+        ({ operation }) => isReading(operation) && !operation.route.includes('{'),
+      )
       if (reads.length > 0 && !step.marks.has('undo')) await this.send(reads[this.read % reads.length])
+      counts.errors = 0
       break
     }
     if (best === undefined) throw new Error('no request of the flow has values for its variables')
@@ -91,22 +121,30 @@ class Visitor {
 
   /** The first pass of one visitor keeps the written words, because other requests may name them in another form. */
   private begin(salt: string): void {
-    this.pass = new FlowPass({}, salt)
-    this.unique = salt === 'c1 0' ? [] : this.steps.flatMap(({ unique }) => unique)
+    if (this.needsAccounts || [...this.done].every((step) => enters(step) || !writes(step))) {
+      this.pass = new FlowPass({}, salt)
+      this.done.clear()
+    }
+    const renewed = salt === 'c1 0' ? [] : this.steps.filter((step) => !enters(step) || !this.done.has(step))
+    for (const word of renewed.flatMap(({ unique }) => unique)) this.salts.set(word, salt)
+    this.needsAccounts = false
   }
 
   private async send(step: FlowStep): Promise<HttpAnswer | undefined> {
-    const { pass, site } = this
-    const built = pass.build(step, this.unique)
+    const { pass, site, done } = this
+    const built = pass.build(step, this.salts)
     if (typeof built === 'string') return undefined
     const { route, method, url } = built.request
     const asking = { request: `${method} ${url}`, host: new URL(url).hostname, began: Date.now() }
     site.note('seedbed/asked', asking)
     const answer = await ask(built.request, false)
     site.note('seedbed/answered', asking)
-    if (answer.status === 0 || answer.status >= 500)
-      throw new Error(`${route}: ${answer.status ? `status ${answer.status}, ` : ''}${answer.text}`)
+    const { status, text } = answer
+    this.needsAccounts ||= [401, 403, 404].includes(status) && done.has(step)
     pass.receive(step, built, answer, (part, place) => valueIn(answer, part, place))
-    return answer
+    if (isSuccess(answer)) done.add(step)
+    if (status > 0 && status < 500) return answer
+    this.counts.errors++
+    throw new Error(`${route}: ${status > 0 ? `status ${status}, ` : ''}${text}`)
   }
 }

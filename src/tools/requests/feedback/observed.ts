@@ -64,7 +64,12 @@ export async function addReadFields(
 }
 
 export const fieldsFor = (stuck: Stuck): Change[] => [
-  { key: 'fields', aim: true, apply: () => addReadFields(stuck), isFurther: (next) => !isSetback(next, stuck.refusal) },
+  {
+    key: 'fields',
+    aim: true,
+    apply: () => addReadFields(stuck),
+    isFurther: (next) => !isSetback(next, stuck.refusal),
+  },
 ]
 
 /** Returns the lines of the conditions that may test a field, the latest first. */
