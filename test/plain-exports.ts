@@ -1,10 +1,14 @@
 // A setup file that makes simulations in tests about a third faster, without changing their code.
 // vitest gives each module an object with a getter for each export, and calls it at each use of an imported name. This costs more than most functions
 // of the kernel. Our sources export no variables that change, so the getters of a module that has run can be replaced by their values.
+import { sep } from 'node:path'
 import { beforeEach, type WorkerGlobalState } from 'vitest'
 import { root } from '../scripts/entries.mjs'
 
-const SOURCES = ['src', 'servers', 'protocols', 'scenarios'].map((folder) => `${root}${folder}/`)
+/** vitest names files with slashes on every system. */
+const SOURCES = ['src', 'servers', 'protocols', 'scenarios'].map(
+  (folder) => `${root.replaceAll(sep, '/')}${folder}/`,
+)
 
 /** vitest does not document this variable. `plain-exports.test.ts` fails if a new version changes it. */
 const { evaluatedModules } = Reflect.get(globalThis, '__vitest_worker__') as WorkerGlobalState
