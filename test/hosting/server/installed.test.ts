@@ -37,7 +37,8 @@ it('docs/explanations/installed-servers.md quotes the gate as it is', () => {
   const page = readFileSync(join(root, 'docs/explanations/installed-servers.md'), 'utf8')
   const quoted = Array.from(page.matchAll(/^```js\n([^]*?)^```/gm), ([, code]) => code)
   expect(quoted).not.toEqual([])
-  for (const code of quoted) expect(readFileSync(gate, 'utf8')).toContain(code)
+  const source = readFileSync(gate, 'utf8').replaceAll('\r\n', '\n')
+  for (const code of quoted) expect(source).toContain(code)
 })
 
 function newServer(): InstalledServer {

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { Rhythm } from '../../../src/hosting/go/tests/rhythm.js'
 import { withGoFlags } from '../../../src/tools/cli/go/command.js'
@@ -48,7 +49,7 @@ it.each([
 
 it('a failure file names a package relative to itself, and `run` refuses this name', () => {
   const text = writeReference({ goPackage: '/lab/raft' }, '/lab/failures')
-  expect(parseReference(text, '/moved/failures')).toEqual({ goPackage: '/moved/raft' })
+  expect(parseReference(text, '/moved/failures')).toEqual({ goPackage: resolve('/moved/raft') })
   expect(() => parseRunnable(text)).toThrow('npx seedbed go test ../raft')
 })
 
