@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
+import { lacksUnix } from '../host.js'
 import { failing, folder, objects, seedbed, text, warm } from './command.js'
 
 const cwd = folder()
@@ -115,7 +116,8 @@ describe('run --seeds', () => {
     expect(objects(few)[0]).toMatchObject({ unreached: [], reached: { 'the moon was reached': 0 } })
   })
 
-  it('ends after Ctrl-C, and keeps and reports the failures found so far', async () => {
+  it('ends after Ctrl-C, and keeps and reports the failures found so far', async ({ skip }) => {
+    skip(lacksUnix('signals'))
     const args = ['--workers', '1', '--seeds', '100000', '--json']
     const quiet = await seedbed(['run', 'pings.ts', '--set', 'interruptAt=9', ...args], cwd)
     expect(quiet.code).toBe(130)

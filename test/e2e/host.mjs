@@ -19,6 +19,10 @@ process.on('message', (/** @type {{ args: string[], cwd: string }} */ { args, cw
   process.argv.splice(2, Infinity, ...args)
   process.exitCode = 0
   // The query makes the entry run anew; what it imports is loaded once.
-  const ended = () => process.send?.({ code: process.exitCode, ...printed })
+  const ended = () => {
+    // Windows cannot delete the working directory of a process.
+    process.chdir(import.meta.dirname)
+    process.send?.({ code: process.exitCode, ...printed })
+  }
   void import(`${main}?${++calls}`).then(ended)
 })
