@@ -19,7 +19,12 @@ export interface FaultModel {
   readonly isRecovering?: (process: any) => boolean
   /** Whether some seeds have an incident in place of the faults of a nemesis. Copies of a model lack it. @internal */
   readonly hasIncidents?: boolean
+  /** The further kinds of incidents that it takes or declines. Copies of a model lack them. @internal */
+  readonly namedIncidents?: { readonly [Name in IncidentName]?: boolean }
 }
+
+/** The kinds of incidents that a scenario gets only if it names them. */
+export type IncidentName = 'crowds' | 'quietTimes'
 
 /**
  * Returns a fault model with all faults except these kinds and families. `new-disk`, `twins` and the faults of machines are not included: name

@@ -1,9 +1,12 @@
 import { onlyFaults, type FaultModel } from '../../engine/faults/index.js'
+import type { IncidentName } from '../../engine/faults/fault-model.js'
+import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
 
 /**
  * The faults that programs meet in production: lost machines and processes, broken connections, failed lookups of names, corrected clocks and slow disks. Use it
  * as the `faultModel` of a scenario, whose nemesis then draws these faults. With a `nemesis()` without options, two seeds in five have an incident
- * instead: a long outage, a closed or silent connection, errors of HTTP, a repeated fault, or a replica that stays away.
+ * instead: a long outage, a closed or silent connection, errors of HTTP, a repeated fault, or a replica that stays away. Further kinds apply only
+ * if `with` names them, so that an upgrade adds none.
  *
  * @example
  * ```typescript
@@ -15,20 +18,45 @@ import { onlyFaults, type FaultModel } from '../../engine/faults/index.js'
  *   servers: programs({ shop: './shop.js', rates: './rates.js' }),
  *   clients: visitors(['http://shop:3000/'], { mustSucceed: true }),
  *   faults: nemesis(),
- *   faultModel: inProduction,
+ *   faultModel: inProduction.with({ crowds: true, quietTimes: true }),
  *   duration: seconds(10),
  *   checks: [],
  * })
  * ```
  * @public
  */
-export const inProduction: FaultModel = Object.defineProperty(
-  onlyFaults(
-    ...(['crash', 'exit', 'stop', 'pause', 'new-address'] as const),
-    ...(['partition', 'loss', 'latency', 'reset-connections', 'refuse-connections', 'dns-failure'] as const),
-    ...(['clock-jump', 'disk-slow'] as const),
-  ),
-  // A model that is derived from this one keeps its own faults, because it does not get this property.
-  'hasIncidents',
-  { value: true },
-)
+export const inProduction = Object.defineProperty(modelWith({}), 'with', {
+  value: modelWith,
+}) as FaultModel & {
+  /**
+   * Returns this model with further kinds of incidents: `crowds` that are larger than a pool of connections, and `quietTimes` within outages.
+   * A campaign offers each kind that is neither true nor false.
+   *
+   * @throws InputError for an unknown kind, or another value
+   */
+  with(incidents: { readonly crowds?: boolean; readonly quietTimes?: boolean }): FaultModel
+}
+
+function modelWith(incidents: NonNullable<FaultModel['namedIncidents']>): FaultModel {
+  const known: Record<IncidentName, true> = { crowds: true, quietTimes: true }
+  refuseUnknownFields('inProduction.with', incidents, known)
+  for (const [name, value] of Object.entries(incidents))
+    if (value !== undefined && typeof value !== 'boolean')
+      throw new InputError(`inProduction.with.${name}`, `found ${shown(value)}; expected true or false`)
+  return Object.defineProperties(
+    onlyFaults(
+      ...(['crash', 'exit', 'stop', 'pause', 'new-address'] as const),
+      ...([
+        'partition',
+        'loss',
+        'latency',
+        'reset-connections',
+        'refuse-connections',
+        'dns-failure',
+      ] as const),
+      ...(['clock-jump', 'disk-slow'] as const),
+    ),
+    // A model that is derived from this one keeps its own faults, because it does not get these properties.
+    { hasIncidents: { value: true }, namedIncidents: { value: { ...incidents } } },
+  )
+}

@@ -29,7 +29,7 @@ export async function withBaselines(
   plan: Plan,
   simulate: (plan: Plan, adapt: Adapt) => Promise<Outcome>,
 ): Promise<Adapt> {
-  const { faults, operations, software, nodeDefaults, startDate, duration = 0 } = fieldsOf(plan)
+  const { faults, operations, software, nodeDefaults, startDate, crowd, duration = 0 } = fieldsOf(plan)
   const prepared = new Map<number, (check: Check) => Check['monitor']>()
   for (const [index, { baseline }] of checks.entries()) {
     if (baseline === undefined) continue
@@ -38,7 +38,7 @@ export async function withBaselines(
     const observer: Check = { ...baseline.check, monitor: (run) => baseline.check.monitor((view = run)) }
     const other = planOf({
       faults: baseline.faults(faults),
-      ...(idleFor === undefined ? { operations } : { operations: [], chanceOf: 0 }),
+      ...(idleFor === undefined ? { operations, ...(crowd && { crowd }) } : { operations: [], chanceOf: 0 }),
       ...(software && { software }),
       ...(nodeDefaults && { nodeDefaults }),
       ...(startDate !== undefined && { startDate }),

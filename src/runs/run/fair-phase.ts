@@ -32,7 +32,12 @@ export interface RunSite {
  * excludes these requests, the servers have half of the phase to recover.
  */
 export class FairPhaseRun {
-  constructor(private readonly site: RunSite) {}
+  /** The clients of the scenario. A crowd has left by now. */
+  private readonly drivers: readonly (readonly [string, ClientDriver])[]
+
+  constructor(private readonly site: RunSite) {
+    this.drivers = [...site.drivers].slice(0, site.drivers.size - (site.plan.crowd ?? 0))
+  }
 
   /** Runs the phase and returns its results; undefined if no check requests one, or the run has ended. */
   async run(): Promise<Recovery | undefined> {
@@ -45,7 +50,7 @@ export class FairPhaseRun {
     world.schedule(world.now, () => this.begin(phase))
     await world.run(from)
     // Clients that were killed, or whose disks are damaged, need not get an answer.
-    const drivers = [...this.site.drivers].filter(([client]) => !this.site.injector.lost.has(client))
+    const drivers = this.drivers.filter(([client]) => !this.site.injector.lost.has(client))
     const unanswered = (): boolean => drivers.some(([, driver]) => driver.answered === null)
     const hasOnlyPolls = this.site.plan.probes === false && parts.clients?.workload.poll !== undefined
     // The second half gives monitors time to wait: an event that begins within the phase may take as long as the phase itself.
@@ -79,7 +84,7 @@ export class FairPhaseRun {
     if (parts.network?.fifo === true) this.site.network.settle(phase.from)
     this.site.monitors.beginFairPhase(phase)
     if (this.site.plan.probes === false) return
-    for (const [client, driver] of this.site.drivers) {
+    for (const [client, driver] of this.drivers) {
       const site = { client, random: streams.get(`plan/probes/${client}`), duration: parts.duration }
       let asked = 0
       driver.probe(() => parts.clients!.workload.probe({ ...site, asked: asked++ }))
@@ -89,7 +94,7 @@ export class FairPhaseRun {
   private poll(step: number, at: number): void {
     const input = this.site.parts.clients?.workload.poll
     if (input === undefined) return
-    for (const [client, driver] of this.site.drivers)
+    for (const [client, driver] of this.drivers)
       driver.continueWith([{ id: FIRST_POLL + step, client, at, input }].values())
   }
 

@@ -30,6 +30,8 @@ export interface Plan {
    * of messages that are sent later have no effect.
    */
   readonly duration?: number
+  /** The number of clients in addition to those of the scenario, whose names they continue. They send no requests in the fair phase. Default: 0. */
+  readonly crowd?: number
   /** The time at which the scenario's story has ended, ms. If it ends at another time, all times of the plan move with it. Default: 0. */
   readonly storyEnd?: number
   /** Single decisions that replace those of the seed. */
@@ -224,6 +226,7 @@ export const planSchema = v.strictObject({
   faults: v.array(v.unknown(), 'a list of faults'),
   operations: v.array(operation, 'a list of operations'),
   duration: v.optional(window),
+  crowd: v.optional(whole),
   storyEnd: v.optional(whole),
   probes: v.optional(v.boolean('true or false')),
   smoke: v.optional(v.boolean('true or false')),

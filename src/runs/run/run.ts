@@ -6,10 +6,10 @@ import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from 
 import { hostsPrograms } from './programs.js'
 import { hasTargets } from './strategies/incidents.js'
 import {
+  drawsIncidents,
   fitted,
   portfolio,
   portfolioOfClients,
-  portfolioOfPrograms,
   portfolioWithoutIncidents,
 } from './strategies/portfolio.js'
 import type { Survey } from './incidents/survey.js'
@@ -223,7 +223,7 @@ export class Runner {
     if (memberOf(this.strategy, seed).needsSurvey === true) {
       this.survey ??= await surveyOf(this.subject())
       // The two differ only in the seeds of incidents.
-      if (this.fitted === portfolioOfPrograms && !(this.survey && hasTargets(this.survey)))
+      if (drawsIncidents(this.strategy) && !(this.survey && hasTargets(this.survey)))
         this.fitted = portfolioWithoutIncidents
     }
     if (memberOf(this.strategy, seed).needsUsage === true && this.usage === undefined) {

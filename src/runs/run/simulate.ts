@@ -10,6 +10,7 @@ import {
   type Scenario,
   type ScenarioOptions,
 } from '../scenario/index.js'
+import { withCrowd } from '../scenario/node-ids.js'
 import { lightWatchWorks } from '../../engine/kernel/guard/index.js'
 import type { Fault } from '../../engine/faults/index.js'
 import type { Violation } from '../../checks/check/index.js'
@@ -306,7 +307,8 @@ function simulationOf(
 ): Simulation {
   const { trace = false, states, decisions = false, coverage = false, outsideModel = false } = options
   const { quiet = false, placesOfCalls = false, traceAround } = options
-  return new Simulation(withDurationOf(options.adapt?.(parts) ?? parts, plan), plan, seed, {
+  const adapted = withCrowd(options.adapt?.(parts) ?? parts, plan.crowd)
+  return new Simulation(withDurationOf(adapted, plan), plan, seed, {
     trace,
     events: options.events,
     onStep: options.onStep,

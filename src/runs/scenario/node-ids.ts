@@ -1,5 +1,6 @@
 import type { FaultDefinition, NamedNodes, PlanBounds } from '../../engine/faults/index.js'
 import { withNodeIds } from '../../engine/faults/custom/custom-fault.js'
+import { InputError, shown } from '../../engine/input/index.js'
 import type { ScenarioOptions } from './options.js'
 
 /** Returns the names of the servers. Default: n1, n2, … @public */
@@ -12,6 +13,21 @@ export function serverIds({ servers }: ScenarioOptions): string[] {
 /** Returns the names of the clients: c1, c2, … @public */
 export function clientIds({ clients }: ScenarioOptions): string[] {
   return Array.from({ length: clients?.count ?? 0 }, (_, i) => `c${i + 1}`)
+}
+
+export const MOST_IN_CROWD = 220
+
+/** Returns the parts of a scenario with the further clients of a plan. @throws InputError for an invalid number */
+export function withCrowd(parts: ScenarioOptions, crowd = 0): ScenarioOptions {
+  if (crowd === 0) return parts
+  const { clients } = parts
+  if (clients === undefined) throw new InputError('plan.crowd', 'the scenario has no clients')
+  if (!(Number.isInteger(crowd) && crowd > 0 && crowd <= MOST_IN_CROWD))
+    throw new InputError(
+      'plan.crowd',
+      `found ${shown(crowd)}; expected a whole number of clients from 0 to ${MOST_IN_CROWD}`,
+    )
+  return { ...parts, clients: { ...clients, count: clients.count + crowd } }
 }
 
 /** Returns the names that faults may use: those of nodes, groups and custom kinds. */

@@ -47,6 +47,8 @@ export interface CampaignResult {
    * `failures`, unless a seed has failed too.
    */
   smokeTest?: SmokeResult
+  /** A sentence that offers the kinds of incidents which the fault model does not name yet, with the line to change. */
+  offer?: string
   /** The states without which a check of programs has judged nothing. @internal */
   statesOfChecks?: readonly string[]
   /** @internal */

@@ -1,6 +1,6 @@
 import { hostsPrograms } from '../run/programs.js'
 import { refuseUnknownFields } from '../../engine/input/index.js'
-import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
+import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
 import { subjectOf } from '../run/simulate.js'
 import { addRun, addSmokeTest, emptyResult, type CampaignResult } from './campaign-result.js'
 import { databasesOf } from './databases.js'
@@ -8,6 +8,8 @@ import { OrderedRuns } from './ordered-runs.js'
 import type { RunSummary } from '../run/run-result.js'
 import { run, seedRunner } from '../run/run.js'
 import type { Strategy } from '../run/strategies/index.js'
+import { drawsIncidents, fitted, portfolio } from '../run/strategies/portfolio.js'
+import { offerFor } from '../run/incidents/named.js'
 import { runSmokeTest, type SmokeResult } from './smoke-test.js'
 import { confirmed, runAlone } from './verify/confirm.js'
 import { OuterState } from './verify/outer-state.js'
@@ -165,7 +167,14 @@ export async function campaign(scenario: Scenario, options: CampaignOptions): Pr
   else if (!(subject.parts.story?.handsOver && hostsPrograms(subject.parts))) return final
   final.statesOfChecks = subject.parts.checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name))
   final.databases = databasesOf(subject.parts)
-  return final
+  return withOffer(final, subject.parts)
+}
+
+/** Offers further kinds of incidents to a scenario that they could strike. */
+function withOffer(result: CampaignResult, parts: ScenarioOptions): CampaignResult {
+  const hasTargets = parts.servers.count > 1 || 'incidents' in result.strategies
+  const offer = hasTargets && parts.clients && drawsIncidents(fitted(portfolio, parts)) && offerFor(parts)
+  return offer ? Object.assign(result, { offer }) : result
 }
 
 /** Returns the default of `confirm`, which runs failures again in this thread. If a runner is given, the runner is responsible for this. */

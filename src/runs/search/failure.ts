@@ -6,7 +6,7 @@ import { refuseTooMany } from '../../engine/faults/plan-limits.js'
 import { InputError, parseJson, schemaError, shown, withLine } from '../../engine/input/index.js'
 import { validateOperations, type Plan, type RunResult } from '../run/index.js'
 import { clientIds, configure, type Mutant, type Scenario } from '../scenario/index.js'
-import { planBounds } from '../scenario/node-ids.js'
+import { planBounds, withCrowd } from '../scenario/node-ids.js'
 import { PARTS_OF_PLANS, planSchema, validateDecisions } from '../run/plan.js'
 import { withDurationOf } from '../run/simulate.js'
 import { fromEndOfStory } from '../run/story/plan-times.js'
@@ -203,7 +203,7 @@ export function validateFailure(failure: Failure, scenario: Scenario): void {
 function validateAgainst(failure: Failure, scenario: Scenario): void {
   const whole = scenario.options(configure(scenario, failure.parameters))
   const plan = fromEndOfStory(failure.plan, whole)
-  const parts = withDurationOf(whole, plan, 'plan.duration')
+  const parts = withDurationOf(withCrowd(whole, plan.crowd), plan, 'plan.duration')
   const clients = clientIds(parts)
   const bounds = planBounds(parts)
   validateFaults(plan.faults, bounds, 'plan.faults')

@@ -1,5 +1,5 @@
 import { type OutageResult, runOutages } from 'seedbed/search'
-import { fitted, portfolio, portfolioOfPrograms } from '../../runs/run/strategies/portfolio.js'
+import { drawsIncidents, fitted, portfolio } from '../../runs/run/strategies/portfolio.js'
 import { type FailedOutage, isAccepted } from './findings/findings.js'
 import type { CampaignJob, Examination } from './job.js'
 import type { Recorded } from './story.js'
@@ -16,7 +16,7 @@ const OF_INCIDENTS = ['cut-answers', 'close-connections', 'silence-connections',
 
 /** Returns whether the standard outages count for the verdict. A scenario that selects its faults does not claim to survive the others. */
 export const countsOutages = ({ code, accepted }: Examination): boolean =>
-  accepted !== undefined && fitted(portfolio, code.scenario.options(code.parameters)) === portfolioOfPrograms
+  accepted !== undefined && drawsIncidents(fitted(portfolio, code.scenario.options(code.parameters)))
 
 /** Returns the failed outages that count for the verdict. */
 export const failedOutages = (results: readonly KeptOutage[] = []): FailedOutage[] =>

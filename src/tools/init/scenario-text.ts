@@ -130,7 +130,7 @@ export default scenario({
 ${servers.join('\n')}
   }${options}),
 ${clients}  faults: nemesis(),
-  faultModel: inProduction,
+  faultModel: inProduction.with({ crowds: true, quietTimes: true }),
   duration: seconds(${duration}),
   checks: [${checks.join(', ')}],
 })

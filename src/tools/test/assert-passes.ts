@@ -236,5 +236,8 @@ async function search(place: TestContext): Promise<Outcome | undefined> {
   const judgement = await (await Judge.of(job)).run()
   for (const warning of warningsOf(files.test, judgement.result, job.source.warnings))
     console.warn(`seedbed: ${warning}`)
+  // Some projects fail a test that calls `console.warn`.
+  const { offer } = judgement.result
+  if (offer !== undefined) process.stdout.write(`seedbed: "${files.test}": ${offer}\n`)
   return judgement.verdict === 'pass' ? undefined : reportCampaign(judgement, place)
 }

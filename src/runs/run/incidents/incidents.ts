@@ -32,7 +32,11 @@ const REQUESTS = { outage: 5, round: 15 }
 /** The time between the beginnings of two rounds, and between two requests of a client in one, ms. A check for leaks counts in the pause after a round. */
 const [ROUND, PACE] = [MINUTE, 200]
 /** The number of the first further request of a client. Those of the fair phase have lower ones. */
-const FIRST_ASKED = 1000
+export const FIRST_ASKED = 1000
+
+/** Returns the time at which a standard outage of a dependency begins, ms. */
+export const usualStart = ({ duration }: ScenarioOptions, { readyAt }: Survey): number =>
+  Math.round(Math.min(0.45 * duration, Math.max(duration / 4, readyAt)))
 
 /** Returns the operations of the seed at other times, and further ones of each client. */
 function withRequests(

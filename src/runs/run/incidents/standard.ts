@@ -3,6 +3,7 @@ import { at, type Fault, type Written } from '../../../engine/faults/index.js'
 import { type ScenarioOptions, serverIds } from '../../scenario/index.js'
 import { drawPlan, type Plan } from '../plan.js'
 import * as plans from './incidents.js'
+import { namedKindsOf } from './named.js'
 import type { Survey } from './survey.js'
 
 /** A disturbance of one node that every service should survive. */
@@ -103,6 +104,7 @@ const handshakes = (by: 'close' | 'silence', rounds: number): Incident[1] =>
     return plans.failedHandshakes(scene, { by, nth, times: rounds * nth })
   })
 
+/** Existing scenarios rely on this list. New kinds belong into `NAMED_KINDS`. */
 const OF_DEPENDENCIES: readonly Incident[] = [
   ['is down for 10 s', (scene) => plans.longOutage(scene, SHORT, 'exit')],
   ['is cut off for a minute', (scene) => plans.longOutage(scene, MIDDLE, 'partition')],
@@ -159,7 +161,7 @@ export function standardOutages(
   const sceneOf = (server: string): plans.Scene => ({
     ...{ parts, survey, operations, server, seed: 0 },
     links: survey.dependencies.filter((one) => one.server === server),
-    at: Math.round(Math.min(0.45 * duration, Math.max(duration / 4, survey.readyAt))),
+    at: plans.usualStart(parts, survey),
   })
   const used = nodes.map(sceneOf).filter(({ links }) => links.length > 0)
   const incidents = OF_DEPENDENCIES.flatMap(([outage, planOf]) =>
@@ -173,5 +175,10 @@ export function standardOutages(
     node,
     plan: plans.removal(sceneOf(node)),
   }))
-  return [...short, ...incidents, ...removals]
+  const named = namedKindsOf(parts).flatMap(({ standard, appliesTo }) =>
+    Object.entries(standard).flatMap(([outage, planOf]) =>
+      used.filter(appliesTo).map((scene) => ({ outage, node: scene.server, plan: planOf(scene) })),
+    ),
+  )
+  return [...short, ...incidents, ...removals, ...named]
 }

@@ -15,6 +15,10 @@ export interface Dependency {
   readonly handshake: number
   /** Whether the server can leave a read-only writer behind. */
   readonly canFailOver: boolean
+  /** The largest number of connections that were open at once. */
+  readonly connections: number
+  /** The number of simultaneous clients that fill the program's pool, if a crowd has shown a limit. */
+  readonly filledBy?: number
 }
 
 export interface Survey {
@@ -26,6 +30,8 @@ export interface Survey {
   readonly readyAt: number
   /** The long delays of the programs' timers, ms, ascending. */
   readonly delays: readonly number[]
+  /** These, and the delays that only a crowd or an outage has shown. Set for scenarios that name kinds of incidents. */
+  readonly delaysUnderLoad?: readonly number[]
   /** The time without requests that has as many events as the run with them, ms. */
   readonly idleTimeOfRun: number
 }
@@ -67,11 +73,12 @@ export function watchSurvey(
     return {
       dependencies: used
         .filter(({ from, to }, i) => used.findIndex((one) => one.from === from && one.to === to) === i)
-        .map(({ from, to, isHttp, answers, handshake = 0 }) => ({
+        .map(({ from, to, isHttp, answers, mostOpen, handshake = 0 }) => ({
           client: from.id,
           server: to.id,
           isHttp,
           handshake,
+          connections: mostOpen,
           canFailOver: canFailOver(to),
           answers: answers / Math.max(1, operations.length),
         })),

@@ -22,6 +22,9 @@ export interface Link {
   readonly port: number
   /** Whether a connection has been accepted. */
   isConnected: boolean
+  /** The accepted connections that neither end has closed, and their largest number. */
+  readonly open: Set<string>
+  mostOpen: number
   /** The time of the first request, ms. The handshake of a database is not a request. */
   askedAt?: number
   /** The time at which the server has last sent data, ms. */
@@ -110,9 +113,14 @@ export class Connections {
       if (type !== 'tcp syn') return
       const link = this.link(from, to, Number(/:(\d+) \w+$/.exec(id)?.[1]))
       this.open.set(id, new Exchange(link, this.counts, this.reasons, this.now))
-    } else if (type === 'tcp syn-ack') exchange.link.isConnected = true
-    else if (type === 'tcp data') exchange.sent(up, n!, data!)
-    else if (type === 'tcp rst' || (type === 'tcp fin' && !up)) {
+    } else if (type === 'tcp syn-ack') {
+      const { link } = exchange
+      link.isConnected = true
+      link.mostOpen = Math.max(link.mostOpen, link.open.add(id).size)
+    } else if (type === 'tcp data') exchange.sent(up, n!, data!)
+    else if (type === 'tcp rst' || type === 'tcp fin') {
+      exchange.link.open.delete(id)
+      if (type === 'tcp fin' && up) return
       exchange.countUnanswered(this.counts)
       exchange.countReason(this.reasons)
       this.open.delete(id)
@@ -181,6 +189,8 @@ export class Connections {
         to: this.world.nodes[to],
         port,
         isConnected: false,
+        open: new Set(),
+        mostOpen: 0,
         isAnswered: false,
         answers: 0,
         isHttp: false,

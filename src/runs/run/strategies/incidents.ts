@@ -1,6 +1,8 @@
 /** Gives each seed one incident of production. The kinds and the dependencies take turns, so that few seeds try all of them. */
 import { type RandomStream, RandomStreams } from '../../../engine/kernel/index.js'
+import type { ScenarioOptions } from '../../scenario/index.js'
 import * as plans from '../incidents/incidents.js'
+import { namedKindsOf } from '../incidents/named.js'
 import type { Dependency, Survey } from '../incidents/survey.js'
 import type { Plan } from '../plan.js'
 import { swarm } from './scheduled.js'
@@ -79,6 +81,7 @@ const httpError: Kind = {
   },
 }
 
+/** Existing scenarios rely on this list. New kinds belong into `NAMED_KINDS`. */
 const KINDS: readonly Kind[] = [
   { targets: ({ replicas }) => replicas, plan: plans.removal },
   outage,
@@ -99,14 +102,25 @@ const KINDS: readonly Kind[] = [
 
 export const hasTargets = (survey: Survey): boolean => KINDS.some(({ targets }) => targets(survey).length > 0)
 
-/** @param numberOf - returns the number of earlier seeds that have an incident */
-export const incidentsBy = (numberOf: (seed: number) => number): Strategy => ({
+export const namedKinds = (parts: ScenarioOptions): Kind[] =>
+  namedKindsOf(parts).map(({ appliesTo, draw }) => ({
+    targets: (survey) => all(survey).filter((link) => appliesTo({ parts, links: [link] })),
+    plan: draw,
+  }))
+
+export const everyKind = (parts: ScenarioOptions): Kind[] => [...namedKinds(parts), ...KINDS]
+
+/** @param numberOf - returns the number of earlier seeds that have an incident of these kinds */
+export const incidentsBy = (
+  numberOf: (seed: number) => number,
+  kindsOf: (parts: ScenarioOptions) => readonly Kind[] = () => KINDS,
+): Strategy => ({
   name: 'incidents',
   needsSurvey: true,
   plan(seed, site) {
     const { parts, survey } = site
-    if (survey === undefined || !hasTargets(survey)) return swarm.plan(seed, site)
-    const kinds = KINDS.filter(({ targets }) => targets(survey).length > 0)
+    const kinds = kindsOf(parts).filter(({ targets }) => survey !== undefined && targets(survey).length > 0)
+    if (survey === undefined || kinds.length === 0) return swarm.plan(seed, site)
     const [round, position] = [Math.floor(numberOf(seed) / kinds.length), numberOf(seed) % kinds.length]
     const kind = kinds[position]
     const count = (among: readonly Kind[]): number => among.filter((one) => one === kind).length

@@ -1,6 +1,6 @@
 import { clusterOf } from '../../../engine/kernel/member-state.js'
 import { guided, guidedBy } from './guided.js'
-import { incidentsBy } from './incidents.js'
+import { everyKind, incidentsBy, namedKinds } from './incidents.js'
 import { live } from './live.js'
 import { rounds } from './rounds.js'
 import { pct, pos, random, swarm } from './scheduled.js'
@@ -86,15 +86,33 @@ const portfolioOfClusters = inTurn('portfolio', [
 /** The seeds among each twenty that have an incident. The seeds from which others learn are not among them. */
 const WITH_INCIDENT = [3, 5, 7, 11, 13, 15, 17, 18]
 
-const incidentOfSeed = incidentsBy(
-  (seed) => Math.floor(seed / 20) * WITH_INCIDENT.length + WITH_INCIDENT.indexOf(seed % 20),
+/** The seeds for the kinds that a fault model names. Their usual strategies have other seeds too. */
+const WITH_NAMED_INCIDENT = [8, 16, 19]
+
+function withIncidents(
+  table: readonly Strategy[],
+  seeds: readonly number[],
+  kindsOf?: typeof namedKinds,
+): Strategy[] {
+  const incident = incidentsBy(
+    (seed) => Math.floor(seed / 20) * seeds.length + seeds.indexOf(seed % 20),
+    kindsOf,
+  )
+  return table.map((usual, i) => (seeds.includes(i) ? incident : usual))
+}
+
+const ofPrograms = withIncidents([...sparse, ...dense], WITH_INCIDENT)
+
+/** The defaults for programs that depend on servers. */
+const portfolioOfPrograms = inTurn('portfolio', ofPrograms)
+const portfolioWithNamedKinds = inTurn(
+  'portfolio',
+  withIncidents(ofPrograms, WITH_NAMED_INCIDENT, namedKinds),
 )
 
-/** The default for programs that depend on servers. */
-export const portfolioOfPrograms = inTurn(
-  'portfolio',
-  [...sparse, ...dense].map((usual, i) => (WITH_INCIDENT.includes(i) ? incidentOfSeed : usual)),
-)
+/** Returns whether a fitted strategy is a default with incidents. */
+export const drawsIncidents = (strategy: Strategy): boolean =>
+  strategy === portfolioOfPrograms || strategy === portfolioWithNamedKinds
 
 /** Returns the strategy for a scenario. If no generator can draw its faults, the portfolio uses all seeds for the other strategies. */
 export function fitted(strategy: Strategy, parts: ScenarioOptions): Strategy {
@@ -106,13 +124,23 @@ export function fitted(strategy: Strategy, parts: ScenarioOptions): Strategy {
     typeof faults === 'function' && faults.isPlain === true && faultModel?.hasIncidents === true
   if (!hostsPrograms(parts)) return portfolio
   if (!isDefault && clusterOf(parts.servers.process)?.hasView) return portfolioOfClusters
-  return isDefault ? portfolioOfPrograms : portfolioWithoutIncidents
+  if (!isDefault) return portfolioWithoutIncidents
+  return parts.clients && namedKinds(parts).length > 0 ? portfolioWithNamedKinds : portfolioOfPrograms
 }
 
 /** All strategies that the command line knows by name. @public */
 export const strategies: readonly Strategy[] = [
   ...[portfolio, random, swarm, pct, pos, guided],
-  ...[links, storm, reactive, outages, rounds, incidentsBy((seed) => seed), firstPortfolio, secondPortfolio],
+  ...[
+    links,
+    storm,
+    reactive,
+    outages,
+    rounds,
+    incidentsBy((seed) => seed, everyKind),
+    firstPortfolio,
+    secondPortfolio,
+  ],
 ]
 
 /** Returns the strategy of that name. @throws InputError for an unknown name @public */

@@ -14,7 +14,7 @@ import { cutAfter, isLong, largePieces, largePiecesOfPrograms, withMoreTime } fr
 import { calmer, fewerDecisions, fewerSplits, reseed } from './passes/decisions.js'
 import { fewerLinesWithDelays } from './passes/go-delays.js'
 import { withoutIdleEvents } from './passes/idle-events.js'
-import { fewerNodes, plainNames } from './passes/nodes.js'
+import { fewerNodes, plainNames, smallerCrowd } from './passes/nodes.js'
 import { joinFaults, simplifyFaults, simplifyOperations } from './passes/simplify.js'
 import { moveCloser, roundTimes } from './passes/times.js'
 import { planSize, type PlanSize } from './plan-size.js'
@@ -312,6 +312,7 @@ async function round(reduction: Reduction, attempts: Attempts, reseeds: boolean)
   if (attempts.hasPrograms) {
     await fewerSplits(reduction)
     await largePiecesOfPrograms(reduction)
+    await smallerCrowd(reduction)
     await fewerEvents(reduction)
   }
   await largePieces(reduction)
@@ -350,6 +351,7 @@ async function fewerEvents(reduction: Reduction): Promise<void> {
 async function removals(reduction: Reduction): Promise<void> {
   await untilNothingHelps(reduction, async () => {
     for (const list of LISTS) await reduction.without(list)
+    await smallerCrowd(reduction)
   })
 }
 

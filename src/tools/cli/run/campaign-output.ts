@@ -103,6 +103,7 @@ export function campaignJson(job: Job, shown: Shown): string {
     ...(unjudged(result).length > 0 && { unjudged: unjudged(result) }),
     ...(result.unknownFields && { unknownFields: result.unknownFields.map(({ message }) => message) }),
     ...(result.skippedRules && { skippedRules: result.skippedRules }),
+    offer: result.offer,
     strategies,
     ...(result.situations && { situations: result.situations }),
     thrown,
@@ -207,6 +208,7 @@ function noticeLines(job: Job, shown: Shown): string[] {
       isMaelstrom ? [] : [...smokeWarnings(result.smokeTest), ...fieldWarnings(result.unknownFields)],
     ),
     ...(result.failed > 0 ? [] : timerLines(result.longTimers)),
+    ...(result.offer === undefined ? [] : [`${label('new')}${result.offer}`]),
     ...(result.skippedRules ? [`${label('skipped')}${describeSkipped(result.skippedRules)}`] : []),
     ...[
       ...ofKind(shown, 'unreached-database'),

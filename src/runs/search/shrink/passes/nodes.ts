@@ -1,6 +1,7 @@
 import type { Fault } from '../../../../engine/faults/index.js'
 import type { Plan } from '../../../run/index.js'
 import { clientIds, serverIds } from '../../../scenario/index.js'
+import { withCrowd } from '../../../scenario/node-ids.js'
 import type { Candidate } from '../judge.js'
 import type { Reduction } from '../reduction.js'
 
@@ -63,6 +64,17 @@ function renamedFault(fault: Fault, rename: Rename): Fault | undefined {
   if (fault.fault === 'setting') return fault
   const ends = { ...(fault.from && { from: all(fault.from) }), ...(fault.to && { to: all(fault.to) }) }
   return Object.values(ends).some((ids) => ids.length === 0) ? undefined : { ...fault, ...ends }
+}
+
+/** Removes the clients of a crowd that have no operation left. */
+export async function smallerCrowd(reduction: Reduction): Promise<void> {
+  const { plan, parts } = reduction
+  if (plan.crowd === undefined) return
+  const ids = clientIds(withCrowd(parts, plan.crowd)).slice(clientIds(parts).length)
+  const used = ids.filter((id) => plan.operations.some(({ client }) => client === id))
+  if (used.length === ids.length) return
+  const smaller = renamed(plan, (id) => (ids.includes(id) ? ids[used.indexOf(id)] : id))
+  await reduction.takePlan({ ...smaller, crowd: used.length || undefined })
 }
 
 /** Reduces the numbers of servers and clients, if the scenario allows smaller numbers. */
