@@ -4,7 +4,7 @@ import { drawPlan, fieldsOf, planOf } from '../run/plan.js'
 import { run } from '../run/run.js'
 import type { RunResult } from '../run/run-result.js'
 import { subjectOf } from '../run/simulate.js'
-import { Requests } from '../run/smoke/requests.js'
+import { Requests, statusesOf } from '../run/smoke/requests.js'
 import type { Traffic } from '../run/smoke/traffic.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 
@@ -65,4 +65,22 @@ export function looksEmpty(
   if (history.length > 0 && !requests.hasSucceeded) return 'wholly'
   const isPartly = history.length === 0 || requests.unsuccessful().length > 0 || traffic.unreached.length > 0
   return isPartly ? 'partly' : undefined
+}
+
+/**
+ * Returns whether programs without clients have done their work in a run with written faults. Such a program is often a test that expects these
+ * faults, so the rules of the smoke test judge the plan of the run.
+ */
+export async function worksAsScripted(
+  { scenario, mutant }: { readonly scenario: Scenario; readonly mutant?: Mutant | undefined },
+  { seed, parameters, plan, traffic }: RunResult,
+): Promise<boolean> {
+  const { faults = [], clients, checks } = scenario.options(parameters)
+  if (clients !== undefined || !Array.isArray(faults) || faults.length === 0) return false
+  const isSuccess = (status: number): boolean =>
+    status < 400 || expectationsOf(checks).statuses.includes(status)
+  if (traffic?.unreached.length !== 0 || !traffic.answers.every((route) => statusesOf(route).some(isSuccess)))
+    return false
+  const same = { seed, parameters, quiet: true, ...(mutant && { mutant }) }
+  return (await run(scenario, { ...same, plan: { ...plan, smoke: true } })).verdict === 'pass'
 }

@@ -1,5 +1,6 @@
 import type { RunResult } from 'seedbed'
 import { failureOf, looksEmpty, runSmokeTest, type SmokeResult } from 'seedbed/search'
+import { worksAsScripted } from '../../runs/search/smoke-test.js'
 import { refused } from '../files/bad-input.js'
 import type { Examination } from './job.js'
 import type { Kept } from './kept.js'
@@ -9,12 +10,15 @@ export interface KeptSmokeTest extends SmokeResult {
   readonly kept?: Kept
 }
 
-/** Runs the smoke test of a scenario with programs, and writes its failure file unless it passes. */
-export async function keepSmokeTest({
-  code,
-  files,
-  listener,
-}: Pick<Examination, 'code' | 'files' | 'listener'>): Promise<KeptSmokeTest | undefined> {
+/**
+ * Runs the smoke test of a scenario with programs, and writes its failure file unless it passes.
+ *
+ * @param isExcused - returns whether a failure does not count. There is no result then
+ */
+export async function keepSmokeTest(
+  { code, files, listener }: Pick<Examination, 'code' | 'files' | 'listener'>,
+  isExcused?: () => Promise<boolean>,
+): Promise<KeptSmokeTest | undefined> {
   const { scenario } = code
   listener.onSmokeTest?.(0)
   const result = await runSmokeTest(scenario, code)
@@ -23,6 +27,7 @@ export async function keepSmokeTest({
     })
     .finally(() => listener.onSmokeTest?.(null))
   if (result?.run === undefined) return result
+  if (result.verdict === 'fail' && (await isExcused?.())) return undefined
   const failure = failureOf(result.run, scenario.name)
   const file = files?.keep(failure, 'smoke-test')
   const { recordOf } = await import('./story.js')
@@ -39,7 +44,8 @@ export async function unlessEmpty(
 ): Promise<{ readonly result: RunResult; readonly kept?: Kept }> {
   const emptiness = looksEmpty(job.code.scenario, result)
   if (emptiness === undefined) return { result }
-  const { run, kept, endsCampaign } = (await keepSmokeTest(job))!
+  const { run, kept, endsCampaign } =
+    (await keepSmokeTest(job, () => worksAsScripted(job.code, result))) ?? {}
   if (run !== undefined && endsCampaign) {
     const { verdict, violations, undecided } = run
     return { result: { ...result, verdict, violations, undecided }, kept: kept! }
