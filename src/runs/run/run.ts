@@ -13,7 +13,7 @@ import {
   portfolioWithoutIncidents,
 } from './strategies/portfolio.js'
 import type { Survey } from './incidents/survey.js'
-import { surveyOf } from './incidents/survey-run.js'
+import { fullSurveyOf, surveyOf } from './incidents/survey-run.js'
 import { moved } from './story/plan-times.js'
 import { usageOf } from './usage-run.js'
 import { serversTalk, type Usage } from '../../engine/faults/usage.js'
@@ -220,8 +220,11 @@ export class Runner {
 
   /** Makes the runs that the plan of a seed depends on. */
   private async lessonsFor(seed: number): Promise<Lesson[]> {
-    if (memberOf(this.strategy, seed).needsSurvey === true) {
-      this.survey ??= await surveyOf(this.subject())
+    const { needsSurvey = false } = memberOf(this.strategy, seed)
+    if (needsSurvey !== false) {
+      const survey = await (needsSurvey === 'full' ? fullSurveyOf : surveyOf)(this.subject())
+      // The full survey contains the other one.
+      if (needsSurvey === 'full' || this.survey === undefined) this.survey = survey
       // The two differ only in the seeds of incidents.
       if (drawsIncidents(this.strategy) && !(this.survey && hasTargets(this.survey)))
         this.fitted = portfolioWithoutIncidents

@@ -1,6 +1,6 @@
 import { countedAs } from '../../engine/faults/index.js'
 import { standardOutages } from '../run/incidents/standard.js'
-import { surveyOf } from '../run/incidents/survey-run.js'
+import { fullSurveyOf } from '../run/incidents/survey-run.js'
 import { run } from '../run/run.js'
 import type { RunResult } from '../run/run-result.js'
 import { subjectOf } from '../run/simulate.js'
@@ -50,7 +50,7 @@ export async function runOutages(
   const { mutant, signal, onRun, onFailed, shard = { index: 1, count: 1 } } = options
   const subject = subjectOf(scenario, options)
   const { parameters, parts } = subject
-  const survey = await surveyOf(subject)
+  const survey = await fullSurveyOf(subject)
   const results: OutageResult[] = []
   const all = survey === undefined ? [] : [...standardOutages(parts, survey)]
   for (const { outage, node, plan } of all.filter((_, i) => i % shard.count === shard.index - 1)) {

@@ -27,8 +27,19 @@ export const canBeCrowded = ({ parts, links }: Pick<Scene, 'parts' | 'links'>): 
 
 /** Returns a number of clients of which more wait for a connection than the pool has. */
 export function crowdSize({ links }: Scene, factor = 2): number {
-  const filling = Math.max(WAVES[0], ...links.map(({ filledBy = 0 }) => filledBy))
+  const filling = Math.max(WAVES[0], ...links.map(({ pool }) => pool?.filledBy ?? 0))
   return Math.min(MOST_IN_CROWD, Math.ceil(factor * filling) + 2)
+}
+
+/** The most kinds of requests that count, because random texts look like kinds too. */
+const MOST_KINDS = 10
+
+/** Returns a number of clients with which each kind of request fills the pool by itself. Often only one of them needs two connections. */
+export function mixedCrowdSize(scene: Scene): number {
+  const kinds = new Set(scene.operations.map(({ input }) => JSON.stringify([input]).replace(/\d+/g, '0')))
+  const size = Math.max(...scene.links.map(({ pool }) => pool?.size ?? 0))
+  const needed = Math.ceil(1.25 * size * Math.min(MOST_KINDS, kinds.size))
+  return Math.min(MOST_IN_CROWD, Math.max(crowdSize(scene), needed))
 }
 
 /** Returns the longest time in which programs that poll cause as many events as in this number of runs, ms. */

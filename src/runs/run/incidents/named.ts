@@ -11,6 +11,7 @@ import {
   canBeCrowded,
   crowded,
   crowdSize,
+  mixedCrowdSize,
   quietOutage,
   SLOW,
   type Trouble,
@@ -46,7 +47,8 @@ const crowds: NamedKind = {
   summary: 'crowds larger than a pool',
   appliesTo: canBeCrowded,
   standard: {
-    'is slow under a crowd': (scene) => standardCrowd(scene, { is: 'slow', length: SHORT, delay: SLOW }),
+    'is slow under a crowd': (scene) =>
+      crowded(scene, mixedCrowdSize(scene), { is: 'slow', length: SHORT, delay: SLOW }),
     'stalls under a crowd': (scene) =>
       standardCrowd(scene, { is: 'paused', length: beyondTimeLimits(scene) }),
     'goes down under a crowd': (scene) => standardCrowd(scene, { is: 'exit', length: SHORT, delay: SLOW }),

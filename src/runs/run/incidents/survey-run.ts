@@ -14,10 +14,16 @@ export const surveyOf = onceForSubject(async (subject): Promise<Survey | undefin
   const { parts } = subject
   if (!isHosting(parts.servers.process)) return undefined
   const { operations } = drawPlan(parts, 0)
-  const survey = await observe(subject, { faults: [], operations, duration: parts.duration + IDLE })
-  const links = survey.dependencies
+  return observe(subject, { faults: [], operations, duration: parts.duration + IDLE })
+})
+
+/** Also observes the programs under load, if the scenario names a kind of incident. That takes up to two further runs. */
+export const fullSurveyOf = onceForSubject(async (subject): Promise<Survey | undefined> => {
+  const { parts } = subject
+  const survey = await surveyOf(subject)
+  const links = survey?.dependencies ?? []
   const hasLoad = links.length > 0 && namedKindsOf(parts).some(({ appliesTo }) => appliesTo({ parts, links }))
-  return hasLoad ? underLoad(subject, survey, operations) : survey
+  return hasLoad ? underLoad(subject, survey!) : survey
 })
 
 async function observe(subject: Subject, plan: Plan): Promise<Survey> {
@@ -29,11 +35,11 @@ async function observe(subject: Subject, plan: Plan): Promise<Survey> {
 const FILLING = 2 * SECOND
 
 /** Adds what only load shows: the limits of pools, and the timers of programs that wait or have met errors. */
-async function underLoad(subject: Subject, survey: Survey, all: Plan['operations']): Promise<Survey> {
+async function underLoad(subject: Subject, survey: Survey): Promise<Survey> {
   const { parts, scenario } = subject
   const { dependencies: links } = survey
   const at = Math.round(Math.max(usualStart(parts, survey), survey.readyAt))
-  const scene = { parts, seed: 0, at, operations: all.filter((one) => one.at < at) }
+  const scene = { parts, seed: 0, at, operations: drawPlan(parts, 0).operations.filter((one) => one.at < at) }
   const servers = [...new Set(links.map(({ server }) => server))]
   const slow = slowness(servers, at, at + FILLING, SLOW)
   const hasCrowds = canBeCrowded({ parts, links })
@@ -68,5 +74,5 @@ function withPool(link: Dependency, ...waves: readonly Survey[]): Dependency {
   )
   // Less than one connection for each client shows that only some of them need the server.
   const filledBy = Math.ceil(many * Math.max(1, WAVES[0] / Math.max(1, few)))
-  return filledBy < 0.85 * WAVES[1] ? { ...link, filledBy } : link
+  return filledBy < 0.85 * WAVES[1] ? { ...link, pool: { size: many, filledBy } } : link
 }

@@ -17,8 +17,8 @@ export interface Dependency {
   readonly canFailOver: boolean
   /** The largest number of connections that were open at once. */
   readonly connections: number
-  /** The number of simultaneous clients that fill the program's pool, if a crowd has shown a limit. */
-  readonly filledBy?: number
+  /** The limit of connections if a crowd has shown one, and the number of simultaneous clients that reach it. */
+  readonly pool?: { readonly size: number; readonly filledBy: number }
 }
 
 export interface Survey {

@@ -113,13 +113,15 @@ export const everyKind = (parts: ScenarioOptions): Kind[] => [...namedKinds(part
 /** @param numberOf - returns the number of earlier seeds that have an incident of these kinds */
 export const incidentsBy = (
   numberOf: (seed: number) => number,
-  kindsOf: (parts: ScenarioOptions) => readonly Kind[] = () => KINDS,
+  kindsOf?: (parts: ScenarioOptions) => readonly Kind[],
 ): Strategy => ({
   name: 'incidents',
-  needsSurvey: true,
+  needsSurvey: kindsOf === undefined ? true : 'full',
   plan(seed, site) {
     const { parts, survey } = site
-    const kinds = kindsOf(parts).filter(({ targets }) => survey !== undefined && targets(survey).length > 0)
+    const kinds = (kindsOf?.(parts) ?? KINDS).filter(
+      ({ targets }) => survey !== undefined && targets(survey).length > 0,
+    )
     if (survey === undefined || kinds.length === 0) return swarm.plan(seed, site)
     const [round, position] = [Math.floor(numberOf(seed) / kinds.length), numberOf(seed) % kinds.length]
     const kind = kinds[position]

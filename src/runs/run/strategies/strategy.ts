@@ -44,8 +44,8 @@ export interface Strategy {
    * Default: true for every seed that does not learn from others, if the strategy has `learnsFrom`.
    */
   teaches?(seed: number): boolean
-  /** Whether its plans depend on a run without faults. @internal */
-  readonly needsSurvey?: boolean
+  /** Whether its plans depend on a run without faults; `full` if also on runs under load. @internal */
+  readonly needsSurvey?: boolean | 'full'
   /** Whether its faults aim at the links that a trial run has used. @internal */
   readonly needsUsage?: boolean
   plan(seed: number, site: StrategySite): Plan

@@ -14,7 +14,7 @@ import { cutAfter, isLong, largePieces, largePiecesOfPrograms, withMoreTime } fr
 import { calmer, fewerDecisions, fewerSplits, reseed } from './passes/decisions.js'
 import { fewerLinesWithDelays } from './passes/go-delays.js'
 import { withoutIdleEvents } from './passes/idle-events.js'
-import { fewerNodes, plainNames, smallerCrowd } from './passes/nodes.js'
+import { bisectCrowd, fewerNodes, plainNames, smallerCrowd } from './passes/nodes.js'
 import { joinFaults, simplifyFaults, simplifyOperations } from './passes/simplify.js'
 import { moveCloser, roundTimes } from './passes/times.js'
 import { planSize, type PlanSize } from './plan-size.js'
@@ -310,9 +310,9 @@ async function round(reduction: Reduction, attempts: Attempts, reseeds: boolean)
   attempts.grant(SHARE)
   await attempts.screenIfUseful(reduction.current)
   if (attempts.hasPrograms) {
+    await bisectCrowd(reduction)
     await fewerSplits(reduction)
     await largePiecesOfPrograms(reduction)
-    await smallerCrowd(reduction)
     await fewerEvents(reduction)
   }
   await largePieces(reduction)

@@ -66,6 +66,17 @@ function renamedFault(fault: Fault, rename: Rename): Fault | undefined {
   return Object.values(ends).some((ids) => ids.length === 0) ? undefined : { ...fault, ...ends }
 }
 
+/** Finds the size of the crowd by bisection. Its clients are alike, and make each further run expensive. */
+export async function bisectCrowd(reduction: Reduction): Promise<void> {
+  const { parts } = reduction
+  for (let least = 0; least < (reduction.plan.crowd ?? 0);) {
+    const crowd = Math.floor((least + reduction.plan.crowd!) / 2)
+    const left = [...serverIds(parts), ...clientIds(withCrowd(parts, crowd))]
+    const smaller = renamed(reduction.plan, (id) => (left.includes(id) ? id : undefined))
+    if (!(await reduction.takePlan({ ...smaller, crowd: crowd || undefined }))) least = crowd + 1
+  }
+}
+
 /** Removes the clients of a crowd that have no operation left. */
 export async function smallerCrowd(reduction: Reduction): Promise<void> {
   const { plan, parts } = reduction
