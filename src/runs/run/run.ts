@@ -6,14 +6,14 @@ import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from 
 import { hostsPrograms } from './programs.js'
 import { hasTargets } from './strategies/incidents.js'
 import {
+  drawsIncidents,
   fitted,
   portfolio,
   portfolioOfClients,
-  portfolioOfPrograms,
   portfolioWithoutIncidents,
 } from './strategies/portfolio.js'
 import type { Survey } from './incidents/survey.js'
-import { surveyOf } from './incidents/survey-run.js'
+import { fullSurveyOf, surveyOf } from './incidents/survey-run.js'
 import { moved } from './story/plan-times.js'
 import { usageOf } from './usage-run.js'
 import { serversTalk, type Usage } from '../../engine/faults/usage.js'
@@ -220,10 +220,13 @@ export class Runner {
 
   /** Makes the runs that the plan of a seed depends on. */
   private async lessonsFor(seed: number): Promise<Lesson[]> {
-    if (memberOf(this.strategy, seed).needsSurvey === true) {
-      this.survey ??= await surveyOf(this.subject())
+    const { needsSurvey = false } = memberOf(this.strategy, seed)
+    if (needsSurvey !== false) {
+      const survey = await (needsSurvey === 'full' ? fullSurveyOf : surveyOf)(this.subject())
+      // The full survey contains the other one.
+      if (needsSurvey === 'full' || this.survey === undefined) this.survey = survey
       // The two differ only in the seeds of incidents.
-      if (this.fitted === portfolioOfPrograms && !(this.survey && hasTargets(this.survey)))
+      if (drawsIncidents(this.strategy) && !(this.survey && hasTargets(this.survey)))
         this.fitted = portfolioWithoutIncidents
     }
     if (memberOf(this.strategy, seed).needsUsage === true && this.usage === undefined) {

@@ -1,6 +1,7 @@
 import type { Fault } from '../../../../engine/faults/index.js'
 import type { Plan } from '../../../run/index.js'
 import { clientIds, serverIds } from '../../../scenario/index.js'
+import { withCrowd } from '../../../scenario/node-ids.js'
 import type { Candidate } from '../judge.js'
 import type { Reduction } from '../reduction.js'
 
@@ -63,6 +64,28 @@ function renamedFault(fault: Fault, rename: Rename): Fault | undefined {
   if (fault.fault === 'setting') return fault
   const ends = { ...(fault.from && { from: all(fault.from) }), ...(fault.to && { to: all(fault.to) }) }
   return Object.values(ends).some((ids) => ids.length === 0) ? undefined : { ...fault, ...ends }
+}
+
+/** Finds the size of the crowd by bisection. Its clients are alike, and make each further run expensive. */
+export async function bisectCrowd(reduction: Reduction): Promise<void> {
+  const { parts } = reduction
+  for (let least = 0; least < (reduction.plan.crowd ?? 0);) {
+    const crowd = Math.floor((least + reduction.plan.crowd!) / 2)
+    const left = [...serverIds(parts), ...clientIds(withCrowd(parts, crowd))]
+    const smaller = renamed(reduction.plan, (id) => (left.includes(id) ? id : undefined))
+    if (!(await reduction.takePlan({ ...smaller, crowd: crowd || undefined }))) least = crowd + 1
+  }
+}
+
+/** Removes the clients of a crowd that have no operation left. */
+export async function smallerCrowd(reduction: Reduction): Promise<void> {
+  const { plan, parts } = reduction
+  if (plan.crowd === undefined) return
+  const ids = clientIds(withCrowd(parts, plan.crowd)).slice(clientIds(parts).length)
+  const used = ids.filter((id) => plan.operations.some(({ client }) => client === id))
+  if (used.length === ids.length) return
+  const smaller = renamed(plan, (id) => (ids.includes(id) ? ids[used.indexOf(id)] : id))
+  await reduction.takePlan({ ...smaller, crowd: used.length || undefined })
 }
 
 /** Reduces the numbers of servers and clients, if the scenario allows smaller numbers. */
