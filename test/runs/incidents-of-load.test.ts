@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { callers, type FaultModel, nemesis, type Plan, recovers, run, type Scenario, scenario } from 'seedbed'
-import { client, inProduction, programs } from 'seedbed/node'
+import { client, inProduction, inProductionWith, programs } from 'seedbed/node'
 import { campaign, failureOf, replay, shrink } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
 import { NAMED_KINDS, offerFor } from '../../src/runs/run/incidents/named.js'
@@ -14,7 +14,7 @@ import { memberOf } from '../../src/runs/run/strategies/strategy.js'
 import { scenarioText } from '../../src/tools/init/scenario-text.js'
 
 const file = '../hosting/node/programs/load-app.cjs'
-const withLoad = inProduction.with({ crowds: true, quietTimes: true })
+const withLoad = inProductionWith({ crowds: true, quietTimes: true })
 
 async function visit(): Promise<void> {
   const answer = await fetch('http://app:3000/')
@@ -104,13 +104,13 @@ describe('crowds and quiet times', { timeout: 120_000 }, () => {
   })
 
   it('add no client if crowds are declined', () => {
-    const quiet = service({}, inProduction.with({ crowds: false, quietTimes: true }))
+    const quiet = service({}, inProductionWith({ crowds: false, quietTimes: true }))
     expect(JSON.stringify([outagesOf(quiet), seedsOf(quiet)])).not.toContain('crowd')
   })
 
   it('refuse invalid values', async () => {
-    expect(() => inProduction.with({ crowd: true } as never)).toThrow('crowds')
-    expect(() => inProduction.with({ crowds: 9 } as never)).toThrow('found 9; expected true or false')
+    expect(() => inProductionWith({ crowd: true } as never)).toThrow('crowds')
+    expect(() => inProductionWith({ crowds: 9 } as never)).toThrow('found 9; expected true or false')
     const plan = { faults: [], operations: [], crowd: 1e6 }
     await expect(run(service(), { seed: 0, plan })).rejects.toThrow('plan.crowd: found 1000000')
   })
@@ -135,7 +135,7 @@ describe('a new kind of incident', () => {
   })
 
   it('is not offered if it is declined, or if the scenario has no incidents', async () => {
-    const offerWith = (given: object) => offerFor(service({}, inProduction.with(given)).options({}))
+    const offerWith = (given: object) => offerFor(service({}, inProductionWith(given)).options({}))
     expect(offerWith({ crowds: false })).toMatch(/^to test quiet times.*crowds: false, quietTimes: true/)
     expect(
       offerWith(Object.fromEntries(Object.keys(NAMED_KINDS).map((name) => [name, false]))),

@@ -6,7 +6,7 @@ import { InputError, refuseUnknownFields, shown } from '../../engine/input/index
  * The faults that programs meet in production: lost machines and processes, broken connections, failed lookups of names, corrected clocks and slow disks. Use it
  * as the `faultModel` of a scenario, whose nemesis then draws these faults. With a `nemesis()` without options, two seeds in five have an incident
  * instead: a long outage, a closed or silent connection, errors of HTTP, a repeated fault, or a replica that stays away. Further kinds apply only
- * if `with` names them, so that an upgrade adds none.
+ * if `inProductionWith` names them, so that an upgrade adds none.
  *
  * @example
  * ```typescript
@@ -18,31 +18,31 @@ import { InputError, refuseUnknownFields, shown } from '../../engine/input/index
  *   servers: programs({ shop: './shop.js', rates: './rates.js' }),
  *   clients: visitors(['http://shop:3000/'], { mustSucceed: true }),
  *   faults: nemesis(),
- *   faultModel: inProduction.with({ crowds: true, quietTimes: true }),
+ *   faultModel: inProduction,
  *   duration: seconds(10),
  *   checks: [],
  * })
  * ```
  * @public
  */
-export const inProduction = Object.defineProperty(modelWith({}), 'with', {
-  value: modelWith,
-}) as FaultModel & {
-  /**
-   * Returns this model with further kinds of incidents: `crowds` that are larger than a pool of connections, and `quietTimes` within outages.
-   * A campaign offers each kind that is neither true nor false.
-   *
-   * @throws InputError for an unknown kind, or another value
-   */
-  with(incidents: { readonly crowds?: boolean; readonly quietTimes?: boolean }): FaultModel
-}
+export const inProduction: FaultModel = inProductionWith({})
 
-function modelWith(incidents: NonNullable<FaultModel['namedIncidents']>): FaultModel {
+/**
+ * Returns `inProduction` with further kinds of incidents: `crowds` that are larger than a pool of connections, and `quietTimes` within outages.
+ * A campaign offers each kind that is neither true nor false.
+ *
+ * @throws InputError for an unknown kind, or another value
+ * @public
+ */
+export function inProductionWith(incidents: {
+  readonly crowds?: boolean
+  readonly quietTimes?: boolean
+}): FaultModel {
   const known: Record<IncidentName, true> = { crowds: true, quietTimes: true }
-  refuseUnknownFields('inProduction.with', incidents, known)
+  refuseUnknownFields('inProductionWith', incidents, known)
   for (const [name, value] of Object.entries(incidents))
     if (value !== undefined && typeof value !== 'boolean')
-      throw new InputError(`inProduction.with.${name}`, `found ${shown(value)}; expected true or false`)
+      throw new InputError(`inProductionWith.${name}`, `found ${shown(value)}; expected true or false`)
   return Object.defineProperties(
     onlyFaults(
       ...(['crash', 'exit', 'stop', 'pause', 'new-address'] as const),

@@ -37,9 +37,10 @@ function withSchema(project: Project, error: string): Project | undefined {
 }
 
 /** Returns projects that each give one unset variable the URL of a database to which nobody has connected. Names of URLs come first. */
-export function withAddresses(project: Project, { contacted }: Survey): Project[] {
+export function withAddresses(project: Project, contacted: Survey['contacted']): Project[] {
   const url = [...project.urls].find(([server]) => !contacted.has(server))?.[1]
-  const isUrl = (variable: string): number => Number(partOf(wordsIn(variable)) === 'url')
+  const isUrl = (variable: string): number =>
+    Number(wordsIn(variable).some((word) => partOf([word]) === 'url'))
   return [...(url === undefined ? [] : project.hints)].flatMap(([name, hints]) =>
     hints.unset
       .toSorted((a, b) => isUrl(b) - isUrl(a))

@@ -131,7 +131,7 @@ export function scenarioText(parts: Parts, fromScenario: (file: string) => strin
   ]
   return `// Written by \`seedbed ${command}\`. This is an ordinary scenario: edit it and add your own checks.
 ${notes.map((note) => `${comment(`Note: ${note.split('\n', 1)[0]}.`)}\n`).join('')}import { nemesis, recovers, scenario, seconds } from 'seedbed'
-import { answersEveryRequest, inProduction, programs, ${expects ? 'smokeTest, ' : ''}staysUp${parts.flow ? '' : ', visitors'} } from 'seedbed/node'
+import { answersEveryRequest, inProductionWith, programs, ${expects ? 'smokeTest, ' : ''}staysUp${parts.flow ? '' : ', visitors'} } from 'seedbed/node'
 ${[...new Set(imports.map((line) => `${line}\n`))].join('')}
 export default scenario({
   name: ${code(name)},
@@ -139,7 +139,7 @@ export default scenario({
 ${servers.join('\n')}
   }${options}),
 ${clients}  faults: nemesis(),
-  faultModel: inProduction.with({ crowds: true, quietTimes: true }),
+  faultModel: inProductionWith({ crowds: true, quietTimes: true }),
   duration: seconds(${duration}),
   checks: [${checks.join(', ')}],
 })

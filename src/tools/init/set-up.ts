@@ -306,7 +306,7 @@ function sqlIn({ files }: Sources): string[] {
   const all = files.filter((file) => file.endsWith('.sql'))
   const schema = decided(SCHEMAS, all)
   const seeds = all.filter(
-    (file) => isAmong(basename(file, '.sql'), 'seed seeds seed_data seeds_data') && dirname(file) !== schema,
+    (file) => hasWord(wordsIn(basename(file)), listOf(SEEDS)) && !file.startsWith(schema ?? ''),
   )
   return schema === undefined ? [] : [schema, ...seeds.slice(0, 1)]
 }

@@ -201,14 +201,17 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
   {
     name: 'empty table',
     reason: 'No other id can help.',
-    decide({ statements, base: { tables }, cause }) {
+    decide({ statements, base: { tables }, cause, answer }) {
       const table = statements
         .findLast(({ reads }) => reads.length > 0)
         ?.reads.find((one) => !tables[one]?.length)
-      return when(/^[\w/-]+$/.test(table ?? '') && !/ answers "|(Type|Validation)Error/.test(cause), {
-        advice: `It has found no row in ${table}. Correct the request that creates one, or add seed data`,
-        line: "setUp: ['./FILE'],",
-      })
+      return when(
+        /^[\w/-]+$/.test(table ?? '') && (answer.status < 500 || !/ (answers|throws) "/.test(cause)),
+        {
+          advice: `It has found no row in ${table}. Correct the request that creates one, or add seed data`,
+          line: "setUp: ['./FILE'],",
+        },
+      )
     },
   },
 ]

@@ -7,7 +7,7 @@ import { signInTwo } from './issuer.js'
 import { loginsOf } from './logins.js'
 import { tokensIn } from './mails.js'
 import { isReading, isSuccess, type Operation, plain, textIn } from './operation.js'
-import { asksForPassword, type Role } from './roles.js'
+import { asksForPassword, fieldNames, type Role } from './roles.js'
 import type { Words } from './rules.js'
 import { SecondStep } from './second-step.js'
 import type { Exchange, Progress, Sender } from './sender.js'
@@ -230,6 +230,7 @@ export class Enrolment {
 
   /** Sends the first of these routes that succeeds for a user, and keeps its effects. */
   private async as(user: User, choices: readonly Progress[], way: Way = 'send'): Promise<boolean> {
+    const names = [...user.account.keys()].filter((name) => user.valueFor(plain(name)) !== undefined)
     for (const route of choices) {
       const isLiteral = way === 'literal'
       const own = {
@@ -239,6 +240,10 @@ export class Enrolment {
         tries: 0,
         isFresh: route.isDone || route.isFresh,
         isEnrolling: true,
+        // A library such as Passport reads the fields of a login, which are those of the sign-up.
+        ...(route.role === 'login' &&
+          fieldNames(route.operation).length === 0 &&
+          names.length > 1 && { added: { required: names } }),
       }
       const isDone = await (way === 'insist'
         ? this.ways.insist(own)

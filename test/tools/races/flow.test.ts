@@ -105,6 +105,17 @@ it('gives each visitor its own accounts and polls', async () => {
   expect((await run(club(second.text), { seed: 1 })).digest).toBe(digest)
 })
 
+it('lets a crowd repeat the requests of the visitors, without signing up', async () => {
+  const asks = (client: string, at: number, choice: string) => ({ client, at, input: { choice } })
+  const all = [...[100, 400, 700, 1000].map((at) => asks('c1', at, 'a')), asks('c4', 1800, 'a')]
+  const plan = { faults: [], crowd: 1, operations: all.map((one, i) => ({ ...one, id: i + 1 })) }
+  const { history } = await run(club(second.text), { seed: 1, plan })
+  expect(history.find(({ process }) => process === 'c4')!.output).toEqual({
+    status: 201,
+    body: expect.stringContaining('"id"'),
+  })
+})
+
 it.each([
   ['GET http://club:3000/\n###\nPOST /a\nno header', 'line 4: expected a header'],
   ['POST /a', 'expected a request such as POST http://api:3000/orders'],

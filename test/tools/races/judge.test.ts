@@ -45,7 +45,13 @@ function outcome(changes: Change[], statuses: (number | undefined)[] = [200, 200
       cause: { owner: { by } },
     })),
   ) as never
-  return { label: '', ...normalise({ answers, changes, steps, death: undefined, times: [context.now, context.now + 600_000] }, context) }
+  return {
+    label: '',
+    ...normalise(
+      { answers, changes, steps, death: undefined, times: [context.now, context.now + 600_000] },
+      context,
+    ),
+  }
 }
 
 const logs = [
@@ -170,7 +176,12 @@ it('a declined retry after an interruption is at most minor, and one that claims
 
 describe('a changed cell', () => {
   const trial = (second: number, value: unknown) => ({
-    ...{ answers: [], steps: [], death: undefined, times: [0, 1].map((end) => context.now + 1000 * (second + end)) },
+    ...{
+      answers: [],
+      steps: [],
+      death: undefined,
+      times: [0, 1].map((end) => context.now + 1000 * (second + end)),
+    },
     changes: [changed('holds', { id: 1, value: 0 }, { id: 1, value })],
   })
   const at = (second: number) => new Date(context.now + 1000 * second).toISOString()

@@ -26,6 +26,17 @@ it.each([
   [400, '"size" must be even', { hasFlow: true }, '"size": VALUE,'],
 ])('gives a line for status %i %s %j', (status, text, more, line) => {
   const answer = { status, text, headers: {} }
-  const failed = { request, answer, statements: [], hasRoutes: true, unknownHosts: [], folder: folderWith(FILES), cause: '', unset: [], base: { tables: {} }, ...more }
+  const failed = {
+    request,
+    answer,
+    statements: [],
+    hasRoutes: true,
+    unknownHosts: [],
+    folder: folderWith(FILES),
+    cause: '',
+    unset: [],
+    base: { tables: {} },
+    ...more,
+  }
   expect(remedyFor(failed as never).line).toContain(line)
 })

@@ -107,5 +107,5 @@ export function offerFor({ faultModel }: ScenarioOptions): string | undefined {
   if (open.length === 0) return undefined
   const fields = NAMES.map((name) => `${name}: ${named[name] ?? true}`).join(', ')
   const summaries = open.map((name) => NAMED_KINDS[name].summary).join(' and ')
-  return `to test ${summaries}, write \`faultModel: inProduction.with({ ${fields} })\`; false declines`
+  return `to test ${summaries}, write \`faultModel: inProductionWith({ ${fields} })\`; false declines`
 }

@@ -97,7 +97,7 @@ export async function tried(project: Project, flow: string, trial?: Trial | null
 
 /** Returns the project with a repair of its start; undefined if none is needed or known. */
 async function afterStart(project: Project, start: Survey): Promise<Project | undefined> {
-  for (const other of withAddresses(project, start)) {
+  for (const other of withAddresses(project, start.contacted)) {
     const { contacted } = await started(other).catch(() => start)
     if (contacted.size > start.contacted.size) return other
   }
@@ -137,6 +137,11 @@ async function triedAfter(
 ): Promise<Draft | undefined> {
   const shorter = afterFailedStep(project, error)
   if (shorter === undefined) return undefined
+  // A variable that the error names gets a value that fits its name instead.
+  for (const other of shorter.hints === project.hints ? withAddresses(project, new Set()).slice(0, 1) : []) {
+    const isFurther = await started(other).then(Boolean, ({ field }: InputError) => field > error.field)
+    if (isFurther) return again(other)
+  }
   const draft = await again(shorter)
   if (draft.error === undefined || shorter.withSql === project.withSql) return draft
   const notes = [...project.notes, `the SQL migrations are not used: ${draft.error}`]

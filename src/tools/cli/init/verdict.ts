@@ -22,6 +22,9 @@ import { trafficLines } from '../run/traffic-output.js'
 
 const [WIDTH, MOST_NOTES] = [86, 5]
 
+const STEP_FIRST =
+  'Remove the cause in the note about `setUp`, and then the // before that step in the scenario'
+
 export const labelled = (heading: string, lines: readonly string[]): string[] =>
   lines.map((line, i) => `${label(i === 0 ? heading : '')}${line}`)
 
@@ -65,9 +68,15 @@ function successOf({
 }
 
 /** Returns the first cause, and the line to change. */
-function causeLines({ file, untested, startError, hasRead }: FoundFlow): string[] {
-  const early = startError === undefined || hasRead ? [] : paragraph('at start', startError)
-  if (untested.length === 0) return early
+function causeLines(found: FoundFlow): string[] {
+  const { file, untested, startError, written, writing, databases, calledPorts } = found
+  if (writing > 0 && written.length === writing) return []
+  const isConnected = [...calledPorts].some((port) => databases.includes(port?.split(':')[0] ?? ''))
+  const early =
+    startError === undefined || isConnected || successOf(found) ? [] : paragraph('at start', startError)
+  if (untested.length === 0 && successOf(found) === undefined)
+    return [...early, ...paragraph('change', `Which request uses the database? Add it to ${nameOf(file)}`)]
+  if (untested.length === 0) return []
   const [{ route, why, remedy, line }] = untested
   return [
     ...early,
@@ -120,7 +129,7 @@ export async function verdictOn(
     `${label(heading)}npx seedbed ${name} ${quotedPath(file)}`
   const success = wordsOf(result, found)
   const works = success !== undefined && !lacksStep
-  const causes = found === undefined ? [] : causeLines(found)
+  const causes = lacksStep ? paragraph('change', STEP_FIRST) : found === undefined ? [] : causeLines(found)
   const failure = success
     ? `${colour.yellow('runs in part')}: a set-up step has failed`
     : colour.red('does not work yet')

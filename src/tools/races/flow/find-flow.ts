@@ -1,12 +1,12 @@
 import { basename } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
 import type { Scenario } from '../../../runs/scenario/index.js'
-import { type HttpRequest, isFlow, isReading, textOf } from '../../requests/index.js'
+import { type HttpRequest, isFlow, textOf } from '../../requests/index.js'
 import type { RacesOptions } from '../options.js'
 import { errorSentence, lackedTable } from '../remedies.js'
 import { untested } from '../report/parts.js'
 import { shareOf } from '../routes.js'
-import { RaceRunner } from '../runner.js'
+import { RaceRunner, type Searched } from '../runner.js'
 import { lastOf } from '../survey.js'
 import { isEdit } from '../trials/edits.js'
 import { ask, isSuccess } from '../trials/http.js'
@@ -14,28 +14,29 @@ import type { Service } from '../trials/service.js'
 import { isWriter, type Visit, type Walk } from '../walk.js'
 import { blocksIn, flowText, orGuess } from './text.js'
 
-/** The requests of a service, and what it has done for them. */
-export interface FoundFlow extends Pick<Service, 'unknownHosts' | 'calledPorts' | 'databases'> {
-  readonly file: string
-  /** Its text before and after the search, and whether it has new requests. */
-  readonly before: string | undefined
-  readonly text: string
-  readonly isLonger: boolean
+/** What a service has done for its requests. */
+interface Work {
   readonly successes: readonly HttpRequest[]
   /** The number of writing routes, and those that have changed a database, after a login if there is one. */
   readonly writing: number
   readonly written: readonly string[]
   /** Whether a request has succeeded with a statement. */
   readonly hasRead: boolean
-  /** The routes that were not tested, each with the line of its request. The first is most likely the cause of the others. */
-  readonly untested: readonly (ReturnType<typeof untested>[number] & {
-    line: number | undefined
-    status: number
-  })[]
-  /** The first error during the start, the unset variables behind errors, and whether a table was missing. */
-  readonly startError: string | undefined
+  /** The other routes, each with the line of its request. The first is most likely the cause of the others. */
+  readonly untested: readonly (ReturnType<typeof untested>[number] & { line?: number; status: number })[]
+  /** The unset variables behind errors, and whether a table was missing. */
   readonly unset: readonly string[]
   readonly lacksTable: boolean
+}
+
+export interface FoundFlow extends Work, Pick<Service, 'unknownHosts' | 'calledPorts' | 'databases'> {
+  readonly file: string
+  /** Its text before and after the search, and whether it has new requests. */
+  readonly before: string | undefined
+  readonly text: string
+  readonly isLonger: boolean
+  /** The first error during the start. */
+  readonly startError: string | undefined
   readonly notes: readonly string[]
 }
 
@@ -86,65 +87,57 @@ export async function findFlow(
     },
   })
   if (seen === undefined) throw new InputError('', `the service does not run: ${searched.notes.at(-1)}`)
-  const [{ walk, root, ...facts }, { routes, logins, sources }, file] = [seen, searched.survey, runner.flow]
+  const [{ walk, root, ...facts }, { routes, sources }, file] = [seen, searched.survey, runner.flow]
   const text = orGuess(root, flowText(walk, routes, sources, before))
-  const writing = shareOf(routes, [searched], {}).notRaced.map(({ route }) => route)
-  const writers = walk.visits.filter(
-    (visit) =>
-      isWriter(visit) &&
-      searched.survey.writers
-        .get(visit.request.route)!
-        .some((table) => facts.databases.includes(table.split('/')[0])),
-  )
-  const successes = walk.visits.filter(({ answer }) => isSuccess(answer))
-  const open = routes.filter(
-    ({ route }) => !walk.visits.some((one) => isWriter(one) && one.request.route === route),
-  )
-  const failures = open.flatMap(({ route }) => lastOf(walk.visits, route) ?? [])
-  const isLockedOut =
-    failures.some(({ request, answer }) => answer.status === 401 && writing.includes(request.route)) &&
-    logins.size > 0 &&
-    !writers.some(({ request }) => request.user ?? request.headers.authorization)
-  const rankOf = (route: string): number => {
-    const first = walk.visits.find(
-      ({ request, isUndone }: Visit) => request.route === route && (!isUndone || request.body !== undefined),
-    )
-    return first === undefined
-      ? 2e6
-      : first.n + (isReading(first.request) || isSuccess(first.answer) ? 1e6 : 0)
-  }
+  const [blocks, work] = [blocksIn(text), workIn(walk.visits, searched, facts.databases)]
+  const lineOf = (route: string): number | undefined => blocks.findLast((one) => one.route === route)?.line
+  const notes = [
+    ...sources.flatMap((source) => source.notes),
+    ...searched.notes.filter(
+      (note) => !work.untested.some(({ route }) => note.includes(` ${route} is refused`)),
+    ),
+    /^EDIT /m.test(text) && 'only races applies the EDIT steps of the flow; for faults, seed such rows',
+    !given &&
+      !runner.flowOfClients &&
+      `for faults, use clients: visitorsOf('./${basename(file)}') of seedbed/races`,
+  ].filter((note) => note !== false)
   return {
-    ...{
-      ...facts,
-      file,
-      before,
-      text,
-      isLonger: blocksIn(text).some((one) => one.isActive && !before?.includes(one.text.trim())),
-      writing: writing.length,
-      successes: successes.filter(({ request }) => !isEdit(request)).map(({ request }) => request),
-    },
-    written: isLockedOut
-      ? []
-      : writing.filter((route) => writers.some(({ request }) => request.route === route)),
+    ...{ ...facts, ...work, file, before, text, notes },
+    isLonger: blocks.some((one) => one.isActive && !before?.includes(one.text.trim())),
+    untested: work.untested.map((one) => ({ ...one, line: lineOf(one.route) })),
+  }
+}
+
+function workIn(visits: readonly Visit[], searched: Searched, databases: readonly string[]): Work {
+  const { routes, logins, writers } = searched.survey
+  const writing = shareOf(routes, [searched], {}).notRaced.map(({ route }) => route)
+  const successes = visits.filter(({ answer, request }) => isSuccess(answer) && !isEdit(request))
+  const open = routes.filter(
+    ({ route, state }) => !writers.has(route) && (state === 'failed' || !logins.has(route)),
+  )
+  const statusOf = (route: string): number => lastOf(visits, route)?.answer.status ?? 0
+  const hasUser = successes.some(
+    (one) => isWriter(one) && (one.request.user ?? one.request.headers.authorization),
+  )
+  const isLockedOut = logins.size > 0 && !hasUser && writing.some((route) => statusOf(route) === 401)
+  const stores = (route: string): boolean =>
+    writers.get(route)?.some((table) => databases.includes(table.split('/')[0])) === true
+  // Routes are sent after those that they need. Requests without a body have only looked for the address.
+  const sent = visits.filter(({ request }) => request.body !== undefined).map(({ request }) => request.route)
+  const order = [
+    ...sent.filter((route) => statusOf(route) >= 400),
+    ...writing,
+    ...open.map(({ route }) => route),
+  ]
+  return {
+    writing: writing.length,
+    written: isLockedOut ? [] : writing.filter(stores),
+    successes: successes.map(({ request }) => request),
     hasRead: successes.some(({ statements }) => statements.length > 0),
     untested: untested({ routes: open })
-      .map((one) => ({
-        ...one,
-        line: blocksIn(text).findLast(({ route }) => route === one.route)?.line,
-        status: lastOf(walk.visits, one.route)?.answer.status ?? 0,
-      }))
-      .sort((a, b) => rankOf(a.route) - rankOf(b.route)),
-    unset: [...new Set(failures.flatMap((visit) => visit.unset))],
+      .map((one) => ({ ...one, status: statusOf(one.route) }))
+      .sort((a, b) => order.indexOf(a.route) - order.indexOf(b.route)),
+    unset: open.flatMap(({ route }) => lastOf(visits, route)?.unset ?? []),
     lacksTable: open.some(({ reason = '' }) => lackedTable(reason) !== undefined),
-    notes: [
-      ...sources.flatMap(({ notes }) => notes),
-      ...searched.notes.filter((note) => !open.some(({ route }) => note.includes(` ${route} is refused`))),
-      ...(/^EDIT /m.test(text)
-        ? ['only races applies the EDIT steps of the flow; for faults, seed such rows']
-        : []),
-      ...(given || runner.flowOfClients
-        ? []
-        : [`for faults, give the scenario clients: visitorsOf('./${basename(file)}') of seedbed/races`]),
-    ],
   }
 }

@@ -8,6 +8,7 @@ import {
   FlowPass,
   type FlowStep,
   type HttpAnswer,
+  type HttpRequest,
   isReading,
   nameOf,
   NOBODY,
@@ -19,6 +20,11 @@ import { ask, isSuccess } from '../trials/http.js'
 
 /** After so many errors in a row, a visitor signs up again. A request or a crash may have removed its account. */
 const MOST_ERRORS = 15
+
+const NO_VALUES = 'no request of the flow has values for its variables'
+const [VISITORS, VISITOR] = [3, 'seedbed/visitor']
+/** Select requests. Crowds grow with the number of inputs that differ in more than their digits. */
+const LETTERS = [...'abcdefghijklmnopqrstuvwxyz']
 
 const enters = ({ role }: FlowStep): boolean => role === 'sign-up' || role === 'login'
 const writes = ({ operation, marks }: FlowStep): boolean => !isReading(operation) && !marks.has('reads')
@@ -34,17 +40,20 @@ const writes = ({ operation, marks }: FlowStep): boolean => !isReading(operation
 export function visitorsOf(file: string | URL): Clients {
   const flow = located('visitorsOf', file, callersFolder())
   let steps = stepsIn(flow)
-  const visitors = new WeakMap<ClientSite, Visitor>()
-  const visit = ({ read }: { readonly read: number }, site: ClientSite): Promise<unknown> =>
-    visitors
-      .set(site, visitors.get(site) ?? new Visitor(steps, site, read))
-      .get(site)!
-      .visit()
+  const visit = ({ choice }: { readonly choice: string }, site: ClientSite): Promise<unknown> => {
+    const { env } = current()!.effects
+    const [clients, number] = [env.nodes('client'), LETTERS.indexOf(choice)]
+    const own = env.belongingsOf(clients[clients.indexOf(env.id) % VISITORS])
+    if (!own.has(VISITOR)) own.set(VISITOR, new Visitor(steps, number))
+    const visitor = own.get(VISITOR) as Visitor
+    return clients.indexOf(env.id) < VISITORS ? visitor.visit(site) : visitor.imitate(site, number)
+  }
   return callers(
     Object.assign(client(visit, { pauseAfterError: 1000 }), { flow, reread: () => (steps = stepsIn(flow)) }),
     {
+      count: VISITORS,
       requests: Math.min(30, Math.max(10, steps.filter(writes).length)),
-      request: ({ random }) => ({ flow: basename(flow), read: random.int(0, 999) }),
+      request: ({ random }) => ({ flow: basename(flow), choice: random.pick(LETTERS) }),
     },
   )
 }
@@ -82,7 +91,7 @@ function stepsIn(flow: string): FlowStep[] {
 }
 
 class Visitor {
-  private pass!: FlowPass
+  private pass = new FlowPass({})
   /** The salt of each unique word, and the steps that have succeeded with the present accounts. */
   private readonly salts = new Map<string, string>()
   private readonly done = new Set<FlowStep>()
@@ -92,11 +101,10 @@ class Visitor {
   /** @param read - selects the read that it repeats. Otherwise a route that never recovers would be hidden by the others */
   constructor(
     private readonly steps: readonly FlowStep[],
-    private readonly site: ClientSite,
     private readonly read: number,
   ) {}
 
-  async visit(): Promise<{ status: number; body: string }> {
+  async visit(site: ClientSite): Promise<{ status: number; body: string }> {
     const { steps, counts, done } = this
     const [own, start] = [++counts.visits, steps.length * Math.ceil(counts.steps / steps.length)]
     if (counts.errors >= MOST_ERRORS) [counts.steps, counts.errors, this.needsAccounts] = [start, 0, true]
@@ -105,17 +113,17 @@ class Visitor {
     while (counts.steps < start + steps.length && own === counts.visits) {
       if (counts.steps % steps.length === 0) this.begin(`${current()!.node} ${counts.steps}`)
       const step = steps[counts.steps++ % steps.length]
-      const answer = enters(step) && done.has(step) ? undefined : await this.send(step)
+      const answer = enters(step) && done.has(step) ? undefined : await this.send(step, site)
       if (isSuccess(answer) || best === undefined) best = answer
       if (!isSuccess(answer) || !writes(step)) continue
       const reads = [...done].filter(
         ({ operation }) => isReading(operation) && !operation.route.includes('{'),
       )
-      if (reads.length > 0 && !step.marks.has('undo')) await this.send(reads[this.read % reads.length])
+      if (reads.length > 0 && !step.marks.has('undo')) await this.send(reads[this.read % reads.length], site)
       counts.errors = 0
       break
     }
-    if (best === undefined) throw new Error('no request of the flow has values for its variables')
+    if (best === undefined) throw new Error(NO_VALUES)
     return { status: best.status, body: best.text }
   }
 
@@ -130,21 +138,48 @@ class Visitor {
     this.needsAccounts = false
   }
 
-  private async send(step: FlowStep): Promise<HttpAnswer | undefined> {
-    const { pass, site, done } = this
+  /** Repeats one of its requests for a member of a crowd, who would otherwise only sign up. */
+  async imitate(site: ClientSite, choice: number): Promise<{ status: number; body: string }> {
+    const salt = `${current()!.node} ${Date.now()}`
+    const usual = [...this.done].filter((step) => !enters(step) && !step.marks.has('undo'))
+    const requests = (usual.length > 0 ? usual : this.steps).flatMap((step) => {
+      const built = this.pass.build(
+        step,
+        new Map([...this.salts, ...step.unique.map((word) => [word, salt] as const)]),
+      )
+      return typeof built === 'string' ? [] : built.request
+    })
+    if (requests.length === 0) throw new Error(NO_VALUES)
+    const { status, text } = await answerTo(requests[choice % requests.length], site)
+    return { status, body: text }
+  }
+
+  release(): void {
+    this.done.clear()
+  }
+
+  private async send(step: FlowStep, site: ClientSite): Promise<HttpAnswer | undefined> {
+    const { pass, done } = this
     const built = pass.build(step, this.salts)
     if (typeof built === 'string') return undefined
-    const { route, method, url } = built.request
-    const asking = { request: `${method} ${url}`, host: new URL(url).hostname, began: Date.now() }
-    site.note('seedbed/asked', asking)
-    const answer = await ask(built.request, false)
-    site.note('seedbed/answered', asking)
-    const { status, text } = answer
-    this.needsAccounts ||= [401, 403, 404].includes(status) && done.has(step)
+    const answer = await answerTo(built.request, site).catch((error: unknown) => {
+      this.counts.errors++
+      throw error
+    })
+    this.needsAccounts ||= [401, 403, 404].includes(answer.status) && done.has(step)
     pass.receive(step, built, answer, (part, place) => valueIn(answer, part, place))
     if (isSuccess(answer)) done.add(step)
-    if (status > 0 && status < 500) return answer
-    this.counts.errors++
-    throw new Error(`${route}: ${status > 0 ? `status ${status}, ` : ''}${text}`)
+    return answer
   }
+}
+
+/** @throws Error without an answer, and for a status from 500 on */
+async function answerTo(request: HttpRequest, { note }: ClientSite): Promise<HttpAnswer> {
+  const { route, method, url } = request
+  const asking = { request: `${method} ${url}`, host: new URL(url).hostname, began: Date.now() }
+  note('seedbed/asked', asking)
+  const answer = await ask(request, false)
+  note('seedbed/answered', asking)
+  if (answer.status > 0 && answer.status < 500) return answer
+  throw new Error(`${route}: ${answer.status > 0 ? `status ${answer.status}, ` : ''}${answer.text}`)
 }

@@ -2,7 +2,7 @@
 import { withField } from '../attempts.js'
 import { OWN_TOKEN, scalarsIn, type SentField, slotOf } from '../builder.js'
 import { meets } from '../data/data.js'
-import { fieldsOf, isSuccess, plain, type Scalar, textIn } from '../operation.js'
+import { fieldsOf, isSuccess, type Scalar, textIn } from '../operation.js'
 import type { Exchange } from '../sender.js'
 import { bind, type Change, type Stuck } from './changes.js'
 import { isSetback, stageOf } from './progress.js'
@@ -57,10 +57,9 @@ export async function addReadFields(
   if (data === undefined || route.operation.call || !built.request.body?.startsWith('{')) return false
   const body = JSON.stringify({ ...fieldsOf(built.data), ...(list && { [list]: [{}] }) })
   const paths = await data.inside.missingIn({ ...built.request, body })
-  if (list && !paths.some(([first]) => first === list))
-    route.corrections.set(plain(list), { type: 'array', minItems: 2 })
+  if (list && !paths.some(([first]) => first === list)) paths.push([list, '0'])
   route.added = paths.reduce(withField, route.added ?? {})
-  return paths.length > 0 || list !== undefined
+  return paths.length > 0
 }
 
 export const fieldsFor = (stuck: Stuck): Change[] => [

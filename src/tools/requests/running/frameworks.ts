@@ -157,7 +157,7 @@ const honoApps = new WeakMap<object, unknown>()
 
 /** Returns the app whose `fetch` a function is. That arrow function hides its `this`, so the instances of its class are searched. */
 function honoOf(value: object, { closures }: RunningProgram): unknown {
-  if (typeof value !== 'function' || !Function.prototype.toString.call(value).includes('this.#dispatch('))
+  if (typeof value !== 'function' || !/this\.#?dispatch\(/.test(Function.prototype.toString.call(value)))
     return value
   if (honoApps.has(value)) return honoApps.get(value)
   const found = closures
