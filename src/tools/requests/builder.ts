@@ -251,12 +251,17 @@ export class Builder {
     if (isRefreshing) links.alternatives.push({ name: 'authorization', index: 1 })
     const token = isRefreshing && pick === undefined ? (user.refreshToken ?? user.token) : user.token
     user.sign(parts, credentials, token)
-    for (const [name, key] of Object.entries({ ...this.keys, ...keys }))
-      if (key.includes(OWN_TOKEN) ? token !== undefined : name !== 'authorization' || !token || keys?.[name])
-        parts.header[name] = key.replace(OWN_TOKEN, () => token!)
+    this.addKeys(parts, keys, token)
     for (const { place, name, prefix } of credentials)
       if (place !== 'basic' && this.given.has(plain(name)))
         parts[place][name] = prefix + String(this.given.get(plain(name)))
+  }
+
+  /** Adds the headers that have let requests in. A key of another route does not replace the user's token. */
+  private addKeys(parts: Parts, keys: Attempt['keys'], token: string | undefined): void {
+    for (const [name, key] of Object.entries({ ...this.keys, ...keys }))
+      if (key.includes(OWN_TOKEN) ? token !== undefined : name !== 'authorization' || !token || keys?.[name])
+        parts.header[name] = key.replace(OWN_TOKEN, () => token!)
   }
 }
 

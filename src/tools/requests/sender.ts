@@ -242,11 +242,10 @@ export class Sender {
     const origin = isReading(operation) ? 'read' : 'written'
     route.isDone = true
     if (origin === 'written') this.writes++
-    for (const { table, change } of changes) if (change === 'added') this.makers.set(table, route)
+    for (const { table } of changes.filter(({ change }) => change === 'added')) this.makers.set(table, route)
     if (isAccount && isOwn) user.identify(sent.data, answer)
     if (!isAccount || isOwn) giveCredentials(user, answer, route.role, isOwn)
-    if (WHO_AM_I.is(operation.path.split('/').at(-1)!) && !operation.path.endsWith('}'))
-      user.identify({}, answer)
+    if (showsOwnAccount(operation)) user.identify({}, answer)
     for (const value of [
       ...collected(RESULTS, { operation, inPath: sent.inPath, answer }),
       sent.data,
@@ -254,6 +253,9 @@ export class Sender {
       this.memory.learn(value, kinds, value === sent.data ? 'read' : origin, user.label)
   }
 }
+
+const showsOwnAccount = ({ path }: Operation): boolean =>
+  WHO_AM_I.is(path.split('/').at(-1)!) && !path.endsWith('}')
 
 /** Returns a refusal that names no field with the error behind it, which many services keep to themselves. */
 function explained(answer: HttpAnswer, { error }: Inside['last']): HttpAnswer {

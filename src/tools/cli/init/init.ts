@@ -39,8 +39,11 @@ export interface InitArguments {
 }
 
 /** Writes a scenario and a flow for the project in the working directory, and runs its smoke test. */
-export async function init(given: readonly string[], options: InitArguments): Promise<Exit> {
-  if (given.length === 1 && isScenario(given[0])) return initAgain(given[0], options)
+export function init(given: readonly string[], options: InitArguments): Promise<Exit> {
+  return given.length === 1 && isScenario(given[0]) ? initAgain(given[0], options) : initFirst(given, options)
+}
+
+async function initFirst(given: readonly string[], options: InitArguments): Promise<Exit> {
   const { out, run, json = false } = options
   if (out !== undefined) checkOut(out)
   assertWritableFile(out ?? 'scenario.mjs', '--out')
@@ -52,20 +55,7 @@ export async function init(given: readonly string[], options: InitArguments): Pr
   const draft: Draft = run
     ? await tried(project, flow)
     : { ...project, ...guessedVisits(project), notes: project.notes }
-  const hasFlow = run && draft.requests.length > 0
-  const text = scenarioText(
-    { ...draft, flow: hasFlow ? flow : undefined, command: 'init', name: project.name, expected: {} },
-    fromScenario,
-  )
-  if (out !== undefined) checkOut(out)
-  const file = out ?? fileFor(project.name, text)
-  if (hasFlow)
-    save(
-      flow,
-      draft.found?.isLonger ? draft.found : undefined,
-      draft.found?.text ?? orGuess(draft.requests[0].url),
-    )
-  writeWhole(file, text)
+  const file = write(project.name, draft, run ? flow : undefined, out)
   const added = draft.companions.filter(
     ({ name, text }) => !project.companions.some((one) => one.name === name && one.text === text),
   )
@@ -78,6 +68,21 @@ export async function init(given: readonly string[], options: InitArguments): Pr
   if (tested !== undefined) show(tested.lines)
   if (json) printJson({ scenario: file, ...asJson(project, draft), ...tested?.json })
   return tested?.exit ?? Exit.passed
+}
+
+/** Writes the scenario, and the flow if it has visitors. Returns the file of the scenario. */
+function write(name: string, draft: Draft, flowFile: string | undefined, out: string | undefined): string {
+  const { requests, found } = draft
+  const flow = requests.length > 0 ? flowFile : undefined
+  const text = scenarioText({ ...draft, flow, command: 'init', name, expected: {} }, (file) =>
+    fromFolder(dirname(out ?? '.'), file),
+  )
+  if (out !== undefined) checkOut(out)
+  const file = out ?? fileFor(name, text)
+  if (flow !== undefined)
+    save(flow, found?.isLonger ? found : undefined, found?.text ?? orGuess(requests[0].url))
+  writeWhole(file, text)
+  return file
 }
 
 const lacksStep = ({ programs }: Draft): boolean =>

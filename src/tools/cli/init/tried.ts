@@ -70,7 +70,6 @@ export async function tried(project: Project, flow: string, trial?: Trial | null
   try {
     start = await calls.during(() => started(project))
   } catch (error) {
-    if (!isInputError(error)) throw error
     return (
       (await triedAfter(error as InputError, project, again)) ?? {
         ...guessedVisits(project),
@@ -129,12 +128,13 @@ async function afterRequests(
   )
 }
 
-/** Tries a project again after a failed set-up step. Returns undefined for other errors. */
+/** Tries a project again after a failed set-up step. Returns undefined for other invalid input, and throws any other error. */
 async function triedAfter(
   error: InputError,
   project: Project,
   again: (changed: Project) => Promise<Draft>,
 ): Promise<Draft | undefined> {
+  if (!isInputError(error)) throw error
   const shorter = afterFailedStep(project, error)
   if (shorter === undefined) return undefined
   // A variable that the error names gets a value that fits its name instead.

@@ -125,8 +125,6 @@ export async function verdictOn(
 ): Promise<{ lines: string[]; json: object; exit: Exit }> {
   const job = await prepare(resolve(file), { strategy: 'portfolio', out: FAILURES, shrink: false })
   const result = (await keepSmokeTest(examinationOf(job)))!
-  const command = (heading: string, name: string): string =>
-    `${label(heading)}npx seedbed ${name} ${quotedPath(file)}`
   const success = wordsOf(result, found)
   const works = success !== undefined && !lacksStep
   const causes = lacksStep ? paragraph('change', STEP_FIRST) : found === undefined ? [] : causeLines(found)
@@ -140,18 +138,37 @@ export async function verdictOn(
     ...(causes.length > 0 ? ['', ...causes] : []),
     '',
     `${colour.bold(job.scenario.name)} · ${works ? colour.green(success) : failure}`,
-    ...(!works || causes.length > 0 ? [command('again', 'init')] : []),
+    ...nextCommands(file, works, causes.length > 0, found),
+  ]
+  const exit = works ? Exit.passed : result.verdict === 'fail' ? Exit.failed : Exit.undecided
+  return {
+    lines,
+    json: { flow: flowJson(found), smokeTest: smokeJson(result), traffic: result.traffic },
+    exit,
+  }
+}
+
+function nextCommands(
+  file: string,
+  works: boolean,
+  hasCause: boolean,
+  found: FoundFlow | undefined,
+): string[] {
+  const command = (heading: string, name: string): string =>
+    `${label(heading)}npx seedbed ${name} ${quotedPath(file)}`
+  return [
+    ...(!works || hasCause ? [command('again', 'init')] : []),
     ...(works ? [command('faults', 'run'), ...(found?.writing ? [command('races', 'races')] : [])] : []),
   ]
-  const flow = found && {
+}
+
+const flowJson = (found: FoundFlow | undefined): object | undefined =>
+  found && {
     file: nameOf(found.file),
     writing: found.writing,
     written: found.written,
     untested: found.untested,
   }
-  const exit = works ? Exit.passed : result.verdict === 'fail' ? Exit.failed : Exit.undecided
-  return { lines, json: { flow, smokeTest: smokeJson(result), traffic: result.traffic }, exit }
-}
 
 const smokeLines = (result: KeptSmokeTest, isBrief: boolean): string[] => [
   ...trafficLines(result.traffic, smokeWarnings(result)),

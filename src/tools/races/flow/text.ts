@@ -163,22 +163,13 @@ class Writer {
 
   /** @param mark - begins each line of the request */
   blockOf(visit: Visit, comments: readonly string[], mark = ''): string {
-    const { n, request, outcome, isUndone, variants = [] } = visit
+    const { n, request, outcome, isUndone } = visit
     if (this.names.has(n))
       this.names.set(n, stepName(isEdit(request) ? request.url : request.route, this.taken))
     const lines = linesOf(
       mapped(this.linked[n], (text) => text.replace(LINK, (...link: string[]) => this.variableFor(link))),
     )
-    const user =
-      request.user ?? this.owners.get(n) ?? (this.owners.size > 0 && !mark && !isEdit(request) && NOBODY)
-    // The words that a second request of the same user has replaced were invented.
-    const fresh = JSON.stringify(variants.find((one) => one.user === request.user) ?? request).split(
-      /\\[rn]|\W/,
-    )
-    const sent = JSON.stringify([this.linked[n].headers, this.linked[n].body])
-      .replace(LINK, '')
-      .split(/\\[rn]|\W/)
-    const unique = new Set(sent.filter((word) => word.length >= 5 && !fresh.includes(word)))
+    const [user, unique] = [this.userOf(visit, mark === ''), this.uniqueIn(visit)]
     const notes = [
       ...comments.map((text) => text.replace(/\s+/g, ' ').replaceAll('@name', '@ name')),
       this.names.has(n) && `@name ${this.names.get(n)}`,
@@ -193,6 +184,23 @@ class Writer {
       ...lines.map((line) => line && mark + line),
       '\n',
     ].join('\n')
+  }
+
+  private userOf({ n, request }: Visit, isActive: boolean): string | false {
+    return (
+      request.user ?? this.owners.get(n) ?? (this.owners.size > 0 && isActive && !isEdit(request) && NOBODY)
+    )
+  }
+
+  /** Returns the invented words of a request: those that a second request of the same user has replaced. */
+  private uniqueIn({ n, request, variants = [] }: Visit): Set<string> {
+    const fresh = JSON.stringify(variants.find((one) => one.user === request.user) ?? request).split(
+      /\\[rn]|\W/,
+    )
+    const sent = JSON.stringify([this.linked[n].headers, this.linked[n].body])
+      .replace(LINK, '')
+      .split(/\\[rn]|\W/)
+    return new Set(sent.filter((word) => word.length >= 5 && !fresh.includes(word)))
   }
 
   private variableFor([, n, part, place, inUrl]: readonly string[]): string {

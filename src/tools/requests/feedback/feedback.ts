@@ -196,17 +196,13 @@ export class Feedback {
 
   private async *changesFor(stuck: Stuck, effort: number): AsyncGenerator<Change> {
     const { route, refusal } = stuck
-    const { built, answer, statements } = refusal
+    const { answer, statements } = refusal
     const { status } = answer
     const isInvalid = complaintsIn(answer).length > 0 && !isDenied(answer) && statements.length === 0
-    if (isDenied(answer) && statements.length === 0 && !this.stuck.has(stageOf(refusal)))
-      yield* keysFor(stuck)
+    if (this.mayLackKey(stuck)) yield* keysFor(stuck)
     if (route.role === 'login' && route.isEnrolling && !isInvalid)
       return yield* this.grants(stuck, route.user)
-    if (status !== 401) yield { key: 'corrections', aim: true, apply: () => correct(route, built, answer) }
-    else if (route.user.isLoggedIn)
-      yield { key: 'new login', aim: false, apply: () => this.enrolment.logIn(route.user) }
-    if (!isDenied(answer)) yield* fieldsFor(stuck)
+    yield* this.repairs(stuck)
     yield* suppliesFor(stuck)
     yield* columnsFor(stuck)
     const mayNeedRights = !route.isEnrolling && !isInvalid
@@ -216,6 +212,19 @@ export class Feedback {
     yield* variationsFor(stuck)
     // GraphQL and many services refuse a missing right with status 400 or 500.
     if (mayNeedRights && effort > 0 && status !== 404 && !namesThing(stuck)) yield* this.promotions(stuck)
+  }
+
+  private mayLackKey({ refusal }: Stuck): boolean {
+    return isDenied(refusal.answer) && refusal.statements.length === 0 && !this.stuck.has(stageOf(refusal))
+  }
+
+  private *repairs(stuck: Stuck): Generator<Change> {
+    const [{ route }, { built, answer }] = [stuck, stuck.refusal]
+    if (answer.status !== 401)
+      yield { key: 'corrections', aim: true, apply: () => correct(route, built, answer) }
+    else if (route.user.isLoggedIn)
+      yield { key: 'new login', aim: false, apply: () => this.enrolment.logIn(route.user) }
+    if (!isDenied(answer)) yield* fieldsFor(stuck)
   }
 
   private async *rights(stuck: Stuck): AsyncGenerator<Change> {

@@ -60,8 +60,9 @@ export class Reached {
     if (isDenied(before.answer) && status !== before.answer.status && status < 500) return true
     if (typeof aim === 'boolean') return aim
     const now = next.built.fields.find(({ name }) => name === aim.name) ?? aim
-    const passesCheck =
-      status < 500 && !next.error && Number(next.branches?.length) > Number(before.branches?.length)
-    return mentions(before, aim) ? !mentions(next, now) : passesCheck
+    return mentions(before, aim) ? !mentions(next, now) : passesCheck(next, before)
   }
 }
+
+const passesCheck = ({ answer, error, branches }: Exchange, before: Exchange): boolean =>
+  answer.status < 500 && !error && Number(branches?.length) > Number(before.branches?.length)

@@ -174,7 +174,7 @@ export class StepVariables {
     if (request === undefined || answer === undefined) return undefined
     if (part === 'headers') return headerIn(side === 'request' ? request : answer, path)
     const text = side === 'request' ? request.body : answer.text
-    if (/^[$*]?$/.test(path)) return path === '$' && text?.startsWith('"') ? jsonIn(text) : text
+    if (/^[$*]?$/.test(path)) return wholeOf(text, path)
     const json =
       side === 'request' ? (jsonIn(text ?? '') ?? Object.fromEntries(new URLSearchParams(text))) : answer.json
     const value = atJsonPath(json, path)
@@ -191,3 +191,7 @@ export class StepVariables {
     return atJsonPath(typeof value === 'string' ? jsonIn(value) : value, path)
   }
 }
+
+/** Returns a whole body. `$` takes a text of JSON without its quotes. */
+const wholeOf = (text: string | undefined, path: string): unknown =>
+  path === '$' && text?.startsWith('"') ? jsonIn(text) : text
