@@ -72,6 +72,24 @@ export function lastOf(visits: readonly Visit[], route: string): Visit | undefin
     .at(-1)
 }
 
+/** Returns the writing requests that a guard has sent to the login. It redirects several routes to one form, without a user and before any statement. */
+export function turnedAwayIn(visits: readonly Visit[]): Visit[] {
+  const routes = new Set(visits.map(({ request }) => request.route))
+  const formOf = ({ answer }: Visit): string => `POST ${String(answer.headers.location).split('?')[0]}`
+  const sent = visits.filter(
+    (one) =>
+      one.answer.status >= 300 &&
+      one.request.user === undefined &&
+      one.statements.length === 0 &&
+      routes.has(formOf(one)),
+  )
+  return sent.filter(
+    (one) =>
+      !isReading(one.request) &&
+      sent.some((other) => other.request.route !== one.request.route && formOf(other) === formOf(one)),
+  )
+}
+
 function routesOf(
   sources: readonly Source[],
   { visits, unsupported, unknownHosts, hasIssuer }: Search,
@@ -81,6 +99,7 @@ function routesOf(
   const unsent = new Map(sources.flatMap((source) => [...(source.unsent ?? [])]))
   const all = new Set([...sources.flatMap(({ routes }) => routes), ...unsent.keys()])
   const hasRoutes = visits.some(({ answer }) => answer.status !== 404)
+  const turnedAway = turnedAwayIn(visits)
   return [...all].map((route): RouteResult => {
     const own = visits.filter(({ request }) => request.route === route)
     const reason =
@@ -94,6 +113,8 @@ function routesOf(
     const last = lastOf(own, route)
     if (last === undefined)
       return { route, state: 'failed', ...(unsent.has(route) && { reason: unsent.get(route)! }) }
+    if (successes.length > 0 && successes.every((one) => turnedAway.includes(one)))
+      return { route, state: 'failed', reason: 'nobody is logged in', answer: shownAnswer(last.answer) }
     const { death } = last.outcome
     const cause = causeOf(last, setting)
     const text = death ? `${death.node} ends with "${death.reason}"` : last.answer.text

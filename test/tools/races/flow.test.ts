@@ -15,10 +15,10 @@ const home = mkdtempSync(join(tmpdir(), 'flow-'))
 const file = join(home, 'club.flow.http')
 afterAll(() => rmSync(home, { recursive: true }))
 
-function club(flow?: string) {
+function club(flow?: string, env = {}) {
   if (flow !== undefined) writeFileSync(file, flow)
   const servers = programs({
-    club: { file: './programs/club/server.cjs', env: { CLUB: 'chess' } },
+    club: { file: './programs/club/server.cjs', env: { CLUB: 'chess', ...env } },
     db: mongodb(),
   })
   return scenario({
@@ -51,6 +51,15 @@ it('sends a variable as the key, and names the condition that refuses the sign-u
   })
   expect(first.text.split('\n')[first.untested[0].line! - 1]).toBe('# POST http://club:3000/signup')
   expect(edited).toContain('\nx-club: chess\n')
+})
+
+it('does not save a redirection to the login as a success', async () => {
+  const { text, untested } = await findFlow(club(undefined, { HAS_PAGES: '1' }), {
+    folder,
+    file: join(home, 'pages.flow.http'),
+  })
+  expect(blockOf(text, 'POST /polls')).toMatch(/nobody is logged in[^]*^# POST/m)
+  expect(untested[0].route).toBe('POST /signup')
 })
 
 it('keeps one corrected request, and finds the others from it', () => {

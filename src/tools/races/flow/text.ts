@@ -11,7 +11,7 @@ import { refusedPairs } from '../choose/groups.js'
 import { effectsOf, Generated, LINK, linksOf, mapped } from '../links.js'
 import { ORIGIN, untested } from '../report/parts.js'
 import type { RouteResult } from '../result.js'
-import { lastOf } from '../survey.js'
+import { lastOf, turnedAwayIn } from '../survey.js'
 import { isEdit } from '../trials/edits.js'
 import { isSuccess } from '../trials/http.js'
 import { isWriter, type Visit, type Walk, writesOf } from '../walk.js'
@@ -61,7 +61,8 @@ export const orGuess = (url: string, flow = HEAD): string =>
 function neededIn(walk: Walk): Visit[] {
   const keyOf = (visit: Visit): string =>
     `${visit.request.route} ${isWriter(visit) && writesOf(visit).join()}`
-  const successes = walk.visits.filter(({ answer }) => isSuccess(answer))
+  const turnedAway = turnedAwayIn(walk.visits)
+  const successes = walk.visits.filter((one) => isSuccess(one.answer) && !turnedAway.includes(one))
   // Names of routes are tried before any data exists, so the last read says more than the first.
   const single = new Set(new Map(successes.map((visit) => [keyOf(visit), visit])).values())
   const stays = (visit: Visit): boolean => !visit.isUndone && (!isReading(visit.request) || isWriter(visit))

@@ -107,8 +107,10 @@ export function untested({ routes }: Pick<RacesResult, 'routes'>): {
   return (['failed', 'skipped'] as const)
     .flatMap((wanted) => routes.filter(({ state }) => state === wanted))
     .map(({ route, answer, reason, remedy }) => {
+      // The page of an error mostly repeats the observed cause.
+      const length = reason && Number(answer?.status) >= 500 ? 100 : 600
       const last =
-        answer && (answer.status === 0 ? 'no answer' : withStatus(answer, brief(answerText(answer), 600)))
+        answer && (answer.status === 0 ? 'no answer' : withStatus(answer, brief(answerText(answer), length)))
       return {
         route,
         why: [reason && brief(reason, 600), last].filter(Boolean).join(': ') || 'never sent',

@@ -26,7 +26,7 @@ app.post('/login', async (req, res) => {
 app.use(async (req, res, next) => {
   const token = req.headers['x-member']
   req.user = token && (await users.findOne({ token }))
-  if (!req.user) return res.sendStatus(401)
+  if (!req.user) return process.env.HAS_PAGES ? res.redirect('/login') : res.sendStatus(401)
   next()
 })
 
