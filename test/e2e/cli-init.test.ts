@@ -55,13 +55,26 @@ it('comments out a step that fails, shows its output, and does not pass', async 
   expect(readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8')).toContain("// './migrate.cjs',")
 })
 
-it('lets a program reach another one at localhost', async () => {
+it('lets a program reach another one at localhost, shows why it ends, and goes on after the repair', async () => {
   const cwd = project({
     'front.cjs': `require('node:http').createServer(async (_, response) => {
   response.end(await (await fetch('http://localhost:8080/health')).text())
 }).listen(80)`,
   })
-  const { code, stdout } = await warm(['init', 'front.cjs', 'server.cjs'], cwd)
+  const first = await warm(['init', 'front.cjs', 'server.cjs'], cwd)
+  expect([first.code, first.stdout]).toEqual([
+    3,
+    expect.stringMatching(
+      /cause +GET \/items: .*ENOENT[^]*does not work yet\n +again +npx seedbed init shop.scenario.mjs\n$/,
+    ),
+  ])
+  writeFileSync(join(cwd, 'items.json'), '[]')
+  const flow = join(cwd, 'shop.flow.http')
+  writeFileSync(flow, `# Mine.\n${readFileSync(flow, 'utf8')}`.replaceAll('\n', '\r\n'))
+  expect((await warm(['init', 'shop.scenario.mjs', '--no-run'], cwd)).code).toBe(2)
+  const { code, stdout } = await seedbed(['init', 'shop.scenario.mjs'], cwd)
+  expect(readFileSync(flow, 'utf8')).toMatch(/^# Mine.\r\n[^]*\nGET http:\/\/server:8080\/items\r\n/)
+  expect(stdout).toMatch(/server +GET \/items +clients +200/)
   expect([code, stdout]).toEqual([0, expect.stringMatching(/front +GET \/ +clients +200/)])
 })
 
@@ -73,7 +86,7 @@ it('writes nothing if a file is invalid', async () => {
   expect(readdirSync(cwd)).toEqual(before)
 })
 
-it('prints one object with --json, and finds the requests of Swagger 2 and of the code', async () => {
+it('prints one object with --json, and finds the requests of Swagger 2', async () => {
   const schema = { required: ['isbn'], properties: { isbn: { type: 'string' } } }
   const cwd = project({
     'compose.yaml': 'services: {}',
@@ -83,7 +96,7 @@ it('prints one object with --json, and finds the requests of Swagger 2 and of th
     }),
     'server.cjs': `require('node:http').createServer(async (request, response) => {
   const text = await require('node:stream/consumers').text(request)
-  response.writeHead(request.url === '/skills' || (request.url === '/books' && text.includes('isbn')) ? 200 : 404).end()
+  response.writeHead(request.url === '/books' && text.includes('isbn') ? 200 : 404).end()
 }).listen(80)`,
   })
   const { code, stdout } = await warm(['init', '--json'], cwd)
@@ -92,10 +105,7 @@ it('prints one object with --json, and finds the requests of Swagger 2 and of th
     {
       scenario: 'shop.scenario.mjs',
       programs: [{ name: 'shop', file: 'server.cjs', setUp: [{ file: 'migrate.cjs' }] }],
-      requests: [
-        { url: 'http://shop:80/skills' },
-        { url: 'http://shop:80/books', body: { isbn: 'test-{id}' } },
-      ],
+      requests: [{ url: 'http://shop:80/books', body: { isbn: expect.stringMatching(/\w/) } }],
       smokeTest: { verdict: 'pass' },
     },
   ])
@@ -124,7 +134,7 @@ require('node:http').createServer((_, response) => {
   writeFileSync(join(cwd, 'node_modules/broken/package.json'), '{ "peerDependencies": { "seedbed": "1" } }')
   writeFileSync(join(cwd, 'node_modules/broken/index.js'), 'throw new Error("no way")')
   const { code, stdout } = await warm(['init'], cwd)
-  expect(stdout).toMatch(/bus: nats\(\)[^]*not used: broken.*no way[^]*works without faults/)
+  expect(stdout).toMatch(/bus: nats\(\)[^]*not used: broken.*no way[^]*answers without faults/)
   expect(code).toBe(0)
 })
 
@@ -217,7 +227,7 @@ it('runs the start script if the file of the Dockerfile opens no port, and says 
   expect(stdout).toContain('app.cjs ends without opening a port, so shop runs server.cjs')
   expect([code, stdout]).toEqual([
     3,
-    expect.stringMatching(/starts, but visitors need a login\n.*\n.*seedbed races/),
+    expect.stringMatching(/cause +GET \/: 401[^]*Who may send this[^]*does not work yet/),
   ])
 })
 

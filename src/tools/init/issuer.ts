@@ -57,10 +57,9 @@ export class IssuerSearch {
 
   /** Runs in a client of the simulation, after the same request has been refused without a token. */
   readonly probe = async (send: Guarded): Promise<void> => {
-    const before = this.calls.all
+    const before = this.calls.all.length
     const refusal = await send(FORGED)
-    const isNew = ({ url }: WebCall): boolean => !before.some((one) => one.url.href === url.href)
-    this.causedByToken.push(...this.calls.all.filter(isNew))
+    this.causedByToken.push(...this.calls.all.slice(before))
     if (this.trial !== undefined) this.accepted ??= await acceptedClaims(this.trial, send, refusal)
   }
 

@@ -63,18 +63,7 @@ export async function findFlow(
   const searched = await runner.search(0, {
     ...{ onProgress: options.onProgress ?? String, isAborted: () => false, handsOver: () => true },
     async afterWalk(walk, service) {
-      const denied = walk.visits.filter(
-        ({ answer, statements }) => [401, 403].includes(answer.status) && statements.length === 0,
-      )
-      for (const { request } of [...new Map(denied.map((one) => [one.request.route, one])).values()].slice(
-        0,
-        3,
-      ))
-        await probe?.(
-          async (token) =>
-            (await ask({ ...request, headers: { ...request.headers, authorization: `Bearer ${token}` } }))
-              .status,
-        )
+      if (probe) await probeGuards(walk.visits, probe)
       const { unknownHosts, calledPorts, databases, startError } = service
       seen = {
         walk,
@@ -105,6 +94,32 @@ export async function findFlow(
     ...{ ...facts, ...work, file, before, text, notes },
     isLonger: blocks.some((one) => one.isActive && !before?.includes(one.text.trim())),
     untested: work.untested.map((one) => ({ ...one, line: lineOf(one.route) })),
+  }
+}
+
+const MOST_PROBED = 3
+const isDenied = ({ status }: Visit['answer']): boolean => status === 401 || status === 403
+
+/** Calls `probe` for the first routes that are denied without a token. Logins come last: they look for the user before they refuse. */
+async function probeGuards(
+  visits: readonly Visit[],
+  probe: NonNullable<FlowOptions['probe']>,
+): Promise<void> {
+  const isLogin = ({ request, statements }: Visit): number =>
+    Number(!request.headers.authorization && statements.length > 0)
+  const all = visits
+    .filter(({ answer, request }) => isDenied(answer) || request.headers.authorization)
+    .sort((a, b) => isLogin(a) - isLogin(b))
+  let left = MOST_PROBED
+  for (const request of new Map(all.map((one) => [one.request.route, one.request])).values()) {
+    const headers = { ...request.headers }
+    delete headers.authorization
+    if (!isDenied(await ask({ ...request, headers }))) continue
+    await probe(
+      async (token) =>
+        (await ask({ ...request, headers: { ...headers, authorization: `Bearer ${token}` } })).status,
+    )
+    if (--left === 0) return
   }
 }
 
