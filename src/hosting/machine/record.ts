@@ -36,6 +36,7 @@ export class RecordOfProgram implements ProgramRecord {
   refused: string | undefined
   observer: Observer | undefined
   private readonly lines: string[] = []
+  private written = 0
   /** Returns the text that the latest incarnation has written without a line break after it. */
   private unfinished: () => readonly string[] = () => []
 
@@ -56,12 +57,19 @@ export class RecordOfProgram implements ProgramRecord {
   }
 
   wrote(line: string): void {
+    this.written++
     if (this.lines.push(line) > 3 * KEPT) this.lines.splice(KEPT, KEPT)
   }
 
   /** Notes the delay of a timer, ms. Short ones say nothing about outages, and many have a random part. */
   waits(ms: number): void {
     if (ms >= 2000 && ms <= 3_600_000 && this.delays.size < 100) this.delays.add(Number(ms.toPrecision(2)))
+  }
+
+  /** Returns a function that returns the lines from now on, as far as they are kept. */
+  readOn(): () => readonly string[] {
+    const { written } = this
+    return () => (this.written === written ? [] : this.lines.slice(-Math.min(KEPT, this.written - written)))
   }
 
   lastOutput(): readonly string[] {

@@ -7,7 +7,7 @@ import { reportedAt } from './graph/compile.js'
 import { current } from './incarnation.js'
 import { linesIn, originOf } from './waits/source-maps.js'
 
-/** What the code has done within some time. Places have the form `src/cart.js:31`. */
+/** The actions of the code within some time. Places have the form `src/cart.js:31`. */
 export interface Conduct {
   /** The results of its `if` and `case` conditions, the latest last. Each occurs once. */
   readonly branches: readonly Branch[]

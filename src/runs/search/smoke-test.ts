@@ -70,6 +70,8 @@ export function looksEmpty(
 /**
  * Returns whether programs without clients have done their work in a run with written faults. Such a program is often a test that expects these
  * faults, so the rules of the smoke test judge the plan of the run.
+ *
+ * @internal
  */
 export async function worksAsScripted(
   { scenario, mutant }: { readonly scenario: Scenario; readonly mutant?: Mutant | undefined },

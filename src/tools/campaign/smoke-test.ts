@@ -1,6 +1,5 @@
 import type { RunResult } from 'seedbed'
-import { failureOf, looksEmpty, runSmokeTest, type SmokeResult } from 'seedbed/search'
-import { worksAsScripted } from '../../runs/search/smoke-test.js'
+import { failureOf, looksEmpty, runSmokeTest, type SmokeResult, worksAsScripted } from 'seedbed/search'
 import { refused } from '../files/bad-input.js'
 import type { Examination } from './job.js'
 import type { Kept } from './kept.js'

@@ -36,7 +36,7 @@ function withSchema(project: Project, error: string): Project | undefined {
     : undefined
 }
 
-/** Returns projects that each give one unset variable the URL of a database to which nobody has connected. Names of URLs come first. */
+/** Returns projects that each give one unset variable the URL of a database to which no program has connected. Names of URLs come first. */
 export function withAddresses(project: Project, contacted: Survey['contacted']): Project[] {
   const url = [...project.urls].find(([server]) => !contacted.has(server))?.[1]
   const isUrl = (variable: string): number =>

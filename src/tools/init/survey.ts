@@ -65,7 +65,7 @@ const NO_TABLE = /C42P01\W|#42S02/
 const PATIENCE = seconds(60)
 /** The number of failed starts after which a program is given up. Each may cost seconds. */
 const MOST_STARTS = 10
-/** The same before a repair, for a program that has called nobody and so waits for nothing. */
+/** The same before a repair, for a program that has called no server, and so does not wait for one. */
 const FEW_STARTS = 2
 
 /**

@@ -88,9 +88,16 @@ export class Confirmation {
    * state in memory or the time has caused does not occur both times.
    */
   async test(input: TestInput): Promise<Judged> {
-    const { service } = this
-    const { how, kind } = input
     const experiment = await this.experimentOf(input)
+    const judged = await this.judge(experiment, input)
+    if (judged.undecided === undefined || input.restarts || !experiment.hasMetRateLimit) return judged
+    // The trials have used up a counter in memory, which the search has not reached.
+    await this.service.restore(experiment.setting.base)
+    return this.test({ ...input, restarts: true })
+  }
+
+  private async judge(experiment: Experiment, { how, kind }: TestInput): Promise<Judged> {
+    const { service } = this
     service.board.owners.findsPlaces = true
     const course = await experiment.disturb(how)
     service.board.owners.findsPlaces = false

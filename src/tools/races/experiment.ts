@@ -52,6 +52,7 @@ export class Experiment {
   readonly serial: Course[] = []
   /** The requests as the last trial has sent them. */
   sent: readonly HttpRequest[]
+  hasMetRateLimit = false
   protected readonly context: Context
 
   /** @param isFresh - whether the servers have the data of `base` now */
@@ -146,6 +147,7 @@ export class Experiment {
   }
 
   private read(trial: Trial, outcome: Outcome): Promise<Outcome> {
+    this.hasMetRateLimit ||= outcome.answers.some((answer) => answer?.status === 429)
     return this.reads.length === 0 ? Promise.resolve(outcome) : trial.reading(outcome, this.reads)
   }
 

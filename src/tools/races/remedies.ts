@@ -26,7 +26,10 @@ export const errorSentence = ({ text, place }: NonNullable<Visit['error']>): str
   `${place ?? 'a package'} throws "${text.replace(/\s+/g, ' ').slice(0, 300)}"`
 
 /** Returns what was observed behind a refusal: the failed statement, the exception, or the condition that was true. */
-export function causeOf({ outcome, answer, error, unset, branches }: Visit, { formats }: Setting): string {
+export function causeOf(
+  { outcome, answer, error, logged, unset, branches }: Visit,
+  { formats }: Setting,
+): string {
   const [step, last] = [outcome.steps.findLast(isRefused), branches.at(-1)]
   if (step !== undefined)
     return `${step.server} answers "${answerOf(step, formats.get(step.server)).join('; ').slice(0, 200)}" to "${step.text.slice(0, 120)}"${error?.place ? ` of ${error.place}` : ''}`
@@ -34,6 +37,7 @@ export function causeOf({ outcome, answer, error, unset, branches }: Visit, { fo
     return `${outcome.death.node} ends with "${outcome.death.reason}"`
   if (error !== undefined)
     return errorSentence(error) + (unset.length > 0 ? `, and ${unset.join(', ')} is not set` : '')
+  if (logged !== undefined) return `the service logs "${logged.trim()}"`
   return last?.holds ? `it ends after "${last.code.slice(0, 120)}" in ${last.place}` : ''
 }
 

@@ -342,8 +342,9 @@ async function repeat(experiment: Experiment): Promise<void> {
 const statusesOf = (courses: readonly Course[]): number[] =>
   courses.flatMap(({ last }) => last.answers.flatMap((answer) => answer?.status ?? []))
 
-/** Returns whether a trial may have met a rate limit or an expired token. */
+/** Returns whether a trial may have met a rate limit or an expired token. The limit may also have begun within a serial order. */
 const isLockedOut = (course: Course, { serial }: Experiment): boolean =>
+  course.last.answers.every((answer) => answer?.status === TOO_MANY_REQUESTS) ||
   statusesOf([course]).some(
     (status) => [UNAUTHORIZED, TOO_MANY_REQUESTS].includes(status) && !statusesOf(serial).includes(status),
   )

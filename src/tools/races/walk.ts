@@ -22,6 +22,8 @@ export interface Visit extends Sending, Conduct {
   readonly outcome: Outcome
   /** Its statements. The last write also names the tables that triggers, cascades and workers have changed. */
   readonly statements: readonly DataStatement[]
+  /** The first error that programs have logged, if the status is from 500 on. */
+  readonly logged?: string | undefined
   /** The variables without a value that may have caused its error. */
   readonly unset: readonly string[]
   readonly pace: Pace
@@ -168,6 +170,7 @@ export class Walk implements Session {
     const trial = await Trial.of(service, base.tables, [request], { patience: SHORT, linger: SHORT })
     const { tables, sent } = service.sender.hooks.length > 0 ? trial.before : { ...base, sent: earlier }
     service.observer.release()
+    const findError = service.watchErrors()
     const early = await trial.alone(0)
     const conduct = service.observer.conduct()
     const answer = early.answers[0]!
@@ -196,6 +199,7 @@ export class Walk implements Session {
       outcome,
       statements: widened(outcome),
       ...conduct,
+      logged: answer.status >= 500 ? findError() : undefined,
       unset: isSuccess(answer) ? [] : this.inside.unsetFor(conduct),
       pace,
       hasPollers,

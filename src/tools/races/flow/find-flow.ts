@@ -14,7 +14,7 @@ import type { Service } from '../trials/service.js'
 import { isWriter, type Visit, type Walk } from '../walk.js'
 import { blocksIn, flowText, orGuess } from './text.js'
 
-/** What a service has done for its requests. */
+/** The results of the requests to a service. */
 interface Work {
   readonly successes: readonly HttpRequest[]
   /** The number of writing routes, and those that have changed a database, after a login if there is one. */

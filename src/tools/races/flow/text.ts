@@ -21,7 +21,7 @@ const HEAD = `# @flow
 # Then \`seedbed init SCENARIO\` adds the requests that have become possible. It never changes your edits.
 
 `
-/** Matches the hash in a block that may be replaced as long as nobody has edited it. */
+/** Matches the hash in a block that may be replaced until the user edits it. */
 const SEAL = /(?<=^# Not tested \()\w*/m
 const sealOf = (block: string): string => versionOf(block.replace(SEAL, '').replace(/\s+/g, ' ').trim())
 const sealed = (block: string): string => block.replace(SEAL, sealOf(block))

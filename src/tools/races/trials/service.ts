@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util'
 import { CodeObserver, type Conduct } from '../../../hosting/node/code-observer.js'
 import { PROGRAM_RECORD } from '../../../checks/check/smoke-test.js'
 import { InputError } from '../../../engine/input/index.js'
@@ -157,6 +158,16 @@ export class Service {
         .map((line) => `  ${node}: ${line}`),
     )
     return new InputError('', [`${what}; \`seedbed run\` shows why they do not start`, ...output].join('\n'))
+  }
+
+  /** Returns a function that finds the first error which programs have logged since this call. */
+  watchErrors(): () => string | undefined {
+    const readers = this.files.map((node) => this.recordOf(node)!.readOn())
+    return () =>
+      readers
+        .flatMap((read) => read())
+        .map((line) => stripVTControlCharacters(line))
+        .find((line) => /error|exception/i.test(line))
   }
 
   /** Returns a request as it is sent now. The statements of a login in a hook are neither held nor work in the background. */

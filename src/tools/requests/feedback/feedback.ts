@@ -121,7 +121,7 @@ export class Feedback {
     }
   }
 
-  /** Returns a request that does more than the last one, and has taken its place; or else that one. */
+  /** Replaces `first` by a request that does more work, if there is one. Returns the request that stays. */
   private async withMoreWork(route: Progress, first: Exchange): Promise<Exchange> {
     const { sender } = this
     for (const change of workFor({ sender, route, refusal: first, data: await Data.of(sender.session) })) {

@@ -13,6 +13,9 @@ const MOST = { headers: 4, values: 6, afterSuccess: 8 }
 const HEADER =
   /(?<=headers\??\.|(?:headers\[|headers?\(|(?:req\w*|ctx|headers)\.get\()['"`])(?!get\b|x-forw)(?=x-|[\w-]*(?:token|key|secret))[\w-]+/gi
 
+/** Matches a text in a comparison, a `case` or a list, unless it is the name of a type. */
+const COMPARED = /(?<=(?:(?<!typeof \S+ ?|[!=])[!=]==?|case|\[(?: ?['"][\w -]+['"],)*) ?['"])[\w -]+(?=['"])/g
+
 /** Returns the variables of the scenario that may be a key: first those that the request has read, and then the longest. */
 function keysIn({ data, refusal }: Stuck): string[] {
   const rank = ([name, value]: readonly string[]): number =>
@@ -91,7 +94,7 @@ export function comparedWith(stuck: Stuck, { name, value }: SentField): Scalar[]
     .flatMap((row) => Object.values(row))
     .filter((cell) => typeof cell === 'object' || !isPassedOn)
   const all = [
-    ...(conditions.match(/(?<=(?:(?<!typeof \S+ ?)[!=]==?|case|[[,]) ?['"])[\w -]+(?=['"])/g) ?? []),
+    ...(conditions.match(COMPARED) ?? []),
     ...[...(data?.inside.stated ?? [])].flatMap(([key, text]) => (conditions.includes(key) ? text : [])),
     ...scalarsIn(cells.sort((a, b) => Number(typeof b === 'object') - Number(typeof a === 'object'))).flatMap(
       ([, one]) => (typeof one === 'string' && /^(?!\d{4}-|\$).{1,40}$/.test(one) ? one : []),

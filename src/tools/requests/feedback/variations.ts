@@ -69,7 +69,7 @@ function otherValues(stuck: Stuck): Change[] {
             ? bind(route, field, make)
             : make.type === 'array'
               ? addReadFields(stuck, field.name)
-              : route.corrections.set(plain(field.name), make).size > 0,
+              : Boolean((route.corrections = new Map(route.corrections).set(plain(field.name), make))),
       })),
     )
     .sort((a, b) => a.position - b.position)
@@ -111,6 +111,8 @@ function valuesFor(stuck: Stuck, field: SentField): Variation[] {
       `day ${days}`,
       () => new Date(Date.now() + days * DAY).toISOString().slice(0, textIn(value).length),
     ])
+  const retyped = (kind: string, type: string): Variation[] =>
+    stuck.route.operation.call ? [] : [[kind, { type }]]
   return schema.format === undefined
     ? [
         ...constants([
@@ -118,11 +120,12 @@ function valuesFor(stuck: Stuck, field: SentField): Variation[] {
           ...(/^[\d.]+$/.test(textIn(value)) ? limits.map(String) : []),
         ]),
         ...shapesFor(stuck, field, limits),
-        // An id is a number too, but as a capacity it is never used up.
-        ['number', { type: 'integer' }],
+        ...constants(answered.filter((id) => /\D/.test(id))),
+        // An id may be a number too, but as a capacity it is never used up.
+        ...retyped('number', 'integer'),
         ...constants([...comparedWith(stuck, field), ...answered]),
-        ['list', { type: 'array' }],
-        ['flag', { type: 'boolean' }],
+        ...retyped('list', 'array'),
+        ...retyped('flag', 'boolean'),
         ...formsOf(stuck.sender.values, ids),
       ]
     : []
