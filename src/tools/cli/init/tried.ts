@@ -134,7 +134,7 @@ async function triedAfter(
   project: Project,
   again: (changed: Project) => Promise<Draft>,
 ): Promise<Draft | undefined> {
-  if (!isInputError(error)) throw error
+  if (!isInputError(error)) throw error as Error
   const shorter = afterFailedStep(project, error)
   if (shorter === undefined) return undefined
   // A variable that the error names gets a value that fits its name instead.

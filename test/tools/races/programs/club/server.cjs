@@ -13,7 +13,11 @@ app.use((req, res, next) => (req.get('x-club') === process.env.CLUB ? next() : r
 app.post('/signup', async (req, res) => {
   const { email, password, phrase } = req.body
   if (createHash('sha1').update(String(phrase)).digest('hex') !== PHRASE) return res.sendStatus(400)
-  const { upsertedCount } = await users.updateOne({ email }, { $setOnInsert: { password, token: randomUUID() } }, { upsert: true })
+  const { upsertedCount } = await users.updateOne(
+    { email },
+    { $setOnInsert: { password, token: randomUUID() } },
+    { upsert: true },
+  )
   res.sendStatus(upsertedCount === 1 ? 201 : 409)
 })
 
@@ -46,7 +50,10 @@ app.post('/polls/:id/votes', async (req, res) => {
   if (poll.voters.includes(req.user.email)) return res.sendStatus(409)
   for (const answer of poll.answers) if (answer.label === req.body.choice) answer.count++
   if (poll.voters.length > 1000) poll.answers.reverse()
-  await polls.updateOne({ _id: poll._id }, { $set: { answers: poll.answers }, $addToSet: { voters: req.user.email } })
+  await polls.updateOne(
+    { _id: poll._id },
+    { $set: { answers: poll.answers }, $addToSet: { voters: req.user.email } },
+  )
   res.sendStatus(201)
 })
 
