@@ -29,7 +29,7 @@ interface Block {
 function blocksOf(page: string): Block[] {
   let file = ''
   return Array.from(page.matchAll(/([^]*?)^```(\w*)\n([^]*?)^```$/gm), ([, prose, language, code]) => {
-    file = [...prose.matchAll(/`([\w-]+(?:\.test)?\.\w+)`/g)].at(-1)?.[1] ?? file
+    file = [...prose.matchAll(/`([\w-]+(?:\.test|\.flow)?\.\w+)`/g)].at(-1)?.[1] ?? file
     return { language, code, file }
   })
 }
