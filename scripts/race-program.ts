@@ -6,15 +6,16 @@ const textOf = (file: string): string =>
   readFileSync(`${root}src/tools/${file}`, 'utf8').replaceAll('\r\n', '\n')
 
 const included = [
+  'requests/json.ts',
   'requests/calls/status.ts',
   'requests/recording/answer-text.ts',
   'requests/recording/references.ts',
 ]
   .map(textOf)
   .join('\n')
-const { code } = transformSync(included.replace(/^export /gm, ''), { loader: 'ts' })
+const { code } = transformSync(included.replace(/^export |^import .*\n/gm, ''), { loader: 'ts' })
 const text = textOf('races/report/race-program.mjs')
-  .replace(/^import \{ effectiveStatus.*\n/m, '')
+  .replace(/^import \{\s+effectiveStatus[^}]*\}.*\n/m, '')
   .replace(
     /^function say\(/m,
     (start) =>

@@ -2,6 +2,7 @@
 import { homedir } from 'node:os'
 import { basename, dirname, posix, resolve } from 'node:path'
 import { interpolated, isObject, shown } from '../../engine/input/index.js'
+import { mapValues } from '../requests/index.js'
 import { ComposeDocument, type Fields } from './compose-document.js'
 import type { Variables } from './env-files.js'
 import { fieldsOf, stringsIn } from './files.js'
@@ -38,10 +39,7 @@ function merged(base: unknown, own: unknown, key = ''): unknown {
   if (Array.isArray(base) && Array.isArray(own)) return [...listOf(base), ...listOf(own)]
   if (!isMap(base) || !isMap(own)) return own
   // A service may be named `test`.
-  const entries = Object.entries(own).map(
-    ([name, one]) => [name, merged(base[name], one, isMap(one) ? '' : name)] as const,
-  )
-  return { ...base, ...Object.fromEntries(entries) }
+  return { ...base, ...mapValues(own, (one, name) => merged(base[name], one, isMap(one) ? '' : name)) }
 }
 
 function without(value: unknown, [key, ...rest]: readonly string[]): unknown {
@@ -88,11 +86,10 @@ function combined(files: readonly string[], project: Project): Fields {
       overridden(all, new Part(document, { ...project, variables }).model(i === 0), document.cleared),
     {},
   )
-  const services = Object.entries(fieldsOf(model.services)).map(
-    ([key, one]) =>
-      [key, isMap(fieldsOf(one).build) ? merged({ build: { context: project.folder } }, one) : one] as const,
+  const services = mapValues(fieldsOf(model.services), (one) =>
+    isMap(fieldsOf(one).build) ? merged({ build: { context: project.folder } }, one) : one,
   )
-  return { ...model, services: Object.fromEntries(services) }
+  return { ...model, services }
 }
 
 /** One file of a project. */
@@ -111,24 +108,13 @@ class Part {
     if (isFirst && top.services === undefined && top.include === undefined)
       document.refuse([], 'expected a map with the key "services"')
     if (!isObject(top.services ?? {})) document.refuse(['services'], 'expected a map of services by name')
-    const services = Object.keys(fieldsOf(top.services)).map(
-      (name) => [name, this.service(name, [])] as const,
-    )
+    const services = mapValues(fieldsOf(top.services), (_, name) => this.service(name, []))
     const files = (all: unknown): Fields =>
-      Object.fromEntries(
-        Object.entries(fieldsOf(all)).map(([name, one]) => {
-          const [path, content] = [textOf(this.filled(fieldsOf(one).file)), textOf(fieldsOf(one).content)]
-          return [
-            name,
-            { ...(path && { file: this.path(path) }), ...(content && { content: this.assigned(content) }) },
-          ]
-        }),
-      )
-    const own = {
-      services: Object.fromEntries(services),
-      secrets: files(top.secrets),
-      configs: files(top.configs),
-    }
+      mapValues(fieldsOf(all), (one) => {
+        const [path, content] = [textOf(this.filled(fieldsOf(one).file)), textOf(fieldsOf(one).content)]
+        return { ...(path && { file: this.path(path) }), ...(content && { content: this.assigned(content) }) }
+      })
+    const own = { services, secrets: files(top.secrets), configs: files(top.configs) }
     const included = listOf(this.filled(top.include)).map((one) => this.included(one))
     return overridden(
       included.reduce<unknown>((all, one) => merged(all, one), {}),
@@ -224,11 +210,8 @@ class Part {
       this.project.inherited.has(name) && assigned(`\${${name}}`)
     if (typeof given === 'string') refuse()
     if (!Array.isArray(given))
-      return Object.fromEntries(
-        Object.entries(fieldsOf(given)).map(([name, one]) => [
-          name,
-          one === null ? inherited(name) : typeof one === 'string' ? assigned(one) : refuse(),
-        ]),
+      return mapValues(fieldsOf(given), (one, name) =>
+        one === null ? inherited(name) : typeof one === 'string' ? assigned(one) : refuse(),
       )
     return Object.fromEntries(
       listOf(given).map((one) => {
@@ -255,9 +238,7 @@ class Part {
     const lookUp = (name: string): string | undefined => (this.uses.push(name), variables.get(name))
     if (typeof value === 'string') return interpolated(value, lookUp, (name) => environment.unset.add(name))
     if (Array.isArray(value)) return value.map((one) => this.filled(one))
-    return isObject(value)
-      ? Object.fromEntries(Object.entries(value).map(([key, one]) => [key, this.filled(one)]))
-      : value
+    return isObject(value) ? mapValues(value, (one) => this.filled(one)) : value
   }
 
   private path(written: string): string {

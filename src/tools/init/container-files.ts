@@ -15,29 +15,17 @@ export function containerFiles(
   privates: PrivateValues,
 ): Record<'files' | 'invented', Record<string, string>> {
   const { secrets = [], configs = [] } = service ?? {}
-  const ofSecrets = secrets.map(({ source, target }) => {
-    const text = isFile(source) ? readText(source) : ''
-    if (isExample(source) && text !== '') return [target, text, false] as const
-    const masked = withoutSecret('SECRET', text.trim()) || PLACEHOLDER
-    return [
-      target,
-      rewritten({ ...setting, given: new Map([['SECRET', masked]]) }).get('SECRET')!,
-      true,
-    ] as const
-  })
-  const ofConfigs = configs.map(({ source, target, text, published }) => {
-    const own = published && privates.masked(published)
-    return [
-      target,
-      own ?? (isFile(source) ? readText(source) : ''),
-      own === undefined ? !isFile(source) : own !== text,
-    ] as const
-  })
-  const all = [...ofSecrets, ...ofConfigs]
-  return {
-    files: Object.fromEntries(all.map(([target, text]) => [target, text])),
-    invented: Object.fromEntries(
-      all.flatMap(([target, text, isInvented]) => (isInvented ? [[target, text]] : [])),
-    ),
+  const [files, invented]: Record<string, string>[] = [{}, {}]
+  for (const { source, target } of secrets) {
+    const text = (files[target] = isFile(source) ? readText(source) : '')
+    if (isExample(source) && text !== '') continue
+    const given = new Map([['SECRET', withoutSecret('SECRET', text.trim()) || PLACEHOLDER]])
+    files[target] = invented[target] = rewritten({ ...setting, given }).get('SECRET')!
   }
+  for (const { source, target, text, published } of configs) {
+    const own = published && privates.masked(published)
+    files[target] = own ?? (isFile(source) ? readText(source) : '')
+    if (own === undefined ? !isFile(source) : own !== text) invented[target] = files[target]
+  }
+  return { files, invented }
 }

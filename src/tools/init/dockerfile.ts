@@ -1,5 +1,6 @@
 import { basename, dirname, join, posix, resolve } from 'node:path'
 import { quote } from 'shell-quote'
+import { jsonIn } from '../requests/index.js'
 import { escapeIn, type Instruction, instructionsIn, Words } from './dockerfile-syntax.js'
 import type { Variables } from './env-files.js'
 import { isFile, readText, stringsIn } from './files.js'
@@ -203,11 +204,8 @@ class Stages {
 }
 
 function listIn(text: string): string[] | undefined {
-  try {
-    return text.startsWith('[') ? stringsIn(JSON.parse(text)) : undefined
-  } catch {
-    return undefined
-  }
+  const list = jsonIn(text)
+  return Array.isArray(list) ? stringsIn(list) : undefined
 }
 
 function commandIn(text: string): string {

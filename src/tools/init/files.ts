@@ -1,22 +1,22 @@
-import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseDocument } from 'yaml'
 import { InputError, isObject } from '../../engine/input/index.js'
-import { fieldsOf, fromJson, lineAt, nameOf, textOf as documentText } from '../requests/index.js'
+import {
+  fieldsOf,
+  fromJson,
+  lineAt,
+  nameOf,
+  SOURCE_FILE,
+  statOf,
+  textOf as documentText,
+} from '../requests/index.js'
 import { isAmong, type Listing, listOf } from './rules.js'
 
 export { fieldsOf, lineAt, nameOf }
 
 /** The size of the largest file that is read, in bytes. */
 const LARGEST = 4_000_000
-
-function statOf(path: string): Stats | undefined {
-  try {
-    return statSync(path)
-  } catch {
-    return undefined
-  }
-}
 
 export const isFile = (path: string): boolean => statOf(path)?.isFile() === true
 export const isFolder = (path: string): boolean => statOf(path)?.isDirectory() === true
@@ -150,10 +150,7 @@ export interface Sources {
 
 export function sourcesIn(folder: string): Sources {
   const files = filesBelow(folder)
-  const isCode = (file: string): boolean =>
-    /\.[cm]?[jt]s$/.test(file) &&
-    !/[.-](test|spec|min|d|scenario)\.\w+$/.test(file) &&
-    statOf(file)!.size < 200_000
+  const isCode = (file: string): boolean => SOURCE_FILE.test(file) && statOf(file)!.size < 200_000
   const prisma = files
     .filter((file) => file.endsWith('.prisma'))
     .flatMap((file) => readText(file).match(/(provider|engineType|previewFeatures)\s*=.*/g) ?? [])

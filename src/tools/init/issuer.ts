@@ -1,6 +1,7 @@
 /** Finds out whether a service needs an OpenID Connect issuer, and which claims it wants. */
 import { isIP } from 'node:net'
 import { oidcIssuer } from 'seedbed/node'
+import { mapValues } from '../requests/index.js'
 import { code } from './code.js'
 import type { Companion } from './companion.js'
 import type { Project } from './project.js'
@@ -122,31 +123,22 @@ function placedAt(url: URL, project: Project, nodes: readonly string[]): [Projec
     return hostName(hostname) === hostname ? [project, hostname] : undefined
   let node = 'issuer'
   while (nodes.includes(node)) node += '-oidc'
-  const all = Object.entries(project.programs)
   // The service may listen at this port itself, so only the most specific variable is changed.
-  const [value] = all
-    .flatMap(([, { env = {} }]) => Object.values(env))
+  const [value] = Object.values(project.programs)
+    .flatMap(({ env = {} }) => Object.values(env))
     .filter((one) => one.includes(host) && href.startsWith(one))
     .sort((a, b) => b.length - a.length)
   if (value === undefined && !isLocal) return undefined
   const forwarded = { [url.port || (url.protocol === 'https:' ? 443 : 80)]: node }
   if (isLocal && value !== href) {
-    const programs = all.map(
-      ([name, one]) =>
-        [name, one.forward ? { ...one, forward: { ...one.forward, ...forwarded } } : one] as const,
+    const programs = mapValues(project.programs, (one) =>
+      one.forward ? { ...one, forward: { ...one.forward, ...forwarded } } : one,
     )
-    return [
-      { ...project, programs: Object.fromEntries(programs), forward: { ...project.forward, ...forwarded } },
-      node,
-    ]
+    return [{ ...project, programs, forward: { ...project.forward, ...forwarded } }, node]
   }
-  const programs = all.map(([name, one]) => {
-    const env = Object.entries(one.env ?? {}).map(
-      ([key, text]) => [key, text === value ? text.replace(hostname, node) : text] as const,
-    )
-    return [name, { ...one, env: Object.fromEntries(env) }] as const
-  })
-  return [{ ...project, programs: Object.fromEntries(programs) }, node]
+  const moved = (text: string): string => (text === value ? text.replace(hostname, node) : text)
+  const programs = mapValues(project.programs, (one) => ({ ...one, env: mapValues(one.env ?? {}, moved) }))
+  return [{ ...project, programs }, node]
 }
 
 /** Returns the parts of the URL, the values of variables, and the texts in the code near the options of libraries for tokens. */

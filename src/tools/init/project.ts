@@ -1,5 +1,6 @@
 import { basename, join, posix, resolve } from 'node:path'
 import { InputError } from '../../engine/input/index.js'
+import { mapValues } from '../requests/index.js'
 import { urlOf } from './addresses.js'
 import type { Call } from './call.js'
 import { type Companion, type ExportedServer, forwardTo, type Requested } from './companion.js'
@@ -114,10 +115,11 @@ export async function projectIn(
     )
   const { privates } = envFiles
   const used = services.flatMap(({ uses }) => uses)
+  const hide = (text: string): string => privates.hidden(text, used)
   const invented = new Map<string, Record<string, string>>()
   const preparations: Preparation[] = []
   const prepared = new Set(all.map(({ call }) => call.folder))
-  const unset = new Map<string, string[]>()
+  const hints = new Map<string, Hints>()
   const programs = all.map((program, i): [string, Declared] => {
     const { call, before, sources: own } = program
     const isFirst = all.findIndex((other) => other.call.folder === call.folder) === i
@@ -133,16 +135,14 @@ export async function projectIn(
       ({ text }) => !all.slice(0, i).some((other) => other.before.some((one) => one.text === text)),
     )
     const ofSteps = [...(preparation?.notes ?? leftOut(unshared)), ...leftOut(othersOf(program))]
-    notes.push(...ofSteps.map((note) => privates.hidden(note, used)))
+    notes.push(...ofSteps.map(hide))
     if (preparation !== undefined) preparations.push(preparation)
     const env = environmentOf(program, all, { kinds, servers })
     const read = [...variablesRead(own)].filter(
       ([name, hasDefault]) => !hasDefault && !env.get(name) && !program.hidden.has(name),
     )
-    unset.set(
-      program.name,
-      read.map(([name]) => name),
-    )
+    const [otherStart] = (named.length > 0 ? [] : finder.others(call)).map((one) => commandOf(one, hide))
+    hints.set(program.name, { sources: own, unset: read.map(([name]) => name), otherStart })
     const setting = { kinds, servers, neighbours: [], dependencies: program.dependencies }
     const mounted = containerFiles(program.service, setting, privates)
     const command = commandOf(call, (text) => privates.hidden(text, program.service?.uses ?? []))
@@ -156,16 +156,11 @@ export async function projectIn(
     const guessed = Object.keys(made).filter((name) => made[name].includes(PLACEHOLDER))
     if (guessed.length > 0) notes.push(`${program.name} has placeholders for ${guessed.join(', ')}`)
     const setUp = (preparation?.steps ?? []).map((step): Step => ({
-      ...commandOf(step, (text) => privates.hidden(text, used)),
+      ...commandOf(step, hide),
       isOptional: !preparation!.migrations.some(({ text }) => text === step.text),
       ...(step.folder !== call.folder && { cwd: step.folder }),
       ...(step.env.size > 0 && {
-        env: Object.fromEntries(
-          [...rewritten({ ...setting, given: step.env })].map(([name, value]) => [
-            name,
-            privates.hidden(value, used),
-          ]),
-        ),
+        env: mapValues(Object.fromEntries(rewritten({ ...setting, given: step.env })), hide),
       }),
     }))
     const valuesFrom = privates.filesFor(JSON.stringify([command, setUp, [...env]]))
@@ -211,18 +206,7 @@ export async function projectIn(
     files: [...composeFiles, ...envFiles.read].map(nameOf),
     notes: [...new Set([...notes, ...companions.flatMap((one) => one.notes)])],
     invented,
-    hints: new Map(
-      all.map(({ name, sources: own, call }) => [
-        name,
-        {
-          sources: own,
-          unset: unset.get(name)!,
-          otherStart: (named.length > 0 ? [] : finder.others(call))
-            .map((one) => commandOf(one, (text) => privates.hidden(text, used)))
-            .at(0),
-        },
-      ]),
-    ),
+    hints,
   }
 }
 

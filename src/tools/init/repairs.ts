@@ -1,11 +1,12 @@
 /** Changes a project after its start has failed. */
 import { sep } from 'node:path'
 import type { InputError } from '../../engine/input/index.js'
+import { mapValues } from '../requests/index.js'
 import { PLACEHOLDER } from './env-files.js'
 import { nameOf } from './files.js'
-import type { Project } from './project.js'
+import type { Hints, Project } from './project.js'
 import { wordsIn } from './rules.js'
-import type { Declared } from './scenario-text.js'
+import type { Declared, Step } from './scenario-text.js'
 import type { Survey } from './survey.js'
 import { partOf } from './variable-names.js'
 
@@ -45,33 +46,19 @@ export function withAddresses(project: Project, contacted: Survey['contacted']):
     hints.unset
       .toSorted((a, b) => isUrl(b) - isUrl(a))
       .slice(0, 3)
-      .map((variable) => ({
-        ...withProgram(
-          project,
-          name,
-          { env: { ...project.programs[name].env, [variable]: url! } },
-          `${name} finds its database by ${variable}`,
-        ),
-        hints: new Map(project.hints).set(name, {
-          ...hints,
-          unset: hints.unset.filter((one) => one !== variable),
-        }),
-      })),
+      .map((one) => withVariables(project, name, { [one]: url! }, `${name} finds its database by ${one}`)),
   )
 }
 
 /** Returns the project with its SQL migrations in place of the steps that were to apply them. Such a step often starts a native tool. */
 export function withSqlInstead({ withSql = [], ...project }: Project): Project {
-  const all = Object.entries(project.programs)
-  const dropped = all.flatMap(([, { setUp = [] }]) => setUp.filter(({ isOptional }) => !isOptional))
-  const programs = all.map(
-    ([name, one]) =>
-      [name, { ...one, setUp: one.setUp?.filter((step) => !dropped.includes(step)) ?? [] }] as const,
-  )
+  const stepsOf = ({ setUp = [] }: Declared, isOptional: boolean): Step[] =>
+    setUp.filter((step) => Boolean(step.isOptional) === isOptional)
+  const dropped = Object.values(project.programs).flatMap((one) => stepsOf(one, false))
   const names = [...new Set(dropped.map(({ file }) => nameOf(file)))].join(', ')
   return {
     ...project,
-    programs: Object.fromEntries(programs),
+    programs: mapValues(project.programs, (one) => ({ ...one, setUp: stepsOf(one, true) })),
     companions: project.companions.map((one) => withSql.find(({ name }) => name === one.name) ?? one),
     notes: [
       ...project.notes,
@@ -80,11 +67,27 @@ export function withSqlInstead({ withSql = [], ...project }: Project): Project {
   }
 }
 
-const withProgram = (project: Project, name: string, changes: Partial<Declared>, note: string): Project => ({
-  ...project,
-  programs: { ...project.programs, [name]: { ...project.programs[name], ...changes } },
-  notes: [...project.notes, note],
-})
+function withProgram(
+  project: Project,
+  name: string,
+  changes: Partial<Declared & { hints: Hints }>,
+  note: string,
+): Project {
+  const { hints = project.hints.get(name)!, ...options } = changes
+  return {
+    ...project,
+    programs: { ...project.programs, [name]: { ...project.programs[name], ...options } },
+    hints: new Map(project.hints).set(name, hints),
+    notes: [...project.notes, note],
+  }
+}
+
+/** Gives variables of a program a value, so that they no longer count as unset. */
+function withVariables(project: Project, name: string, values: Declared['env'] & {}, note: string): Project {
+  const [env, hints] = [{ ...project.programs[name].env, ...values }, project.hints.get(name)!]
+  const unset = hints.unset.filter((one) => !(one in values))
+  return withProgram(project, name, { env, hints: { ...hints, unset } }, note)
+}
 
 /** Replaces a program that has ended without an error and without opening a port, as after an outdated Dockerfile. Returns undefined if there is none. */
 export function withOtherStart(project: Project, { finished, allPorts }: Survey): Project | undefined {
@@ -92,10 +95,8 @@ export function withOtherStart(project: Project, { finished, allPorts }: Survey)
     const { otherStart } = hints
     if (otherStart === undefined || !finished.has(name) || allPorts.get(name)?.size) continue
     const note = `${nameOf(project.programs[name].file)} ends without opening a port, so ${name} runs ${nameOf(otherStart.file)}`
-    return {
-      ...withProgram(project, name, { args: [], preload: [], ...otherStart }, note),
-      hints: new Map(project.hints).set(name, { ...hints, otherStart: undefined }),
-    }
+    const changes = { args: [], preload: [], ...otherStart, hints: { ...hints, otherStart: undefined } }
+    return withProgram(project, name, changes, note)
   }
   return undefined
 }
@@ -133,13 +134,7 @@ export function withMissingVariables(
       missing.length > 0
         ? `${name} has failed without ${missing.join(', ')}, so \`env\` has invented values`
         : `${name} has refused values of variables, so \`env\` has ${refused.map((one) => one.join('=')).join(', ')}`
-    return {
-      ...withProgram(project, name, { env: { ...env, ...Object.fromEntries(values) } }, note),
-      hints: new Map(project.hints).set(name, {
-        ...hints,
-        unset: hints.unset.filter((one) => !words.has(one)),
-      }),
-    }
+    return withVariables(project, name, Object.fromEntries(values), note)
   }
   return undefined
 }

@@ -1,5 +1,6 @@
 import type { Servers } from 'seedbed'
 import { programs, type SmokeTestOptions, type VisitorRequest } from 'seedbed/node'
+import { mapValues } from '../requests/index.js'
 import { code, comment, propertyKey, Written } from './code.js'
 import { type Companion, filesFor } from './companion.js'
 
@@ -65,17 +66,12 @@ interface Parts extends System, Visits {
  * @param mayFail - whether the run continues after an uncaught error
  */
 export function serversOf({ programs: own, companions, env, forward }: System, mayFail = false): Servers {
-  const enabled = Object.entries(own).map(([name, { setUp = [], ...program }]) => [
-    name,
-    { ...program, setUp: setUp.filter(({ isDisabled }) => isDisabled !== true).map(withoutMarks) },
-  ])
-  return programs(
-    Object.fromEntries([...enabled, ...companions.map(({ name, create }) => [name, create()])]) as Record<
-      string,
-      Declared
-    >,
-    { env, files: filesFor(companions), localhost: 'reachable', forward, mayFail },
-  )
+  const enabled = mapValues(own, ({ setUp = [], ...program }) => ({
+    ...program,
+    setUp: setUp.filter(({ isDisabled }) => isDisabled !== true).map(withoutMarks),
+  }))
+  const all = { ...enabled, ...Object.fromEntries(companions.map(({ name, create }) => [name, create()])) }
+  return programs(all, { env, files: filesFor(companions), localhost: 'reachable', forward, mayFail })
 }
 
 /**

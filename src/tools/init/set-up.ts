@@ -17,7 +17,7 @@ import { isDatabase, isSql, type Kind } from './kinds.js'
 import { decided, type Decision, hasWord, isAmong, type Listing, listOf, wordsIn } from './rules.js'
 import { type Found, hasSqlite } from './servers.js'
 import { isNative, isOtherWork, isRunnable, isStep, MIGRATES, OTHER_WORK, says, SEEDS } from './steps.js'
-import { type Folder, PUSHES, UNSCRIPTED_SEEDS, USUAL_COMMANDS, usualCalls } from './usual-steps.js'
+import { type Folder, PUSHES, TOOLS, UNSCRIPTED_SEEDS, usualCalls } from './usual-steps.js'
 
 /** How the database of a program gets its tables and its first rows. */
 export interface Preparation {
@@ -214,8 +214,7 @@ function preparationOf(site: Site, before: readonly Call[]): Preparation {
  */
 function migrationsOf(site: Site, stated: Call[], hasSql: boolean, isSchema: boolean): Call[] {
   const found =
-    [stated, scripted(site, MIGRATES), usualCalls(site, USUAL_COMMANDS)].find((calls) => calls.length > 0) ??
-    []
+    [stated, scripted(site, MIGRATES), usualCalls(site, 'migrate')].find((calls) => calls.length > 0) ?? []
   if (hasSql && (isSchema || found.some(isRunnable) || migratesItself(site.sources))) return found
   const pushes = decided(PUSHES, site) ?? []
   return pushes.length > 0 ? pushes : found
@@ -257,7 +256,7 @@ function unusable(site: Site, calls: readonly Call[], hasSchema: boolean): strin
     .map((call) =>
       isNative(call)
         ? `"${call.text}" starts a native program, and no SQL migrations were found: ${remedy}`
-        : `"${call.text}" is not an installed Node program: install ${USUAL_COMMANDS.find(({ command: one }) => one.split(' ')[0] === call.text.split(' ')[0])?.tool ?? 'it'} and init again, add it to \`setUp\`, or ${remedy}`,
+        : `"${call.text}" is not an installed Node program: install ${TOOLS.find(({ migrate }) => migrate?.[1].split(' ')[0] === call.text.split(' ')[0])?.tool ?? 'it'} and init again, add it to \`setUp\`, or ${remedy}`,
     )
   return command === undefined
     ? notes

@@ -13,106 +13,79 @@ export interface Folder {
   readonly shell: Shell
 }
 
-/** The command of an installed tool, for packages that have a file with a word in its path. */
-interface UsualCommand extends Rule {
+/** A command, for packages that have a file with one of these words in its path. */
+type UsualCommand = readonly [words: string, command: string]
+
+/** A tool that finds its files itself. */
+interface Tool extends Rule {
+  /** The package that has its commands. */
   readonly tool: string
-  readonly word: string
-  readonly command: string
+  readonly migrate?: UsualCommand
+  readonly seed?: UsualCommand
 }
 
-export const USUAL_COMMANDS: readonly UsualCommand[] = [
+export const TOOLS: readonly Tool[] = [
   {
     name: 'knex-without-script',
-    reason: 'knex finds its migrations by its knexfile.',
+    reason: 'knex finds its files by its knexfile.',
     tool: 'knex',
-    word: 'knexfile',
-    command: 'knex migrate:latest',
+    migrate: ['knexfile', 'knex migrate:latest'],
+    seed: ['seeds', 'knex seed:run'],
   },
   {
     name: 'sequelize-without-script',
-    reason: 'sequelize-cli finds the folder itself.',
+    reason: 'sequelize-cli finds the folders itself.',
     tool: 'sequelize-cli',
-    word: 'migrations',
-    command: 'sequelize db:migrate',
+    migrate: ['migrations', 'sequelize db:migrate'],
+    seed: ['seeders', 'sequelize db:seed:all'],
   },
   {
     name: 'pg-migrate-without-script',
     reason: 'node-pg-migrate finds the folder itself.',
     tool: 'node-pg-migrate',
-    word: 'migrations',
-    command: 'node-pg-migrate up',
+    migrate: ['migrations', 'node-pg-migrate up'],
   },
   {
     name: 'migrate-mongo-without-script',
     reason: 'migrate-mongo finds its migrations by its configuration.',
     tool: 'migrate-mongo',
-    word: 'migrate-mongo-config',
-    command: 'migrate-mongo up',
+    migrate: ['migrate-mongo-config', 'migrate-mongo up'],
   },
   {
     name: 'adonis-without-script',
     reason: 'AdonisJS has its own commands. In production, they ask for a confirmation.',
     tool: '@adonisjs/lucid',
-    word: 'migrations',
-    command: 'node ace migration:run --force',
+    migrate: ['migrations', 'node ace migration:run --force'],
+    seed: ['seeders', 'node ace db:seed'],
   },
   {
     name: 'mikro-orm-without-script',
     reason: 'MikroORM finds its migrations by its configuration.',
     tool: '@mikro-orm/cli',
-    word: 'migrations',
-    command: 'mikro-orm migration:up',
-  },
-]
-
-export const USUAL_SEEDERS: readonly UsualCommand[] = [
-  {
-    name: 'knex-seeds',
-    reason: 'knex runs the files of a folder.',
-    tool: 'knex',
-    word: 'seeds',
-    command: 'knex seed:run',
-  },
-  {
-    name: 'sequelize-seeders',
-    reason: 'sequelize-cli runs the files of a folder.',
-    tool: 'sequelize-cli',
-    word: 'seeders',
-    command: 'sequelize db:seed:all',
-  },
-  {
-    name: 'adonis-seeders',
-    reason: 'AdonisJS runs the files of a folder.',
-    tool: '@adonisjs/lucid',
-    word: 'seeders',
-    command: 'node ace db:seed',
+    migrate: ['migrations', 'mikro-orm migration:up'],
   },
   {
     name: 'mikro-orm-seeders',
     reason: 'MikroORM runs the class DatabaseSeeder.',
     tool: '@mikro-orm/seeder',
-    word: 'database-seeder',
-    command: 'mikro-orm seeder:run',
+    seed: ['database-seeder', 'mikro-orm seeder:run'],
   },
   {
     name: 'typeorm-seeders',
     reason: 'TypeORM has seeders through typeorm-extension, which finds the data source itself.',
     tool: 'typeorm-extension',
-    word: 'seeds seeders',
-    command: 'typeorm-extension seed:run',
+    seed: ['seeds seeders', 'typeorm-extension seed:run'],
   },
 ]
 
 /** A library counts without its command, which people run through npx. A note then asks for it. */
-export const usualCalls = ({ own, sources, shell }: Folder, commands: readonly UsualCommand[]): Call[] =>
-  commands
-    .filter(
-      ({ tool, word }) =>
-        (own.installed.includes(tool) ||
-          own.installed.includes(tool.replace(/-cli$/, '').replace(/\/cli$/, '/core'))) &&
-        sources.files.some((file) => hasWord(wordsIn(file.slice(own.folder.length)), word)),
-    )
-    .flatMap(({ command }) => callsOf(command, shell))
+export const usualCalls = ({ own, sources, shell }: Folder, work: 'migrate' | 'seed'): Call[] =>
+  TOOLS.flatMap(({ tool, [work]: [words, command] = ['', ''] }) => {
+    const names = [tool, tool.replace(/-cli$/, '').replace(/\/cli$/, '/core')]
+    const isOwn = (file: string): boolean => hasWord(wordsIn(file.slice(own.folder.length)), words)
+    const isUsed = names.some((name) => own.installed.includes(name)) && sources.files.some(isOwn)
+    return isUsed ? callsOf(command, shell) : []
+  })
 
 const some = (calls: Call[]): Call[] | undefined => (calls.length > 0 ? calls : undefined)
 
@@ -148,7 +121,7 @@ export const UNSCRIPTED_SEEDS: readonly Decision<Folder, Call[]>[] = [
   {
     name: 'seed-of-tool',
     reason: 'The seeders of a tool are modules that only this tool can run.',
-    decide: (folder) => some(usualCalls(folder, USUAL_SEEDERS)),
+    decide: (folder) => some(usualCalls(folder, 'seed')),
   },
   {
     name: 'seed-file',

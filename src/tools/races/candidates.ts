@@ -4,9 +4,10 @@ import { WorkExperiment } from './background/work-experiment.js'
 import type { TestInput } from './confirm.js'
 import { acceptedIdsOf, causeOf, decisiveOf, findingOf, subjectOf } from './findings.js'
 import { meet } from './judge/schedules.js'
-import { KINDS, type RaceFinding, SERIOUS } from './result.js'
-import { type Extent, scriptOf } from './script.js'
+import { type RaceFinding, rankOf, SERIOUS } from './result.js'
 import type { Search, Suspect } from './search.js'
+import { leadTo, tablesOf } from './set-up.js'
+import { isEdit } from './trials/edits.js'
 
 /** A finding before it is merged with others of its cause. */
 export type SingleFinding = Omit<RaceFinding, 'isAccepted' | 'also'>
@@ -42,15 +43,6 @@ export interface Candidate {
 /** The largest number of candidates with one cause that are tried in a new run. */
 export const TRIED = 2
 
-/** Worst first: by kind, and within it those that break a later request. */
-export const rankOf = ({
-  kind,
-  breaks,
-}: {
-  readonly kind: RaceFinding['kind']
-  readonly breaks?: unknown
-}): number => 2 * KINDS.indexOf(kind) + Number(breaks === undefined)
-
 /** Groups candidates by their cause, worst first. */
 export function byCause<T extends Pick<Candidate, 'rank' | 'position' | 'cause'>>(all: readonly T[]): T[][] {
   const causes = new Map<string, T[]>()
@@ -82,7 +74,7 @@ export function candidatesOf(
     const isShown = all || SERIOUS.includes(difference.kind)
     const candidate = {
       ...order,
-      ...tablesOf(suspect),
+      ...causingTables(suspect),
       batch: search.batch,
       ids: [requests, former].flatMap((named) => acceptedIdsOf(difference, named, how)),
       subject: subjectOf(requests, how),
@@ -97,7 +89,7 @@ export function candidatesOf(
   })
 }
 
-function tablesOf({ difference }: Suspect): Pick<Candidate, 'tables'> {
+function causingTables({ difference }: Suspect): Pick<Candidate, 'tables'> {
   const writes = decisiveOf(difference)?.writes ?? []
   return difference.kind !== 'died' && meet(writes, difference.tables) ? { tables: writes } : {}
 }
@@ -132,4 +124,21 @@ function attemptsOf(suspect: Suspect, recordings: readonly string[]): Attempt[] 
         ...(experiment instanceof WorkExperiment && { work: experiment.plan }),
       },
     }))
+}
+
+/** The earlier requests of a script: those on which it seems to depend, without or with the edits of data, or all that have changed something. */
+type Extent = 'unedited' | 'short' | 'whole'
+
+/** Returns the requests that lead to a suspect from the start of the service. */
+function scriptOf({ group, experiment }: Suspect, extent: Extent): RaceFinding['script'] {
+  if (experiment instanceof WorkExperiment)
+    return { setUp: experiment.plan.setUp, requests: experiment.setting.requests, reads: [] }
+  const { walk, visit, partner, other } = group
+  const tables = [visit, partner].flatMap(({ statements }) => tablesOf(statements))
+  const all = [visit.request, other, ...experiment.reads]
+  const earlier = walk.visits
+    .slice(0, visit.n)
+    .filter(({ request }) => extent !== 'unedited' || !isEdit(request))
+  const { setUp, requests } = leadTo(earlier, all, tables, extent === 'whole')
+  return { setUp, requests: requests.slice(0, 2), reads: requests.slice(2) }
 }

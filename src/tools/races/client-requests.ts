@@ -4,6 +4,7 @@ import { isSegment } from '../../hosting/machine/tcp/segment.js'
 import { drawPlan, run } from '../../runs/run/index.js'
 import { clientIds, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import { readHttp } from '../../engine/trace/http-format.js'
+import { jsonIn, when } from '../requests/index.js'
 
 /** The largest number of operations that run in order to see their requests. */
 const MOST_OPERATIONS = 50
@@ -51,10 +52,6 @@ function requestIn(bytes: string): VisitorRequest | undefined {
   ])
   const host = all.find(([name]) => name === 'host')?.[1]
   const headers = Object.fromEntries(all.filter(([name]) => !AUTOMATIC.test(name))) as Record<string, string>
-  try {
-    const body = text === '' ? {} : { body: JSON.parse(Buffer.from(text, 'latin1').toString()) as unknown }
-    return { method, url: `http://${host}${path}`, headers, ...body }
-  } catch {
-    return undefined
-  }
+  const body = jsonIn(Buffer.from(text, 'latin1').toString())
+  return when(text === '' || body !== undefined, { method, url: `http://${host}${path}`, headers, body })
 }

@@ -1,5 +1,4 @@
 import * as v from 'valibot'
-import { SHORT } from './background/stage.js'
 import { WorkExperiment, workFields, type WorkPlan } from './background/work-experiment.js'
 import { type Course, type Disturbance, Experiment } from './experiment.js'
 import type { Difference } from './judge/judge.js'
@@ -9,7 +8,7 @@ import type { HttpRequest } from '../requests/index.js'
 import { KINDS, SERIOUS } from './result.js'
 import { statusText } from './trials/http.js'
 import type { Service } from './trials/service.js'
-import { Walk } from './walk.js'
+import { SHORT, Walk } from './walk.js'
 
 const count = v.pipe(v.number(), v.integer(), v.minValue(0))
 const ms = v.pipe(v.number(), v.minValue(0), v.maxValue(60_000))

@@ -121,7 +121,7 @@ export class Experiment {
     if ('schedule' in how) {
       const serial = [reference('A, then B', a.last), reference('B, then A', b.last)]
       const alone = [reference('', a.first), reference('', b.first)]
-      return judgeRace(reference('', last), serial, alone, this.setting.requests, this.setting.logs)
+      return judgeRace({ ...this.setting, trial: reference('', last), serial, alone }, this.setting.logs)
     }
     const nothing = { answers: [undefined, undefined], changes: [], steps: [], death: undefined }
     return judgeInterruption(

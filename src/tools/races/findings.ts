@@ -7,7 +7,6 @@ import { meet } from './judge/schedules.js'
 import { placesOf } from './lines.js'
 import type { HttpRequest } from '../requests/index.js'
 import type { RaceFinding, RaceKind, RaceOutcome } from './result.js'
-import { nameOf } from './search.js'
 import { withoutValues } from '../../hosting/node/waits/places.js'
 import { stepsOf } from './steps.js'
 import { shownAnswer, statusText } from './trials/http.js'
@@ -16,7 +15,7 @@ import type { Step } from './trials/line.js'
 /** Returns the requests of a trial as text. */
 export const subjectOf = ([request, other]: readonly HttpRequest[], how: Disturbance): string =>
   'schedule' in how
-    ? nameOf({ visit: { request }, other })
+    ? nameOfPair(request, other)
     : `${request.route} ${'crowd' in how ? 'many times' : 'interrupted'}`
 
 /** Returns the name under which a finding is accepted. */
@@ -229,3 +228,11 @@ const changedIn = (before: DataRow, row: DataRow): DataRow =>
       .filter((field) => canonical(before[field]) !== canonical(row[field]))
       .map((field) => [field, before[field] ?? null]),
   )
+
+/** Returns the routes of two requests as text. It does not depend on which of them is A. */
+export function nameOfPair({ route, user }: HttpRequest, other: HttpRequest): string {
+  const users = user !== undefined && other.user !== undefined && user !== other.user ? ' by two users' : ''
+  return other.route === route
+    ? `${route} twice${users}`
+    : `${[route, other.route].sort().join(' and ')}${users}`
+}

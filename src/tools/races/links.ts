@@ -1,13 +1,18 @@
 import {
+  cookiesOf,
   type HttpAnswer,
   type HttpRequest,
   type Inside,
   isId,
+  leavesOf,
+  mapRequest,
   occurrencesOf,
+  quotedForPattern,
   rewritten,
   searchable,
-  valueInText,
+  valueIn,
 } from '../requests/index.js'
+import type { Visit } from './walk.js'
 
 /**
  * Matches a link: the position of an answer, its part, and the place in this part. `|url` marks a value that is encoded for a URL. The part `effect` is for values
@@ -34,24 +39,9 @@ export function effectsOf({ changes }: Pick<Inside['last'], 'changes'>): Record<
   return words
 }
 
-/** Returns the value of an answer that a link names: by a JSON pointer, or by the name of a cookie or a header. */
-export function valueIn(answer: Answered, part: string, place: string): unknown {
-  if (part === 'text') return valueInText(answer, place)
-  if (part === 'header') return answer.headers[place]
-  if (part === 'cookie') return cookiesOf(answer).findLast(([name]) => name === place)?.[1]
-  return place
-    .split('/')
-    .slice(1)
-    .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'))
-    .reduce<unknown>(
-      (at, key) => (at as Readonly<Record<string, unknown>> | null | undefined)?.[key],
-      part === 'json' ? answer.json : answer.effects,
-    )
-}
-
 /** Returns a request with the values of these answers in place of its links. */
 export function filled(request: HttpRequest, answers: readonly (Answered | undefined)[]): HttpRequest {
-  return mapped(request, (text) =>
+  return mapRequest(request, (text) =>
     text.replace(LINK, (_, n: string, part: string, place: string, encoding?: string) => {
       const answer = answers[Number(n)]
       const value = String(answer && valueIn(answer, part, place))
@@ -66,7 +56,7 @@ export const linksOf = (request: HttpRequest): number[] =>
 
 /** Returns a request whose links name other positions. */
 export const renumbered = (request: HttpRequest, positions: readonly number[]): HttpRequest =>
-  mapped(request, (text) =>
+  mapRequest(request, (text) =>
     text.replace(LINK, (link, n: string) => link.replace(n, String(positions.indexOf(Number(n))))),
   )
 
@@ -78,17 +68,28 @@ export class Generated {
   /** The answers as text, each with the length of `sent` at its time. */
   private readonly pages: { readonly n: number; readonly text: string; readonly end: number }[] = []
 
+  /** The requests of the visits with links, and their answers, by position. */
+  readonly requests: HttpRequest[] = []
+  readonly answers: Answered[] = []
+
+  constructor(visits: readonly Visit[] = []) {
+    for (const { n, request, answer, outcome } of visits) {
+      this.requests[n] = this.linked(request)
+      this.add(n, request, (this.answers[n] = { ...answer, effects: effectsOf(outcome) }))
+    }
+  }
+
   /** Adds the values of an answer that no request so far has contained. */
   add(n: number, request: HttpRequest, answer: Answered): void {
     this.sent += JSON.stringify(request)
     this.pages.push({ n, text: searchable(answer), end: this.sent.length })
     const found = [
       ...cookiesOf(answer).map(([name, value]) => ['cookie', name, value]),
-      ...leavesOf(answer.json, '').map(([place, value]) => ['json', place, value]),
+      ...pointersIn(answer.json).map(([place, value]) => ['json', place, value]),
       ...Object.entries(answer.headers)
         .filter(([name]) => /token|auth|session|location/.test(name))
         .map(([name, value]) => ['header', name, String(value)]),
-      ...leavesOf(answer.effects, '').map(([place, value]) => ['effect', place, value]),
+      ...pointersIn(answer.effects).map(([place, value]) => ['effect', place, value]),
     ]
     for (const [part, place, value] of found) {
       const isPlain = !/[\s"\\]/.test(value) && !/[|}"\\]/.test(place)
@@ -111,13 +112,9 @@ export class Generated {
       if (whole.includes(value)) forms.set(value, `${link}}}`)
     }
     if (forms.size === 0) return request
-    const choices = [...forms.keys()]
-      .sort((a, b) => b.length - a.length)
-      .map((value) =>
-        value.replace(/[^\w]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`),
-      )
+    const choices = [...forms.keys()].sort((a, b) => b.length - a.length).map(quotedForPattern)
     const pattern = new RegExp(String.raw`(?<![a-zA-Z\d])(?:${choices.join('|')})(?![a-zA-Z\d])`, 'g')
-    return mapped(request, (text) => text.replace(pattern, (value) => forms.get(value)!))
+    return mapRequest(request, (text) => text.replace(pattern, (value) => forms.get(value)!))
   }
 
   /** Links the values of a request that are only a part of an answer, such as a hidden field of a form, or an id in a `Location`. */
@@ -148,24 +145,8 @@ export class Generated {
 
 const mayVary = (value: string): boolean => value.length >= 16 || (value.length >= 6 && /\d/.test(value))
 
-function leavesOf(value: unknown, place: string): (readonly [place: string, value: string])[] {
-  if (typeof value === 'string' || typeof value === 'number') return [[place, String(value)]]
-  return Object.entries(value ?? {}).flatMap(([key, item]) =>
-    leavesOf(item, `${place}/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`),
-  )
-}
-
-const cookiesOf = ({ headers }: HttpAnswer): [string, string][] =>
-  [headers['set-cookie'] ?? []]
-    .flat()
-    .map((line) => /^([^=]*)=?([^;]*)/.exec(line)!.slice(1) as [string, string])
-
-export function mapped(request: HttpRequest, change: (text: string) => string): HttpRequest {
-  const { url, headers, body } = request
-  return {
-    ...request,
-    url: change(url),
-    headers: Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, change(value)])),
-    ...(body !== undefined && { body: change(body) }),
-  }
-}
+const pointersIn = (value: unknown): string[][] =>
+  leavesOf(value).map(([keys, text]) => [
+    keys.map((key) => `/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`).join(''),
+    text,
+  ])

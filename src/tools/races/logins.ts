@@ -5,8 +5,8 @@ import {
   type HttpRequest,
   isCall,
   isReading,
-  isScalar,
   jsonIn,
+  leavesOf,
   PASSWORD,
   plain,
   roleOf,
@@ -66,7 +66,7 @@ function looksLikeOne({ request, answer }: Exchange): boolean {
   // A second login, as by GraphQL beside REST, is sent by a user who has a token.
   if (request.user !== undefined && 'authorization' in headers && !(isCall(route) && role === 'login'))
     return false
-  const hasPassword = entriesIn(data).some(([key]) => PASSWORD.test(plain(key)))
+  const hasPassword = leavesOf(data).some(([keys]) => PASSWORD.test(plain(keys.at(-1) ?? '')))
   return [role === 'sign-up' || role === 'login', hasPassword, isSuccess(answer)].filter(Boolean).length >= 2
 }
 
@@ -100,9 +100,4 @@ function dataOf({ route, method, url, headers, body = '' }: HttpRequest): unknow
   return call?.input ?? jsonIn(body) ?? Object.fromEntries(new URLSearchParams(body))
 }
 
-function entriesIn(value: unknown, key = ''): [key: string, text: string][] {
-  if (isScalar(value)) return typeof value === 'boolean' ? [] : [[key, String(value)]]
-  return Object.entries(value ?? {}).flatMap(([name, one]) => entriesIn(one, name))
-}
-
-const textsIn = (value: unknown): string[] => entriesIn(value).map(([, text]) => text)
+const textsIn = (value: unknown): string[] => leavesOf(value).map(([, text]) => text)

@@ -212,3 +212,7 @@ export interface RacesProgress {
   /** The number of serious differences so far, before they are merged and confirmed. */
   readonly suspects: number
 }
+
+/** Worst first: by kind, and within it those that break a later request. */
+export const rankOf = (one: { readonly kind: RaceKind; readonly breaks?: unknown }): number =>
+  2 * KINDS.indexOf(one.kind) + Number(one.breaks === undefined)

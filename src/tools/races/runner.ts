@@ -27,7 +27,6 @@ import type { RacesOptions } from './options.js'
 import { CHECK, type Link, linkedRacesOf } from './scenario.js'
 import { Search, type Watch } from './search.js'
 import { type Survey, surveyOf } from './survey.js'
-import { inspectorOf } from './trials/inspect.js'
 import { mapTexts, withReferences } from './trials/private-data.js'
 import { Sender } from './trials/sender.js'
 import { isEdit } from './trials/edits.js'
@@ -254,7 +253,7 @@ export class RaceRunner implements Runners {
     let found: { readonly value: T } | undefined
     const result = await this.run(
       [null],
-      async (service) => void (found = { value: await act(new Walk(service), inspectorOf(service)) }),
+      async (service) => void (found = { value: await act(new Walk(service), service.inspect) }),
     )
     if (found === undefined) throw new InputError('', `the service does not run: ${reasonOf(result)}`)
     return found.value

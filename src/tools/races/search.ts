@@ -6,6 +6,7 @@ import { type Course, type Disturbance, Experiment } from './experiment.js'
 import { type Group, readersOf } from './choose/groups.js'
 import { tryOtherValues } from './choose/other-values.js'
 import { type Task, tasksOf } from './choose/tasks.js'
+import { nameOfPair } from './findings.js'
 import type { Difference } from './judge/judge.js'
 import { type Log, logsIn } from './judge/logs.js'
 import { interruptionsOf, schedulesOf } from './judge/schedules.js'
@@ -13,9 +14,10 @@ import type { RacesOptions } from './options.js'
 import { LARGEST_POOL } from './pool/crowd.js'
 import { TOO_MANY_REQUESTS } from './rate-limits.js'
 import { playAll, type Source } from '../requests/index.js'
-import { KINDS, type RacesProgress, SERIOUS } from './result.js'
+import { type RacesProgress, rankOf, SERIOUS } from './result.js'
 import { isSuccess, WORK } from './trials/http.js'
 import type { Service } from './trials/service.js'
+import type { Outcome } from './trials/trial.js'
 import { Stale, UNAUTHORIZED, type Visit, Walk, widened, writesOf } from './walk.js'
 
 /** A difference that is not confirmed yet. */
@@ -65,7 +67,7 @@ export class Search {
   batches: readonly Batch[] = []
   isDone = false
   /** The routes that end the run, with the reason. */
-  private readonly refused = new Map<string, string>()
+  readonly unsupported = new Map<string, string>()
   private readonly deaths = new Map<string, number>()
   private logs: readonly Log[] = []
   /** The position of the next task among those of all batches. */
@@ -94,7 +96,7 @@ export class Search {
     const routes = isLeft ? [] : (this.batches.at(this.batch)?.routes ?? [])
     const own = [...tasks.keys()].filter((position) => routes.includes(routeOf(tasks[position])))
     const first = own.filter((position) => position < this.next).length
-    for (let done = first; done < own.length && !this.isAborted; done++) {
+    for (let done = first; done < own.length && !this.watch.isAborted(); done++) {
       this.next = own[done]
       const task = (this.current = tasks[this.next])
       this.report(task.phase, done, own.length, task.withWork ? WORK : nameOf(task.group))
@@ -113,19 +115,10 @@ export class Search {
     const { current } = this
     this.current = undefined
     if (current === undefined || this.runs >= RUNS) return false
-    if ('route' in current) this.refused.set(current.route, reason)
+    if ('route' in current) this.unsupported.set(current.route, reason)
     else this.skip(current, reason)
     if ('group' in current) this.next++
     return true
-  }
-
-  /** The routes that the simulation cannot run. */
-  get unsupported(): ReadonlyMap<string, string> {
-    return this.refused
-  }
-
-  private get isAborted(): boolean {
-    return this.watch.isAborted()
   }
 
   private report(phase: RacesProgress['phase'], done: number, total: number, subject: string): void {
@@ -141,7 +134,7 @@ export class Search {
       ({ route }) => {
         this.current = { route }
         this.report('requests', Math.min(tried.add(route).size, total), total, route)
-        return this.isAborted ? 'the search was interrupted' : this.refused.get(route)
+        return this.watch.isAborted() ? 'the search was interrupted' : this.unsupported.get(route)
       },
       this.options.folder ?? outsideHandlers(() => process.cwd()),
     )
@@ -186,7 +179,7 @@ export class Search {
     return new WorkSearch(service, walk, visits, {
       ...{ counts, notes, logs },
       add: (suspect) => void this.suspects.push({ ...suspect, position }),
-      isAborted: () => this.isAborted,
+      isAborted: () => this.watch.isAborted(),
     }).run()
   }
 
@@ -269,8 +262,6 @@ export class Search {
   /** Runs the trials of a task, and keeps the worst difference and the first death. */
   private async disturb(task: Task, group: Group, experiment: Experiment): Promise<void> {
     const found = new Map<boolean, Suspect>()
-    const rankOf = ({ kind, breaks }: Difference): number =>
-      KINDS.indexOf(kind) - (breaks === undefined ? 0 : 0.5)
     let isLookedAt = false
     const trial = async (how: Disturbance): Promise<Course | undefined> => {
       const course = await experiment.disturb(how)
@@ -293,7 +284,7 @@ export class Search {
         difference = course && experiment.judge(how, course)
       }
       if (difference === undefined) continue
-      if ('interruption' in how) this.countDeath(difference)
+      if ('interruption' in how) this.countDeath(difference.trial.outcome)
       const isDeath = difference.kind === 'died'
       const worst = found.get(isDeath)?.difference
       if (worst === undefined || rankOf(difference) < rankOf(worst))
@@ -303,11 +294,7 @@ export class Search {
     this.suspects.push(...found.values())
   }
 
-  private countDeath({
-    trial: {
-      outcome: { death },
-    },
-  }: Difference): void {
+  private countDeath({ death }: Outcome): void {
     if (death !== undefined) this.deaths.set(death.reason, (this.deaths.get(death.reason) ?? 0) + 1)
   }
 
@@ -349,14 +336,4 @@ const isLockedOut = (course: Course, { serial }: Experiment): boolean =>
     (status) => [UNAUTHORIZED, TOO_MANY_REQUESTS].includes(status) && !statusesOf(serial).includes(status),
   )
 
-/** Returns the routes of a group as text. It does not depend on which of them is A. */
-export function nameOf({
-  visit,
-  other,
-}: Pick<Group, 'other'> & { readonly visit: Pick<Visit, 'request'> }): string {
-  const { route, user } = visit.request
-  const users = user !== undefined && other.user !== undefined && user !== other.user ? ' by two users' : ''
-  return other.route === route
-    ? `${route} twice${users}`
-    : `${[route, other.route].sort().join(' and ')}${users}`
-}
+const nameOf = ({ visit, other }: Group): string => nameOfPair(visit.request, other)

@@ -1,6 +1,6 @@
 import type { DataStatement } from '../../hosting/server/index.js'
 import { meet } from './judge/schedules.js'
-import { effectsOf, Generated, linksOf, renumbered } from './links.js'
+import { Generated, linksOf, renumbered } from './links.js'
 import type { HttpRequest } from '../requests/index.js'
 import { isFetching, isSuccess } from './trials/http.js'
 import type { Visit } from './walk.js'
@@ -31,12 +31,7 @@ export function leadTo(
   wanted: readonly number[] = [],
 ): SetUp {
   const earlier = visits.filter(({ isUndone }) => isUndone !== true)
-  const generated = new Generated()
-  const linked = new Map<number, HttpRequest>()
-  for (const { n, request, answer, outcome } of earlier) {
-    linked.set(n, generated.linked(request))
-    generated.add(n, request, { ...answer, effects: effectsOf(outcome) })
-  }
+  const generated = new Generated(earlier)
   const requests = later.map((request) => generated.linked(request))
   const needed = new Set([...wanted, ...requests.flatMap(linksOf)])
   const tables = [...given]
@@ -45,11 +40,11 @@ export function leadTo(
     const mayMatter = changed.length > 0 || (isSuccess(one.answer) && !isFetching(one.request))
     if (!needed.has(one.n) && !(isWhole ? mayMatter : meet(changed, tables))) continue
     needed.add(one.n)
-    for (const n of linksOf(linked.get(one.n)!)) needed.add(n)
+    for (const n of linksOf(generated.requests[one.n])) needed.add(n)
     tables.push(...tablesOf(one.statements).filter((table) => !tables.includes(table)))
   }
   const positions = [...needed].sort((a, b) => a - b)
   const moved = (all: readonly HttpRequest[]): HttpRequest[] =>
     all.map((request) => renumbered(request, positions))
-  return { setUp: moved(positions.map((n) => linked.get(n)!)), positions, requests: moved(requests) }
+  return { setUp: moved(positions.map((n) => generated.requests[n])), positions, requests: moved(requests) }
 }

@@ -50,7 +50,7 @@ export class Stale extends Error {
 export const UNAUTHORIZED = 401
 
 /** The time without work after which a service without pollers has finished a request, ms. */
-const SHORT = 30
+export const SHORT = 30
 
 /** Sends requests one after the other, and remembers the data before each. */
 export class Walk implements Session {

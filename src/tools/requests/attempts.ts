@@ -1,6 +1,6 @@
 import type { Attempt, Built } from './builder.js'
 import { complaintsIn, correctionFor } from './complaints.js'
-import { fieldsOf, plain, type Schema } from './operation.js'
+import { fieldsOf, isDenied, plain, type Schema } from './operation.js'
 import { fieldNames, usesMail } from './roles.js'
 import { decided, type Decision, when } from './rules.js'
 import type { HttpAnswer } from './source.js'
@@ -91,8 +91,6 @@ export const ADJUSTMENTS: readonly Decision<Refusal, boolean>[] = [
     },
   },
 ]
-
-export const isDenied = ({ status }: HttpAnswer): boolean => status === 401 || status === 403
 
 /** Chooses the user for the next request among those who have not been refused. Default: the user stays. */
 export const NEXT_USERS: readonly Decision<

@@ -11,6 +11,7 @@ import {
   isScalar,
   isUpdating,
   itemsOf,
+  mapValues,
   type Operation,
   type Parameter,
   plain,
@@ -19,9 +20,12 @@ import {
 } from './operation.js'
 import type { Role } from './roles.js'
 import { when } from './rules.js'
+import type { Field } from './scalars.js'
+import { flattened } from './schemas.js'
 import type { HttpRequest, RequestOptions } from './source.js'
+import { FILE } from './uploads.js'
 import type { User } from './user.js'
-import { type Field, FILE, flattened, type Values } from './values.js'
+import type { Values } from './values.js'
 import { IDENTITY, PASSWORD, REPETITION, TOKEN } from './words/fields.js'
 
 /** How the next request of a route is built. Each refusal changes it. */
@@ -302,11 +306,9 @@ export const scalarsIn = (value: unknown, name = ''): [string, Scalar][] =>
 function repeated(data: unknown): unknown {
   if (!isObject(data) || Object.isFrozen(data)) return data
   const made = new Map<string, unknown>(Object.entries(data).map(([name, value]) => [plain(name), value]))
-  return Object.fromEntries(
-    Object.entries(data).map(([name, value]) => {
-      const first = plain(name).replace(REPETITION, '')
-      const original = first === plain(name) ? undefined : (made.get(`new${first}`) ?? made.get(first))
-      return [name, original ?? repeated(value)]
-    }),
-  )
+  return mapValues(data, (value, name) => {
+    const first = plain(name).replace(REPETITION, '')
+    const original = first === plain(name) ? undefined : (made.get(`new${first}`) ?? made.get(first))
+    return original ?? repeated(value)
+  })
 }

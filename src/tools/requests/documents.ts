@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { readFileSync, statSync } from 'node:fs'
+import { readFileSync, type Stats, statSync } from 'node:fs'
 import { isAbsolute, relative, sep } from 'node:path'
 import { type Document, isAlias, LineCounter, parseDocument, visit } from 'yaml'
 import { InputError } from '../../engine/input/index.js'
@@ -19,14 +19,18 @@ export const nameOf = (path: string): string => relative(process.cwd(), path).sp
 export const isInside = (file: string, folders: readonly string[]): boolean =>
   folders.map((folder) => relative(folder, file)).some((way) => !way.startsWith('..') && !isAbsolute(way))
 
-/** Returns the size of a file in bytes; undefined if the path is not that of a file. */
-export function sizeOf(path: string): number | undefined {
+export function statOf(path: string): Stats | undefined {
   try {
-    const stat = statSync(path)
-    return stat.isFile() ? stat.size : undefined
+    return statSync(path)
   } catch {
     return undefined
   }
+}
+
+/** Returns the size of a file in bytes; undefined if the path is not that of a file. */
+export function sizeOf(path: string): number | undefined {
+  const stat = statOf(path)
+  return stat?.isFile() ? stat.size : undefined
 }
 
 /**

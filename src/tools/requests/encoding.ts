@@ -2,10 +2,8 @@
 import { isObject } from '../../engine/input/index.js'
 import { type Fields, fieldsOf, isScalar, type Operation, type Parameter, PARAMETER } from './operation.js'
 import { escaped, jsonOf, pairsFor, textFor, written } from './styles.js'
-import { FILE, IMAGE, sampleFor, Upload } from './uploads.js'
+import { FILE, sampleFor, Upload } from './uploads.js'
 import { xmlOf } from './xml.js'
-
-export { escaped, IMAGE, written }
 
 const BOUNDARY = 'seedbed-boundary'
 

@@ -120,9 +120,6 @@ function isAllowed(schema: Schema, value: unknown): boolean {
 
 function fitsParts(schema: Schema, value: unknown, test: (part: unknown) => boolean): boolean {
   const { allOf, anyOf, oneOf, not, discriminator } = schema
-  const dependents = [schema.dependentSchemas, schema.dependentRequired, schema.dependencies]
-    .flatMap((one) => Object.entries(fieldsOf(one)))
-    .filter(([name]) => name in fieldsOf(value))
   // With a discriminator, a service tests only the alternative that the value names.
   const most = discriminator === undefined ? 1 : Infinity
   return (
@@ -130,8 +127,7 @@ function fitsParts(schema: Schema, value: unknown, test: (part: unknown) => bool
     (!Array.isArray(anyOf) || anyOf.some(test)) &&
     (!Array.isArray(oneOf) || isWithin(oneOf.filter(test).length, 1, most)) &&
     (not === undefined || !test(not)) &&
-    (!('if' in schema) || test(test(schema.if) ? schema.then : schema.else)) &&
-    dependents.every(([, one]) => test(Array.isArray(one) ? { required: one } : one))
+    conditionalParts(schema, value, test).every(test)
   )
 }
 
@@ -150,4 +146,13 @@ function fitsNumber(schema: Schema, value: number): boolean {
     (step <= 0 || Number.isInteger(value / step)) &&
     (schema.format !== 'int32' || value === (value | 0))
   )
+}
+
+/** Returns the parts of a schema that apply only to some values. */
+export function conditionalParts(schema: Schema, value: unknown, test = fits): unknown[] {
+  const dependents = [schema.dependentSchemas, schema.dependentRequired, schema.dependencies]
+    .flatMap((one) => Object.entries(fieldsOf(one)))
+    .filter(([name]) => name in fieldsOf(value))
+    .map(([, one]) => (Array.isArray(one) ? { required: one } : one))
+  return 'if' in schema ? [test(schema.if, value) ? schema.then : schema.else, ...dependents] : dependents
 }

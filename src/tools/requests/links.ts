@@ -2,8 +2,8 @@ import { contextOf, kindsOf, type Memory } from './memory.js'
 import { isNumeric, isUpdating, type Operation, plain, type Scalar, singular, textIn } from './operation.js'
 import { isMailed, type Role, usesMail } from './roles.js'
 import { decided, type Decision, when } from './rules.js'
+import type { Field } from './scalars.js'
 import type { User } from './user.js'
-import type { Field } from './values.js'
 import {
   ACCOUNT_NUMBER,
   CHOSEN,

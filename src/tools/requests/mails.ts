@@ -1,15 +1,12 @@
 import type { DataTables } from '../../hosting/server/index.js'
-import { isScalar } from './operation.js'
+import { unescaped } from './json.js'
+import { leavesOf } from './operation.js'
 import { ENVELOPE, RESET_MAIL, TOKEN_IN_PATH, TOKEN_IN_QUERY, TOKEN_IN_TEXT } from './words/answers.js'
 
-const textsIn = (value: unknown, depth = 0): string[] =>
-  isScalar(value)
-    ? [String(value)]
-    : typeof value === 'object' && value !== null && depth < 6
-      ? Object.entries(value).flatMap(([key, one]) =>
-          ENVELOPE.is(key) ? [] : textsIn(one, depth + 1).map((text) => `${key}: ${text}`),
-        )
-      : []
+const textsIn = (row: unknown): string[] =>
+  leavesOf(row).flatMap(([keys, text]) =>
+    keys.some((key) => ENVELOPE.is(key)) ? [] : [...keys, text].join(': '),
+  )
 
 /** The forms of tokens, the most reliable first. */
 const TOKENS = [TOKEN_IN_QUERY, TOKEN_IN_PATH, TOKEN_IN_TEXT]
@@ -19,8 +16,6 @@ const decoded = (raw: string): string =>
   (raw.includes('=3D') ? raw.replace(/=\r?\n/g, '').replaceAll('=3D', '=') : raw)
     .replace(/&#x3D;|&#61;/gi, '=')
     .replace(/&#x2F;/gi, '/')
-
-const ESCAPED_ASCII = /%([0-7][\da-f])/gi
 
 /** Returns the texts of the last mails, messages and calls to stubs, the latest first. */
 export const mailsIn = (sent: DataTables): string[] =>
@@ -42,11 +37,7 @@ export function tokensIn(sent: DataTables, address: string, isReset: boolean): s
     .flatMap((text) => {
       const found =
         TOKENS.map((pattern) => [...text.matchAll(pattern)]).find(({ length }) => length > 0) ?? []
-      return found.map(([, token]) =>
-        token
-          .replace(/\.$/, '')
-          .replace(ESCAPED_ASCII, (_, code: string) => String.fromCharCode(parseInt(code, 16))),
-      )
+      return found.map(([, token]) => unescaped(token.replace(/\.$/, '')))
     })
   return [...new Set(tokens)]
 }

@@ -7,16 +7,16 @@ import {
   fieldsOf,
   HEADER_NAME,
   itemsOf,
+  mapValues,
   type Operation,
-  type Parameter,
   PARAMETER,
+  type Parameter,
   type Schema,
   type Serialisation,
   textIn,
 } from './operation.js'
 import { type Document, References } from './references.js'
-import { linksAmong } from './response-links.js'
-import { isMaintenance } from './roles.js'
+import { linksAmong } from './stated-links.js'
 import { FILE, sampleFor } from './uploads.js'
 import { SECRET_PARAMETER } from './words/fields.js'
 import { DESCRIBED_PREFIX } from './words/files.js'
@@ -106,10 +106,7 @@ export function readOpenApi(
       links: linksOf(own),
     }
   })
-  const avoided = operations.filter(isMaintenance).map(({ route }) => route)
-  for (const route of avoided) unsent.set(route, 'routes for maintenance are not sent')
-  const sent = operations.filter((one) => !isMaintenance(one))
-  return { operations: [...new Map(sent.map((one) => [one.route, one])).values()], notes, unsent }
+  return { operations, notes, unsent }
 }
 
 const described = (value: unknown): string =>
@@ -195,22 +192,15 @@ function bodyOf(own: Fields, declared: readonly Fields[], api: Fields): Operatio
   if (type === undefined)
     return bodyOfVersion2(itemsOf(own.consumes ?? api.consumes).map(textIn), declared, api)
   const media = fieldsOf(content[type])
-  const encoding = Object.entries(fieldsOf(media.encoding)).map(([name, given]) => {
+  const encoding = mapValues(fieldsOf(media.encoding), (given) => {
     const { contentType, ...how } = fieldsOf(given)
     const hasStyle = ['style', 'explode', 'allowReserved'].some((key) => key in how)
     const style = hasStyle ? styleOf(how, api) : textIn(contentType).includes('json') && { style: 'json' }
-    return [
-      name,
-      { ...style, ...(contentType !== undefined && { contentType: textIn(contentType) }) },
-    ] as const
+    return { ...style, ...(contentType !== undefined && { contentType: textIn(contentType) }) }
   })
   // Version 3.1 describes a file by its media type alone.
   const isFile = media.schema === undefined && !/json|xml|form|\*\/|^text/.test(type)
-  return {
-    type: concrete(type),
-    schema: isFile ? { type: 'file' } : schemaOf(media),
-    encoding: Object.fromEntries(encoding),
-  }
+  return { type: concrete(type), schema: isFile ? { type: 'file' } : schemaOf(media), encoding }
 }
 
 function bodyOfVersion2(

@@ -1,6 +1,8 @@
 import { isObject } from '../../engine/input/index.js'
 import { isCall } from './calls/status.js'
 
+export { itemsOf, jsonIn } from './json.js'
+
 export type Fields = Readonly<Record<string, unknown>>
 export type Scalar = string | number | boolean
 
@@ -99,20 +101,8 @@ export const isScalar = (value: unknown): value is Scalar =>
 /** Returns the fields of an object; none for other values. */
 export const fieldsOf = (value: unknown): Fields => (isObject(value) ? value : {})
 
-/** Returns the items of a list; none for other values. */
-export const itemsOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : [])
-
 /** Returns a string, a number or a boolean as text, and other values as an empty text. */
 export const textIn = (value: unknown): string => (isScalar(value) ? String(value) : '')
-
-/** Returns the value of a JSON text; undefined if it is invalid. */
-export function jsonIn(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
-}
 
 /** Returns a name in the form in which names are compared: `user_id` and `userId` are equal. */
 export const plain = (name: string): string => name.toLowerCase().replace(/[^\p{L}\d]/gu, '')
@@ -139,3 +129,22 @@ export const isNumeric = ({ type }: Schema): boolean => type === 'integer' || ty
 
 /** Returns the word before the token in the value of a header, with its space; an empty text if there is none. */
 export const schemeOf = (value: string): string => /^\w+ /.exec(value)?.[0] ?? ''
+
+/** Returns the texts and numbers in a value, each with the keys that lead to it. */
+export function leavesOf(
+  value: unknown,
+  keys: readonly string[] = [],
+): [keys: readonly string[], text: string][] {
+  if (isScalar(value)) return typeof value === 'boolean' ? [] : [[keys, String(value)]]
+  const entries = typeof value === 'object' && value !== null && keys.length < 20 ? Object.entries(value) : []
+  return entries.flatMap(([key, one]) => leavesOf(one, [...keys, key]))
+}
+
+export const isDenied = ({ status }: { readonly status: number }): boolean => status === 401 || status === 403
+
+/** Returns an object with the same keys and other values. */
+export const mapValues = <A, B>(
+  fields: Readonly<Record<string, A>>,
+  change: (value: A, key: string) => B,
+): Record<string, B> =>
+  Object.fromEntries(Object.entries(fields).map(([key, value]) => [key, change(value, key)]))

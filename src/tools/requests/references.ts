@@ -1,6 +1,7 @@
 import { basename, dirname, resolve } from 'node:path'
 import { InputError, isObject, shown } from '../../engine/input/index.js'
 import { isInside, nameOf, parsed, sizeOf, textOf } from './documents.js'
+import { keysIn, unescaped } from './json.js'
 import { type Fields, fieldsOf, textIn } from './operation.js'
 import { NAME, SUBTYPES } from './schemas.js'
 
@@ -105,11 +106,7 @@ export class References {
       return broken('is an address, and nothing is fetched. Save its target next to the document')
     const document = path === '' ? from.document : this.read(from.document, path)
     if (typeof document === 'string') return broken(document)
-    const keys = pointer
-      .replace(/^\/?/, '/')
-      .split('/')
-      .slice(pointer === '' ? 2 : 1)
-      .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'))
+    const keys = keysIn(pointer.replace(/^(?=[^/])/, '/'))
     let { value } = document
     for (const key of keys) {
       if (typeof value !== 'object' || value === null || !Object.hasOwn(value, key))
@@ -152,12 +149,4 @@ function listSubtypes(schema: Record<string, unknown>): void {
 function withSiblings({ $ref: _, ...siblings }: Fields, target: unknown): unknown {
   const matters = Object.keys(siblings).some((key) => ABOUT_VALUES.test(key))
   return matters && isObject(target) && !('in' in target) ? { ...siblings, allOf: [target] } : target
-}
-
-function unescaped(text: string): string {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return text
-  }
 }

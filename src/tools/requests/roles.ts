@@ -1,6 +1,6 @@
 import { fieldsOf, isReading, type Operation, plain } from './operation.js'
 import { decided, type Decision, when, type Words, wordsIn } from './rules.js'
-import { flattened } from './values.js'
+import { flattened } from './schemas.js'
 import { IDENTITY, MAILED, PASSWORD, TOKEN } from './words/fields.js'
 import {
   ACCOUNT,

@@ -1,6 +1,6 @@
 /** Combines the parts of a JSON schema into one. */
 import { isObject } from '../../engine/input/index.js'
-import { fits, isSame } from './fits.js'
+import { conditionalParts, isSame } from './fits.js'
 import { fieldsOf, itemsOf, type Schema, textIn } from './operation.js'
 
 /** The key of the name by which a `$ref` has found a schema. */
@@ -78,14 +78,6 @@ export function variantOf(given: unknown, number: number, earlier?: unknown): Va
 }
 
 const isNull = (schema: unknown): boolean => fieldsOf(schema).type === 'null'
-
-function conditionalParts(schema: Schema, value: unknown): unknown[] {
-  const dependents = [schema.dependentSchemas, schema.dependentRequired, schema.dependencies]
-    .flatMap((one) => Object.entries(fieldsOf(one)))
-    .filter(([name]) => name in fieldsOf(value))
-    .map(([, one]) => (Array.isArray(one) ? { required: one } : one))
-  return 'if' in schema ? [fits(schema.if, value) ? schema.then : schema.else, ...dependents] : dependents
-}
 
 type Combine = (a: never, b: never) => unknown
 

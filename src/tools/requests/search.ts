@@ -32,7 +32,7 @@ const SCRIPT = '/swagger-ui-init.js'
 const SCRIPT_OPTIONS = /\b(?:var|let|const) options = (\{\n[^]*?\n\s*\});\n/
 const VERSION_FIELD = /["']?(openapi|swagger)["']? *: *["']?\d/
 const DATA_FILE = /(?<!lock|package|tsconfig)\.(json|ya?ml)$/i
-const SOURCE_FILE = /(?<![.-](test|spec|min|d|scenario))\.[cm]?[jt]s$/
+export const SOURCE_FILE = /(?<![.-](test|spec|min|d|scenario))\.[cm]?[jt]s$/
 /** A file with such a name is reported if it is too large to be read. */
 const NAMED_AS_DOCUMENT = /(openapi|swagger|postman)[^/\\]*$/i
 

@@ -2,7 +2,6 @@
 import { InputError } from '../../engine/input/index.js'
 import { routeOfCall } from './calls/call.js'
 import { callIn } from './calls/written.js'
-import { escaped } from './encoding.js'
 import {
   type Credential,
   type Fields,
@@ -16,6 +15,7 @@ import {
   textIn,
 } from './operation.js'
 import { hostAndRest } from './step-urls.js'
+import { escaped } from './styles.js'
 import { FILE, Upload } from './uploads.js'
 import { expanded, splitAround, VARIABLE, wordOf } from './variables.js'
 import { CREDENTIAL_HEADER, PREFIX_VARIABLE, WRITTEN_ID } from './words/fields.js'

@@ -9,8 +9,6 @@ import { FILE, sampleFor } from './uploads.js'
 import { CHOICES, isLink, OMISSIONS } from './value-rules.js'
 import { BLANK, FLAG, HIDING, NUMERIC, RENAMED, SCARCE } from './words/fields.js'
 
-export { type Field, FILE, flattened }
-
 /** The limits for one value: the levels of optional fields and of all fields, the numbers of its parts with and without optional ones, and the length of a list. */
 const [DEEPEST_OPTIONAL, DEEPEST, MOST_OPTIONAL, MOST_PARTS, LONGEST] = [3, 12, 500, 3000, 200]
 /** The numbers of values that are discarded because they do not fit: for one schema, and for the whole value. */
@@ -32,6 +30,8 @@ export interface Choices {
   /** Whether the values should differ from those with which the thing was created. */
   readonly isUpdate?: boolean
 }
+
+const NO_CHOICES: Choices = { known() {}, corrections: new Map(), isMinimal: false, isFresh: false }
 
 /** The place of a field within the whole value. */
 interface Context {
@@ -65,7 +65,8 @@ export class Values {
     return this.draw((words ??= stringMatching(/^[a-z]{8}$/)))
   }
 
-  of(name: string, schema: Schema, choices: Choices): unknown {
+  of(name: string, schema: Schema, given: Partial<Choices> = {}): unknown {
+    const choices = { ...NO_CHOICES, ...given }
     ;[this.parts, this.discarded] = [0, 0]
     this.trusted.clear()
     const field = { name, parent: '', schema, example: undefined, isRequired: true }

@@ -70,8 +70,7 @@ export function generated(name: string, values: Values): string {
     return String(values.draw(integer({ min, max: Math.max(min, end - 1) })))
   }
   if (name === '$randomBoolean') return 'true'
-  const choices = { known: () => undefined, corrections: new Map(), isMinimal: false, isFresh: false }
-  return String(values.of(wordOf(name).replace(/^random/, ''), {}, choices))
+  return String(values.of(wordOf(name).replace(/^random/, ''), {}))
 }
 
 function dateFor(name: string): string {

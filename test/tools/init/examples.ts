@@ -18,7 +18,7 @@ const starting = (start: string, ...dependencies: string[]): Files => ({
 })
 const RUNS = "file: 'run.js', cwd"
 /** A package with PostgreSQL, in which only a.js should be a set-up step. */
-const scripts = (own: object, ...dependencies: string[]): Files => ({
+export const scripts = (own: object, ...dependencies: string[]): Files => ({
   ...shop({ ...START, ...own }, 'pg', ...dependencies),
   'a.js': '',
   'b.js': '',
@@ -143,15 +143,6 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
   'mikro-orm-without-script': [
     { ...scripts({}, '@mikro-orm/cli', 'mikro-orm'), 'src/migrations/1.ts': '' },
     "args: ['migration:up']",
-  ],
-  'knex-seeds': [{ ...scripts({}, 'knex'), 'seeds/1.js': '' }, "args: ['seed:run']"],
-  'sequelize-seeders': [
-    { ...scripts({}, 'sequelize-cli', 'sequelize'), 'seeders/1.js': '' },
-    "args: ['db:seed:all']",
-  ],
-  'adonis-seeders': [
-    { ...scripts({}, '@adonisjs/lucid'), 'bin/console.ts': '', 'database/seeders/1.ts': '' },
-    "args: ['db:seed']",
   ],
   'mikro-orm-seeders': [
     { ...scripts({}, '@mikro-orm/seeder', 'mikro-orm'), 'src/DatabaseSeeder.ts': '' },

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import type { Rule } from '../../../src/tools/init/rules.js'
-import { EXAMPLES } from './examples.js'
+import { EXAMPLES, scripts } from './examples.js'
 import { folderWith, read } from './written.js'
 
 const folder = new URL('../../../src/tools/init/', import.meta.url)
@@ -31,4 +31,12 @@ it.each(rules)('the rule %s decides its example', async (name, rule, table) => {
   const [having, lacking] = example.length === 2 ? [withRule, withoutRule] : [withoutRule, withRule]
   expect(having).toContain(text)
   expect(lacking).not.toContain(text)
+})
+
+it.each([
+  [{ ...scripts({}, 'knex'), 'seeds/1.js': '' }, 'seed:run'],
+  [{ ...scripts({}, 'sequelize-cli', 'sequelize'), 'seeders/1.js': '' }, 'db:seed:all'],
+  [{ ...scripts({}, '@adonisjs/lucid'), 'bin/console.ts': '', 'database/seeders/1.ts': '' }, 'db:seed'],
+])('a tool for migrations also runs its seeders (%#)', async (files, command) => {
+  expect(await resultIn(folderWith(files))).toContain(`args: ['${command}']`)
 })

@@ -61,13 +61,15 @@ const logs = [
 
 const kindOf = (trial: ReturnType<typeof outcome>, ...serial: ReturnType<typeof outcome>[]) =>
   judgeRace(
-    trial,
-    serial,
-    [
-      [200, undefined],
-      [undefined, 200],
-    ].map((statuses) => outcome([added('users', { id: 700_000_009 })], statuses)),
-    context.requests,
+    {
+      trial,
+      serial,
+      alone: [
+        [200, undefined],
+        [undefined, 200],
+      ].map((statuses) => outcome([added('users', { id: 700_000_009 })], statuses)),
+      requests: context.requests,
+    },
     logs,
   )?.kind
 

@@ -6,9 +6,10 @@ import { tokensIn } from '../../../src/tools/requests/mails.js'
 import { Memory } from '../../../src/tools/requests/memory.js'
 import type { Operation, Schema } from '../../../src/tools/requests/operation.js'
 import { roleOf } from '../../../src/tools/requests/roles.js'
+import type { Field } from '../../../src/tools/requests/scalars.js'
 import type { HttpAnswer } from '../../../src/tools/requests/source.js'
 import { User } from '../../../src/tools/requests/user.js'
-import { type Choices, type Field, Values } from '../../../src/tools/requests/values.js'
+import { type Choices, Values } from '../../../src/tools/requests/values.js'
 import { type Call, FakeService, missed, type Reply, type Routes } from './fake-service.js'
 
 /** Returns the operation of a text such as `POST /login email password`. */

@@ -5,6 +5,7 @@ import { changesBetween, sentBetween } from '../trials/changes.js'
 import { applyEdit, isEdit } from '../trials/edits.js'
 import { isSuccess } from '../trials/http.js'
 import { type Service, sleep, type Snapshot } from '../trials/service.js'
+import { SHORT } from '../walk.js'
 import { Threads } from './threads.js'
 
 export const MINUTE = 60_000
@@ -13,8 +14,6 @@ const HOUR = 60 * MINUTE
 const LEAD = 300
 /** The longest time to wait for work that is due, ms. */
 export const DUE = 6000
-/** The time without work after which a request has finished, ms. */
-export const SHORT = 30
 
 /** Lets time pass until shortly before the next multiple of `unit`, and at least for `least`. */
 export function skipTo(service: Service, unit: number, least = 0): Promise<void> {

@@ -8,7 +8,8 @@ import { isRequest, isSuccess } from '../trials/http.js'
 import type { Step } from '../trials/line.js'
 import type { Service } from '../trials/service.js'
 import { type Outcome, Trial, type Turn } from '../trials/trial.js'
-import { DUE, finishDueWork, MINUTE, SHORT, skipTo, Stage } from './stage.js'
+import { SHORT } from '../walk.js'
+import { DUE, finishDueWork, MINUTE, skipTo, Stage } from './stage.js'
 import type { Threads } from './threads.js'
 
 const count = v.pipe(v.number(), v.integer(), v.minValue(0))
@@ -113,7 +114,7 @@ export class WorkExperiment extends Experiment {
     const alone = [normal('', a.first), normal('', b.first)]
     const trial = normal('', last)
     const references = plan.isStartedByRequest ? serial.slice(0, 1) : serial
-    const difference = judgeRace(trial, references, alone, this.setting.requests, this.setting.logs)
+    const difference = judgeRace({ ...this.setting, trial, serial: references, alone }, this.setting.logs)
     if (difference === undefined || difference.kind === 'died' || isSame) return difference
     // A job may consist of several transactions, such as one that claims a row. It is correct if it changes nothing more after the request.
     if (how.schedule[0].by === 1 && normal('', first).state === trial.state && difference.kind === 'data')

@@ -1,6 +1,6 @@
 /** Makes other requests from one that has succeeded. */
 import type { DataRow } from '../../../hosting/server/index.js'
-import type { HttpRequest } from '../../requests/index.js'
+import { fieldsOf, type HttpRequest, jsonIn, mapValues } from '../../requests/index.js'
 import { rowIdOf } from '../trials/changes.js'
 import type { Visit } from '../walk.js'
 
@@ -12,12 +12,7 @@ export const isScalar = (value: unknown): value is Scalar =>
 /** Returns the body of a request if it is JSON or a form. */
 export function bodyOf({ body, headers }: HttpRequest): unknown {
   if (body === undefined) return undefined
-  if (isForm(headers)) return Object.fromEntries(new URLSearchParams(body))
-  try {
-    return JSON.parse(body)
-  } catch {
-    return undefined
-  }
+  return isForm(headers) ? Object.fromEntries(new URLSearchParams(body)) : jsonIn(body)
 }
 
 const isForm = (headers: HttpRequest['headers']): boolean => /urlencoded/.test(headers['content-type'] ?? '')
@@ -34,9 +29,7 @@ export function mapped(value: unknown, change: (part: unknown, path: string) => 
   const changed = change(value, path)
   if (changed !== undefined || typeof value !== 'object' || value === null) return changed ?? value
   if (Array.isArray(value)) return value.map((part, i) => mapped(part, change, `${path}/${i}`))
-  return Object.fromEntries(
-    Object.entries(value).map(([name, part]) => [name, mapped(part, change, `${path}/${name}`)]),
-  )
+  return mapValues(fieldsOf(value), (part, name) => mapped(part, change, `${path}/${name}`))
 }
 
 /** Returns the parts of a request's body, and the segments of its path, by their places. */

@@ -1,6 +1,6 @@
 /** Repeats a request together with those that create what it needs: a new order for each use of a voucher, or a new user for each place in a course. */
 import type { HttpRequest } from '../../requests/index.js'
-import { type Answered, effectsOf, filled, Generated, linksOf } from '../links.js'
+import { filled, Generated, linksOf } from '../links.js'
 import { isSuccess } from '../trials/http.js'
 import { isWriter, type Visit, type Walk } from '../walk.js'
 import { numbered, partsOf, storedTexts } from './altered.js'
@@ -11,13 +11,7 @@ export type Renewal = (branch: Walk, n: number) => Promise<HttpRequest | undefin
 /** Returns the ways to send a request for new things: for a new row that it names, and then as a new user. */
 export function renewalsOf(walk: Walk, visit: Visit): Renewal[] {
   const earlier = walk.visits.slice(0, visit.n).filter(({ isUndone }) => isUndone !== true)
-  const generated = new Generated()
-  const linked = new Map<number, HttpRequest>()
-  const answers: Answered[] = []
-  for (const { n, request, answer, outcome } of earlier) {
-    linked.set(n, generated.linked(request))
-    generated.add(n, request, (answers[n] = { ...answer, effects: effectsOf(outcome) }))
-  }
+  const generated = new Generated(earlier)
   const own = generated.linked(visit.request)
   const named = linksOf({ ...own, headers: {} })
     .map((n) => walk.visits[n])
@@ -33,9 +27,12 @@ export function renewalsOf(walk: Walk, visit: Visit): Renewal[] {
   const renewal =
     (makers: readonly Visit[], texts: readonly string[]): Renewal =>
     async (branch, n) => {
-      const known = [...answers]
+      const known = [...generated.answers]
       for (const maker of n === 0 ? [] : [...new Set(makers)].sort((a, b) => a.n - b.n)) {
-        known[maker.n] = await branch.repeat(maker, numbered(filled(linked.get(maker.n)!, known), texts, n))
+        known[maker.n] = await branch.repeat(
+          maker,
+          numbered(filled(generated.requests[maker.n], known), texts, n),
+        )
         if (!isSuccess(known[maker.n])) return undefined
       }
       return filled(own, known)

@@ -1,7 +1,7 @@
 import { basename } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
 import type { Scenario } from '../../../runs/scenario/index.js'
-import { type HttpRequest, isFlow, textOf } from '../../requests/index.js'
+import { type HttpRequest, isDenied, isFlow, textOf } from '../../requests/index.js'
 import type { RacesOptions } from '../options.js'
 import { errorSentence, lackedTable } from '../remedies.js'
 import { untested } from '../report/parts.js'
@@ -98,7 +98,6 @@ export async function findFlow(
 }
 
 const MOST_PROBED = 3
-const isDenied = ({ status }: Visit['answer']): boolean => status === 401 || status === 403
 
 /** Calls `probe` for the first routes that are denied without a token. Logins come last: they look for the user before they refuse. */
 async function probeGuards(

@@ -15,8 +15,9 @@ import {
   type Source,
   sourcesOf,
   textOf,
+  valueIn,
 } from '../../requests/index.js'
-import { effectsOf, valueIn } from '../links.js'
+import { effectsOf } from '../links.js'
 import { isEdit, tableUrl } from '../trials/edits.js'
 import { isSuccess } from '../trials/http.js'
 import { blocksIn } from './text.js'

@@ -2,13 +2,15 @@
 import {
   type HttpRequest,
   isReading,
+  keysIn,
+  mapRequest,
   NOBODY,
   type Source,
   stepName,
   versionOf,
 } from '../../requests/index.js'
 import { refusedPairs } from '../choose/groups.js'
-import { effectsOf, Generated, LINK, linksOf, mapped } from '../links.js'
+import { effectsOf, Generated, LINK, linksOf } from '../links.js'
 import { ORIGIN, untested } from '../report/parts.js'
 import type { RouteResult } from '../result.js'
 import { lastOf, turnedAwayIn } from '../survey.js'
@@ -168,7 +170,7 @@ class Writer {
     if (this.names.has(n))
       this.names.set(n, stepName(isEdit(request) ? request.url : request.route, this.taken))
     const lines = linesOf(
-      mapped(this.linked[n], (text) => text.replace(LINK, (...link: string[]) => this.variableFor(link))),
+      mapRequest(this.linked[n], (text) => text.replace(LINK, (...link: string[]) => this.variableFor(link))),
     )
     const [user, unique] = [this.userOf(visit, mark === ''), this.uniqueIn(visit)]
     const notes = [
@@ -205,11 +207,7 @@ class Writer {
   }
 
   private variableFor([, n, part, place, inUrl]: readonly string[]): string {
-    const keys = place
-      .split('/')
-      .slice(1)
-      .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'))
-    const path = keys
+    const path = keysIn(place)
       .map((key) => (/^\d+$/.test(key) ? `[${key}]` : /^\w+$/.test(key) ? `.${key}` : `['${key}']`))
       .join('')
     const usual: Record<string, string> = {

@@ -13,8 +13,8 @@ import {
   nameOf,
   NOBODY,
   readFlow,
+  valueIn,
 } from '../../requests/index.js'
-import { valueIn } from '../links.js'
 import { isEdit } from '../trials/edits.js'
 import { ask, isSuccess } from '../trials/http.js'
 

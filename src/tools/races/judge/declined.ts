@@ -2,20 +2,11 @@
 import type { HttpRequest } from '../../requests/index.js'
 import { isSuccess } from '../trials/http.js'
 import type { Step } from '../trials/line.js'
-import type { Normal, Reply } from './normalise.js'
+import type { Normal, Race, Reply } from './normalise.js'
 import { meet } from './schedules.js'
 
-/**
- * Returns whether the data is that of one request alone, and the other request has neither written nor claimed its success.
- *
- * @param alone - the outcomes of each request without the other
- */
-export function hasStoodBack(
-  trial: Normal,
-  serial: readonly Normal[],
-  alone: readonly Normal[],
-  requests: readonly HttpRequest[],
-): boolean {
+/** Returns whether the data is that of one request alone, and the other request has neither written nor claimed its success. */
+export function hasStoodBack({ trial, serial, alone, requests }: Race): boolean {
   const declines = (by: number): boolean =>
     answersOtherwise(
       trial.replies[by],

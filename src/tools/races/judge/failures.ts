@@ -2,7 +2,7 @@
 import { withoutValues } from '../../../hosting/node/waits/places.js'
 import { isSuccess } from '../trials/http.js'
 import type { Step } from '../trials/line.js'
-import type { Normal } from './normalise.js'
+import type { Race } from './normalise.js'
 import { meet } from './schedules.js'
 
 /** The errors 40P01 of PostgreSQL and 1213 of MySQL, as they arrive. */
@@ -23,7 +23,7 @@ export interface Failed {
 export const isRefused = ({ answer }: Step): boolean => ERROR.test(answer)
 
 /** Returns the request that a deadlock has ended, or else one that gets a server error although it succeeds in all serial orders. */
-export function failedIn({ outcome }: Normal, serial: readonly Normal[]): Failed | undefined {
+export function failedIn({ trial: { outcome }, serial }: Race): Failed | undefined {
   const failed = outcome.answers.flatMap((answer, by) => {
     if (answer === undefined || isSuccess(answer)) return []
     return { by, status: answer.status, steps: outcome.steps.filter(({ cause }) => cause.owner.by === by) }

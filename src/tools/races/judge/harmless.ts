@@ -1,24 +1,15 @@
-import type { HttpRequest } from '../../requests/index.js'
 import type { RaceKind } from '../result.js'
 import { rowIdOf } from '../trials/changes.js'
 import type { Log } from './logs.js'
-import { canonical, compared, type Normal, type NormalRow } from './normalise.js'
+import { canonical, compared, type Normal, type NormalRow, type Race } from './normalise.js'
 
-/**
- * Returns the minor kind of data that equals no serial order, if it has one of the forms that rarely do harm.
- *
- * @param serial - the closest first
- */
-export function harmlessKindOf(
-  trial: Normal,
-  serial: readonly Normal[],
-  requests: readonly HttpRequest[],
-  logs: readonly Log[],
-): RaceKind | undefined {
+/** Returns the minor kind of data that equals no serial order, if it has one of the forms that rarely do harm. The closest order must be the first. */
+export function harmlessKindOf(race: Race, logs: readonly Log[]): RaceKind | undefined {
+  const { trial, serial } = race
   if (serial.some((one) => hasOnlyOrphans(trial, one) || hasOnlySpareTokens(trial, one))) return 'leftover'
-  if (serial.some((one) => differInLogs(trial, one, logs) && onlyLogsItsWork(trial, one, requests, logs)))
+  if (serial.some((one) => differInLogs(trial, one, logs) && onlyLogsItsWork(race, one, logs)))
     return 'logged'
-  return isOverwritten(trial, serial, requests) || isLostToggle(trial, serial[0]) ? 'overwritten' : undefined
+  return isOverwritten(race) || isLostToggle(trial, serial[0]) ? 'overwritten' : undefined
 }
 
 /** Returns whether two outcomes differ in logs, and in nothing else. */
@@ -34,12 +25,7 @@ function differInLogs(a: Normal, b: Normal, logs: readonly Log[]): boolean {
 }
 
 /** Returns whether the requests also write other data than logs, and none succeeds that should be refused. A second deletion does no harm. */
-function onlyLogsItsWork(
-  trial: Normal,
-  serial: Normal,
-  requests: readonly HttpRequest[],
-  logs: readonly Log[],
-): boolean {
+function onlyLogsItsWork({ trial, requests }: Race, serial: Normal, logs: readonly Log[]): boolean {
   const isLog = (name: string): boolean => logs.some(({ table }) => table === name)
   const writesOthers = trial.outcome.steps.some(({ writes }) => !writes.every(isLog))
   const isAllowed = trial.statuses.every(
@@ -97,7 +83,7 @@ function isLostToggle(trial: Normal, serial: Normal): boolean {
 }
 
 /** Returns whether each row differs only in texts of the requests, and each of these is there after some serial order. */
-function isOverwritten(trial: Normal, serial: readonly Normal[], requests: readonly HttpRequest[]): boolean {
+function isOverwritten({ trial, serial, requests }: Race): boolean {
   const { extra, missing } = compared(trial, serial[0])
   const given = requests.map(({ body }) => body).join()
   const servers = new Set(trial.rows.map(({ table }) => table.split('/')[0]))

@@ -7,7 +7,7 @@ import { type Failed, failedIn } from './failures.js'
 import { harmlessKindOf } from './harmless.js'
 import { type Leak, leakIn } from './leaks.js'
 import type { Log } from './logs.js'
-import { canonical, compared, type Normal, type NormalRow } from './normalise.js'
+import { canonical, compared, type Normal, type NormalRow, type Race } from './normalise.js'
 
 /** An outcome that would have been correct. */
 export interface Reference extends Normal {
@@ -55,24 +55,14 @@ function brokenRead({ outcome }: Normal, references: readonly Normal[]): number 
 export const isDead = ({ outcome }: Pick<Normal, 'outcome'>): boolean =>
   outcome.death !== undefined || outcome.answers.some((answer) => answer?.text === NEVER_ANSWERED)
 
-/**
- * Judges concurrent requests. Returns undefined if they have ended like a serial order.
- *
- * @param alone - the outcomes of each request without the other
- */
-export function judgeRace(
-  trial: Normal,
-  serial: readonly Reference[],
-  alone: readonly Normal[],
-  requests: readonly HttpRequest[],
-  logs: readonly Log[],
-): Difference | undefined {
-  const difference = compareRace(trial, serial, alone, requests, logs)
+/** Judges concurrent requests. Returns undefined if they have ended like a serial order. */
+export function judgeRace(race: Race<Reference>, logs: readonly Log[]): Difference | undefined {
+  const difference = compareRace(race, logs)
   if (difference === undefined || SERIOUS.includes(difference.kind)) return difference
   const minorKind = difference.kind
-  const leak = leakIn(trial, serial, alone, requests)
+  const leak = leakIn(race)
   if (leak !== undefined) return { ...difference, kind: 'leak', leak, minorKind }
-  const failed = failedIn(trial, serial)
+  const failed = failedIn(race)
   return failed === undefined ? difference : { ...difference, kind: failed.kind, failed, minorKind }
 }
 
@@ -82,32 +72,22 @@ export function judgeCrowd(trial: Normal, serial: Reference, starvation: Starvat
   return { kind: 'pool', trial, references, tables: [], breaks: undefined, starvation }
 }
 
-function compareRace(
-  trial: Normal,
-  serial: readonly Reference[],
-  alone: readonly Normal[],
-  requests: readonly HttpRequest[],
-  logs: readonly Log[],
-): Difference | undefined {
+function compareRace(race: Race<Reference>, logs: readonly Log[]): Difference | undefined {
+  const { trial, serial } = race
   const distance = (one: Normal): number =>
     2 * differing(trial, one).length + Number(one.statuses.join() !== trial.statuses.join())
   const closest = [...serial].sort((a, b) => distance(a) - distance(b))
-  const kind = kindOfRace(trial, closest, alone, requests, logs)
+  const kind = kindOfRace({ ...race, serial: closest }, logs)
   if (kind === undefined) return undefined
   const difference = differenceOf(kind, trial, closest)
-  if (kind === 'data' && difference.breaks === undefined && hasStoodBack(trial, serial, alone, requests))
+  if (kind === 'data' && difference.breaks === undefined && hasStoodBack(race))
     return { ...difference, kind: 'refused', isDeclined: true }
   const isHarmful = ['leftover', 'logged', 'overwritten'].includes(kind) && difference.breaks !== undefined
   return isHarmful ? { ...difference, kind: 'data' } : difference
 }
 
-function kindOfRace(
-  trial: Normal,
-  serial: readonly Normal[],
-  alone: readonly Normal[],
-  requests: readonly HttpRequest[],
-  logs: readonly Log[],
-): RaceKind | undefined {
+function kindOfRace(race: Race, logs: readonly Log[]): RaceKind | undefined {
+  const { trial, serial, alone } = race
   if (isDead(trial)) return 'died'
   const sameState = serial.filter(({ state }) => state === trial.state)
   const sameStatuses = sameState.filter(({ statuses }) => statuses.join() === trial.statuses.join())
@@ -121,7 +101,7 @@ function kindOfRace(
     : trial.state === ''
   if (isAborted) return 'refused'
   if (sameState.length > 0) return successes.includes(false) ? 'refused' : 'accepted'
-  return harmlessKindOf(trial, serial, requests, logs) ?? 'data'
+  return harmlessKindOf(race, logs) ?? 'data'
 }
 
 /**

@@ -1,9 +1,8 @@
 /** Recognises an answer with a value that belongs to the other request, as after a variable that both requests use. */
-import type { HttpRequest } from '../../requests/index.js'
 import { rowIdOf } from '../trials/changes.js'
 import { isSuccess } from '../trials/http.js'
 import type { Step } from '../trials/line.js'
-import type { Normal, NormalRow, Reply } from './normalise.js'
+import type { Normal, NormalRow, Race, Reply } from './normalise.js'
 import { meet } from './schedules.js'
 
 /** A value in the answer to a request that belongs to the other one. */
@@ -21,17 +20,8 @@ type Value = Pick<Leak, 'path' | 'value'>
 /** A shorter text occurs in the bytes of a statement by chance. */
 const SHORTEST = 3
 
-/**
- * Returns a value that a request gets in no serial order, and the other one in all. Times, counters and random values are not the same in all orders.
- *
- * @param alone - the outcomes of each request without the other
- */
-export function leakIn(
-  trial: Normal,
-  serial: readonly Normal[],
-  alone: readonly Normal[],
-  requests: readonly HttpRequest[],
-): Leak | undefined {
+/** Returns a value that a request gets in no serial order, and the other one in all. Times, counters and random values are not the same in all orders. */
+export function leakIn({ trial, serial, alone, requests }: Race): Leak | undefined {
   for (const by of [0, 1].filter((one) => isSuccess(trial.outcome.answers[one]))) {
     const [own, others] = [by, 1 - by].map((one) => serial.map(({ replies }) => valuesOf(replies[one])))
     for (const [key, { path, value }] of valuesOf(trial.replies[by])) {

@@ -48,6 +48,15 @@ export interface Normal {
   readonly leaves: ReadonlyMap<string, readonly string[]>
 }
 
+/** Concurrent requests, with the outcomes to which they are compared. */
+export interface Race<Serial = Normal> {
+  readonly trial: Normal
+  readonly serial: readonly Serial[]
+  /** The outcomes of each request without the other. */
+  readonly alone: readonly Normal[]
+  readonly requests: readonly HttpRequest[]
+}
+
 /** The facts with which the outcomes of the same requests are normalised. */
 export interface Context {
   readonly requests: readonly HttpRequest[]

@@ -114,12 +114,7 @@ class Crowd {
     const { service, answers } = this
     for (let n = 0; n < more; n++) this.send()
     if (service.board.holds) await service.until(() => false, this.pace.patience)
-    service.board.holds = false
-    for (const step of this.steps.filter(({ state }) => state === 'waiting' || state === 'answered'))
-      await service.atLine(step, 'release all', () => {
-        step.line.deliver()
-        step.line.send()
-      })
+    await service.releaseAll()
     const open = (): number[] => [...answers.keys()].filter((by) => answers[by] === undefined)
     const running = (): Step[] => this.steps.filter(({ state }) => state === 'running')
     const progress = (): string => [this.steps.length, running().length, open().length].join()

@@ -11,7 +11,15 @@ import net from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import tls from 'node:tls'
-import { effectiveStatus, isCall, redirectedStatus, valueInText, withValues } from '../../requests/index.js'
+import {
+  effectiveStatus,
+  isCall,
+  mapRequest,
+  redirectedStatus,
+  valueIn,
+  withSecrets,
+  withValues,
+} from '../../requests/index.js'
 import { LINK } from '../links.js'
 import { ORIGIN } from './parts.js'
 
@@ -78,25 +86,13 @@ if (unset.length > 0)
 for (const request of [...race.setUp, ...race.requests, ...race.reads].filter((one) => one !== null))
   Object.assign(
     request,
-    mapped(request, (text) => withValues(text, (name) => process.env[variableOf(name)])),
+    mapRequest(request, (text) => withValues(text, (name) => process.env[variableOf(name)])),
   )
-
-/** @type {(request: Request) => Request} */
-function withSecrets(request) {
-  /** @type {(text: string, encode?: (value: string) => string) => string} */
-  const put = (text, encode = String) =>
-    text.replace(/recorded-secret-\d+/g, (found) => encode(process.env[variableOf(found)] ?? found))
-  const isForm = request.headers['content-type']?.includes('urlencoded')
-  /** @type {(value: string) => string} */
-  const inBody = (value) => (isForm ? encodeURIComponent(value) : JSON.stringify(value).slice(1, -1))
-  const { url, body } = request
-  return { ...mapped(request, put), url: put(url, encodeURIComponent), body: body && put(body, inBody) }
-}
 
 /** Opens a connection, and returns a function that sends the request over it. Status 0 means no answer. */
 /** @type {(request: Request) => Promise<() => Promise<Answer>>} */
 async function prepare(linked) {
-  const request = withSecrets(linked)
+  const request = withSecrets(linked, (name) => process.env[variableOf(name)] ?? name)
   const address = addressOf(request)
   const socket = await connect(address).catch(() => undefined)
   const target = request.url
@@ -150,42 +146,12 @@ const isSuccess = ({ status }) => status > 0 && status < 400
 const shown = (request, { httpStatus, text }) =>
   request?.route + ' → ' + (httpStatus || 'no answer:') + ' ' + text.replace(/\s+/g, ' ').slice(0, 400)
 
-/** @type {(request: Request, change: (text: string) => string) => Request} */
-function mapped(request, change) {
-  const headers = Object.fromEntries(
-    Object.entries(request.headers).map(([name, value]) => [name, change(value)]),
-  )
-  return { ...request, url: change(request.url), headers, body: request.body && change(request.body) }
-}
-
-/** @type {(answer: Answer, part: string, place: string) => unknown} */
-function valueIn({ headers, text }, part, place) {
-  if (part === 'text') return valueInText({ headers, text }, place)
-  if (part === 'header') return headers[place]
-  if (part === 'cookie') {
-    const cookies = (headers['set-cookie'] ?? []).map((line) => /^([^=]*)=?([^;]*)/.exec(line) ?? [])
-    return cookies.findLast(([, name]) => name === place)?.[2]
-  }
-  const keys = place
-    .split('/')
-    .slice(1)
-    .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'))
-  try {
-    /** @type {unknown} */
-    let at = JSON.parse(text)
-    for (const key of keys) at = Reflect.get(Object(at), key)
-    return at
-  } catch {
-    return undefined
-  }
-}
-
 class SetUpError extends Error {}
 
 /** Puts values of earlier answers, such as ids and tokens, into a request. */
 /** @type {(request: Request, answers: (Answer | null)[]) => Request} */
 function filled(request, answers) {
-  return mapped(request, (text) =>
+  return mapRequest(request, (text) =>
     text.replace(LINK, (_, n, part, place, encoding) => {
       const answer = answers[Number(n)]
       const value = answer && valueIn(answer, String(part), String(place))

@@ -1,5 +1,11 @@
 import http from 'node:http'
-import { effectiveStatus, type HttpAnswer, type HttpRequest, redirectedStatus } from '../../requests/index.js'
+import {
+  effectiveStatus,
+  type HttpAnswer,
+  type HttpRequest,
+  jsonIn,
+  redirectedStatus,
+} from '../../requests/index.js'
 import type { ShownAnswer } from '../result.js'
 
 /** The time after which a request counts as never answered, ms. */
@@ -66,15 +72,6 @@ function answerOf(
   text: string,
 ): HttpAnswer {
   const status = redirectedStatus(request, effectiveStatus(request.route, statusCode, text), headers.location)
-  const answer = {
-    status,
-    ...(status !== statusCode && { httpStatus: statusCode }),
-    headers: { ...headers },
-    text,
-  }
-  try {
-    return { ...answer, json: JSON.parse(text) as unknown }
-  } catch {
-    return answer
-  }
+  const shown = { status, ...(status !== statusCode && { httpStatus: statusCode }) }
+  return { ...shown, headers: { ...headers }, text, json: jsonIn(text) }
 }

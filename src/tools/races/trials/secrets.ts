@@ -3,15 +3,12 @@ import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { keepPrivate, PrivateText, type PrivateValue } from '../../files/private-text.js'
 import {
   type HttpRequest,
-  PLACEHOLDER,
-  recordedValues,
   type RecordedValues,
+  recordedValues,
+  withSecrets,
   withValues,
 } from '../../requests/index.js'
 import { mapTexts, withoutPrivate } from './private-data.js'
-
-const inJson = (text: string): string => JSON.stringify(text).slice(1, -1)
-const inBytes = (text: string): string => Buffer.from(text).toString('latin1')
 
 /**
  * The values of recordings that no output may show. Passwords and tokens are placeholders until a request is sent. Other private values are real
@@ -69,19 +66,8 @@ export class Secrets {
 
   /** @throws InputError when the recording is gone or has changed */
   revealed(request: HttpRequest): HttpRequest {
-    const { recording, url, headers, body, isBinary } = request
-    if (recording === undefined) return request
-    const put = (text: string, encode: (value: string) => string = String): string =>
-      text.replace(PLACEHOLDER, (placeholder) => encode(this.valueOf(placeholder, recording)))
-    const isJson = /^\s*[[{"]/.test(body ?? '')
-    const isForm = headers['content-type']?.includes('urlencoded')
-    const encode = isBinary ? inBytes : isJson ? inJson : isForm ? encodeURIComponent : String
-    return {
-      ...request,
-      url: put(url, encodeURIComponent),
-      headers: Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, put(value)])),
-      ...(body !== undefined && { body: put(body, encode) }),
-    }
+    const { recording } = request
+    return recording === undefined ? request : withSecrets(request, (name) => this.valueOf(name, recording))
   }
 
   /** Returns plain data without any private value of the run. */

@@ -6,6 +6,7 @@ import type { HostEnv, Process, ProcessFactory } from '../../../engine/kernel/in
 import { current } from '../../../hosting/node/incarnation.js'
 import type { Program } from '../../../hosting/machine/program.js'
 import type { RecordOfProgram } from '../../../hosting/machine/record.js'
+import { inspectProgram } from '../../../hosting/node/inspect.js'
 import type { StubRequest } from '../../../hosting/programs/stub.js'
 import { TAP, type Tapped } from '../../../hosting/machine/tcp/tap.js'
 import { definitionOf, type ServerDefinition } from '../../../hosting/server/define-server.js'
@@ -17,7 +18,7 @@ import type {
   StatementReader,
 } from '../../../hosting/server/index.js'
 import { WITHOUT_PAUSES } from '../../../hosting/server/installed/pauses.js'
-import type { HttpRequest } from '../../requests/index.js'
+import type { HttpRequest, Inspect } from '../../requests/index.js'
 import type { Step } from './line.js'
 import type { Sender } from './sender.js'
 import { Switchboard } from './switchboard.js'
@@ -190,6 +191,12 @@ export class Service {
     this.board.isStarting = false
   }
 
+  /** Looks into a program. It waits for one that restarts. */
+  readonly inspect: Inspect = async (origin, look) => {
+    if (!this.env.statusOf(/^http:\/\/(.*):/.exec(origin)![1]).up) await this.ready()
+    return inspectProgram(origin, look)
+  }
+
   /** Ends the programs and starts them again, with this data. Programs may both read and write when they start. */
   async restart(data?: Snapshot): Promise<void> {
     this.restarts++
@@ -253,6 +260,16 @@ export class Service {
     const node = line.program.effects.env.id
     this.env.actOn(node, command, (program: Program) => program.act(() => line.isOpen && act()))
     await sleep(0)
+  }
+
+  /** Stops holding statements and answers. */
+  async releaseAll(): Promise<void> {
+    this.board.holds = false
+    for (const step of this.board.steps.filter(({ state }) => state === 'waiting' || state === 'answered'))
+      await this.atLine(step, 'release all', () => {
+        step.line.deliver()
+        step.line.send()
+      })
   }
 
   async tables(): Promise<DataTables> {

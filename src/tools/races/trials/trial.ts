@@ -201,12 +201,7 @@ export class Trial {
   async finish(): Promise<Outcome> {
     const { service, owners, answers } = this
     const { board } = service
-    board.holds = false
-    for (const step of board.steps.filter(({ state }) => state === 'waiting' || state === 'answered'))
-      await service.atLine(step, 'release all', () => {
-        step.line.deliver()
-        step.line.send()
-      })
+    await service.releaseAll()
     await service.until(() => owners.every(({ by }) => answers[by] !== undefined), 2 * FOR_EVER)
     await service.quiet(this.pace.linger, BUSY)
     const isStuck = owners.some(({ by, isOver }) => !isOver && answers[by]?.text === NEVER_ANSWERED)

@@ -1,5 +1,5 @@
 import { type Call, fieldsOf, itemsOf, jsonIn, type Operation, type Schema } from '../operation.js'
-import { flattened } from '../values.js'
+import { flattened } from '../schemas.js'
 import type { HttpAnswer, HttpRequest } from '../source.js'
 import { refusalsIn } from './status.js'
 
@@ -81,10 +81,6 @@ export function errorText({ status, httpStatus, text }: Omit<HttpAnswer, 'header
 
 /** zod writes its issues as JSON into the message of its error. */
 function issuesIn(message: unknown): object {
-  try {
-    const issues: unknown = JSON.parse(String(message))
-    return Array.isArray(issues) ? { message: undefined, issues } : {}
-  } catch {
-    return {}
-  }
+  const issues = jsonIn(String(message))
+  return Array.isArray(issues) ? { message: undefined, issues } : {}
 }

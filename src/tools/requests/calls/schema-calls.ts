@@ -1,5 +1,6 @@
 /** Turns a GraphQL schema into calls. It may come from a program's own copy of `graphql`, so types are told apart by their tags. */
 import type * as GraphQL from 'graphql'
+import { at } from '../json.js'
 import { type Call, fieldsOf, type Operation, type Schema } from '../operation.js'
 import { wordsIn } from '../rules.js'
 import { operationOfCall } from './call.js'
@@ -201,8 +202,7 @@ export function operationsOf(calls: SchemaCalls, origin: string, endpoint: strin
       const query = `${kind}${listed((name) => `$${name}: ${types[name]}`)} { ${field}`
       return { method: 'POST', target: endpoint, body: JSON.stringify({ query, variables: given }) }
     }
-    const unwrap = (json: unknown): unknown =>
-      ['data', ...keys].reduce((one, key) => fieldsOf(one)[key], json)
+    const unwrap = (json: unknown): unknown => at(json, 'data', ...keys)
     const operation = operationOfCall({ kind, name: keys.join('.'), endpoint, wrap, unwrap }, origin, input)
     return { ...operation, path: `/${subject}${operation.path}` }
   })

@@ -1,6 +1,5 @@
-/**
- * Tells refusals from successes in the answers of GraphQL and tRPC, which often have status 200. The script of a finding contains this file, so it imports nothing.
- */
+/** Tells refusals from successes in the answers of GraphQL and tRPC, which often have status 200. The script of a finding contains this file. */
+import { at, itemsOf, jsonIn } from '../json.js'
 
 /** Returns whether a route is an operation of GraphQL or a procedure of tRPC, such as `mutation buy`. */
 export const isCall = (route: string): boolean => /^(query|mutation) /.test(route)
@@ -19,11 +18,6 @@ const REFUSED = 400
 /** Matches an error of tRPC in any form of answer: alone, in a batch, in a stream, or with a transformer. */
 const TRPC_ERROR = /"error":\{(?:"json":\{)?.*?"code":-32\d{3}\b(?:.*?"httpStatus":(\d{3}))?/
 
-const partOf = (value: unknown, ...keys: string[]): unknown =>
-  keys.reduce<unknown>((at, key) => Reflect.get(Object(at) as object, key), value)
-
-const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : [])
-
 /** Returns the status that an answer would have in REST: from 400 on if it refuses a call. For other routes, it is the status of HTTP. */
 export function effectiveStatus(route: string, status: number, text: string): number {
   if (!isCall(route) || status === 0 || status >= 300) return status
@@ -34,39 +28,35 @@ export function effectiveStatus(route: string, status: number, text: string): nu
 
 /** Returns the errors of GraphQL that refuse a call. */
 export function refusalsIn(route: string, text: string): unknown[] {
-  try {
-    return [JSON.parse(text) as unknown].flat().flatMap((result) => refusalsOf(route, result))
-  } catch {
-    return []
-  }
+  return [jsonIn(text)].flat().flatMap((result) => refusalsOf(route, result))
 }
 
-function refusalsOf(route: string, result: unknown): unknown[] {
-  const errors = listOf(partOf(result, 'errors'))
+function refusalsOf(route: string, result: unknown): readonly unknown[] {
+  const errors = itemsOf(at(result, 'errors'))
   if (!route.startsWith('mutation ')) return errors
-  let values = [partOf(result, 'data')]
+  let values = [at(result, 'data')]
   const depth = route.split(/[ +]/)[1].split('.').length
   for (let n = 0; n < depth; n++)
     values = values.flatMap((one) => Object.values(Object(one) as Record<string, unknown>))
   // A mutation was carried out if a field of its result has failed, even if that has made the whole result null.
-  const own = errors.filter((error) => listOf(partOf(error, 'path')).length <= depth)
+  const own = errors.filter((error) => itemsOf(at(error, 'path')).length <= depth)
   return [...own, ...values.flatMap(errorsAsData)]
 }
 
 /** Returns the errors that a schema declares as results: a member of a union, as in Vendure, or a list in the payload, as in Relay. A stored thing has an id. */
 function errorsAsData(value: unknown): unknown[] {
-  if (partOf(value, 'id') !== undefined) return []
-  const isError = /Error(Result)?$/.test(String(partOf(value, '__typename'))) || partOf(value, 'errorCode')
-  return isError ? [value] : [...listOf(partOf(value, 'userErrors')), ...listOf(partOf(value, 'errors'))]
+  if (at(value, 'id') !== undefined) return []
+  const isError = /Error(Result)?$/.test(String(at(value, '__typename'))) || at(value, 'errorCode')
+  return isError ? [value] : [...itemsOf(at(value, 'userErrors')), ...itemsOf(at(value, 'errors'))]
 }
 
 function statusOfError(error: unknown): number {
-  const extensions = partOf(error, 'extensions')
+  const extensions = at(error, 'extensions')
   const stated = [
-    partOf(extensions, 'http', 'status'),
-    partOf(extensions, 'status'),
-    partOf(extensions, 'originalError', 'statusCode'),
-    partOf(extensions, 'response', 'statusCode'),
+    at(extensions, 'http', 'status'),
+    at(extensions, 'status'),
+    at(extensions, 'originalError', 'statusCode'),
+    at(extensions, 'response', 'statusCode'),
   ].find((one): one is number => typeof one === 'number' && one >= 400 && one < 500)
-  return stated ?? STATUS_BY_CODE.get(String(partOf(extensions, 'code'))) ?? REFUSED
+  return stated ?? STATUS_BY_CODE.get(String(at(extensions, 'code'))) ?? REFUSED
 }

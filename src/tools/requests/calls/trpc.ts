@@ -1,7 +1,7 @@
 /** The requests and answers of tRPC over HTTP. */
 import { isObject } from '../../../engine/input/index.js'
-import { escaped } from '../encoding.js'
 import { type Call, fieldsOf, jsonIn, type Message } from '../operation.js'
+import { escaped } from '../styles.js'
 import type { WrittenCall } from './call.js'
 
 const PROCEDURES = /^(.*)\/([\w$-]+(?:(?:[.,]|%2C)[\w$-]+)*)$/i

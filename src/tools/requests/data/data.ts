@@ -1,5 +1,5 @@
 import type { DataColumn, DataRow, DataStatement, DataTables } from '../../../hosting/server/index.js'
-import { isScalar, plain, type Scalar, textIn } from '../operation.js'
+import { isScalar, plain, type Scalar, type Schema, textIn } from '../operation.js'
 import type { Inside, Session } from '../source.js'
 import type { User } from '../user.js'
 import { type Comparison, comparisonsIn } from './comparisons.js'
@@ -84,21 +84,25 @@ export class Data {
 
   /** Returns the rows with the name or address of a user, and then those that refer to them. */
   rowsOf(user: User): Row[] {
-    const all = Object.entries(this.tables).flatMap(([table, rows]) => rows.map((row) => ({ table, row })))
+    const all = this.allRows
     const isUnique = (text: string, { table }: Row): boolean =>
       this.rows(table).filter((row) => has(row, text)).length === 1
     const { names } = user
     const count = (one: Row): number =>
       names.filter((text) => has(one.row, text) && isUnique(text, one)).length
     const own = all.filter((one) => count(one) > 0).sort((a, b) => count(b) - count(a))
-    // Small ids are equal by chance.
-    const refers = ({ table, row }: Row, to: Row): boolean =>
-      Object.entries(row).some(
-        ([column, value]) =>
-          textIn(value) === idOf(to.row) &&
-          (idOf(to.row).length >= 6 || this.column(table, column)?.references?.table === to.table),
-      )
-    return [...own, ...all.filter((one) => !own.includes(one) && own.some((to) => refers(one, to)))]
+    return [...own, ...all.filter((one) => !own.includes(one) && own.some((to) => this.refers(one, to)))]
+  }
+
+  get allRows(): Row[] {
+    return Object.entries(this.tables).flatMap(([table, rows]) => rows.map((row) => ({ table, row })))
+  }
+
+  /** Returns whether a row has the id of another. Small ids are equal by chance, so they need a foreign key. */
+  refers({ table, row }: Row, to: Row): boolean {
+    const isKey = (name: string): boolean =>
+      idOf(to.row).length >= 6 || this.column(table, name)?.references?.table === to.table
+    return Object.keys(row).some((name) => textIn(row[name]) === idOf(to.row) && isKey(name))
   }
 
   /** Returns the values of a column: of rows that meet the conditions, of the user's rows, and of the newest first. */
@@ -142,3 +146,15 @@ export class Data {
     return undefined
   }
 }
+
+const COLUMN_TYPES: Readonly<Record<string, Schema | undefined>> = {
+  integer: { type: 'integer' },
+  number: { type: 'number' },
+  boolean: { type: 'boolean' },
+  time: { type: 'string', format: 'date-time' },
+  uuid: { type: 'string', format: 'uuid' },
+  json: { type: 'object' },
+}
+
+export const schemaOfColumn = ({ type, choices, maxLength }: DataColumn): Schema =>
+  choices.length > 0 ? { enum: choices } : (COLUMN_TYPES[type] ?? { type: 'string', maxLength })

@@ -3,7 +3,7 @@ import type { DataColumn, DataRow } from '../../../hosting/server/index.js'
 import { uuid } from 'fast-check'
 import type { User } from '../user.js'
 import type { Values } from '../values.js'
-import { type Data, keyOf } from './data.js'
+import { type Data, keyOf, schemaOfColumn } from './data.js'
 
 /** The longest chain of rows that refer to each other. */
 const DEEPEST = 4
@@ -93,20 +93,7 @@ function requiredValue(
   if (type === 'time' && isSecond) return new Date(Date.now() + position * DAY).toISOString()
   if (position === 0 && type !== 'time' && maxLength >= 25) return newId(data, values, type)
   if (type === 'integer' || type === 'number') return isSecond ? 1 : AMOUNT
-  const schema =
-    type === 'boolean'
-      ? { type }
-      : {
-          type: 'string',
-          maxLength: Math.min(maxLength, 100),
-          ...(type === 'time' && { format: 'date-time' }),
-        }
-  return values.of(name, schema, {
-    known: () => undefined,
-    corrections: new Map(),
-    isMinimal: true,
-    isFresh: true,
-  })
+  return values.of(name, schemaOfColumn(column))
 }
 
 /** Returns an id that programs would make. A text is a CUID if other rows have those, or a UUID. */

@@ -4,7 +4,7 @@ import { plain, textIn } from '../operation.js'
 import type { User } from '../user.js'
 import { USUAL_PASSWORD } from '../value-rules.js'
 import { PASSWORD } from '../words/fields.js'
-import { type Data, idOf, keyOf, type Lookup, type Row } from './data.js'
+import { type Data, keyOf, type Lookup, type Row } from './data.js'
 import { literalsNear } from './literals.js'
 import { insert, type Needs } from './new-rows.js'
 
@@ -115,16 +115,7 @@ function hashIn(row: DataRow): string | undefined {
 
 /** The password is in the row of an account, or in one that refers to it. */
 function secretOf(data: Data, own: Row): Secret | undefined {
-  const id = idOf(own.row)
-  const refers = (table: string, row: DataRow): boolean =>
-    Object.keys(row).some(
-      (name) =>
-        textIn(row[name]) === id &&
-        (id.length >= 6 || data.column(table, name)?.references?.table === own.table),
-    )
-  const others = Object.entries(data.tables).flatMap(([table, rows]) =>
-    table === own.table ? [] : rows.filter((row) => refers(table, row)).map((row) => ({ table, row })),
-  )
+  const others = data.allRows.filter((one) => one.table !== own.table && data.refers(one, own))
   const [hashed] = [own, ...others].flatMap((one) => {
     const column = hashIn(one.row)
     return column === undefined ? [] : [{ ...one, column }]

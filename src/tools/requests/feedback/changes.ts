@@ -1,6 +1,6 @@
 /** The changes that give a refused route the rows that it needs. */
 import { type SentField, slotOf } from '../builder.js'
-import { type Data, type Lookup, meets } from '../data/data.js'
+import { type Data, type Lookup, meets, schemaOfColumn } from '../data/data.js'
 import { depthOf, insert } from '../data/new-rows.js'
 import { isScalar, isSuccess, type Scalar, type Schema, textIn } from '../operation.js'
 import { isEntry } from '../roles.js'
@@ -153,15 +153,6 @@ export function insertionsFor(stuck: Stuck, most: number): Change[] {
     }))
 }
 
-const COLUMN_TYPES: Readonly<Record<string, Schema | undefined>> = {
-  integer: { type: 'integer' },
-  number: { type: 'number' },
-  boolean: { type: 'boolean' },
-  time: { type: 'string', format: 'date-time' },
-  uuid: { type: 'string', format: 'uuid' },
-  json: { type: 'object' },
-}
-
 /** Returns the fields that a table would take: its columns, or those of its documents. */
 function fieldsOfTable(data: Data, table: string): [string, Schema][] {
   const columns = data.columnsOf(table)
@@ -176,10 +167,7 @@ function fieldsOfTable(data: Data, table: string): [string, Schema][] {
     .filter(
       ({ type, hasDefault, isList }, position) => position > 0 && !isList && !(hasDefault && type === 'time'),
     )
-    .map(({ name, type, choices, maxLength }) => [
-      name,
-      choices.length > 0 ? { enum: choices } : (COLUMN_TYPES[type] ?? { type: 'string', maxLength }),
-    ])
+    .map((column) => [column.name, schemaOfColumn(column)])
 }
 
 /** Returns the changes that give a body without known fields the columns of a table. Its handler probably passes it on whole. */

@@ -1,9 +1,8 @@
 /** Judges whether a changed request has come further than the one before. */
-import { isDenied } from '../attempts.js'
 import type { SentField } from '../builder.js'
 import { complaintsIn } from '../complaints.js'
 import { shapeOf } from '../data/comparisons.js'
-import { isSuccess, plain, textIn } from '../operation.js'
+import { isDenied, isSuccess, plain, textIn } from '../operation.js'
 import type { Exchange } from '../sender.js'
 import { TAKEN } from '../words/answers.js'
 

@@ -1,4 +1,5 @@
-/** Reads values and refusals in pages and headers. The script of a finding contains this file, so it imports nothing. */
+/** Reads values and refusals in pages and headers. The script of a finding contains this file. */
+import { at, jsonIn, keysIn, unescaped } from '../json.js'
 
 interface Page {
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>
@@ -32,15 +33,11 @@ export function searchable({ headers, text }: Page): string {
 /** Returns all values that match the pattern of a place. */
 export function valuesLike(text: string, { pattern, isEncoded }: TextPlace): string[] {
   const values = Array.from(text.matchAll(new RegExp(pattern, 'g')), ([, value]) => value)
-  try {
-    return isEncoded ? values.map(decodeURIComponent) : values
-  } catch {
-    return values
-  }
+  return isEncoded ? values.map(unescaped) : values
 }
 
 /** Returns the value of an answer at a `TextPlace` that is written as JSON in Base64. */
-export function valueInText(answer: Page, written: string): string | undefined {
+function valueInText(answer: Page, written: string): string | undefined {
   const place = JSON.parse(Buffer.from(written, 'base64url').toString()) as TextPlace
   const values = valuesLike(searchable(answer), place)
   return values.at(place.index) ?? values.at(-1)
@@ -60,4 +57,21 @@ export function redirectedStatus(
   const target = status >= 300 ? location?.replace(ANY_ORIGIN, '').replace(/#.*/, '') : undefined
   if (target === undefined) return redirect === '' || method === 'GET' ? status : 400
   return redirect !== '' && new RegExp(redirect).test(target || '/') ? status : 400
+}
+
+export const cookiesOf = ({ headers }: Page): [string, string][] =>
+  [headers['set-cookie'] ?? []]
+    .flat()
+    .map((line) => /^([^=]*)=?([^;]*)/.exec(line)!.slice(1) as [string, string])
+
+/** Returns the value of an answer that a link names: by a JSON pointer, or by the name of a cookie or a header. */
+export function valueIn(
+  answer: Page & { json?: unknown; effects?: unknown },
+  part: string,
+  place: string,
+): unknown {
+  if (part === 'text') return valueInText(answer, place)
+  if (part === 'header') return answer.headers[place]
+  if (part === 'cookie') return cookiesOf(answer).findLast(([name]) => name === place)?.[1]
+  return at(part === 'json' ? (answer.json ?? jsonIn(answer.text)) : answer.effects, ...keysIn(place))
 }

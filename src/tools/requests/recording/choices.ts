@@ -1,5 +1,6 @@
 /** Lists the values that a slot of a recording may have in the simulation, the most likely first. The answers of the service decide among them. */
 import type { DataTables } from '../../../hosting/server/index.js'
+import { unescaped } from '../json.js'
 import { mailsIn, tokensIn } from '../mails.js'
 import { plain } from '../operation.js'
 import type { RequestOptions } from '../source.js'
@@ -8,7 +9,6 @@ import { ID } from '../words/fields.js'
 import type { Flow, TracedSlot } from './flow.js'
 import { patternOf } from './places.js'
 import { isEmail, isId, isToken, movedDate, standInFor } from './shapes.js'
-import { unescaped } from './slots.js'
 import type { NamedValue, Visitor } from './visitor.js'
 
 /** The situation in which a request is built. */

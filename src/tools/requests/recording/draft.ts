@@ -1,12 +1,13 @@
 /** Builds the requests of one step of a recording, for one user. */
-import { asBytes, type Body, IMAGE } from '../encoding.js'
+import { asBytes, type Body } from '../encoding.js'
+import { leavesOf } from '../operation.js'
 import type { HttpRequest } from '../source.js'
+import { IMAGE } from '../uploads.js'
 import { ID } from '../words/fields.js'
 import { choicesFor, combinations, keyOf, type Moment } from './choices.js'
 import type { RecordedStep, TracedSlot } from './flow.js'
 import type { Part } from './har.js'
-import { leavesOf } from './places.js'
-import { PLACEHOLDER } from './secrets.js'
+import { PLACEHOLDER } from './references.js'
 import { isEmail, isId, isToken, ofSecondUser } from './shapes.js'
 import { type Recorded, rewritten } from './slots.js'
 

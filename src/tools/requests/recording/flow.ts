@@ -2,6 +2,7 @@
 import { InputError } from '../../../engine/input/index.js'
 import { effectiveStatus } from '../calls/status.js'
 import { nameOf, refuseManyRoutes } from '../documents.js'
+import { unescaped } from '../json.js'
 import { isReading, type Operation, plain, textIn } from '../operation.js'
 import type { HttpAnswer } from '../source.js'
 import { toldApart } from '../step-urls.js'
@@ -12,7 +13,7 @@ import { quotedForPattern } from './places.js'
 import { cookiesSetBy, passwordNames, type Secrecy, secretsIn } from './secrets.js'
 import { selected } from './selection.js'
 import { isEmail, isId } from './shapes.js'
-import { type Recorded, rewritten, type Slot, unescaped } from './slots.js'
+import { type Recorded, rewritten, type Slot } from './slots.js'
 
 export interface TracedSlot extends Slot {
   readonly origins: readonly Origin[]

@@ -1,9 +1,9 @@
 /** Finds where each value in the requests of a recording has come from. */
-import { plain } from '../operation.js'
+import { leavesOf, plain } from '../operation.js'
 import type { HttpAnswer } from '../source.js'
 import { ID } from '../words/fields.js'
 import { searchable, type TextPlace } from './answer-text.js'
-import { leavesOf, occurrencesOf } from './places.js'
+import { occurrencesOf } from './places.js'
 import { isId, isToken, UUID } from './shapes.js'
 import type { Slot } from './slots.js'
 

@@ -1,6 +1,6 @@
 /** Finds the places at which an answer has a value, so that the value of another answer can be taken from there. */
-import { escaped } from '../encoding.js'
 import { isScalar, itemsOf } from '../operation.js'
+import { escaped } from '../styles.js'
 import type { TextPlace } from './answer-text.js'
 
 /** The lengths of the text before and after a value that describe its place, and the largest number of its places in one text. */
@@ -62,16 +62,6 @@ function surroundings(text: string, start: number, end: number): { before: strin
   const before = /<[^<]*$|(?<=[,{;])[^,{;<]{4,}$/.exec(whole)?.[0] ?? whole
   const rest = /^[^>\n]*(?=>)/.exec(text.slice(end, end + AFTER))?.[0]
   return { before, after: (/^<[^>]*$/.test(before) && rest) || text[end] }
-}
-
-/** Returns the texts and numbers in a value, each with the keys that lead to it. */
-export function leavesOf(
-  value: unknown,
-  keys: readonly string[] = [],
-): [keys: readonly string[], text: string][] {
-  if (isScalar(value)) return typeof value === 'boolean' ? [] : [[keys, String(value)]]
-  const entries = typeof value === 'object' && value !== null && keys.length < 20 ? Object.entries(value) : []
-  return entries.flatMap(([key, one]) => leavesOf(one, [...keys, key]))
 }
 
 /** Returns the values at these keys, for all positions in lists: first that of the keys, or else the last. */

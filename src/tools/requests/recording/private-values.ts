@@ -1,9 +1,9 @@
 /** Tells which values of a recording are private: all that it does not show to be public. */
+import { unescaped } from '../json.js'
 import { isSuccess } from '../operation.js'
 import type { Flow, RecordedStep } from './flow.js'
 import { Answers } from './origins.js'
 import { ofSecondUser } from './shapes.js'
-import { unescaped } from './slots.js'
 
 /** Matches values that say next to nothing, and occur everywhere by chance. */
 const TRIVIAL = /^\s*(.{0,2}|-?[1-9]0*|true|false|null|XMLHttpRequest)\s*$/s

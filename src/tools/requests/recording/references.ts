@@ -1,4 +1,5 @@
-/** References to private values, such as `{{recorded-value-3|json|url}}`. The script of a finding contains this file, so it imports nothing. */
+/** References to private values, such as `{{recorded-value-3|json|url}}`. The script of a finding contains this file. */
+import type { HttpRequest } from '../source.js'
 
 /** Matches a reference: the name of its value, an ending for it, and its encodings from the innermost on. */
 export const REFERENCE = /\{\{(recorded-value-\d+)(?:\+(\w+))?((?:\|(?:json|url|form|bytes))*)\}\}/g
@@ -23,4 +24,31 @@ export function withValues(text: string, valueOf: (name: string) => string | und
         .reduce((inner, one) => ENCODINGS[one](inner), value)
     },
   )
+}
+
+/** Matches what stands for a recorded secret in requests and results. */
+export const PLACEHOLDER = /recorded-secret-\d+/g
+
+/** Returns a request with these secrets in place of its placeholders. */
+export function withSecrets(request: HttpRequest, valueOf: (placeholder: string) => string): HttpRequest {
+  const { json, url, bytes } = ENCODINGS
+  const ofText = request.headers['content-type']?.includes('urlencoded') ? url : String
+  const body = request.isBinary ? bytes : /^\s*[[{"]/.test(request.body ?? '') ? json : ofText
+  const encode = { url, header: String, body }
+  return mapRequest(request, (text, part) => text.replace(PLACEHOLDER, (one) => encode[part](valueOf(one))))
+}
+
+export function mapRequest(
+  request: HttpRequest,
+  change: (text: string, part: 'url' | 'header' | 'body') => string,
+): HttpRequest {
+  const { url, headers, body } = request
+  return {
+    ...request,
+    url: change(url, 'url'),
+    headers: Object.fromEntries(
+      Object.entries(headers).map(([name, text]) => [name, change(text, 'header')]),
+    ),
+    ...(body !== undefined && { body: change(body, 'body') }),
+  }
 }

@@ -15,9 +15,6 @@ import type { Slot } from './slots.js'
  */
 export type Secrecy = 'password' | 'token' | 'typed'
 
-/** Matches what stands for a recorded secret in requests and results. */
-export const PLACEHOLDER = /recorded-secret-\d+/g
-
 export interface Exchange {
   readonly method: string
   readonly slots: readonly (Slot & { readonly origins: readonly Origin[] })[]

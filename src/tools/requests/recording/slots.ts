@@ -1,6 +1,7 @@
 /** Finds and replaces the single values in a request, in any encoding. */
-import { escaped } from '../encoding.js'
-import { jsonIn, textIn } from '../operation.js'
+import { unescaped } from '../json.js'
+import { jsonIn, mapValues, textIn } from '../operation.js'
+import { escaped } from '../styles.js'
 import type { Part } from './har.js'
 
 /** A request without its address and its cookie jar. */
@@ -35,26 +36,16 @@ const LITERAL = /("[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|[A-Za-z_$]\w*)(\s*:)?/
 const GRAPHQL = /^\s*(query|mutation)\b[^]*\}\s*$/
 const ADDRESS = /^(https?:\/\/[^/?\s]+)?(\/\S*)$/
 
-export function unescaped(text: string): string {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return text
-  }
-}
-
 /** Returns a request with other values. Those that stay keep their exact encoding. */
 export function rewritten({ target, headers, cookies, body }: Recorded, how: Rewriting): Recorded {
   const writer = new Writer(how)
-  const mapped = (all: Recorded['headers'], change: (name: string, value: string) => string): typeof all =>
-    Object.fromEntries(Object.entries(all).map(([name, value]) => [name, change(name, value)]))
   return {
     target: writer.target(target, 'path', 'query'),
-    headers: mapped(headers, (name, text) => {
+    headers: mapValues(headers, (text, name) => {
       const [, scheme = '', value] = /^([A-Za-z]+ (?=\S+$))?(.*)$/s.exec(text)!
       return DESCRIBING.test(name) ? text : scheme + writer.value({ place: 'header', name, value })
     }),
-    cookies: mapped(cookies, (name, text) => writer.encoded('cookie', name, text)),
+    cookies: mapValues(cookies, (text, name) => writer.encoded('cookie', name, text)),
     body: writer.body(body, headers['content-type'] ?? ''),
   }
 }

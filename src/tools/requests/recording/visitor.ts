@@ -1,9 +1,9 @@
-import { plain } from '../operation.js'
+import { leavesOf, plain } from '../operation.js'
 import type { HttpAnswer } from '../source.js'
 import { User } from '../user.js'
 import { searchable, valuesLike } from './answer-text.js'
 import type { Origin } from './origins.js'
-import { leavesOf, valuesAt } from './places.js'
+import { valuesAt } from './places.js'
 import { isId } from './shapes.js'
 
 /** A value in an answer, with the plain name of its field, or of the segment before it. */

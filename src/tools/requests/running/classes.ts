@@ -1,22 +1,16 @@
 /** Turns a class with the decorators of class-validator into a JSON schema. It runs in the program, whose globals have the metadata. */
+import { at } from '../json.js'
 import { type Fields, fieldsOf, itemsOf, type Schema, textIn } from '../operation.js'
-import { at, called, type RunningProgram } from './reach.js'
-import { DATE, enumOf, isValidator, keywordsOf, objectOf, schemaOf } from './validators.js'
+import { called, type RunningProgram } from './reach.js'
+import { DATE, enumOf, isValidator, keywordsOf, objectOf, SCALARS, schemaOf } from './validators.js'
 
 const DEEPEST = 4
 
-const BY_CLASS: Readonly<Record<string, Schema | undefined>> = {
-  String: { type: 'string' },
-  Number: { type: 'number' },
-  Boolean: { type: 'boolean' },
-  Date: DATE,
-}
-
 /** The decorators that state a type, by the names of their rules. */
 const BY_RULE: Readonly<Record<string, Schema | undefined>> = {
-  isString: BY_CLASS.String,
-  isNumber: BY_CLASS.Number,
-  isBoolean: BY_CLASS.Boolean,
+  isString: SCALARS.string,
+  isNumber: SCALARS.number,
+  isBoolean: SCALARS.boolean,
   isDate: DATE,
   isDateString: DATE,
   isIso8601: DATE,
@@ -30,7 +24,7 @@ const BY_RULE: Readonly<Record<string, Schema | undefined>> = {
 /** Returns the schema of a class; one without fields if nothing describes it. */
 export function schemaOfClass(program: RunningProgram, type: unknown, depth = 0): Schema {
   const name = textIn(at(type, 'name'))
-  if (Object.hasOwn(BY_CLASS, name)) return BY_CLASS[name]!
+  if (['String', 'Number', 'Boolean', 'Date'].includes(name)) return SCALARS[name.toLowerCase()]!
   // nestjs-zod keeps its validator in the class.
   if (isValidator(at(type, 'schema'))) return schemaOf(at(type, 'schema'))
   if (typeof type !== 'function' || depth > DEEPEST) return {}

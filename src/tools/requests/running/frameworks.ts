@@ -1,8 +1,9 @@
 /** Reads the tables of routes in the objects of web frameworks. They are recognised by their form, not by the names of packages. */
+import { at } from '../json.js'
 import { type Fields, fieldsOf, itemsOf, textIn } from '../operation.js'
 import { decided, type Decision } from '../rules.js'
 import { handlersOfNext } from './next.js'
-import { at, called, firstIn, isThing, reach, type RunningProgram, variableOf } from './reach.js'
+import { called, firstIn, isThing, reach, type RunningProgram, variableOf } from './reach.js'
 
 /** A route or a middleware of a program. */
 export interface Handled {

@@ -1,9 +1,10 @@
 /** Finds out what the handlers of a route take from a request. */
+import { at } from '../json.js'
 import { fieldsOf, itemsOf, type Schema, textIn } from '../operation.js'
-import { flattened } from '../values.js'
+import { flattened } from '../schemas.js'
 import { schemaOfClass } from './classes.js'
 import type { Handled } from './frameworks.js'
-import { at, called, codeOf, reach, type Reached, type RunningProgram, usedBy } from './reach.js'
+import { called, codeOf, reach, type Reached, type RunningProgram, usedBy } from './reach.js'
 import { isValidator, objectOf, schemaOf } from './validators.js'
 
 export type Part = 'body' | 'query' | 'params'

@@ -1,6 +1,7 @@
 /** Next.js has no table of handlers. It loads the module of a route when the first request arrives. */
+import { at } from '../json.js'
 import { textIn } from '../operation.js'
-import { at, isThing, type RunningProgram } from './reach.js'
+import { isThing, type RunningProgram } from './reach.js'
 
 const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
 /** Matches the file of a route handler or of an API route, in the sources or in the build. */

@@ -1,15 +1,16 @@
 /** Asks the running programs for their routes, procedures and GraphQL schemas. */
 import { type Endpoint, endpointsAmong } from '../calls/introspection.js'
 import { isSchema, type SchemaCalls, callsOfSchema } from '../calls/schema-calls.js'
+import { at } from '../json.js'
 import { fieldsOf, itemsOf, type Operation, type Parameter, PARAMETER, type Schema } from '../operation.js'
+import { flattened } from '../schemas.js'
 import { isAt } from '../search.js'
 import type { HttpAnswer, RequestOptions, Session } from '../source.js'
-import { flattened } from '../values.js'
 import { type Handled, handledBy, hasLazyHandlers } from './frameworks.js'
 import { inputsOf } from './inputs.js'
 import { isNext, pathsOfNext } from './next.js'
 import { isRouter, proceduresOf } from './procedures.js'
-import { at, firstIn, type Inspect, reach, type RunningProgram } from './reach.js'
+import { firstIn, type Inspect, reach, type RunningProgram } from './reach.js'
 
 /** The routes and schemas that the programs of a service offer. */
 export interface Observed {

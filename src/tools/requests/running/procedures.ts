@@ -1,9 +1,10 @@
 /** Reads the procedures of a running router of tRPC 10 or 11. */
 import { operationOfCall } from '../calls/call.js'
 import { procedureOf } from '../calls/trpc.js'
+import { at } from '../json.js'
 import { fieldsOf, itemsOf, type Operation, type Schema, textIn } from '../operation.js'
-import { flattened } from '../values.js'
-import { at, called } from './reach.js'
+import { flattened } from '../schemas.js'
+import { called } from './reach.js'
 import { schemaOf } from './validators.js'
 
 export const isRouter = (value: unknown): boolean =>

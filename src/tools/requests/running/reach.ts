@@ -1,4 +1,5 @@
 /** Walks from a function of a running program to the things that it uses. */
+import { at } from '../json.js'
 
 /** A program whose objects can be read. */
 export interface RunningProgram {
@@ -17,15 +18,6 @@ export interface RunningProgram {
 
 /** Calls `look` in an event of the program at an origin. Rejects with the error that it throws. */
 export type Inspect = <T>(origin: string, look: (program: RunningProgram) => T) => Promise<T>
-
-/** Returns a property of a foreign value; undefined if there is none, or a getter throws. */
-export function at(value: unknown, ...keys: readonly PropertyKey[]): unknown {
-  try {
-    return keys.reduce((one, key) => (one as Record<PropertyKey, unknown> | undefined)?.[key], value)
-  } catch {
-    return undefined
-  }
-}
 
 /** Calls a method of a foreign value. Returns undefined if there is none, or it throws. */
 export function called(value: unknown, method: string, ...given: readonly unknown[]): unknown {

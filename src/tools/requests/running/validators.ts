@@ -1,12 +1,13 @@
 /** Turns the validators of a running program into JSON schemas. Those of zod are read directly, because version 3 and bundles lack its converter. */
+import { at } from '../json.js'
 import { type Fields, fieldsOf, itemsOf, type Schema, textIn } from '../operation.js'
-import { at, called, isThing } from './reach.js'
+import { called, isThing } from './reach.js'
 
 const DEEPEST = 8
 /** A `Date` and a `bigint`, for which JSON has only texts. A transformer of tRPC needs their types. */
 export const DATE: Schema = { type: 'string', format: 'date-time', 'x-type': 'Date' }
 
-const SCALARS: Readonly<Record<string, Schema | undefined>> = {
+export const SCALARS: Readonly<Record<string, Schema | undefined>> = {
   string: { type: 'string' },
   number: { type: 'number' },
   boolean: { type: 'boolean' },

@@ -1,4 +1,5 @@
 /** The values of JavaScript that `expressions.ts` offers. None of them leads to a prototype, a constructor or the host. */
+import { mapValues } from '../operation.js'
 
 /** A value that cannot be worked out. */
 export class Unknown {
@@ -58,8 +59,7 @@ export function memberOf(owner: unknown, key: string): unknown {
   return pure((...args: unknown[]) => method.apply(owner, args))
 }
 
-const allPure = (functions: Record<string, Callable>): Record<string, Callable> =>
-  Object.fromEntries(Object.entries(functions).map(([name, one]) => [name, pure(one)]))
+const allPure = (functions: Record<string, Callable>): Record<string, Callable> => mapValues(functions, pure)
 
 /** Returns the global names. Without `chance`, the time and random numbers are unknown. */
 export function builtIns(chance?: () => number): Record<string, unknown> {

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path'
 import { isInside, nameOf, parsed, sizeOf, textOf } from '../documents.js'
-import { written } from '../encoding.js'
 import { type Fields, fieldsOf } from '../operation.js'
+import { written } from '../styles.js'
 import { LOCAL, PRODUCTION } from '../words/files.js'
 
 const FILES = ['http-client.env.json', 'http-client.private.env.json']

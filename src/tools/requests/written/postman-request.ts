@@ -1,8 +1,8 @@
 /** Reads the `request` of an item of a Postman collection, as newman does. */
 import { InputError, isObject } from '../../../engine/input/index.js'
-import { escaped, written } from '../encoding.js'
 import { type Fields, fieldsOf, itemsOf, textIn } from '../operation.js'
 import { headerName, type Step } from '../steps.js'
+import { escaped, written } from '../styles.js'
 import { splitAround, VARIABLE } from '../variables.js'
 import type { NamedFiles } from './files.js'
 

@@ -1,9 +1,10 @@
 /** Turns a step into the request that its own tool would send. */
 import { callIn } from '../calls/written.js'
-import { asBytes, type Body, encoded, escaped } from '../encoding.js'
-import { HEADER_NAME, jsonIn } from '../operation.js'
+import { asBytes, type Body, encoded } from '../encoding.js'
+import { HEADER_NAME, jsonIn, mapValues } from '../operation.js'
 import type { HttpRequest, RequestOptions } from '../source.js'
 import { mapped, type Prepared, type Step, textWith, TRANSPORT_HEADERS, UPLOAD } from '../steps.js'
+import { escaped } from '../styles.js'
 import { Upload } from '../uploads.js'
 import type { User } from '../user.js'
 
@@ -76,9 +77,7 @@ export function asOther(request: HttpRequest, sender: User, other: User): HttpRe
   other.sign(parts, [])
   const swapped = (text: string): string =>
     sender.tokens.reduce((all, token) => all.replace(token, () => other.token ?? token), text)
-  const headers = Object.fromEntries(
-    Object.entries(request.headers).map(([name, value]) => [name, swapped(value)]),
-  )
+  const headers = mapValues(request.headers, swapped)
   return {
     ...request,
     headers: { ...headers, ...parts.header, ...('cookie' in headers && { cookie: cookieOf(other) }) },

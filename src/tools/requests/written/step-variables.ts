@@ -1,12 +1,12 @@
 /** Gives the variables of written requests their values during one run. */
 import { integer } from 'fast-check'
-import { written } from '../encoding.js'
 import { contextOf } from '../memory.js'
 import { jsonIn, plain } from '../operation.js'
 import type { Player } from '../player.js'
 import { when } from '../rules.js'
 import type { RequestOptions } from '../source.js'
 import type { Prepared } from '../steps.js'
+import { written } from '../styles.js'
 import type { User } from '../user.js'
 import { expanded, generated, inert, revived, VARIABLE, wordOf } from '../variables.js'
 import { LINK_VARIABLE, MAILED, REFRESH_TOKEN, TOKEN, TOKEN_VARIABLE } from '../words/fields.js'
