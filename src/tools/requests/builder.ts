@@ -33,17 +33,16 @@ export interface Attempt {
   readonly operation: Operation
   role: Role
   user: User
-  /** The reference that does not get its most likely value, and the alternatives that have been tried. */
-  pick?: Alternative
-  readonly tried: Set<string>
+  /** For references that do not get their most likely value, the position of another one. */
+  picks: Readonly<Record<string, number>>
   isMinimal: boolean
   isFresh: boolean
   /** Whether the examples of the document are sent instead of known values. */
   isLiteral?: boolean
   /** Fields that the service asks for, and that the document lacks. */
   added?: Schema
-  /** The position of its credentials among the other ones of the operation. Default: it has the first ones. */
-  security?: number
+  /** The position of its credentials among the other ones of the operation; -1 for the first ones. */
+  security: number
   corrections: Map<string, Schema | null>
   /** Whether the body has only the fields that its schema or the service demands. */
   isBare?: boolean
@@ -61,14 +60,10 @@ export interface Attempt {
 interface Links {
   /** The required references for which no value is known. */
   readonly missing: string[]
-  /** Whether optional references are left out because no value is known. */
+  /** Whether a reference has no known value. */
   isIncomplete: boolean
-  /** Whether it refers to known things, and whether it does so in optional fields. */
-  isLinked: boolean
-  hasOptionalLinks: boolean
   /** Whether it has a field for a token. */
   hasToken: boolean
-  readonly alternatives: Alternative[]
   /** The parameters and fields that hold single values. */
   readonly fields: SentField[]
 }
@@ -78,6 +73,8 @@ export interface SentField extends Pick<Field, 'name' | 'schema'> {
   readonly place: string
   /** Missing if it is left out. */
   readonly value?: Scalar | undefined
+  /** The values to which it may refer, the most likely first. */
+  readonly known: Scalar[]
 }
 
 /** Tells a parameter from a field of the body with the same name. */
@@ -88,17 +85,9 @@ export interface Built extends Readonly<Links> {
   readonly request: HttpRequest
   /** The value of the body. */
   readonly data: unknown
-  /** The values of the parameters in the path. */
-  readonly inPath: Readonly<Record<string, unknown>>
 }
 
 type Parts = Record<Parameter['place'], Record<string, unknown>>
-
-/** A less likely value for a reference, by its position among the known values. */
-interface Alternative {
-  readonly name: string
-  readonly index: number
-}
 
 export const OWN_TOKEN = '\0token\0'
 const BEARER: Credential = { place: 'header', name: 'authorization', prefix: 'Bearer ' }
@@ -127,15 +116,7 @@ export class Builder {
   build(attempt: Attempt): Built {
     const { operation, user } = attempt
     const { route, method, call } = operation
-    const links: Links = {
-      missing: [],
-      alternatives: [],
-      fields: [],
-      hasToken: false,
-      isIncomplete: false,
-      isLinked: false,
-      hasOptionalLinks: false,
-    }
+    const links: Links = { missing: [], fields: [], hasToken: false, isIncomplete: false }
     const { parts, data, content } = this.valuesOf(attempt, links)
     const sentValues = new Map(
       Object.entries({ ...parts, body: data }).flatMap(([place, all]) =>
@@ -160,23 +141,8 @@ export class Builder {
       ...(content?.isBinary && { isBinary: true }),
       ...(user.isLoggedIn && { user: user.label }),
     }
-    links.alternatives.reverse().sort((a, b) => a.index - b.index)
     const sent = call && wrapped(call, data, request, (target) => this.addresses.urlOf(operation, target))
-    return { ...links, fields, request: sent ?? request, data, inPath: parts.path }
-  }
-
-  /** Returns whether a request that is no update would have fields that its schema does not require. Without a list of required fields, all may be needed. */
-  hasOptionalFields({ operation, added }: Attempt): boolean {
-    const { properties, required } = flattened(operation.body?.schema)
-    const names = itemsOf(required)
-    const isOptional = ([name, schema]: [string, unknown]): boolean =>
-      !names.includes(name) && flattened(schema).readOnly !== true
-    return (
-      !isUpdating(operation) &&
-      added === undefined &&
-      names.length > 0 &&
-      Object.entries(fieldsOf(properties)).some(isOptional)
-    )
+    return { ...links, fields, request: sent ?? request, data }
   }
 
   /** Returns the values of the parameters and of the body. */
@@ -222,7 +188,7 @@ export class Builder {
     if (field.schema.type === 'array') return undefined
     if (this.given.has(key))
       return typed(this.given.get(key)!, { ...field.schema, ...attempt.corrections.get(key) })
-    links.fields.push({ name: field.name, schema: field.schema, place })
+    links.fields.push({ name: field.name, schema: field.schema, place, known: [] })
     const make = attempt.bound.get(slotOf({ name: field.name, place }))
     if (make !== undefined) return typed(make(), field.schema)
     if (attempt.isLiteral) return when(isScalar(field.example), field.example)
@@ -239,21 +205,20 @@ export class Builder {
     links.isIncomplete ||= stated === undefined && attempt.stated.has(field.name)
     const found = stated === undefined ? guessed : [...new Set([stated, ...(guessed ?? [])])]
     const fitting = isNumeric(field.schema) ? found?.filter((one) => !Number.isNaN(Number(one))) : found
-    return fitting && chosen(fitting, field, place, attempt.pick, links)
+    if (fitting === undefined) return undefined
+    links.fields.at(-1)!.known.push(...fitting)
+    if (fitting.length > 0) return typed(fitting[attempt.picks[field.name]] ?? fitting[0], field.schema)
+    links.isIncomplete = true
+    return field.isRequired ? void links.missing.push(field.name) : null
   }
 
   /** Adds the credentials of the user, or those of the options. */
-  private sign(
-    { operation, role, user, pick, keys, security = -1 }: Attempt,
-    parts: Parts,
-    links: Links,
-  ): void {
+  private sign({ operation, role, user, keys, security }: Attempt, parts: Parts, links: Links): void {
     const stated = operation.otherCredentials?.[security] ?? operation.credentials
     const credentials = stated.length > 0 ? stated : [BEARER]
     // A route that has no field for the refresh token expects it in place of the access token.
     const isRefreshing = role === 'refresh' && !links.hasToken
-    if (isRefreshing) links.alternatives.push({ name: 'authorization', index: 1 })
-    const token = isRefreshing && pick === undefined ? (user.refreshToken ?? user.token) : user.token
+    const token = isRefreshing && security === -1 ? (user.refreshToken ?? user.token) : user.token
     user.sign(parts, credentials, token)
     this.addKeys(parts, keys, token)
     for (const { place, name, prefix } of credentials)
@@ -267,26 +232,6 @@ export class Builder {
       if (key.includes(OWN_TOKEN) ? token !== undefined : name !== 'authorization' || !token || keys?.[name])
         parts.header[name] = key.replace(OWN_TOKEN, () => token!)
   }
-}
-
-/** Returns one of the known values of a reference, and notes the others in `links`. */
-function chosen(
-  found: readonly Scalar[],
-  field: Field,
-  place: string,
-  pick: Alternative | undefined,
-  links: Links,
-): unknown {
-  const { name, isRequired, schema } = field
-  if (found.length === 0) {
-    if (isRequired) links.missing.push(name)
-    else links.isIncomplete = true
-    return isRequired ? undefined : null
-  }
-  links.alternatives.push(...found.slice(1).map((_, i) => ({ name, index: i + 1 })))
-  links.isLinked ||= isRequired || place === 'path'
-  links.hasOptionalLinks ||= !isRequired
-  return typed(found[pick?.name === name ? Math.min(pick.index, found.length - 1) : 0], schema)
 }
 
 const typed = (value: Scalar, schema: Schema): Scalar =>
@@ -311,4 +256,18 @@ function repeated(data: unknown): unknown {
     const original = first === plain(name) ? undefined : (made.get(`new${first}`) ?? made.get(first))
     return original ?? repeated(value)
   })
+}
+
+/** Returns whether a request that is no update would have fields that its schema does not require. Without a list of required fields, all may be needed. */
+export function hasOptionalFields({ operation, added }: Attempt): boolean {
+  const { properties, required } = flattened(operation.body?.schema)
+  const names = itemsOf(required)
+  const isOptional = ([name, schema]: [string, unknown]): boolean =>
+    !names.includes(name) && flattened(schema).readOnly !== true
+  return (
+    !isUpdating(operation) &&
+    added === undefined &&
+    names.length > 0 &&
+    Object.entries(fieldsOf(properties)).some(isOptional)
+  )
 }

@@ -1,12 +1,13 @@
+import { hasOptionalFields } from './builder.js'
 import { complaintsIn } from './complaints.js'
 import { Data, type Lookup } from './data/data.js'
 import { enterSeeded, hasHashes } from './data/seeded-accounts.js'
-import { refusalOf } from './feedback/progress.js'
+import { EFFORT, refusalOf } from './feedback/progress.js'
 import { signInTwo } from './issuer.js'
 import { loginsOf } from './logins.js'
 import { tokensIn } from './mails.js'
 import { isDenied, isReading, isSuccess, type Operation, plain, textIn } from './operation.js'
-import { asksForPassword, fieldNames, type Role } from './roles.js'
+import { asksForPassword, fieldNames, isEntry, type Role } from './roles.js'
 import type { Words } from './rules.js'
 import { SecondStep } from './second-step.js'
 import type { Exchange, Progress, Sender } from './sender.js'
@@ -15,16 +16,6 @@ import { USUAL_PASSWORD } from './value-rules.js'
 import { JWT } from './words/answers.js'
 import { PASSWORD } from './words/fields.js'
 import { ADMIN, CSRF_ROUTE, LOGIN, RESEND, SIGN_UP } from './words/routes.js'
-
-/** The ways to send a route. Each returns whether it has succeeded. */
-interface Ways {
-  /** Corrects the request by the answers, in at most so many requests. */
-  send(route: Progress, most?: number): Promise<boolean>
-  /** Also varies the request, and changes the data. */
-  insist(route: Progress, effort?: number): Promise<boolean>
-}
-
-type Way = keyof Ways | 'once' | 'literal'
 
 /** The largest numbers of routes that are tried as a sign-up, and of pairs with a login. */
 const MOST = { signUps: 4, pairs: 6 }
@@ -52,7 +43,8 @@ export class Enrolment {
 
   constructor(
     private readonly sender: Sender,
-    private readonly ways: Ways,
+    /** Sends a route until it succeeds, and returns whether it has. */
+    private readonly reach: (route: Progress, effort: number) => Promise<boolean>,
   ) {
     this.secondStep = new SecondStep(sender)
   }
@@ -67,7 +59,9 @@ export class Enrolment {
     if (logins.length > 0) {
       const seeded = await this.newUser(isAccountGiven ? 'given user' : 'example user')
       seeded.identify(isAccountGiven ? options.values : undefined, { status: 0, headers: {}, text: '' })
-      if (await this.enter(seeded, logins, isAccountGiven ? 'send' : 'literal')) users.push(seeded)
+      for (const login of logins) login.isLiteral = !isAccountGiven
+      if (await this.enter(seeded, logins, isAccountGiven ? EFFORT.hints : EFFORT.none)) users.push(seeded)
+      for (const login of logins) login.isLiteral = false
     }
     const lacksUser = (): boolean =>
       session.issuer === undefined && !users.some(({ isLoggedIn }) => isLoggedIn)
@@ -87,7 +81,7 @@ export class Enrolment {
     const user = await this.newUser(label)
     if (sponsor?.token !== undefined) user.tokens.push(sponsor.token)
     const signUps = this.having('sign-up')
-    if (!(await this.as(user, signUps)) && !(await this.as(user, signUps.slice(0, 1), 'insist')))
+    if (!(await this.as(user, signUps)) && !(await this.as(user, signUps.slice(0, 1), EFFORT.full)))
       return undefined
     if (sponsor !== undefined) user.tokens.shift()
     let isIn = await this.enter(user, logins.slice(0, 1))
@@ -97,18 +91,13 @@ export class Enrolment {
     const isConfirmed = isDue && (await this.as(user, this.having('confirm')))
     // A token may say that the address is not confirmed.
     if (!isIn || isConfirmed) isIn = (await this.enter(user, isConfirmed ? logins : logins.slice(1))) || isIn
-    if (!isIn && !user.isLoggedIn) await this.enter(user, logins.slice(0, 1), 'insist')
+    if (!isIn && !user.isLoggedIn) await this.enter(user, logins.slice(0, 1), EFFORT.full)
     return user
   }
 
   logIn(user: User): Promise<boolean> {
-    return this.enter(
-      user,
-      this.having('login')
-        .filter(({ isDone }) => isDone)
-        .slice(0, 1),
-      'once',
-    )
+    const logins = this.having('login').filter(({ isDone }) => isDone)
+    return this.enter(user, logins.slice(0, 1), EFFORT.none)
   }
 
   /** Logs in with accounts that were in the database before the first request, and adds them to the users. It does so only once. */
@@ -129,7 +118,9 @@ export class Enrolment {
         const own = await this.newUser(`seeded user ${name}`)
         own.identify({ [field!]: name, [secret]: password }, { status: 0, headers: {}, text: '' })
         const isReady = (await prepare?.()) ?? true
-        return isReady && (await this.enter(own, [login], prepare ? 'insist' : 'once')) ? own : undefined
+        return isReady && (await this.enter(own, [login], prepare ? EFFORT.full : EFFORT.none))
+          ? own
+          : undefined
       })
       if (user !== undefined) sender.users.push(user)
       return user !== undefined
@@ -149,7 +140,8 @@ export class Enrolment {
     const guarded = open.filter((route) => !route.isDone && meetsGuard(route, open))
     if (users.some(({ isLoggedIn }) => isLoggedIn) || guarded.length === 0) return false
     const isInvalid = ({ isDone, latest }: Progress): boolean => !isDone && !isDenied(latest!.answer)
-    for (const route of plainPosts.filter(isInvalid).slice(0, MOST.signUps)) await this.ways.insist(route, 0)
+    for (const route of plainPosts.filter(isInvalid).slice(0, MOST.signUps))
+      await this.reach(route, EFFORT.values)
     for (const [signUp, login] of pairsAmong(plainPosts, await Data.of(session), this.sender.makers).slice(
       0,
       MOST.pairs,
@@ -220,23 +212,23 @@ export class Enrolment {
   }
 
   /** Logs a user in. If the login only sends a code, a second request takes that. */
-  private async enter(user: User, logins: readonly Progress[], way?: Way): Promise<boolean> {
+  private async enter(user: User, logins: readonly Progress[], effort?: number): Promise<boolean> {
     const step = await this.secondStep.before(user)
-    if (!(await this.as(user, logins, way))) return false
+    if (!(await this.as(user, logins, effort))) return false
     await step()
     return true
   }
 
   /** Sends the first of these routes that succeeds for a user, and keeps its effects. */
-  private async as(user: User, choices: readonly Progress[], way: Way = 'send'): Promise<boolean> {
+  private async as(user: User, choices: readonly Progress[], effort = EFFORT.hints): Promise<boolean> {
     const names = [...user.account.keys()].filter((name) => user.valueFor(plain(name)) !== undefined)
     for (const route of choices) {
-      const isLiteral = way === 'literal'
       const own = {
         ...route,
         user,
-        isLiteral,
-        tries: 0,
+        latest: undefined,
+        // An optional field of an account may make its login fail.
+        isBare: route.isDone ? route.isBare : isEntry(route.role) && hasOptionalFields(route),
         isFresh: route.isDone || route.isFresh,
         isEnrolling: true,
         // A library such as Passport reads the fields of a login, which are those of the sign-up.
@@ -244,9 +236,7 @@ export class Enrolment {
           fieldNames(route.operation).length === 0 &&
           names.length > 1 && { added: { required: names } }),
       }
-      const isDone = await (way === 'insist'
-        ? this.ways.insist(own)
-        : this.ways.send(own, way === 'send' ? undefined : 1))
+      const isDone = await this.reach(own, effort)
       const { added, corrections, bound, isMinimal, isBare, latest } = own
       Object.assign(route, { added, latest }, isDone && { isDone, isMinimal, isBare, corrections, bound })
       if (route.role === 'login' && (isDone || !route.isDone)) this.lastLogin = latest

@@ -1,11 +1,10 @@
 import { contextOf, kindsOf, type Memory } from './memory.js'
-import { isNumeric, isUpdating, type Operation, plain, type Scalar, singular, textIn } from './operation.js'
+import { isUpdating, type Operation, plain, type Scalar, singular, textIn } from './operation.js'
 import { isMailed, type Role, usesMail } from './roles.js'
 import { decided, type Decision, when } from './rules.js'
 import type { Field } from './scalars.js'
 import type { User } from './user.js'
 import {
-  ACCOUNT_NUMBER,
   CHOSEN,
   CODE,
   CURRENT,
@@ -22,7 +21,6 @@ import {
   SENDER,
   START,
   TOKEN,
-  UPLOADED,
 } from './words/fields.js'
 import { ABOUT_ANOTHER, ABOUT_ONESELF, LOGOUT, NEEDS_PROOF, PERIOD, REFRESH, USING } from './words/routes.js'
 
@@ -93,13 +91,7 @@ export const LINKS: readonly Decision<Need, Scalar[] | null>[] = [
       'A confirmation and a reset take the token of a mail. Without a mail server, it is still in a row.',
     decide({ name, role, user, memory, mailed }) {
       if (!usesMail(role) || !isMailed(name)) return undefined
-      const columns =
-        role === 'reset'
-          ? ['resetToken', 'passwordResetToken', 'resetPasswordToken']
-          : ['verificationToken', 'emailVerificationToken']
-      const stored = [name, ...columns]
-        .flatMap((one) => memory.find(one, [], user.label))
-        .filter((one) => !user.tokens.includes(String(one)))
+      const stored = memory.find(name, [], user.label).filter((one) => !user.tokens.includes(one))
       return defined(...mailed.slice(0, 2), ...stored.slice(0, 2))
     },
   },
@@ -148,10 +140,9 @@ export const LINKS: readonly Decision<Need, Scalar[] | null>[] = [
     reason: 'A made-up id gives status 404.',
     decide(need) {
       const { place, name, schema, example } = need
-      const isAccount = ACCOUNT_NUMBER.ends(name) && (DESTINATION.begins(name) || SENDER.begins(name))
       const isId = ID.test(name) || schema.format === 'uuid' || LOOKS_LIKE_ID.test(textIn(example))
       if (need.role === 'sign-up' && IDENTITY.test(need.key.replace(/id$/, ''))) return null
-      return place === 'path' || isId || isAccount ? idsFor(need) : undefined
+      return place === 'path' || isId ? idsFor(need) : undefined
     },
   },
   {
@@ -192,7 +183,7 @@ function isOwnPassword({ name, role, operation }: Need): boolean {
 
 /** Returns whether a code belongs to the thing that its request writes. */
 function namesNewThing({ key, operation }: Need): boolean {
-  const [kind = ''] = kindsOf(operation.path)
+  const [kind = ''] = kindsOf(operation)
   const isNew = (operation.method === 'POST' || isUpdating(operation)) && !USING.isIn(kind)
   return isNew && (key.startsWith(kind) || ['code', 'sku', 'key'].includes(key))
 }
@@ -206,7 +197,8 @@ function peopleFor({ name, operation, user, users }: Need): User[] {
 
 /** Returns what an id may be about if its name does not say so. */
 function contextFor({ name, parent, place, operation }: Need): string[] {
-  if (place === 'body' && parent !== '' && parent !== name && isBareId(name)) return ['', singular(parent)]
+  if (place === 'body' && parent !== '' && parent !== name && isBareId(name))
+    return [plain(parent), singular(parent)]
   return place === 'other' ? [] : contextOf(operation.path, name)
 }
 
@@ -216,29 +208,13 @@ function idsFor(need: Need): Scalar[] {
   const about = singular(plain(name).replace(/(uuid|id)s?$/, '')) || (context[1] ?? '')
   const people =
     PERSON.test(about) || usesMail(role) ? peopleFor(need).map((one) => one.fields.get('id')) : []
-  const known = [name, ...(UPLOADED.isIn(about) ? ['fileId', 'uploadId'] : [])].flatMap((one) =>
-    memory.find(one, context, user.label),
-  )
+  const known = memory.find(name, context, user.label)
   // A customer or an author is a user only if the service has no such things of their own.
   const isUser = about.endsWith('user') || known.length === 0
   const found = isUser ? defined(...people.slice(0, 2), ...known) : defined(...known.slice(0, 2), ...people)
-  const ids = byForm(found.length === 0 && PERSON.test(about) ? memory.find('userId', []) : found, need)
+  const ids = found.length === 0 && PERSON.test(about) ? memory.find('userId', []) : found
   // The two ends of a transfer differ.
   if (DESTINATION.begins(name) && people.length === 0 && !name.startsWith('target')) ids.shift()
   const isPlausible = ids.length > 0 && place === 'path' && !LOOKS_LIKE_ID.test(textIn(example))
   return defined(...ids.slice(0, 3), when(isPlausible, example as Scalar))
-}
-
-const [INTEGER, OBJECT_ID, UUID] = [/^\d+$/, /^[\da-f]{24}$/i, /^[\da-f]{8}-[\da-f-]{27}$/i]
-
-/** Puts the ids first that have the form of the field. An id of a payment provider has another form than those of the service. */
-function byForm(ids: Scalar[], { schema, example }: Field): Scalar[] {
-  const form = isNumeric(schema)
-    ? INTEGER
-    : schema.format === 'uuid'
-      ? UUID
-      : [OBJECT_ID, UUID].find((one) => one.test(textIn(example)))
-  return form === undefined
-    ? ids
-    : ids.sort((a, b) => Number(form.test(String(b))) - Number(form.test(String(a))))
 }

@@ -1,7 +1,7 @@
 /** Finds users of a second kind, such as the customers of one shop beside its staff. Their sign-up is an ordinary route that needs other things first. */
 import { slotOf } from './builder.js'
-import { isSuccess, type Scalar } from './operation.js'
 import { asksForPassword, fieldNames } from './roles.js'
+import { logsIn } from './second-step.js'
 import type { Exchange, Progress, Sender } from './sender.js'
 import { User } from './user.js'
 
@@ -20,7 +20,6 @@ export async function adoptAccount(sender: Sender, route: Progress, exchange: Ex
   const sent = built.fields.flatMap((field) =>
     field.value === undefined ? [] : [[slotOf(field), field.value] as const],
   )
-  const bound = new Map<string, () => Scalar>(sent.map(([slot, value]) => [slot, () => value]))
   const shared = ({ operation: { path } }: Progress): number =>
     path.split('/').filter((part, i) => part === operation.path.split('/')[i]).length
   const repeats = (names: readonly string[]): boolean =>
@@ -28,15 +27,7 @@ export async function adoptAccount(sender: Sender, route: Progress, exchange: Ex
   const logins = sender.routes
     .filter(({ operation: one }) => one !== operation && one.method === 'POST' && repeats(fieldNames(one)))
     .sort((a, b) => shared(b) - shared(a))
-  for (const login of user.isLoggedIn ? [] : logins.slice(0, MOST_LOGINS)) {
-    const own = { ...login, user, bound, isEnrolling: true }
-    const isIn = await sender.session.attempt(async () => {
-      const next = await sender.exchange(own)
-      if (isSuccess(next.answer)) user.receive(next.answer, true)
-      if (user.isLoggedIn) sender.accept(own, next)
-      return user.isLoggedIn || undefined
-    })
-    if (isIn) break
-  }
+  for (const login of logins.slice(0, MOST_LOGINS))
+    if (!user.isLoggedIn) await logsIn(sender, user, login, sent)
   if (user.isLoggedIn) sender.users.push(user)
 }

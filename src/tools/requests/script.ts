@@ -1,6 +1,7 @@
 import { unwrapped } from './calls/call.js'
 import { refuseManyRoutes, versionOf } from './documents.js'
 import { signIn } from './issuer.js'
+import { jsonIn } from './json.js'
 import { loginsOf } from './logins.js'
 import { tokensIn } from './mails.js'
 import { isReading, isSuccess, type Operation, textIn } from './operation.js'
@@ -79,6 +80,7 @@ const mayDependOnData = ({ status }: HttpAnswer): boolean =>
 
 /** One run through the steps. */
 class Script {
+  private readonly operations: readonly Operation[]
   private readonly player: Player
   private readonly variables: StepVariables
   /** The routes that have succeeded as written. */
@@ -91,17 +93,14 @@ class Script {
     private readonly steps: readonly Prepared[],
     private readonly options: RequestOptions,
   ) {
-    this.player = new Player(
-      session,
-      steps.map(({ operation }) => operation),
-      options,
-    )
-    this.variables = new StepVariables(this.player, options, () => this.user)
+    this.operations = steps.map(({ operation }) => operation)
+    this.player = new Player(session, this.operations, options)
+    this.variables = new StepVariables(this.player.sender, options, () => this.user)
   }
 
   async play(document: string, version: string): Promise<void> {
-    await this.player.locate()
-    if (await signIn(this.session, this.user)) this.player.users.push(this.user)
+    await this.player.sender.addresses.locate(this.operations)
+    if (await signIn(this.session, this.user)) this.player.sender.users.push(this.user)
     const { settled } = loginsOf(this.session)
     const steps = this.steps.filter(({ operation }) => !settled.has(version) || !settled.has(operation.route))
     for (const step of steps) await this.send(step)
@@ -116,7 +115,7 @@ class Script {
         : [`refused as written, and tried again with generated values for their variables: ${routes}`]
     for (const note of [...this.variables.notes(), ...others]) this.session.note?.(`${document}: ${note}`)
     await this.player.play()
-    loginsOf(this.session).offer(this.player.users)
+    loginsOf(this.session).offer(this.player.sender.users)
   }
 
   private async send(written: Prepared): Promise<void> {
@@ -136,14 +135,14 @@ class Script {
     if (name !== undefined && !isUndone) variables.exchanges.set(name, { request, answer })
     if (!isSuccess(answer)) return
     this.reached.add(operation.route)
-    this.player.skip(operation)
+    this.player.sender.routeOf(operation).isDone = true
     if (role === 'spoil')
       this.undone = [{ name, request, redo: () => send({}) }, ...this.undone].slice(0, UNDONE)
     if (isUndone) return
     const result = unwrapped(operation, answer)
     if (isEntry(role)) this.user = this.accountOf(data, result)
     const user = isEntry(role) ? this.user : (sender ?? this.user)
-    this.player.learn(operation, { data, inPath: {} }, result, user, isEntry(role))
+    this.player.sender.learn(operation, data, result, user, isEntry(role))
     variables.followScripts(step, { request, answer })
   }
 
@@ -153,12 +152,12 @@ class Script {
       step,
       this.user,
       (text) => this.variables.fill(text, step),
-      (to) => this.player.addresses.urlOf(operation, to),
+      (to) => this.player.sender.addresses.urlOf(operation, to),
       this.options,
     )
     const sender = this.senderOf(request)
     const variants = await this.variantsOf(operation, request, sender)
-    const { addresses } = this.player
+    const { addresses } = this.player.sender
     // The first answer may show that the route has another address.
     const send = (sending: Sending = { isUndone, variants, isWritten: true }): Promise<HttpAnswer> =>
       addresses.send(
@@ -207,7 +206,7 @@ class Script {
   /** Returns the user whose credentials a request has. */
   private senderOf({ headers }: HttpRequest): User | undefined {
     const texts = Object.values(headers).join('\n')
-    const owner = this.player.users.find((one) => one.tokens.some((token) => texts.includes(token)))
+    const owner = this.player.sender.users.find((one) => one.tokens.some((token) => texts.includes(token)))
     return owner ?? (this.user.cookies.size > 0 ? this.user : undefined)
   }
 
@@ -216,19 +215,29 @@ class Script {
     request: HttpRequest,
     sender: User | undefined,
   ): Promise<HttpRequest[]> {
-    const { users } = this.player
+    const { users } = this.player.sender
     const needsOther = sender?.isLoggedIn === true && isShared(roleOf(operation))
-    if (needsOther && users.length < 2) await this.player.enrol()
+    if (needsOther && users.length < 2) await this.player.enrolment.enrol()
     const other = needsOther ? users.find((one) => one !== sender && one.isLoggedIn) : undefined
     return [
       ...(sender && other ? [asOther(request, sender, other)] : []),
-      ...(isReading(request) ? [] : this.player.freshFor(operation, request, sender ?? this.user)),
+      ...(isReading(request) ? [] : this.freshFor(operation, request, sender ?? this.user)),
     ]
+  }
+
+  /** Returns a variant of a written request that creates something with other unique values. */
+  private freshFor(operation: Operation, request: HttpRequest, user: User): HttpRequest[] {
+    const { sender } = this.player
+    const route = sender.progressOf(operation, user)
+    if (!['sign-up', 'create'].includes(route.role) || !operation.body?.type.includes('json')) return []
+    const { body } = sender.builder.build({ ...route, isFresh: true }).request
+    const isSame = JSON.stringify(jsonIn(request.body ?? '')) === body
+    return isSame ? [] : [{ ...request, body, ...(user.isLoggedIn && { user: user.label }) }]
   }
 
   /** Returns the user who has signed up or logged in. */
   private accountOf(data: unknown, answer: HttpAnswer): User {
-    const { users } = this.player
+    const { users } = this.player.sender
     const user = new User(`user ${users.length + 1}`)
     user.identify(data, answer)
     const known = users.find((one) =>

@@ -4,29 +4,13 @@ import { InputError } from '../../engine/input/index.js'
 import { parsed, sizeOf, textOf } from './documents.js'
 import { fieldsOf, jsonIn } from './operation.js'
 import type { Document } from './references.js'
-import { collected, type Decision, when } from './rules.js'
+import type { Observed } from './running/observe.js'
 import type { RequestOptions, Session } from './source.js'
-import {
-  DOCUMENT_MARK,
-  DOCUMENT_PATH,
-  DOCUMENT_TOOL,
-  EXPRESS_PAGE,
-  NEST_PAGE,
-  RELATIVE_DOCUMENT_PATH,
-  SKIPPED,
-} from './words/files.js'
+import { DOCUMENT_MARK, DOCUMENT_PATH, SKIPPED } from './words/files.js'
 
 /** The largest numbers of files that are listed, of files of each kind that are read, and of paths that are tried at one origin. */
 const [MOST_LISTED, MOST_READ, MOST_PATHS] = [20_000, 2000, 40]
-const USUAL = [
-  '/openapi.json',
-  '/swagger.json',
-  '/docs-json',
-  '/api-json',
-  '/api-docs.json',
-  '/docs/json',
-  '/documentation/json',
-]
+const USUAL = ['/openapi.json', '/swagger.json', '/api-docs.json', '/docs/json', '/swagger/json']
 /** swagger-ui-express serves its document in this script. */
 const SCRIPT = '/swagger-ui-init.js'
 const SCRIPT_OPTIONS = /\b(?:var|let|const) options = (\{\n[^]*?\n\s*\});\n/
@@ -85,49 +69,14 @@ export const codeAmong = (files: readonly string[]): string[] =>
     .slice(0, MOST_READ)
     .map((file) => textOrNothing(file, 200_000))
 
-const servedBy = (name: string, mark: RegExp, ...ends: string[]): Decision<readonly string[], string[]> => ({
-  name,
-  reason: 'It serves the document at a fixed place below its page.',
-  decide: (code) =>
-    when(
-      code.some((text) => mark.test(text)),
-      ends,
-    ),
-})
-
-/** Finds what follows the path of a page in the path of its document. */
-export const DOCUMENT_ENDS = [
-  servedBy('swagger-ui-express', /swagger-ui-express/, SCRIPT),
-  servedBy('NestJS', /@nestjs\/swagger/, '-json'),
-  servedBy('Fastify or Elysia', /fastify.swagger|elysia/, '/json'),
-  servedBy('Redoc', /redoc/i, '/swagger.json', '/openapi.json'),
-  servedBy('own route', DOCUMENT_TOOL, ''),
-]
-
-/** Returns the paths at which a service with this code may serve its OpenAPI document, the most likely first. */
-export function documentPaths(code: readonly string[]): string[] {
-  const found = (pattern: RegExp, texts = code): string[] =>
-    texts.flatMap((text) =>
-      [...text.matchAll(pattern)].map(([, path]) => `/${path}`.replace(/\/+/g, '/').replace(/\/$/, '')),
-    )
-  const related = code.filter((text) => DOCUMENT_TOOL.test(text) || text.toLowerCase().includes('docs'))
-  const tools = related.filter((text) => DOCUMENT_TOOL.test(text))
-  const named = [...found(DOCUMENT_PATH, related), ...found(RELATIVE_DOCUMENT_PATH, tools)]
-  const ends = collected(DOCUMENT_ENDS, related)
-  const own = [
-    ...found(NEST_PAGE, related).map((path) => `${path}-json`),
-    ...found(EXPRESS_PAGE, related).map((path) => path + SCRIPT),
-    ...named.filter((path) => /\.(json|ya?ml)$/.test(path)),
-    ...ends.flatMap((end) =>
-      [...named.filter((path) => !path.includes('.')), ...(end === '' ? [] : ['/docs', '/api-docs'])].map(
-        (path) => path + end,
-      ),
-    ),
-  ]
-  const prefixed = ['/api', '/v1', '/api/v1'].flatMap((prefix) =>
-    [...new Set(own)].slice(0, 7).map((path) => prefix + path),
-  )
-  return [...new Set([...[...new Set(own)].slice(0, 12), ...USUAL, ...prefixed])].slice(0, MOST_PATHS)
+/** Returns the paths at which a service may serve its OpenAPI document: those among its routes, the usual ones, and those in its code. */
+export function documentPaths({ operations, mounts }: Observed, code: readonly string[]): string[] {
+  const routes = operations.filter(({ method, call }) => method === 'GET' && !call).map(({ path }) => path)
+  const named = (paths: readonly string[]): string[] => paths.filter((path) => DOCUMENT_PATH.test(path))
+  const inCode = named(code.flatMap((text) => text.match(/(?<=['"`])\/[\w./-]+(?=['"`])/g) ?? []))
+  const pages = code.some((text) => /swagger-?ui/i.test(text)) ? [...named(mounts), ...mounts, ''] : []
+  const all = [...named(routes), ...pages.map((path) => path + SCRIPT), ...USUAL, ...inCode]
+  return [...new Set(all)].slice(0, MOST_PATHS)
 }
 
 /** The text of a document that the service has served. */

@@ -2,7 +2,7 @@
 import { mailsIn, tokensIn } from './mails.js'
 import { isReading, isSuccess, type Scalar } from './operation.js'
 import { fieldNames } from './roles.js'
-import type { Progress, Sender } from './sender.js'
+import { giveCredentials, type Progress, type Sender } from './sender.js'
 import type { User } from './user.js'
 
 /** The largest numbers of routes that are tried, and of fields that they may have. */
@@ -32,7 +32,8 @@ export class SecondStep {
       const code = named ?? mails.join('\n').match(BARE_CODE)?.[0]
       if (code === undefined) return
       for (const way of this.known ? [this.known] : this.ways(user))
-        if (await this.gains(user, way, code)) return void (this.known = way)
+        if (await logsIn(this.sender, user, way[0], [...user.account, [way[1], code]], true))
+          return void (this.known = way)
       this.known ??= null
     }
   }
@@ -51,24 +52,30 @@ export class SecondStep {
       .slice(0, MOST.routes)
       .flatMap(({ route, others }) => others.map((name): Way => [route, name]))
   }
+}
 
-  /** Sends a code. Unless the user then has new credentials, the data is restored. */
-  private async gains(user: User, [route, field]: Way, code: string): Promise<boolean> {
-    const { sender } = this
-    const values: [string, Scalar][] = [...user.account, [field, code]]
-    const bound = new Map(values.map(([name, value]) => [name, () => value]))
-    const own = { ...route, user, bound, isEnrolling: true }
-    const [credentials, restore] = [credentialsOf(user), user.save()]
-    const isKept = await sender.session.attempt(async () => {
-      const exchange = await sender.exchange(own)
-      if (!isSuccess(exchange.answer)) return undefined
-      user.receive(exchange.answer, true)
-      if (credentialsOf(user) === credentials) user.takeLongestText(exchange.answer)
-      if (credentialsOf(user) === credentials) return undefined
-      sender.accept(own, exchange)
-      return true
-    })
-    if (!isKept) restore()
-    return isKept === true
+/** Sends a route with these values. Unless the user then has new credentials, the data is restored. With `isCode`, any long text counts as a token. */
+export async function logsIn(
+  sender: Sender,
+  user: User,
+  route: Progress,
+  values: readonly (readonly [string, Scalar])[],
+  isCode = false,
+): Promise<boolean> {
+  const own = {
+    ...route,
+    user,
+    bound: new Map(values.map(([slot, value]) => [slot, () => value])),
+    isEnrolling: true,
   }
+  const [credentials, restore] = [credentialsOf(user), user.save()]
+  const isKept = await sender.session.attempt(async () => {
+    const exchange = await sender.exchange(own)
+    if (isSuccess(exchange.answer)) giveCredentials(user, exchange.answer, isCode ? 'login' : 'create', true)
+    if (credentialsOf(user) === credentials || !user.isLoggedIn) return undefined
+    sender.accept(own, exchange)
+    return true
+  })
+  if (!isKept) restore()
+  return isKept === true
 }

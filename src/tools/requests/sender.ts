@@ -5,30 +5,26 @@ import { complaintsIn } from './complaints.js'
 import { type Done, loginsOf } from './logins.js'
 import { unwrapped } from './calls/call.js'
 import { tokensIn } from './mails.js'
-import { kindOfPath, kindsOf, Memory } from './memory.js'
-import { isReading, isUpdating, type Operation, plain, type Schema, textIn } from './operation.js'
+import { kindOfPath, kindsIn, kindsOf, Memory } from './memory.js'
+import { isReading, isUpdating, leavesOf, type Operation, plain, type Schema, textIn } from './operation.js'
 import { Origins } from './origins.js'
-import { RESULTS } from './results.js'
 import { fieldNames, isEntry, isShared, type Role, roleOf, usesMail } from './roles.js'
-import { collected } from './rules.js'
 import type { HttpAnswer, HttpRequest, Inside, RequestOptions, Session } from './source.js'
 import { statedValues } from './stated-links.js'
 import { NOBODY, User } from './user.js'
 import { Values } from './values.js'
-import { CSRF } from './words/answers.js'
+import { BARE_ANSWER, CSRF } from './words/answers.js'
 import { IDENTITY, PASSWORD, REQUEST_KEY } from './words/fields.js'
 import { INVITATION, WHO_AM_I } from './words/routes.js'
 
-/** The largest number of readings of all tables. */
-const MOST_TABLE_READS = 40
 /** The fields of routes whose document names none. */
 const USUAL_FIELDS: Partial<Record<Role, Schema>> = {
   'sign-up': { required: ['name', 'username', 'email', 'password'] },
   login: { required: ['email', 'password'] },
 }
 
-/** Matches a value in JSON that has the form of a generated id. */
-const NEW_ID = /(?<=:"?)(?=[\w-]*\d)[\w-]{9,40}(?=[",}])/g
+/** Matches a value that has the form of a generated id. */
+const NEW_ID = /^(?=.*\d)[\w-]{9,40}$/
 
 /** A request, with its answer and what the service has done for it. */
 export interface Exchange extends Readonly<Inside['last']> {
@@ -39,15 +35,11 @@ export interface Exchange extends Readonly<Inside['last']> {
 /** A route, and how far it has come. */
 export interface Progress extends Attempt {
   isDone: boolean
-  tries: number
   /** The number of successful writes at its last try. */
   writes: number
   latest?: Exchange | undefined
   /** Whether it makes its user known to the service, or proves who that is. Its effects then stay. */
   isEnrolling?: boolean
-  /** The first URL of its last series of requests. */
-  firstUrl?: string
-  isRestocked?: boolean
 }
 
 /** Sends single requests of routes, and remembers what the successful ones have shown. */
@@ -59,16 +51,13 @@ export class Sender {
   readonly routes: readonly Progress[]
   /** The route that has last added a row to each table. */
   readonly makers = new Map<string, Progress>()
-  /** The first new id in the answer of each route that has created something, the newest first. */
-  readonly newIds: string[] = []
+  /** The first new id in each answer to a write, with its route and its place there. */
+  readonly newIds = new Map<string, { readonly maker: Progress; readonly keys: readonly string[] }>()
   /** The number of successful writes. */
   writes = 0
   private readonly byRoute = new Map<string, Progress>()
   private readonly anonymous = new User('user 1')
   private readonly origins: Origins
-  /** The number of successful writes when the tables were read last. */
-  private tablesAt = -1
-  private tableReads = 0
 
   constructor(
     readonly session: Session,
@@ -98,14 +87,7 @@ export class Sender {
         this.builder.keys[key] = user.tokens.reduce((text, token) => text.replace(token, OWN_TOKEN), value)
     const route = this.byRoute.get(name)
     if (route === undefined) return
-    this.learn(
-      route.operation,
-      { data, inPath: {} },
-      unwrapped(route.operation, answer),
-      user,
-      false,
-      changes,
-    )
+    this.learn(route.operation, data, unwrapped(route.operation, answer), user, false, changes)
     if (isObject(data)) route.added = { example: data, required: Object.keys(data) }
     const fixed = scalarsIn(route.role === 'sign-up' ? data : {}).filter(
       ([key, value]) => !IDENTITY.test(plain(key)) && !unique.some((word) => String(value).includes(word)),
@@ -134,41 +116,19 @@ export class Sender {
   progressOf(operation: Operation, user: User): Progress {
     const role = roleOf(operation)
     return {
-      ...{
-        operation,
-        role,
-        user,
-        isDone: false,
-        tries: 0,
-        writes: -1,
-        isMinimal: false,
-        isFresh: false,
-        mailed: [],
-      },
-      ...{ tried: new Set(), corrections: new Map(), bound: new Map(), stated: new Map() },
+      ...{ operation, role, user, isDone: false, writes: -1, security: -1, keys: undefined, mailed: [] },
+      ...{ isMinimal: false, isFresh: false, isBare: false },
+      ...{ picks: {}, corrections: new Map(), bound: new Map(), stated: new Map() },
       added: fieldNames(operation).length === 0 ? USUAL_FIELDS[role] : undefined,
     }
   }
 
-  /** Remembers the rows of all tables. Returns false if they were known. */
-  async readTables(): Promise<boolean> {
-    if (this.tablesAt === this.writes || this.tableReads++ >= MOST_TABLE_READS) return false
-    this.tablesAt = this.writes
-    this.memory.learnTables(await this.session.tables())
-    return true
-  }
-
-  async readMails(route: Progress): Promise<void> {
-    const { role, operation, user } = route
-    if (usesMail(role) || INVITATION.isIn(operation.path))
-      route.mailed = tokensIn(await this.session.sent(), textIn(user.valueFor('email')), role === 'reset')
-  }
-
   /** Sends one request of a route. Nothing of its answer is remembered before `accept`. */
   async exchange(route: Progress): Promise<Exchange> {
-    const { operation, role, isEnrolling = false } = route
-    let built = this.builder.build(route)
-    if (built.missing.length > 0 && (await this.readTables())) built = this.builder.build(route)
+    const { operation, role, user, isEnrolling = false } = route
+    if (usesMail(role) || INVITATION.isIn(operation.path))
+      route.mailed = tokensIn(await this.session.sent(), textIn(user.valueFor('email')), role === 'reset')
+    const built = this.builder.build(route)
     const isUndone = this.isUndone(route)
     const variants =
       isReading(operation) || (isEnrolling && role !== 'sign-up') ? [] : this.variantsOf(route, built)
@@ -182,17 +142,21 @@ export class Sender {
       const seen: Inside['last'] = this.session.inside?.last ?? { statements: [], changes: [], isUndone }
       return { built: { ...built, request }, answer: explained(unwrapped(operation, answer), seen), ...seen }
     })
-    Object.assign(route, { tries: route.tries + 1, writes: this.writes, latest })
+    Object.assign(route, { writes: this.writes, latest })
     return latest
   }
 
   /** Takes note that a request has succeeded. */
-  accept(route: Progress, { built, answer, isUndone }: Exchange): void {
+  accept(route: Progress, { built, answer, isUndone, changes }: Exchange): void {
     route.isDone = true
     if (isUndone) return
-    this.learn(route.operation, built, answer, route.user, route.isEnrolling === true)
-    const id = answer.text.match(NEW_ID)?.find((one) => !JSON.stringify(built.request).includes(one))
-    if (id !== undefined && !route.isEnrolling && !isReading(route.operation)) this.newIds.unshift(id)
+    this.learn(route.operation, built.data, answer, route.user, route.isEnrolling === true, changes)
+    const isNew = (text: string): boolean =>
+      NEW_ID.test(text) && !JSON.stringify(built.request).includes(text)
+    const [keys = [], id] =
+      leavesOf(answer.json).find(([path, text]) => path.at(-1) === 'id' || isNew(text)) ?? []
+    if (id !== undefined && !this.newIds.has(id) && !route.isEnrolling && !isReading(route.operation))
+      this.newIds.set(id, { maker: route, keys })
     for (const [next, name, value] of statedValues(route.operation, built, answer))
       this.byRoute.get(next)?.stated.set(name, value)
   }
@@ -230,7 +194,7 @@ export class Sender {
   /** Remembers the last request, which has succeeded, and its answer. */
   learn(
     operation: Operation,
-    sent: Pick<Built, 'data' | 'inPath'>,
+    sent: unknown,
     answer: HttpAnswer,
     user: User,
     isOwn: boolean,
@@ -238,21 +202,32 @@ export class Sender {
   ): void {
     const route = this.byRoute.get(operation.route)!
     const isAccount = isEntry(route.role)
-    const kinds = [kindOfPath(operation.path), ...(isAccount ? ['user'] : []), ...kindsOf(operation.path)]
+    const kinds = [kindOfPath(operation.path), ...(isAccount ? ['user'] : kindsOf(operation))]
     const origin = isReading(operation) ? 'read' : 'written'
     route.isDone = true
     if (origin === 'written') this.writes++
-    for (const { table } of changes.filter(({ change }) => change === 'added')) this.makers.set(table, route)
-    if (isAccount && isOwn) user.identify(sent.data, answer)
+    const added = changes.filter(({ change }) => change === 'added')
+    for (const { table } of added) this.makers.set(table, route)
+    if (isAccount && isOwn) user.identify(sent, answer)
     if (!isAccount || isOwn) giveCredentials(user, answer, route.role, isOwn)
     if (showsOwnAccount(operation)) user.identify({}, answer)
-    for (const value of [
-      ...collected(RESULTS, { operation, inPath: sent.inPath, answer }),
-      sent.data,
-    ].reverse())
-      this.memory.learn(value, kinds, value === sent.data ? 'read' : origin, user.label)
+    this.memory.learn(sent, kinds, 'read', user.label)
+    for (const { table, row } of changes.filter(({ change }) => change !== 'removed'))
+      this.memory.learn(
+        row,
+        [...kindsIn(table), ...(changes.length === 1 && added.length === 1 ? kinds : [])],
+        'stored',
+        user.label,
+      )
+    this.memory.learn(origin === 'read' ? answer.json : resultOf(answer), kinds, origin, user.label)
   }
 }
+
+/** Status 201 may have the id only in `Location`, or as its whole text. */
+const resultOf = ({ status, headers, json, text }: HttpAnswer): unknown[] => [
+  json ?? BARE_ANSWER.exec(text)?.[0],
+  status === 201 && /[^/?#]+(?=\/?([?#]|$))/.exec(textIn(headers.location))?.[0],
+]
 
 const showsOwnAccount = ({ path }: Operation): boolean =>
   WHO_AM_I.is(path.split('/').at(-1)!) && !path.endsWith('}')

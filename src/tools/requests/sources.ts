@@ -118,11 +118,14 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
   const code = hasOpenApi ? [] : codeAmong(files)
   // A document that is generated from the code has more routes than a collection.
   const mayServe = written.length === 0 || code.some((text) => DOCUMENT_TOOL.test(text))
-  const paths = documentPaths(code)
-  const { answers, observed } = await site.visit(async (session, inspect) => ({
-    answers: mayServe ? await fetchDocuments(session, { paths }, options) : [],
-    observed: await withGuesses(await observe(session, inspect, options, files), session, site.flow && code),
-  }))
+  const { answers, observed } = await site.visit(async (session, inspect) => {
+    const seen = await observe(session, inspect, options, files)
+    const paths = mayServe ? documentPaths(seen, code) : []
+    return {
+      answers: await fetchDocuments(session, { paths }, options),
+      observed: await withGuesses(seen, session, site.flow && code),
+    }
+  })
   const offered = offeredBy(observed, () => reader.schema(files.filter(isGraphqlFile)))
   const served = answers.flatMap((one) =>
     reader.tried(

@@ -172,3 +172,17 @@ app.listen(3000)`
   expect(result.routes.map(({ route }) => route)).toContain('POST /auth/sign-in/email')
   expect(reached(result)).toBe(3)
 })
+
+test.each([
+  [
+    '/v7/manual/swagger-ui-init.js',
+    String.raw`use('/manual', function swaggerUi(_, r) { r.send('var options = ' + JSON.stringify({ swaggerDoc }, null, 2) + ';\n') })`,
+  ],
+  ['/v7/manual-json', `get('/manual' + '-json', (_, r) => r.json(swaggerDoc))`],
+])('the routes of a program show its document at %s', async (path, handler) => {
+  const server = `const express = require('express')
+const swaggerDoc = JSON.parse('{"openapi":"3.0.0","paths":{"/a":{"post":{}}}}')
+express().use('/v7', express.Router().${handler}).listen(3000)`
+  const { sources } = await search('express.cjs', [], {}, { 'express.cjs': server })
+  expect(sources).toEqual([`http://api:3000${path}`])
+})

@@ -122,19 +122,17 @@ describe('the search for requests', () => {
       'GET /v1/manual/swagger-ui-init.js': () => [200, script],
       'GET /v1/manual': () => [200, '<html>'],
     })
-    const site = siteOf(folderWith({ 'app.js': "router.use('/manual', swaggerUi.serve)" }), service)
-    for (const options of [{}, { requests: 'http://api:3000/v1/manual' }])
-      expect(await sourcesOf(options, site)).toMatchObject([
-        { name: 'http://api:3000/v1/manual/swagger-ui-init.js', routes: ['POST /a'] },
-      ])
+    expect(
+      await sourcesOf({ requests: 'http://api:3000/v1/manual' }, siteOf(folderWith({}), service)),
+    ).toMatchObject([{ name: 'http://api:3000/v1/manual/swagger-ui-init.js', routes: ['POST /a'] }])
   })
 
   it('adds the served document to a .http file', async () => {
-    const service = new FakeService({ 'GET /api/swagger-json': () => [200, document] })
-    const code = "import { SwaggerModule } from '@nestjs/swagger'\nconst path = 'swagger'"
+    const service = new FakeService({ 'GET /swagger.json': () => [200, document] })
+    const code = "require('hapi-swagger')"
     const sources = await sourcesOf({}, siteOf(folderWith({ 'main.ts': code, 'a.http': 'POST /a' }), service))
     expect(sources.map(({ name }) => name)).toEqual([
-      'http://api:3000/api/swagger-json',
+      'http://api:3000/swagger.json',
       expect.stringMatching(/a\.http$/),
     ])
   })

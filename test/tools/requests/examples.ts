@@ -1,7 +1,6 @@
 /** For each guess in src/tools/requests, an input that it decides. The result has the text only with the rule, or after `not` only without it. */
 import { routeKey, sourcesOf } from '../../../src/tools/requests/index.js'
 import { kindsOf } from '../../../src/tools/requests/memory.js'
-import { documentPaths } from '../../../src/tools/requests/search.js'
 import { FakeService, folderWith, missed, type Reply, siteOf } from './fake-service.js'
 import {
   blamed,
@@ -34,7 +33,12 @@ async function located(outside: string, inside: string): Promise<string[]> {
   await missed(api({ [outside]: { get: {} }, [inside]: { get: {} } }), service)
   return service.log.map(({ url }) => url)
 }
-const firstPath = (code: string) => documentPaths([code])[0]
+/** Returns the requests to a service with a collection, and with a document at this path. */
+const servedAt = (path: string, code: string) =>
+  sentFor(
+    { 'a.http': 'POST /a', 'app.js': code },
+    { [`GET ${path}`]: () => [200, api({ '/served': { post: {} } })['api.json']] },
+  )
 const both = { properties: { a: {}, b: {} } }
 const MAIL = { mails: [{ text: 'http://x/?token=abcd' }] }
 const roleIs = (route: string, expected: string): Example => [() => role(route), expected]
@@ -108,11 +112,9 @@ const links: Record<string, Example> = {
   id: [() => link('GET /books/{ref}', 'ref', { place: 'path' }), 'b1'],
   ID: [() => link('POST /a', 'book_id'), 'b1'],
   LOOKS_LIKE_ID: [() => link('POST /a', 'book', { example: '5ebac534954b54139806c112' }), 'b1'],
-  ACCOUNT_NUMBER: [() => link('POST /a', 'fromAccountNumber'), 'n1'],
   PERSON: [() => link('POST /a', 'assigneeId'), 'bob'],
   SENDER: [() => link('POST /messages', 'senderId'), '["ann"'],
   DESTINATION: [() => link('POST /a', 'toWalletId'), '["w2"]'],
-  UPLOADED: [() => link('POST /a', 'photoId'), 'f1'],
   code: [() => link('POST /a/items', 'couponCode'), 'c1'],
   CODE: [() => link('POST /orders', 'couponCode'), 'c1'],
   PUBLIC_CODE: [() => link('POST /orders', 'zipCode'), 'not', 'z1'],
@@ -122,37 +124,14 @@ const links: Record<string, Example> = {
 }
 
 const memory: Record<string, Example> = {
-  'table with a prefix': [() => recalled({}, 'bookId', [], { 'db/shop_books': [{ id: 7 }] }), '7'],
-  'kind in the name': [() => recalled({ id: 7 }, 'parentOrderId'), '7'],
   'field of the resource': [
     () => recalled({ title: 'outer', shop: { id: 1, title: 'inner' } }, 'title', ['shop']),
     '["inner"',
   ],
-  'id with the name of its kind': [() => recalled({ orderId: 7 }, 'id', ['order']), '7'],
-  'kind as a field': [() => recalled({ author: 7 }, 'authorId'), '7'],
   'same name': [() => recalled({ voucher: 7 }, 'voucher'), '7'],
   'id of the resource': [() => recalled({ id: 7 }, 'ref', ['order']), '7'],
-  REFERENCE: [() => recalled({ code: 7 }, 'orderCode'), '7'],
-  WRAPPER: [() => recalled({ data: { id: 7 }, user: {} }, 'orderId'), '7'],
-  PARTICIPLE: [() => recalled({ createdBook: { id: 7 } }, 'bookId'), '7'],
-  ASIDE: [() => recalled({ purchase: { id: 7 }, meta: {} }, 'orderId'), '7'],
-  OWNER: [() => recalled({ author: { id: 7 } }, 'userId'), '7'],
-  NO_RESOURCE: [() => kindsOf('/books/add'), '["book"]'],
-  VERB: [() => kindsOf('/book-create'), '"book"'],
-  'JSON of the answer': [
-    () => played({ 'POST /books': [201, { id: 7 }], 'GET /books/{id}': OK }),
-    '/books/7',
-  ],
-  location: [
-    () => played({ 'POST /books': [201, undefined, { location: '/books/7' }], 'GET /books/{id}': OK }),
-    '/books/7',
-  ],
-  'id as text': [() => played({ 'POST /books': [201, 'b-7'], 'GET /books/{id}': OK }), '/books/b-7'],
+  NO_RESOURCE: [() => kindsOf({ method: 'POST', path: '/books/add' }), '["book"]'],
   BARE_ANSWER: [() => played({ 'POST /books': [201, '7'], 'GET /books/{id}': OK }), '/books/7'],
-  'id of the client': [
-    () => played({ 'PUT /books/{id}': OK, 'GET /books/{id}': OK }),
-    /PUT (\S+) [^]*GET \1 /,
-  ],
 }
 
 const values: Record<string, Example> = {
@@ -240,7 +219,6 @@ const complaints: Record<string, Example> = {
 }
 
 const refusals: Record<string, Example> = {
-  'not about the request': [() => played({ 'POST /a b c?': [429] }), 'not', '\n'],
   'other credentials': [
     () => {
       const securitySchemes = { a: { type: 'apiKey', in: 'header', name: 'key' }, b: { scheme: 'bearer' } }
@@ -249,41 +227,17 @@ const refusals: Record<string, Example> = {
     },
     '\n',
   ],
-  'not allowed': [() => played({ 'POST /a b c?': [401] }), 'not', '\n'],
   'missing body': [() => played({ 'POST /a': [415] }), '{}'],
   taken: [() => played({ 'POST /a name=x': [409] }), /"x\w{4}"/],
   TAKEN: [() => played({ 'POST /a name=x': [400, 'exists already'] }), /"x\w{4}"/],
-  'invalid field': [() => played({ 'POST /a b': [400, '"b" must be a number'] }), '"b":1'],
+  'invalid field': [() => played({ 'POST /a b': [400, '"b" must be one of [x]'] }), '"b":"x"'],
   DEMANDED: [() => played({ 'POST /a b': [400, '"c" is required'] }), '"c":'],
-  'wrong reference': [
+  'other reference': [
     () => played({ 'GET /books': [200, [{ id: 7 }, { id: 8 }]], 'POST /a bookId c?': [400, 'no such book'] }),
     '"bookId":"8","c"',
   ],
   'fewer fields': [() => played({ 'POST /a b c?': [400] }), /\{"b":"\w+"\}/],
-  'seeded user': [
-    () =>
-      played({
-        ...SIGN_UP,
-        'POST /login email=root@x password=x': ({ body }) =>
-          body.password === 'x' ? [200, { token: 'root' }] : OK,
-        'GET /a': [403],
-      }),
-    'Bearer root',
-  ],
-  'not the owner': [
-    () => played({ ...SIGN_UP, 'POST /books': [201, { id: 7 }], 'POST /bids bookId': [403] }),
-    't2 403',
-  ],
-  OWN_THING: [() => played({ ...SIGN_UP, 'POST /bids': [400, 'this is your own book'] }), 't2 400'],
-  SOLD_OUT: [() => played({ 'POST /books stock': OK, 'POST /orders': [400, 'sold out'] }), /orders[^]*books/],
-  CART: [
-    () => played({ 'POST /books stock': OK, 'POST /cart': OK, 'POST /orders': [400, 'sold out'] }),
-    /orders[^]*cart/,
-  ],
-  DESTINATION_KIND: [
-    () => played({ 'POST /wallets': [201, { id: 7 }], 'POST /a toWalletId': OK }),
-    /wallets.*\nPOST \/wallets/,
-  ],
+  CART: [() => played({ 'POST /orders': OK, 'DELETE /cart': OK }), /^DELETE/],
   ENDS_LOGIN: [() => played({ 'DELETE /me': OK, 'DELETE /a': OK }), /^DELETE \/a/],
 }
 
@@ -320,16 +274,8 @@ const documents: Record<string, Example> = {
     'near',
   ],
   API_PREFIX: [() => routeKey('GET /api/v1/a') === routeKey('GET /a'), 'true'],
-  DOCUMENT_TOOL: [() => firstPath(`app.get('/spec/openapi', send)`), '/spec/openapi'],
-  DOCUMENT_PATH: [() => firstPath(`get('/spec/swagger.json')`), '/spec/swagger.json'],
-  RELATIVE_DOCUMENT_PATH: [() => firstPath(`'@nestjs/swagger'; const path = 'v2/docs'`), '/v2/docs-json'],
-  NEST_PAGE: [() => firstPath(`SwaggerModule.setup('spec', app)`), '/spec-json'],
-  EXPRESS_PAGE: [() => firstPath(`app.use('/spec', swagger.serve)`), '/spec/swagger-ui-init.js'],
-  'swagger-ui-express': [() => firstPath(`'swagger-ui-express'`), '/docs/swagger-ui-init.js'],
-  NestJS: [() => firstPath(`'@nestjs/swagger'`), '/docs-json'],
-  'Fastify or Elysia': [() => firstPath(`'@fastify/swagger'`), '/docs/json'],
-  Redoc: [() => firstPath(`redoc('/docs')`), '/docs/swagger.json'],
-  'own route': [() => firstPath(`app.get('/docs', openapi)`), '/docs'],
+  DOCUMENT_TOOL: [() => servedAt('/swagger.json', `require('hapi-swagger')`), '/served'],
+  DOCUMENT_PATH: [() => servedAt('/spec/openapi', `app.get('/spec/openapi', send)`), '/served'],
   DESCRIBED_PREFIX: [
     () =>
       sentFor(

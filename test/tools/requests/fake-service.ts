@@ -27,6 +27,8 @@ export type Routes = Record<string, (call: Call, ...inPath: string[]) => Reply>
 export class FakeService implements Session {
   readonly origins = ['http://web:8080', 'http://api:3000']
   readonly log: (HttpRequest & Sending & { status: number })[] = []
+  /** The log with the requests of failed attempts. */
+  readonly all: FakeService['log'] = []
 
   constructor(
     private readonly routes: Routes,
@@ -38,6 +40,7 @@ export class FakeService implements Session {
     const [status, json, headers = {}] = this.answer(request)
     if (sending.isUndone) this.data = saved
     this.log.push({ ...request, ...sending, status })
+    this.all.push(this.log.at(-1)!)
     const text = typeof json === 'string' ? json : (JSON.stringify(json) ?? '')
     return Promise.resolve({ status, headers, text, ...(typeof json === 'object' && { json }) })
   }

@@ -1,5 +1,4 @@
 /** Short ways to ask the parts of `requests` for a decision. */
-import type { DataTables } from '../../../src/hosting/server/index.js'
 import { complaintsIn, correctionFor } from '../../../src/tools/requests/complaints.js'
 import { linksFor, type Situation } from '../../../src/tools/requests/links.js'
 import { tokensIn } from '../../../src/tools/requests/mails.js'
@@ -65,9 +64,7 @@ export function link(
   const memory = new Memory()
   const things = {
     book: [{ id: 'b1' }],
-    account: [{ number: 'n1' }],
     coupon: [{ code: 'c1' }],
-    file: [{ id: 'f1' }],
     wallet: [{ id: 'w1' }, { id: 'w2' }],
     address: [{ zipCode: 'z1' }],
     request: [{ id: 'r1' }],
@@ -88,15 +85,9 @@ export function link(
 }
 
 /** Returns the values for a name after an answer about an order. */
-export function recalled(
-  answer: unknown,
-  name: string,
-  context: string[] = [],
-  tables: DataTables = {},
-): unknown {
+export function recalled(answer: unknown, name: string, context: string[] = []): unknown {
   const memory = new Memory()
   memory.learn(answer, ['order'], 'written')
-  memory.learnTables(tables)
   return memory.find(name, context)
 }
 
@@ -109,11 +100,11 @@ export const correction = (text: string): unknown => correctionFor({ path: ['a']
 
 export const mailed = (...mails: Record<string, string>[]): unknown => tokensIn({ mails }, 'ann@x', false)
 
-/** Plays documents, and returns a line for each request. */
+/** Plays documents, and returns a line for each request, also for those that were forgotten. */
 export async function sentFor(files: Record<string, unknown>, routes: Routes, data = {}): Promise<string> {
   const service = new FakeService(routes, data)
   await missed(files, service, { url: 'http://api:3000' })
-  return service.log
+  return service.all
     .map(({ method, url, body, headers, status }) =>
       `${method} ${url.slice(15)} ${body ?? ''} ${headers.authorization ?? ''} ${status}`.replace(/ +/g, ' '),
     )

@@ -1,15 +1,7 @@
 /** Sends a request with other values that the data has: other rows, and other states such as roles. */
 import { type HttpRequest, isReading } from '../../requests/index.js'
 import { isWriter, type Visit, type Walk } from '../walk.js'
-import {
-  type Alternatives,
-  alternativesOf,
-  idIn,
-  numbered,
-  partsOf,
-  storedTexts,
-  withParts,
-} from './altered.js'
+import { type Alternatives, alternativesOf, withParts } from './altered.js'
 import { type Group, refusedPairs } from './groups.js'
 import { isSuccess } from '../trials/http.js'
 
@@ -40,35 +32,11 @@ export async function tryOtherValues(walk: Walk): Promise<void> {
       // A query has succeeded without trying to write.
       (!isSuccess(answer) || statements.some(({ writes }) => writes.length > 0)),
   )
-  const writes = async (request: HttpRequest): Promise<boolean> => {
-    await walk.send(request, { isUndone: true })
-    return isWriter(walk.visits.at(-1)!)
-  }
-  for (const visit of new Map(stuck.map((one) => [one.request.route, one])).values()) {
-    let isDone = false
-    for (const request of variantsOf(visit, alternativesOf(visit))) isDone ||= await writes(request)
-    const request = isDone ? undefined : await withSecondRow(walk, visit)
-    if (request !== undefined) await writes(request)
-  }
-}
-
-/** Creates a second row for a request that names one row twice, as a task and as its parent. Returns the request with both. */
-async function withSecondRow(walk: Walk, visit: Visit): Promise<HttpRequest | undefined> {
-  const parts = partsOf(visit.request)
-  const [first, ...others] = alternativesOf(visit).filter(({ isState }) => !isState)
-  const id = String(parts.get(first?.place))
-  if (!others.some(({ place, table }) => table === first.table && String(parts.get(place)) === id))
-    return undefined
-  const addedBy = ({ outcome }: Visit): string[] =>
-    outcome.changes.flatMap(({ table, change, row }) =>
-      table === first.table && change === 'added' ? [idIn(row)] : [],
-    )
-  const maker = walk.visits.findLast((one) => one.isUndone !== true && addedBy(one).includes(id))
-  const [second] =
-    maker === undefined
-      ? []
-      : addedBy(await walk.visit(numbered(maker.request, storedTexts(maker).slice(0, 1), 2)))
-  return second === undefined ? undefined : withParts(visit.request, new Map([[first.place, second]]))
+  for (const visit of new Map(stuck.map((one) => [one.request.route, one])).values())
+    for (const request of variantsOf(visit, alternativesOf(visit))) {
+      await walk.send(request, { isUndone: true })
+      if (isWriter(walk.visits.at(-1)!)) break
+    }
 }
 
 /** Returns whether a request sets a state of a row, such as its role. */

@@ -1,8 +1,9 @@
 /** The changes that give a refused route the rows that it needs. */
-import { type SentField, slotOf } from '../builder.js'
+import { type Attempt, type SentField, slotOf } from '../builder.js'
 import { type Data, type Lookup, meets, schemaOfColumn } from '../data/data.js'
 import { depthOf, insert } from '../data/new-rows.js'
-import { isScalar, isSuccess, type Scalar, type Schema, textIn } from '../operation.js'
+import { at } from '../json.js'
+import { isDenied, isReading, isScalar, isSuccess, type Scalar, type Schema, textIn } from '../operation.js'
 import { isEntry } from '../roles.js'
 import type { Exchange, Progress, Sender } from '../sender.js'
 import type { User } from '../user.js'
@@ -32,6 +33,16 @@ export interface Stuck {
 
 /** The largest numbers of lookups that are followed, of existing rows that are tried for each, and of states of rows. */
 const MOST = { lookups: 4, rows: 3, states: 8 }
+
+/** Returns a change of the way in which the requests of a route are built. */
+export function setting(
+  route: Progress,
+  key: string,
+  parts: Partial<Attempt>,
+  aim: Change['aim'] = false,
+): Change {
+  return { key, aim, apply: () => Boolean(Object.assign(route, parts)) }
+}
 
 export function bind(route: Progress, field: SentField, make: () => Scalar): true {
   route.bound = new Map([...route.bound, [slotOf(field), make]])
@@ -82,13 +93,17 @@ function openLookups({ refusal }: Stuck, data: Data): Open[] {
 }
 
 /** Returns the changes that give a request the rows that its statements have looked for: existing ones, and new ones from the route that makes them. */
-export function suppliesFor(stuck: Stuck): Change[] {
+export function suppliesFor(stuck: Stuck, isNested = false): Change[] {
   const { sender, route, data } = stuck
-  if (data === undefined || route.role === 'login') return []
-  return openLookups(stuck, data).flatMap(({ lookup, field }) => {
+  if (route.role === 'login') return []
+  if (data === undefined || openLookups(stuck, data).length === 0) return newThingsFor(stuck)
+  const all = openLookups(stuck, data)
+  return all.flatMap(({ lookup, field }) => {
     const { table, column } = lookup
+    // The two ends of a transfer must differ.
+    const named = all.flatMap((one) => (one.lookup.table === table ? one.lookup.value : []))
     const others = field
-      ? data.valuesFor(lookup, route.user).filter((one) => String(one) !== lookup.value)
+      ? data.valuesFor(lookup, route.user).filter((one) => !named.includes(String(one)))
       : []
     const existing = others.slice(0, MOST.rows).map((value): Change => ({
       key: `${slotOf(field!)} = ${value}`,
@@ -98,7 +113,10 @@ export function suppliesFor(stuck: Stuck): Change[] {
     const maker = sender.makers.get(table)
     if (maker === undefined || maker.operation === route.operation || isEntry(maker.role)) return existing
     const make = async (user: User): Promise<boolean> => {
-      const { answer, changes } = await sender.exchange({ ...maker, user, isFresh: true, pick: undefined })
+      const { answer, changes } = await remade(
+        { ...stuck, route: { ...maker, user, isFresh: true } },
+        isNested,
+      )
       const value = changes.find((one) => one.table === table && one.change === 'added')?.row[column]
       return (
         isSuccess(answer) && (field === undefined || (isScalar(value) && bind(route, field, () => value)))
@@ -114,6 +132,28 @@ export function suppliesFor(stuck: Stuck): Change[] {
       })),
     ]
   })
+}
+
+/** Returns the changes that send the route again which has issued an id of the request. The statements of a store without tables show no rows. */
+function newThingsFor({ sender, route, refusal: { built, answer } }: Stuck): Change[] {
+  return (isDenied(answer) || isReading(route.operation) ? [] : built.fields).flatMap((own) => {
+    const { maker, keys = [] } = (own.known.length > 0 && sender.newIds.get(textIn(own.value))) || {}
+    const field = built.fields.find(({ name }) => built.missing.includes(name)) ?? own
+    const apply = async (): Promise<boolean> => {
+      const id = at((await sender.exchange({ ...maker!, isFresh: true })).answer.json, ...keys)
+      return isScalar(id) && bind(route, field, () => id)
+    }
+    return maker ? { key: `new ${slotOf(own)}`, aim: false, apply } : []
+  })
+}
+
+/** Sends a route again. If its first request has used up a row, such as the last piece, it gets another one. */
+async function remade(stuck: Stuck, isNested: boolean): Promise<Exchange> {
+  const { sender, route } = stuck
+  let refusal = await sender.exchange(route)
+  for (const change of isNested ? [] : suppliesFor({ ...stuck, refusal }, true))
+    if (!isSuccess(refusal.answer) && (await change.apply())) refusal = await sender.exchange(route)
+  return refusal
 }
 
 /**
@@ -182,7 +222,7 @@ export function columnsFor({ route, refusal, data }: Stuck): Change[] {
     .map((table) => {
       const properties = Object.fromEntries(fieldsOfTable(data, table))
       const added = { properties, required: Object.keys(properties) }
-      return { key: `columns of ${table}`, aim: true, apply: () => Boolean(Object.assign(route, { added })) }
+      return setting(route, `columns of ${table}`, { added }, true)
     })
 }
 

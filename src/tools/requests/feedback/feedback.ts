@@ -1,4 +1,3 @@
-import { correct } from '../attempts.js'
 import { complaintsIn } from '../complaints.js'
 import { Data } from '../data/data.js'
 import { grantsFor } from '../data/rights.js'
@@ -6,7 +5,7 @@ import type { Enrolment } from '../enrol.js'
 import { isDenied, isReading, isSuccess } from '../operation.js'
 import { adoptAccount } from '../other-accounts.js'
 import { isShared } from '../roles.js'
-import { when } from '../rules.js'
+import { collected, when } from '../rules.js'
 import type { Exchange, Progress, Sender } from '../sender.js'
 import type { User } from '../user.js'
 import {
@@ -14,24 +13,23 @@ import {
   columnsFor,
   insertionsFor,
   namesThing,
+  setting,
   statesFor,
   type Stuck,
   suppliesFor,
 } from './changes.js'
+import { HINTS } from './hints.js'
 import { fieldsFor, keysFor, workFor } from './observed.js'
-import { Reached, refusalOf, stageOf } from './progress.js'
+import { EFFORT, Reached, refusalOf, stageOf } from './progress.js'
 import { variationsFor } from './variations.js'
 
 /**
  * The largest numbers of changes: for a writing route, for a reading one, of each kind for one that succeeds without writing, and for all. Then those of passes over the routes, of routes with one
  * refusal for which nothing has helped, and of promoted users.
  */
-const MOST = { writing: 40, reading: 4, idle: 4, all: 1200, passes: 60, alike: 3, promoted: 5 }
+const MOST = { writing: 48, reading: 8, idle: 4, all: 1200, passes: 60, alike: 3, promoted: 5 }
 /** The number of refusals for which all grants may be tried in vain: of those with status 403, and of those with each other status. */
 const IN_VAIN = { forbidden: 4, other: 2 }
-
-/** With effort 1, any refusal may be about a right. From 2 on, rows are inserted: first those that refer to the fewest others. The full effort also changes the states of rows. */
-const FULL_EFFORT = 5
 
 /** The search for one route. */
 interface Search {
@@ -60,35 +58,24 @@ export class Feedback {
 
   /** Goes over routes as long as some succeed. The effort rises only when none does, so a row is inserted only if no route is left that could create it. */
   async reachAll(routes: readonly Progress[]): Promise<void> {
-    for (let [pass, effort] = [0, 0]; pass < MOST.passes && effort <= FULL_EFFORT; pass++) {
+    for (let [pass, effort] = [0, EFFORT.values]; pass < MOST.passes && effort <= EFFORT.full; pass++) {
       let hasWritten = false
       for (const route of routes.filter(({ isDone }) => !isDone)) {
         const writes = !isReading(route.operation)
-        if (effort > 0 && (hasWritten || !writes)) continue
+        if (effort > EFFORT.values && (hasWritten || !writes)) continue
         if ((await this.reach(route, effort)) && writes) hasWritten = true
       }
-      effort = hasWritten ? 0 : effort + 1
+      effort = hasWritten ? EFFORT.values : effort + 1
     }
   }
 
-  /** Leads on a route that a user may not use at all, so that later routes find what it creates. */
-  async gainRights(route: Progress): Promise<boolean> {
-    const { latest: refusal, user } = route
-    if (refusal === undefined || !isDenied(refusal.answer) || !user.isLoggedIn || isReading(route.operation))
-      return false
-    const { sender } = this
-    return (
-      !namesThing({ sender, route, refusal, data: await Data.of(sender.session) }) && this.reach(route, 0)
-    )
-  }
-
   /** Returns whether the route has succeeded. */
-  async reach(route: Progress, effort = FULL_EFFORT): Promise<boolean> {
+  async reach(route: Progress, effort = EFFORT.full): Promise<boolean> {
     const { sender } = this
     const search = this.searchFor(route)
-    if (search.left <= 0 || this.left <= 0 || isFinal(route.latest)) return false
-    if (route.latest === undefined || route.isEnrolling || route.writes !== sender.writes)
-      await sender.exchange(route)
+    const isNew = route.latest === undefined
+    if (!isNew && (search.left <= 0 || isFinal(route.latest))) return false
+    if (isNew || route.writes !== sender.writes) await sender.exchange(route)
     for (
       let current = route.latest;
       current !== undefined;
@@ -143,19 +130,22 @@ export class Feedback {
     route: Progress,
     search: Search,
     refusal: Exchange,
-    effort: number,
+    given: number,
   ): Promise<Exchange | undefined> {
     const { sender } = this
     const stage = stageOf(refusal)
     const alike = this.stuck.get(stage) ?? new Set()
     // A guard before all routes gives each of them the same answer.
     const isGuard = refusal.statements.length === 0 && isDenied(refusal.answer) && alike.size >= MOST.alike
-    if (isFinal(refusal) || isGuard) return undefined
+    if (isFinal(refusal) || given === EFFORT.none) return undefined
     const stuck = { sender, route, refusal, data: await Data.of(sender.session) }
+    // Later routes need what a route creates, so its rights cannot wait.
+    const wanted = Math.max(given, lacksRight(stuck) ? EFFORT.values : 0)
+    const effort = isGuard || this.left <= 0 ? EFFORT.hints : wanted
     for await (const change of this.changesFor(stuck, effort)) {
       const key = `${stage} ${change.key}`
       if (search.tried.has(key) || (!change.isFree && search.left <= 0)) continue
-      if (this.left-- <= 0) return undefined
+      if (effort > EFFORT.hints) this.left--
       if (!change.isFree) search.left--
       search.tried.add(key)
       const { next, isKept } = await this.tried(
@@ -166,7 +156,7 @@ export class Feedback {
       if (isKept) return next
       if (next?.answer.status === 429) return undefined
     }
-    this.stuck.set(stage, alike.add(route.operation.route))
+    if (effort > EFFORT.hints) this.stuck.set(stage, alike.add(route.operation.route))
     return undefined
   }
 
@@ -186,9 +176,7 @@ export class Feedback {
       return next && when(isFurther(next), next)
     }, replacesLast)
     if (kept === undefined) {
-      Object.assign(route, { added: undefined, keys: undefined, isBare: false }, before, {
-        writes: sender.writes,
-      })
+      Object.assign(route, before, { writes: sender.writes })
       for (const restore of restorers) restore()
     } else change.keep?.()
     return { next, isKept: kept !== undefined }
@@ -199,50 +187,42 @@ export class Feedback {
     const { answer, statements } = refusal
     const { status } = answer
     const isInvalid = complaintsIn(answer).length > 0 && !isDenied(answer) && statements.length === 0
-    if (this.mayLackKey(stuck)) yield* keysFor(stuck)
+    yield* collected(HINTS, { ...stuck, status })
+    if (!route.isEnrolling && (status !== 404 || statements.length > 0)) yield* this.otherUsers(route)
+    if (effort === EFFORT.hints) return yield* route.isEnrolling ? [] : suppliesFor(stuck)
+    yield* this.credentials(stuck)
     if (route.role === 'login' && route.isEnrolling && !isInvalid)
       return yield* this.grants(stuck, route.user)
-    yield* this.repairs(stuck)
+    yield* this.deeperChanges(stuck, effort, !route.isEnrolling && !isInvalid)
+  }
+
+  private *credentials(stuck: Stuck): Generator<Change> {
+    const { route, refusal } = stuck
+    if (isDenied(refusal.answer) && refusal.statements.length === 0 && !this.stuck.has(stageOf(refusal)))
+      yield* keysFor(stuck)
+    if (refusal.answer.status === 401 && route.user.isLoggedIn && route.role !== 'login')
+      yield { key: 'new login', aim: false, apply: () => this.enrolment.logIn(route.user) }
+  }
+
+  private async *deeperChanges(stuck: Stuck, effort: number, mayNeedRights: boolean): AsyncGenerator<Change> {
+    const { answer } = stuck.refusal
+    if (!isDenied(answer)) yield* fieldsFor(stuck)
     yield* suppliesFor(stuck)
     yield* columnsFor(stuck)
-    const mayNeedRights = !route.isEnrolling && !isInvalid
-    if (mayNeedRights) yield* this.rights(stuck)
-    yield* insertionsFor(stuck, effort - 2)
-    if (effort >= FULL_EFFORT) yield* statesFor(stuck)
+    if (mayNeedRights && isDenied(answer)) yield* this.promotions(stuck)
+    yield* insertionsFor(stuck, effort - EFFORT.rows)
+    if (effort >= EFFORT.full) yield* statesFor(stuck)
     yield* variationsFor(stuck)
     // GraphQL and many services refuse a missing right with status 400 or 500.
-    if (mayNeedRights && effort > 0 && status !== 404 && !namesThing(stuck)) yield* this.promotions(stuck)
-  }
-
-  private mayLackKey({ refusal }: Stuck): boolean {
-    return isDenied(refusal.answer) && refusal.statements.length === 0 && !this.stuck.has(stageOf(refusal))
-  }
-
-  private *repairs(stuck: Stuck): Generator<Change> {
-    const [{ route }, { built, answer }] = [stuck, stuck.refusal]
-    if (answer.status !== 401)
-      yield { key: 'corrections', aim: true, apply: () => correct(route, built, answer) }
-    else if (route.user.isLoggedIn)
-      yield { key: 'new login', aim: false, apply: () => this.enrolment.logIn(route.user) }
-    if (!isDenied(answer)) yield* fieldsFor(stuck)
-  }
-
-  private async *rights(stuck: Stuck): AsyncGenerator<Change> {
-    const { answer, statements } = stuck.refusal
-    if (answer.status !== 404 || statements.length > 0) yield* this.otherUsers(stuck.route)
-    if (isDenied(answer)) yield* this.promotions(stuck)
+    if (mayNeedRights && effort >= EFFORT.rights && answer.status !== 404 && !namesThing(stuck))
+      yield* this.promotions(stuck)
   }
 
   private otherUsers(route: Progress): Change[] {
     return this.sender.users
       .filter((user) => user !== route.user && user.isLoggedIn)
       .reverse()
-      .map((user) => ({
-        key: `as ${user.label}`,
-        aim: false,
-        isFree: true,
-        apply: () => Boolean(Object.assign(route, { user })),
-      }))
+      .map((user) => ({ ...setting(route, `as ${user.label}`, { user }), isFree: true }))
   }
 
   /** Returns the changes that send a route as a seeded user, and then as one whose rows have other values. */
@@ -295,3 +275,15 @@ export class Feedback {
 /** Returns whether no other request can help: against a rate limit, a wrong method, or a service that is down. */
 const isFinal = (exchange: Exchange | undefined): boolean =>
   exchange !== undefined && ([0, 405, 429].includes(exchange.answer.status) || exchange.answer.status > 500)
+
+/** Returns whether a user may not write with a route at all. */
+function lacksRight(stuck: Stuck): boolean {
+  const { user, isEnrolling, operation } = stuck.route
+  return (
+    isDenied(stuck.refusal.answer) &&
+    user.isLoggedIn &&
+    !isEnrolling &&
+    !isReading(operation) &&
+    !namesThing(stuck)
+  )
+}

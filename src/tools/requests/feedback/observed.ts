@@ -1,10 +1,10 @@
 /** The changes that take their values from what a request has read: rows, conditions in the code, and variables. */
-import { withField } from '../attempts.js'
 import { OWN_TOKEN, scalarsIn, type SentField, slotOf } from '../builder.js'
 import { meets } from '../data/data.js'
 import { fieldsOf, isSuccess, type Scalar, textIn } from '../operation.js'
 import type { Exchange } from '../sender.js'
 import { bind, type Change, type Stuck } from './changes.js'
+import { withField } from './hints.js'
 import { isSetback, stageOf } from './progress.js'
 
 /** The largest numbers of headers, of values for each header or field, and of values for a request that has succeeded. */

@@ -6,6 +6,12 @@ import { isDenied, isSuccess, plain, textIn } from '../operation.js'
 import type { Exchange } from '../sender.js'
 import { TAKEN } from '../words/answers.js'
 
+/**
+ * How much is changed after a refusal. Each level adds to those before it: hints and the rows that were looked up; any value; rights, after any
+ * refusal; new rows, first those that refer to the fewest others; the states of rows.
+ */
+export const EFFORT = { none: 0, hints: 1, values: 2, rights: 3, rows: 4, full: 7 }
+
 /** Returns a refusal without the values of its request, and without ids and times. */
 export function refusalOf({ answer, built }: Exchange): string {
   const sent = built.fields.map(({ value }) => textIn(value)).filter(({ length }) => length >= 4)
@@ -27,7 +33,7 @@ export function mentions({ answer }: Exchange, { name, value }: SentField): bool
   return isNamed || words.includes(plain(name)) || (textIn(value).length >= 6 && text.includes(textIn(value)))
 }
 
-const isTaken = ({ answer }: Exchange): boolean =>
+export const isTaken = ({ answer }: Exchange): boolean =>
   answer.status === 409 || TAKEN.test(answer.text.slice(0, 500))
 
 export const isSetback = (next: Exchange, before: Exchange): boolean =>

@@ -26,24 +26,13 @@ const MOST = { ids: 3, patterns: 3 }
 const LONGEST_TEXT = 300
 const DAY = 86_400_000
 
-/** Returns the changes that add or leave out the optional fields, and that give one field another value: those that the refusal names, or else all. */
+/** Returns the changes that give one field another value: those that the refusal names, or else all. */
 export function variationsFor(stuck: Stuck): Change[] {
-  const { sender, route, refusal } = stuck
+  const { route, refusal } = stuck
   const { status } = refusal.answer
-  if (status === 401) return []
-  const apply = (): boolean => Boolean(Object.assign(route, { isBare: !route.isBare, isMinimal: false }))
-  const optional = sender.builder.hasOptionalFields(route)
-    ? [{ key: 'optional fields', aim: true, apply }]
-    : []
   // The only statement of a denied request has read its user.
   const isTested = refusal.built.fields.some(({ name }) => conditionsOn(refusal, name).length > 0)
-  return status === 403 && refusal.statements.length <= 1 && !isTested
-    ? optional
-    : [...optional, ...otherValues(stuck)]
-}
-
-function otherValues(stuck: Stuck): Change[] {
-  const { route, refusal } = stuck
+  if (status === 401 || (status === 403 && refusal.statements.length <= 1 && !isTested)) return []
   const fields = refusal.built.fields.filter(
     (field, i, all) =>
       field.place !== 'header' && all.findIndex((one) => slotOf(one) === slotOf(field)) === i,
@@ -93,7 +82,7 @@ function valuesFor(stuck: Stuck, field: SentField): Variation[] {
   if (typeof value === 'boolean') return constants([!value])
   // The statements of a store without tables do not show which id is wanted.
   const isRefused = !isSuccess(stuck.refusal.answer)
-  const answered = isRefused ? stuck.sender.newIds.slice(0, MOST.ids) : []
+  const answered = isRefused ? [...stuck.sender.newIds.keys()].slice(-MOST.ids).reverse() : []
   const ids = isRefused ? [...answered, ...(stuck.data?.someIds ?? [])] : []
   const nearLimits = [...limits, ...limits.flatMap((limit) => [limit + 1, limit - 1])]
   if (isNumeric(schema))

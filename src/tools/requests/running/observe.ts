@@ -17,6 +17,8 @@ export interface Observed {
   /** The ordinary routes, and the procedures of tRPC. */
   readonly operations: readonly Operation[]
   readonly endpoints: readonly Endpoint[]
+  /** The paths below which handlers take all requests. */
+  readonly mounts: readonly string[]
   readonly notes: readonly string[]
 }
 
@@ -38,7 +40,7 @@ export async function observe(
   named: readonly string[] = [],
 ): Promise<Observed> {
   const [operations, endpoints] = [[] as Operation[], [] as Endpoint[]]
-  const [notes, known] = [[] as string[], new Set<string>()]
+  const [notes, mounts, known] = [[] as string[], [] as string[], new Set<string>()]
   for (const origin of session.origins) {
     const look = async <T>(read: (program: RunningProgram) => T): Promise<T | undefined> =>
       inspect?.(origin, read).catch(
@@ -84,6 +86,7 @@ export async function observe(
     const isOrdinary = ({ call, path }: Operation): boolean =>
       call !== undefined || !own.some((one) => one.path === path)
     if (seen === undefined) continue
+    mounts.push(...seen.mounts)
     operations.push(
       ...(await atRealEndpoints(get, seen.operations.filter(isOrdinary))),
       ...(await ofBetterAuth(get, origin, seen.mounts)),
@@ -93,7 +96,7 @@ export async function observe(
         .filter(({ path }) => !seen.operations.some((one) => one.path === path)),
     )
   }
-  return { operations, endpoints, notes }
+  return { operations, endpoints, mounts, notes }
 }
 
 /** Returns whether a handler takes all paths below its own, and so may be the adapter of a library. */
@@ -102,10 +105,7 @@ const isMount = ({ method, path }: Handled): boolean => method === 'USE' || path
 const baseOf = (path: string): string =>
   path.replace(/\/?(\{?\/?\*|\(\.\*\)|:\w+(\{.*\})?$).*/, '').replace(/\/$/, '')
 
-interface Seen {
-  readonly operations: readonly Operation[]
-  /** The paths below which handlers take all requests. */
-  readonly mounts: readonly string[]
+interface Seen extends Pick<Observed, 'operations' | 'mounts'> {
   /** The paths that may answer GraphQL. */
   readonly paths: readonly string[]
 }

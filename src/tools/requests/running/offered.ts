@@ -34,7 +34,7 @@ export function playedSource(
     unsent: new Map([...(left.unsent ?? []), ...avoided]),
     async play(session) {
       const player = new Player(session, operations, options)
-      await player.locate()
+      await player.sender.addresses.locate(operations)
       await player.play()
     },
   }

@@ -3,11 +3,6 @@ import { Words } from '../rules.js'
 
 /** Matches a refusal because a unique value exists. */
 export const TAKEN = /already|duplicate|taken|unique|in use/i
-/** Matches a refusal because an earlier request has used up the supply. */
-export const SOLD_OUT =
-  /stock|sold.?out|insufficient|not enough|(no|not|un).{0,20}available|is full|fully|capacity/i
-/** Matches a refusal because nobody may buy or rate their own things. */
-export const OWN_THING = /\b(own|yourself)\b/i
 /** Matches a complaint about a field that must be sent. */
 export const DEMANDED = /requir|empty|missing|must|blank|expected/i
 /** Matches a complaint about a field that must not be sent. */
@@ -34,15 +29,6 @@ export const ERROR_KEY = new Words(
 /** Holds complaints by field, even for fields such as `name` and `title`. */
 export const ERROR_MAP = new Words('error(s) detail(s) message(s) field(s)')
 
-/** Matches the plain name of a key that only holds the actual answer. */
-export const WRAPPER =
-  /^(data|result|item|doc|row|record|payload|content|response|value|list|edge|node|body|entity|attribute|)$/
-/** Matches what an answer writes before the kind of a thing, as in `createdOrder`. */
-export const PARTICIPLE = /^(created|new|updated|saved)/
-/** An object that stands beside the actual answer. */
-export const ASIDE = new Words('meta* pagin* error(s) link(s)')
-/** Matches the kind of an object that is also a user. */
-export const OWNER = /author|owner/
 /** Matches an answer that consists of an id. */
 export const BARE_ANSWER = /^(?=.*\d)[\w-]{1,40}$/
 /** Matches the plain name of an object that describes the user who has logged in. */

@@ -33,8 +33,6 @@ export const MENTIONS_ID = /\b(id|objectid)s?\b/i
 export const CODE = new Words('*code *token sku key apikey')
 /** A code of the world, not of the service. */
 export const PUBLIC_CODE = new Words('zip* post postal pin country currency phone area lang*')
-/** Matches the end of a plain name that says by what it refers to a thing. */
-export const REFERENCE = /(uuid|id|slug|code|name|key|number|token|sku)s?$/
 /** Matches the plain name of a thing that may be a user. */
 export const PERSON =
   /(user|author|owner|member|customer|profile|friend|assignee|recipient|receiver|sender|participant|follow(ee|er|ing)?)$/
@@ -42,12 +40,6 @@ export const PERSON =
 export const SENDER = new Words('sender author owner from source')
 /** The second of two things of one kind. */
 export const DESTINATION = new Words('to dest destination target recipient receiver other second')
-/** Matches the kind in the plain name of a destination. A transfer needs two things of that kind. */
-export const DESTINATION_KIND = /^(?:to|dest|destination|target|recipient|receiver)(.+?)(?:id|number)$/
-/** Banks name accounts by their number. */
-export const ACCOUNT_NUMBER = new Words('accountnumber')
-/** A thing that was uploaded as a file. */
-export const UPLOADED = new Words('*photo *image avatar *picture attachment cover media document')
 /** The start of a period. */
 export const START = /^(start|valid|active)s?(date|at|time|from)$/
 

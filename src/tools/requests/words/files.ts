@@ -13,15 +13,7 @@ export const PRODUCTION = new Words('prod production stage staging')
 export const LOCAL = new Words('local* dev* test*')
 /** Matches code that may serve a document. */
 export const DOCUMENT_TOOL = /swagger|openapi/i
-/** Matches a path in code at which a document or its page may be served. */
-export const DOCUMENT_PATH =
-  /['"`](\/(?:[\w-]+\/){0,3}[\w.-]{0,30}(?:docs?|documentation|swagger|openapi|explorer)(?:[/.-][\w./-]{0,30})?)['"`]/gi
-/** Matches such a path without its first slash, as NestJS takes it. */
-export const RELATIVE_DOCUMENT_PATH =
-  /['"`]((?:api\/)?(?:v\d\/)?(?:api-?)?(?:docs?|documentation|swagger))['"`]/g
-/** Matches the path of the page of NestJS, whatever its name. */
-export const NEST_PAGE = /SwaggerModule\.setup\(\s*['"`]([\w/-]+)/g
-/** Matches the path of the page of swagger-ui-express, whatever its name. */
-export const EXPRESS_PAGE = /\.use\(\s*['"`]([\w/-]+)['"`],[^;]{0,100}?\.serve/g
+/** Matches a path at which a document or its page may be served. */
+export const DOCUMENT_PATH = /^[^{]*(docs?|documentation|swagger|openapi|json|ya?ml)$/i
 /** Matches the word before a token in the description of a scheme, because OpenAPI has no field for it. */
 export const DESCRIBED_PREFIX = /(?:Authorization: *|["'`])(Token|JWT) /

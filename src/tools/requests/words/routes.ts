@@ -59,7 +59,7 @@ export const INVITATION = new Words('invit*')
 export const WHO_AM_I = new Words('me profile currentuser user whoami')
 /** Matches a path that may end a login. Those that live in the memory of a service are not restored, so it is sent last. */
 export const ENDS_LOGIN = /password|\/(me|users?|accounts?)(\/\{[^}]*\})?$/i
-/** A cart is filled again for each order. */
+/** Its items can be removed only before the checkout. */
 export const CART = new Words('cart(s) basket(s)')
 /** Often stands outside the prefix of the other routes, so it says little about their address. */
 export const HEALTH = new Words('health* status ping metrics docs')
@@ -79,7 +79,5 @@ export const USING = new Words('apply redeem use validate check* join accept cla
 /** Names no resource, so the part before it says what a route is about. */
 export const NO_RESOURCE =
   /^(api|v\d+|create|add|new|all|list|get|update|my|search|admin|edit|delete|remove|by(id)?|\w?)$/
-/** Matches the verb in a part such as `create-order`, which is about orders. */
-export const VERB = /^(create|add|new|get|list)(?=[-_A-Z])|[-_](create|add)$/
 /** Documents differ in whether their routes include this prefix. */
 export const API_PREFIX = / (\/api)?(\/v\d+)?/

@@ -2,8 +2,8 @@
 import { integer } from 'fast-check'
 import { contextOf } from '../memory.js'
 import { jsonIn, plain } from '../operation.js'
-import type { Player } from '../player.js'
 import { when } from '../rules.js'
+import type { Sender } from '../sender.js'
 import type { RequestOptions } from '../source.js'
 import type { Prepared } from '../steps.js'
 import { written } from '../styles.js'
@@ -43,7 +43,7 @@ export class StepVariables {
 
   /** @param user - returns the user of the latest login */
   constructor(
-    private readonly player: Pick<Player, 'values' | 'memory'>,
+    private readonly sender: Pick<Sender, 'values' | 'memory'>,
     private readonly options: RequestOptions,
     private readonly user: () => User,
   ) {}
@@ -75,7 +75,7 @@ export class StepVariables {
       unset: (name) => this.ofScripts.delete(name),
       fill: (text) => this.fill(String(text), step),
       addHeader: (name, value) => (headers[name] = value),
-      chance: () => this.player.values.draw(integer({ min: 0, max: 2 ** 31 - 1 })) / (2 ** 31 + 1),
+      chance: () => this.sender.values.draw(integer({ min: 0, max: 2 ** 31 - 1 })) / (2 ** 31 + 1),
     })
     return headers
   }
@@ -104,7 +104,7 @@ export class StepVariables {
     const taken = this.given(name) ?? this.scripted(name) ?? this.exchanged(name) ?? this.partOf(name, step)
     if (this.unknown.has(name) && this.given(name) === undefined) this.listed.unknown.add(name)
     if (taken !== undefined) return inert(written(taken))
-    if (GENERATED.test(name)) return generated(name, this.player.values)
+    if (GENERATED.test(name)) return generated(name, this.sender.values)
     const declared = this.ofScripts.has(name) ? '' : step.declared(name)
     const token = this.tokenFor(name, step)
     if (token !== undefined && !declared?.includes('{{')) return this.linked(name, token)
@@ -151,7 +151,7 @@ export class StepVariables {
 
   /** Returns a value for a variable that has none: from an answer, or a new one. An empty segment would make the path that of another route. */
   private guessed(name: string, { operation: { path } }: Prepared, isEmpty: boolean): string {
-    const { values, memory } = this.player
+    const { values, memory } = this.sender
     const word = wordOf(name)
     const isSegment = path.includes(`{${word}}`)
     const isLink = LINK_VARIABLE.test(plain(word)) || isSegment
