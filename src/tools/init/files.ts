@@ -122,7 +122,7 @@ export const SKIPPED: readonly Listing[] = [
 const MOST_FILES = 5000
 
 /** Returns the files in a folder and below it, nearest first, without tests, builds and installed packages. */
-export function filesBelow(folder: string): string[] {
+function filesBelow(folder: string): string[] {
   const files: string[] = []
   for (
     let level = [folder], depth = 0;

@@ -1,4 +1,5 @@
 /** Splits the tasks of a search into batches. Each runs in a simulation of its own, so no result depends on which thread or shard runs which batch. */
+import { grouped } from '../report/causes/repeats.js'
 import type { Task } from './choose/tasks.js'
 import { isWriter, type Visit, writesOf } from './walk.js'
 
@@ -24,14 +25,12 @@ const pathOf = (route: string): string => route.slice(route.indexOf(' ') + 1)
 
 /** Returns batches with similar numbers of tasks. Routes with similar paths stay together, because they often share tables and the causes of findings. */
 export function batchesOf(tasks: readonly Task[], requests: number): Batch[] {
-  const routes = [...new Set(tasks.map(routeOf))].sort(
-    (a, b) => Number(pathOf(a) > pathOf(b)) - Number(pathOf(a) < pathOf(b)),
+  const byRoute = [...grouped(tasks, routeOf)].sort(
+    ([a], [b]) => Number(pathOf(a) > pathOf(b)) - Number(pathOf(a) < pathOf(b)),
   )
-  const byRoute = new Map(routes.map((route) => [route, [] as Task[]]))
-  for (const task of tasks) byRoute.get(routeOf(task))!.push(task)
   const parts = Array.from({ length: countOf(tasks.length, requests) }, (): Task[] => [])
   let before = 0
-  for (const own of byRoute.values()) {
+  for (const [, own] of byRoute) {
     parts[Math.floor((parts.length * (before + own.length / 2)) / tasks.length)].push(...own)
     before += own.length
   }

@@ -1,5 +1,6 @@
 /** Suspects as plain data, which other threads can merge and confirm. */
 import type { MessageFormat } from '../../engine/trace/message-format.js'
+import { grouped } from '../report/causes/repeats.js'
 import { WorkExperiment } from './background/work-experiment.js'
 import type { TestInput } from './confirm.js'
 import { acceptedIdsOf, causeOf, decisiveOf, findingOf, subjectOf } from './findings.js'
@@ -45,10 +46,8 @@ export const TRIED = 2
 
 /** Groups candidates by their cause, worst first. */
 export function byCause<T extends Pick<Candidate, 'rank' | 'position' | 'cause'>>(all: readonly T[]): T[][] {
-  const causes = new Map<string, T[]>()
-  for (const one of [...all].sort((a, b) => a.rank - b.rank || a.position - b.position))
-    causes.set(one.cause, [...(causes.get(one.cause) ?? []), one])
-  return [...causes.values()]
+  const sorted = all.toSorted((a, b) => a.rank - b.rank || a.position - b.position)
+  return [...grouped(sorted, ({ cause }) => cause).values()]
 }
 
 interface Context extends Pick<Attempt, 'recordings'> {

@@ -31,16 +31,14 @@ export interface RacesOptions extends RequestOptions {
 }
 
 const FIELDS: Record<keyof RacesOptions, true> = {
-  ...{
-    requests: true,
-    url: true,
-    headers: true,
-    values: true,
-    folder: true,
-    parameters: true,
-    seed: true,
-    shard: true,
-  },
+  requests: true,
+  url: true,
+  headers: true,
+  values: true,
+  folder: true,
+  parameters: true,
+  seed: true,
+  shard: true,
   ...{ only: true, pairs: true, interrupt: true, all: true, accepted: true, signal: true, onProgress: true },
 }
 

@@ -114,31 +114,17 @@ export class RaceRunner implements Runners {
       search.notes.add(reasonOf(result))
       break
     }
-    const { isDone, counts, raced, skipped, noise, notes } = search
+    const { isDone, counts, raced, skipped, noise, notes, taken } = search
+    const results = { batch, isDone, counts, raced, skipped, noise, notes: [...notes] }
     const survey = surveyOf(sources, search, this.servers(software), {
       formats: this.formats,
       folder: this.options.folder ?? '.',
       hasFlow: this.saving !== undefined || isFlow(sources[0]?.name ?? ''),
     })
     const { all = false } = this.options
-    const candidates = candidatesOf(search, {
-      all,
-      formats: this.formats,
-      formerNames: survey.formerNames,
-      recordings,
-    })
-    const searched = sender.secrets.withPlaceholders({
-      batch,
-      isDone,
-      counts,
-      raced,
-      skipped,
-      noise,
-      survey,
-      candidates,
-      notes: [...notes],
-    })
-    return { ...searched, taken: search.taken, privateValues: sender.secrets.all }
+    const candidates = candidatesOf(search, { ...survey, all, formats: this.formats, recordings })
+    const searched = sender.secrets.withPlaceholders({ ...results, survey, candidates })
+    return { ...searched, taken, privateValues: sender.secrets.all }
   }
 
   async confirm(attempts: readonly Attempt[]): Promise<Confirmed | string> {

@@ -15,24 +15,20 @@ export function formatted(time: number, format: string): string {
   const half = Number(hour) < 12 ? 'AM' : 'PM'
   const texts: Readonly<Record<string, string | number>> = {
     ...{ YYYY: year, yyyy: year, YY: year.slice(2), MMMM: monthName, MMM: monthName.slice(0, 3), MM: month },
-    ...{
-      M: Number(month),
-      DD: day,
-      D: Number(day),
-      dddd: dayName,
-      ddd: dayName.slice(0, 3),
-      d: date.getUTCDay(),
-    },
+    M: Number(month),
+    DD: day,
+    D: Number(day),
+    dddd: dayName,
+    ddd: dayName.slice(0, 3),
+    d: date.getUTCDay(),
     // In .NET, which writes the year in lower case, `dd` is the day of the month.
     dd: format.includes('yyyy') ? day : dayName.slice(0, 2),
-    ...{
-      HH: hour,
-      H: Number(hour),
-      hh: ofTwelve.padStart(2, '0'),
-      h: ofTwelve,
-      mm: minute,
-      m: Number(minute),
-    },
+    HH: hour,
+    H: Number(hour),
+    hh: ofTwelve.padStart(2, '0'),
+    h: ofTwelve,
+    mm: minute,
+    m: Number(minute),
     ...{ ss: second, s: Number(second), SSS: ms, Z: '+00:00', ZZ: '+0000', A: half, a: half.toLowerCase() },
     ...{ X: Math.floor(time / 1000), x: time },
   }

@@ -63,12 +63,14 @@ export function encoded(
     const { contentType, style, explode } = encoding?.[name] ?? {}
     return itemsFor(one, style, explode).map((item) => partOf(name, item, contentType))
   })
-  return {
-    type: `multipart/form-data; boundary=${BOUNDARY}`,
-    body: `${parts.join('')}--${BOUNDARY}--\r\n`,
-    isBinary: true,
-  }
+  return multipartOf(parts)
 }
+
+export const multipartOf = (parts: readonly string[]): Body => ({
+  type: `multipart/form-data; boundary=${BOUNDARY}`,
+  body: `${parts.join('')}--${BOUNDARY}--\r\n`,
+  isBinary: true,
+})
 
 /** Returns the values of the parts for one field. */
 function itemsFor(value: unknown, style: string | undefined, explode = true): unknown[] {
@@ -80,7 +82,7 @@ const ofType = (file: Upload, type = ''): Upload => (file === FILE ? (sampleFor(
 
 const quoted = (name: string): string => `"${asBytes(name).replace(/["\r\n]/g, escaped)}"`
 
-function partOf(name: string, value: unknown, stated: string | undefined): string {
+export function partOf(name: string, value: unknown, stated?: string): string {
   const head = `--${BOUNDARY}\r\nContent-Disposition: form-data; name=${quoted(name)}`
   if (value instanceof Upload) {
     const file = ofType(value, stated)

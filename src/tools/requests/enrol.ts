@@ -2,6 +2,7 @@ import { hasOptionalFields } from './builder.js'
 import { complaintsIn } from './complaints.js'
 import { Data, type Lookup } from './data/data.js'
 import { enterSeeded, hasHashes } from './data/seeded-accounts.js'
+import { fieldsIn } from './feedback/changes.js'
 import { EFFORT, refusalOf } from './feedback/progress.js'
 import { signInTwo } from './issuer.js'
 import { loginsOf } from './logins.js'
@@ -104,10 +105,10 @@ export class Enrolment {
   async addSeeded(): Promise<void> {
     const { sender } = this
     const [login] = this.having('login')
-    if (this.hasSeeded || login === undefined || sender.session.inside === undefined) return
+    if (this.hasSeeded || login === undefined) return
     this.hasSeeded = true
     if (this.lastLogin === undefined) await this.as(new User(''), [login])
-    const data = (await Data.of(sender.session))!
+    const data = await Data.of(sender.session)
     const [lookup, field] = lookupOf(data, this.lastLogin) ?? []
     const others = textFields(this.lastLogin).filter((name) => name !== field)
     const secret = others.find((name) => PASSWORD.test(plain(name))) ?? others.at(0)
@@ -259,9 +260,7 @@ function meetsGuard(route: Progress, all: readonly Progress[]): boolean {
 /** Returns the first lookup of a value that a request has sent, and the name of its field. */
 function lookupOf(data: Data, exchange: Exchange | undefined): [Lookup, string] | undefined {
   for (const lookup of data.lookupsIn(exchange?.statements ?? []).reverse()) {
-    const field = exchange!.built.fields.find(
-      ({ value }) => textIn(value).toLowerCase() === lookup.value.toLowerCase(),
-    )
+    const field = fieldsIn(exchange!, lookup).at(0)
     if (field !== undefined && typeof field.value === 'string') return [lookup, field.name]
   }
   return undefined
@@ -270,12 +269,14 @@ function lookupOf(data: Data, exchange: Exchange | undefined): [Lookup, string] 
 /** Returns the routes that may be a sign-up and a login, the most likely pair first. One of the two may be missing. */
 function pairsAmong(
   routes: readonly Progress[],
-  data: Data | undefined,
+  data: Data,
   makers: Sender['makers'],
 ): [signUp: Progress | undefined, login: Progress | undefined][] {
   const done = routes.filter(({ isDone }) => isDone)
-  const logins = routes.filter(({ isDone, latest }) => !isDone && textFields(latest).length <= 4)
-  const tableOf = ({ latest }: Progress): string | undefined => data && lookupOf(data, latest)?.[0].table
+  const logins = routes.filter(
+    ({ isDone, latest }) => (!isDone || latest!.changes.length === 0) && textFields(latest).length <= 4,
+  )
+  const tableOf = ({ latest }: Progress): string | undefined => lookupOf(data, latest)?.[0].table
   const belongs = (signUp: Progress, login: Progress): number =>
     Number(makers.get(tableOf(login) ?? '')?.operation === signUp.operation) +
     Number(textFields(login.latest).filter((name) => textFields(signUp.latest).includes(name)).length >= 2)
@@ -284,11 +285,11 @@ function pairsAmong(
   return [
     ...logins
       .flatMap((login) => done.map((signUp): [Progress, Progress] => [signUp, login]))
-      .filter((pair) => belongs(...pair) > 0)
+      .filter((pair) => pair[0] !== pair[1] && belongs(...pair) > 0)
       .sort((a, b) => belongs(...b) - belongs(...a)),
     ...done.filter(givesToken).map((signUp): [Progress, undefined] => [signUp, undefined]),
     ...logins
-      .filter((login) => data && hasHashes(data, tableOf(login) ?? ''))
+      .filter((login) => hasHashes(data, tableOf(login) ?? ''))
       .map((login): [undefined, Progress] => [undefined, login]),
   ]
 }

@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import { InputError, shown } from '../../engine/input/index.js'
 import { envelopeOf } from './calls/written-graphql.js'
 import { atLine, bytesOf, nameOf, textOf } from './documents.js'
+import { append } from './operation.js'
 import { headerName, Omissions, type Step, UPLOAD } from './steps.js'
 import { sampleFor, type Upload } from './uploads.js'
 import { type Program, programOf } from './written/expressions.js'
@@ -157,9 +158,7 @@ class HttpFile {
   /** Keeps the variable that a line defines. */
   private define({ text, number }: Line): void {
     const [, variable, value] = DEFINITION.exec(text) ?? []
-    if (variable === undefined) return
-    if (!this.definitions.has(variable)) this.definitions.set(variable, [])
-    this.definitions.get(variable)!.push({ text: value.trim(), number })
+    if (variable !== undefined) append(this.definitions, variable, { text: value.trim(), number })
   }
 
   /** Reads the lines before a request. Returns its comments, and the lines that name its scripts. */

@@ -7,7 +7,17 @@ export { FlowPass, type FlowStep, readFlow, stepName } from './flow.js'
 export { OF_ISSUER } from './issuer.js'
 export { keysIn } from './json.js'
 export { loginsOf, playAll } from './logins.js'
-export { fieldsOf, isDenied, isReading, isScalar, jsonIn, leavesOf, mapValues, plain } from './operation.js'
+export {
+  append,
+  fieldsOf,
+  isDenied,
+  isReading,
+  isScalar,
+  jsonIn,
+  leavesOf,
+  mapValues,
+  plain,
+} from './operation.js'
 export { cookiesOf, redirectedStatus, searchable, valueIn } from './recording/answer-text.js'
 export { occurrencesOf, quotedForPattern } from './recording/places.js'
 export { isRecordingFile, recordedValues, type RecordedValues } from './recording/recording.js'
@@ -22,4 +32,5 @@ export type { HttpAnswer, HttpRequest, Inside, RequestOptions, Sending, Session,
 export { routeKey, type Site, sourcesOf } from './sources.js'
 export { NOBODY } from './user.js'
 export { PASSWORD } from './words/fields.js'
+export { SIGN_UP } from './words/routes.js'
 export { asOther } from './written/step-request.js'

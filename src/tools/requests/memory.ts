@@ -1,6 +1,7 @@
 /** Gives a reference its first values by its name. If these are wrong, the statements of its request show the right ones. */
 import { leavesOf, type Operation, plain, singular } from './operation.js'
 import { collected, type Decision } from './rules.js'
+import { TOKEN } from './words/fields.js'
 import { NO_RESOURCE } from './words/routes.js'
 
 /** The weights of the places from which values come: earlier rows, reading answers, the rows of a request, and its answer. */
@@ -86,6 +87,7 @@ export class Memory {
       const isOutermost = !leaves.some((one) => one.names[0] === name && one.names.length < names.length)
       const fact = { value, user, weight: WEIGHTS[origin] - (isOutermost ? 0 : 2) }
       for (const kind of ['', ...kindsIn(parent)]) this.add(kind + kindsIn(name)[0], fact)
+      if (TOKEN.ends(name)) this.add('token', fact)
       for (const kind of isOutermost ? kinds : [])
         this.add(kind + kindsIn(name)[0], { ...fact, weight: fact.weight - Number(parent !== '') })
     }

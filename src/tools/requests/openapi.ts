@@ -19,7 +19,6 @@ import { type Document, References } from './references.js'
 import { linksAmong } from './stated-links.js'
 import { FILE, sampleFor } from './uploads.js'
 import { SECRET_PARAMETER } from './words/fields.js'
-import { DESCRIBED_PREFIX } from './words/files.js'
 
 const METHODS = ['post', 'get', 'put', 'patch', 'delete']
 /** The types of bodies, the best first. */
@@ -240,13 +239,12 @@ function securityOf(own: Fields, api: Fields): Pick<Operation, 'credentials' | '
   return { credentials, otherCredentials }
 }
 
-function credentialOf({ type, scheme, name, in: place, description }: Fields): Credential {
+function credentialOf({ type, scheme, name, in: place }: Fields): Credential {
   if (textIn(scheme ?? type).toLowerCase() === 'basic')
     return { place: 'basic', name: 'authorization', prefix: 'Basic ' }
   if (type === 'apiKey' && (place === 'query' || place === 'cookie'))
     return { place, name: textIn(name), prefix: '' }
   if (type === 'apiKey' && KEY_HEADER.test(textIn(name)))
     return { place: 'header', name: textIn(name).toLowerCase(), prefix: '' }
-  const word = DESCRIBED_PREFIX.exec(textIn(description))?.[1] ?? 'Bearer'
-  return { place: 'header', name: 'authorization', prefix: `${word} ` }
+  return { place: 'header', name: 'authorization', prefix: 'Bearer ' }
 }

@@ -148,3 +148,8 @@ export const mapValues = <A, B>(
   change: (value: A, key: string) => B,
 ): Record<string, B> =>
   Object.fromEntries(Object.entries(fields).map(([key, value]) => [key, change(value, key)]))
+
+export function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
+  if (lists.has(key)) lists.get(key)!.push(item)
+  else lists.set(key, [item])
+}

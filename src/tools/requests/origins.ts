@@ -53,7 +53,7 @@ export class Origins {
   /** Returns the origin of the service, those in its variables, that of a developer's machine, and none. */
   private candidatesFor({ url }: HttpRequest): (string | undefined)[] {
     const [own = ''] = url.match(ORIGIN) ?? []
-    const all = new Set(this.session.inside?.variables.flatMap((value) => value.match(ORIGIN) ?? []))
+    const all = new Set(this.session.inside.variables.flatMap((value) => value.match(ORIGIN) ?? []))
     const isLocal = (origin: string): boolean => /\/\/(localhost|127\.)/.test(origin)
     const named = [...all].sort((a, b) => Number(isLocal(b)) - Number(isLocal(a))).slice(0, MOST.named)
     return [own, ...named, own.replace(/\/\/[^:]*/, '//localhost'), undefined]

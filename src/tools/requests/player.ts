@@ -30,9 +30,10 @@ export class Player {
       memory.learn(rows, kindsIn(table), 'seeded')
     await enrolment.enrol()
     await this.write()
+    // A sign-up may succeed at once, or only when feedback has found its fields.
     if (await enrolment.discover()) await this.write()
-    for (const route of this.open('read')) await feedback.reach(route, EFFORT.hints)
-    await feedback.reachAll(this.open('create', 'update', 'finish', 'read'))
+    await this.reachOthers()
+    if (await enrolment.discover()) await this.write().then(() => this.reachOthers())
     for (const route of this.open('login', 'confirm', 'refresh', 'reset'))
       await feedback.reach(route, EFFORT.hints)
     // A service may keep logins in its memory, which is not restored.
@@ -41,6 +42,11 @@ export class Player {
     for (const route of this.open('spoil').sort((a, b) => rank(a) - rank(b))) await feedback.reach(route)
     if (routes.some(({ latest }) => latest && isDenied(latest.answer) && !latest.built.request.user))
       loginsOf(session).wasMissed = true
+  }
+
+  private async reachOthers(): Promise<void> {
+    for (const route of this.open('read')) await this.feedback.reach(route, EFFORT.hints)
+    await this.feedback.reachAll(this.open('create', 'update', 'finish', 'read'))
   }
 
   private open(...roles: Role[]): Progress[] {
@@ -52,6 +58,7 @@ export class Player {
     const { routes, builder, actor } = this.sender
     for (const route of routes.filter(({ isDone }) => !isDone))
       Object.assign(route, { user: actor, latest: undefined })
+    this.feedback.forget()
     const waiting = (...roles: Role[]): Progress[] => this.open(...roles).filter(({ latest }) => !latest)
     const isComplete = (route: Progress): boolean => !builder.build(route).isIncomplete
     const isPossible = (route: Progress): boolean => builder.build(route).missing.length === 0

@@ -36,7 +36,7 @@ export class Reader {
   ) {}
 
   /** @param text - returns the text of the document */
-  tried<T>(read: () => T, text: () => string): T[] {
+  tried<T>(read: () => T, text = (): string => ''): T[] {
     try {
       return [read()]
     } catch (error) {
@@ -45,6 +45,11 @@ export class Reader {
       if (WRITING_METHOD.test(text())) this.unread.push(error.field)
       return []
     }
+  }
+
+  /** Returns the result of `read`, or none if a file that was only found is invalid. */
+  private ofFile<T>(file: string, read: () => T): T[] {
+    return this.tried(read, () => textOrNothing(file, Infinity))
   }
 
   files(all: readonly string[]): Source[] {
@@ -66,10 +71,7 @@ export class Reader {
     const documents = files
       .filter((file) => !isHttpFile(file))
       .flatMap((file) =>
-        this.tried(
-          () => ({ name: nameOf(file), file, value: parsed(nameOf(file), textOf(file)) }),
-          () => textOrNothing(file, Infinity),
-        ),
+        this.ofFile(file, () => ({ name: nameOf(file), file, value: parsed(nameOf(file), textOf(file)) })),
       )
       .filter(({ name, value }) => {
         const variables = isOpenApi(value) || isCollection(value) ? undefined : environmentIn(value)
@@ -79,19 +81,14 @@ export class Reader {
         return variables === undefined
       })
       .sort((a, b) => Number(isOpenApi(b.value)) - Number(isOpenApi(a.value)))
-    const sources = documents.flatMap((document) =>
-      this.tried(
-        () => this.source(document),
-        () => textOrNothing(document.file, Infinity),
-      ),
-    )
+    const sources = documents.flatMap((document) => this.ofFile(document.file, () => this.source(document)))
     const variablesOf = (file: string): Map<string, string> =>
       new Map(this.isForFlow ? [] : [...environmentNear(file, this.folder), ...this.environment])
     const scripts = files.filter(isHttpFile).flatMap((file) =>
-      this.tried(
-        () => ({ name: nameOf(file), ...readHttpFile(file, this.folder, variablesOf(file)) }),
-        () => textOrNothing(file, Infinity),
-      ),
+      this.ofFile(file, () => ({
+        name: nameOf(file),
+        ...readHttpFile(file, this.folder, variablesOf(file)),
+      })),
     )
     if (scripts.length === 0) return sources
     // One file often has the login that the others need.
@@ -110,11 +107,7 @@ export class Reader {
   }
 
   schema(files: readonly string[]): GraphqlFiles | undefined {
-    if (files.length === 0) return undefined
-    return this.tried(
-      () => readGraphqlFiles(files),
-      () => '',
-    ).at(0)
+    return files.length === 0 ? undefined : this.tried(() => readGraphqlFiles(files)).at(0)
   }
 
   source(document: Document): Source {

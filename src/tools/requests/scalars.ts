@@ -163,7 +163,7 @@ function usualTexts({ name, schema, example }: Field, { isEmail, isVaried }: Wis
     ...(isEmail ? ['WORD@example.com'] : []),
     ...(typeof example === 'string' && isVaried ? [varied(example, values)] : []),
     ...(isUuid ? [values.draw(uuid({ version: 4 }))] : []),
-    FORMATS.get(format) ?? decided(TEXTS, [format]) ?? decided(TEXTS, [name]) ?? 'WORD',
+    FORMATS.get(format) ?? decided(TEXTS, format) ?? decided(TEXTS, name) ?? 'WORD',
     ...(format === 'time' ? ['12:00:00', '12:00'] : []),
     'WORD',
   ]

@@ -113,7 +113,7 @@ class Script {
       routes === ''
         ? []
         : [`refused as written, and tried again with generated values for their variables: ${routes}`]
-    for (const note of [...this.variables.notes(), ...others]) this.session.note?.(`${document}: ${note}`)
+    for (const note of [...this.variables.notes(), ...others]) this.session.note(`${document}: ${note}`)
     await this.player.play()
     loginsOf(this.session).offer(this.player.sender.users)
   }

@@ -2,6 +2,7 @@ import { isObject } from '../../engine/input/index.js'
 import { Addresses } from './addresses.js'
 import { type Attempt, Builder, type Built, OWN_TOKEN, scalarsIn } from './builder.js'
 import { complaintsIn } from './complaints.js'
+import { idOf } from './data/data.js'
 import { type Done, loginsOf } from './logins.js'
 import { unwrapped } from './calls/call.js'
 import { tokensIn } from './mails.js'
@@ -139,7 +140,7 @@ export class Sender {
         undoesRemoval: !isEnrolling,
         variants: variants.map(from),
       })
-      const seen: Inside['last'] = this.session.inside?.last ?? { statements: [], changes: [], isUndone }
+      const seen = this.session.inside.last
       return { built: { ...built, request }, answer: explained(unwrapped(operation, answer), seen), ...seen }
     })
     Object.assign(route, { writes: this.writes, latest })
@@ -159,6 +160,14 @@ export class Sender {
       this.newIds.set(id, { maker: route, keys })
     for (const [next, name, value] of statedValues(route.operation, built, answer))
       this.byRoute.get(next)?.stated.set(name, value)
+  }
+
+  /** Reads the list of a new row whose id the answer lacks. Campaigns see no rows, so their flow must take the id from there. */
+  async showNewRow({ operation: { path }, latest, user, isEnrolling }: Progress): Promise<void> {
+    const ids = latest!.changes.flatMap(({ change, row }) => (change === 'added' ? idOf(row) : []))
+    const list = this.byRoute.get(`GET ${path.replace(/\/(create|add|new)$/, '')}`)
+    if (list && !isEnrolling && ids.length > 0 && !ids.some((id) => latest!.answer.text.includes(id)))
+      await this.exchange({ ...list, user })
   }
 
   private isUndone({ role, operation, isEnrolling = false }: Progress): boolean {
@@ -198,7 +207,7 @@ export class Sender {
     answer: HttpAnswer,
     user: User,
     isOwn: boolean,
-    changes = this.session.inside?.last.changes ?? [],
+    changes = this.session.inside.last.changes,
   ): void {
     const route = this.byRoute.get(operation.route)!
     const isAccount = isEntry(route.role)

@@ -90,7 +90,7 @@ export interface Session {
   /** The address of the `oidcIssuer` of the scenario, if it has one. */
   readonly issuer?: string | undefined
   /** Adds a sentence to the notes of the result. */
-  note?(text: string): void
+  note(text: string): void
   /** Sends a request, and waits until the service has finished its work. Each request that succeeds and writes is raced later. */
   send(request: HttpRequest, sending?: Sending): Promise<HttpAnswer>
   /** Calls `act`, which sends requests. If it returns undefined, the data is restored and these requests are forgotten. With `replacesLast`, they take the place of the last request. */
@@ -99,8 +99,7 @@ export interface Session {
   sent(): Promise<DataTables>
   /** Returns the data of all servers, by names such as `db/users`. */
   tables(): Promise<DataTables>
-  /** Default: only the answers are known. */
-  readonly inside?: Inside
+  readonly inside: Inside
 }
 
 /** Requests for a service, such as those of an OpenAPI document. */

@@ -11,7 +11,7 @@ export class Upload {
 }
 
 /** A PNG image of one pixel. */
-export const IMAGE = atob(
+const IMAGE = atob(
   'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==',
 )
 

@@ -81,35 +81,20 @@ export const OMISSIONS: readonly Decision<Optional, boolean>[] = [
   },
 ]
 
+type TextRule = Decision<string, string>
+
 /** Returns a rule that gives a text to the formats and the names with one of these words. */
-function textRule(
-  name: string,
-  place: 'is' | 'isIn' | 'ends',
-  list: string,
-  text: string,
-): Decision<readonly string[], string> {
+function textRule(name: string, place: 'is' | 'isIn' | 'ends', list: string, text: string): TextRule {
   const words = new Words(list)
-  return {
-    name,
-    reason: 'Validators refuse a random word.',
-    decide: (names) =>
-      when(
-        names.some((one) => words[place](one)),
-        text,
-      ),
-  }
+  return { name, reason: 'Validators refuse a random word.', decide: (one) => when(words[place](one), text) }
 }
 
-/** Gives a text for the format and the name of a field. `WORD` and `DIGITS` stand for random parts, and `TURN` for a number from 1. Default: a word. */
-export const TEXTS: readonly Decision<readonly string[], string>[] = [
+/** Gives a text for the format or the name of a field. `WORD` and `DIGITS` stand for random parts, and `TURN` for a number from 1. Default: a word. */
+export const TEXTS: readonly TextRule[] = [
   {
     name: 'strong password',
     reason: 'Services demand letters of both cases, a digit and a sign.',
-    decide: (names) =>
-      when(
-        names.some((one) => PASSWORD.test(plain(one))),
-        USUAL_PASSWORD,
-      ),
+    decide: (name) => when(PASSWORD.test(plain(name)), USUAL_PASSWORD),
   },
   textRule('URL', 'ends', '*url(s) uri urireference website link', 'https://example.com/WORD.png'),
   textRule('image', 'is', 'image avatar photo picture', 'https://example.com/WORD.png'),

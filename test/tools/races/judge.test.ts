@@ -254,5 +254,5 @@ it('links generated values to answers, so that a request fits another run', () =
 it('does not take the id of an item for that of its order', () => {
   const memory = new Memory()
   memory.learn({ id: 1, items: [{ id: 2 }] }, ['order'], 'written')
-  expect([memory.find('orderId', []), memory.find('itemId', [])]).toEqual([[1], [2]])
+  expect([memory.find('orderId', []), memory.find('itemId', [])]).toEqual([['1'], ['2']])
 })

@@ -276,17 +276,6 @@ const documents: Record<string, Example> = {
   API_PREFIX: [() => routeKey('GET /api/v1/a') === routeKey('GET /a'), 'true'],
   DOCUMENT_TOOL: [() => servedAt('/swagger.json', `require('hapi-swagger')`), '/served'],
   DOCUMENT_PATH: [() => servedAt('/spec/openapi', `app.get('/spec/openapi', send)`), '/served'],
-  DESCRIBED_PREFIX: [
-    () =>
-      sentFor(
-        api(
-          { '/signup': { post: {} }, '/a': { get: {} } },
-          { securityDefinitions: { a: { description: 'Authorization: Token x' } } },
-        ),
-        { 'POST /signup': newToken, 'GET /a': () => OK },
-      ),
-    'Token t1',
-  ],
   SECRET_PARAMETER: [
     () => sentFor(api({ '/a': { get: { parameters: [{ in: 'query', name: 'token' }] } } }), {}),
     '?token=',

@@ -39,6 +39,7 @@ export class FakeService implements Session {
     const saved = structuredClone(this.data)
     const [status, json, headers = {}] = this.answer(request)
     if (sending.isUndone) this.data = saved
+    Object.assign(this.inside.last, { isUndone: sending.isUndone })
     this.log.push({ ...request, ...sending, status })
     this.all.push(this.log.at(-1)!)
     const text = typeof json === 'string' ? json : (JSON.stringify(json) ?? '')
@@ -60,6 +61,21 @@ export class FakeService implements Session {
       if (match) return handle({ path, query, headers, body: value, data: this.data }, ...match.slice(1))
     }
     return [404]
+  }
+
+  note(_text: string): void {}
+
+  /** It shows no statements and no code. */
+  readonly inside: Session['inside'] = {
+    last: { isUndone: false, statements: [], changes: [] },
+    stated: new Map(),
+    seeded: {},
+    variables: [],
+    code: [],
+    columns: () => Promise.resolve({}),
+    missingIn: () => Promise.resolve([]),
+    mayEdit: () => false,
+    edit: () => Promise.resolve(undefined),
   }
 
   sent = (): Promise<DataTables> => Promise.resolve({ 'mail/mails': this.data.mails ?? [] })

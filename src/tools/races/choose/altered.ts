@@ -1,6 +1,6 @@
 /** Makes other requests from one that has succeeded. */
 import type { DataRow } from '../../../hosting/server/index.js'
-import { fieldsOf, type HttpRequest, jsonIn, mapValues } from '../../requests/index.js'
+import { fieldsOf, type HttpRequest, jsonIn, mapValues, plain, when } from '../../requests/index.js'
 import { rowIdOf } from '../trials/changes.js'
 import type { Visit } from '../walk.js'
 
@@ -10,19 +10,12 @@ export const isScalar = (value: unknown): value is Scalar =>
   typeof value === 'string' || typeof value === 'number'
 
 /** Returns the body of a request if it is JSON or a form. */
-export function bodyOf({ body, headers }: HttpRequest): unknown {
+function bodyOf({ body, headers }: HttpRequest): unknown {
   if (body === undefined) return undefined
   return isForm(headers) ? Object.fromEntries(new URLSearchParams(body)) : jsonIn(body)
 }
 
 const isForm = (headers: HttpRequest['headers']): boolean => /urlencoded/.test(headers['content-type'] ?? '')
-
-export function withBody(request: HttpRequest, body: unknown): HttpRequest {
-  const text = isForm(request.headers)
-    ? String(new URLSearchParams(body as Record<string, string>))
-    : JSON.stringify(body)
-  return { ...request, body: text }
-}
 
 /** Returns a value in which `change` has replaced parts, outer ones first. A part for which it returns undefined stays. */
 export function mapped(value: unknown, change: (part: unknown, path: string) => unknown, path = ''): unknown {
@@ -41,24 +34,25 @@ export function partsOf(request: HttpRequest): Map<string, unknown> {
 
 const segmentsOf = ({ url }: HttpRequest): string[] => new URL(url).pathname.split('/')
 
-/** Returns a request with other values at these places. A number stays a number. */
-export function withParts(request: HttpRequest, parts: ReadonlyMap<string, unknown>): HttpRequest {
-  const url = new URL(request.url)
-  url.pathname = segmentsOf(request)
-    .map((segment, i) =>
-      parts.has(`url ${i}`) ? encodeURIComponent(parts.get(`url ${i}`) as Scalar) : segment,
-    )
-    .join('/')
-  const moved = [...parts.keys()].some((place) => place.startsWith('url '))
-    ? { ...request, url: url.href }
-    : request
-  if ([...parts.keys()].every((place) => place.startsWith('url '))) return moved
-  const typed = (old: unknown, value: unknown): unknown =>
+/** Returns a request with another value at a place. A number stays a number. */
+export function withPart(request: HttpRequest, place: string, value: unknown): HttpRequest {
+  if (place.startsWith('url ')) {
+    const url = new URL(request.url)
+    url.pathname = segmentsOf(request)
+      .with(Number(place.slice(4)), encodeURIComponent(value as Scalar))
+      .join('/')
+    return { ...request, url: url.href }
+  }
+  const typed = (old: unknown): unknown =>
     !isScalar(value) ? value : typeof old === 'number' ? Number(value) : String(value)
-  return withBody(
-    moved,
-    mapped(bodyOf(request), (old, path) => typed(old, parts.get(path))),
-  )
+  const body = mapped(bodyOf(request), (old, path) => when(path === place, typed(old))) as Record<
+    string,
+    string
+  >
+  return {
+    ...request,
+    body: isForm(request.headers) ? String(new URLSearchParams(body)) : JSON.stringify(body),
+  }
 }
 
 /** Returns the id of a row as a request would name it. */
@@ -84,13 +78,9 @@ const ROWS = 500
 export function alternativesOf({ request, base, statements }: Visit): Alternatives[] {
   const tables = new Set(statements.flatMap(({ reads, writes }) => [...writes, ...reads]))
   const parts = [...partsOf(request)].filter(([, value]) => isScalar(value) && value !== '').reverse()
-  const plain = (name = ''): string => name.toLowerCase().replace(/[^a-z]/g, '')
   return parts.flatMap(([place, value]) => {
-    const name = plain(
-      place.startsWith('url ')
-        ? request.route.split('/').at(Number(place.slice(4)) - segmentsOf(request).length)
-        : place.split('/').at(-1),
-    )
+    const inRoute = request.route.split('/').at(Number(place.slice(4)) - segmentsOf(request).length) ?? ''
+    const name = plain(place.startsWith('url ') ? inRoute : place.split('/').at(-1)!)
     const rankOf = ({ table, column }: { table: string; column: string }): number =>
       plain(column) === name ? 0 : name.includes(plain(table.split('/')[1]).replace(/s$/, '')) ? 1 : 2
     const found = [...tables].flatMap((table) =>
@@ -137,9 +127,8 @@ export function storedTexts({ request, outcome }: Visit): string[] {
 /** Returns a request in which these texts have a number, so that no unique name refuses it. */
 export function numbered(request: HttpRequest, texts: readonly string[], n: number): HttpRequest {
   const places = [...partsOf(request)].filter(([, value]) => n > 0 && texts.includes(value as string))
-  if (places.length === 0) return request
-  return withParts(
+  return places.reduce(
+    (one, [place, text]) => withPart(one, place, (text as string).replace(/(?=@)|$/, String(n))),
     request,
-    new Map(places.map(([place, text]) => [place, (text as string).replace(/(?=@)|$/, String(n))])),
   )
 }

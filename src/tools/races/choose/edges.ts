@@ -4,7 +4,7 @@ import type { HttpRequest } from '../../requests/index.js'
 import { type Change, changesBetween } from '../trials/changes.js'
 import { isSuccess } from '../trials/http.js'
 import { isWriter, type Visit, type Walk, writesOf } from '../walk.js'
-import { alternativesOf, numbered, partsOf, storedTexts, withParts } from './altered.js'
+import { alternativesOf, numbered, partsOf, storedTexts, withPart } from './altered.js'
 import type { Group } from './groups.js'
 import { type Renewal, renewalsOf } from './renewed.js'
 
@@ -22,7 +22,7 @@ export const checksWhatItWrites = (visit: Visit): boolean =>
   visit.statements.length > 1 && visit.statements.some(({ reads }) => meet(reads, writesOf(visit)))
 
 /** Returns whether the data has caused a refusal, and not the form of the request or a limit in memory. */
-export const isRefusedBy = ({ answer, statements }: Visit, tables: readonly string[]): boolean =>
+const isRefusedBy = ({ answer, statements }: Visit, tables: readonly string[]): boolean =>
   answer.status >= 400 && statements.some(({ reads }) => meet(reads, tables))
 
 /** Requests of one kind, which are sent one after the other. */
@@ -49,7 +49,7 @@ export async function edgeOf(walk: Walk, visit: Visit): Promise<Group | undefine
   const ofOtherRows = alternativesOf(visit)
     .filter(({ isState }) => !isState)
     .slice(0, IDS)
-    .map(({ place, values }) => values.slice(0, MOST).map((id) => withParts(request, new Map([[place, id]]))))
+    .map(({ place, values }) => values.slice(0, MOST).map((id) => withPart(request, place, id)))
   const ofNewRows = accumulates(visit) ? renewalsOf(walk, visit) : []
   for (const series of [
     ...withNewTexts(visit),
@@ -87,8 +87,7 @@ export function quantitiesOf({ request, outcome }: Visit): string[] {
 /** Doubles a quantity as often as the service accepts it, and then repeats that request until it is refused. */
 export async function edgeOfQuantity(walk: Walk, visit: Visit, place: string): Promise<Group | undefined> {
   const value = partsOf(visit.request).get(place) as number
-  const raised = (power: number): HttpRequest =>
-    withParts(visit.request, new Map([[place, value * 2 ** power]]))
+  const raised = (power: number): HttpRequest => withPart(visit.request, place, value * 2 ** power)
   const isAccepted = async (power: number): Promise<boolean> =>
     isSuccess(await (await walk.before(visit)).repeat(visit, raised(power)))
   if (await isAccepted(LARGEST_POWER)) return undefined

@@ -1,3 +1,4 @@
+import { grouped } from '../../report/causes/repeats.js'
 import { identifiersIn } from '../judge/normalise.js'
 import { conflictsOf, meet } from '../judge/schedules.js'
 import type { HttpRequest } from '../../requests/index.js'
@@ -36,12 +37,8 @@ const CAUSES = 2
  * themselves, because the flow may lead to a limit.
  */
 export function writersIn(visits: readonly Visit[]): { first: Visit[]; later: Visit[] } {
-  const found = new Map<string, Visit[]>()
-  for (const visit of visits.filter(isWriter)) {
-    const key = `${visit.request.route} ${writesOf(visit).sort().join()}`
-    found.set(key, [...(found.get(key) ?? []), visit])
-  }
-  const all = [...found.values()]
+  const wayOf = (visit: Visit): string => `${visit.request.route} ${writesOf(visit).sort().join()}`
+  const all = [...grouped(visits.filter(isWriter), wayOf).values()]
   const first = all.map(([visit, ...others]) => {
     const variants = [...(visit.variants ?? []), ...others.map(({ request }) => request)].slice(0, VARIANTS)
     return others.length === 0 ? visit : { ...visit, variants }

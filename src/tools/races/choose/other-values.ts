@@ -1,7 +1,7 @@
 /** Sends a request with other values that the data has: other rows, and other states such as roles. */
 import { type HttpRequest, isReading } from '../../requests/index.js'
 import { isWriter, type Visit, type Walk } from '../walk.js'
-import { type Alternatives, alternativesOf, withParts } from './altered.js'
+import { type Alternatives, alternativesOf, withPart } from './altered.js'
 import { type Group, refusedPairs } from './groups.js'
 import { isSuccess } from '../trials/http.js'
 
@@ -11,7 +11,7 @@ const MOST = 8
 /** Returns the requests with other values at one place, and then at two: another state for each other row. */
 function variantsOf({ request }: Visit, all: readonly Alternatives[]): HttpRequest[] {
   const changed = (one: HttpRequest, { place, values }: Alternatives): HttpRequest[] =>
-    values.slice(0, 2).map((value) => withParts(one, new Map([[place, value]])))
+    values.slice(0, 2).map((value) => withPart(one, place, value))
   const ofRows = all
     .filter(({ isState }) => !isState)
     .slice(0, 2)
@@ -47,8 +47,7 @@ export async function edgeOfStates(walk: Walk, visit: Visit): Promise<Group | un
   const all = alternativesOf(visit)
   const state = all.find(({ isState }) => isState)!
   const rows = [visit.request, ...variantsOf(visit, all.filter(({ isState }) => !isState).slice(0, 1))]
-  const inState = (value: string): HttpRequest[] =>
-    rows.map((one) => withParts(one, new Map([[state.place, value]])))
+  const inState = (value: string): HttpRequest[] => rows.map((one) => withPart(one, state.place, value))
   const branch = await walk.before(visit)
   for (const request of [...rows, ...inState(state.values[0]), ...rows]) {
     const { answer } = await branch.visit(request)

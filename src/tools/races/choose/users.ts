@@ -2,7 +2,7 @@
 import type { DataRow, DataTables } from '../../../hosting/server/index.js'
 import type { HttpRequest } from '../../requests/index.js'
 import type { Visit } from '../walk.js'
-import { idIn, isScalar, partsOf, withParts } from './altered.js'
+import { idIn, isScalar, partsOf, withPart } from './altered.js'
 
 const isCredential = ([name]: readonly string[]): boolean => /auth|cookie|token|session|key|user/.test(name)
 
@@ -73,7 +73,7 @@ export function mirrored(
   })
   if (naming === undefined) return []
   const aimed = (one: HttpRequest, row: DataRow): HttpRequest =>
-    withParts(one, new Map([[naming.place, valueOf(row, naming.column)]]))
+    withPart(one, naming.place, valueOf(row, naming.column))
   return ofOtherUsers(request, at, visits).flatMap((other) => {
     const row = rowOfUser(other, visits, tables)
     return row === undefined || row === own

@@ -2,7 +2,7 @@
 import type { HttpRequest } from '../../requests/index.js'
 import { isSuccess } from '../trials/http.js'
 import { isWriter, type Visit, type Walk } from '../walk.js'
-import { alternativesOf, isScalar, mapped, partsOf, withBody, withParts } from './altered.js'
+import { alternativesOf, isScalar, mapped, partsOf, withPart } from './altered.js'
 import type { Group } from './groups.js'
 import { mirrored, ofOtherUsers } from './users.js'
 
@@ -49,7 +49,7 @@ export function withDisjointFields({ request, outcome }: Visit): Candidates {
       // Fields that are not stored, such as a version or a password, may be required.
       const only = (name: string): HttpRequest => {
         const part = Object.fromEntries(entries.filter(([other]) => other === name || !names.includes(other)))
-        return place === '' ? withBody(request, part) : withParts(request, new Map([[place, part]]))
+        return withPart(request, place, part)
       }
       return names.slice(1).map((name, i) => [only(names[i]), only(name)])
     })
@@ -61,18 +61,14 @@ const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.s
 /** Returns pairs whose lists have opposite orders, so that they take their locks in opposite orders. A list of one row gets a second one. */
 export function withReversedLists(visit: Visit): Candidates {
   const { request } = visit
-  const withList = (place: string, list: readonly unknown[]): HttpRequest =>
-    place === '' ? withBody(request, list) : withParts(request, new Map([[place, list]]))
   const lists = [...partsOf(request)].filter((part): part is [string, unknown[]] => Array.isArray(part[1]))
   return lists.flatMap(([place, list]): Candidates => {
     if (list.length > 1)
-      return isSame(list, list.toReversed()) ? [] : [[request, withList(place, list.toReversed())]]
+      return isSame(list, list.toReversed()) ? [] : [[request, withPart(request, place, list.toReversed())]]
     const sibling = alternativesOf(visit).find((one) => !one.isState && one.place.startsWith(`${place}/0`))
     if (sibling === undefined || sibling.values.length === 0) return []
-    const [second] = partsOf(withParts(request, new Map([[sibling.place, sibling.values[0]]]))).get(
-      place,
-    ) as unknown[]
-    return [[withList(place, [list[0], second]), withList(place, [second, list[0]])]]
+    const [second] = partsOf(withPart(request, sibling.place, sibling.values[0])).get(place) as unknown[]
+    return [[withPart(request, place, [list[0], second]), withPart(request, place, [second, list[0]])]]
   })
 }
 
@@ -87,18 +83,7 @@ export function withSwappedRows(visit: Visit): Candidates {
       rows.slice(i + 1).flatMap((b): Candidates => {
         const [first, second] = [parts.get(a.place), parts.get(b.place)]
         if (a.table !== b.table || !a.values.includes(String(second))) return []
-        return [
-          [
-            request,
-            withParts(
-              request,
-              new Map([
-                [a.place, second],
-                [b.place, first],
-              ]),
-            ),
-          ],
-        ]
+        return [[request, withPart(withPart(request, a.place, second), b.place, first)]]
       }),
     )
     .slice(0, FIELDS)
@@ -123,7 +108,7 @@ export function withOtherValue({ request, variants = [], outcome }: Visit): Cand
           ? value + 1
           : cells.find(([at, cell]) => at === path && cell !== value)?.[1]
       return isScalar(next)
-        ? [...new Set([other, request])].map((one) => [request, withParts(one, new Map([[place, next]]))])
+        ? [...new Set([other, request])].map((one) => [request, withPart(one, place, next)])
         : []
     })
     .slice(0, 2 * FIELDS)

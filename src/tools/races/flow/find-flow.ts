@@ -1,7 +1,7 @@
 import { basename } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
 import type { Scenario } from '../../../runs/scenario/index.js'
-import { type HttpRequest, isDenied, isFlow, textOf } from '../../requests/index.js'
+import { type HttpRequest, isDenied, isFlow, SIGN_UP, textOf } from '../../requests/index.js'
 import type { RacesOptions } from '../options.js'
 import { errorSentence, lackedTable } from '../remedies.js'
 import { untested } from '../report/parts.js'
@@ -29,14 +29,17 @@ interface Work {
   readonly lacksTable: boolean
 }
 
-export interface FoundFlow extends Work, Pick<Service, 'unknownHosts' | 'calledPorts' | 'databases'> {
+interface Facts extends Pick<Service, 'unknownHosts' | 'calledPorts' | 'databases'> {
+  /** The first error during the start. */
+  readonly startError: string | undefined
+}
+
+export interface FoundFlow extends Work, Facts {
   readonly file: string
   /** Its text before and after the search, and whether it has new requests. */
   readonly before: string | undefined
   readonly text: string
   readonly isLonger: boolean
-  /** The first error during the start. */
-  readonly startError: string | undefined
   readonly notes: readonly string[]
 }
 
@@ -54,29 +57,18 @@ export async function findFlow(
 ): Promise<FoundFlow> {
   const runner = new RaceRunner(scenario, options, { file: given })
   const before = isFlow(runner.flow) ? textOf(runner.flow) : undefined
-  let seen:
-    | (Pick<FoundFlow, 'unknownHosts' | 'calledPorts' | 'databases' | 'startError'> & {
-        walk: Walk
-        root: string
-      })
-    | undefined
+  let seen: { walk: Walk; root: string; facts: Facts } | undefined
   const searched = await runner.search(0, {
     ...{ onProgress: options.onProgress ?? String, isAborted: () => false, handsOver: () => true },
     async afterWalk(walk, service) {
       if (probe) await probeGuards(walk.visits, probe)
-      const { unknownHosts, calledPorts, databases, startError } = service
-      seen = {
-        walk,
-        root: `${service.origins[0]}/`,
-        unknownHosts,
-        calledPorts,
-        databases,
-        startError: startError && errorSentence(startError),
-      }
+      const { unknownHosts, calledPorts, databases, origins } = service
+      const startError = service.startError && errorSentence(service.startError)
+      seen = { walk, root: `${origins[0]}/`, facts: { unknownHosts, calledPorts, databases, startError } }
     },
   })
   if (seen === undefined) throw new InputError('', `the service does not run: ${searched.notes.at(-1)}`)
-  const [{ walk, root, ...facts }, { routes, sources }, file] = [seen, searched.survey, runner.flow]
+  const [{ walk, root, facts }, { routes, sources }, file] = [seen, searched.survey, runner.flow]
   const text = orGuess(root, flowText(walk, routes, sources, before))
   const [blocks, work] = [blocksIn(text), workIn(walk.visits, searched, facts.databases)]
   const lineOf = (route: string): number | undefined => blocks.findLast((one) => one.route === route)?.line
@@ -136,10 +128,10 @@ function workIn(visits: readonly Visit[], searched: Searched, databases: readonl
   const isLockedOut = logins.size > 0 && !hasUser && writing.some((route) => statusOf(route) === 401)
   const stores = (route: string): boolean =>
     writers.get(route)?.some((table) => databases.includes(table.split('/')[0])) === true
-  // Routes are sent after those that they need. Requests without a body have only looked for the address.
+  // Routes are sent after those that they need, but a login may precede its sign-up. Requests without a body have only looked for the address.
   const sent = visits.filter(({ request }) => request.body !== undefined).map(({ request }) => request.route)
   const order = [
-    ...sent.filter((route) => statusOf(route) >= 400),
+    ...[...sent.filter((route) => SIGN_UP.isIn(route)), ...sent].filter((route) => statusOf(route) >= 400),
     ...writing,
     ...open.map(({ route }) => route),
   ]

@@ -74,7 +74,7 @@ export async function sourcesWith(own: string, options: RequestOptions, site: Si
 async function send(step: FlowStep, pass: FlowPass, session: Session): Promise<void> {
   const { name, marks, unique, place, role } = step
   const built = pass.build(step)
-  if (typeof built === 'string') return session.note!(`${place}: not sent, because ${built} has no value`)
+  if (typeof built === 'string') return session.note(`${place}: not sent, because ${built} has no value`)
   const { user } = built
   const request = isEdit(step)
     ? { ...built.request, url: tableUrl(step.target.slice(1)), headers: {} }
@@ -92,13 +92,13 @@ async function send(step: FlowStep, pass: FlowPass, session: Session): Promise<v
     isWritten: !marks.has('unique'),
     variants,
   })
-  const { changes } = session.inside!.last
+  const { changes } = session.inside.last
   pass.receive(step, built, answer, (part, at) =>
     valueIn({ ...answer, effects: effectsOf({ changes }) }, part, at),
   )
   if (isSuccess(answer)) loginsOf(session).settled.add(request.route)
   else if (!marks.has('refused'))
-    session.note!(`${place}: ${request.route} is refused with ${answer.status} ${answer.text.slice(0, 200)}`)
+    session.note(`${place}: ${request.route} is refused with ${answer.status} ${answer.text.slice(0, 200)}`)
   if (isSuccess(answer) && !marks.has('undo'))
     loginsOf(session).done.push({ ...built, unique, answer, changes })
 }

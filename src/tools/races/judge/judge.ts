@@ -140,13 +140,12 @@ export function judgeInterruption(
 function isMiscounted(last: Normal, once: Normal, logs: readonly Log[]): boolean {
   const callsOf = ({ rows }: Normal): number => rows.filter(({ table }) => table.endsWith('/calls')).length
   if (callsOf(last) > callsOf(once)) return true
-  const { extra, missing } = compared(last, once)
   const changesNumber = ({ row, before }: NormalRow): boolean =>
     before !== undefined &&
     Object.entries(row).some(
       ([field, value]) => /^"?-?\d{1,8}(\.\d+)?"?$/.test(canonical(value)) && value !== before[field],
     )
-  return [...extra, ...missing].some(
+  return differing(last, once).some(
     (row) => !logs.some(({ table }) => table === row.table) && changesNumber(row),
   )
 }

@@ -1,6 +1,6 @@
 import { hashString } from '../../../engine/kernel/hash.js'
 import type { DataRow } from '../../../hosting/server/index.js'
-import type { HttpRequest } from '../../requests/index.js'
+import { append, type HttpRequest } from '../../requests/index.js'
 import { type Change, rowIdOf, minus } from '../trials/changes.js'
 import type { Outcome } from '../trials/trial.js'
 import { TIME, timeNamesOf } from './times.js'
@@ -217,11 +217,6 @@ class Normaliser {
       .replace(ID, (id) => (isKnown(id) ? id : asNew(id)))
       .replace(TIME, (time) => (noise.has(path + FIXED) && !noise.has(path + MOVING) ? time : timeOf(time)))
   }
-}
-
-function append(lists: Map<string, string[]>, key: string, item: string): void {
-  if (lists.has(key)) lists.get(key)!.push(item)
-  else lists.set(key, [item])
 }
 
 /** Returns a value as JSON with sorted keys. */

@@ -1,3 +1,4 @@
+import { grouped } from '../../report/causes/repeats.js'
 import { errorText } from '../../requests/index.js'
 import { isRequest, statusText } from '../trials/http.js'
 import type { RaceFinding, RaceOutcome, RaceRow, ShownAnswer } from '../result.js'
@@ -38,17 +39,13 @@ export function compared({ outcome, serial, requests, isInterrupted, leak }: Rac
   const all = aligned(outcomes)
   const different = all.filter(isDifferent)
   // Many rows of one table must not hide the other tables.
-  const firsts = different.filter(
-    (row, i) => different.findIndex((one) => tableOf(one) === tableOf(row)) === i,
-  )
+  const firsts = [...grouped(different, tableOf).values()].map(([row]) => row)
   const differing = [...new Set([...firsts, ...different])].slice(0, MOST_ROWS)
   const tables = new Set(differing.map(tableOf))
   // An equal row of the same table often explains the difference, such as the first of two accounts.
   const equal = all.filter((row) => !isDifferent(row) && (tables.size === 0 || tables.has(tableOf(row))))
   const shown = [...equal.slice(0, Math.min(2, MOST_ROWS - differing.length)), ...differing]
-  const byTable = [...new Set(shown.map(tableOf))].flatMap((table) =>
-    shown.filter((row) => tableOf(row) === table),
-  )
+  const byTable = [...grouped(shown, tableOf).values()].flat()
   const answers = requests.flatMap((request, by) =>
     isRequest(request)
       ? [answerLine(outcomes, by, isInterrupted, leak?.by === by ? leak.value : undefined)]
@@ -131,12 +128,7 @@ const fingerprintOf = ({ table, change, row }: RaceRow): string => jsonOf([table
 function aligned(outcomes: readonly RaceOutcome[]): Versions[] {
   const all: Versions[] = []
   for (const [column, { rows }] of outcomes.entries()) {
-    const byKey = new Map<string, Versions[]>()
-    for (const versions of all.toReversed()) {
-      const key = fingerprintOf(versions.findLast((row) => row !== undefined)!)
-      if (!byKey.has(key)) byKey.set(key, [])
-      byKey.get(key)!.push(versions)
-    }
+    const byKey = grouped(all.toReversed(), (versions) => fingerprintOf(versions.findLast(Boolean)!))
     const unmatched = rows.filter((row) => {
       const versions = byKey.get(fingerprintOf(row))?.pop()
       if (versions !== undefined) versions[column] = row
@@ -144,12 +136,7 @@ function aligned(outcomes: readonly RaceOutcome[]): Versions[] {
     })
     const free = all.filter((versions) => versions[column] === undefined).slice(0, MOST_CANDIDATES)
     for (const row of unmatched) {
-      const scores = free.map((versions) =>
-        similarity(
-          row,
-          versions.find((one) => one !== undefined)!,
-        ),
-      )
+      const scores = free.map((versions) => similarity(row, versions.find(Boolean)!))
       const best = Math.max(0, ...scores)
       const [versions] =
         best > 0 ? free.splice(scores.indexOf(best), 1) : [outcomes.map((): RaceRow | undefined => undefined)]

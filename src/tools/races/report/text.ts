@@ -1,4 +1,5 @@
 import pc from 'picocolors'
+import { grouped } from '../../report/causes/repeats.js'
 import { counted } from '../../report/html/page.js'
 import { safeText, visible } from '../../report/text/safe-text.js'
 import { folded, widthOf } from '../../report/text/width.js'
@@ -207,8 +208,7 @@ export class RacesText {
 
 /** Returns a text for each reason, with its routes. */
 function byReason(routes: ReturnType<typeof untested>): { text: string; remedy: Remedy | undefined }[] {
-  return [...new Set(routes.map(({ why }) => why))].map((why) => {
-    const same = routes.filter((one) => one.why === why)
+  return [...grouped(routes, ({ why }) => why)].map(([why, same]) => {
     const named = same.slice(0, MOST_NAMED).map(({ route }) => route)
     const more = same.length > MOST_NAMED ? ` and ${same.length - MOST_NAMED} more` : ''
     return { text: `${named.join(', ')}${more}: ${why}`, remedy: same[0].remedy }

@@ -45,10 +45,8 @@ export class Data {
     private readonly columns: Readonly<Record<string, readonly DataColumn[]>>,
   ) {}
 
-  /** Returns undefined if only the answers of the service are known. */
-  static async of(session: Session): Promise<Data | undefined> {
-    const { inside } = session
-    return inside && new Data(inside, await session.tables(), await inside.columns())
+  static async of(session: Session): Promise<Data> {
+    return new Data(session.inside, await session.tables(), await session.inside.columns())
   }
 
   rows(table: string): readonly DataRow[] {

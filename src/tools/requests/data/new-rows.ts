@@ -1,13 +1,13 @@
 /** Inserts rows that no route creates. */
 import type { DataColumn, DataRow } from '../../../hosting/server/index.js'
 import { uuid } from 'fast-check'
+import { shifted } from '../dates.js'
 import type { User } from '../user.js'
 import type { Values } from '../values.js'
 import { type Data, keyOf, schemaOfColumn } from './data.js'
 
 /** The longest chain of rows that refer to each other. */
 const DEEPEST = 4
-const DAY = 86_400_000
 /** A stock, a balance and a price are then neither used up at once nor refused. */
 const AMOUNT = 10
 
@@ -90,7 +90,7 @@ function requiredValue(
   const { name, type, choices, maxLength = Infinity } = column
   if (choices.length > 0) return choices[0]
   if (type === 'json') return {}
-  if (type === 'time' && isSecond) return new Date(Date.now() + position * DAY).toISOString()
+  if (type === 'time' && isSecond) return new Date(shifted(Date.now(), position, 'd')).toISOString()
   if (position === 0 && type !== 'time' && maxLength >= 25) return newId(data, values, type)
   if (type === 'integer' || type === 'number') return isSecond ? 1 : AMOUNT
   return values.of(name, schemaOfColumn(column))

@@ -28,7 +28,7 @@ export interface Stuck {
   readonly sender: Sender
   readonly route: Progress
   readonly refusal: Exchange
-  readonly data: Data | undefined
+  readonly data: Data
 }
 
 /** The largest numbers of lookups that are followed, of existing rows that are tried for each, and of states of rows. */
@@ -61,7 +61,7 @@ export const fieldsIn = ({ built }: Exchange, { value }: Lookup): SentField[] =>
 
 /** Returns whether the service has looked for a thing that the request names. */
 export const namesThing = ({ data, refusal }: Stuck): boolean =>
-  data?.lookupsIn(refusal.statements).some((lookup) => fieldsIn(refusal, lookup).length > 0) === true
+  data.lookupsIn(refusal.statements).some((lookup) => fieldsIn(refusal, lookup).length > 0)
 
 /** A lookup, with the field whose value it has looked for. */
 interface Open {
@@ -71,7 +71,7 @@ interface Open {
 }
 
 /** Returns the lookups that may have caused a refusal: those of its fields, and those that have found nothing. A table without rows has none to find. */
-function openLookups({ refusal }: Stuck, data: Data): Open[] {
+function openLookups({ refusal, data }: Stuck): Open[] {
   const empty = (refusal.statements.findLast(({ reads }) => reads.length > 0)?.reads ?? [])
     .filter((table) => data.inside.mayEdit(table) && !table.endsWith('*') && data.rows(table).length === 0)
     .map((table): Lookup => ({ table, column: '', value: '', conditions: {} }))
@@ -96,9 +96,9 @@ function openLookups({ refusal }: Stuck, data: Data): Open[] {
 export function suppliesFor(stuck: Stuck, isNested = false): Change[] {
   const { sender, route, data } = stuck
   if (route.role === 'login') return []
-  if (data === undefined || openLookups(stuck, data).length === 0) return newThingsFor(stuck)
-  const all = openLookups(stuck, data)
-  return all.flatMap(({ lookup, field }) => {
+  const all = openLookups(stuck)
+  if (all.length === 0) return newThingsFor(stuck)
+  const groups = all.map(({ lookup, field }) => {
     const { table, column } = lookup
     // The two ends of a transfer must differ.
     const named = all.flatMap((one) => (one.lookup.table === table ? one.lookup.value : []))
@@ -132,6 +132,14 @@ export function suppliesFor(stuck: Stuck, isNested = false): Change[] {
       })),
     ]
   })
+  // A statement with two wrong ids may get the same error while one is left.
+  const firsts = groups.flatMap((group, i) => (all[i].isMissing && all[i].field ? group.slice(0, 1) : []))
+  const together = async (): Promise<boolean> => {
+    for (const change of firsts) await change.apply()
+    return true
+  }
+  const key = firsts.map((change) => change.key).join()
+  return [...groups.flat(), ...(firsts.length > 1 ? [{ key, aim: true, apply: together }] : [])]
 }
 
 /** Returns the changes that send the route again which has issued an id of the request. The statements of a store without tables show no rows. */
@@ -163,8 +171,8 @@ async function remade(stuck: Stuck, isNested: boolean): Promise<Exchange> {
  */
 export function insertionsFor(stuck: Stuck, most: number): Change[] {
   const { sender, route, data } = stuck
-  if (data === undefined || route.role === 'login') return []
-  return openLookups(stuck, data)
+  if (route.role === 'login') return []
+  return openLookups(stuck)
     .filter(
       ({ lookup, isMissing }) =>
         isMissing &&
@@ -214,7 +222,7 @@ function fieldsOfTable(data: Data, table: string): [string, Schema][] {
 export function columnsFor({ route, refusal, data }: Stuck): Change[] {
   const isBlank =
     route.operation.body !== undefined && refusal.built.fields.every(({ place }) => place !== 'body')
-  if (data === undefined || !isBlank || route.operation.call !== undefined) return []
+  if (!isBlank || route.operation.call !== undefined) return []
   const tables = refusal.statements.toReversed().flatMap(({ reads, writes }) => [...writes, ...reads])
   return [...new Set(tables)]
     .filter((table) => data.inside.mayEdit(table) && fieldsOfTable(data, table).length > 0)
@@ -232,10 +240,9 @@ export function columnsFor({ route, refusal, data }: Stuck): Change[] {
  */
 export function statesFor(stuck: Stuck): Change[] {
   const { route, refusal, data } = stuck
-  if (data === undefined || route.isEnrolling || ![400, 409, 412, 422].includes(refusal.answer.status))
-    return []
+  if (route.isEnrolling || ![400, 409, 412, 422].includes(refusal.answer.status)) return []
   const read = new Set(refusal.statements.flatMap(({ reads }) => reads))
-  return openLookups(stuck, data)
+  return openLookups(stuck)
     .filter(({ field, isMissing, lookup }) => field !== undefined && !isMissing && read.has(lookup.table))
     .flatMap(({ lookup: { table, column, value } }) => {
       const rows = data.rows(table).filter((one) => meets(one, { [column]: value }))

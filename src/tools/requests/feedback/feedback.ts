@@ -56,6 +56,11 @@ export class Feedback {
     private readonly enrolment: Enrolment,
   ) {}
 
+  /** Allows all changes again, for other users. */
+  forget(): void {
+    for (const all of [this.searches, this.stuck]) all.clear()
+  }
+
   /** Goes over routes as long as some succeed. The effort rises only when none does, so a row is inserted only if no route is left that could create it. */
   async reachAll(routes: readonly Progress[]): Promise<void> {
     for (let [pass, effort] = [0, EFFORT.values]; pass < MOST.passes && effort <= EFFORT.full; pass++) {
@@ -83,6 +88,7 @@ export class Feedback {
     ) {
       if (isSuccess(current.answer)) {
         await this.accept(route, current)
+        await sender.showNewRow(route)
         return true
       }
       search.reached.add(current)
@@ -91,7 +97,7 @@ export class Feedback {
   }
 
   /** Takes note of a success. If the first one of a route has not changed the data, as with an update to the stored value, its request is varied until it does. */
-  async accept(route: Progress, first: Exchange): Promise<void> {
+  private async accept(route: Progress, first: Exchange): Promise<void> {
     const { sender } = this
     const mayWrite = !route.isDone && !route.isEnrolling && isShared(route.role)
     const idle = mayWrite && first.statements.length > 0 ? await this.withMoreWork(route, first) : first
@@ -230,7 +236,7 @@ export class Feedback {
     const { sender, enrolment, ungranted } = this
     const { route, refusal } = stuck
     const { status } = refusal.answer
-    if (stuck.data === undefined || !route.user.isLoggedIn || isReading(route.operation)) return
+    if (!route.user.isLoggedIn || isReading(route.operation)) return
     await enrolment.addSeeded()
     yield* this.otherUsers(route)
     const inVain = [...ungranted.values()].filter((one) => one === status).length
@@ -247,7 +253,6 @@ export class Feedback {
 
   private grants({ route, refusal, data }: Stuck, user: User): Change[] {
     const { sender, enrolment } = this
-    if (data === undefined) return []
     const statements = [...refusal.statements, ...(enrolment.lastLogin?.statements ?? [])]
     return grantsFor({ data, values: sender.values, user }, statements, refusal.answer.text).map(
       (grant, position) => ({

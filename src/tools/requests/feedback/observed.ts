@@ -20,16 +20,14 @@ const COMPARED = /(?<=(?:(?<!typeof \S+ ?|[!=])[!=]==?|case|\[(?: ?['"][\w -]+['
 function keysIn({ data, refusal }: Stuck): string[] {
   const rank = ([name, value]: readonly string[]): number =>
     (refusal.variables?.has(name) ? 1000 : 0) + value.length
-  const all = [...(data?.inside.stated ?? [])].filter(([, value]) =>
-    /^(?!.*(:\/\/|\$\{))[!-~]{4,}$/.test(value),
-  )
+  const all = [...data.inside.stated].filter(([, value]) => /^(?!.*(:\/\/|\$\{))[!-~]{4,}$/.test(value))
   return [...new Set(all.sort((a, b) => rank(b) - rank(a)).map(([, value]) => value))].slice(0, MOST.values)
 }
 
 /** Returns the changes that send a variable or the user's token in a header. One counts if a wrong value there gets another answer. */
 export function keysFor(stuck: Stuck): Change[] {
   const { sender, route, data } = stuck
-  const read = new Set(data?.inside.code.flatMap((text) => text.toLowerCase().match(HEADER) ?? []))
+  const read = new Set(data.inside.code.flatMap((text) => text.toLowerCase().match(HEADER) ?? []))
   const places = [
     ...[...read].slice(0, MOST.headers).map((name) => [name, '']),
     ...['Bearer ', '', 'Token ', 'JWT '].map((prefix) => ['authorization', prefix]),
@@ -57,7 +55,7 @@ export async function addReadFields(
   { route, refusal: { built }, data }: Stuck,
   list?: string,
 ): Promise<boolean> {
-  if (data === undefined || route.operation.call || !built.request.body?.startsWith('{')) return false
+  if (route.operation.call || !built.request.body?.startsWith('{')) return false
   const body = JSON.stringify({ ...fieldsOf(built.data), ...(list && { [list]: [{}] }) })
   const paths = await data.inside.missingIn({ ...built.request, body })
   if (list && !paths.some(([first]) => first === list)) paths.push([list, '0'])
@@ -86,16 +84,18 @@ export function comparedWith(stuck: Stuck, { name, value }: SentField): Scalar[]
   const { data, refusal } = stuck
   const conditions = conditionsOn(refusal, name).join('\n')
   const isPassedOn = refusal.statements.some(({ text }) => text.includes(textIn(value)))
-  const rows = (data?.lookupsIn(refusal.statements) ?? []).flatMap(({ table, column, value: key }) =>
-    data!.rows(table).filter((row) => meets(row, { [column]: key })),
-  )
+  const rows = data
+    .lookupsIn(refusal.statements)
+    .flatMap(({ table, column, value: key }) =>
+      data.rows(table).filter((row) => meets(row, { [column]: key })),
+    )
   // Lists within a row hold its choices.
   const cells = rows
     .flatMap((row) => Object.values(row))
     .filter((cell) => typeof cell === 'object' || !isPassedOn)
   const all = [
     ...(conditions.match(COMPARED) ?? []),
-    ...[...(data?.inside.stated ?? [])].flatMap(([key, text]) => (conditions.includes(key) ? text : [])),
+    ...[...data.inside.stated].flatMap(([key, text]) => (conditions.includes(key) ? text : [])),
     ...scalarsIn(cells.sort((a, b) => Number(typeof b === 'object') - Number(typeof a === 'object'))).flatMap(
       ([, one]) => (typeof one === 'string' && /^(?!\d{4}-|\$).{1,40}$/.test(one) ? one : []),
     ),

@@ -3,6 +3,7 @@ import { integer } from 'fast-check'
 import { type SentField, slotOf } from '../builder.js'
 import { complaintsIn } from '../complaints.js'
 import { literalsOnLinesWith, patternsNear } from '../data/literals.js'
+import { shifted } from '../dates.js'
 import {
   isNumeric,
   isScalar,
@@ -24,7 +25,6 @@ import { mentions } from './progress.js'
 /** The largest numbers of new ids and of regular expressions that are tried for a field. */
 const MOST = { ids: 3, patterns: 3 }
 const LONGEST_TEXT = 300
-const DAY = 86_400_000
 
 /** Returns the changes that give one field another value: those that the refusal names, or else all. */
 export function variationsFor(stuck: Stuck): Change[] {
@@ -39,9 +39,11 @@ export function variationsFor(stuck: Stuck): Change[] {
   )
   const named = isSuccess(refusal.answer) ? [] : fields.filter((field) => mentions(refusal, field))
   // An id that has reached its table has the right form.
-  const ids = (stuck.data?.lookupsIn(refusal.statements) ?? []).filter(({ table, column, value }) =>
-    stuck.data!.rows(table).some((row) => textIn(row[column]) === value && value.length >= 6),
-  )
+  const ids = stuck.data
+    .lookupsIn(refusal.statements)
+    .filter(({ table, column, value }) =>
+      stuck.data.rows(table).some((row) => textIn(row[column]) === value && value.length >= 6),
+    )
   const isKnown = (field: SentField): boolean =>
     ids.some((lookup) => fieldsIn(refusal, lookup).includes(field))
   const varied = (named.length > 0 ? named : fields.filter(({ value }) => value !== undefined)).filter(
@@ -83,7 +85,7 @@ function valuesFor(stuck: Stuck, field: SentField): Variation[] {
   // The statements of a store without tables do not show which id is wanted.
   const isRefused = !isSuccess(stuck.refusal.answer)
   const answered = isRefused ? [...stuck.sender.newIds.keys()].slice(-MOST.ids).reverse() : []
-  const ids = isRefused ? [...answered, ...(stuck.data?.someIds ?? [])] : []
+  const ids = isRefused ? [...answered, ...stuck.data.someIds] : []
   const nearLimits = [...limits, ...limits.flatMap((limit) => [limit + 1, limit - 1])]
   if (isNumeric(schema))
     return constants(
@@ -98,7 +100,7 @@ function valuesFor(stuck: Stuck, field: SentField): Variation[] {
   if (textIn(schema.format).startsWith('date') || /^\d{4}-\d\d-\d\d/.test(textIn(value)))
     return [10, -1].map((days) => [
       `day ${days}`,
-      () => new Date(Date.now() + days * DAY).toISOString().slice(0, textIn(value).length),
+      () => new Date(shifted(Date.now(), days, 'd')).toISOString().slice(0, textIn(value).length),
     ])
   const retyped = (kind: string, type: string): Variation[] =>
     stuck.route.operation.call ? [] : [[kind, { type }]]
@@ -144,7 +146,7 @@ function shapesFor(
     return ''
   }
   const patterns = [
-    ...patternsNear(data?.inside.code ?? [], field.name)
+    ...patternsNear(data.inside.code, field.name)
       .filter((pattern) => matches(pattern, textIn(field.value)) === false)
       .slice(0, MOST.patterns),
     ...lengths
@@ -156,7 +158,6 @@ function shapesFor(
 
 /** Returns the values that columns with the name of a field allow, and the texts beside it in the code that the refusal quotes. */
 function choicesFor({ data, refusal }: Stuck, name: string): string[] {
-  if (data === undefined) return []
   const read = refusal.statements.flatMap(({ reads }) => reads).toReversed()
   const allowed = [...new Set([...read, ...Object.keys(data.tables)])].flatMap(
     (table) => data.column(table, name)?.choices ?? [],
@@ -173,7 +174,7 @@ const formsOf = (values: Values, ids: readonly Scalar[]): Variation[] => [
   ['address', () => `${values.word()}@example.com`],
   ['password', () => USUAL_PASSWORD],
   ...constants(ids.slice(0, 1)),
-  ['time', () => new Date(Date.now() + DAY).toISOString()],
+  ['time', () => new Date(shifted(Date.now(), 1, 'd')).toISOString()],
   ['URL', () => `https://example.com/${values.word()}`],
   ['digits', () => `08${values.draw(integer({ min: 1e9, max: 2e9 }))}`],
   ['sentence', () => `Some words about ${values.word()} for a test`],

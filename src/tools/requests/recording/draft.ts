@@ -1,8 +1,8 @@
 /** Builds the requests of one step of a recording, for one user. */
-import { asBytes, type Body } from '../encoding.js'
+import { asBytes, multipartOf, partOf } from '../encoding.js'
 import { leavesOf } from '../operation.js'
 import type { HttpRequest } from '../source.js'
-import { IMAGE } from '../uploads.js'
+import { FILE, Upload } from '../uploads.js'
 import { ID } from '../words/fields.js'
 import { choicesFor, combinations, keyOf, type Moment } from './choices.js'
 import type { RecordedStep, TracedSlot } from './flow.js'
@@ -16,7 +16,6 @@ export type Chosen = ReadonlyMap<string | number, string>
 
 /** Keys that no recorded value has. */
 const [ORIGIN, AUTHORIZATION] = ['\0origin', '\0authorization']
-const BOUNDARY = 'seedbed-boundary'
 
 export class Draft {
   private readonly step: RecordedStep
@@ -90,7 +89,7 @@ export class Draft {
     let i = 0
     const change = (): string => chosen.get(this.keys[i++])!
     const { target, body, ...rest } = rewritten(this.step, { isWhole: flow.isPassword, change })
-    const content = typeof body === 'object' ? multipart(body) : undefined
+    const content = typeof body === 'object' ? multipartOf(body.map(writtenPart)) : undefined
     const headers = { ...this.headersOf(rest, chosen), ...(content && { 'content-type': content.type }) }
     const { callback } = visitor
     const hasSecret = [...chosen.values()].some((value) => value.search(PLACEHOLDER) === 0)
@@ -155,14 +154,9 @@ export class Draft {
   }
 }
 
-/** Returns a multipart body with its parts in their order. Browsers do not record the content of binary files. */
-function multipart(parts: readonly Part[]): Body {
-  const texts = parts.map(({ name, value, file }) => {
-    const head = `--${BOUNDARY}\r\nContent-Disposition: form-data; name="${name}"`
-    if (file === undefined) return asBytes(`${head}\r\n\r\n${value}\r\n`)
-    const isKept = /^text\/|json|xml|csv/.test(file.type) || (file.name === '' && file.type !== '')
-    const [fileName, type] = isKept ? [file.name, file.type] : ['image.png', 'image/png']
-    return `${asBytes(`${head}; filename="${fileName}"\r\nContent-Type: ${type}\r\n\r\n`)}${isKept ? asBytes(value) : IMAGE}\r\n`
-  })
-  return { type: `multipart/form-data; boundary=${BOUNDARY}`, body: `${texts.join('')}--${BOUNDARY}--\r\n` }
+/** Returns a part of a multipart body. Browsers do not record the content of binary files. */
+function writtenPart({ name, value, file }: Part): string {
+  if (file === undefined) return partOf(name, value)
+  const isKept = /^text\/|json|xml|csv/.test(file.type) || (file.name === '' && file.type !== '')
+  return partOf(name, isKept ? new Upload(file.name, file.type, asBytes(value)) : FILE)
 }

@@ -1,5 +1,5 @@
 /** Finds where each value in the requests of a recording has come from. */
-import { leavesOf, plain } from '../operation.js'
+import { append, leavesOf, plain } from '../operation.js'
 import type { HttpAnswer } from '../source.js'
 import { ID } from '../words/fields.js'
 import { searchable, type TextPlace } from './answer-text.js'
@@ -86,9 +86,4 @@ export class Answers {
     const words = value.replace(/%[\dA-F]{2}|[^ -~]/g, ' ').match(WORD) ?? ['']
     return this.words.get(words.reduce((a, b) => (b.length > a.length ? b : a))) ?? []
   }
-}
-
-function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
-  if (lists.has(key)) lists.get(key)!.push(item)
-  else lists.set(key, [item])
 }

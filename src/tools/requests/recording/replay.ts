@@ -58,7 +58,7 @@ export async function replay(session: Session, flow: Flow, options: RequestOptio
     (await pass(true))
   loginsOf(session).offer(passed.users)
   const advice = adviceFor(passed, flow)
-  if (advice !== undefined) session.note?.(`${flow.name}: ${advice}`)
+  if (advice !== undefined) session.note(`${flow.name}: ${advice}`)
 }
 
 function adviceFor({ refused }: Passed, { steps }: Flow): string | undefined {

@@ -129,7 +129,7 @@ function validated({ program, method, path }: Route, { value, name, from }: Reac
 }
 
 /** Matches the body of a request in Express, Koa, Fastify, Hono, Next.js and AdonisJS. */
-const BODY = String.raw`(?:\(?await\s+)?(?:[\w$]+\.)*(?:(?:req\w*|[a-z])\.body\b(?:\(\))?|(?:req\w*|[a-z])\.(?:json|all)\(\))\)?`
+const BODY = String.raw`(?:\(?await\s+)?(?:[\w$]+\.)*(?<![a-zA-Z])(?:(?:req\w*|[a-z])\.body\b(?:\(\))?|(?:req\w*|[a-z])\.(?:json|all)\(\))\)?`
 
 /** Returns the properties of the body that a function reads. */
 export function fieldsReadIn(code: string): string[] {

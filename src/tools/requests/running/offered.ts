@@ -12,7 +12,7 @@ import type { RequestOptions, Source } from '../source.js'
 import { toldApart } from '../step-urls.js'
 import type { Observed } from './observe.js'
 
-export const RUNNING = 'the running service'
+const RUNNING = 'the running service'
 
 /** Returns a source whose operations are sent until they succeed. */
 export function playedSource(

@@ -15,5 +15,3 @@ export const LOCAL = new Words('local* dev* test*')
 export const DOCUMENT_TOOL = /swagger|openapi/i
 /** Matches a path at which a document or its page may be served. */
 export const DOCUMENT_PATH = /^[^{]*(docs?|documentation|swagger|openapi|json|ya?ml)$/i
-/** Matches the word before a token in the description of a scheme, because OpenAPI has no field for it. */
-export const DESCRIBED_PREFIX = /(?:Authorization: *|["'`])(Token|JWT) /
