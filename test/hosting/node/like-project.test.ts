@@ -49,6 +49,30 @@ it("finds pnpm's hoisted packages only through NODE_PATH", async () => {
   expect([await violations({ NODE_PATH: hoisted }), await violations({})]).toEqual([0, 1])
 })
 
+it('reads NODE_PATH again and preloads modules, as rootpath and ts-node ask it to', async () => {
+  const exported = await exportsOf({
+    'main.cjs': `const Module = require('node:module')
+      process.env.NODE_PATH = __dirname
+      try { require('lib/port') } catch ({ code }) { exports.before = code }
+      Module._initPaths()
+      Module._preloadModules(undefined)
+      Module._preloadModules([__dirname + '/raise.cjs'])
+      exports.port = require('lib/port').port`,
+    'raise.cjs': `require('lib/port').port++`,
+    'lib/port.json': '{ "port": 80 }',
+  })
+  expect(exported).toEqual({ before: 'MODULE_NOT_FOUND', port: 81 })
+})
+
+it('loads a JSON file that exists only on the simulated disk', async () => {
+  const exported = await exportsOf({
+    'main.cjs': `try { require('/data/made.json') } catch ({ code }) { exports.before = code }
+      require('node:fs').writeFileSync('/data/made.json', '{ "port": 80 }')
+      exports.port = require('/data/made.json').port`,
+  })
+  expect(exported).toEqual({ before: 'MODULE_NOT_FOUND', port: 80 })
+})
+
 describe('a package that needs native code or a process to load', () => {
   const PACKAGES: Files = {
     'node_modules/@img/sharp-linux-x64/sharp.node': '',

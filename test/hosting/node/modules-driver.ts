@@ -17,7 +17,7 @@ try {
       refuseNative: (file) => new Error(file),
       inPlaceOf: () => undefined,
       replaced: {},
-      nodePath: [],
+      nodePath: () => [],
     }).start(process.argv[2])) as object),
   }
 } catch (error) {

@@ -1,3 +1,4 @@
+import type fs from 'node:fs'
 import path from 'node:path/posix'
 import { nodeError } from '../../machine/errors.js'
 import { reportUse } from '../../machine/used-files.js'
@@ -23,8 +24,8 @@ interface Host {
   readonly faster?: (file: string, exports: unknown) => object | undefined
   /** Modules to load instead of others, by the name that the program imports. */
   readonly replaced: Readonly<Record<string, string>>
-  /** The folders of its variable NODE_PATH. */
-  readonly nodePath: readonly string[]
+  /** Returns the folders of its variable NODE_PATH. */
+  readonly nodePath: () => readonly string[]
 }
 
 /** The loaded modules of one incarnation of a program. The next incarnation loads them again. Paths are those of the machine. */
@@ -41,14 +42,20 @@ export class Graph {
   private readonly own
   private main: Module | undefined
   private isPreloading = false
+  private nodePath: readonly string[]
+  /** The JSON files that exist only on the simulated disk. */
+  private readonly written = new Set<string>()
 
   constructor(private readonly host: Host) {
+    this.nodePath = host.nodePath()
     this.own = moduleClassFor({
       load: (file, parent) => this.required(file, parent),
       run: (module, file, code) => this.run(module, file, code),
       refuseNative: host.refuseNative,
       find: (from, id) => this.find(from, id, 'require'),
       main: () => this.main,
+      jsonOf: (file) => (this.written.has(file) ? this.fs.readFileSync(file, 'utf8') : textOf(file)),
+      readNodePath: () => void (this.nodePath = host.nodePath()),
     })
   }
 
@@ -101,9 +108,21 @@ export class Graph {
 
   /** Returns the file of a module. A replacement is found from the program's first file. */
   private find(from: string, id: string, by: 'import' | 'require' = 'import'): string {
-    const { replaced, nodePath } = this.host
+    const { replaced } = this.host
     if (Object.hasOwn(replaced, id)) return resolve(this.main?.filename ?? from, replaced[id], by)
-    return resolve(from, id, by, nodePath)
+    try {
+      return resolve(from, id, by, this.nodePath)
+    } catch (error) {
+      // A set-up step may have written the configuration of the next one.
+      const file = path.resolve(path.dirname(from), id)
+      if (!/^\.{0,2}\/.*\.json$/.test(id) || !this.fs.existsSync(file)) throw error
+      this.written.add(file)
+      return file
+    }
+  }
+
+  private get fs(): typeof fs {
+    return this.host.builtin('node:fs') as typeof fs
   }
 
   /** Returns the result of `require`. */

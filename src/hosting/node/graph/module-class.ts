@@ -47,6 +47,10 @@ interface Loading {
   /** Returns the file that a module requires by a name. */
   find(from: string, id: string): string
   main(): Module | undefined
+  /** Returns the text of a JSON file. */
+  jsonOf(file: string): string
+  /** Reads the variable NODE_PATH again. */
+  readNodePath(): void
 }
 
 const pathsOf = (folder: string): string[] => packageFolders(onHost(folder)).map((one) => onMachine(one))
@@ -110,12 +114,16 @@ export function moduleClassFor(loading: Loading): {
         if (module._compile === methods._compile) loading.run(module, file)
         else module._compile(textOf(file), file)
       },
-      '.json': (module, file) => void (module.exports = JSON.parse(textOf(file)) as unknown),
+      '.json': (module, file) => void (module.exports = JSON.parse(loading.jsonOf(file)) as unknown),
       '.node'(module, file) {
         throw loading.refuseNative(file, module.parent?.filename)
       },
     },
     _nodeModulePaths: (folder: string) => pathsOf(path.resolve(folder)),
+    _initPaths: () => loading.readNodePath(),
+    _preloadModules(ids: unknown) {
+      for (const id of Array.isArray(ids) ? ids : []) Module._load(String(id))
+    },
     _load: (id, parent) => loading.load(Module._resolveFilename(id, parent, false), parent),
     _resolveFilename(id, parent, _isMain, options) {
       const froms = options?.paths?.map((folder) => path.resolve(folder, 'from.js')) ?? [

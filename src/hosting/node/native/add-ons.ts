@@ -66,10 +66,11 @@ export function graphFor(
   const graph = new Graph({
     builtin,
     replaced,
-    nodePath: (env.NODE_PATH ?? '')
-      // The colon of a drive separates nothing.
-      .split(/(?<!(?:^|:)\/[A-Z]):/)
-      .flatMap((folder) => (folder === '' ? [] : path.resolve(incarnation.cwd ?? realCwd(), folder))),
+    nodePath: () =>
+      (env.NODE_PATH ?? '')
+        // The colon of a drive separates nothing.
+        .split(/(?<!(?:^|:)\/[A-Z]):/)
+        .flatMap((folder) => (folder === '' ? [] : path.resolve(incarnation.cwd ?? realCwd(), folder))),
     refuseNative: (file, parent = '') =>
       unusable.refuse(
         [ownerOf(file), packageOf(parent)],
