@@ -242,3 +242,20 @@ it('does not keep SQL migrations that the server refuses', async () => {
   expect(readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8')).toContain('db: postgres(),')
   expect(code).not.toBe(2)
 })
+
+it('does not take a host that the program only demands for the URL of its database', async () => {
+  const cwd = project({
+    'compose.yaml': 'services:\n  cache:\n    image: redis\n  db:\n    image: mongo\n',
+    'server.cjs': `if (!process.env.CLIENT_HOST) throw new Error('a setting is missing')
+require('node:net').connect(27017, 'db')
+${server}`,
+  })
+  await warm(['init'], cwd)
+  expect(readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8')).toContain("CLIENT_HOST: 'localhost'")
+})
+
+it('shows why a program does not start, and asks for what it lacks', async () => {
+  const { code, stdout } = await warm(['init'], project({ 'server.cjs': "throw new Error('no settings')" }))
+  expect(stdout).toMatch(/cause +shop does not start[^]*no settings[^]*change +Which variable or file/)
+  expect(code).toBe(1)
+})

@@ -46,7 +46,11 @@ export function withAddresses(project: Project, contacted: Survey['contacted']):
     hints.unset
       .toSorted((a, b) => isUrl(b) - isUrl(a))
       .slice(0, 3)
-      .map((one) => withVariables(project, name, { [one]: url! }, `${name} finds its database by ${one}`)),
+      .flatMap((one) => [
+        // A program may only demand a host before it connects to its database.
+        ...(partOf(wordsIn(one)) === 'host' ? [withMissingVariables(project, new Map([[name, one]]))!] : []),
+        withVariables(project, name, { [one]: url! }, `${name} finds its database by ${one}`),
+      ]),
   )
 }
 

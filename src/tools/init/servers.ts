@@ -150,13 +150,17 @@ export function serversFor(
   services: readonly Service[],
   users: readonly User[],
 ): Found[] {
+  const fixed = users.flatMap(({ sources }) => matchesIn(sources, /(?:\w:|\bport: *['"]?)(\d{4,5})\b/g))
   const declared = services.flatMap((service): Found[] => {
     const kind = kindOfService(kinds, service)
     const hasOther = (): boolean =>
       services.some((one) => !one.isOptional && kindOfService(kinds, one) === kind)
     if (kind === undefined || (service.isOptional && hasOther())) return []
     const port = kind.ports.findLast((one) => service.ports.some(({ target }) => target === one))
-    return [{ kind, name: nodeFor(service, users), port: port ?? kind.ports[0], service }]
+    // Code that runs outside Compose may have the published port.
+    const { published } = service.ports.find(({ target }) => target === port) ?? {}
+    const used = [port, published].find((one) => fixed.some(([, text]) => text === `${one}`)) ?? port
+    return [{ kind, name: nodeFor(service, users), port: used ?? kind.ports[0], service }]
   })
   const inCode = users.flatMap(({ sources }) =>
     matchesIn(sources, /['"`]([a-z\d+]+:\/\/)(?:[^\s'"`@]*@)?([\w.-]*)/g),

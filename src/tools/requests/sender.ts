@@ -174,14 +174,9 @@ export class Sender {
     if (isEnrolling) return false
     if (['spoil', 'refresh', 'reset', 'login', 'confirm'].includes(role)) return true
     // An update may rename or switch off what later requests need.
-    const isUpdate = isUpdating(operation) && operation.path.endsWith('}')
-    return (
-      isUpdate &&
-      this.routes.some(
-        ({ isDone, operation: { method, path } }) =>
-          isDone && method === 'POST' && operation.path.startsWith(path),
-      )
-    )
+    const creates = ({ isDone, operation: other }: Progress): boolean =>
+      isDone && other.method === 'POST' && kindsOf(other)[0] === kindsOf(operation)[0]
+    return isUpdating(operation) && operation.path.endsWith('}') && this.routes.some(creates)
   }
 
   private variantsOf(route: Progress, { request }: Built): HttpRequest[] {

@@ -129,3 +129,14 @@ describe('a server of another package', () => {
     expect(() => server({ init: init as never })).toThrow(message)
   })
 })
+
+it.each([
+  ['port: 3307', "forward: { 3307: 'db' }"],
+  ['port: process.env.DB_PORT', "forward: { 3306: 'db' }"],
+  ["urls: ['db:3306', 'localhost:3307']", "forward: { 3306: 'db' }"],
+])('a server listens at its published port only if the code has no other: %s', async (options, expected) => {
+  const compose = "services: { db: { image: mysql, ports: ['3307:3306'] } }"
+  expect(
+    await written({ ...shop(START, 'mysql2'), 'compose.yaml': compose, 'db.js': `connect({ ${options} })` }),
+  ).toContain(expected)
+})

@@ -5,6 +5,7 @@ import { type KeptSmokeTest, keepSmokeTest, smokeWarnings } from '../../campaign
 import { isInputError } from '../../files/bad-input.js'
 import { quotedPath } from '../../files/quoted.js'
 import { FAILURES } from '../../files/reference.js'
+import { withRelativePaths } from '../../files/relative-paths.js'
 import { nameOf } from '../../init/index.js'
 import type { FoundFlow } from '../../races/flow/find-flow.js'
 import { visible } from '../../report/text/safe-text.js'
@@ -170,11 +171,24 @@ const flowJson = (found: FoundFlow | undefined): object | undefined =>
     untested: found.untested,
   }
 
-const smokeLines = (result: KeptSmokeTest, isBrief: boolean): string[] => [
-  ...trafficLines(result.traffic, smokeWarnings(result)),
-  ...(['pass', 'skipped'].includes(result.verdict)
-    ? []
-    : ['', ...(isBrief ? briefLines(result) : smokeFailureLines(result))]),
+function smokeLines(result: KeptSmokeTest, isBrief: boolean): string[] {
+  if (result.message?.includes(' does not start, ')) return ['', ...startLines(result)]
+  const failure = isBrief ? briefLines(result) : smokeFailureLines(result)
+  return [
+    ...trafficLines(result.traffic, smokeWarnings(result)),
+    ...(['pass', 'skipped'].includes(result.verdict) ? [] : ['', ...failure]),
+  ]
+}
+
+const startLines = ({ message = '', kept }: KeptSmokeTest): string[] => [
+  ...labelled(
+    'cause',
+    withRelativePaths(message)
+      .split('\n')
+      .flatMap((line) => folded(visible(line), WIDTH)),
+  ),
+  ...paragraph('change', 'Which variable or file does it lack? Add it to `env` or `files` in the scenario'),
+  ...(kept?.file === undefined ? [] : fileLines(kept.file)),
 ]
 
 const briefLines = ({ message = '', kept }: KeptSmokeTest): string[] => [

@@ -133,7 +133,10 @@ export function suppliesFor(stuck: Stuck, isNested = false): Change[] {
     ]
   })
   // A statement with two wrong ids may get the same error while one is left.
-  const firsts = groups.flatMap((group, i) => (all[i].isMissing && all[i].field ? group.slice(0, 1) : []))
+  const firsts = all.flatMap(({ lookup, field, isMissing }, i) => {
+    const taken = all.slice(0, i).filter((one) => one.lookup.table === lookup.table).length
+    return isMissing && field ? groups[i].slice(taken, taken + 1) : []
+  })
   const together = async (): Promise<boolean> => {
     for (const change of firsts) await change.apply()
     return true

@@ -4,10 +4,11 @@ import { MAINTENANCE } from '../words/routes.js'
 import { fieldsReadIn } from './inputs.js'
 import { type Observed, operationOf } from './observe.js'
 
+const NOTE = 'the routes are guessed from paths in the code: add the missing ones to the flow'
 const MOST_PATHS = 100
-const PATH = /(?<=['"`](?:[A-Z]+ )?)(?:\/[\w:-]+)+(?=['"`])/g
+const PATH = /(?<=['"`](?:[A-Z]+ )?)(?:\/[\w:{}-]+)+(?=['"`])/g
 
-/** Adds the paths in the code that answer otherwise than an unknown path. A POST must also answer otherwise than a GET. */
+/** Adds the paths in the code that answer otherwise than an unknown path. A POST must also differ from a GET, and other writes from an unknown method. */
 export async function withGuesses(
   seen: Observed,
   session: Session,
@@ -19,14 +20,9 @@ export async function withGuesses(
   for (const origin of operations.length + seen.endpoints.length === 0 ? session.origins : []) {
     const inputs = new Map([['body', { required: [...new Set(code.flatMap(fieldsReadIn))].slice(0, 12) }]])
     const ask = async (method: string, path: string): Promise<string> => {
-      const json = method === 'POST' && { body: '{}', headers: { 'content-type': 'application/json' } }
-      const { status, text } = await session.send({
-        route: path,
-        method,
-        url: origin + path,
-        headers: {},
-        ...json,
-      })
+      const json = method !== 'GET' && { body: '{}', headers: { 'content-type': 'application/json' } }
+      const request = { route: path, method, url: origin + path, headers: {}, ...json }
+      const { status, text } = await session.send(request)
       return `${status} ${text.replaceAll(path, '').replaceAll(method, '').replace(/\d+/g, '')}`
     }
     const unknown = [await ask('GET', '/seedbed-none'), await ask('POST', '/seedbed-none')]
@@ -36,7 +32,13 @@ export async function withGuesses(
         (path === '/' || !unknown.includes(answer)) && !/^40[45]/.test(answer)
       if (exists(got)) operations.push(operationOf('GET', path, origin, inputs))
       if (exists(posted) && posted !== got) operations.push(operationOf('POST', path, origin, inputs))
+      const other = await ask('PROPFIND', path)
+      for (const method of ['PUT', 'PATCH', 'DELETE']) {
+        const answer = await ask(method, path)
+        if (exists(answer) && answer !== other) operations.push(operationOf(method, path, origin, inputs))
+      }
     }
   }
-  return { ...seen, operations }
+  const isGuessed = operations.length > seen.operations.length
+  return { ...seen, operations, notes: isGuessed ? [...seen.notes, NOTE] : seen.notes }
 }

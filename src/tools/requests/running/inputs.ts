@@ -94,7 +94,8 @@ export function inputsOf(program: RunningProgram, route: Handled): Map<Part, Sch
   )
   const stated = all.filter(([, schema]) => {
     const { properties, items } = flattened(schema)
-    return Object.keys(fieldsOf(properties ?? items)).length > 0
+    // Code that builds a validator uses the empty lists and objects of its library.
+    return properties !== undefined || ['type', 'properties', 'enum'].some((key) => key in flattened(items))
   })
   return new Map(stated.toReversed())
 }
@@ -129,7 +130,7 @@ function validated({ program, method, path }: Route, { value, name, from }: Reac
 }
 
 /** Matches the body of a request in Express, Koa, Fastify, Hono, Next.js and AdonisJS. */
-const BODY = String.raw`(?:\(?await\s+)?(?:[\w$]+\.)*(?<![a-zA-Z])(?:(?:req\w*|[a-z])\.body\b(?:\(\))?|(?:req\w*|[a-z])\.(?:json|all)\(\))\)?`
+const BODY = String.raw`(?:\(?await\s+)?(?:[\w$]+\.)*(?:(?:[rR]eq\w*|\b[a-z])\.body\b(?:\(\))?|(?:[rR]eq\w*|\b[a-z])\.(?:json|all)\(\))\)?`
 
 /** Returns the properties of the body that a function reads. */
 export function fieldsReadIn(code: string): string[] {
