@@ -50,20 +50,13 @@ export class Enrolment {
     this.secondStep = new SecondStep(sender)
   }
 
-  /** Signs up two users. Then it logs in with the account of the options or of the examples. Without any user, it takes those of other sources, or else seeded accounts. */
+  /** Signs up two users, and adds the named one. Without any user, it takes those of other sources, or else seeded accounts. */
   async enrol(): Promise<void> {
     if (this.isDone) return
     this.isDone = true
-    const { users, session, isAccountGiven, options } = this.sender
+    const { users, session } = this.sender
     while (users.length < 2) if (!(await this.add())) break
-    const logins = this.having('login').filter((route) => isAccountGiven || this.hasExamplePassword(route))
-    if (logins.length > 0) {
-      const seeded = await this.newUser(isAccountGiven ? 'given user' : 'example user')
-      seeded.identify(isAccountGiven ? options.values : undefined, { status: 0, headers: {}, text: '' })
-      for (const login of logins) login.isLiteral = !isAccountGiven
-      if (await this.enter(seeded, logins, isAccountGiven ? EFFORT.hints : EFFORT.none)) users.push(seeded)
-      for (const login of logins) login.isLiteral = false
-    }
+    await this.addNamed()
     const lacksUser = (): boolean =>
       session.issuer === undefined && !users.some(({ isLoggedIn }) => isLoggedIn)
     const borrowed = lacksUser() ? loginsOf(session).borrow() : []
@@ -184,6 +177,18 @@ export class Enrolment {
       return undefined
     })
     return isIn
+  }
+
+  /** Logs in with the account of the options, or else with that of the examples. */
+  private async addNamed(): Promise<void> {
+    const { users, isAccountGiven, options } = this.sender
+    const logins = this.having('login').filter((route) => isAccountGiven || this.hasExamplePassword(route))
+    if (logins.length === 0) return
+    const seeded = await this.newUser(isAccountGiven ? 'given user' : 'example user')
+    seeded.identify(isAccountGiven ? options.values : undefined, { status: 0, headers: {}, text: '' })
+    for (const login of logins) login.isLiteral = !isAccountGiven
+    if (await this.enter(seeded, logins, isAccountGiven ? EFFORT.hints : EFFORT.none)) users.push(seeded)
+    for (const login of logins) login.isLiteral = false
   }
 
   private async add(sponsor?: User): Promise<boolean> {

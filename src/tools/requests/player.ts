@@ -27,7 +27,7 @@ export class Player {
     const { routes, session, memory } = sender
     if (routes.every(({ isDone }) => isDone)) return
     for (const [table, rows] of Object.entries(await session.tables()))
-      memory.learn(rows, kindsIn(table), 'seeded')
+      memory.learn(rows.slice(0, 3), kindsIn(table), 'seeded')
     await enrolment.enrol()
     await this.write()
     // A sign-up may succeed at once, or only when feedback has found its fields.

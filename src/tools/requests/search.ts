@@ -2,9 +2,8 @@ import { type Dirent, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { InputError } from '../../engine/input/index.js'
 import { parsed, sizeOf, textOf } from './documents.js'
-import { fieldsOf, jsonIn } from './operation.js'
+import { fieldsOf, jsonIn, type Operation } from './operation.js'
 import type { Document } from './references.js'
-import type { Observed } from './running/observe.js'
 import type { RequestOptions, Session } from './source.js'
 import { DOCUMENT_MARK, DOCUMENT_PATH, SKIPPED } from './words/files.js'
 
@@ -70,7 +69,11 @@ export const codeAmong = (files: readonly string[]): string[] =>
     .map((file) => textOrNothing(file, 200_000))
 
 /** Returns the paths at which a service may serve its OpenAPI document: those among its routes, the usual ones, and those in its code. */
-export function documentPaths({ operations, mounts }: Observed, code: readonly string[]): string[] {
+export function documentPaths(
+  operations: readonly Operation[],
+  mounts: readonly string[],
+  code: readonly string[],
+): string[] {
   const routes = operations.filter(({ method, call }) => method === 'GET' && !call).map(({ path }) => path)
   const named = (paths: readonly string[]): string[] => paths.filter((path) => DOCUMENT_PATH.test(path))
   const inCode = named(code.flatMap((text) => text.match(/(?<=['"`])\/[\w./-]+(?=['"`])/g) ?? []))

@@ -120,7 +120,7 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
   const mayServe = written.length === 0 || code.some((text) => DOCUMENT_TOOL.test(text))
   const { answers, observed } = await site.visit(async (session, inspect) => {
     const seen = await observe(session, inspect, options, files)
-    const paths = mayServe ? documentPaths(seen, code) : []
+    const paths = mayServe ? documentPaths(seen.operations, seen.mounts, code) : []
     return {
       answers: await fetchDocuments(session, { paths }, options),
       observed: await withGuesses(seen, session, site.flow && code),

@@ -63,6 +63,8 @@ export class Feedback {
 
   /** Goes over routes as long as some succeed. The effort rises only when none does, so a row is inserted only if no route is left that could create it. */
   async reachAll(routes: readonly Progress[]): Promise<void> {
+    // A change that has come too early may help now.
+    for (const { tried } of this.searches.values()) tried.clear()
     for (let [pass, effort] = [0, EFFORT.values]; pass < MOST.passes && effort <= EFFORT.full; pass++) {
       let hasWritten = false
       for (const route of routes.filter(({ isDone }) => !isDone)) {
@@ -140,14 +142,9 @@ export class Feedback {
   ): Promise<Exchange | undefined> {
     const { sender } = this
     const stage = stageOf(refusal)
-    const alike = this.stuck.get(stage) ?? new Set()
-    // A guard before all routes gives each of them the same answer.
-    const isGuard = refusal.statements.length === 0 && isDenied(refusal.answer) && alike.size >= MOST.alike
     if (isFinal(refusal) || given === EFFORT.none) return undefined
     const stuck = { sender, route, refusal, data: await Data.of(sender.session) }
-    // Later routes need what a route creates, so its rights cannot wait.
-    const wanted = Math.max(given, lacksRight(stuck) ? EFFORT.values : 0)
-    const effort = isGuard || this.left <= 0 ? EFFORT.hints : wanted
+    const effort = this.effortFor(stuck, given)
     for await (const change of this.changesFor(stuck, effort)) {
       const key = `${stage} ${change.key}`
       if (search.tried.has(key) || (!change.isFree && search.left <= 0)) continue
@@ -162,8 +159,22 @@ export class Feedback {
       if (isKept) return next
       if (next?.answer.status === 429) return undefined
     }
-    if (effort > EFFORT.hints) this.stuck.set(stage, alike.add(route.operation.route))
+    if (effort > EFFORT.hints)
+      this.stuck.set(stage, new Set(this.stuck.get(stage)).add(route.operation.route))
     return undefined
+  }
+
+  private effortFor(stuck: Stuck, given: number): number {
+    const { route, refusal } = stuck
+    if (this.left <= 0) return EFFORT.hints
+    if (!isDenied(refusal.answer)) return given
+    // A guard before all routes gives each of them the same answer.
+    const alike = this.stuck.get(stageOf(refusal))?.size ?? 0
+    if (refusal.statements.length === 0 && alike >= MOST.alike) return EFFORT.hints
+    // Later routes need what a route creates, so its rights cannot wait.
+    const mayWait =
+      !route.user.isLoggedIn || route.isEnrolling || isReading(route.operation) || namesThing(stuck)
+    return mayWait ? given : Math.max(given, EFFORT.values)
   }
 
   /** Sends a route after a change. Unless it gets further, the route, the users and the data are restored. */
@@ -280,15 +291,3 @@ export class Feedback {
 /** Returns whether no other request can help: against a rate limit, a wrong method, or a service that is down. */
 const isFinal = (exchange: Exchange | undefined): boolean =>
   exchange !== undefined && ([0, 405, 429].includes(exchange.answer.status) || exchange.answer.status > 500)
-
-/** Returns whether a user may not write with a route at all. */
-function lacksRight(stuck: Stuck): boolean {
-  const { user, isEnrolling, operation } = stuck.route
-  return (
-    isDenied(stuck.refusal.answer) &&
-    user.isLoggedIn &&
-    !isEnrolling &&
-    !isReading(operation) &&
-    !namesThing(stuck)
-  )
-}

@@ -48,7 +48,7 @@ export const HINTS: readonly Decision<Stuck & { readonly status: number }, Chang
           const picks = { ...route.picks, [field.name]: pick }
           return String(value) === String(field.value)
             ? []
-            : setting(route, `${slotOf(field)} = ${value}`, { picks }, field)
+            : setting(route, `${slotOf(field)} as ${value}`, { picks }, field)
         }),
       ),
   },

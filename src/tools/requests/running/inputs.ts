@@ -95,7 +95,8 @@ export function inputsOf(program: RunningProgram, route: Handled): Map<Part, Sch
   const stated = all.filter(([, schema]) => {
     const { properties, items } = flattened(schema)
     // Code that builds a validator uses the empty lists and objects of its library.
-    return properties !== undefined || ['type', 'properties', 'enum'].some((key) => key in flattened(items))
+    const isList = ['type', 'properties', 'enum'].some((key) => key in flattened(items))
+    return isList || Object.keys(fieldsOf(properties)).length > 0
   })
   return new Map(stated.toReversed())
 }
