@@ -259,3 +259,15 @@ it('shows why a program does not start, and asks for what it lacks', async () =>
   expect(stdout).toMatch(/cause +shop does not start[^]*no settings[^]*change +Which variable or file/)
   expect(code).toBe(1)
 })
+
+it('gives the URL of the database to a migration whose error names no variable', async () => {
+  const cwd = project({
+    'compose.yaml': 'services:\n  cache:\n    image: redis\n  db:\n    image: mongo\n',
+    'migrate.cjs': `const { STORE } = process.env
+if (!STORE?.startsWith('mongodb:'))
+  process.exit(1)`,
+  })
+  const { stdout } = await warm(['init'], cwd)
+  expect(stdout).toContain('shop finds its database by STORE')
+  expect(stdout).not.toContain('commented out')
+})

@@ -77,11 +77,11 @@ function withProgram(
   changes: Partial<Declared & { hints: Hints }>,
   note: string,
 ): Project {
-  const { hints = project.hints.get(name)!, ...options } = changes
+  const { hints, ...options } = changes
   return {
     ...project,
     programs: { ...project.programs, [name]: { ...project.programs[name], ...options } },
-    hints: new Map(project.hints).set(name, hints),
+    hints: hints ? new Map(project.hints).set(name, hints) : project.hints,
     notes: [...project.notes, note],
   }
 }

@@ -31,14 +31,8 @@ export class InsideOfWalk implements Inside {
 
   get last(): Inside['last'] {
     const { outcome, isUndone = false, branches, error, variables } = this.walk.visits.at(-1) ?? {}
-    return {
-      isUndone,
-      branches,
-      error,
-      variables,
-      statements: outcome?.steps ?? [],
-      changes: outcome?.changes ?? [],
-    }
+    const { steps: statements = [], changes = [] } = outcome ?? {}
+    return { isUndone, branches, error, variables, statements, changes }
   }
 
   get seeded(): DataTables {

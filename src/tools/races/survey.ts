@@ -36,13 +36,7 @@ export function surveyOf(
   const logins = signUpsAndLogins(visits)
   return {
     servers,
-    sources: sources.map(({ name, routes, notes, unread = [], version }) => ({
-      name,
-      routes,
-      notes,
-      unread,
-      version,
-    })),
+    sources: sources.map((source) => ({ ...source, play: undefined })),
     formerNames: new Map(sources.flatMap(({ formerNames = [] }) => [...formerNames])),
     batches,
     routes: routesOf(sources, search, logins, setting),

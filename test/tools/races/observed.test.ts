@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
 import { postgres } from 'seedbed/postgres'
-import { findFlow } from 'seedbed/races'
+import { findFlow, findRaces } from 'seedbed/races'
 import { beforeAll, expect, it } from 'vitest'
 import type { FoundFlow } from '../../../src/tools/races/flow/find-flow.js'
 import { fieldsReadIn } from '../../../src/tools/requests/running/inputs.js'
@@ -55,3 +55,16 @@ require('node:http').createServer(({ method, url }, response) => {
   expect(successes.map(({ route }) => route)).toEqual(['POST /notes', 'DELETE /notes/{id}'])
   expect(notes).toContainEqual(expect.stringContaining('the routes are guessed'))
 })
+
+it('does not take a slow request that it has held for one without an answer', async () => {
+  const servers = programs({
+    api: './programs/slow.cjs',
+    db: postgres({ schema: 'create table visits (n int); insert into visits values (0)' }),
+  })
+  const requests = join(folderWith({ 'a.http': 'POST /visits' }), 'a.http')
+  const result = await findRaces(scenario({ name: 'slow', servers, duration: 1000, checks: [] }), {
+    requests,
+    interrupt: false,
+  })
+  expect([result.verdict, result.findings, result.notes]).toEqual(['pass', [], []])
+}, 300_000)

@@ -178,7 +178,7 @@ async function answerTo(request: HttpRequest, { note }: ClientSite): Promise<Htt
   const { route, method, url } = request
   const asking = { request: `${method} ${url}`, host: new URL(url).hostname, began: Date.now() }
   note('seedbed/asked', asking)
-  const answer = await ask(request, false)
+  const answer = await ask(request, () => true)
   note('seedbed/answered', asking)
   if (answer.status > 0 && answer.status < 500) return answer
   throw new Error(`${route}: ${answer.status > 0 ? `status ${answer.status}, ` : ''}${answer.text}`)

@@ -3,7 +3,7 @@ import { withoutValues } from '../../../hosting/node/waits/places.js'
 import type { Owner } from '../../../hosting/node/waits/owners.js'
 import type { HttpAnswer, HttpRequest } from '../../requests/index.js'
 import { isRefused } from '../judge/failures.js'
-import { ask, FOR_EVER, isSuccess } from '../trials/http.js'
+import { FOR_EVER, isSuccess } from '../trials/http.js'
 import type { Step } from '../trials/line.js'
 import type { Service } from '../trials/service.js'
 import type { Outcome, Pace } from '../trials/trial.js'
@@ -190,12 +190,7 @@ class Crowd {
     const owner = { by: this.owners.length, isOver: false }
     this.owners.push(owner)
     this.answers.push(undefined)
-    void this.service.board.owners
-      .as(owner, () => ask(this.request))
-      .then((answer) => {
-        this.answers[owner.by] = answer
-        this.service.wake()
-      })
+    this.service.send(owner, this.request, this.answers)
     return owner.by
   }
 }

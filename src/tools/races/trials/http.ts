@@ -44,8 +44,8 @@ export const isRequest = (party: HttpRequest | undefined): boolean =>
 
 export const NEVER_ANSWERED = `no answer within ${FOR_EVER / 1000} s`
 
-/** Sends a request on a connection of its own. Errors become an answer with status 0. */
-export function ask(given: HttpRequest, givesUp = true): Promise<HttpAnswer> {
+/** Sends a request on a connection of its own. Errors become an answer with status 0. Its time-out begins again while `waits` returns true. */
+export function ask(given: HttpRequest, waits = (): boolean => false): Promise<HttpAnswer> {
   const { method, url, headers, body, isBinary } = given
   const bytes = body === undefined ? undefined : Buffer.from(body, isBinary === true ? 'latin1' : 'utf8')
   const all = { ...headers, ...(bytes && { 'content-length': bytes.length }) }
@@ -56,7 +56,8 @@ export function ask(given: HttpRequest, givesUp = true): Promise<HttpAnswer> {
       response.on('error', reject)
       response.on('end', () => resolve(answerOf(given, response, Buffer.concat(chunks).toString())))
     })
-    const timer = setTimeout(() => givesUp && request.destroy(new Error(NEVER_ANSWERED)), FOR_EVER)
+    const expire = (): unknown => (waits() ? timer.refresh() : request.destroy(new Error(NEVER_ANSWERED)))
+    const timer = setTimeout(expire, FOR_EVER)
     request.on('error', reject)
     request.on('close', () => {
       clearTimeout(timer)

@@ -7,20 +7,17 @@ import { current } from '../../../hosting/node/incarnation.js'
 import type { Program } from '../../../hosting/machine/program.js'
 import type { RecordOfProgram } from '../../../hosting/machine/record.js'
 import { inspectProgram } from '../../../hosting/node/inspect.js'
-import type { StubRequest } from '../../../hosting/programs/stub.js'
+import type { Owner } from '../../../hosting/node/waits/owners.js'
 import { TAP, type Tapped } from '../../../hosting/machine/tcp/tap.js'
 import { definitionOf, type ServerDefinition } from '../../../hosting/server/define-server.js'
-import type {
-  DataColumn,
-  DataEdit,
-  DataRow,
-  DataTables,
-  StatementReader,
-} from '../../../hosting/server/index.js'
+import type { DataColumn, DataEdit, DataTables, StatementReader } from '../../../hosting/server/index.js'
 import { WITHOUT_PAUSES } from '../../../hosting/server/installed/pauses.js'
-import type { HttpRequest, Inspect } from '../../requests/index.js'
+import type { HttpAnswer, HttpRequest, Inspect } from '../../requests/index.js'
+import { applyEdit, isEdit } from './edits.js'
+import { ask, FOR_EVER } from './http.js'
 import type { Step } from './line.js'
 import type { Sender } from './sender.js'
+import { callsIn, listsIn, readCall, type Stubbed } from './stubs.js'
 import { Switchboard } from './switchboard.js'
 
 /** Counted ids begin here, so that they are recognised in any column, answer or URL. */
@@ -53,6 +50,7 @@ export class Service {
   readonly calledPorts = this.board.calledPorts
   private readonly servers = new Map<string, ServerDefinition>()
   private readonly programs = new Map<string, Partial<Program>>()
+  private releasedAt = 0
   private waiting: { readonly isDone: () => boolean; readonly end: () => void } | undefined
 
   constructor(
@@ -262,8 +260,20 @@ export class Service {
     await sleep(0)
   }
 
+  /** Sends the request of a party, and puts its answer into the list. It must not time out because the search holds it. */
+  send(owner: Owner, request: HttpRequest, answers: (HttpAnswer | undefined)[]): void {
+    const isHeld = (): boolean => this.board.holds || Date.now() - this.releasedAt < FOR_EVER / 2
+    void this.board.owners
+      .as(owner, () => (isEdit(request) ? applyEdit(this, request) : ask(request, isHeld)))
+      .then((answer) => {
+        answers[owner.by] = answer
+        this.wake()
+      })
+  }
+
   /** Stops holding statements and answers. */
   async releaseAll(): Promise<void> {
+    if (this.board.holds) this.releasedAt = Date.now()
     this.board.holds = false
     for (const step of this.board.steps.filter(({ state }) => state === 'waiting' || state === 'answered'))
       await this.atLine(step, 'release all', () => {
@@ -384,41 +394,3 @@ const named = (byNode: ReadonlyMap<string, DataTables | undefined>): DataTables 
       Object.entries(tables).map(([table, rows]) => [`${node}/${table}`, rows]),
     ),
   )
-
-interface Stubbed {
-  readonly requests: readonly StubRequest[]
-}
-
-/** Returns whether a call may change something. A request for an access token does not. */
-const mayChange = (method: string, path: string): boolean =>
-  !/^(GET|HEAD|OPTIONS)$/.test(method) && !/\/(access_)?token(\?|$)/.test(path)
-
-/** Reads the calls to a stub. */
-const readCall: StatementReader = (bytes) => {
-  const [, method, path] = /^([A-Z]+) (\S+) HTTP\/1/.exec(bytes) ?? []
-  if (method === undefined) return { size: bytes.length }
-  const writes = mayChange(method, path) ? ['calls'] : []
-  return { size: bytes.length, statement: { text: `${method} ${path}`, reads: [], writes } }
-}
-
-function callsIn(exports: unknown): DataRow[] {
-  return (exports as Stubbed).requests
-    .filter(({ method, path }) => mayChange(method, path))
-    .map(({ method, path, query, headers, body }) => {
-      const key = Object.keys(headers).find((name) => /idempoten|^paypal-request-id$/.test(name))
-      return { method, path, query, body, ...(key !== undefined && { idempotencyKey: headers[key] }) }
-    })
-}
-
-function listsIn(exports: unknown): DataTables {
-  if (typeof exports !== 'object' || exports === null) return {}
-  if (![null, Object.prototype].includes(Object.getPrototypeOf(exports) as object | null)) return {}
-  try {
-    const lists = Object.entries(exports).filter(([, list]) => Array.isArray(list)) as [string, unknown[]][]
-    const rows = lists.map(([name, list]) => [name, list.map((value) => ({ value }))])
-    return JSON.parse(JSON.stringify(Object.fromEntries(rows))) as DataTables
-  } catch {
-    // Such lists contain objects of the program, and no messages.
-    return {}
-  }
-}

@@ -1,7 +1,6 @@
 import type { DataTables } from '../../../hosting/server/index.js'
 import type { HttpAnswer, HttpRequest } from '../../requests/index.js'
 import { type Change, changesBetween, sentBetween } from './changes.js'
-import { applyEdit, isEdit } from './edits.js'
 import { ask, FOR_EVER, isRequest, isSuccess, NEVER_ANSWERED } from './http.js'
 import type { Step } from './line.js'
 import type { Owner } from '../../../hosting/node/waits/owners.js'
@@ -105,7 +104,9 @@ export class Trial {
       await this.run(by, statements)
       if (pause !== undefined) await sleep(pause)
     }
-    const order = this.requests.map((_, by) => by).sort((a, b) => this.lastTurn(schedule, a, b))
+    // The request whose last turn is longer ago continues first.
+    const lastTurn = (party: number): number => schedule.findLastIndex(({ by }) => by === party)
+    const order = [...this.requests.keys()].sort((a, b) => lastTurn(a) - lastTurn(b))
     const end = Date.now() + FOR_EVER
     for (let ran = 1; ran > 0 && Date.now() < end;) {
       ran = 0
@@ -146,22 +147,11 @@ export class Trial {
     return { ...outcome, reads }
   }
 
-  /** The request whose last turn is longer ago continues first. */
-  private lastTurn(schedule: readonly Turn[], a: number, b: number): number {
-    return schedule.findLastIndex(({ by }) => by === a) - schedule.findLastIndex(({ by }) => by === b)
-  }
-
   private send(by: number): void {
     if (!isRequest(this.requests[by]) || this.owners.some((owner) => owner.by === by)) return
     const owner = { by, isOver: false }
     this.owners.push(owner)
-    const request = this.requests[by]
-    void this.service.board.owners
-      .as(owner, () => (isEdit(request) ? applyEdit(this.service, request) : ask(request)))
-      .then((answer) => {
-        this.answers[by] = answer
-        this.service.wake()
-      })
+    this.service.send(owner, this.requests[by], this.answers)
   }
 
   private stepOf(by: number, state: Step['state']): Step | undefined {
