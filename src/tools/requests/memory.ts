@@ -75,7 +75,7 @@ export const LOOKUPS: readonly Decision<{ names: string[]; context: readonly str
 export class Memory {
   private readonly facts = new Map<string, Fact[]>()
 
-  /** Of the values with one key, the outermost belong to these kinds, whatever wraps them. */
+  /** Remembers the values in a row or an answer. If a key occurs at several levels, only the outermost level belongs to `kinds`. */
   learn(thing: unknown, kinds: readonly string[], origin: keyof typeof WEIGHTS, user?: string): void {
     const leaves = leavesOf(thing)
       .filter(([keys, value]) => value !== '' && value.length < 4000 && !keys.some((key) => Number(key) > 2))

@@ -138,7 +138,7 @@ async function triedAfter(
   const shorter = afterFailedStep(project, error)
   if (shorter === undefined) return undefined
   // A variable that the error names gets a value that fits its name instead.
-  for (const other of shorter.hints === project.hints ? withAddresses(project, new Set()).slice(0, 1) : []) {
+  for (const other of shorter.hints === project.hints ? withAddresses(project, new Set()).slice(0, 2) : []) {
     const isFurther = await started(other).then(Boolean, ({ field }: InputError) => field > error.field)
     if (isFurther) return again(other)
   }

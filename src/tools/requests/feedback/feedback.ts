@@ -41,7 +41,7 @@ interface Search {
 
 /** Changes a refused request, its user or the data, one thing at a time. A change that leads further is kept, and the others are undone. */
 export class Feedback {
-  private readonly searches = new Map<string, Search>()
+  private readonly searches = new Map<Progress, Search>()
   private left = MOST.all
   /** The routes for which nothing has helped, by their refusal. */
   private readonly stuck = new Map<string, Set<string>>()
@@ -56,9 +56,9 @@ export class Feedback {
     private readonly enrolment: Enrolment,
   ) {}
 
-  /** Allows all changes again, for other users. */
+  /** Forgets the guards that nothing has passed, because there are new users. */
   forget(): void {
-    for (const all of [this.searches, this.stuck]) all.clear()
+    this.stuck.clear()
   }
 
   /** Goes over routes as long as some succeed. The effort rises only when none does, so a row is inserted only if no route is left that could create it. */
@@ -126,11 +126,12 @@ export class Feedback {
     return first
   }
 
-  private searchFor({ operation, isEnrolling, user }: Progress): Search {
-    const key = isEnrolling ? `${operation.route} ${user.label}` : operation.route
-    const left = isReading(operation) ? MOST.reading : MOST.writing
-    if (!this.searches.has(key)) this.searches.set(key, { reached: new Reached(), tried: new Set(), left })
-    return this.searches.get(key)!
+  /** A route without a refusal begins anew, as each sign-up and login does. */
+  private searchFor(route: Progress): Search {
+    const left = isReading(route.operation) ? MOST.reading : MOST.writing
+    if (route.latest === undefined || !this.searches.has(route))
+      this.searches.set(route, { reached: new Reached(), tried: new Set(), left })
+    return this.searches.get(route)!
   }
 
   /** Returns the first changed request that gets further than a refusal. */
