@@ -64,7 +64,7 @@ const refusedOfModules: Refused = [
     memory,
   ],
   ['vm', 'measureMemory', memory],
-  ['module', 'register registerHooks runMain _preloadModules _initPaths', whole],
+  ['module', 'register registerHooks runMain', whole],
   ['util', 'setTraceSigInt', whole],
   ['util', 'debounce throttle', 'it uses real timers, packages such as lodash use simulated ones'],
   ['timers', 'active _unrefActive enroll unenroll', 'it uses real timers, setTimeout uses simulated ones'],

@@ -72,7 +72,7 @@ const onStandIns: Names = {
 const ofEachProgram: Names = {
   http: 'globalAgent',
   https: 'globalAgent',
-  module: 'Module _cache _extensions _load _resolveFilename createRequire',
+  module: 'Module _cache _extensions _initPaths _load _preloadModules _resolveFilename createRequire',
   net: `getDefaultAutoSelectFamily getDefaultAutoSelectFamilyAttemptTimeout setDefaultAutoSelectFamily
     setDefaultAutoSelectFamilyAttemptTimeout`,
   process: 'getBuiltinModule',
