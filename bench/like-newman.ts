@@ -152,6 +152,18 @@ async function ofSeedbed(collection: Item): Promise<Sent> {
     },
     attempt: (act) => act(),
     sent: () => Promise.resolve({}),
+    note() {},
+    inside: {
+      last: { isUndone: false, statements: [], changes: [] },
+      stated: new Map(),
+      seeded: {},
+      variables: [],
+      code: [],
+      columns: () => Promise.resolve({}),
+      missingIn: () => Promise.resolve([]),
+      mayEdit: () => false,
+      edit: () => Promise.resolve(undefined),
+    },
     tables: () => Promise.resolve({}),
   }
   const own = mkdtempSync(join(folder, 'redirected-'))

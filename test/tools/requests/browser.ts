@@ -73,7 +73,7 @@ export class Replayed extends FakeService {
   private readonly plain: HttpRequest[] = []
   private readonly secrets = new Secrets()
 
-  note = (text: string): void => void this.notes.push(text)
+  override note = (text: string): void => void this.notes.push(text)
 
   override async send(request: HttpRequest, sending?: Sending) {
     this.plain[this.log.length] = request
