@@ -9,8 +9,7 @@ export const NAME = Symbol('name')
 /** The key of the schemas that a discriminator maps to, if no `oneOf` lists them. */
 export const SUBTYPES = 'subtypes'
 
-const nameIn = (schema: unknown): string | undefined =>
-  (schema as { [NAME]?: string } | undefined)?.[NAME]
+const nameIn = (schema: unknown): string | undefined => (schema as { [NAME]?: string } | undefined)?.[NAME]
 
 /** One way to satisfy a schema. */
 export interface Variant {

@@ -30,7 +30,9 @@ app.post('/shelves', async (req, res) => {
   res.sendStatus(201)
 })
 app.put('/shelves/open/:id', async (req, res) => {
-  res.sendStatus((await one('update shelves set open = true where id = $1 returning 1', req.params.id)) ? 200 : 404)
+  res.sendStatus(
+    (await one('update shelves set open = true where id = $1 returning 1', req.params.id)) ? 200 : 404,
+  )
 })
 app.put('/shelves/close/:id', async (req, res) => {
   const sql = 'update shelves set label = null where id = $1 and open returning 1'
