@@ -65,7 +65,7 @@ export const LOOKUPS: readonly Decision<{ names: string[]; context: readonly str
   },
   {
     name: 'id of the resource',
-    reason: 'A parameter after `/orders` is the id of an order, whatever its name.',
+    reason: 'A parameter after `/orders` is the id of an order, even if it has another name.',
     decide: ({ names, context }) =>
       context.slice(0, names.length > 1 ? 1 : 2).map((kind) => [`${kind}id`, 70]),
   },
