@@ -1,6 +1,6 @@
 import { unknownWord } from '../../engine/input/index.js'
 import { type Check, type NodeView, PASS } from './check.js'
-import { UnusableCheck, WrongAnswer } from './moment.js'
+import { UnusableCheck, WrongAnswer } from './answers.js'
 
 /** Ends a call of a condition that reads a server which is not running. */
 const NOT_RUNNING = new Error('this server is not running; the check is called again after the next event')

@@ -1,4 +1,5 @@
-import { holds, type Moment, Moments, type Predicate, WrongAnswer } from './moment.js'
+import { holds, WrongAnswer } from './answers.js'
+import { type Moment, Moments, type Predicate } from './moment.js'
 import {
   type Check,
   type CheckResult,

@@ -12,7 +12,7 @@ import type {
   SometimesMonitor,
   Violation,
 } from '../../checks/check/index.js'
-import { findingOf, holds, isWrongAnswer, resultOf } from '../../checks/check/moment.js'
+import { findingOf, holds, isWrongAnswer, resultOf } from '../../checks/check/answers.js'
 import { InputError, runningPackage, thrownAt } from '../../engine/input/index.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import {

@@ -1,0 +1,159 @@
+/**
+ * Reads the answer of every function of the user that judges. There are four forms of answers, and each has one function here.
+ * An answer that cannot be interpreted is a `WrongAnswer`, so it can never count as a pass.
+ */
+import { InputError, shown, thrownAt } from '../../engine/input/index.js'
+import type { CheckResult } from './check.js'
+import { type Judge, lacksReturn, writesTextForFalse } from './function-source.js'
+
+/** The error for a mistake in a check that makes it unable to judge. It is recognised by its name, because a process may load this module twice. */
+export class UnusableCheck extends Error {
+  override readonly name = 'WrongAnswer'
+}
+
+/** The error for an answer that has no meaning, such as a promise. */
+export class WrongAnswer extends UnusableCheck {
+  constructor(answer: unknown, expected: string) {
+    super(`returned ${describeAnswer(answer)}; expected ${expected}`)
+    // This error replaces whatever the promise rejects with.
+    if (isPromise(answer)) answer.then(undefined, () => undefined)
+  }
+}
+
+export function isWrongAnswer(error: unknown): error is Error {
+  return (error as Error | null)?.name === 'WrongAnswer'
+}
+
+/**
+ * Returns the error that the user sees for a wrong answer, and any other error unchanged.
+ *
+ * @param who - such as `the check in-stock`
+ * @param origin - an error whose stack has the line that defines the function. Default: the line that is running
+ */
+export function refusal<E>(error: E, field: string, who: string, origin?: unknown): E | InputError {
+  if (!isWrongAnswer(error)) return error
+  const place = (thrownAt(origin) ?? thrownAt(error))?.place
+  return new InputError(field, `${who} ${error.message}${place === undefined ? '' : `. See ${place}`}`, '')
+}
+
+/** @throws InputError unless the user has given a function where one is needed */
+export function assertFunction(field: string, given: unknown, example: string): void {
+  if (typeof given !== 'function')
+    throw new InputError(field, `found ${shown(given)}; expected a function, such as ${example}`)
+}
+
+/**
+ * Reads a value that may be any data, such as a key or the state of a model.
+ *
+ * @throws WrongAnswer for a promise, a function, a generator, or an error that was returned instead of thrown
+ */
+export function dataOf<T>(answer: T, expected: string): T {
+  if (typeof answer === 'function' || (typeof answer === 'object' && answer !== null && isNoData(answer)))
+    throw new WrongAnswer(answer, expected)
+  return answer
+}
+
+const isNoData = (answer: object): boolean =>
+  isPromise(answer) || answer instanceof Error || isIterator(answer)
+
+const TRUE_OR_FALSE = 'true or false'
+
+/**
+ * Reads whether a predicate holds. Values count as in a condition of JavaScript: a name or a node is true, and 0 is false.
+ *
+ * @param predicate - the function that has given the answer
+ * @throws WrongAnswer for a value whose truth says nothing about the question, such as a promise, an empty list or `ok || 'not yet'`
+ */
+export function holds(answer: unknown, predicate?: Judge): boolean {
+  // This function is called after each event. Most answers are decided here.
+  if (answer === true || answer === false) return answer
+  if (answer === undefined && predicate !== undefined && cannotAnswer(predicate))
+    throw new UnusableCheck(`returned nothing, because its function has no return; expected ${TRUE_OR_FALSE}`)
+  if (typeof answer === 'string' && answer !== '' && predicate !== undefined && writesTextForFalse(predicate))
+    throw new WrongAnswer(answer, `${TRUE_OR_FALSE}. A text would count as true`)
+  if (Number.isNaN(answer) || hasNoTruth(dataOf(answer, TRUE_OR_FALSE)))
+    throw new WrongAnswer(answer, TRUE_OR_FALSE)
+  return Boolean(answer)
+}
+
+const lacking = new WeakMap<Judge, boolean>()
+
+function cannotAnswer(predicate: Judge): boolean {
+  if (!lacking.has(predicate)) lacking.set(predicate, lacksReturn(predicate))
+  return lacking.get(predicate)!
+}
+
+/** `filter` gives an empty list, and `map` a list of booleans. Both are true in JavaScript, like the object `{ verdict: 'fail' }`. */
+function hasNoTruth(answer: unknown): boolean {
+  if (Array.isArray(answer)) return answer.every((item) => typeof item === 'boolean')
+  if (answer instanceof Map || answer instanceof Set) return answer.size === 0
+  return VERDICTS.includes((answer as Partial<CheckResult> | null | undefined)?.verdict)
+}
+
+/**
+ * Reads the answer of a condition that must hold: true if all is well, and otherwise false or a sentence.
+ *
+ * @returns true, false or the sentence
+ * @throws WrongAnswer for anything else
+ */
+export function conditionOf(answer: unknown): boolean | string {
+  if (typeof answer === 'boolean' || (typeof answer === 'string' && answer !== '')) return answer
+  throw new WrongAnswer(answer, 'true if all is well, and otherwise false or a sentence')
+}
+
+/** Reads a predicate that must hold. It may give a sentence like a condition, or a value such as a name like any predicate. */
+export function requirementOf(answer: unknown, predicate: Judge): boolean | string {
+  const isSentence =
+    typeof answer === 'string' && answer !== '' && (/\s/.test(answer) || writesTextForFalse(predicate))
+  return isSentence ? answer : holds(answer, predicate)
+}
+
+/**
+ * Reads the result of a check after an event. `stock < 0 && 'sold too much'` returns `false`, or another value of the condition, as long as
+ * the property holds.
+ *
+ * @returns the sentence that describes the violation; undefined if there is none
+ * @throws WrongAnswer for anything but text, `false`, `null` and `undefined`
+ */
+export function findingOf(answer: unknown): string | undefined {
+  if (answer === undefined || answer === false || answer === null || answer === '') return undefined
+  if (typeof answer === 'string') return answer
+  throw new WrongAnswer(answer, 'a sentence that says what is violated, or undefined or false if nothing is')
+}
+
+const VERDICTS: readonly unknown[] = ['pass', 'fail', 'undecided']
+
+/**
+ * Reads the result of a check at the end of a run: a verdict, or a result as after an event.
+ *
+ * @throws WrongAnswer for anything else
+ */
+export function resultOf(answer: CheckResult | string | false | null | undefined): CheckResult {
+  if (typeof answer === 'object' && answer !== null) {
+    const { verdict } = answer
+    if (verdict === 'undecided' ? typeof answer.reason === 'string' : VERDICTS.includes(verdict))
+      return answer
+  } else if (answer === undefined || answer === false || answer === null || typeof answer === 'string') {
+    const message = findingOf(answer)
+    return message === undefined ? { verdict: 'pass' } : { verdict: 'fail', message }
+  }
+  throw new WrongAnswer(
+    answer,
+    "{ verdict: 'pass' }, { verdict: 'fail', message } or { verdict: 'undecided', reason }",
+  )
+}
+
+function describeAnswer(answer: unknown): string {
+  if (isPromise(answer)) return 'a promise, and checks must answer at once'
+  if (answer instanceof Error) return `the error "${answer.message}" instead of throwing it`
+  if (answer instanceof Map || answer instanceof Set) return `a ${answer.constructor.name} of ${answer.size}`
+  return isIterator(answer) ? 'an iterator' : shown(answer)
+}
+
+function isPromise(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as Promise<unknown> | null | undefined)?.then === 'function'
+}
+
+const isIterator = (value: unknown): boolean =>
+  typeof (value as Iterator<unknown> | null | undefined)?.next === 'function' &&
+  Symbol.iterator in Object(value)

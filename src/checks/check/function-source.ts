@@ -1,0 +1,81 @@
+/**
+ * Rules that read the source of a user's function. They are used only where its answer has two meanings. For example, `undefined` may come
+ * from `nodes.find(…)`, or from a forgotten `return`. Each rule errs on the side of accepting the function.
+ */
+
+/** Any function of the user. */
+export type Judge = (...given: never[]) => unknown
+
+const TEXTS_AND_COMMENTS = /'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`|\/\/.*|\/\*[^]*?\*\//g
+
+/** The text before the block of a nested function. */
+const BEFORE_FUNCTION = /(=>|\bfunction\b[^{}]*\))\s*$/
+
+/** Returns the source of a function, with empty texts and without comments. */
+const codeOf = (judge: Judge): string =>
+  String(judge).replace(TEXTS_AND_COMMENTS, (found) => (found.startsWith('/') ? '' : "''"))
+
+/** Returns the statements of a function without those of nested functions; undefined if its body is an expression, or cannot be read. */
+function statementsOf(judge: Judge): string | undefined {
+  let code = codeOf(judge)
+  const start = endOfParameters(code)
+  const head = /^\s*(=>)?\s*\{/.exec(code.slice(start))
+  if (head === null || code.includes('[native code]')) return undefined
+  code = code.slice(start + head[0].length)
+  let own = ''
+  let depth = 1
+  let nestedAt = Infinity
+  for (const letter of code) {
+    if (letter === '{' && ++depth < nestedAt && BEFORE_FUNCTION.test(own)) nestedAt = depth
+    if (depth < nestedAt) own += letter
+    if (letter === '}' && depth-- === nestedAt) [nestedAt, own] = [Infinity, `${own}0`]
+  }
+  return depth === 0 ? own : undefined
+}
+
+function endOfParameters(code: string): number {
+  const single = /^[\w$]+\s*(?==>)/.exec(code)
+  if (single !== null) return single[0].length
+  let depth = 0
+  for (let at = 0; at < code.length; at++) {
+    if (code[at] === '(') depth++
+    else if (code[at] === ')' && --depth === 0) return at + 1
+  }
+  return code.length
+}
+
+/** A function that throws needs no result. Test runners rename `assert` to `default`. */
+const mayThrow = (judge: Judge): boolean => /\b(throw|assert|expect|default)/.test(codeOf(judge))
+
+/** Returns whether a function has no `return` with a value, as in `({ nodes }) => { nodes.length === 2 }`, and does not assert. */
+export function lacksReturn(judge: Judge): boolean {
+  const statements = statementsOf(judge)
+  return statements !== undefined && !/\breturn\b[ \t]*[^\s;}]/.test(statements) && !mayThrow(judge)
+}
+
+/** Returns whether a function has no `return` with another value than `false`, as in `() => { if (stock < 0) return false }`. */
+export function returnsOnlyFalse(judge: Judge): boolean {
+  const statements = statementsOf(judge)?.replace(
+    /\breturn\s+(false|undefined|void 0|null)\b(?= *[;}\n])/g,
+    '',
+  )
+  return statements !== undefined && !/\breturn\b[ \t]*[^\s;}]/.test(statements) && !mayThrow(judge)
+}
+
+/** Returns whether a function only computes: it calls nothing and assigns nothing, so its result is all that it can give. */
+export function hasNoEffect(judge: Judge): boolean {
+  const statements = statementsOf(judge)?.replace(/\b(if|for|while)\s*\(|\b(const|let)\s[^=]*=/g, ' ')
+  return statements !== undefined && !/[\w$\])]\s*(\?\.)?\(|[^=!<>]=[^=>]|\+\+|--/.test(statements)
+}
+
+/** Returns whether a function gives a text in place of `false`, as `ok || 'oversold'` and `ok ? true : 'oversold'` do. */
+export function writesTextForFalse(judge: Judge): boolean {
+  const code = codeOf(judge)
+  return (
+    /\|\|\s*''/.test(code) || (/(\breturn|[?:])\s*true\b/.test(code) && /(\breturn|[?:])\s*''/.test(code))
+  )
+}
+
+/** Returns whether a function may give a sentence, as `bad && 'oversold'` and `bad && describe(node)` do. */
+export const maySay = (judge: Judge): boolean =>
+  /(\breturn|=>|&&|\|\||[?:])[\s(]*''|&&\s*[\w$.]+\(/.test(codeOf(judge))
