@@ -1,6 +1,6 @@
 import { InputError, type Operation } from 'seedbed'
 import { type Check, PASS, type Sometimes } from 'seedbed/check'
-import { canJudge, checkName, keepsConfirmed } from 'seedbed/server'
+import { canJudge, checkName, keepsConfirmed, sentenceFrom } from 'seedbed/server'
 import { documentsOf, primaryIn } from './documents.js'
 import { type Document, keyOf, shown, valueAt } from './values.js'
 
@@ -37,14 +37,16 @@ export function documentCheck(
   judge: (documents: readonly any[]) => string | undefined,
   { after = 'end' }: DocumentCheckOptions = {},
 ): Check {
+  const ask = sentenceFrom(judge)
   return {
     name,
+    origin: new Error(),
     fairPhase: RECOVERY,
     reaches: [documentWith(name, collection, [])],
     monitor: (run) => {
       const fault = (): string | undefined => {
         const documents = documentsOf(run, collection)
-        return documents && judge(documents)
+        return documents && ask(documents)
       }
       return {
         kinds: after === 'commit' ? ['mongodb/committed'] : [],
@@ -53,7 +55,7 @@ export function documentCheck(
         end({ history }) {
           const documents = documentsOf(run, collection)
           if (documents === undefined) return { verdict: 'undecided', reason: 'the database has no primary' }
-          const message = judge(documents)
+          const message = ask(documents)
           if (message === undefined) return PASS
           return { verdict: 'fail', message, details: { operations: operationsIn(message, history) } }
         },

@@ -1,5 +1,5 @@
 /**
- * Reads the answer of every function of the user that judges. There are four forms of answers, and each has one function here.
+ * Reads the answer of every function of the user that judges. Each form of answer has one function here.
  * An answer that cannot be interpreted is a `WrongAnswer`, so it can never count as a pass.
  */
 import { InputError, shown, thrownAt } from '../../engine/input/index.js'
@@ -53,6 +53,22 @@ export function dataOf<T>(answer: T, expected: string): T {
   return answer
 }
 
+/** Returns a function of the user that gives data, such as a key, and whose answers are read. `undefined` means that it has none. */
+export function giving<A extends unknown[], R>(
+  give: (...given: A) => R,
+  expected: string,
+): (...given: A) => R {
+  assertFunction(expected, give, '({ id }) => id')
+  return (...given) => {
+    const answer = dataOf(give(...given), expected)
+    if (answer === undefined && lacksReturn(give)) throw noReturn(expected)
+    return answer
+  }
+}
+
+const noReturn = (expected: string): Error =>
+  new UnusableCheck(`returned nothing, because its function has no return; expected ${expected}`)
+
 const isNoData = (answer: object): boolean =>
   isPromise(answer) || answer instanceof Error || isIterator(answer)
 
@@ -67,20 +83,12 @@ const TRUE_OR_FALSE = 'true or false'
 export function holds(answer: unknown, predicate?: Judge): boolean {
   // This function is called after each event. Most answers are decided here.
   if (answer === true || answer === false) return answer
-  if (answer === undefined && predicate !== undefined && cannotAnswer(predicate))
-    throw new UnusableCheck(`returned nothing, because its function has no return; expected ${TRUE_OR_FALSE}`)
+  if (answer === undefined && predicate !== undefined && lacksReturn(predicate)) throw noReturn(TRUE_OR_FALSE)
   if (typeof answer === 'string' && answer !== '' && predicate !== undefined && writesTextForFalse(predicate))
     throw new WrongAnswer(answer, `${TRUE_OR_FALSE}. A text would count as true`)
   if (Number.isNaN(answer) || hasNoTruth(dataOf(answer, TRUE_OR_FALSE)))
     throw new WrongAnswer(answer, TRUE_OR_FALSE)
   return Boolean(answer)
-}
-
-const lacking = new WeakMap<Judge, boolean>()
-
-function cannotAnswer(predicate: Judge): boolean {
-  if (!lacking.has(predicate)) lacking.set(predicate, lacksReturn(predicate))
-  return lacking.get(predicate)!
 }
 
 /** `filter` gives an empty list, and `map` a list of booleans. Both are true in JavaScript, like the object `{ verdict: 'fail' }`. */

@@ -1,6 +1,7 @@
 import type { ErrorOrigin } from '../../engine/input/index.js'
 import type { OpenCall } from '../../engine/trace/wait-finder.js'
 import type { Operation } from '../history/index.js'
+import { Findings } from './finding.js'
 
 /** A node, as checks see it. Checks may read its process, but must not change it. @public */
 export interface NodeView<P = any> {
@@ -164,6 +165,12 @@ export interface Monitor {
   operates?(isBegun: boolean): void
   /** Returns the `details` of the violation that another function has just reported. @internal */
   detailsOfFinding?(): unknown
+  /**
+   * Returns what may be a mistake in the check, at the end of a run that has passed. Each sentence follows the name of the check. A campaign
+   * warns of those that all its runs have.
+   * @internal
+   */
+  doubts?(): readonly string[]
   /** Returns whether an expected event is still missing in the fair phase. Without this function, the phase lasts as long as the check requests. */
   waits?(): boolean
   /** Called at the end of the run. */
@@ -177,6 +184,12 @@ export interface Sometimes {
   readonly kind?: Check['kind']
   /** As in `Check`. @internal */
   readonly writtenFor?: Check['writtenFor']
+  /** As in `Check`. @internal */
+  readonly origin?: Error
+  /** Set by `sometimes`, so that a state is not taken for a check. @internal */
+  readonly isState?: true
+  /** Whether the scenario has it without listing it. @internal */
+  readonly isDefault?: true
   /** Whether a campaign need not reach it, because it was written for other processes. @internal */
   readonly isOptional?: boolean
   /** Whether the processes may be others than those that it was written for. If it reads notes, a campaign then need not reach it. */
@@ -198,6 +211,8 @@ export interface SometimesMonitor {
 
 /** A property of runs. Each run has its own monitor. @public */
 export interface Check {
+  /** An error whose stack has the line that defines the check. @internal */
+  readonly origin?: Error
   /** The name of the model against which it judges the history. @internal */
   readonly modelName?: string
   /** The name of the property in kebab case, such as `election-safety`. */
@@ -289,7 +304,7 @@ type Watch<P> = (run: RunView) => (node: NodeView<P>) => Finding | void
  * @public
  */
 export function invariant<P>(name: string, watch: Watch<P>): Check {
-  return { name, readsNodes: true, monitor: (run) => ({ changed: judgedBy(watch(run)) }) }
+  return watching(name, 'changed', watch)
 }
 
 /**
@@ -311,7 +326,7 @@ export function invariant<P>(name: string, watch: Watch<P>): Check {
  * @public
  */
 export function recordInvariant<P>(name: string, watch: Watch<P>): Check {
-  return { name, readsNodes: true, monitor: (run) => ({ wrote: judgedBy(watch(run)) }) }
+  return watching(name, 'wrote', watch)
 }
 
 /** Marks the clients of `callers`. They have no fields for checks, and an invariant could take them for servers. @internal */
@@ -320,12 +335,25 @@ export const WITHOUT_STATE = Symbol.for('seedbed.without-state')
 const isCaller = ({ role, process }: NodeView): boolean =>
   role === 'client' && process !== null && WITHOUT_STATE in process
 
-function judgedBy<P>(holds: ReturnType<Watch<P>>): (node: NodeView<P>) => Finding {
-  if (typeof holds !== 'function')
-    throw new TypeError(
-      'watch is called once a run, and returns the function that looks at a node after each event',
-    )
-  return (node) => (isCaller(node) ? undefined : (holds(node) ?? undefined))
+function watching<P>(name: string, hook: 'changed' | 'wrote', watch: Watch<P>): Check {
+  return {
+    name,
+    origin: new Error(),
+    readsNodes: true,
+    monitor(run) {
+      const judge = watch(run)
+      if (typeof judge !== 'function')
+        throw new TypeError(
+          'watch is called once a run, and returns the function that looks at a node after each event',
+        )
+      const findings = new Findings()
+      findings.expectAnswer([judge])
+      return {
+        [hook]: (node: NodeView<P>) => (isCaller(node) ? undefined : findings.read(judge(node), judge)),
+        doubts: () => findings.doubts(),
+      }
+    },
+  }
 }
 
 /**
@@ -343,7 +371,7 @@ function judgedBy<P>(holds: ReturnType<Watch<P>>): (node: NodeView<P>) => Findin
  * @public
  */
 export function sometimes(name: string, monitor: (run: RunView) => SometimesMonitor): Sometimes {
-  return { name, monitor }
+  return { name, origin: new Error(), isState: true, monitor }
 }
 
 /**

@@ -1,6 +1,6 @@
 import { unknownWord } from '../../engine/input/index.js'
 import { type Check, type NodeView, PASS } from './check.js'
-import { UnusableCheck, WrongAnswer } from './answers.js'
+import { conditionOf, UnusableCheck } from './answers.js'
 
 /** Ends a call of a condition that reads a server which is not running. */
 const NOT_RUNNING = new Error('this server is not running; the check is called again after the next event')
@@ -30,6 +30,7 @@ export function ensure<S extends object = Readonly<Record<string, any>>>(
 ): Check {
   return {
     name,
+    origin: new Error(),
     readsNodes: true,
     monitor(run) {
       if (typeof condition !== 'function')
@@ -49,13 +50,11 @@ export function ensure<S extends object = Readonly<Record<string, any>>>(
             if (!isSkipped) throw error
           }
           // An async condition rejects its promise when it reads a server that is not running.
-          if (answer instanceof Promise) answer.catch(() => undefined)
-          else if (isSkipped) return undefined
+          if (isSkipped && !(answer instanceof Promise)) return undefined
           hasJudged = true
-          if (answer === true) return undefined
-          if (answer === false) return `it is false after ${up ? `an event of ${id}` : `${id} went down`}`
-          if (typeof answer === 'string' && answer !== '') return answer
-          throw new WrongAnswer(answer, 'true if all is well, and otherwise false or a sentence')
+          const found = conditionOf(answer)
+          if (found === true) return undefined
+          return found || `it is false after ${up ? `an event of ${id}` : `${id} went down`}`
         },
         end: () =>
           hasJudged

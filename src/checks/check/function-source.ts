@@ -47,20 +47,30 @@ function endOfParameters(code: string): number {
 /** A function that throws needs no result. Test runners rename `assert` to `default`. */
 const mayThrow = (judge: Judge): boolean => /\b(throw|assert|expect|default)/.test(codeOf(judge))
 
-/** Returns whether a function has no `return` with a value, as in `({ nodes }) => { nodes.length === 2 }`, and does not assert. */
-export function lacksReturn(judge: Judge): boolean {
-  const statements = statementsOf(judge)
-  return statements !== undefined && !/\breturn\b[ \t]*[^\s;}]/.test(statements) && !mayThrow(judge)
+/** Returns a rule that reads each source once. Each run creates new functions with the same sources. */
+function remembered(rule: (judge: Judge) => boolean): (judge: Judge) => boolean {
+  const known = new Map<string, boolean>()
+  return (judge) => {
+    const source = String(judge)
+    if (!known.has(source)) known.set(source, rule(judge))
+    return known.get(source)!
+  }
 }
 
+/** Returns whether a function has no `return` with a value, as in `({ nodes }) => { nodes.length === 2 }`, and does not assert. */
+export const lacksReturn = remembered((judge) => {
+  const statements = statementsOf(judge)
+  return statements !== undefined && !/\breturn\b[ \t]*[^\s;}]/.test(statements) && !mayThrow(judge)
+})
+
 /** Returns whether a function has no `return` with another value than `false`, as in `() => { if (stock < 0) return false }`. */
-export function returnsOnlyFalse(judge: Judge): boolean {
+export const returnsOnlyFalse = remembered((judge) => {
   const statements = statementsOf(judge)?.replace(
     /\breturn\s+(false|undefined|void 0|null)\b(?= *[;}\n])/g,
     '',
   )
   return statements !== undefined && !/\breturn\b[ \t]*[^\s;}]/.test(statements) && !mayThrow(judge)
-}
+})
 
 /** Returns whether a function only computes: it calls nothing and assigns nothing, so its result is all that it can give. */
 export function hasNoEffect(judge: Judge): boolean {
@@ -69,13 +79,18 @@ export function hasNoEffect(judge: Judge): boolean {
 }
 
 /** Returns whether a function gives a text in place of `false`, as `ok || 'oversold'` and `ok ? true : 'oversold'` do. */
-export function writesTextForFalse(judge: Judge): boolean {
+export const writesTextForFalse = remembered((judge) => {
   const code = codeOf(judge)
   return (
     /\|\|\s*''/.test(code) || (/(\breturn|[?:])\s*true\b/.test(code) && /(\breturn|[?:])\s*''/.test(code))
   )
-}
+})
 
 /** Returns whether a function may give a sentence, as `bad && 'oversold'` and `bad && describe(node)` do. */
-export const maySay = (judge: Judge): boolean =>
-  /(\breturn|=>|&&|\|\||[?:])[\s(]*''|&&\s*[\w$.]+\(/.test(codeOf(judge))
+export const maySay = remembered((judge) =>
+  /(\breturn|=>|&&|\|\||[?:])[\s(]*''|&&\s*[\w$.]+\(|\[native code\]/.test(codeOf(judge)),
+)
+
+/** Gives a wrapper the source of the user's function that it calls, so that these rules still apply. */
+export const withSourceOf = <F extends Judge>(judge: unknown, wrapper: F): F =>
+  Object.assign(wrapper, { toString: () => String(judge) })

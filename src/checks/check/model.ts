@@ -1,9 +1,10 @@
+import { InputError } from '../../engine/input/index.js'
 import { showValue, structureKey } from './values.js'
 import type { Operation } from '../history/operation.js'
 
 /**
  * A sequential specification for judging histories: an initial state, and the effect of each operation on a state. States are immutable:
- * `step` returns a new one, and does not change its argument.
+ * `step` returns a new one, and does not change its argument. A model that does, or that accepts an impossible answer, is refused.
  *
  * @example
  * ```ts
@@ -156,11 +157,12 @@ export function nondeterministic<S, I, O>(
   > &
     Required<Pick<Model<S, I, O>, 'steps'>>,
 ): Model<readonly S[], I, O> {
-  const identify = model.identity ?? structureKey
+  const identify = model.identity?.bind(model) ?? structureKey
   const { name, partition, collection, describe } = model
   const pure = model.pure?.bind(model)
-  return {
+  const made: Model<readonly S[], I, O> = {
     name,
+    identity: (states) => structureKey(states.map((state) => identify(state))),
     ...(partition && { partition: partition.bind(model) }),
     // An answer that changes no state can still exclude some of the possible states.
     ...(pure && { pure: (input: I, output: O | undefined) => output === undefined && pure(input, output) }),
@@ -176,7 +178,18 @@ export function nondeterministic<S, I, O>(
       return [...next].sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)).map(([, state]) => state)
     },
   }
+  sources.set(made, model as Model)
+  return made
 }
+
+const sources = new WeakMap<Model, Model>()
+
+/** Returns the model from which `nondeterministic` has made this one, and any other model itself. */
+export const sourceOf = (model: Model): Model => sources.get(model) ?? model
+
+/** Returns whether an error says that a model cannot be used. */
+export const isModelError = (error: unknown): error is InputError =>
+  error instanceof InputError && error.field === 'model'
 
 const NAME = 'UnknownOperationError'
 
@@ -205,6 +218,7 @@ export function assertKnownOperations(operations: readonly Operation<unknown>[],
       if (model.steps) model.steps(state, input, undefined)[Symbol.iterator]().next()
       else model.step(state, input, undefined)
     } catch (error) {
+      if (isModelError(error)) throw error
       // Other errors may depend on the state. If they matter, the search finds them.
       if (!isUnknownOperation(error)) continue
       error.message += ` (operation ${id} by ${process}: ${describeCall(input, undefined)})`
@@ -236,6 +250,7 @@ export function askStep(model: Model, state: unknown, input: unknown, output: un
   try {
     return model.step(state, input, output)
   } catch (cause) {
+    if (isModelError(cause)) throw cause
     const why = cause instanceof Error ? cause.message : String(cause)
     throw Object.assign(
       new Error(`the model ${model.name} threw at ${describeCall(input, output)}: ${why}`),

@@ -1,6 +1,9 @@
+import { InputError, isObject, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { WrongAnswer } from './answers.js'
 import type { Check, RunView } from './check.js'
+import { lacksReturn } from './function-source.js'
 import { type Moment, Moments, type Note } from './moment.js'
-import { type LivenessOptions, Obligation } from './properties.js'
+import { type LivenessOptions, limitOf, Obligation } from './properties.js'
 
 /**
  * Creates a check from a small state machine that observes a run, with hot and cold states as in the specifications of P# (Deligiannis et
@@ -36,10 +39,12 @@ import { type LivenessOptions, Obligation } from './properties.js'
 export function monitor<S extends string>(
   name: string,
   machine: Machine<S> | (() => Machine<S>),
-  { within }: LivenessOptions = {},
+  options: LivenessOptions = {},
 ): Check {
+  const within = limitOf(name, options)
   return {
     name,
+    origin: new Error(),
     ...(within !== undefined && { fairPhase: within }),
     monitor: (run: RunView) => {
       const given = typeof machine === 'function' ? machine() : machine
@@ -66,6 +71,7 @@ export function monitor<S extends string>(
         },
         waits: () => obligation.waits(),
         end: () => obligation.end(),
+        doubts: () => running.doubts(),
       }
     },
   }
@@ -92,12 +98,48 @@ export interface Machine<S extends string> {
   readonly states: Readonly<Record<S, MachineState<NoInfer<S>>>>
 }
 
+const TRANSITION = "the name of a state or { wrong: 'a sentence' }"
+
+function isTransition(to: unknown): boolean {
+  return typeof to === 'string' || (isObject(to) && typeof to.wrong === 'string' && to.wrong !== '')
+}
+
+/** @throws InputError for a part that would be ignored, such as a misspelt `hot` */
+function validateMachine(machine: Machine<string>): void {
+  const { states } = machine
+  if (!isObject(states)) throw new InputError('states', `found ${shown(states)}; expected the states by name`)
+  for (const [name, state] of Object.entries(states)) {
+    refuseUnknownFields(`states.${name}`, state, { hot: true, on: true, after: true })
+    const { hot = false, on = {}, after } = state
+    const refuse = (field: string, found: unknown, expected: string): never => {
+      throw new InputError(`states.${name}.${field}`, `found ${shown(found)}; expected ${expected}`)
+    }
+    if (typeof hot !== 'boolean') refuse('hot', hot, 'true or false')
+    if (after !== undefined && typeof after !== 'function') refuse('after', after, 'a function')
+    if (!isObject(on)) refuse('on', on, 'a transition for each kind of note')
+    for (const [kind, to] of Object.entries(on))
+      if (typeof to !== 'function' && to !== undefined && !isTransition(to))
+        refuse(`on.${kind}`, to, `a function, ${TRANSITION}`)
+  }
+}
+
 /** A machine with its current state. */
 class MachineRun<S extends string> {
   private name: S
+  private hasLooked = false
 
   constructor(private readonly machine: Machine<S>) {
+    validateMachine(machine)
     this.name = this.known(machine.start)
+  }
+
+  /** A machine that no note has reached may have a misspelt kind. */
+  doubts(): string[] {
+    const { on = {}, after } = this.current
+    if (this.hasLooked || (after !== undefined && !lacksReturn(after))) return []
+    const kinds = Object.keys(on).join(' or ')
+    const why = kinds === '' ? 'it has no function with a return' : `no process has noted ${kinds}`
+    return [`has never left its state "${this.name}": ${why}`]
   }
 
   get state(): S {
@@ -118,6 +160,7 @@ class MachineRun<S extends string> {
     const { on } = this.current
     if (on === undefined || !Object.hasOwn(on, note.kind)) return
     const found = on[note.kind]
+    this.hasLooked ||= typeof found !== 'function' || !lacksReturn(found)
     return this.go(typeof found === 'function' ? found(note) : found)
   }
 
@@ -131,7 +174,9 @@ class MachineRun<S extends string> {
   }
 
   private go(to: Transition<S> | false | undefined | void): string | undefined {
-    if (to === undefined || to === false) return undefined
+    if (to === undefined || to === false || to === null) return undefined
+    if (!isTransition(to)) throw new WrongAnswer(to, `${TRANSITION}, or nothing`)
+    this.hasLooked = true
     if (typeof to === 'object') return to.wrong
     this.name = this.known(to)
     return undefined

@@ -1,4 +1,5 @@
-import { holds, WrongAnswer } from './answers.js'
+import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { assertFunction, holds } from './answers.js'
 import { type Moment, Moments, type Predicate } from './moment.js'
 import {
   type Check,
@@ -9,11 +10,12 @@ import {
   type SometimesMonitor,
 } from './check.js'
 import { orFalse } from './judged.js'
+import { AskedPredicate } from './predicate.js'
 import { showValue } from './values.js'
 
 /**
  * Checks that a predicate is true after every event of a run: □p (Pnueli, “The Temporal Logic of Programs”, 1977). The predicate gets all
- * nodes whose processes are running. `ensure` is simpler for a condition on servers, and can have its own message.
+ * nodes whose processes are running. Like the condition of `ensure`, it may return a sentence in place of false.
  *
  * @param name - the name of the property, in kebab case
  * @typeParam P - the type of the nodes' processes
@@ -34,30 +36,32 @@ import { showValue } from './values.js'
  * @public
  */
 export function always<P = any>(name: string, predicate: Predicate<P>): Check {
-  return afterEvents<P>(name, (moment, where) => {
-    const answer: unknown = predicate(moment)
-    // With the two nested functions of `invariant`, the inner one would count as true for ever.
-    if (typeof answer === 'function') throw new WrongAnswer(answer, 'true or false')
-    return holds(answer) ? undefined : `it is no longer true after ${where()}`
+  return afterEvents<P>(name, predicate, (asked, moment, node) => {
+    const found = asked.requires(moment)
+    return found === true ? undefined : found || `it is no longer true after ${eventOf(node, moment)}`
   })
 }
+
+const EXAMPLE = '({ nodes }) => nodes.length > 1'
 
 /** Creates a check that is called after each event, also while faults strike. */
 function afterEvents<P>(
   name: string,
-  look: (moment: Moment<P>, where: () => string) => string | undefined,
+  predicate: Predicate<P>,
+  look: (asked: AskedPredicate<Moment<P>>, moment: Moment<P>, node: NodeView) => string | undefined,
 ): Check {
+  assertFunction(`the predicate of ${shown(name)}`, predicate, EXAMPLE)
   return {
     name,
+    origin: new Error(),
     readsNodes: true,
     monitor: (run: RunView) => {
       const moments = new Moments<P>(run, false)
+      const asked = new AskedPredicate(predicate)
       return {
         noted: (node, kind, data) => void moments.noted(node, kind, data),
-        changed: (node) => {
-          const moment = moments.after(node)
-          return look(moment, () => eventOf(node, moment))
-        },
+        changed: (node) => look(asked, moments.after(node), node),
+        doubts: () => asked.doubts(),
       }
     },
   }
@@ -88,8 +92,8 @@ function eventOf({ id, up }: NodeView, { notes }: Moment): string {
  * @public
  */
 export function never<P = any>(name: string, predicate: Predicate<P>): Check {
-  return afterEvents<P>(name, (moment, where) =>
-    holds(predicate(moment)) ? `it is true after ${where()}` : undefined,
+  return afterEvents<P>(name, predicate, (asked, moment, node) =>
+    asked.holds(moment) ? `it is true after ${eventOf(node, moment)}` : undefined,
   )
 }
 
@@ -119,13 +123,14 @@ export function eventually<P = any>(
 ): Check {
   return liveness<P>(
     name,
+    [predicate],
     options,
     () => 'it had not come true',
-    (obligation) => {
+    (obligation, [asked]) => {
       let happened = false
       obligation.arise()
       return (moment) => {
-        if (happened || !holds(predicate(moment))) return
+        if (happened || !asked.holds(moment)) return
         happened = true
         obligation.discharge()
       }
@@ -165,12 +170,14 @@ export function leadsTo<P = any>(
 ): Check {
   const check = liveness<P>(
     name,
+    [when, then],
     options,
     (since) => `the condition held at ${since} ms, but the expected result had not followed`,
-    (obligation) => (moment) => {
-      if (!obligation.open && holds(when(moment))) obligation.arise()
-      if (obligation.open && holds(then(moment))) obligation.discharge()
-    },
+    (obligation, [cause, effect]) =>
+      (moment) => {
+        if (!obligation.open && cause.holds(moment)) obligation.arise()
+        if (obligation.open && effect.holds(moment)) obligation.discharge()
+      },
   )
   const monitor = (run: RunView): SometimesMonitor => {
     const moments = new Moments<P>(run, true)
@@ -190,18 +197,23 @@ export function leadsTo<P = any>(
  */
 function liveness<P>(
   name: string,
-  { within }: LivenessOptions,
+  predicates: readonly Predicate<P>[],
+  options: LivenessOptions,
   describeMissing: (since: number) => string,
-  look: (obligation: Obligation) => (moment: Moment<P>) => void,
+  look: (obligation: Obligation, asked: readonly AskedPredicate<Moment<P>>[]) => (moment: Moment<P>) => void,
 ): Check {
+  for (const predicate of predicates) assertFunction(`the predicate of ${shown(name)}`, predicate, EXAMPLE)
+  const within = limitOf(name, options)
   return {
     name,
+    origin: new Error(),
     readsNodes: true,
     ...(within !== undefined && { fairPhase: within }),
     monitor: (run: RunView) => {
       const moments = new Moments<P>(run, true)
       const obligation = new Obligation(name, run, within, describeMissing)
-      const looks = look(obligation)
+      const asked = predicates.map((predicate) => new AskedPredicate(predicate))
+      const looks = look(obligation, asked)
       return {
         noted: (node, kind, data) => void moments.noted(node, kind, data),
         changed: (node) => {
@@ -216,6 +228,7 @@ function liveness<P>(
           return obligation.waits()
         },
         end: () => obligation.end(),
+        doubts: () => asked.flatMap((one) => one.doubts()),
       }
     },
   }
@@ -228,6 +241,14 @@ export interface LivenessOptions {
    * requests a fair phase of at least this length. Default: the length of the fair phase that other checks request.
    */
   readonly within?: number
+}
+
+/** Returns the time limit in the options of a check. @throws InputError for an unknown option or an invalid limit */
+export function limitOf(name: string, options: LivenessOptions): number | undefined {
+  refuseUnknownFields(name, options, { within: true })
+  const { within } = options
+  if (within === undefined || (typeof within === 'number' && within >= 0 && within < Infinity)) return within
+  throw new InputError(`${name}.within`, `found ${shown(within)}; expected a number of ms, 0 or more`)
 }
 
 /**

@@ -60,10 +60,20 @@ function objectKey(value: object): string {
   const record = value as Record<string, unknown>
   // A date has no properties.
   if (typeof record.getTime === 'function') return `D${Number(value)};`
-  let key = '{'
+  if (typeof record.then === 'function')
+    throw new TypeError('a promise has no structure to compare; await it first')
+  let key = `{${textOf(value)}`
   for (const name of Object.keys(record).sort()) {
     // For all models, a missing property equals one with the value undefined.
     if (record[name] !== undefined) key += structureKey(name) + structureKey(record[name])
   }
   return key + '}'
+}
+
+/** Returns the contents of an object that has them outside its fields, such as a regular expression, a URL or an error. */
+function textOf(value: object): string {
+  if (isPlain(value) || ArrayBuffer.isView(value)) return ''
+  if (value instanceof ArrayBuffer) return structureKey(new Uint8Array(value))
+  const text: unknown = Object.keys(value).length === 0 ? (value as Partial<RegExp>).toString?.() : undefined
+  return typeof text === 'string' && text !== '[object Object]' ? `T${structureKey(text)}` : ''
 }

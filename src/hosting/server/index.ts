@@ -31,3 +31,4 @@ export {
 } from '../../engine/input/index.js'
 export * from './checks/index.js'
 export * from './installed/index.js'
+export { sentenceFrom } from '../../checks/check/finding.js'

@@ -1,14 +1,19 @@
 import type { Exploration, ExplorationProgress, ExploreOptions, Model } from './model.js'
 import { Explorer } from './explorer.js'
+import { beginningIn } from './path-to.js'
+import { contentsOf } from './state-sample.js'
 
 /** The number of explored states between two checks of the signal. */
 const STRIDE = 1 << 10
+
+/** The number of states that are explored by their contents, if the key of a model has merged different ones. */
+const EXACT_STATES = 50_000
 
 /**
  * Explores a model: visits each reachable state once, and checks the properties in it. The same model and options give the same result. By
  * default, exploration ends with the first violation. In breadth-first order, its path is as short as possible.
  *
- * @throws InputError for an option that is invalid for this model
+ * @throws InputError for an invalid option or model, or an answer without a meaning
  *
  * @example
  * ```ts
@@ -52,11 +57,34 @@ export function* exploring<State, Action>(
   options: ExploreOptions = {},
 ): Generator<ExplorationProgress, Exploration<State, Action>, void> {
   const explorer = new Explorer(model, options)
+  const first = yield* inPortions(explorer, options)
+  if (first.violations.length > 0 || first.endedBy === 'interrupted') return first
+  if (model.refine?.()) return yield* inPortions(new Explorer(model, options), options)
+  if (!explorer.hasMerged) return first
+  // A key may leave out parts on purpose, and then there may be no end of states. So only a violation counts.
+  const states = Math.min(options.states ?? Infinity, Math.max(EXACT_STATES, first.states))
+  const exact = { ...options, states, order: 'breadth', symmetry: false, reduction: false } as const
+  const second = yield* inPortions(new Explorer(byContents(model), exact), options)
+  return second.violations.length > 0 ? second : first
+}
+
+function* inPortions<State, Action>(
+  explorer: Explorer<State, Action>,
+  { signal }: ExploreOptions,
+): Generator<ExplorationProgress, Exploration<State, Action>, void> {
   explorer.begin()
   for (let count = 1; explorer.expandNext(); count++) {
     if (count % STRIDE !== 0) continue
     yield explorer.progress()
-    if (options.signal?.aborted) explorer.interrupt()
+    if (signal?.aborted) explorer.interrupt()
   }
   return explorer.result()
+}
+
+/** Returns the same model, but two of its states are the same only if their contents are. */
+function byContents<State, Action>(model: Model<State, Action>): Model<State, Action> {
+  return {
+    ...beginningIn(model, model.initial()),
+    key: (state) => `${model.key(state)} ${contentsOf(state)}`,
+  }
 }

@@ -1,5 +1,6 @@
 import Queue from 'mnemonist/queue.js'
-import { InputError, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import { checkedProperties, initialStates, visitSuccessors } from './checked-model.js'
 import type {
   Counterexample,
   EndedBy,
@@ -12,6 +13,7 @@ import type {
 } from './model.js'
 import { Growing, type KeyTable, NumberTable, TextTable } from './state-tables.js'
 import { pathTo } from './path-to.js'
+import { StateSample } from './state-sample.js'
 import { type Actions, awake, SleepSets } from './sleep-sets.js'
 
 /** A state whose successors have not been explored yet. */
@@ -75,6 +77,7 @@ export class Explorer<State, Action> {
   private readonly depths: Growing | undefined
   private readonly sleep: SleepSets<State, Action> | undefined
   private readonly canonical: ((state: State) => State) | undefined
+  private readonly sample: StateSample<State> | undefined
   private readonly mostDepth: number
   private readonly mostStates: number
   private readonly always: Property<State>[]
@@ -97,20 +100,27 @@ export class Explorer<State, Action> {
     private readonly options: ExploreOptions,
   ) {
     const { order = 'breadth', depth = Infinity, states = Infinity, symmetry, reduction } = options
+    const properties = checkedProperties(model.properties)
     check(model, options)
+    this.sample = model.refine === undefined ? new StateSample(model) : undefined
     this.frontier = order === 'breadth' ? new Breadth() : new Depth()
     this.mostDepth = depth
     this.mostStates = states
     this.depths = order === 'depth' && depth !== Infinity ? new Growing() : undefined
     this.sleep = reduction ? new SleepSets(model) : undefined
     this.canonical = symmetry ? (state) => model.canonical!(state) : undefined
-    this.always = model.properties.filter(({ kind }) => kind === 'always')
-    this.sometimes = model.properties.filter(({ kind }) => kind === 'sometimes')
+    this.always = properties.filter(({ kind }) => kind === 'always')
+    this.sometimes = properties.filter(({ kind }) => kind === 'sometimes')
+  }
+
+  /** Whether the key of the model is the same for states with different contents. */
+  get hasMerged(): boolean {
+    return this.sample?.hasMerged === true
   }
 
   /** Adds the initial states. */
   begin(): void {
-    for (const state of this.model.initial()) this.comeUpon(state, awake)
+    for (const state of initialStates(this.model)) this.comeUpon(state, awake)
     this.flush()
   }
 
@@ -123,7 +133,9 @@ export class Explorer<State, Action> {
     this.parent = index
     this.parentDepth = depth
     this.sleep?.enter(index)
-    this.model.successors(state, this.visit)
+    const visitAll = (): void => visitSuccessors(this.model, state, this.visit)
+    if (this.sample === undefined) visitAll()
+    else this.sample.exploring(state, index, visitAll)
     this.flush()
     return true
   }
@@ -191,6 +203,7 @@ export class Explorer<State, Action> {
     }
     const index = keys.add(key)
     if (index < 0) return this.revisit(~index, state, passed)
+    this.sample?.found(state, index)
     const depth = this.parentDepth + 1
     this.parents.set(index, this.parent)
     this.depths?.set(index, depth)
@@ -201,6 +214,7 @@ export class Explorer<State, Action> {
 
   /** Handles a state that was found before. It may have to be explored again. */
   private revisit(index: number, state: State, passed: Actions): void {
+    this.sample?.foundAgain(state, index)
     const depth = this.parentDepth + 1
     if (this.depths !== undefined && depth < this.depths.get(index)) {
       this.depths.set(index, depth)
@@ -250,8 +264,25 @@ export class Explorer<State, Action> {
   }
 }
 
+const OPTIONS: Record<keyof ExploreOptions | 'onProgress', true> = {
+  order: true,
+  depth: true,
+  states: true,
+  symmetry: true,
+  reduction: true,
+  stopAt: true,
+  signal: true,
+  onProgress: true,
+}
+const ORDERS = ['breadth', 'depth']
+const STOPS = ['first', 'never']
+
 function check<State, Action>(model: Model<State, Action>, options: ExploreOptions): void {
-  const { depth, states, symmetry, reduction, stopAt } = options
+  refuseUnknownFields('explore', options, OPTIONS)
+  const { order = 'breadth', depth, states, symmetry, reduction, stopAt = 'first' } = options
+  if (!ORDERS.includes(order)) throw unknownWord('order', order, ORDERS, 'an order')
+  if (typeof stopAt !== 'object' && !STOPS.includes(stopAt))
+    throw unknownWord('stopAt', stopAt, [...STOPS, '{ property }'])
   for (const [name, bound] of Object.entries({ depth, states }))
     if (bound !== undefined && !(bound >= 1))
       throw new InputError(name, `${shown(bound)} is not a whole number from 1`)

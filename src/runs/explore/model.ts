@@ -9,6 +9,7 @@ export interface Property<State> {
   readonly name: string
   /** `always`: the property must hold in every state. `sometimes`: it must hold in at least one state. */
   readonly kind: 'always' | 'sometimes'
+  /** Returns whether the property holds. One that must always hold may return a sentence in place of false. */
   holds(state: State): boolean
 }
 
@@ -38,6 +39,12 @@ export interface Model<State, Action = unknown> {
    * all states are within.
    */
   within?(state: State): boolean
+  /**
+   * Is called after an exploration without a violation. Returns whether the model has merged states that it now tells apart, so that it must
+   * be explored again. Without this function, `explore` compares the contents of states.
+   * @internal
+   */
+  refine?(): boolean
   /** Describes an action on one line. */
   describeAction(action: Action): string
   /** Describes a state on a few short lines. */

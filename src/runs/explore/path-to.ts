@@ -37,3 +37,20 @@ export function pathTo<State, Action>(
     )
   return { initial, path }
 }
+
+/** Returns the model with other initial states. */
+export function beginningIn<State, Action>(
+  model: Model<State, Action>,
+  initial: readonly State[],
+): Model<State, Action> {
+  return {
+    name: model.name,
+    properties: model.properties,
+    initial: () => initial,
+    successors: (state, visit) => model.successors(state, visit),
+    key: (state) => model.key(state),
+    within: (state) => model.within?.(state) !== false,
+    describeAction: (action) => model.describeAction(action),
+    describeState: (state) => model.describeState(state),
+  }
+}

@@ -1,6 +1,7 @@
 import type { Counterexample, Model, Step } from './model.js'
 import { explore } from './explore.js'
-import { actionKeyOf } from './path-to.js'
+import { checkedProperties } from './checked-model.js'
+import { actionKeyOf, beginningIn } from './path-to.js'
 
 /** The depth and the number of states of the search around each state of the path. That state has depth 1. */
 const AHEAD = 4
@@ -64,7 +65,7 @@ function shortcut<State, Action>(
   for (let taken = 0; taken < path.length; taken++) {
     const state = taken === 0 ? initial : path[taken - 1].state
     const depth = Math.min(AHEAD, path.length - taken)
-    const { violations } = explore(beginningIn(model, state), {
+    const { violations } = explore(beginningIn(model, [state]), {
       depth,
       states: STATES_AHEAD,
       stopAt: { property },
@@ -73,20 +74,6 @@ function shortcut<State, Action>(
     if (nearer !== undefined) return { property, initial, path: [...path.slice(0, taken), ...nearer.path] }
   }
   return undefined
-}
-
-/** Returns the model with another initial state. */
-function beginningIn<State, Action>(model: Model<State, Action>, begin: State): Model<State, Action> {
-  return {
-    name: model.name,
-    properties: model.properties,
-    initial: () => [begin],
-    successors: (state, visit) => model.successors(state, visit),
-    key: (state) => model.key(state),
-    within: (state) => model.within?.(state) !== false,
-    describeAction: (action) => model.describeAction(action),
-    describeState: (state) => model.describeState(state),
-  }
 }
 
 /**
@@ -131,7 +118,7 @@ function bound<State, Action>(
   { properties }: Model<State, Action>,
   name: string,
 ): { holds(this: void, state: State): boolean } {
-  const property = properties.find((one) => one.name === name && one.kind === 'always')
+  const property = checkedProperties(properties).find((one) => one.name === name && one.kind === 'always')
   if (property === undefined) throw new TypeError(`the model has no property "${name}"`)
   return { holds: (state) => property.holds(state) }
 }

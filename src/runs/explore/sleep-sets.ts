@@ -1,3 +1,5 @@
+import { holds } from '../../checks/check/answers.js'
+import { reading } from './checked-model.js'
 import { actionKeyOf } from './path-to.js'
 import type { Model, StateKey } from './model.js'
 
@@ -57,9 +59,16 @@ export class SleepSets<State, Action> {
     this.seen[taken] = this.round
     if (this.todo !== undefined && !this.todo.has(taken)) return undefined
     for (let i = 0; i < this.slept; i++) if (this.sleeping[i] === taken) return undefined
-    const passed = this.sleeping.filter((other) => this.model.independent!(this.actions[other], action))
+    const passed = this.sleeping.filter((other) => this.commutes(this.actions[other], action))
     this.sleeping.push(taken)
     return passed
+  }
+
+  private commutes(one: Action, other: Action): boolean {
+    const answer: unknown = this.model.independent!(one, other)
+    return typeof answer === 'boolean'
+      ? answer
+      : reading(`independent of the model ${this.model.name}`, () => holds(answer))
   }
 
   /** Adds a new state with its sleep set. */

@@ -1,5 +1,6 @@
-import { InputError, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
 import { RandomStreams, type RandomStream } from '../../engine/kernel/index.js'
+import { checkedProperties, initialStates, visitSuccessors } from './checked-model.js'
 import type { Counterexample, Model, Property, Step } from './model.js'
 
 /** @public */
@@ -42,6 +43,7 @@ export interface Walks<State = unknown, Action = unknown> {
  * @public
  */
 export function walk<State, Action>(model: Model<State, Action>, options: WalkOptions): Walks<State, Action> {
+  refuseUnknownFields('walk', options, { seed: true, walks: true, steps: true, property: true })
   const { seed, walks: most = 1000, steps: longest = 100, property } = options
   const judged = judgedProperties(model, property)
   for (const [name, value] of Object.entries({ walks: most, steps: longest }))
@@ -62,7 +64,7 @@ function judgedProperties<State, Action>(
   { name, properties }: Model<State, Action>,
   wanted: string | undefined,
 ): Property<State>[] {
-  const always = properties.filter(({ kind }) => kind === 'always')
+  const always = checkedProperties(properties).filter(({ kind }) => kind === 'always')
   if (wanted === undefined) return always
   const named = always.filter((property) => property.name === wanted)
   if (named.length > 0) return named
@@ -76,7 +78,7 @@ function walkOnce<State, Action>(
   longest: number,
   random: RandomStream,
 ): Omit<Counterexample<State, Action>, 'property'> & { readonly property: string | undefined } {
-  const initial = random.pick(model.initial())
+  const initial = random.pick(initialStates(model))
   const path: Step<State, Action>[] = []
   let state = initial
   for (;;) {
@@ -84,7 +86,7 @@ function walkOnce<State, Action>(
     if (violated !== undefined) return { property: violated.name, initial, path }
     const key = model.key(state)
     const steps: Step<State, Action>[] = []
-    model.successors(state, (action, next) => {
+    visitSuccessors(model, state, (action, next) => {
       if (model.key(next) !== key) steps.push({ action, state: next })
     })
     if (steps.length === 0 || path.length === longest || model.within?.(state) === false)

@@ -1,19 +1,17 @@
+import { holds, isWrongAnswer, resultOf } from '../../checks/check/answers.js'
+import type { Judge } from '../../checks/check/function-source.js'
+import { JUDGING_HOOKS } from '../../checks/check/hooks.js'
 import type {
   Check,
-  CheckResult,
   FairPhase,
-  Finding,
-  MessageView,
   Monitor,
-  NodeView,
   RunEnd,
   RunView,
   Sometimes,
   SometimesMonitor,
   Violation,
 } from '../../checks/check/index.js'
-import { findingOf, holds, isWrongAnswer, resultOf } from '../../checks/check/answers.js'
-import { InputError, runningPackage, thrownAt } from '../../engine/input/index.js'
+import { type InputError, runningPackage, thrownAt } from '../../engine/input/index.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import {
   type MissingHandlerError,
@@ -26,45 +24,27 @@ import { CurrentNodeView, messageOf } from './node-view.js'
 import {
   violationOfCheck,
   violationOfError,
-  beginWatching,
   judgeUnreachable,
   UNREACHABLE,
   type Unreachable,
   violationOfRun,
 } from './violations.js'
 import { waitsOf } from './waits.js'
+import { Watcher } from './watcher.js'
 
-/** A function of a monitor, with the name of its check. */
-interface NamedCall<Call> {
-  readonly name: string
-  readonly call: Call
+type AnyWatcher = Watcher<Monitor> | Watcher<SometimesMonitor>
+
+/** A function of a monitor. */
+interface Hook {
+  readonly watcher: AnyWatcher
+  /** Whether it looks for a state, and not for a violation. */
+  readonly isOfState: boolean
+  /** The function as the user wrote it. */
+  readonly judge: Judge
+  readonly call: (given?: unknown, kind?: string, data?: unknown) => unknown
 }
 
-type CheckHook<K extends keyof Monitor> = NamedCall<NonNullable<Monitor[K]>>
-
-type StateHook<K extends keyof SometimesMonitor> = NamedCall<NonNullable<SometimesMonitor[K]>>
-
-/** A function that receives facts of these kinds, or of all kinds. */
-type Receiving<Call> = NamedCall<Call> & { readonly kinds: readonly string[] | undefined }
-
-type ReceivingCheck = Receiving<NonNullable<Monitor['noted']>>
-
-type ReceivingState = Receiving<NonNullable<SometimesMonitor['noted']>>
-
-interface ReceiversOfKind {
-  readonly checks: readonly ReceivingCheck[]
-  readonly states: readonly ReceivingState[]
-}
-
-/** Checks a node after one of its events. Returns a violation, or whether a state is reached. */
-type NodeCheck = (node: NodeView) => Finding
-
-type NodePredicate = (node: NodeView) => boolean
-
-/** Checks a message in the same way. */
-type MessageCheck = (message: MessageView) => Finding
-
-type MessagePredicate = (message: MessageView) => boolean
+type HookName = (typeof JUDGING_HOOKS)[number] | 'waits'
 
 /** Runs all checks of one run. The first violation ends the run. */
 export class Monitors {
@@ -78,71 +58,60 @@ export class Monitors {
   private readonly views: CurrentNodeView[]
   /** The version of each node at its last check. */
   private readonly versions: number[]
-  private changed: NamedCall<NodeCheck>[] = []
-  /** The functions to call after a write to disk, including those that are called after every event, in the order of the checks. */
-  private wrote: NamedCall<NodeCheck>[] = []
-  private noted: ReceivingCheck[] = []
-  private messages: { sent: NamedCall<MessageCheck>[]; received: NamedCall<MessageCheck>[] } = {
+  private readonly checks: Watcher<Monitor>[] = []
+  private readonly states: readonly string[]
+  /** The functions of the checks, and then those of the states. `wrote` includes those that are called after every event. */
+  private readonly hooks: Record<HookName, Hook[]> = {
+    changed: [],
+    wrote: [],
+    noted: [],
     sent: [],
     received: [],
+    waits: [],
+    end: [],
   }
-  private waiting: CheckHook<'waits'>[] = []
   private readonly operating: ((isBegun: boolean) => void)[] = []
-  private readonly ending: CheckHook<'end'>[] = []
-  private stateChanged: NamedCall<NodePredicate>[] = []
-  private stateWrote: NamedCall<NodePredicate>[] = []
-  private stateNoted: ReceivingState[] = []
-  private stateMessages: { sent: NamedCall<MessagePredicate>[]; received: NamedCall<MessagePredicate>[] } = {
-    sent: [],
-    received: [],
-  }
-  private stateEnding: StateHook<'end'>[] = []
   /** The receivers of each kind of fact. */
-  private readonly receiversByKind = new Map<string, ReceiversOfKind>()
-  private readonly byName = new Map<string, Monitor>()
+  private readonly receiversByKind = new Map<string, readonly Hook[]>()
+  private readonly notedKinds = new Set<string>()
   private fairPhase: FairPhase | undefined
 
+  /** @param origin - an error whose stack has the line of the scenario */
   constructor(
     private readonly world: World,
     checks: readonly Check[],
     sometimes: readonly Sometimes[],
+    origin?: unknown,
   ) {
     this.views = world.nodes.map((node) => new CurrentNodeView(node, () => world.now))
     this.versions = this.views.map(() => -1)
+    this.states = sometimes.map(({ name }) => name)
     const run = this.view()
     for (const check of checks) {
-      const { name } = check
-      const monitor = beginWatching('checks', check, run)
-      this.byName.set(name, monitor)
-      if (monitor.changed) {
-        const entry = { name, call: monitor.changed.bind(monitor) }
-        this.changed.push(entry)
-        this.wrote.push(entry)
-      }
-      if (monitor.wrote) this.wrote.push({ name, call: monitor.wrote.bind(monitor) })
-      if (monitor.noted) this.noted.push({ name, kinds: monitor.kinds, call: monitor.noted.bind(monitor) })
-      if (monitor.sent) this.messages.sent.push({ name, call: monitor.sent.bind(monitor) })
-      if (monitor.received) this.messages.received.push({ name, call: monitor.received.bind(monitor) })
+      const watcher = new Watcher<Monitor>('checks', check, run, origin)
+      const { monitor } = watcher
+      this.checks.push(watcher)
+      this.addHooks(watcher, false)
       const waits = waitsOf(check, monitor, run)
-      if (waits) this.waiting.push({ name, call: waits })
+      if (waits)
+        this.hooks.waits.push({ watcher, isOfState: false, judge: monitor.waits ?? waits, call: waits })
       if (monitor.operates) this.operating.push(monitor.operates.bind(monitor))
-      if (monitor.end) this.ending.push({ name, call: monitor.end.bind(monitor) })
     }
     for (const state of sometimes) {
-      const { name } = state
-      const monitor = beginWatching('sometimes', state, run)
-      if (state.isOptional || (monitor.noted && state.notesMayLack)) this.optionalStates.push(name)
-      if (monitor.changed) {
-        const entry = { name, call: monitor.changed.bind(monitor) }
-        this.stateChanged.push(entry)
-        this.stateWrote.push(entry)
-      }
-      if (monitor.wrote) this.stateWrote.push({ name, call: monitor.wrote.bind(monitor) })
-      if (monitor.noted)
-        this.stateNoted.push({ name, kinds: monitor.kinds, call: monitor.noted.bind(monitor) })
-      if (monitor.sent) this.stateMessages.sent.push({ name, call: monitor.sent.bind(monitor) })
-      if (monitor.received) this.stateMessages.received.push({ name, call: monitor.received.bind(monitor) })
-      if (monitor.end) this.stateEnding.push({ name, call: monitor.end.bind(monitor) })
+      const watcher = new Watcher<SometimesMonitor>('sometimes', state, run, origin)
+      if (state.isOptional || (watcher.monitor.noted && state.notesMayLack))
+        this.optionalStates.push(state.name)
+      this.addHooks(watcher, true)
+    }
+  }
+
+  private addHooks(watcher: AnyWatcher, isOfState: boolean): void {
+    for (const name of JUDGING_HOOKS) {
+      const judge = watcher.monitor[name] as Hook['call'] | undefined
+      if (!judge) continue
+      const hook = { watcher, isOfState, judge, call: judge.bind(watcher.monitor) }
+      this.hooks[name].push(hook)
+      if (name === 'changed') this.hooks.wrote.push(hook)
     }
   }
 
@@ -153,95 +122,64 @@ export class Monitors {
     const { version } = view
     const wrote = version !== this.versions[node.index]
     this.versions[node.index] = version
-    const acting = this.world.turn.beginLooking()
-    this.runChecks(wrote ? this.wrote : this.changed, view, node)
-    this.testStates(wrote ? this.stateWrote : this.stateChanged, view, node)
-    this.world.turn.endLooking(acting)
-  }
-
-  private runChecks(entry: NamedCall<NodeCheck>[], view: NodeView, node: SimNode): void {
-    for (const { name, call } of entry) {
-      try {
-        const answer = call(view)
-        if (answer !== undefined) this.found(name, answer, node)
-      } catch (error) {
-        this.threw(name, error, node)
-      }
-    }
-  }
-
-  private testStates(entry: NamedCall<NodePredicate>[], view: NodeView, node: SimNode): void {
-    for (const { name, call } of entry) {
-      try {
-        if (holds(call(view))) this.reach(name)
-      } catch (error) {
-        this.threw(name, error, node)
-      }
-    }
+    this.ask(wrote ? this.hooks.wrote : this.hooks.changed, node, view)
   }
 
   nodeNoted(node: SimNode, kind: string, data: unknown): void {
     if (kind === UNREACHABLE) judgeUnreachable(this, this.world, node, data as Unreachable)
-    const view = this.views[node.index]
-    const { checks, states } = this.receiversByKind.get(kind) ?? this.receiversOf(kind)
-    const acting = this.world.turn.beginLooking()
-    for (const { name, call } of checks) {
-      try {
-        const answer = call(view, kind, data)
-        if (answer !== undefined) this.found(name, answer, node)
-      } catch (error) {
-        this.threw(name, error, node)
-      }
-    }
-    for (const { name, call } of states) {
-      try {
-        if (holds(call(view, kind, data))) this.reach(name)
-      } catch (error) {
-        this.threw(name, error, node)
-      }
-    }
-    this.world.turn.endLooking(acting)
+    this.ask(
+      this.receiversByKind.get(kind) ?? this.receiversOf(kind),
+      node,
+      this.views[node.index],
+      kind,
+      data,
+    )
   }
 
   /** Returns the functions that the world calls for each message, if any check needs messages. */
   messageListeners(): Pick<WorldListener, 'sent' | 'received'> {
-    const hasListeners = (when: 'sent' | 'received'): boolean =>
-      this.messages[when].length > 0 || this.stateMessages[when].length > 0
+    const { sent, received } = this.hooks
     return {
-      ...(hasListeners('sent') && { sent: (from, to, payload) => this.message(true, from, to, payload) }),
-      ...(hasListeners('received') && {
-        received: (from, to, payload) => this.message(false, from, to, payload),
-      }),
+      ...(sent.length > 0 && { sent: (from, to, payload) => this.message(true, from, to, payload) }),
+      ...(received.length > 0 && { received: (from, to, payload) => this.message(false, from, to, payload) }),
     }
   }
 
   private message(isSent: boolean, from: number, to: number, payload: unknown): void {
     const { nodes } = this.world
-    const node = nodes[isSent ? from : to]
     const message = messageOf(nodes[from].name, nodes[to].name, payload)
+    this.ask(isSent ? this.hooks.sent : this.hooks.received, nodes[isSent ? from : to], message)
+  }
+
+  /** Calls hooks after an event of a node, and reads their answers. */
+  private ask(hooks: readonly Hook[], node: SimNode, given: unknown, kind?: string, data?: unknown): void {
     const acting = this.world.turn.beginLooking()
-    for (const { name, call } of isSent ? this.messages.sent : this.messages.received) {
+    for (const hook of hooks) {
       try {
-        const answer = call(message)
-        if (answer !== undefined) this.found(name, answer, node)
+        const answer = kind === undefined ? hook.call(given) : hook.call(given, kind, data)
+        if (answer !== undefined) this.read(hook, answer, node)
       } catch (error) {
-        this.threw(name, error, node)
-      }
-    }
-    for (const { name, call } of isSent ? this.stateMessages.sent : this.stateMessages.received) {
-      try {
-        if (holds(call(message))) this.reach(name)
-      } catch (error) {
-        this.threw(name, error, node)
+        this.threw(hook.watcher, error, node)
       }
     }
     this.world.turn.endLooking(acting)
   }
 
-  private receiversOf(kind: string): ReceiversOfKind {
-    const of = ({ kinds }: Receiving<unknown>): boolean => kinds === undefined || kinds.includes(kind)
-    const receivers = { checks: this.noted.filter(of), states: this.stateNoted.filter(of) }
+  private read({ watcher, isOfState, judge }: Hook, answer: unknown, node?: SimNode): void {
+    if (isOfState) {
+      if (holds(answer, judge)) this.reach(watcher.name)
+      return
+    }
+    const message = watcher.findings.read(answer, judge)
+    if (message === undefined) return
+    const details = (watcher.monitor as Monitor).detailsOfFinding?.()
+    this.add({ check: watcher.name, message, ...(details !== undefined && { details }) }, node)
+  }
+
+  private receiversOf(kind: string): readonly Hook[] {
+    const receivers = this.hooks.noted.filter(({ watcher }) => watcher.monitor.kinds?.includes(kind) ?? true)
     this.receiversByKind.set(kind, receivers)
+    this.notedKinds.add(kind)
     return receivers
   }
 
@@ -258,23 +196,16 @@ export class Monitors {
   /** Returns whether a check waits for an event. */
   wait(): boolean {
     const acting = this.world.turn.beginLooking()
-    const waits = this.waiting.some(({ name, call }) => {
+    const waits = this.hooks.waits.some(({ watcher, judge, call }) => {
       try {
-        return holds(call())
+        return holds(call(), judge)
       } catch (error) {
-        this.threw(name, error)
+        this.threw(watcher, error)
         return false
       }
     })
     this.world.turn.endLooking(acting)
     return waits
-  }
-
-  private found(check: string, answer: Finding, node: SimNode): void {
-    const message = findingOf(answer)
-    if (message === undefined) return
-    const details = this.byName.get(check)?.detailsOfFinding?.()
-    this.add({ check, message, ...(details !== undefined && { details }) }, node)
   }
 
   violated(check: string, message: string, node?: SimNode): void {
@@ -322,52 +253,44 @@ export class Monitors {
   }
 
   private checkAtEnd(run: RunEnd): void {
-    for (const { name, call } of this.stateEnding) {
-      try {
-        if (holds(call(run))) this.reach(name)
-      } catch (error) {
-        this.threw(name, error)
-      }
-    }
+    const { end } = this.hooks
+    for (const hook of end) if (hook.isOfState) this.askAtEnd(hook, run)
     if (this.violations.length > 0) return
-    for (const { name, call } of this.ending) {
-      try {
-        this.judged(name, resultOf(call(run)))
-      } catch (error) {
-        this.threw(name, error)
-      }
+    for (const hook of end) if (!hook.isOfState) this.askAtEnd(hook, run)
+  }
+
+  private askAtEnd(hook: Hook, run: RunEnd): void {
+    const { watcher } = hook
+    try {
+      const answer = hook.call(run)
+      if (answer === undefined) return
+      if (hook.isOfState || answer === false) return this.read(hook, answer)
+      const result = resultOf(answer as Parameters<typeof resultOf>[0])
+      if (result.verdict === 'undecided') this.undecided.push(result.reason)
+      if (result.verdict === 'fail') this.violations.push(violationOfRun(watcher.name, result))
+    } catch (error) {
+      this.threw(watcher, error)
     }
   }
 
-  private judged(check: string, result: CheckResult): void {
-    if (result.verdict === 'undecided') this.undecided.push(result.reason)
-    if (result.verdict !== 'fail') return
-    this.violations.push(violationOfRun(check, result))
+  /** Returns what may be a mistake in the checks, as sentences. A violation shows that they can fail. */
+  doubts(): { readonly doubts?: readonly string[] } {
+    const isMissing = (state: string): boolean => this.states.includes(state) && !this.reached.has(state)
+    const doubts = this.checks.flatMap((check) => check.doubts(this.notedKinds, isMissing))
+    return doubts.length === 0 || this.violations.length > 0 ? {} : { doubts: [...new Set(doubts)] }
   }
 
   /**
    * Reports an error of a check, which is not an error of the checked process. The check is not called again, because its state may be
    * invalid.
    */
-  private threw(check: string, error: unknown, node?: SimNode): void {
-    if (isWrongAnswer(error)) this.unusable ??= this.wrongAnswer(check, error, node)
-    this.add(
-      outsideHandlers(() => violationOfCheck(check, error, node)),
-      node,
-    )
-    const others = (entry: { readonly name: string }): boolean => entry.name !== check
-    this.changed = this.changed.filter(others)
-    this.wrote = this.wrote.filter(others)
-    this.noted = this.noted.filter(others)
-    this.waiting = this.waiting.filter(others)
-    const { sent, received } = this.messages
-    this.messages = { sent: sent.filter(others), received: received.filter(others) }
-    this.dropState(check)
-  }
-
-  private wrongAnswer(check: string, { message }: Error, node?: SimNode): InputError {
-    const when = `at ${toMillis(this.world.now)} ms${node === undefined ? '' : `, on ${node.id}`}`
-    return new InputError('checks', `the check ${check} ${message} (${when})`, '')
+  private threw(watcher: AnyWatcher, error: unknown, node?: SimNode): void {
+    outsideHandlers(() => {
+      const when = ` (at ${toMillis(this.world.now)} ms${node === undefined ? '' : `, on ${node.id}`})`
+      if (isWrongAnswer(error)) this.unusable ??= watcher.refusal(error, when)
+      this.add(violationOfCheck(watcher.name, error, node), node)
+    })
+    this.drop((hook) => hook.watcher.name === watcher.name)
   }
 
   private view(): RunView {
@@ -383,17 +306,13 @@ export class Monitors {
 
   private reach(name: string): void {
     this.reached.add(name)
-    this.dropState(name)
+    this.drop(({ watcher, isOfState }) => isOfState && watcher.name === name)
   }
 
-  private dropState(name: string): void {
-    const others = (entry: { readonly name: string }): boolean => entry.name !== name
-    this.stateChanged = this.stateChanged.filter(others)
-    this.stateWrote = this.stateWrote.filter(others)
-    this.stateNoted = this.stateNoted.filter(others)
-    const { sent, received } = this.stateMessages
-    this.stateMessages = { sent: sent.filter(others), received: received.filter(others) }
+  /** Replaces the lists of hooks, because one of them may be in use. */
+  private drop(isDropped: (hook: Hook) => boolean): void {
+    for (const name of Object.keys(this.hooks) as HookName[])
+      this.hooks[name] = this.hooks[name].filter((hook) => !isDropped(hook))
     this.receiversByKind.clear()
-    this.stateEnding = this.stateEnding.filter(others)
   }
 }

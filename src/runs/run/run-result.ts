@@ -48,6 +48,8 @@ export interface RunResult {
   readonly smoke?: SmokeFindings
   /** The lines of a story that should hold or lose messages, and have stopped none. @internal */
   readonly idleRules?: readonly string[]
+  /** What may be a mistake in a check, such as a function that has only returned undefined. @internal */
+  readonly doubts?: readonly string[]
   readonly faults: FaultCounts
   /** The kinds of faults in the plan that the protocol does not claim to survive. Consider them when you read the verdict. */
   readonly outsideModel: readonly FaultKind[]
@@ -120,6 +122,8 @@ export interface RunSummary {
   readonly situations?: readonly number[]
   /** See `RunResult`. @internal */
   readonly idleRules?: readonly string[]
+  /** See `RunResult`. @internal */
+  readonly doubts?: readonly string[]
   /** The outcomes of the clients' operations. `open` operations had not ended when the run ended. */
   readonly operations: {
     readonly ok: number
@@ -173,6 +177,7 @@ export function summarize(result: RunResult): RunSummary {
     ...(longTimers && { longTimers }),
     ...(traffic && { traffic }),
     ...(result.idleRules && { idleRules: result.idleRules }),
+    ...(result.doubts && { doubts: result.doubts }),
     ...(situations && { situations }),
     operations,
   }

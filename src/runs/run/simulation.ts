@@ -166,7 +166,7 @@ export class Simulation implements WorldListener {
       this.smokeTest === undefined
         ? { ...parts, checks: this.layout.checks }
         : { checks: parts.checks.filter(({ watchesSmokeTest }) => watchesSmokeTest) }
-    this.monitors = new Monitors(this.world, checks, sometimes)
+    this.monitors = new Monitors(this.world, checks, sometimes, parts.origin)
     this.listenToMessages()
     this.world.start()
     for (const id of clientIds(parts))
@@ -231,6 +231,7 @@ export class Simulation implements WorldListener {
       added: this.live.added,
       storyEnd: this.story?.end,
       ...this.story?.idleRules(),
+      ...this.monitors.doubts(),
       hasRealServers,
       waiting: this.waiting,
       ...(Object.keys(used).length > 0 && { software: used }),

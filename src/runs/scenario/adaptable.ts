@@ -89,7 +89,7 @@ export function adaptable<F extends Make>(
 /** Returns the process that replaces a scenario's own: `given`, or the changed `own` if `given` was created by `with`. @public */
 export function adapted<F extends ProcessFactory>(own: F, given: ProcessFactory | undefined): F {
   if (given === undefined) return own
-  const { applyTo } = given as Partial<Change>
+  const applyTo = (given as Partial<Change> | null)?.applyTo
   return (applyTo === undefined ? given : applyTo(own)) as F
 }
 

@@ -53,7 +53,7 @@ function withFairPhaseOf(skipped: readonly Check[], checks: readonly Check[]): r
 }
 
 /** Returns a copy with other fields. A check may be an instance of a class, whose methods a spread would lose. */
-function changed<T extends Check | Sometimes>(original: T, fields: Partial<Check & Sometimes>): T {
+export function changed<T extends Check | Sometimes>(original: T, fields: Partial<Check & Sometimes>): T {
   return { ...original, name: original.name, monitor: original.monitor.bind(original), ...fields }
 }
 

@@ -2,6 +2,7 @@ import { sometimes, sometimesFault, type Check, type Sometimes } from '../../che
 import { NO_LEAKS, noLeaks } from '../../checks/check/leaks.js'
 import { recoversWithin } from '../../checks/check/recovers.js'
 import { GOROUTINE_DELAYS } from '../../engine/faults/kinds/settings.js'
+import { changed } from './conformance.js'
 import type { ScenarioOptions } from './options.js'
 
 /** The longest time for recovery if a scenario has no limit of its own, ms. Protocols that recover at all need much less. */
@@ -23,11 +24,7 @@ const answered = sometimes('a client that was answered', () => ({
 }))
 
 /** Returns the states that require an effect of each kind of custom fault. */
-export function customFaultStates({
-  customFaults = [],
-  defaultChecks,
-}: ScenarioOptions): readonly Sometimes[] {
-  if (defaultChecks === false) return []
+export function customFaultStates({ customFaults = [] }: ScenarioOptions): readonly Sometimes[] {
   return customFaults.map(({ kind }) => sometimesFault(`a fault "${kind}" that had an effect`, kind))
 }
 
@@ -36,19 +33,18 @@ export const DEFAULT_STATES: readonly string[] = [touched.name, answered.name]
 
 /**
  * Adds the default checks to a scenario, unless it opts out. The system must recover when the faults end. In a campaign, some fault must
- * take effect, and some client must get an answer. The last condition also applies to scenarios that opt out, if one of their checks judges
- * clients.
+ * take effect, some client must get an answer, and each check must have something to judge. A scenario that opts out needs an answer only if
+ * one of its checks judges clients. The result may be given to this function again, after parts of it were replaced.
  */
 export function withDefaultChecks(options: ScenarioOptions): ScenarioOptions {
-  if (options.defaultChecks === false) {
-    const { clients, checks, sometimes: given = [] } = options
-    const needsAnswers = clients !== undefined && checks.some(({ needsClients }) => needsClients)
-    return needsAnswers ? { ...options, sometimes: [...given, answered] } : options
-  }
+  const listed = (options.sometimes ?? []).filter(({ isDefault }) => !isDefault)
+  const added = statesOf(options).map((state) => changed(state, { isDefault: true }))
+  const states = [...listed, ...added]
+  if (options.defaultChecks === false) return { ...options, sometimes: states }
   return {
     ...options,
     checks: [...checksOf(options), ...(judgesLeaks(options) ? [noLeaks()] : [])],
-    sometimes: [...statesOf(options), ...customFaultStates(options)],
+    sometimes: states,
   }
 }
 
@@ -62,13 +58,14 @@ function checksOf({ clients, checks }: ScenarioOptions): readonly Check[] {
     : [...checks, recoversWithin(DEFAULT_RECOVERY_MS, BY_DEFAULT)]
 }
 
-function statesOf({
-  clients,
-  checks,
-  faults = [],
-  sometimes: given = [],
-}: ScenarioOptions): readonly Sometimes[] {
+function statesOf(options: ScenarioOptions): readonly Sometimes[] {
+  const { clients, checks, faults = [], story, defaultChecks } = options
+  // A story alone decides what happens in its runs.
+  if (story?.handsOver === false) return []
+  const ofChecks = checks.flatMap(({ reaches = [] }) => reaches)
+  const answers = clients === undefined ? [] : [answered]
+  if (defaultChecks === false)
+    return [...ofChecks, ...(checks.some(({ needsClients }) => needsClients) ? answers : [])]
   const hasFaults = !Array.isArray(faults) || faults.length > 0
-  const states = [...given, ...checks.flatMap(({ reaches = [] }) => reaches)]
-  return [...states, ...(hasFaults ? [touched] : []), ...(clients === undefined ? [] : [answered])]
+  return [...ofChecks, ...(hasFaults ? [touched] : []), ...answers, ...customFaultStates(options)]
 }

@@ -98,6 +98,8 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
   readonly hasOtherServers?: true
   /** The nodes through which the grader of a lab speaks. Pictures show only their messages to and from the other nodes. @internal */
   readonly grader?: readonly NodeId[]
+  /** An error whose stack has the line of the scenario. @internal */
+  readonly origin?: Error
   /** Set by `story`. @internal */
   readonly story?: { readonly script: (sim: any) => unknown; readonly handsOver: boolean } | undefined
   /** States that a campaign must reach. */

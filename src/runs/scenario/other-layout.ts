@@ -1,4 +1,5 @@
 import type { Check, Finding, Monitor, RunView } from '../../checks/check/index.js'
+import { checkedMonitor } from '../../checks/check/hooks.js'
 import type { ScenarioOptions } from './options.js'
 
 /** The words between a guarantee and its file, in the list of the checks that did not judge a run. */
@@ -58,7 +59,7 @@ export class OtherLayout {
 
   private monitor(check: Check, run: RunView): Monitor {
     const { name } = check
-    const inner = check.monitor(run)
+    const inner = checkedMonitor(check.monitor(run))
     /** Repeats the first finding or error that was excused. It counts after all if a server opens one of the files later. */
     let excused: (() => Finding) | undefined
     const ask = <T>(judge: () => T): T | undefined => {
@@ -66,6 +67,7 @@ export class OtherLayout {
       this.asking = name
       try {
         const finding = judge()
+        if (finding === false) return undefined
         if (typeof finding !== 'string' || finding === '' || !this.excuses(name)) return finding
         excused = () => finding
       } catch (error) {
@@ -86,6 +88,7 @@ export class OtherLayout {
       ...(inner.sent && { sent: (message) => ask(() => inner.sent!(message)) }),
       ...(inner.received && { received: (message) => ask(() => inner.received!(message)) }),
       ...(inner.waits && { waits: () => ask(() => inner.waits!()) ?? false }),
+      doubts: () => (this.excuses(name) ? [] : (inner.doubts?.() ?? [])),
       end: (end) => {
         const result = ask(() => inner.end?.(end))
         if (this.excuses(name)) return { verdict: 'pass' }

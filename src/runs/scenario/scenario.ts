@@ -1,5 +1,6 @@
 import { withOrigin } from './origin.js'
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import { assertFunction } from '../../checks/check/answers.js'
+import { InputError, isObject, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
 import { withChosenRules } from './conformance.js'
 import { withDefaultChecks } from './default-checks.js'
 import { withSettledFaults } from './settled-faults.js'
@@ -99,22 +100,38 @@ export function scenario<const P extends Parameters>(
   definition: PlainScenario | ParametricScenario<P>,
 ): Scenario
 export function scenario(definition: PlainScenario | ParametricScenario<Parameters>): Scenario {
+  if (!isObject(definition as unknown))
+    throw new InputError(
+      'scenario',
+      `found ${shown(definition)}; expected { name, servers, duration, checks }`,
+    )
   const { name, summary = '' } = definition
+  const origin = new Error()
   checkName(name)
   if ('build' in definition) {
     refuseUnknownFields(name, definition, fieldsOfParametric)
     const { parameters = {}, build, shrinks, choices } = definition
-    return withOrigin<Scenario>({
-      name,
-      summary,
-      parameters,
-      ...(shrinks && { shrinks: leastValues(shrinks, parameters, name) }),
-      ...(choices && { choices: checkedChoices(choices, parameters, name) }),
-      options: (given) => checked({ ...build({ ...parameters, ...given }) }, name),
-    })
+    assertFunction(`${name}.build`, build, '(parameters) => ({ servers, duration, checks })')
+    return withOrigin<Scenario>(
+      {
+        name,
+        summary,
+        parameters,
+        ...(shrinks && { shrinks: leastValues(shrinks, parameters, name) }),
+        ...(choices && { choices: checkedChoices(choices, parameters, name) }),
+        options: (given) => checked({ ...build({ ...parameters, ...given }), origin }, name),
+      },
+      origin,
+    )
   }
-  const options = checked(definition, name, { name: true, summary: true })
-  return withOrigin({ name, summary, parameters: {}, options: () => options })
+  const options = checked({ ...definition, origin }, name, { name: true, summary: true })
+  return withOrigin({ name, summary, parameters: {}, options: () => options }, origin)
+}
+
+/** @throws InputError unless it is a scenario */
+export function assertScenario(field: string, given: unknown): void {
+  if (typeof (given as Partial<Scenario> | undefined)?.options !== 'function')
+    throw new InputError(field, `found ${shown(given)}; expected the result of scenario(…)`)
 }
 
 /** @throws InputError unless it is a name for a scenario */

@@ -15,7 +15,22 @@ export function withSettledFaults(options: ScenarioOptions): ScenarioOptions {
   const { mostDown } = nemesis
   if (mostDown === undefined) return nemesis === faults ? options : { ...options, faults: nemesis }
   const least = Math.min(mostDown, faultModel.mostDown ?? Infinity)
-  return { ...options, faults: nemesis, faultModel: { ...faultModel, mostDown: least } satisfies FaultModel }
+  const limited: FaultModel = { ...faultModel, mostDown: least }
+  stated.set(limited, stated.get(faultModel) ?? faultModel)
+  return { ...options, faults: nemesis, faultModel: limited }
+}
+
+/** For each fault model that a nemesis has limited, the one that the scenario states. */
+const stated = new WeakMap<FaultModel, FaultModel>()
+
+/** Replaces the faults. The `mostDown` of the former nemesis stays, unless the new one has its own. */
+export function withOtherFaults(
+  options: ScenarioOptions,
+  faults: NonNullable<ScenarioOptions['faults']>,
+): ScenarioOptions {
+  const faultModel = options.faultModel && stated.get(options.faultModel)
+  const hasLimit = faultModel !== undefined && asNemesis(faults)?.mostDown !== undefined
+  return { ...options, faults, ...(hasLimit && { faultModel }) }
 }
 
 function asNemesis(faults: ScenarioOptions['faults']): Nemesis | undefined {

@@ -1,8 +1,8 @@
+import { assertFunction } from '../../checks/check/answers.js'
 import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
-import { DEFAULT_STATES } from './default-checks.js'
 import type { ScenarioOptions } from './options.js'
 import { withOrigin } from './origin.js'
-import { checkName, type Scenario } from './scenario.js'
+import { assertScenario, checkName, type Scenario } from './scenario.js'
 import type { Sim } from './sim.js'
 
 /** Options of `story`. @public */
@@ -38,8 +38,8 @@ export function story<P, N, C>(
   script: (sim: Sim<Scenario<P, N, C>>) => unknown,
   options: StoryOptions = {},
 ): Scenario<P, N, C> {
-  if (typeof script !== 'function')
-    throw new InputError('story', `found ${shown(script)}; expected a function, such as async (sim) => { … }`)
+  assertScenario('story', scenario)
+  assertFunction('story', script, 'async (sim) => { … }')
   refuseUnknownFields('story', options, { name: true, handOver: true })
   const { name = scenario.name, handOver = false } = options
   if (name !== scenario.name) checkName(name)
@@ -81,10 +81,6 @@ function withoutPlan({ clients, faults, reliesOn: _, ...parts }: ScenarioOptions
 
 /** The other states of the scenario were chosen for runs from its beginning, and for its own duration. */
 function searched(parts: ScenarioOptions, duration: true | number): ScenarioOptions {
-  const needed = [
-    ...DEFAULT_STATES,
-    ...parts.checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name)),
-  ]
-  const states = (parts.sometimes ?? []).filter(({ name }) => needed.includes(name))
+  const states = (parts.sometimes ?? []).filter(({ isDefault }) => isDefault)
   return { ...parts, ...(duration !== true && { duration }), sometimes: states }
 }

@@ -10,6 +10,7 @@ import {
   type Moment,
   type Predicate,
 } from '../../checks/check/index.js'
+import { withSourceOf } from '../../checks/check/function-source.js'
 import type { CallOptions, Env, ProcessFactory } from '../../engine/kernel/index.js'
 import { callers, type CallersOptions, type WithWorkload } from './callers.js'
 import type { Clients, Servers } from './options.js'
@@ -76,7 +77,9 @@ export function typed(): Record<keyof Typed<unknown>, unknown> {
     invariant: (...[name, watch]: Parameters<typeof invariant>) =>
       invariant(name, (run) => {
         const holds = watch(run)
-        return typeof holds === 'function' ? (node) => isServer(node) && holds(node) : holds
+        return typeof holds === 'function'
+          ? withSourceOf(holds, (node: NodeView) => (isServer(node) ? holds(node) : undefined))
+          : holds
       }),
     always: forServers(always),
     never: forServers(never),
@@ -91,7 +94,9 @@ const isServer = ({ role }: NodeView): boolean => role === 'server'
 function forServers(make: (...given: any[]) => Check): (...given: unknown[]) => Check {
   const narrowed = (given: unknown): unknown =>
     typeof given === 'function'
-      ? (moment: Moment) => (given as Predicate)({ ...moment, nodes: moment.nodes.filter(isServer) })
+      ? withSourceOf(given, (moment: Moment) =>
+          (given as Predicate)({ ...moment, nodes: moment.nodes.filter(isServer) }),
+        )
       : given
   return (...given) => make(...given.map(narrowed))
 }

@@ -1,12 +1,14 @@
+import { JUDGING_HOOKS } from '../../checks/check/hooks.js'
 import type { Check, Sometimes } from '../../checks/check/index.js'
 import { validateFaultModel } from '../../engine/faults/index.js'
 import { withNodeIds } from '../../engine/faults/custom/custom-fault.js'
 import { isDefinition, validateDefinitions } from '../../engine/faults/custom/definition.js'
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { InputError, isObject, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
 import type { Limits } from '../../engine/kernel/index.js'
 import { validateGroups } from './groups.js'
 import { faultNames } from './node-ids.js'
 import type { Clients, ScenarioOptions, Servers } from './options.js'
+import type { Workload } from './workload.js'
 
 const fields: Record<keyof ScenarioOptions, true> = {
   servers: true,
@@ -25,6 +27,7 @@ const fields: Record<keyof ScenarioOptions, true> = {
   ownFiles: true,
   hasOtherServers: true,
   grader: true,
+  origin: true,
   story: true,
   sometimes: true,
   defaultChecks: true,
@@ -77,7 +80,9 @@ export function validateParts(
     refuseUnknownFields(field('clients'), clients, fieldsOfClients)
     count(field('clients.count'), clients.count)
     factory(field('clients.process'), clients.process)
+    validateWorkload(field('clients.workload'), clients.workload)
   }
+  validateSwitches(name, parts)
   validateGroups(field('servers.groups'), parts)
   validateCustomFaults(name, parts)
   validateHooks(field('beforeRequest'), parts)
@@ -98,6 +103,39 @@ export function validateParts(
     )
 }
 
+function validateWorkload(field: string, workload: unknown): void {
+  if (typeof (workload as Partial<Workload> | undefined)?.draw !== 'function')
+    throw new InputError(field, `found ${shown(workload)}; expected a workload, such as kvWorkload()`)
+}
+
+/** Checks the parts that a run would silently take for their defaults. */
+function validateSwitches(name: string, parts: ScenarioOptions): void {
+  const { servers, disk, faults, network, schedules, defaultChecks } = parts
+  const { fifo, checksums } = network ?? {}
+  for (const [path, value] of Object.entries({
+    schedules,
+    defaultChecks,
+    'network.fifo': fifo,
+    'network.checksums': checksums,
+  }))
+    if (value !== undefined && typeof value !== 'boolean')
+      throw new InputError(`${name}.${path}`, `found ${shown(value)}; expected true or false`)
+  const { quorum = 1 } = servers
+  if (!(Number.isInteger(quorum) && quorum >= 1))
+    throw new InputError(`${name}.servers.quorum`, `${shown(quorum)} is not a whole number from 1 on`)
+  if (disk !== undefined) refuseUnknownFields(`${name}.disk`, disk, { flush: true })
+  if (
+    faults !== undefined &&
+    typeof faults !== 'function' &&
+    !Array.isArray(faults) &&
+    !(isObject(faults) && 'fault' in faults)
+  )
+    throw new InputError(
+      `${name}.faults`,
+      `found ${shown(faults)}; expected nemesis(…), a fault, or a list of them`,
+    )
+}
+
 function validateNetwork(field: string, network: NonNullable<ScenarioOptions['network']>): void {
   refuseUnknownFields(field, network, fieldsOfNetwork)
   const { splitWrites = true, decode } = network
@@ -108,7 +146,7 @@ function validateNetwork(field: string, network: NonNullable<ScenarioOptions['ne
 }
 
 /** @throws InputError if a definition of a fault is invalid, names an unknown node, or is listed in `faults` */
-export function validateCustomFaults(name: string, parts: ScenarioOptions): void {
+function validateCustomFaults(name: string, parts: ScenarioOptions): void {
   const { faults, customFaults } = parts
   const misplaced = ([faults].flat() as unknown[]).find((one) => isDefinition(one) && !('fault' in one))
   if (isDefinition(misplaced))
@@ -183,7 +221,32 @@ function watchers(field: string, list: unknown, what: keyof typeof made): void {
     }
     if (typeof name !== 'string' || typeof monitor !== 'function')
       throw new InputError(place, `found ${shown(one)}; expected ${made[what]}`)
+    validateFields(place, one as Check & Sometimes, what)
   }
+}
+
+const KINDS = ['guarantee', 'conformance']
+
+/** @throws InputError for a field that would be ignored, or a state among the checks */
+function validateFields(place: string, one: Check & Sometimes, what: keyof typeof made): void {
+  const { name, kind, fairPhase = 0, reaches, isState, readsNodes } = one
+  if (what === 'check' ? isState : readsNodes)
+    throw new InputError(
+      place,
+      `${name} is a ${isState ? 'state: list it in sometimes' : 'check: list it in checks'}`,
+    )
+  if (kind !== undefined && !KINDS.includes(kind))
+    throw unknownWord(`${place}.kind`, kind, KINDS, 'a kind of check')
+  if (!(typeof fairPhase === 'number' && fairPhase >= 0))
+    throw new InputError(`${place}.fairPhase`, `${shown(fairPhase)} is not a number of ms, 0 or more`)
+  if (reaches !== undefined) watchers(`${place}.reaches`, reaches, 'state')
+  // A check may be its own monitor.
+  const misplaced = JUDGING_HOOKS.find((hook) => typeof Reflect.get(one, hook) === 'function')
+  if (misplaced !== undefined && !/\bthis\b/.test(String(one.monitor)))
+    throw new InputError(
+      `${place}.${misplaced}`,
+      `nothing calls it there; move it into the object that monitor returns`,
+    )
 }
 
 function validateHooks(field: string, { beforeRequest = [] }: ScenarioOptions): void {

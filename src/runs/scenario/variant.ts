@@ -3,13 +3,13 @@ import type { Sometimes } from '../../checks/check/index.js'
 import { InputError, refuseUnknownFields } from '../../engine/input/index.js'
 import type { ClientFactory, ProcessFactory } from '../../engine/kernel/index.js'
 import { adapted } from './adaptable.js'
-import { isRule, withChosenRules } from './conformance.js'
-import { customFaultStates } from './default-checks.js'
+import { changed, isRule, withChosenRules } from './conformance.js'
+import { customFaultStates, DEFAULT_STATES, withDefaultChecks } from './default-checks.js'
 import type { Parameters, ScenarioOptions } from './options.js'
-import { configure, type Scenario } from './scenario.js'
-import { withSettledFaults } from './settled-faults.js'
+import { assertScenario, checkName, configure, type Scenario } from './scenario.js'
+import { withOtherFaults, withSettledFaults } from './settled-faults.js'
 import type { Exchange, Given, NameOf, NodesOf, ProcessOf } from './types.js'
-import { validateCustomFaults } from './validate-parts.js'
+import { validateParts } from './validate-parts.js'
 import type { Workload } from './workload.js'
 
 /** The parts that a variant replaces. @public */
@@ -24,7 +24,7 @@ export interface Replacement {
   readonly faults?: ScenarioOptions['faults']
   /** The kinds of faults from `defineFault`. */
   readonly customFaults?: ScenarioOptions['customFaults']
-  /** The checks. */
+  /** The checks. The default checks are added, as in a scenario. */
   readonly checks?: ScenarioOptions['checks']
   /**
    * The conformance rules that judge the variant: all, none, or those with these names. Default: those of the scenario. With another server or
@@ -58,7 +58,7 @@ const known: Record<keyof Replacement, true> = {
  * implementation, or contain a deliberate mistake. Processes created by `with`, as in `raft.with(Class)`, keep the options of the scenario.
  * Only guarantees judge other processes, unless you ask for `conformance` rules.
  *
- * @throws InputError for an unknown field or parameter
+ * @throws InputError for an unknown field or parameter. An invalid part is reported when a run begins
  *
  * @example
  * ```ts
@@ -92,44 +92,51 @@ export function variant<
   [H] extends [never] ? C : Exchange<ProcessOf<H>, N>
 >
 export function variant(scenario: Scenario, replacement: Replacement): Scenario {
+  assertScenario('variant', scenario)
   refuseUnknownFields('variant', replacement, known)
   const { name = scenario.name } = replacement
+  // The name becomes part of the names of files.
+  if (typeof name !== 'string' || !/^[^/\\]+$/.test(name)) checkName(name)
   const parameters = configure(scenario, replacement.parameters ?? {})
-  return withOrigin<Scenario>({
-    ...scenario,
-    name,
-    parameters,
-    options(given) {
-      const own = scenario.options({ ...parameters, ...given })
-      const conformance = replacement.conformance ?? rulesOfNewChecks(own, replacement)
-      const parts = withChosenRules(
-        {
-          ...replaced(withCustomFaults(own, replacement), replacement),
-          ...(replacement.server && own.ownFiles && { hasOtherServers: true }),
-          ...(conformance !== undefined && { conformance }),
-        },
-        'variant.conformance',
-      )
-      const { server, client, sometimes } = replacement
-      if (sometimes !== undefined) return { ...parts, sometimes: sometimes.map(required) }
-      if ((server ?? client) === undefined) return parts
-      return { ...parts, sometimes: (parts.sometimes ?? []).map(withOptionalNotes) }
-    },
-  })
+  const origin = new Error()
+  const options: Scenario['options'] = (given) => {
+    const own = scenario.options({ ...parameters, ...given })
+    const { server, checks, customFaults, sometimes } = replacement
+    const conformance = replacement.conformance ?? rulesOfNewChecks(own, replacement)
+    const parts = {
+      ...replaced(own, replacement),
+      ...(checks !== undefined && { origin }),
+      ...(customFaults !== undefined && { customFaults }),
+      ...(server && own.ownFiles && { hasOtherServers: true as const }),
+      ...(conformance !== undefined && { conformance }),
+    }
+    validateParts(parts, 'variant', { name: true, summary: true })
+    const listed = sometimes && { sometimes: sometimes.map(required) }
+    const whole = withDefaultChecks(
+      withChosenRules(withSettledFaults({ ...parts, ...listed }), 'variant.conformance'),
+    )
+    return { ...whole, sometimes: statesOfVariant(own, whole, replacement) }
+  }
+  return withOrigin<Scenario>({ ...scenario, name, parameters, options }, origin)
 }
 
-/** Replaces the custom faults, and the states that require their effects. New `faults` alone need not contain the scenario's custom faults. */
-function withCustomFaults(own: ScenarioOptions, { faults, customFaults }: Replacement): ScenarioOptions {
-  validateCustomFaults('variant', {
-    ...own,
-    ...(faults && { faults }),
-    ...(customFaults && { customFaults }),
+/** Returns the states that a scenario with the same parts has, except that other processes and other faults need not reach all of them. */
+function statesOfVariant(own: ScenarioOptions, whole: ScenarioOptions, given: Replacement): Sometimes[] {
+  const before = new Map(own.sometimes?.map((state) => [state.name, state]))
+  const custom = given.customFaults === undefined ? customFaultStates(whole).map(({ name }) => name) : []
+  const hasOthers = (given.server ?? given.client) !== undefined
+  return whole.sometimes!.flatMap((state) => {
+    const { name, isDefault } = state
+    // New `faults` alone need not contain the scenario's custom faults.
+    if (isDefault && custom.includes(name) && (given.faults !== undefined || !before.has(name))) return []
+    if (given.sometimes === undefined || isDefault) {
+      // With other processes, `sometimes` is the way to leave out a state of a check that they cannot reach.
+      const isOptional = hasOthers && given.sometimes !== undefined && !DEFAULT_STATES.includes(name)
+      if (isOptional || before.get(name)?.isOptional) return changed(state, { isOptional: true })
+      if (hasOthers || before.get(name)?.notesMayLack) return changed(state, { notesMayLack: true })
+    }
+    return state
   })
-  if (customFaults === undefined && (faults === undefined || own.customFaults === undefined)) return own
-  const former = customFaultStates(own).map(({ name }) => name)
-  const sometimes = (own.sometimes ?? []).filter(({ name }) => !former.includes(name))
-  if (customFaults === undefined) return { ...own, sometimes }
-  return { ...own, customFaults, sometimes: [...sometimes, ...customFaultStates({ ...own, customFaults })] }
 }
 
 /** Returns true if a variant has new checks for the same processes, and all conformance rules have judged these before. */
@@ -140,12 +147,7 @@ function rulesOfNewChecks(own: ScenarioOptions, { server, client, checks }: Repl
 
 /** Returns a state that a campaign must reach, because the variant lists it. */
 function required(state: Sometimes): Sometimes {
-  return isRule(state) ? { name: state.name, monitor: (run) => state.monitor(run) } : state
-}
-
-/** Returns a state for processes that may write other notes, or none. */
-function withOptionalNotes(state: Sometimes): Sometimes {
-  return { ...state, name: state.name, monitor: (run) => state.monitor(run), notesMayLack: true }
+  return isRule(state) || state.isDefault ? { name: state.name, monitor: (run) => state.monitor(run) } : state
 }
 
 /**
@@ -162,9 +164,9 @@ export function replaced(
   if (clients === undefined && (client ?? workload) !== undefined)
     throw new InputError(client === undefined ? 'workload' : 'client', 'the scenario has no clients')
   return {
-    ...(faults === undefined ? parts : withSettledFaults({ ...parts, faults })),
-    ...(checks && { checks, skippedRules: [] }),
-    ...(sometimes && { sometimes }),
+    ...(faults === undefined ? parts : withOtherFaults(parts, faults)),
+    ...(checks !== undefined && { checks, skippedRules: [] }),
+    ...(sometimes !== undefined && { sometimes }),
     servers: { ...servers, process: adapted(servers.process, server) },
     ...(clients && {
       clients: {

@@ -55,6 +55,8 @@ export interface CampaignResult {
   unknownFields?: readonly UnknownField[]
   /** The lines of a story that have stopped no message in any run. @internal */
   idleRules?: readonly string[]
+  /** The doubts about checks that all runs have. @internal */
+  doubts?: readonly string[]
   /** Groups of servers, of each of which requests must reach one. @internal */
   databases?: readonly (readonly string[])[]
   /** The number of runs that each strategy planned, and the number of failures among them. */
@@ -140,7 +142,8 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   result.thrown = addThrown(result.thrown, summary.thrown ?? [])
   for (const list of ['optionalStates', 'skippedRules'] as const)
     if (summary[list]) result[list] = [...new Set([...(result[list] ?? []), ...summary[list]])]
-  addIdleRules(result, summary)
+  keepCommon(result, 'idleRules', summary)
+  keepCommon(result, 'doubts', summary)
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }
   for (const [timer, fired] of Object.entries(summary.longTimers ?? {}))
@@ -152,9 +155,10 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   if (verdict === 'fail') planned.failures++
 }
 
-export function addIdleRules(result: CampaignResult, { idleRules }: Pick<RunSummary, 'idleRules'>): void {
-  const before = result.runs === 1 ? idleRules : result.idleRules
-  if (before !== undefined) result.idleRules = before.filter((line) => idleRules?.includes(line))
+/** Keeps the sentences of a list that all runs so far have. */
+export function keepCommon(result: CampaignResult, list: 'idleRules' | 'doubts', run: RunSummary): void {
+  const before = result.runs === 1 ? run[list] : result[list]
+  if (before !== undefined) result[list] = before.filter((line) => run[list]?.includes(line))
 }
 
 /** Adds the smoke test to the result of all seeds. */

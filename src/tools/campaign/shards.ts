@@ -1,7 +1,7 @@
 /** Lets the shards of a campaign reach its verdict without talking to each other. Each runs seeds of the others where it needs their results. */
 import { campaign, type CampaignOptions, type CampaignResult, type RunSummary } from 'seedbed/search'
 import { addTraffic } from '../../runs/run/smoke/traffic.js'
-import { addIdleRules } from '../../runs/search/campaign-result.js'
+import { keepCommon } from '../../runs/search/campaign-result.js'
 import { gapsOf } from '../../runs/search/verdict.js'
 import { defaultSeeds } from '../../runs/search/work.js'
 import { type CampaignJob, DEFAULT_SEEDS } from './job.js'
@@ -27,8 +27,9 @@ export async function coverageOfAllShards(
   seeds: number,
 ): Promise<CampaignResult> {
   const all = { ...own, runs: Math.min(seeds, own.runs + MOST_BORROWED), reached: { ...own.reached } }
-  const onRun = ({ reached, traffic, optionalStates, idleRules }: RunSummary): void => {
-    addIdleRules(all, { idleRules })
+  const onRun = (run: RunSummary): void => {
+    const { reached, traffic, optionalStates } = run
+    keepCommon(all, 'idleRules', run)
     for (const state of reached) all.reached[state]++
     if (traffic) all.traffic = addTraffic(all.traffic, traffic)
     if (optionalStates) all.optionalStates ??= optionalStates

@@ -13,9 +13,11 @@ export function trafficWarnings(traffic: Traffic | undefined): string[] {
   ]
 }
 
-/** Returns sentences about the unknown fields that leave the verdict unchanged. */
-export const fieldWarnings = (fields: CampaignResult['unknownFields'] = []): string[] =>
-  fields.flatMap(({ message, isBlind }) => (isBlind ? [] : message))
+/** Returns sentences about possible mistakes in checks that leave the verdict unchanged. */
+export const checkWarnings = ({ unknownFields = [], doubts = [] }: CampaignResult): string[] => [
+  ...unknownFields.flatMap(({ message, isBlind }) => (isBlind ? [] : message)),
+  ...doubts,
+]
 
 /**
  * Returns sentences about what a campaign of the library tests little or not at all.
@@ -23,16 +25,13 @@ export const fieldWarnings = (fields: CampaignResult['unknownFields'] = []): str
  * @param name - the subject of the sentences
  * @param ofSource - the warnings of its source, which lack a subject
  */
-export function warningsOf(
-  name: string,
-  { skippedRules, traffic, smokeTest, unknownFields }: CampaignResult,
-  ofSource: Iterable<string>,
-): string[] {
+export function warningsOf(name: string, result: CampaignResult, ofSource: Iterable<string>): string[] {
+  const { skippedRules, traffic, smokeTest } = result
   return [
     ...[...(skippedRules ? [`skips ${describeSkipped(skippedRules)}`] : []), ...ofSource].map(
       (text) => `"${name}" ${text}`,
     ),
-    ...[...trafficWarnings(traffic), ...smokeWarnings(smokeTest), ...fieldWarnings(unknownFields)].map(
+    ...[...trafficWarnings(traffic), ...smokeWarnings(smokeTest), ...checkWarnings(result)].map(
       (text) => `"${name}": ${text}`,
     ),
   ]

@@ -1,3 +1,6 @@
+import { assertFunction, dataOf } from '../../checks/check/answers.js'
+import { writesTextForFalse } from '../../checks/check/function-source.js'
+import { refuseUnknownFields } from '../../engine/input/index.js'
 import type { Check, MessageView } from '../../checks/check/index.js'
 import { at, type FaultSource } from '../../engine/faults/index.js'
 import {
@@ -157,6 +160,8 @@ export function conversation(
   script: (talk: Talk) => Promise<void>,
   options: ConversationOptions = {},
 ): (server: ProcessFactory) => Scenario {
+  assertFunction('conversation', script, 'async ({ ask, broken }) => { … }')
+  refuseUnknownFields('conversation', options, { servers: true, crash: true, longest: true })
   return (server) => talkTo(server, script, options)
 }
 
@@ -262,13 +267,19 @@ class Director implements Talk {
 
   async invoke(input: 'talk' | 'end'): Promise<void> {
     try {
-      if (input === 'talk') await this.script(this)
+      if (input === 'talk') this.read(await this.script(this))
       this.env.ok()
     } catch (error) {
       if (error instanceof Interruption) return this.env.ok()
       if (!(error instanceof BrokenRule)) throw error
       this.env.note(BROKEN, { what: error.what, handling: error.handling })
     }
+  }
+
+  /** A script may end like the condition of `ensure`, with false or a sentence. */
+  private read(result: unknown): void {
+    if (dataOf(result, 'nothing, or a call of broken') === false) this.broken('the script returned false')
+    if (typeof result === 'string' && writesTextForFalse(this.script)) this.broken(result)
   }
 
   async send(from: NodeId, message: object): Promise<void> {

@@ -1,9 +1,10 @@
 import type { ProcessFactory } from '../../engine/kernel/index.js'
 import { run, type RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
+import { assertScenario } from '../../runs/scenario/scenario.js'
 import { shrink } from '../../runs/search/index.js'
 import { crashingAfter, heard, type Heard, isConversation, wasInterrupted } from './conversation.js'
-import type { Property } from './lab.js'
+import { checkProperty, type Property } from './lab.js'
 import { Witness } from './witness.js'
 
 /** The result of one property. @public */
@@ -63,6 +64,7 @@ export async function judge(
   server: ProcessFactory,
   options: JudgeOptions = {},
 ): Promise<Judgement> {
+  checkProperty(property)
   const { name, points, test } = property
   if (typeof test === 'function') return judgeRuns(property, test, server, options)
   for (const part of test) {
@@ -82,6 +84,7 @@ async function judgeRuns(
   const seedOf = (index: number): number =>
     publicSeeds ? index : (options.seedOf?.(property, index) ?? index)
   const scenario = test(server)
+  assertScenario(`${property.name}.test`, scenario)
   // Conversations happen without delays, which would change the meaning of their messages. Public seeds must keep their plans.
   const strategy = (isConversation(scenario) || publicSeeds) && { strategy: 'random' }
   const reached = new Set<string>()

@@ -103,6 +103,7 @@ export function lab(definition: Lab): Lab {
     if (names.has(property.name))
       throw new InputError('lab.stages', `the lab "${name}" has two properties named "${property.name}"`)
     names.add(property.name)
+    checkProperty(property)
     if (!Number.isInteger(property.points) || property.points <= 0)
       throw new InputError(
         `${property.name}.points`,
@@ -110,6 +111,36 @@ export function lab(definition: Lab): Lab {
       )
   }
   return definition
+}
+
+const fieldsOfProperty: Record<keyof Property, true> = {
+  name: true,
+  points: true,
+  rule: true,
+  test: true,
+  seeds: true,
+  publicSeeds: true,
+  reaches: true,
+  seeks: true,
+  shows: true,
+}
+
+/** @throws InputError for an unknown field, or if the property would give its points without a run */
+export function checkProperty(
+  property: Part & { readonly name?: string },
+  field = property.name ?? 'property',
+): void {
+  refuseUnknownFields(field, property, fieldsOfProperty)
+  const { test, seeds = 1 } = property
+  if (!(Number.isInteger(seeds) && seeds > 0))
+    throw new InputError(`${field}.seeds`, `${shown(seeds)} is not a whole number above 0`)
+  if (typeof test === 'function') return
+  if (!Array.isArray(test) || test.length === 0)
+    throw new InputError(
+      `${field}.test`,
+      `found ${shown(test)}; expected (server) => scenario(…), or a list of one or more parts`,
+    )
+  for (const [i, part] of (test as readonly Part[]).entries()) checkProperty(part, `${field}.test[${i}]`)
 }
 
 /** Returns the properties of all stages, in order. @public */

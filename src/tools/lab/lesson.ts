@@ -1,5 +1,7 @@
+import { assertFunction, refusal, requirementOf } from '../../checks/check/answers.js'
 import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
 import type { Mutant, Scenario, Sim } from '../../runs/scenario/index.js'
+import { assertScenario } from '../../runs/scenario/scenario.js'
 
 /** A question about the next step. */
 interface Question {
@@ -67,16 +69,8 @@ export function lesson<S extends Scenario>(
   })
   if (typeof options.title !== 'string')
     throw new InputError('lesson.title', `found ${shown(options.title)}; expected a text`)
-  if (typeof options.scenario?.options !== 'function')
-    throw new InputError(
-      'lesson.scenario',
-      `found ${shown(options.scenario)}; expected the result of scenario(…)`,
-    )
-  if (typeof script !== 'function')
-    throw new InputError(
-      'lesson',
-      `found ${shown(script)}; expected a function, such as async (sim, say) => { … }`,
-    )
+  assertScenario('lesson.scenario', options.scenario)
+  assertFunction('lesson', script, 'async (sim, say) => { … }')
   const play: Lesson['play'] = (sim, steps = Infinity, onStep) =>
     new Promise((resolve, reject) => {
       let said = 0
@@ -85,7 +79,7 @@ export function lesson<S extends Scenario>(
         const untrue = new Error(`step ${++said} is not true of the run: ${caption}`)
         // The faults and requests of this step take effect.
         await sim.step(0)
-        if (!fact()) throw untrue
+        if (!isTrue(fact, said, untrue)) throw untrue
         onStep?.(caption, question)
         // After the last requested step, the script waits for ever.
         if (said >= steps) await new Promise(() => resolve())
@@ -93,6 +87,15 @@ export function lesson<S extends Scenario>(
       script(sim as unknown as Sim<S>, say).then(resolve, reject)
     })
   return { ...options, play }
+}
+
+/** @param origin - an error whose stack has the line of the step */
+function isTrue(fact: () => unknown, step: number, origin: Error): boolean {
+  try {
+    return requirementOf(fact(), fact) === true
+  } catch (error) {
+    throw refusal(error, 'say', `the test of step ${step}`, origin)
+  }
 }
 
 function checkStep(fact: unknown, question: Question | undefined): void {

@@ -1,5 +1,7 @@
 import type { Operation } from '../../history/operation.js'
-import { assertKnownOperations, isUnknownOperation, type Model, nondeterministic } from '../model.js'
+import { UnusableCheck } from '../answers.js'
+import { assertKnownOperations, isModelError, isUnknownOperation, type Model } from '../model.js'
+import { assertModel, rejectsNothing, searchWith } from '../own-model/own-model.js'
 import { decide } from './decide.js'
 import { withEmptyAnswers } from './empty-answers.js'
 import { explained } from './explain.js'
@@ -28,7 +30,7 @@ const FIRST_SLICE = 1_000
  *
  * The verdict depends on the history, the model and the step budget only, never on the machine or its load.
  *
- * @throws Error when an operation completes before it is invoked, or the model does not know an input
+ * @throws Error when an operation completes before it is invoked, or the model does not know an input; InputError for a mistake in the model
  * @example
  * ```ts
  * const { verdict } = checkLinearizability(recorder.operations(), kv())
@@ -40,9 +42,26 @@ export function checkLinearizability<S, I, O>(
   model: Model<S, I, O>,
   options: LinearizabilityOptions = {},
 ): LinearizabilityResult {
-  const deterministic: Model = model.steps ? nondeterministic(model as Required<Model>) : model
-  const budget = options.steps ?? 20_000_000
-  assertKnownOperations(operations, model)
+  refuseUnknownFields('checkLinearizability', options, { steps: true, every: true })
+  const { steps = 20_000_000, every = false } = options
+  assertSteps('checkLinearizability', steps)
+  return searchWith(model, operations, steps, (single, budget) =>
+    decideAll(operations, single, budget, every),
+  )
+}
+
+function assertSteps(field: string, steps: unknown): void {
+  if (!(typeof steps === 'number' && steps >= 0))
+    throw new InputError(`${field}.steps`, `found ${shown(steps)}; expected a number, 0 or more`)
+}
+
+function decideAll(
+  operations: readonly Operation[],
+  deterministic: Model,
+  budget: number,
+  every: boolean,
+): LinearizabilityResult {
+  assertKnownOperations(operations, deterministic)
   const parts = partitionHistory(operations, deterministic)
   const decided = new Map<Partition, PartitionResult>()
   let spent = 0
@@ -61,7 +80,7 @@ export function checkLinearizability<S, I, O>(
         ...decision,
       })
       if (decision.verdict === 'unknown') still.push(part)
-      if (decision.verdict === 'violation' && !options.every) {
+      if (decision.verdict === 'violation' && !every) {
         undecided = []
         break
       }
@@ -130,6 +149,9 @@ export interface LinearizableOptions {
   readonly steps?: number
 }
 
+const ACCEPTS_ALL =
+  'has judged nothing: its model accepts any answer to these operations. Its step must return undefined for an impossible answer'
+
 const known: Record<keyof LinearizableOptions, true> = { steps: true }
 
 /**
@@ -148,49 +170,51 @@ const known: Record<keyof LinearizableOptions, true> = { steps: true }
  */
 export function linearizable<S, I, O>(model: Model<S, I, O>, options: LinearizableOptions = {}): Check {
   refuseUnknownFields('linearizable', options, known)
-  if (typeof model === 'function')
-    throw new InputError(
-      'linearizable',
-      `found the function ${(model as { name: string }).name}; expected the model it returns`,
-    )
-  if (typeof (model as Partial<Model> | undefined)?.init !== 'function')
-    throw new InputError('linearizable', `${shown(model)} is not a model, such as kv() or register()`)
+  assertModel('linearizable', model)
+  assertSteps('linearizable', options.steps ?? 0)
   const judge = (history: RunEnd['history']): LinearizabilityResult | CheckResult => {
     try {
       return checkLinearizability(withEmptyAnswers(history, model) as never, model, options)
     } catch (error) {
+      if (isModelError(error)) throw new UnusableCheck(`cannot judge: ${error.message}`)
       if (!isUnknownOperation(error)) throw error
       return { verdict: 'fail', message: `the history cannot be judged: ${error.message}` }
     }
   }
   return {
     name: 'linearizable',
+    origin: new Error(),
     needsClients: true,
     judgesEarly: true,
     modelName: model.name,
-    monitor: () => ({
-      end({ history }): CheckResult {
-        const result = judge(history)
-        if (!('partitions' in result)) return result
-        if (result.verdict === 'ok') return PASS
-        const where = result.partition === undefined ? '' : ` of key ${JSON.stringify(result.partition)}`
-        if (result.verdict === 'unknown') {
-          return {
-            verdict: 'undecided',
-            reason: `linearizability${where}: no answer within ${result.steps} steps`,
+    monitor: () => {
+      let judged: RunEnd['history'] = []
+      return {
+        doubts: () => (rejectsNothing(model, judged) ? [ACCEPTS_ALL] : []),
+        end({ history }): CheckResult {
+          judged = history
+          const result = judge(history)
+          if (!('partitions' in result)) return result
+          if (result.verdict === 'ok') return PASS
+          const where = result.partition === undefined ? '' : ` of key ${JSON.stringify(result.partition)}`
+          if (result.verdict === 'unknown') {
+            return {
+              verdict: 'undecided',
+              reason: `linearizability${where}: no answer within ${result.steps} steps`,
+            }
           }
-        }
-        // The search for the operations that cause the violation takes far longer than the verdict, and shrinking needs only verdicts.
-        return {
-          verdict: 'fail',
-          get message() {
-            return `the history${where} is not linearizable: ${result.counterexample!.summary}`
-          },
-          get details() {
-            return result.counterexample
-          },
-        }
-      },
-    }),
+          // The search for the operations that cause the violation takes far longer than the verdict, and shrinking needs only verdicts.
+          return {
+            verdict: 'fail',
+            get message() {
+              return `the history${where} is not linearizable: ${result.counterexample!.summary}`
+            },
+            get details() {
+              return result.counterexample
+            },
+          }
+        },
+      }
+    },
   }
 }

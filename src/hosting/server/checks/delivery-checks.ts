@@ -10,7 +10,7 @@ import {
 import { canJudge, orFalse } from '../../../checks/check/judged.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { InputError, shown } from '../../../engine/input/index.js'
-import { confirmation, promisesIn } from './keeps-confirmed.js'
+import { confirmation, listOf, promisesIn, textOfKey } from './keeps-confirmed.js'
 
 /** A message that a server has received, as the delivery checks see it. @public */
 export interface SentMessage {
@@ -101,6 +101,7 @@ export function deliveryChecks<M extends SentMessage>(delivery: Delivery<M>): De
     waits = (seen: Deliveries<M>): boolean => seen.waits(),
   ): Check => ({
     name,
+    origin: new Error(),
     fairPhase: within,
     reaches: [needs],
     monitor(run) {
@@ -197,11 +198,11 @@ class Deliveries<M extends SentMessage> {
   }
 
   sent(): readonly M[] {
-    return this.delivery.sent(this.run, this.notes)
+    return listOf(this.delivery.sent(this.run, this.notes))
   }
 
   processed(): readonly string[] {
-    return this.delivery.processed(this.run).map(String)
+    return listOf(this.delivery.processed(this.run)).map(textOfKey)
   }
 
   /** Returns whether a consumer may still process a missing message. */

@@ -1,4 +1,6 @@
+import { dataOf, giving, WrongAnswer } from '../../../checks/check/answers.js'
 import { isConfirmed } from '../../../checks/check/confirmed.js'
+import { withSourceOf } from '../../../checks/check/function-source.js'
 import { type Check, PASS, type RunView, type Sometimes } from '../../../checks/check/index.js'
 import { canJudge } from '../../../checks/check/judged.js'
 import type { Operation } from '../../../checks/history/index.js'
@@ -39,15 +41,16 @@ export function keepsConfirmed(name: string, options: KeepsConfirmedOptions): Ch
   const { describe = (key) => `${key} was confirmed, but the server does not have it` } = options
   return {
     name,
+    origin: new Error(),
     fairPhase: within,
     needsClients: true,
     reaches: [confirmation(name, confirmed)],
     monitor: (run) => ({
-      ...(waits && { waits: () => waits(run) }),
+      ...(waits && { waits: withSourceOf(waits, () => waits(run)) }),
       end({ history }) {
-        const keys = stored(run)
+        const keys = giving(stored, 'a list of keys')(run)
         if (keys === undefined) return { verdict: 'undecided', reason: 'the server is not available' }
-        const present = new Set(keys.filter(isKey).map(String))
+        const present = new Set(listOf(keys).filter(isKey).map(textOfKey))
         const lost = promisesIn(history, confirmed).find(({ key }) => !present.has(key))
         if (lost === undefined) return PASS
         return { verdict: 'fail', message: describe(lost.key), details: { operations: [lost.operation] } }
@@ -58,14 +61,29 @@ export function keepsConfirmed(name: string, options: KeepsConfirmedOptions): Ch
 
 const isKey = (key: unknown): boolean => key !== undefined && key !== null
 
+/** @throws WrongAnswer for an object without a text of its own, because all of these would be equal */
+export function textOfKey(key: unknown): string {
+  const text = String(dataOf(key, KEY))
+  if (text === '[object Object]') throw new WrongAnswer(key, KEY)
+  return text
+}
+
+const KEY = 'a text or a number as the key'
+
+/** @throws WrongAnswer unless the answer is a list */
+export function listOf<T>(answer: readonly T[]): readonly T[] {
+  if (!Array.isArray(answer as unknown)) throw new WrongAnswer(answer, 'a list')
+  return answer
+}
+
 /** Returns the successful operations that have promised a key. */
 export function promisesIn(
   history: readonly Operation[],
   promised: KeepsConfirmedOptions['confirmed'],
 ): readonly { readonly key: string; readonly operation: Operation }[] {
   return history.filter(isConfirmed).flatMap((operation) => {
-    const key = promised(operation)
-    return isKey(key) ? [{ key: String(key), operation }] : []
+    const key = giving(promised, KEY)(operation)
+    return isKey(key) ? [{ key: textOfKey(key), operation }] : []
   })
 }
 

@@ -1,4 +1,7 @@
 import { seal } from '../../../engine/kernel/index.js'
+import { dataOf } from '../../../checks/check/answers.js'
+import { reading } from '../checked-model.js'
+import type { Mirror } from './mirror.js'
 import type { Keys } from './keys.js'
 import type { LocalState } from './local-state.js'
 import type { LocalOutcome } from './local-state.js'
@@ -13,7 +16,8 @@ export class GhostMemory {
   constructor(
     private readonly ghosts: Ghosts | undefined,
     private readonly keys: Keys,
-    private readonly viewOf: (node: LocalState) => WorldNode,
+    private readonly mirror: Mirror,
+    private readonly viewOf: (node: LocalState, isMirrored: boolean) => WorldNode,
   ) {
     this.initial = this.of(ghosts?.initial)
   }
@@ -27,7 +31,14 @@ export class GhostMemory {
     const key = `${before.index}/${node.index}/${notes.length === 0 ? '' : this.keys.of(notes)}`
     let after = this.next.get(key)
     if (after === undefined) {
-      after = this.of(this.ghosts.after(before.value, this.viewOf(node), notes))
+      const { ghosts, keys, mirror } = this
+      const value: unknown = ghosts.after(before.value, this.viewOf(node, false), notes)
+      after = this.of(reading('ghosts.after', () => dataOf(value, 'the next value of the ghosts')))
+      keys.isMirrored = true
+      mirror.compare(after, () =>
+        this.of(ghosts.after(mirror.of(before.value), this.viewOf(node, true), notes)),
+      )
+      keys.isMirrored = false
       this.next.set(key, after)
     }
     return after

@@ -28,7 +28,8 @@ export class Handlers {
     private readonly atOnce: boolean,
   ) {}
 
-  handle(site: Site, event: LocalEvent, step: Step, live: Live): void {
+  /** @param copy - returns the form in which the process gets a message */
+  handle(site: Site, event: LocalEvent, step: Step, live: Live, copy = (message: unknown) => message): void {
     switch (event.kind) {
       case 'start':
         live.process = createProcess(site.factory, site.env)
@@ -39,7 +40,7 @@ export class Handlers {
         const [process, sender] = [live.process!, this.sites[from].id]
         if (process.receive === undefined && !ignoresMessages(process, site.role))
           throw new TypeError(withoutReceive(site.id, sender, process))
-        this.settled(site, step, process.receive?.(message, sender))
+        this.settled(site, step, process.receive?.(copy(message), sender))
         break
       }
       case 'timeout':

@@ -3,18 +3,39 @@ import type { Snapshots } from './snapshots.js'
 
 /**
  * Creates strings that are equal only for equal snapshots and messages. Primitives are compared by value, arrays in order, objects by class
- * and fields, and Maps and Sets without regard to the order of insertion. If a process depends on that order, only one of the orders is
- * explored. Two references to one mutable object differ from references to two equal objects.
+ * and fields. The order of fields, Maps and Sets counts only if that is requested; see `Mirror`.
+ * Two references to one mutable object differ from references to two equal objects.
  */
 export class Keys {
   private readonly texts = new WeakMap<object, string>()
   private readonly identities = new WeakMap<object, number>()
   private identified = 0
 
-  constructor(private readonly snapshots: Snapshots) {}
+  /** Whether two values with one key have had different orders. */
+  hasMerged = false
+  /** Whether values in reverse order are being compared, which no state of the world has. */
+  isMirrored = false
+  private readonly ordered: Keys | undefined
+  private readonly orders = new Map<string, string>()
+
+  constructor(
+    private readonly snapshots: Snapshots,
+    private readonly keepsOrder: boolean,
+  ) {
+    this.ordered = keepsOrder ? undefined : new Keys(snapshots, true)
+  }
 
   of(value: unknown): string {
-    return this.key(value, new Map())
+    const key = this.key(value, new Map())
+    if (this.ordered === undefined || this.hasMerged || this.isMirrored) return key
+    const order = this.ordered.of(value)
+    this.hasMerged = (this.orders.get(key) ?? order) !== order
+    this.orders.set(key, order)
+    return key
+  }
+
+  private arranged(parts: string[]): string[] {
+    return this.keepsOrder ? parts : parts.sort()
   }
 
   private key(value: unknown, seen: Map<object, number>): string {
@@ -60,17 +81,15 @@ export class Keys {
     }
     const kind = this.prototypeKey(value)
     if (value instanceof Set)
-      return `S${kind}(${[...value]
-        .map((item) => this.key(item, seen))
-        .sort()
-        .join('')})`
+      return `S${kind}(${this.arranged([...value].map((item) => this.key(item, seen))).join('')})`
     if (value instanceof Map) {
       const entries = [...value].map(([k, v]) => this.key(k, seen) + this.key(v, seen))
-      return `M${kind}(${entries.sort().join('')})`
+      return `M${kind}(${this.arranged(entries).join('')})`
     }
     const fields = value as Record<string, unknown>
     let key = `{${kind}`
-    for (const name of Object.keys(fields).sort()) key += this.key(name, seen) + this.key(fields[name], seen)
+    for (const name of this.arranged(Object.keys(fields)))
+      key += this.key(name, seen) + this.key(fields[name], seen)
     return key + '}'
   }
 

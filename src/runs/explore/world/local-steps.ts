@@ -4,6 +4,7 @@ import { EMPTY_DISK, Step } from './step.js'
 import type { Handlers, LocalEvent, Site } from './handlers.js'
 import type { Keys } from './keys.js'
 import { type LocalContent, type LocalOutcome, LocalState } from './local-state.js'
+import type { Mirror } from './mirror.js'
 import type { Messages } from './messages.js'
 import { PLAIN_STATE, PlainStyleError, type Snapshots } from './snapshots.js'
 
@@ -28,6 +29,7 @@ export class LocalSteps {
     /** The number of possible results of a draw. */
     private readonly choices: number,
     private readonly handlers: Handlers,
+    private readonly mirror: Mirror,
   ) {}
 
   /** The number of known states of single nodes. */
@@ -90,7 +92,7 @@ export class LocalSteps {
     let choices: number[] | null = []
     while (choices !== null) {
       const { outcome, taken } = this.run(local, event, choices, fuse)
-      this.compare(outcome, this.run(local, event, choices, fuse).outcome)
+      this.confirm(outcome, (isMirrored) => this.run(local, event, taken, fuse, isMirrored).outcome)
       outcomes.push(outcome)
       let last = taken.length - 1
       while (last >= 0 && taken[last] === this.choices - 1) last--
@@ -104,15 +106,18 @@ export class LocalSteps {
     event: LocalEvent,
     choices: readonly number[],
     fuse: number,
+    isMirrored = false,
   ): { outcome: LocalOutcome; taken: readonly number[] } {
     const site = this.sites[local.node]
-    const step = new Step(new Set(local.timers), local.disk, local.open, choices, fuse)
+    const copy = <T>(value: T): T => (isMirrored ? this.mirror.copy(value) : value)
+    const step = new Step(new Set(local.timers), copy(local.disk), local.open, choices, fuse)
     const after = { process: null as Process | null, asked: local.asked, failure: null as string | null }
     let down = false
     site.env.begin(step)
     try {
-      after.process = local.process === null ? null : (this.snapshots.materialise(local.process) as Process)
-      this.handlers.handle(site, event, step, after)
+      after.process =
+        local.process === null ? null : copy(this.snapshots.materialise(local.process) as Process)
+      this.handlers.handle(site, event, step, after, copy)
     } catch (error) {
       // Errors thrown after a crash are ignored. A server whose disk fails stops without a failure.
       const excused = step.refusal !== null || step.crashed || error instanceof DiskError
@@ -143,13 +148,20 @@ export class LocalSteps {
   }
 
   /**
-   * Compares the results of two runs of the same handler. Results are stored for good, so they must depend only on the state and the event.
+   * Runs a handler again, in reverse order and then as before. Results are stored for good, so they must depend only on the state and the event.
    */
-  private compare(one: LocalOutcome, other: LocalOutcome): void {
-    const { keys, sites } = this
+  private confirm(one: LocalOutcome, again: (isMirrored: boolean) => LocalOutcome): void {
+    const { keys, sites, mirror } = this
     const textOf = ({ node, sent, clientEvents, notes }: LocalOutcome): string =>
-      keys.of([node.index, sent, clientEvents, notes])
-    if (textOf(one) !== textOf(other))
+      keys.of([node.index, [...sent].sort(), clientEvents, notes])
+    const text = textOf(one)
+    if (!mirror.orderMatters) {
+      keys.isMirrored = true
+      mirror.compare(text, () => textOf(again(true)))
+      keys.isMirrored = false
+      if (!mirror.orderMatters) return
+    }
+    if (textOf(again(false)) !== text)
       throw new PlainStyleError(
         sites[one.node.node].id,
         `the same event in the same state had two different results, so the process depends on something outside of its state; ${PLAIN_STATE}`,

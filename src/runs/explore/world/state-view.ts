@@ -2,13 +2,15 @@ import type { Operation } from '../../../checks/history/index.js'
 import type { WorldNode, WorldState, WorldView } from './world-state.js'
 import type { LocalState } from './local-state.js'
 import type { Site } from './handlers.js'
+import type { Mirror } from './mirror.js'
 import type { Messages } from './messages.js'
 
 /** The tables that contain the parts of a state. */
 interface Space {
   readonly sites: readonly Site[]
   readonly messages: Messages
-  nodeView(local: LocalState): WorldNode
+  readonly mirror: Mirror
+  nodeView(local: LocalState, isMirrored: boolean): WorldNode
 }
 
 /** The view of a world's state for properties. Its parts are created only when they are read. */
@@ -18,10 +20,11 @@ export class StateView implements WorldView {
   constructor(
     private readonly space: Space,
     private readonly state: WorldState,
+    private readonly isMirrored: boolean,
   ) {}
 
   get nodes(): readonly WorldNode[] {
-    return (this.made ??= this.state.nodes.map((node) => this.space.nodeView(node)))
+    return (this.made ??= this.state.nodes.map((node) => this.space.nodeView(node, this.isMirrored)))
   }
 
   get history(): readonly Operation[] {
@@ -29,14 +32,14 @@ export class StateView implements WorldView {
   }
 
   get ghosts(): unknown {
-    return this.state.ghosts.value
+    return this.shown(this.state.ghosts.value)
   }
 
   get flight(): WorldView['flight'] {
     const { sites, messages } = this.space
     return this.state.flight.map((index) => {
       const { from, to, message } = messages.all[index]
-      return { from: sites[from].id, to: sites[to].id, message }
+      return { from: sites[from].id, to: sites[to].id, message: this.shown(message) }
     })
   }
 
@@ -44,5 +47,9 @@ export class StateView implements WorldView {
     return this.state.nodes.flatMap(({ node, failure }) =>
       failure === null ? [] : [{ node: this.space.sites[node].id, error: failure }],
     )
+  }
+
+  private shown<T>(value: T): T {
+    return this.isMirrored ? this.space.mirror.of(value) : value
   }
 }

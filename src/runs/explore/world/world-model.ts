@@ -1,4 +1,5 @@
 import { seal } from '../../../engine/kernel/index.js'
+import { checkedProperties } from '../checked-model.js'
 import type { Model } from '../model.js'
 import { actionKey, stateKey, type WorldAction, type WorldState } from './world-state.js'
 import { Budgets, checkWorldOptions, type WorldModelOptions } from './world-options.js'
@@ -35,12 +36,19 @@ export function worldModel(options: WorldModelOptions): WorldModel {
   checkWorldOptions(options)
   for (const operations of options.clients?.operations ?? [])
     for (const operation of operations) seal(operation)
+  const properties = checkedProperties(options.properties, new Error())
   const budgets = new Budgets(options.budgets ?? {})
-  const space = new WorldSpace(options, budgets)
-  const successors = new Successors(space, budgets, options)
-  const describer = new Describer(space)
-  const independence = new Independence(space, budgets, options.timing)
-  const renaming = new Renaming(space, options.interchangeable ?? [], budgets.betweenEffects)
+  const partsOf = (keepsOrder: boolean): Parts => {
+    const space = new WorldSpace(options, budgets, keepsOrder)
+    return {
+      space,
+      successors: new Successors(space, budgets, options),
+      describer: new Describer(space),
+      independence: new Independence(space, budgets, options.timing),
+      renaming: new Renaming(space, options.interchangeable ?? [], budgets.betweenEffects),
+    }
+  }
+  let parts = partsOf(false)
   const { within } = options
   return {
     name: options.name,
@@ -48,25 +56,39 @@ export function worldModel(options: WorldModelOptions): WorldModel {
       {
         name: 'no-uncaught-errors',
         kind: 'always',
-        holds: (state) => space.view(state).failures.length === 0,
+        holds: (state) => parts.space.view(state).failures.length === 0,
       },
-      ...options.properties.map((property) => ({
-        name: property.name,
-        kind: property.kind ?? 'always',
-        holds: (state: WorldState) => property.holds(space.view(state)),
-      })),
+      ...properties.map((property) => {
+        const holds = property.holds.bind(property)
+        return { ...property, holds: (state: WorldState) => parts.space.ask(state, holds) }
+      }),
     ],
-    initial: () => successors.initial(),
-    successors: (state, visit) => successors.visit(state, visit),
+    initial: () => parts.successors.initial(),
+    successors: (state, visit) => parts.successors.visit(state, visit),
     key: stateKey,
     actionKey,
-    independent: (one, other) => independence.holds(one, other),
-    ...(renaming.isNeeded ? { canonical: (state: WorldState) => renaming.canonical(state) } : {}),
-    ...(within !== undefined && { within: (state: WorldState) => within(space.view(state)) }),
-    describeAction: (action) => describer.action(action),
-    describeState: (state) => describer.state(state),
+    independent: (one, other) => parts.independence.holds(one, other),
+    ...(parts.renaming.isNeeded ? { canonical: (state: WorldState) => parts.renaming.canonical(state) } : {}),
+    ...(within !== undefined && { within: (state: WorldState) => within(parts.space.view(state)) }),
+    refine() {
+      budgets.assertNoneMisspelt()
+      const isTooCoarse = parts.space.keys.hasMerged && parts.space.mirror.orderMatters
+      if (isTooCoarse) parts = partsOf(true)
+      return isTooCoarse
+    },
+    describeAction: (action) => parts.describer.action(action),
+    describeState: (state) => parts.describer.state(state),
     get size() {
-      return { local: space.steps.count, messages: space.messages.all.length }
+      return { local: parts.space.steps.count, messages: parts.space.messages.all.length }
     },
   }
+}
+
+/** The objects that share one numbering of states and messages. */
+interface Parts {
+  readonly space: WorldSpace
+  readonly successors: Successors
+  readonly describer: Describer
+  readonly independence: Independence
+  readonly renaming: Renaming
 }

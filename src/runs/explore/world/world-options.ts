@@ -1,4 +1,4 @@
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, nearest, refuseUnknownFields, shown, unknownWord } from '../../../engine/input/index.js'
 import type { ClientFactory, NodeId, ProcessFactory } from '../../../engine/kernel/index.js'
 import type { Ghosts, WorldProperty, WorldView } from './world-state.js'
 import type { TimerLimits } from './local-steps.js'
@@ -71,13 +71,9 @@ export interface WorldModelOptions<G = any> {
 }
 
 /** Checks options that would otherwise lead to wrong counts. @throws InputError naming the field, the value found and the allowed values */
-export function checkWorldOptions({
-  servers,
-  budgets = {},
-  random = [],
-  timing,
-  network,
-}: WorldModelOptions): void {
+export function checkWorldOptions(options: WorldModelOptions): void {
+  checkWords(options)
+  const { servers, budgets = {}, random = [], timing, network } = options
   if (!(Number.isInteger(servers.count) && servers.count > 0))
     throw new InputError('servers.count', `${shown(servers.count)} is not a whole number from 1 on`)
   if (timing === 'synchronous' && network === 'set')
@@ -89,7 +85,10 @@ export function checkWorldOptions({
   checkCounts('budgets', { loss, duplication, crashes })
   for (const [name, budget] of Object.entries(timers)) {
     if (typeof budget === 'number') checkCounts('budgets.timers', { [name]: budget })
-    else checkCounts(`budgets.timers.${name}`, { each: budget.each, total: budget.total })
+    else {
+      refuseUnknownFields(`budgets.timers.${name}`, budget, { each: true, total: true })
+      checkCounts(`budgets.timers.${name}`, budget)
+    }
   }
   random.forEach((number, i) => {
     if (!(number >= 0 && number < 1))
@@ -98,6 +97,44 @@ export function checkWorldOptions({
         `${shown(number)} is not a number from 0 up to, but not including, 1`,
       )
   })
+}
+
+const FIELDS: Record<keyof WorldModelOptions, true> = {
+  name: true,
+  servers: true,
+  clients: true,
+  network: true,
+  timing: true,
+  budgets: true,
+  random: true,
+  now: true,
+  history: true,
+  ghosts: true,
+  properties: true,
+  interchangeable: true,
+  within: true,
+}
+
+const BUDGETS: Record<keyof WorldBudgets, true> = {
+  loss: true,
+  duplication: true,
+  crashes: true,
+  betweenEffects: true,
+  timers: true,
+}
+
+/** A misspelt word would leave out steps, and the exploration would pass without them. */
+function checkWords(options: WorldModelOptions): void {
+  refuseUnknownFields('worldModel', options, FIELDS)
+  const { budgets = {}, network, timing, clients } = options
+  refuseUnknownFields('budgets', budgets, BUDGETS)
+  const choices: [field: string, found: string | undefined, allowed: string[]][] = [
+    ['network', network, ['multiset', 'set']],
+    ['timing', timing, ['asynchronous', 'synchronous']],
+    ['clients.pace', clients?.pace, ['any time', 'at once']],
+  ]
+  for (const [field, found, allowed] of choices)
+    if (found !== undefined && !allowed.includes(found)) throw unknownWord(field, found, allowed)
 }
 
 function checkCounts(field: string, counts: Readonly<Record<string, number | undefined>>): void {
@@ -119,9 +156,10 @@ export class Budgets {
   readonly nothingSpent: readonly number[]
   private readonly limits: readonly number[]
   private readonly known = new Map<string, number>()
+  private readonly names: readonly string[]
 
   constructor({ loss = 0, duplication = 0, crashes = 0, betweenEffects = false, timers = {} }: WorldBudgets) {
-    const names = Object.keys(timers).sort()
+    const names = (this.names = Object.keys(timers).sort())
     const each = (name: string): number => {
       const budget = timers[name]
       return typeof budget === 'number' ? budget : (budget.each ?? Infinity)
@@ -154,6 +192,15 @@ export class Budgets {
       this.known.set(timer, found)
     }
     return found
+  }
+
+  /** @throws InputError if a budget fits no timer that was set, and such a timer has a similar name and no budget */
+  assertNoneMisspelt(): void {
+    const used = new Set(this.known.values())
+    const without = [...this.known.keys()].filter((timer) => this.known.get(timer) === -1)
+    const name = this.names.find((one, i) => !used.has(i) && nearest(one, without) !== undefined)
+    if (name !== undefined)
+      throw unknownWord('budgets.timers', name, without, 'a timer that a process has set')
   }
 
   left(spent: readonly number[], budget: number): boolean {

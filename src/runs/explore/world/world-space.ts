@@ -10,6 +10,7 @@ import { Keys } from './keys.js'
 import type { LocalState } from './local-state.js'
 import { LocalSteps } from './local-steps.js'
 import { Messages } from './messages.js'
+import { Mirror } from './mirror.js'
 import { Snapshots } from './snapshots.js'
 import { StateView } from './state-view.js'
 import type { WorldNode, WorldState, WorldView } from './world-state.js'
@@ -18,16 +19,23 @@ import type { WorldNode, WorldState, WorldView } from './world-state.js'
 export class WorldSpace {
   readonly sites: readonly Site[]
   readonly snapshots = new Snapshots()
-  readonly keys = new Keys(this.snapshots)
-  readonly messages = new Messages(this.keys, this.snapshots)
+  readonly mirror = new Mirror(this.snapshots)
+  readonly keys: Keys
+  readonly messages: Messages
   readonly steps: LocalSteps
   readonly histories: ClientHistories
   readonly ghosts: GhostMemory
   readonly keepsHistory: boolean
   private readonly views = new WeakMap<LocalState, WorldNode>()
-  private viewed: { readonly state: WorldState; readonly view: WorldView } | null = null
+  private readonly mirroredViews = new WeakMap<LocalState, WorldNode>()
+  private viewed: { readonly state: WorldState; readonly views: readonly [WorldView, WorldView] } | null =
+    null
 
-  constructor(options: WorldModelOptions, budgets: Budgets) {
+  /** @param keepsOrder - whether states differ if the order of their fields, Maps or Sets does */
+  constructor(options: WorldModelOptions, budgets: Budgets, keepsOrder: boolean) {
+    this.keys = new Keys(this.snapshots, keepsOrder)
+    this.messages = new Messages(this.keys, this.snapshots)
+    this.mirror.orderMatters = keepsOrder
     const { clients, random = [], now } = options
     this.sites = this.makeSites(options, { random, now })
     for (const { env } of this.sites) {
@@ -43,32 +51,45 @@ export class WorldSpace {
       budgets.timers,
       random.length,
       new Handlers(this.sites, this.messages, clients?.pace === 'at once'),
+      this.mirror,
     )
     this.keepsHistory = options.history ?? clients !== undefined
     const clientIds = this.sites.filter(({ role }) => role === 'client').map(({ id }) => id)
     this.histories = new ClientHistories(clientIds, this.keys)
-    this.ghosts = new GhostMemory(options.ghosts, this.keys, (node) => this.nodeView(node))
+    this.ghosts = new GhostMemory(options.ghosts, this.keys, this.mirror, (node, isMirrored) =>
+      this.nodeView(node, isMirrored),
+    )
   }
 
   /** Returns the view of a state for properties. All properties of one state are checked before the next state. */
-  view(state: WorldState): WorldView {
-    if (this.viewed?.state !== state) this.viewed = { state, view: new StateView(this, state) }
-    return this.viewed.view
+  view(state: WorldState, isMirrored = false): WorldView {
+    if (this.viewed?.state !== state)
+      this.viewed = { state, views: [new StateView(this, state, false), new StateView(this, state, true)] }
+    return this.viewed.views[Number(isMirrored)]
   }
 
-  nodeView(local: LocalState): WorldNode {
-    let view = this.views.get(local)
+  /** Returns the answer of a function for a state. Also finds out whether the order within the state has an effect on it. */
+  ask(state: WorldState, holds: (view: WorldView) => boolean): boolean {
+    const answer = holds(this.view(state))
+    this.mirror.compare(answer, () => holds(this.view(state, true)))
+    return answer
+  }
+
+  nodeView(local: LocalState, isMirrored = false): WorldNode {
+    const views = isMirrored ? this.mirroredViews : this.views
+    let view = views.get(local)
     if (view === undefined) {
       const { id, role } = this.sites[local.node]
-      const { seen } = local.disk
+      const parts = { process: local.process, seen: local.disk.seen }
+      const { process, seen } = isMirrored ? this.mirror.copy(parts) : parts
       view = {
         id,
         role,
         up: local.up,
-        process: local.process,
+        process,
         readDisk: <R>(file: string) => (seen[file] ?? []) as readonly R[],
       }
-      this.views.set(local, view)
+      views.set(local, view)
     }
     return view
   }

@@ -28,7 +28,7 @@ import { causeLines, causesJson, kindLines, kindsJson } from './kinds-output.js'
 import { outageLines } from './outages.js'
 import type { Job } from './prepare.js'
 import { reasonLines, smokeFailureLines, smokeJson } from './smoke-test.js'
-import { fieldWarnings } from '../../campaign/warnings.js'
+import { checkWarnings } from '../../campaign/warnings.js'
 import { answerLines, warningLines, trafficLines } from './traffic-output.js'
 import { withRelativePaths } from '../../files/relative-paths.js'
 
@@ -205,7 +205,7 @@ function noticeLines(job: Job, shown: Shown): string[] {
   return [
     ...warningLines(
       result.traffic,
-      isMaelstrom ? [] : [...smokeWarnings(result.smokeTest), ...fieldWarnings(result.unknownFields)],
+      isMaelstrom ? [] : [...smokeWarnings(result.smokeTest), ...checkWarnings(result)],
     ),
     ...(result.failed > 0 ? [] : timerLines(result.longTimers)),
     ...(result.offer === undefined ? [] : [`${label('new')}${result.offer}`]),

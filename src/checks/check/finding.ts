@@ -1,0 +1,58 @@
+import { findingOf, giving, UnusableCheck, WrongAnswer } from './answers.js'
+import { hasNoEffect, type Judge, lacksReturn, maySay, returnsOnlyFalse } from './function-source.js'
+
+const EXPECTED = 'a sentence that says what is violated'
+
+/**
+ * Returns the sentence that a function has found, like `findingOf`. `false` means that all is well here, and the opposite in `ensure`. So the first
+ * `false` of a run is compared with the source of the function.
+ */
+export class Findings {
+  private readonly doubted = new Set<string>()
+  private readonly examined = new Set<Judge>()
+
+  /** @throws UnusableCheck for an answer of the wrong type, or if the function returns false and can return no sentence */
+  read(answer: unknown, judge: Judge): string | undefined {
+    if (answer === false && !this.examined.has(judge)) this.examine(judge)
+    return findingOf(answer)
+  }
+
+  /** Examines the functions that are all that a check has. @throws UnusableCheck if none can return or throw anything */
+  expectAnswer(judges: readonly Judge[]): void {
+    if (!judges.every(lacksReturn)) return
+    if (judges.length > 0 && judges.every(hasNoEffect))
+      throw new UnusableCheck(`can find nothing, because its function has no return; expected ${EXPECTED}`)
+    this.doubt(`has no function with a return, so it can report nothing. Return ${EXPECTED}`)
+  }
+
+  doubt(sentence: string): void {
+    this.doubted.add(sentence)
+  }
+
+  /** Returns what is suspicious so far; see `Monitor.doubts`. */
+  doubts(): string[] {
+    return [...this.doubted]
+  }
+
+  private examine(judge: Judge): void {
+    this.examined.add(judge)
+    const meaning = 'false, which means here that the property holds'
+    if (returnsOnlyFalse(judge))
+      throw new UnusableCheck(`returned ${meaning}, and can return nothing else; expected ${EXPECTED}`)
+    if (!maySay(judge)) this.doubt(`returns ${meaning}. To report a violation, return ${EXPECTED}`)
+  }
+}
+
+/**
+ * Returns a function that asks a judge of the user, and gives its sentence or undefined. It is for a judge that has no other job.
+ * @internal
+ */
+export function sentenceFrom<T>(judge: (given: T) => unknown): (given: T) => string | undefined {
+  const ask = giving(judge, EXPECTED)
+  return (given) => {
+    const answer = ask(given)
+    if (answer === false && !maySay(judge))
+      throw new WrongAnswer(answer, `${EXPECTED}, or undefined if nothing is`)
+    return findingOf(answer)
+  }
+}

@@ -1,0 +1,44 @@
+import { structureKey } from '../values.js'
+
+/**
+ * Returns a text that is equal only for states that no step can tell apart. Unlike `structureKey`, it includes classes, and the order of
+ * fields, Maps and Sets. An object with private fields equals only itself.
+ */
+export class ExactKeys {
+  private readonly numbers = new WeakMap<object, number>()
+  private count = 0
+
+  of(value: unknown): string {
+    if (typeof value === 'function') return `@${this.numberOf(value)};`
+    if (typeof value !== 'object' || value === null) return structureKey(value)
+    if (Array.isArray(value)) return `[${value.map((item) => this.of(item)).join('')}]`
+    const type = Object.getPrototypeOf(value) as object | null
+    const kind = type === null || type === Object.prototype ? '' : this.kindOf(value, type)
+    const items = value instanceof Map || value instanceof Set ? this.of([...value]) : ''
+    return `{${kind}${items}${this.of(Object.entries(value))}}`
+  }
+
+  private kindOf(value: object, type: object): string {
+    const text = value instanceof Date || value instanceof RegExp ? structureKey(value) : ''
+    return `${this.numberOf(hasPrivateFields(type) ? value : type)}/${text}`
+  }
+
+  private numberOf(value: object): number {
+    if (!this.numbers.has(value)) this.numbers.set(value, ++this.count)
+    return this.numbers.get(value)!
+  }
+}
+
+const known = new WeakMap<object, boolean>()
+
+/** Compilers replace `#name` with calls such as `__privateGet`. */
+function hasPrivateFields(type: object | null): boolean {
+  if (type === null) return false
+  if (!known.has(type))
+    known.set(
+      type,
+      /\.#\w|__private|__classPrivate/.test(String(type.constructor)) ||
+        hasPrivateFields(Object.getPrototypeOf(type) as object | null),
+    )
+  return known.get(type)!
+}

@@ -1,0 +1,179 @@
+import { InputError, isObject, shown } from '../../../engine/input/index.js'
+import type { Operation } from '../../history/operation.js'
+import { dataOf, holds, refusal, UnusableCheck, WrongAnswer } from '../answers.js'
+import { describeCall, type Model, nondeterministic, sourceOf } from '../model.js'
+import { structureKey } from '../values.js'
+import { ExactKeys } from './exact-key.js'
+import { probe } from './probe.js'
+
+/** The number of steps after each of which the state is compared with what it was. Later, every 16th is. */
+const WATCHED_STEPS = 10_000
+
+/** The steps that a search with exact states may take, in addition to ten times those of the first search. */
+const EXACT_STEPS = 100_000
+
+/** @throws InputError unless it is a model */
+export function assertModel(field: string, model: unknown): void {
+  if (typeof model === 'function')
+    throw new InputError(field, `found the function ${model.name}; expected the model it returns`)
+  if (!isObject(model) || typeof model.init !== 'function')
+    throw new InputError(field, `${shown(model)} is not a model, such as kv() or register()`)
+  if (typeof (model.steps ?? model.step) !== 'function')
+    throw new InputError(
+      `${field}.step`,
+      `found ${shown(model.step)}; expected (state, input, output) => the next state`,
+    )
+}
+
+/**
+ * Runs a search with a model that has a single next state. A model of the user is tested first, and all its answers are read.
+ *
+ * A search skips a state that equals an earlier one. If two such states differed, as Maps with another order do, a violation may be a false
+ * alarm. The search is then repeated with exact states.
+ *
+ * @throws InputError if the model gives an answer without a meaning, accepts an impossible answer, or changes a state
+ */
+export function searchWith<R extends { readonly verdict: string; readonly steps: number }>(
+  model: Model,
+  operations: readonly Operation[],
+  budget: number,
+  search: (model: Model, budget: number) => R,
+): R {
+  assertModel('model', model)
+  if (isStock(model)) return search(single(model), budget)
+  const own = new OwnModel(sourceOf(model))
+  own.test(operations)
+  const first = search(single(own.read(false)), budget)
+  if (first.verdict !== 'violation' || !own.hasMerged) return first
+  // If the order in its states has no effect, this search is much larger than the first, and the verdict of the first is right.
+  const exact = search(single(own.read(true)), Math.min(budget, EXACT_STEPS + 10 * first.steps))
+  return exact.verdict === 'ok' ? exact : first
+}
+
+/** Returns whether a model of the user accepts every answer to these operations, even an impossible one. */
+export const rejectsNothing = (model: Model, operations: readonly Operation[]): boolean =>
+  !isStock(model) && !new OwnModel(sourceOf(model)).test(operations)
+
+const isStock = (model: Model): boolean => model.proven !== undefined && model.proven === model.step
+
+const single = (model: Model): Model => (model.steps ? nondeterministic(model as Required<Model>) : model)
+
+class OwnModel {
+  /** Whether two states with the same identity have differed. */
+  hasMerged = false
+  private readonly exact = new ExactKeys()
+  private readonly keys = new WeakMap<object, string>()
+  private readonly byIdentity = new Map<unknown, unknown>()
+  private steps = 0
+
+  constructor(private readonly model: Model) {}
+
+  /** Returns whether the model has rejected an answer. */
+  test(operations: readonly Operation[]): boolean {
+    return this.asking('', () => probe(this.read(true), operations))
+  }
+
+  /** Returns the same model, but each of its answers is read. */
+  read(isExact: boolean): Model {
+    const { model } = this
+    const { name, lookahead, register, collection } = model
+    const STATE = 'a state, which may be any data but undefined'
+    const state = (answer: unknown): unknown => {
+      if (answer === undefined) throw new WrongAnswer(answer, STATE)
+      return dataOf(answer, STATE)
+    }
+    return {
+      name,
+      init: () => this.asking('init', () => state(model.init())),
+      step: (before, input, output) =>
+        this.stepping(before, input, output, () => {
+          const after: unknown = dataOf(
+            model.step(before, input, output),
+            'the next state, or undefined for an impossible answer',
+          )
+          if (after !== undefined) this.assertPure(before, input, output, after)
+          return after
+        }),
+      ...(model.steps && {
+        steps: (before: unknown, input: unknown, output: unknown) =>
+          this.stepping(before, input, output, () => listOf(model.steps!(before, input, output)).map(state)),
+      }),
+      identity: (one) => (isExact ? this.keyOf(one) : this.identityOf(one)),
+      ...(model.partition && {
+        partition: (input: unknown) => this.asking('partition', () => partOf(model.partition!(input))),
+      }),
+      ...(model.pure && {
+        pure: (input: unknown, output: unknown) =>
+          this.asking('pure', () => holds(model.pure!(input, output))),
+      }),
+      ...(model.describe && { describe: model.describe.bind(model) }),
+      ...(lookahead && { lookahead }),
+      ...(register && { register }),
+      ...(collection && { collection }),
+    }
+  }
+
+  private stepping<T>(state: unknown, input: unknown, output: unknown, step: () => T): T {
+    const isWatched =
+      typeof state === 'object' && state !== null && (++this.steps < WATCHED_STEPS || this.steps % 16 === 0)
+    const before = isWatched && this.keyOf(state)
+    return this.asking('step', () => {
+      const after = step()
+      if (isWatched && this.exact.of(state) !== before)
+        throw new UnusableCheck(
+          `has changed the state that it was given, at ${describeCall(input, output)}. Return a changed copy, because the search goes back to earlier states`,
+        )
+      return after
+    })
+  }
+
+  /** The search does not apply an operation that is called pure. */
+  private assertPure(before: unknown, input: unknown, output: unknown, after: unknown): void {
+    const { model } = this
+    if (after === before || output === undefined || model.pure?.(input, output) !== true) return
+    const identity = model.identity?.bind(model) ?? structureKey
+    if (identity(after) !== identity(before))
+      throw new UnusableCheck(
+        `returned another state, ${shown(after)}, for ${describeCall(input, output)}, which the model calls pure`,
+      )
+  }
+
+  private identityOf(state: unknown): string | number {
+    const { model } = this
+    const identity = model.identity
+      ? this.asking('identity', () => partOf(model.identity!(state))!)
+      : structureKey(state)
+    if (this.hasMerged) return identity
+    const earlier = this.byIdentity.get(identity)
+    if (earlier === undefined) this.byIdentity.set(identity, state)
+    else this.hasMerged = earlier !== state && this.keyOf(earlier) !== this.keyOf(state)
+    return identity
+  }
+
+  /** Returns the exact key that a state had when it was first seen. */
+  private keyOf(state: unknown): string {
+    if (typeof state !== 'object' || state === null) return this.exact.of(state)
+    if (!this.keys.has(state)) this.keys.set(state, this.exact.of(state))
+    return this.keys.get(state)!
+  }
+
+  private asking<T>(method: string, ask: () => T): T {
+    try {
+      return ask()
+    } catch (error) {
+      throw refusal(error, 'model', `${method && `${method} of `}the model ${this.model.name}`)
+    }
+  }
+}
+
+function listOf(states: unknown): unknown[] {
+  if (typeof states !== 'object' || states === null || !(Symbol.iterator in states))
+    throw new WrongAnswer(states, 'a list of the next states, which is empty for an impossible answer')
+  return [...(states as Iterable<unknown>)]
+}
+
+/** Objects would be compared by reference, so each would be a part of its own. */
+function partOf<T>(answer: T): T {
+  if (Object(answer) === answer) throw new WrongAnswer(answer, 'a text or a number')
+  return answer
+}

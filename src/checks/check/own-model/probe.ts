@@ -1,0 +1,164 @@
+/**
+ * Tests a model with answers that nobody has given. Its form proves nothing, because `false`, `null` and any text may be true states. So a step that
+ * returns one of them for an impossible answer accepts that answer.
+ */
+import type { Operation } from '../../history/operation.js'
+import { shown } from '../../../engine/input/index.js'
+import { UnusableCheck } from '../answers.js'
+import { describeCall, isModelError, type Model, nextStates } from '../model.js'
+import { structureKey } from '../values.js'
+
+/** The number of operations of each kind with which a model is tested. */
+const OF_EACH_KIND = 6
+
+const MARKS = ['seedbed: no answer', 'seedbed: not an answer either'] as const
+const NUMBERS = [-918_273_645.5, 564_738_291.25] as const
+
+/** An operation in one of the states that the history leads to. */
+interface Probe {
+  readonly state: unknown
+  readonly input: unknown
+  readonly output: unknown
+  /** The states after the operation, if its answer is unknown. */
+  readonly unknown: readonly unknown[]
+}
+
+/**
+ * Returns whether the model has rejected any answer to these operations.
+ *
+ * @throws UnusableCheck if it accepts an impossible answer, or answers the same question in two ways
+ */
+export function probe(model: Model, operations: readonly Operation[]): boolean {
+  const probes = probesOf(model, operations)
+  assertRepeats(model, probes)
+  const answered = probes.filter(({ output }) => output !== undefined)
+  const rejects = probes.some(({ state, input, output }) =>
+    [output, impossible(output, 0), true, false].some(
+      (answer) => after(model, state, input, answer).length === 0,
+    ),
+  )
+  for (const one of answered) {
+    const { state, input, output } = one
+    const answer = impossible(output, 0)
+    const [next] = after(model, state, input, answer)
+    if (next === undefined) continue
+    if (isMeantAsRefusal(one, next, rejects) || (!rejects && isDeaf(model, one, answered, operations)))
+      throw new UnusableCheck(
+        `accepts an answer that nobody could have given: for ${describeCall(input, answer)} in the state ${shown(state)}, ` +
+          `it returned ${shown(next)}, which counts as the next state. Return ${model.steps ? 'an empty list' : 'undefined'} for an impossible answer`,
+      )
+  }
+  return rejects
+}
+
+/** Applies some operations of each kind one after the other, with unknown answers. Each also meets the first and the last of these states. */
+function probesOf(model: Model, operations: readonly Operation[]): Probe[] {
+  const counts = new Map<unknown, number>()
+  const chosen = operations.filter(({ input, outcome, output }) => {
+    const { f, type = f, op = type } = Object(input) as Readonly<Record<string, unknown>>
+    const kind = `${String(op)} ${outcome === 'ok' ? typeof output : outcome}`
+    return outcome !== 'fail' && counts.set(kind, (counts.get(kind) ?? 0) + 1).get(kind)! <= OF_EACH_KIND
+  })
+  const at = (state: unknown, { input, output, outcome }: Operation): Probe => ({
+    state,
+    input,
+    output: outcome === 'ok' ? output : undefined,
+    unknown: after(model, state, input, undefined),
+  })
+  const first: unknown = model.init()
+  let state = first
+  const walk = chosen.slice(0, 10 * OF_EACH_KIND).map((operation) => {
+    const one = at(state, operation)
+    if (one.unknown.length > 0) state = one.unknown[0]
+    return { one, operation }
+  })
+  return walk.flatMap(({ one, operation }) => [one, at(first, operation), at(state, operation)])
+}
+
+/** A search goes back to earlier states. That fails if the model keeps its data in a variable of its own. */
+function assertRepeats(model: Model, probes: readonly Probe[]): void {
+  const ask = ({ state, input, output }: Probe): string => keyOf(after(model, state, input, output))
+  const before = probes.map(ask)
+  for (let i = probes.length - 1; i >= 0; i--)
+    if (ask(probes[i]) !== before[i])
+      throw new UnusableCheck(
+        `gave two results for ${describeCall(probes[i].input, probes[i].output)} in the same state. Keep all data in the state that step returns`,
+      )
+}
+
+/**
+ * Returns whether a step has noticed an impossible answer, and has returned `false`, `null` or a complaint. A true state of this kind also
+ * follows an unknown answer. That proves nothing for a model which rejects no answer at all, unless its states have that type.
+ */
+function isMeantAsRefusal({ state, input, unknown }: Probe, next: unknown, rejects: boolean): boolean {
+  const isComplaint =
+    typeof next === 'string' && typeof state !== 'string' && /\s/.test(next) && !isImpossible(next)
+  if (!(next === false || next === null || isComplaint) || next === state) return false
+  if (Object.values(Object(input) as object).includes(next)) return false
+  return !unknown.includes(next) || (!rejects && next === false && typeof state !== 'boolean')
+}
+
+/**
+ * Returns whether the answer of an operation tells something, and the model ignores that. It is asked only about a model that rejects nothing.
+ * Such a model may still be right: writes need no answer, and an answer may become part of the state.
+ */
+function isDeaf(model: Model, one: Probe, probes: readonly Probe[], history: readonly Operation[]): boolean {
+  const { state, input, output } = one
+  const [wrong, other, ...likely] = [impossible(output, 0), impossible(output, 1), output, state].map(
+    (answer) => keyOf(after(model, state, input, answer)),
+  )
+  if (wrong !== other || wrong.includes('NaN')) return false
+  const same = keyOf([state])
+  // It tells right from wrong, but both change the state, as `[false, state]` does.
+  if (wrong !== same && likely.some((key) => key !== wrong && key !== same)) return true
+  const isRead = probes.every((each) => each.input !== input || isUnchanged(each))
+  return isRead && tellsSomething(one, probes, history)
+}
+
+const isUnchanged = ({ state, unknown }: Probe): boolean =>
+  keyOf(unknown) === keyOf([state]) || unknown[0] === null
+
+/** An answer such as `pong` is always the same. That of a read varies, or repeats what was written. */
+function tellsSomething(
+  { input, output }: Probe,
+  probes: readonly Probe[],
+  history: readonly Operation[],
+): boolean {
+  const [asked, answer] = [keyOf(input), keyOf(output)]
+  const isOwn = (other: unknown): boolean => keyOf(other) === asked
+  if (history.some((other) => other.outcome === 'ok' && isOwn(other.input) && keyOf(other.output) !== answer))
+    return true
+  const states = new Set(probes.map(({ state }) => keyOf(state)))
+  const isWritten = (other: unknown): boolean => !isOwn(other) && keyOf(other).includes(answer)
+  const isData = typeof output !== 'boolean' && output !== null && !asked.includes(answer)
+  return states.size > 1 && isData && (states.has(answer) || history.some((other) => isWritten(other.input)))
+}
+
+/** Returns the next states. A model that throws has not accepted the answer. */
+function after(model: Model, state: unknown, input: unknown, output: unknown): readonly unknown[] {
+  try {
+    return nextStates(model, state, input, output)
+  } catch (error) {
+    if (isModelError(error)) throw error
+    return []
+  }
+}
+
+/** Returns one of two answers that have the form of a real one, and that no system gives. */
+function impossible(output: unknown, which: 0 | 1): unknown {
+  if (typeof output === 'number') return NUMBERS[which]
+  if (Array.isArray(output)) return [impossible(output[0], which)]
+  if (typeof output !== 'object' || output === null || Object.keys(output).length === 0) return MARKS[which]
+  return Object.fromEntries(Object.entries(output).map(([name, part]) => [name, impossible(part, which)]))
+}
+
+const isImpossible = (text: string): boolean => text === MARKS[0]
+
+function keyOf(value: unknown): string {
+  try {
+    return structureKey(value)
+  } catch {
+    // It contains a function.
+    return ''
+  }
+}

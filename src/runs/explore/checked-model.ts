@@ -1,0 +1,85 @@
+/** Checks the form of a model, and reads the answers of its functions. */
+import {
+  assertFunction,
+  dataOf,
+  holds,
+  refusal,
+  requirementOf,
+  WrongAnswer,
+} from '../../checks/check/answers.js'
+import type { Judge } from '../../checks/check/function-source.js'
+import { InputError, isObject, shown, unknownWord } from '../../engine/input/index.js'
+import type { Model, Property } from './model.js'
+
+const KINDS = ['always', 'sometimes']
+
+/**
+ * Returns properties that answer with true or false. One without a kind must always hold.
+ *
+ * @param origin - an error whose stack has the line that defines them
+ * @throws InputError for an invalid property; the result throws one for an answer without a meaning
+ */
+export function checkedProperties<State>(
+  properties: readonly (Omit<Property<State>, 'kind'> & Partial<Pick<Property<State>, 'kind'>>)[],
+  origin?: Error,
+): Property<State>[] {
+  if (!Array.isArray(properties as unknown))
+    throw new InputError('properties', `found ${shown(properties)}; expected a list of { name, kind, holds }`)
+  return properties.map((property, i) => {
+    const field = `properties[${i}]`
+    if (!isObject(property) || typeof property.name !== 'string')
+      throw new InputError(field, `found ${shown(property)}; expected { name, kind, holds }`)
+    const { name, kind = 'always' } = property
+    const judge = Reflect.get(property, 'holds') as Judge
+    if (!KINDS.includes(kind)) throw unknownWord(`${field}.kind`, kind, KINDS, 'a kind of property')
+    assertFunction(`${field}.holds`, judge, '(state) => state.count < 3')
+    const read = kind === 'always' ? requirementOf : holds
+    return {
+      name,
+      kind,
+      holds(state) {
+        const answer: unknown = property.holds(state)
+        if (typeof answer === 'boolean') return answer
+        return reading(`the property ${name}`, () => read(answer, judge) === true, origin)
+      },
+    }
+  })
+}
+
+/** Runs a function that reads an answer. @throws InputError if the answer has no meaning */
+export function reading<T>(who: string, read: () => T, origin?: Error): T {
+  try {
+    return read()
+  } catch (error) {
+    throw refusal(error, 'model', who, origin)
+  }
+}
+
+/** Returns the initial states. @throws InputError if the model lacks a function, or has no state */
+export function initialStates<State>(model: Model<State, any>): readonly State[] {
+  for (const method of ['initial', 'successors', 'key'])
+    assertFunction(`model.${method}`, Reflect.get(model, method), 'that of the model in the guide to explore')
+  return reading(`initial of the model ${model.name}`, () => {
+    const given: unknown = model.initial()
+    const states =
+      typeof given === 'object' && Symbol.iterator in Object(given) ? [...(given as State[])] : []
+    if (states.length === 0) throw new WrongAnswer(given, 'a list of one or more states')
+    return states
+  })
+}
+
+/** Visits the successors of a state. @throws InputError if the model returns them, so that none would be explored */
+export function visitSuccessors<State, Action>(
+  model: Model<State, Action>,
+  state: State,
+  visit: (action: Action, next: State) => void,
+): void {
+  const result = (model.successors as (...given: unknown[]) => unknown)(state, visit)
+  if (typeof result !== 'object' || result === null) return
+  reading(`successors of the model ${model.name}`, () => {
+    const expected = 'a call of visit(action, next) for each successor'
+    const isIgnored = model.successors.length < 2 && Array.isArray(result)
+    if (isIgnored) throw new WrongAnswer(result, expected)
+    dataOf(result, expected)
+  })
+}

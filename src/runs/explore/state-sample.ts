@@ -1,0 +1,50 @@
+import { UnusableCheck } from '../../checks/check/answers.js'
+import { structureKey } from '../../checks/check/values.js'
+import { reading } from './checked-model.js'
+import type { Model } from './model.js'
+
+/** The number of states whose contents are kept, and the number of comparisons with them. */
+const SAMPLED = 500
+const COMPARISONS = 2000
+
+/** Compares the first states of an exploration by their contents, which tests what the model says about them. */
+export class StateSample<State> {
+  /** Whether two states with one key have differed. For example, `JSON.stringify` gives `{}` for every Set. */
+  hasMerged = false
+  private readonly contents: (string | undefined)[] = []
+  private comparisons = 0
+
+  constructor(private readonly model: Model<State, any>) {}
+
+  /** Is called with each new state, and its number. */
+  found(state: State, index: number): void {
+    if (index < SAMPLED) this.contents[index] = contentsOf(state)
+  }
+
+  /** Is called with a state whose key is known. */
+  foundAgain(state: State, index: number): void {
+    if (this.comparisons < COMPARISONS && !this.hasMerged && this.contents[index] !== undefined) {
+      this.comparisons++
+      this.hasMerged = contentsOf(state) !== this.contents[index]
+    }
+  }
+
+  /** Runs the exploration of a state. @throws InputError if this changes the state */
+  exploring(state: State, index: number, explore: () => void): void {
+    const before = index < SAMPLED && contentsOf(state)
+    explore()
+    if (index >= SAMPLED || contentsOf(state) === before) return
+    reading(`successors of the model ${this.model.name}`, () => {
+      throw new UnusableCheck('has changed the state that it was given. Give visit a changed copy')
+    })
+  }
+}
+
+/** Returns a text that is equal only for equal contents; undefined for a state that contains functions or itself. */
+export function contentsOf(state: unknown): string | undefined {
+  try {
+    return structureKey(state)
+  } catch {
+    return undefined
+  }
+}

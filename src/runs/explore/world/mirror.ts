@@ -1,0 +1,57 @@
+import { RandomStream } from '../../../engine/kernel/index.js'
+import type { Snapshots } from './snapshots.js'
+
+/**
+ * Finds out whether the order of fields, Maps and Sets has an effect. States that differ only in this order count as one, which saves most
+ * states of a protocol that collects votes. So handlers and properties also get each state in reverse order, and must give the same results.
+ */
+export class Mirror {
+  /** Whether a handler or a property has given another result in reverse order. */
+  orderMatters = false
+  private readonly known = new WeakMap<object, unknown>()
+
+  constructor(private readonly snapshots: Snapshots) {}
+
+  /** Compares a result with the one that the reverse order gives. */
+  compare(result: unknown, inReverse: () => unknown): void {
+    try {
+      this.orderMatters ||= inReverse() !== result
+    } catch {
+      this.orderMatters = true
+    }
+  }
+
+  /** Returns a copy in reverse order of a value that never changes. */
+  of<T>(value: T): T {
+    if (typeof value !== 'object' || value === null) return value
+    if (!this.known.has(value)) this.known.set(value, this.copy(value))
+    return this.known.get(value) as T
+  }
+
+  /** Returns a new copy in reverse order. */
+  copy<T>(value: T, seen = new Map<object, unknown>()): T {
+    const { snapshots } = this
+    if (typeof value !== 'object' || value === null) return value
+    if (snapshots.isConstant(value) || value instanceof RandomStream || ArrayBuffer.isView(value))
+      return value
+    if (seen.has(value)) return seen.get(value) as T
+    const copy = emptyLike(value)
+    seen.set(value, copy)
+    const part = (item: unknown): unknown => this.copy(item, seen)
+    if (copy instanceof Map)
+      for (const [key, item] of [...(value as unknown as typeof copy)].reverse())
+        copy.set(part(key), part(item))
+    else if (copy instanceof Set)
+      for (const item of [...(value as unknown as typeof copy)].reverse()) copy.add(part(item))
+    else for (const [key, item] of Object.entries(value).reverse()) Reflect.set(copy, key, part(item))
+    if (Object.isFrozen(value)) Object.freeze(copy)
+    if (snapshots.knowsImmutable(value)) snapshots.isImmutable(copy)
+    return copy as T
+  }
+}
+
+function emptyLike(value: object): object {
+  if (Array.isArray(value)) return Object.assign([], { length: value.length })
+  const empty = value instanceof Map ? new Map() : value instanceof Set ? new Set() : {}
+  return Object.setPrototypeOf(empty, Object.getPrototypeOf(value) as object | null) as object
+}
