@@ -1,5 +1,12 @@
 import { findingOf, giving, UnusableCheck, WrongAnswer } from './answers.js'
-import { hasNoEffect, type Judge, lacksReturn, maySay, returnsOnlyFalse } from './function-source.js'
+import {
+  hasNoEffect,
+  type Judge,
+  lacksReturn,
+  maySay,
+  returnsOnlyFalse,
+  writesText,
+} from './function-source.js'
 
 const EXPECTED = 'a sentence that says what is violated'
 
@@ -51,7 +58,7 @@ export function sentenceFrom<T>(judge: (given: T) => unknown): (given: T) => str
   const ask = giving(judge, EXPECTED)
   return (given) => {
     const answer = ask(given)
-    if (answer === false && !maySay(judge))
+    if (answer === false && !writesText(judge))
       throw new WrongAnswer(answer, `${EXPECTED}, or undefined if nothing is`)
     return findingOf(answer)
   }

@@ -6,21 +6,26 @@
 /** Any function of the user. */
 export type Judge = (...given: never[]) => unknown
 
-const TEXTS_AND_COMMENTS = /'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`|\/\/.*|\/\*[^]*?\*\//g
+const TEXT = /'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`/
+const COMMENT = /\/\/.*|\/\*[^]*?\*\//
+const PATTERN = /(?<=(?:[(,=:[!&|?{;>]|\breturn)\s*)\/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\\n])+\//
+const LITERALS = new RegExp(`(${TEXT.source})|(${COMMENT.source})|${PATTERN.source}`, 'g')
 
 /** The text before the block of a nested function. */
 const BEFORE_FUNCTION = /(=>|\bfunction\b[^{}]*\))\s*$/
 
-/** Returns the source of a function, with empty texts and without comments. */
+/** Returns the source of a function without comments. A text with contents becomes `''`, and an empty text or a pattern becomes 0. */
 const codeOf = (judge: Judge): string =>
-  String(judge).replace(TEXTS_AND_COMMENTS, (found) => (found.startsWith('/') ? '' : "''"))
+  String(judge).replace(LITERALS, (found, text?: string, comment?: string) =>
+    comment ? '' : text && found.length > 2 ? "''" : '0',
+  )
 
 /** Returns the statements of a function without those of nested functions; undefined if its body is an expression, or cannot be read. */
 function statementsOf(judge: Judge): string | undefined {
   let code = codeOf(judge)
   const start = endOfParameters(code)
   const head = /^\s*(=>)?\s*\{/.exec(code.slice(start))
-  if (head === null || code.includes('[native code]')) return undefined
+  if (head === null || isNative(judge)) return undefined
   code = code.slice(start + head[0].length)
   let own = ''
   let depth = 1
@@ -28,7 +33,7 @@ function statementsOf(judge: Judge): string | undefined {
   for (const letter of code) {
     if (letter === '{' && ++depth < nestedAt && BEFORE_FUNCTION.test(own)) nestedAt = depth
     if (depth < nestedAt) own += letter
-    if (letter === '}' && depth-- === nestedAt) [nestedAt, own] = [Infinity, `${own}0`]
+    if (letter === '}' && depth-- === nestedAt) [nestedAt, own] = [Infinity, `${own}{}`]
   }
   return depth === 0 ? own : undefined
 }
@@ -45,7 +50,7 @@ function endOfParameters(code: string): number {
 }
 
 /** A function that throws needs no result. Test runners rename `assert` to `default`. */
-const mayThrow = (judge: Judge): boolean => /\b(throw|assert|expect|default)/.test(codeOf(judge))
+const mayThrow = (judge: Judge): boolean => /\b(throw|assert|expect|should|default)/.test(codeOf(judge))
 
 /** Returns a rule that reads each source once. Each run creates new functions with the same sources. */
 function remembered(rule: (judge: Judge) => boolean): (judge: Judge) => boolean {
@@ -82,14 +87,24 @@ export function hasNoEffect(judge: Judge): boolean {
 export const writesTextForFalse = remembered((judge) => {
   const code = codeOf(judge)
   return (
-    /\|\|\s*''/.test(code) || (/(\breturn|[?:])\s*true\b/.test(code) && /(\breturn|[?:])\s*''/.test(code))
+    /\|\|\s*''(?!\s*(in\b|[=!]=))/.test(code) ||
+    (/(\breturn|[?:])\s*true\b/.test(code) && /(\breturn|[?:])\s*''/.test(code))
   )
 })
 
-/** Returns whether a function may give a sentence, as `bad && 'oversold'` and `bad && describe(node)` do. */
-export const maySay = remembered((judge) =>
-  /(\breturn|=>|&&|\|\||[?:])[\s(]*''|&&\s*[\w$.]+\(|\[native code\]/.test(codeOf(judge)),
+const RESULT = String.raw`(\breturn|=>|&&|\|\||[?:])[\s(]*`
+const TEXT_AS_RESULT = new RegExp(`${RESULT}''`)
+const CALL_AS_RESULT = new RegExp(String.raw`${RESULT}[\w$.?!]+(?<!\.(every|some|includes|has))\(`)
+
+/** Returns whether a function contains a sentence that it may return, as `bad && 'oversold'` does. */
+export const writesText = remembered((judge) => TEXT_AS_RESULT.test(codeOf(judge)))
+
+/** Returns whether a function may return a sentence: its own, or that of another function, as in `bad && describe(node)`. */
+export const maySay = remembered(
+  (judge) => writesText(judge) || CALL_AS_RESULT.test(codeOf(judge)) || isNative(judge),
 )
+
+const isNative = (judge: Judge): boolean => String(judge).includes('[native code]')
 
 /** Gives a wrapper the source of the user's function that it calls, so that these rules still apply. */
 export const withSourceOf = <F extends Judge>(judge: unknown, wrapper: F): F =>

@@ -1,0 +1,187 @@
+import { describe, expect, it } from 'vitest'
+import { checkLinearizability, checkSequentialConsistency, nondeterministic, sameValue } from 'seedbed/check'
+
+const sequence = (...calls) =>
+  calls.map(([input, output], id) => ({
+    id,
+    process: 0,
+    input,
+    output,
+    outcome: 'ok',
+    invoked: 2 * id,
+    completed: 2 * id + 1,
+  }))
+const write = (value) => [{ f: 'write', value }, 'ok']
+const read = (value) => [{ f: 'read' }, value]
+const stale = sequence(write(1), write(2), read(1))
+const verdictOf = (history, model) =>
+  checkLinearizability(history, { name: 'own', init: () => 0, ...model }).verdict
+
+/** Returns the step of a register that gives this result for a wrong read. */
+const registerWith = (refusal) => (state, input, output) =>
+  input.f === 'write' ? input.value : output === undefined || output === state ? state : refusal
+
+describe('a model is refused', () => {
+  it.each([
+    ['false for a wrong answer', { step: registerWith(false) }],
+    ['null for a wrong answer', { step: registerWith(null) }],
+    ['a sentence for a wrong answer', { step: registerWith('a stale read') }],
+    [
+      'null, without a case for unknown answers',
+      { step: (s, i, o) => (i.f === 'write' ? i.value : o === s ? s : null) },
+    ],
+    ['whether the answer is right', { step: (s, i, o) => i.f === 'write' || o === s }],
+    [
+      'a pair of verdict and state',
+      { step: (s, i, o) => (i.f === 'write' ? [true, i.value] : [o === s, s]) },
+    ],
+    ['the state for any answer', { step: (s, i) => (i.f === 'write' ? i.value : s) }],
+    ['a list with null', { steps: (...given) => [registerWith(null)(...given)] }],
+  ])('if its step returns %s', (_, model) => {
+    const message =
+      /^the model own accepts an answer that nobody could have given: .* See own-model.test.ts:\d+$/
+    expect(() => verdictOf(stale, model)).toThrow(message)
+  })
+
+  it('if only one of its operations returns false', () => {
+    const step = (state, input, output) =>
+      input.f === 'size'
+        ? output === undefined || output === 1
+          ? state
+          : false
+        : registerWith(undefined)(state, input, output)
+    expect(() => verdictOf(sequence(write(1), read(1), [{ f: 'size' }, 7]), { step })).toThrow('for size →')
+  })
+
+  it.each([
+    ['a list', () => [], (list, value) => list.push(value)],
+    ['a Set', () => new Set(), (set, value) => set.add(value)],
+    ['a nested object', () => ({ inner: {} }), ({ inner }, value) => (inner.value = value)],
+  ])('if its step changes %s in place', (_, init, change) => {
+    const step = (state, { value }) => (change(state, value), state)
+    expect(() => verdictOf(stale, { init, step })).toThrow(
+      'has changed the state that it was given, at write 1',
+    )
+  })
+
+  it('if it keeps its data outside of the state', () => {
+    let value = 0
+    const step = (state, input, output) => {
+      if (input.f === 'write') value = input.value
+      return input.f === 'write' || output === undefined || output === value ? state : undefined
+    }
+    expect(() => verdictOf(sequence(write(1), read(1), write(2), read(2)), { step })).toThrow(
+      'gave two results',
+    )
+  })
+
+  it.each([
+    ['init', { init: () => undefined }, 'init of the model own returned nothing'],
+    ['partition', { partition: () => ['x'] }, 'partition of the model own returned ["x"]'],
+    ['identity', { identity: (state) => ({ state }) }, 'identity of the model own returned {'],
+    ['pure', { pure: () => true }, 'which the model calls pure'],
+    ['steps', { steps: () => 'ab' }, 'expected a list of the next states'],
+    ['step', { step: undefined }, 'model.step: found nothing'],
+  ])('for a wrong %s', (_, part, message) => {
+    expect(() => verdictOf(stale, { step: registerWith(undefined), ...part })).toThrow(message)
+  })
+
+  it('behind nondeterministic too', () => {
+    const model = nondeterministic({
+      name: 'own',
+      init: () => 0,
+      steps: (...given) => [registerWith(false)(...given)],
+    })
+    expect(() => checkLinearizability(stale, model)).toThrow('nobody could have given')
+  })
+
+  it('for sequential consistency too', () => {
+    const model = { name: 'own', init: () => 0, step: registerWith(null) }
+    expect(() => checkSequentialConsistency(stale, model)).toThrow('nobody could have given')
+  })
+})
+
+describe('a right model is accepted', () => {
+  const step = registerWith(undefined)
+
+  it.each([[null], [false], ['two words']])('with the state %j', (value) => {
+    expect(verdictOf(sequence(write(1), write(value), read(value)), { step })).toBe('ok')
+    expect(verdictOf(sequence(write(1), write(value), read(1)), { step })).toBe('violation')
+  })
+
+  it('if the history has only writes, or answers that tell nothing', () => {
+    const withPing = (state, input, output) => (input.f === 'ping' ? state : step(state, input, output))
+    const ping = [{ f: 'ping' }, 'pong']
+    expect(verdictOf(sequence(write(1), ping, write(1), write(2), ping), { step: withPing })).toBe('ok')
+  })
+
+  it('if an answer becomes part of its state', () => {
+    const ids = {
+      init: () => [],
+      step: (all, _, id) => (id === undefined ? all : all.includes(id) ? undefined : [...all, id]),
+    }
+    const next = (id) => [{ f: 'next' }, id]
+    expect([2, 1].map((id) => verdictOf(sequence(next(1), next(id)), ids))).toEqual(['ok', 'violation'])
+  })
+
+  it('if it is a lock whose state is true or false', () => {
+    const lock = {
+      init: () => false,
+      step: (isHeld, { f }, output) =>
+        f === 'release' ? false : output === false ? isHeld : isHeld ? undefined : true,
+    }
+    const [acquire, release] = [
+      [{ f: 'acquire' }, true],
+      [{ f: 'release' }, 'ok'],
+    ]
+    expect(verdictOf(sequence(acquire, release, acquire), lock)).toBe('ok')
+    expect(verdictOf(sequence(release, release), lock)).toBe('ok')
+    expect(verdictOf(sequence(acquire, acquire), lock)).toBe('violation')
+  })
+})
+
+describe('two states are the same only if they are', () => {
+  class Hidden {
+    #items
+    constructor(items) {
+      this.#items = items
+    }
+    items() {
+      return this.#items
+    }
+  }
+  const add = (id, value) => ({ id, process: id, input: { value }, outcome: 'ok', invoked: 0, completed: 1 })
+  const history = (list) => [add(0, 'a'), add(1, 'b'), { ...add(2), output: list, invoked: 2, completed: 3 }]
+
+  it.each([
+    ['a Set', (list) => new Set(list), (set) => [...set], {}],
+    ['a Map', (list) => new Map(list.map((key) => [key, 1])), (map) => [...map.keys()], {}],
+    ['an object', (list) => Object.fromEntries(list.map((key) => [key, 1])), Object.keys, {}],
+    ['a private field', (list) => new Hidden(list), (hidden) => hidden.items(), {}],
+    ['a list with a careless identity', (list) => list, (list) => list, { identity: (list) => list.length }],
+  ])('in %s', (_, make, listOf, more) => {
+    const model = {
+      ...more,
+      init: () => make([]),
+      step: (state, { value }, output) =>
+        value
+          ? make([...listOf(state), value])
+          : output === undefined || sameValue(output, listOf(state))
+            ? state
+            : undefined,
+    }
+    const verdicts = [['a', 'b'], ['b', 'a'], ['a']].map((list) => verdictOf(history(list), model))
+    expect(verdicts).toEqual(['ok', 'ok', 'violation'])
+  })
+
+  it('and so are two values', () => {
+    const pairs = [
+      [/a/, /b/],
+      [new Error('a'), new Error('b')],
+      [new URL('x:a'), new URL('x:b')],
+      [Uint8Array.of(1).buffer, Uint8Array.of(2).buffer],
+    ]
+    expect(pairs.filter(([a, b]) => sameValue(a, b))).toEqual([])
+    expect(sameValue(/a/, /a/)).toBe(true)
+  })
+})

@@ -1,0 +1,107 @@
+import { describe, expect, it } from 'vitest'
+import { explore, walk, worldModel } from 'seedbed/explore'
+
+const kinds = [
+  ['an object', () => ({}), (all, name) => (all[name] = true), Object.keys],
+  ['a Map', () => new Map(), (all, name) => all.set(name, true), (all) => [...all.keys()]],
+  ['a Set', () => new Set(), (all, name) => all.add(name), (all) => [...all]],
+]
+
+describe.each(kinds)('the order in %s', (_, make, add, listOf) => {
+  class Queue {
+    waiting = make()
+    served = ''
+    constructor(env) {
+      this.env = env
+    }
+    start() {
+      if (this.env.id === 'n1') for (const name of ['a', 'b']) this.env.send('n2', name)
+    }
+    receive(name) {
+      add(this.waiting, name)
+      if (listOf(this.waiting).length === 2) this.env.setTimer('serve', 10)
+    }
+    timeout() {
+      this.served = listOf(this.waiting)[0]
+    }
+  }
+  const explored = (holds, timers) =>
+    explore(
+      worldModel({
+        name: 'queue',
+        servers: { count: 2, process: Queue },
+        budgets: { timers },
+        properties: [{ name: 'in-order', holds: ({ nodes }) => holds(nodes[1].process) }],
+      }),
+    )
+
+  it('is explored if a property reads it', () => {
+    expect(explored(({ waiting }) => listOf(waiting).join() !== 'b,a', {}).verdict).toBe('fail')
+  })
+
+  it('is explored if a later handler reads it', () => {
+    expect(explored(({ served }) => served !== 'b', { serve: 1 }).violations[0].path).toHaveLength(3)
+  })
+
+  it('costs no states if nothing reads it', () => {
+    expect(explored(({ waiting }) => listOf(waiting).length < 3, {})).toMatchObject({
+      verdict: 'pass',
+      states: 4,
+    })
+  })
+
+  it('is not explored without the timer, so a misspelt budget is refused', () => {
+    expect(() => explored(() => true, { serv: 1 })).toThrow('did you mean "serve"?')
+  })
+})
+
+describe('a model', () => {
+  const growing = (more) => ({
+    name: 'growing',
+    properties: [{ name: 'small', kind: 'always', holds: ({ seen }) => seen.size < 3 }],
+    initial: () => [{ seen: new Set() }],
+    successors: ({ seen }, visit) => visit('add', { seen: new Set([...seen, seen.size % 5]) }),
+    key: ({ seen }) => seen.size,
+    describeAction: String,
+    describeState: () => [],
+    ...more,
+  })
+
+  it('fails although its key leaves out what matters', () => {
+    expect(explore(growing({ key: JSON.stringify })).violations[0].path).toHaveLength(3)
+  })
+
+  it('passes if its key leaves out what does not matter', () => {
+    expect(explore(growing({ key: () => 0, properties: [] }))).toMatchObject({ verdict: 'pass', states: 1 })
+  })
+
+  it.each([
+    [{ initial: () => [] }, 'expected a list of one or more states'],
+    [{ successors: (state) => [state] }, 'expected a call of visit'],
+    [{ successors: async () => {} }, 'returned a promise'],
+    [{ successors: (state, visit) => (state.seen.add(1), visit('add', state)) }, 'has changed the state'],
+    [
+      { properties: [{ name: 'later', kind: 'eventually', holds: () => true }] },
+      '"eventually" is not a kind',
+    ],
+  ])('is refused if it would pass without its states: %#', (part, message) => {
+    expect(() => explore(growing(part))).toThrow(message)
+  })
+
+  it('has properties that must always hold, unless they have another kind', () => {
+    const model = growing({ properties: [{ name: 'small', holds: ({ seen }) => seen.size < 3 }] })
+    expect([explore(model).verdict, walk(model, { seed: 1 }).counterexample.property]).toEqual([
+      'fail',
+      'small',
+    ])
+  })
+})
+
+it.each([
+  [{ budget: { crashes: 1 } }, 'did you mean "budgets"?'],
+  [{ budgets: { crash: 1 } }, 'did you mean "crashes"?'],
+  [{ network: 'sets' }, 'did you mean "set"?'],
+])('a misspelt option of a world is refused: %j', (part, message) => {
+  const options = { name: 'idle', servers: { count: 1, process: class {} }, properties: [], ...part }
+  expect(() => worldModel(options)).toThrow(message)
+})

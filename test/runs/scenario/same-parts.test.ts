@@ -1,0 +1,96 @@
+import { describe, expect, it } from 'vitest'
+import {
+  always,
+  at,
+  callers,
+  nemesis,
+  recovers,
+  scenario,
+  services,
+  sometimes,
+  story,
+  variant,
+} from 'seedbed'
+import { recordedOnce } from 'seedbed/check'
+
+const once = (file) => recordedOnce(file, (record) => record)
+const parts = {
+  name: 'shop',
+  servers: services({ a: class {}, b: class {}, c: class {} }),
+  clients: callers('a', { count: 1, request: () => 1 }),
+  duration: 100,
+}
+const choices = {
+  checks: [[], [once('sales')], [once('orders'), recovers({ within: 5 })]],
+  faults: [[], at(1).crash('a'), nemesis({ mostDown: 1 }), nemesis({ mostDown: 2 })],
+  sometimes: [[], [sometimes('a sale', () => ({ noted: () => true }))]],
+}
+
+function outline(given) {
+  const { checks, sometimes: states, faults, faultModel } = given.options({})
+  return {
+    checks: checks.map(({ name, fairPhase }) => [name, fairPhase]),
+    states: states.map(({ name }) => name),
+    // A list of faults stays within the limit of the nemesis that it replaces.
+    faults: typeof faults === 'function' ? faultModel.mostDown : faults,
+  }
+}
+
+describe.each([true, false])('with defaultChecks: %s', (defaultChecks) => {
+  it.each(Object.entries(choices))(
+    'a variant with other %s equals the scenario with them',
+    (field, values) => {
+      const withValue = (value) =>
+        scenario({ ...parts, defaultChecks, checks: [], faults: [], [field]: value })
+      for (const before of values)
+        for (const after of values) {
+          const varied = variant(withValue(before), { [field]: after })
+          expect(outline(varied)).toEqual(outline(withValue(after)))
+          expect(outline(variant(varied, {}))).toEqual(outline(varied))
+        }
+    },
+  )
+})
+
+it.each([false, true])('story and variant may come in either order, with handOver: %s', (handOver) => {
+  const base = scenario({ ...parts, checks: [] })
+  const told = (given) => story(given, async () => {}, { handOver })
+  const checks = [once('sales')]
+  expect(outline(variant(told(base), { checks }))).toEqual(outline(told(variant(base, { checks }))))
+})
+
+const check = always('true', () => true)
+
+it.each([
+  [{ checks: check }, 'is not a list of checks'],
+  [{ checks: null }, 'is not a list of checks'],
+  [{ checks: [[check]] }, 'found a list'],
+  [{ checks: [recovers] }, 'found the function recovers'],
+  [{ checks: [undefined] }, 'found nothing'],
+  [{ checks: choices.sometimes[1] }, 'a sale is a state: list it in sometimes'],
+  [{ sometimes: [check] }, 'true is a check: list it in checks'],
+  [{ checks: [{ ...check, kind: 'conformence' }] }, 'did you mean "conformance"?'],
+  [
+    { checks: [{ name: 'mine', monitor: () => ({}), end: () => 'wrong' }] },
+    'move it into the object that monitor returns',
+  ],
+  [{ faults: 'crash' }, 'expected nemesis(…), a fault, or a list of them'],
+  [{ faults: null }, 'expected nemesis(…), a fault, or a list of them'],
+])('scenario and variant refuse the same part: %#', (part, message) => {
+  expect(() => scenario({ ...parts, checks: [], ...part })).toThrow(message)
+  expect(() => variant(scenario({ ...parts, checks: [] }), part).options({})).toThrow(message)
+})
+
+it.each([
+  [() => variant(parts, {}), 'expected the result of scenario(…)'],
+  [() => story(parts, async () => {}), 'expected the result of scenario(…)'],
+  [() => variant(scenario({ ...parts, checks: [] }), { name: '../up' }), 'is not a name for a scenario'],
+  [
+    () => variant(scenario({ ...parts, checks: [] }), { workload: () => [] }).options({}),
+    'expected a workload',
+  ],
+  [() => scenario({ ...parts, checks: [], defaultChecks: 'false' }), 'expected true or false'],
+  [() => scenario({ ...parts, checks: [], disk: { flsuh: 1 } }), 'did you mean "flush"?'],
+])('an invalid part is refused: %#', (make, message) => {
+  expect(make).toThrow(message)
+})
