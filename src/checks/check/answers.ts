@@ -2,7 +2,7 @@
  * Reads the answer of every function of the user that judges. Each form of answer has one function here.
  * An answer that cannot be interpreted is a `WrongAnswer`, so it can never count as a pass.
  */
-import { InputError, shown, thrownAt } from '../../engine/input/index.js'
+import { InputError, isObject, shown, thrownAt } from '../../engine/input/index.js'
 import type { CheckResult } from './check.js'
 import { type Judge, lacksReturn, writesTextForFalse } from './function-source.js'
 
@@ -95,7 +95,9 @@ export function holds(answer: unknown, predicate?: Judge): boolean {
 function hasNoTruth(answer: unknown): boolean {
   if (Array.isArray(answer)) return answer.every((item) => typeof item === 'boolean')
   if (answer instanceof Map || answer instanceof Set) return answer.size === 0
-  return VERDICTS.includes((answer as Partial<CheckResult> | null | undefined)?.verdict)
+  return (
+    isObject(answer) && 'verdict' in answer && Object.keys(answer).every((key) => OF_RESULTS.includes(key))
+  )
 }
 
 /**
@@ -129,6 +131,7 @@ export function findingOf(answer: unknown): string | undefined {
   throw new WrongAnswer(answer, 'a sentence that says what is violated, or undefined or false if nothing is')
 }
 
+const OF_RESULTS = ['verdict', 'message', 'reason', 'details']
 const VERDICTS: readonly unknown[] = ['pass', 'fail', 'undecided']
 
 /**

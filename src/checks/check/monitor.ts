@@ -1,7 +1,7 @@
 import { InputError, isObject, refuseUnknownFields, shown } from '../../engine/input/index.js'
-import { WrongAnswer } from './answers.js'
+import { UnusableCheck, WrongAnswer } from './answers.js'
 import type { Check, RunView } from './check.js'
-import { lacksReturn } from './function-source.js'
+import { hasNoEffect, lacksReturn, returnsOnlyFalse } from './function-source.js'
 import { type Moment, Moments, type Note } from './moment.js'
 import { type LivenessOptions, limitOf, Obligation } from './properties.js'
 
@@ -100,6 +100,16 @@ export interface Machine<S extends string> {
 
 const TRANSITION = "the name of a state or { wrong: 'a sentence' }"
 
+/** @throws UnusableCheck if the function can do nothing but leave the state as it is */
+function answerOf<T, R>(judge: (given: T) => R, given: T): R {
+  const answer = judge(given)
+  if (!answer && returnsOnlyFalse(judge) && hasNoEffect(judge))
+    throw new UnusableCheck(
+      `has a function that returns nothing or false in every case; expected ${TRANSITION}`,
+    )
+  return answer
+}
+
 function isTransition(to: unknown): boolean {
   return typeof to === 'string' || (isObject(to) && typeof to.wrong === 'string' && to.wrong !== '')
 }
@@ -161,12 +171,13 @@ class MachineRun<S extends string> {
     if (on === undefined || !Object.hasOwn(on, note.kind)) return
     const found = on[note.kind]
     this.hasLooked ||= typeof found !== 'function' || !lacksReturn(found)
-    return this.go(typeof found === 'function' ? found(note) : found)
+    return this.go(typeof found === 'function' ? answerOf(found, note) : found)
   }
 
   /** Handles the end of an event. Returns the violation, if there is one. */
   after(moment: Moment): string | undefined {
-    return this.go(this.current.after?.(moment))
+    const { after } = this.current
+    return after && this.go(answerOf(after, moment))
   }
 
   private get current(): MachineState<S> {

@@ -28,7 +28,7 @@ it.each([
   [hasNoEffect, true, "n => { const { stock } = n; if (stock <= 0) 'oversold' }"],
   [hasNoEffect, false, 'n => { seen.add(n) }'],
   [hasNoEffect, false, 'n => { last = n }'],
-  [hasNoEffect, false, 'n => { n.stock.should.be.true }'],
+  [lacksReturn, false, 'n => { n.stock.should.be.true }'],
   [writesTextForFalse, true, 'n => n.ok || `stock ${n.stock}`'],
   [writesTextForFalse, true, "n => { if (n.bad) return 'oversold'; return true }"],
   [writesTextForFalse, false, "n => n.role === 'leader' && n.id"],

@@ -42,7 +42,7 @@ export function probe(model: Model, operations: readonly Operation[]): boolean {
     const answer = impossible(output, 0)
     const [next] = after(model, state, input, answer)
     if (next === undefined) continue
-    if (isMeantAsRefusal(one, next, rejects) || (!rejects && isDeaf(model, one, answered, operations)))
+    if (isMeantAsRefusal(one, next, rejects) || (!rejects && isDeaf(model, one, probes, operations)))
       throw new UnusableCheck(
         `accepts an answer that nobody could have given: for ${describeCall(input, answer)} in the state ${shown(state)}, ` +
           `it returned ${shown(next)}, which counts as the next state. Return ${model.steps ? 'an empty list' : 'undefined'} for an impossible answer`,
@@ -55,8 +55,7 @@ export function probe(model: Model, operations: readonly Operation[]): boolean {
 function probesOf(model: Model, operations: readonly Operation[]): Probe[] {
   const counts = new Map<unknown, number>()
   const chosen = operations.filter(({ input, outcome, output }) => {
-    const { f, type = f, op = type } = Object(input) as Readonly<Record<string, unknown>>
-    const kind = `${String(op)} ${outcome === 'ok' ? typeof output : outcome}`
+    const kind = `${kindOf(input)} ${outcome === 'ok' ? typeof output : outcome}`
     return outcome !== 'fail' && counts.set(kind, (counts.get(kind) ?? 0) + 1).get(kind)! <= OF_EACH_KIND
   })
   const at = (state: unknown, { input, output, outcome }: Operation): Probe => ({
@@ -73,6 +72,11 @@ function probesOf(model: Model, operations: readonly Operation[]): Probe[] {
     return { one, operation }
   })
   return walk.flatMap(({ one, operation }) => [one, at(first, operation), at(state, operation)])
+}
+
+function kindOf(input: unknown): string {
+  const { f, type = f, op = type } = Object(input) as Readonly<Record<string, unknown>>
+  return String(op)
 }
 
 /** A search goes back to earlier states. That fails if the model keeps its data in a variable of its own. */
@@ -107,12 +111,16 @@ function isDeaf(model: Model, one: Probe, probes: readonly Probe[], history: rea
   const [wrong, other, ...likely] = [impossible(output, 0), impossible(output, 1), output, state].map(
     (answer) => keyOf(after(model, state, input, answer)),
   )
-  if (wrong !== other || wrong.includes('NaN')) return false
+  // The answer is part of the next state, or it is computed from it.
+  if (wrong !== other || (wrong.includes('NaN') && wrong !== likely[0])) return false
   const same = keyOf([state])
   // It tells right from wrong, but both change the state, as `[false, state]` does.
   if (wrong !== same && likely.some((key) => key !== wrong && key !== same)) return true
   const isRead = probes.every((each) => each.input !== input || isUnchanged(each))
-  return isRead && tellsSomething(one, probes, history)
+  const isConstant =
+    probes.some((each) => kindOf(each.input) !== kindOf(input)) &&
+    probes.every((each) => keyOf(each.unknown) === wrong)
+  return (isRead || isConstant) && tellsSomething(one, probes, history)
 }
 
 const isUnchanged = ({ state, unknown }: Probe): boolean =>
@@ -131,7 +139,7 @@ function tellsSomething(
   const states = new Set(probes.map(({ state }) => keyOf(state)))
   const isWritten = (other: unknown): boolean => !isOwn(other) && keyOf(other).includes(answer)
   const isData = typeof output !== 'boolean' && output !== null && !asked.includes(answer)
-  return states.size > 1 && isData && (states.has(answer) || history.some((other) => isWritten(other.input)))
+  return isData && (states.has(answer) || history.some((other) => isWritten(other.input)))
 }
 
 /** Returns the next states. A model that throws has not accepted the answer. */
