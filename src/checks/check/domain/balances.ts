@@ -1,12 +1,17 @@
+import { InputError, shown } from '../../../engine/input/index.js'
+import { assertHistory } from '../../history/assert-history.js'
+import { assertOptions, BOOLEAN, NUMBER, type OptionRule } from '../../history/assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import { showValue } from '../values.js'
 import {
+  assertKnown,
   domainResult,
   type DomainResult,
   hasOutput,
   historyCheck,
   type HistoryCheckOptions,
+  ownOptions,
   type Problem,
 } from './history-check.js'
 
@@ -18,6 +23,12 @@ export interface BankOptions {
   readonly accounts?: readonly (string | number)[]
   /** Whether a balance may be below zero. Default: false. */
   readonly overdraft?: boolean
+}
+
+const BANK_OPTIONS: Readonly<Record<keyof BankOptions, OptionRule>> = {
+  total: NUMBER,
+  accounts: ['a list of at least one account', (value) => Array.isArray(value) && value.length > 0],
+  overdraft: BOOLEAN,
 }
 
 /**
@@ -32,8 +43,11 @@ export interface BankOptions {
  */
 export function checkBank(
   history: readonly Operation<{ f: string }, Record<string, number>>[],
-  { total: given, accounts, overdraft = false }: BankOptions = {},
+  options: BankOptions = {},
 ): DomainResult<'wrong-total' | 'negative-balance' | 'wrong-accounts'> {
+  assertHistory(history, { timed: false })
+  assertOptions('checkBank', options, BANK_OPTIONS)
+  const { total: given, accounts, overdraft = false } = options
   const problems: Problem<'wrong-total' | 'negative-balance' | 'wrong-accounts'>[] = []
   const reads = history.filter(
     ({ input, outcome, output }) => input.f === 'read' && outcome === 'ok' && output !== undefined,
@@ -77,10 +91,11 @@ function sumOf(balances: Readonly<Record<string, number>>): number {
  * @public
  */
 export function bank(options: HistoryCheckOptions & BankOptions = {}): Check {
+  const own = ownOptions('bank', options, BANK_OPTIONS)
   return historyCheck(
     {
       name: 'bank',
-      judge: (history) => checkBank(history as never, options),
+      judge: (history) => checkBank(history as never, own),
       telling: ['read'],
       isUsable: ({ output }) => Object.keys(Object(output) as object).length > 0,
     },
@@ -96,6 +111,11 @@ function isCount(output: unknown): boolean {
 
 type CounterOperation = Operation<{ f: string; value?: number | null }, number>
 
+function amountOf({ id, input: { value } }: CounterOperation): number {
+  if (Number.isFinite(value)) return value!
+  throw new InputError(`operation ${id}: value`, `${shown(value)} is not a number to add`)
+}
+
 /**
  * Judges a counter by bounds, in O(n log n) and without a search: a read must return a value between the smallest and the largest that the
  * counter can have had during the read. Additions with unknown outcome may take effect at any time after their invocation. This is weaker
@@ -109,8 +129,12 @@ type CounterOperation = Operation<{ f: string; value?: number | null }, number>
  */
 export function checkCounterBounds(
   history: readonly CounterOperation[],
-  { initial = 0 }: { initial?: number } = {},
+  options: { initial?: number } = {},
 ): DomainResult<'out-of-bounds'> {
+  assertHistory(history)
+  assertKnown('counter-bounds', history, ['add', 'read'])
+  assertOptions('checkCounterBounds', options, { initial: NUMBER })
+  const { initial = 0 } = options
   const events: { at: number; order: number; operation: CounterOperation; end: boolean }[] = []
   for (const operation of history) {
     const { input, outcome, invoked, completed } = operation
@@ -132,7 +156,7 @@ export function checkCounterBounds(
   for (const { operation, end } of events) {
     const { input, output, id } = operation
     if (input.f !== 'read') {
-      const value = input.value ?? 0
+      const value = amountOf(operation)
       // An addition widens one bound at its invocation, and moves the other one when it has certainly taken effect.
       if (value > 0 === end) least += value
       else most += value
@@ -170,11 +194,12 @@ export function checkCounterBounds(
  * @public
  */
 export function counterBounds(options: HistoryCheckOptions & { readonly initial?: number } = {}): Check {
+  const own = ownOptions('counterBounds', options, { initial: NUMBER })
   return historyCheck(
     {
       name: 'counter-bounds',
-      judge: (history) => checkCounterBounds(history as never, options),
-      known: ['add', 'read'],
+      judge: (history) => checkCounterBounds(history as never, own),
+      nothing: own.initial ?? null,
       telling: ['read'],
       isUsable: hasOutput,
     },

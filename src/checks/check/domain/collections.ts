@@ -1,12 +1,16 @@
+import { assertHistory } from '../../history/assert-history.js'
+import { assertOptions, BOOLEAN } from '../../history/assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import { isCollection, showValue, structureKey } from '../values.js'
 import {
+  assertKnown,
   domainResult,
   type DomainResult,
   hasOutput,
   historyCheck,
   type HistoryCheckOptions,
+  ownOptions,
   type Problem,
 } from './history-check.js'
 
@@ -22,8 +26,9 @@ type SetOperation = Operation<{ f: string; value?: unknown }, Iterable<unknown>>
 
 /**
  * Follows each element of a set through all reads. When an element is known (its addition was acknowledged, or a read has shown it), every
- * read invoked later must contain it. It is *lost* if it is missing in such a read and in all reads invoked after that. It is *stale* if it
- * appears again. Additions are `{ f: 'add', value }`, reads `{ f: 'read' }`, answered a list.
+ * read invoked later must contain it. It is *lost* if it is missing in such a read and in all reads invoked at that time or later. It
+ * is *stale* if it is missing in such a read, but not lost. It is *unexpected* if a read shows it before any addition that may have taken
+ * effect. An element may be added several times. Additions are `{ f: 'add', value }`, reads `{ f: 'read' }`, answered a list.
  *
  * @param options.linearizable whether stale elements are a violation (default false: only lost ones are)
  * @example
@@ -34,8 +39,11 @@ type SetOperation = Operation<{ f: string; value?: unknown }, Iterable<unknown>>
  */
 export function checkSetFull(
   history: readonly SetOperation[],
-  { linearizable = false }: { linearizable?: boolean } = {},
+  options: { linearizable?: boolean } = {},
 ): SetFullResult {
+  assertHistory(history)
+  assertKnown('set-full', history, ['add', 'read'])
+  assertOptions('checkSetFull', options, { linearizable: BOOLEAN })
   const problems: Problem<'lost' | 'stale' | 'unexpected'>[] = []
   const reads = history.filter(
     ({ input, outcome, output }) => input.f === 'read' && outcome === 'ok' && output !== undefined,
@@ -46,18 +54,23 @@ export function checkSetFull(
       throw new TypeError(`operation ${id} read ${showValue(output)}; expected a list of all elements`)
     return new Map([...output].map((value) => [structureKey(value), value]))
   })
-  const additions = new Map<string, SetOperation>()
-  for (const operation of history)
-    if (operation.input.f === 'add') additions.set(structureKey(operation.input.value), operation)
-
   const known = new Map<string, number>()
   const learn = (key: string, at: number) => known.set(key, Math.min(known.get(key) ?? Infinity, at))
-  for (const [key, { outcome, completed }] of additions) if (outcome === 'ok') learn(key, completed!)
+  /** For each element, its first addition that may have taken effect, or else a failed one. */
+  const additions = new Map<string, SetOperation>()
+  const earliest = ({ outcome, invoked }: SetOperation): number => (outcome === 'fail' ? Infinity : invoked)
+  for (const operation of history) {
+    if (operation.input.f !== 'add') continue
+    const key = structureKey(operation.input.value)
+    const other = additions.get(key)
+    if (!other || earliest(operation) < earliest(other)) additions.set(key, operation)
+    if (operation.outcome === 'ok') learn(key, operation.completed!)
+  }
   reads.forEach((read, r) => {
     for (const [key, value] of contents[r]) {
       learn(key, read.completed!)
       const addition = additions.get(key)
-      if (addition && addition.outcome !== 'fail' && addition.invoked <= read.completed!) continue
+      if (addition && earliest(addition) <= read.completed!) continue
       problems.push({
         kind: 'unexpected',
         operations: [read],
@@ -72,23 +85,15 @@ export function checkSetFull(
     const addition = additions.get(key)
     if (!addition) continue
     const { value } = addition.input
-    let missing: SetOperation | undefined
-    let returned = false
-    let judged = false
-    reads.forEach((read, r) => {
-      if (read.invoked <= since) return
-      judged = true
-      if (!contents[r].has(key)) missing ??= read
-      // A read that is concurrent with the one that missed the element may have taken effect before it.
-      else if (missing && read.completed! > missing.invoked) returned = true
-    })
-    if (!judged && !contents.some((content) => content.has(key))) neverRead.push(value)
-    if (!missing) continue
-    const absent: SetOperation = missing
-    if (returned) {
-      stale.push(value)
-      if (!linearizable) continue
-    }
+    const shownLast = reads[contents.findLastIndex((content) => content.has(key))]?.invoked ?? -Infinity
+    const missing = reads.filter((read, r) => read.invoked > since && !contents[r].has(key))
+    if (missing.length === 0 && shownLast === -Infinity) neverRead.push(value)
+    if (missing.length === 0) continue
+    const lost = missing.find(({ invoked }) => invoked > shownLast)
+    const absent = lost ?? missing[0]
+    const returned = lost === undefined
+    if (returned) stale.push(value)
+    if (returned && !options.linearizable) continue
     const kind = returned ? 'stale' : 'lost'
     problems.push({
       kind,
@@ -98,6 +103,9 @@ export function checkSetFull(
   }
   return { ...domainResult(problems, reads.length > 0), neverRead, stale }
 }
+
+/** The answer of a read without a value. It can show a loss, but a campaign needs a read that returned a list. */
+const NOTHING: readonly unknown[] = []
 
 /**
  * Checks that elements stay in a set after they were added. This is `checkSetFull` for a scenario, with its operations `add` and `read`,
@@ -111,13 +119,14 @@ export function checkSetFull(
  * @public
  */
 export function setFull(options: HistoryCheckOptions & { readonly linearizable?: boolean } = {}): Check {
+  const own = ownOptions('setFull', options, { linearizable: BOOLEAN })
   return historyCheck(
     {
       name: 'set-full',
-      judge: (history) => checkSetFull(history as never, options),
-      known: ['add', 'read'],
+      judge: (history) => checkSetFull(history as never, own),
+      nothing: NOTHING,
       telling: ['read'],
-      isUsable: hasOutput,
+      isUsable: ({ output }) => output !== NOTHING && hasOutput({ output }),
     },
     options,
   )
@@ -129,7 +138,8 @@ type QueueOperation = Operation<{ f: string; value?: unknown }, unknown>
  * Judges a queue without regard to its order: each enqueued element must be dequeued exactly once. An element is *lost* if its enqueue was
  * acknowledged and it was never dequeued, so the history must end by draining the queue. It is *duplicated* if it was dequeued more often
  * than it was enqueued, and *unexpected* if it was never enqueued. Operations are `{ f: 'enqueue', value }`, `{ f: 'dequeue' }`, answered
- * an element or `null`, and `{ f: 'drain' }`, answered a list.
+ * an element or `null`, and `{ f: 'drain' }`, answered a list. A dequeue with unknown outcome may have removed one element. If more are
+ * missing after a drain with unknown outcome, the verdict is `unknown`.
  *
  * @example
  * ```ts
@@ -140,6 +150,8 @@ type QueueOperation = Operation<{ f: string; value?: unknown }, unknown>
 export function checkTotalQueue(
   history: readonly QueueOperation[],
 ): DomainResult<'lost' | 'duplicated' | 'unexpected'> {
+  assertHistory(history, { timed: false })
+  assertKnown('total-queue', history, ['enqueue', 'dequeue', 'drain'])
   interface Element {
     readonly value: unknown
     readonly attempts: QueueOperation[]
@@ -153,8 +165,7 @@ export function checkTotalQueue(
     if (!element) elements.set(key, (element = { value, attempts: [], acknowledged: 0, taken: [] }))
     return element
   }
-  // A dequeue with unknown outcome may have removed an element.
-  let unknownTakes = 0
+  const unanswered: QueueOperation[] = []
   for (const operation of history) {
     const { input, output, outcome } = operation
     if (outcome === 'fail') continue
@@ -162,7 +173,7 @@ export function checkTotalQueue(
       const element = of(input.value)
       element.attempts.push(operation)
       if (outcome === 'ok') element.acknowledged++
-    } else if (outcome !== 'ok') unknownTakes++
+    } else if (outcome !== 'ok') unanswered.push(operation)
     else if (input.f === 'drain') {
       if (!isCollection(output))
         throw new TypeError(
@@ -173,8 +184,10 @@ export function checkTotalQueue(
   }
   const problems: Problem<'lost' | 'duplicated' | 'unexpected'>[] = []
   const missing: Problem<'lost'>[] = []
+  let missingCopies = 0
   for (const { value, attempts, acknowledged, taken } of elements.values()) {
     const operations = [...attempts, ...taken]
+    missingCopies += Math.max(0, acknowledged - taken.length)
     if (attempts.length === 0)
       problems.push({
         kind: 'unexpected',
@@ -191,11 +204,16 @@ export function checkTotalQueue(
       missing.push({
         kind: 'lost',
         operations,
-        description: `lost: ${showValue(value)} was put in, and never came out`,
+        description: `lost: ${showValue(value)} was put in${taken.length === 0 ? ', and never came out' : ` ${acknowledged} times, and came out only ${taken.length} of them`}`,
       })
   }
-  if (missing.length > unknownTakes) problems.push(...missing)
-  return domainResult(problems, elements.size > 0)
+  const drain = unanswered.find(({ input }) => input.f === 'drain')
+  const observed = [...elements.values()].some(({ acknowledged, taken }) => acknowledged + taken.length > 0)
+  if (missingCopies <= unanswered.filter(({ input }) => input.f === 'dequeue').length)
+    return domainResult(problems, observed)
+  if (drain === undefined) return domainResult([...problems, ...missing], true)
+  const undecided = `elements are missing, but operation ${drain.id}, a drain without an answer, may have taken them`
+  return domainResult(problems, true, undecided)
 }
 
 /**
@@ -210,11 +228,11 @@ export function checkTotalQueue(
  * @public
  */
 export function totalQueue(options: HistoryCheckOptions = {}): Check {
+  ownOptions('totalQueue', options)
   return historyCheck(
     {
       name: 'total-queue',
       judge: checkTotalQueue as never,
-      known: ['enqueue', 'dequeue', 'drain'],
       telling: ['enqueue', 'dequeue', 'drain'],
     },
     options,
@@ -232,6 +250,7 @@ export function totalQueue(options: HistoryCheckOptions = {}): Check {
  * @public
  */
 export function checkUniqueIds(history: readonly Operation[]): DomainResult<'duplicate'> {
+  assertHistory(history, { timed: false })
   const seen = new Map<string, Operation>()
   const problems: Problem<'duplicate'>[] = []
   for (const operation of history) {
@@ -260,5 +279,6 @@ export function checkUniqueIds(history: readonly Operation[]): DomainResult<'dup
  * @public
  */
 export function uniqueIds(options: HistoryCheckOptions = {}): Check {
+  ownOptions('uniqueIds', options)
   return historyCheck({ name: 'unique-ids', isUsable: hasOutput, judge: checkUniqueIds }, options)
 }

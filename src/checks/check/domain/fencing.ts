@@ -1,3 +1,5 @@
+import { InputError, shown } from '../../../engine/input/index.js'
+import { assertHistory } from '../../history/assert-history.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import {
@@ -5,6 +7,8 @@ import {
   type DomainResult,
   historyCheck,
   type HistoryCheckOptions,
+  numeric,
+  ownOptions,
   type Problem,
 } from './history-check.js'
 
@@ -13,7 +17,7 @@ type FencingOperation = Operation<{ f: string; token?: number | bigint | null },
 /**
  * Judges fencing tokens (Kleppmann, *Designing Data-Intensive Applications*, chapter 8). The tokens returned by `{ f: 'acquire' }` must be
  * unique, and later tokens must be larger. A write `{ f: 'write', token }` must be rejected (answer `false`) if a write with a larger token
- * was already accepted. Writes without a token are not judged.
+ * was already accepted. Writes without a token are not judged. A token is a number, or a text of digits.
  *
  * @example
  * ```ts
@@ -24,23 +28,24 @@ type FencingOperation = Operation<{ f: string; token?: number | bigint | null },
 export function checkFencing(
   history: readonly FencingOperation[],
 ): DomainResult<'token-reused' | 'token-not-growing' | 'stale-write-accepted'> {
+  assertHistory(history)
   const problems: Problem<'token-reused' | 'token-not-growing' | 'stale-write-accepted'>[] = []
   const done = history.filter(({ outcome }) => outcome === 'ok')
-  const acquired = done.filter(({ input, output }) => input.f === 'acquire' && isToken(output))
+  const acquired = done.filter(({ input, output }) => input.f === 'acquire' && numeric(output) !== undefined)
   const owners = new Map<unknown, FencingOperation>()
   for (const operation of acquired) {
-    const other = owners.get(operation.output)
+    const other = owners.get(String(operation.output))
     if (other)
       problems.push({
         kind: 'token-reused',
         operations: [other, operation],
         description: `token-reused: operations ${other.id} and ${operation.id} were both given token ${operation.output}`,
       })
-    else owners.set(operation.output, operation)
+    else owners.set(String(operation.output), operation)
   }
   forEachLater(
     acquired,
-    ({ output }) => output as number | bigint,
+    ({ output }) => numeric(output)!,
     (before, after) =>
       problems.push({
         kind: 'token-not-growing',
@@ -49,11 +54,11 @@ export function checkFencing(
       }),
   )
   const writes = done.filter(
-    ({ input, output }) => input.f === 'write' && output !== false && isToken(input.token),
+    (operation) => operation.input.f === 'write' && operation.output !== false && hasToken(operation),
   )
   forEachLater(
     writes,
-    ({ input }) => input.token!,
+    ({ input }) => numeric(input.token)!,
     (before, after) =>
       problems.push({
         kind: 'stale-write-accepted',
@@ -64,8 +69,10 @@ export function checkFencing(
   return domainResult(problems, acquired.length + writes.length > 0)
 }
 
-function isToken(value: unknown): value is number | bigint {
-  return typeof value === 'number' || typeof value === 'bigint'
+function hasToken({ id, input: { token } }: FencingOperation): boolean {
+  if (token === undefined || token === null) return false
+  if (numeric(token) !== undefined) return true
+  throw new InputError(`operation ${id}: token`, `${shown(token)} is not a number`)
 }
 
 /** Calls `report` for each operation with a smaller token than another one that had completed before its invocation. */
@@ -98,6 +105,7 @@ function forEachLater(
  * @public
  */
 export function fencing(options: HistoryCheckOptions = {}): Check {
+  ownOptions('fencing', options)
   return historyCheck(
     {
       name: 'fencing',

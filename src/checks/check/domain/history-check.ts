@@ -1,7 +1,10 @@
+import { InputError, shown } from '../../../engine/input/index.js'
+import { assertOptions, FUNCTION, type OptionRule } from '../../history/assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import { areSteps, misfitOfSteps } from '../answered-steps.js'
 import { type Check, type CheckResult, PASS, sometimes } from '../check.js'
 import { statusOf } from '../confirmed.js'
+import { orFalse } from '../judged.js'
 import { unknownOperation } from '../model.js'
 
 /** Options of checks that judge the operations of clients. @public */
@@ -23,6 +26,8 @@ interface Judge {
   readonly telling?: readonly string[]
   /** Returns whether the answer of such an operation has a form that can be judged. Default: all have. */
   readonly isUsable?: (operation: Operation) => boolean
+  /** The answer of a `read` that ended with `ok(undefined)`, and so has found nothing. Default: such a read is not judged. */
+  readonly nothing?: unknown
   /** Whether it judges HTTP errors too. Default: false, they confirm nothing. */
   readonly judgesErrors?: boolean
 }
@@ -30,26 +35,86 @@ interface Judge {
 /** The operations to which a status from 400 to 499 may be a real answer, such as 404 for a missing key. */
 const READS: readonly unknown[] = ['read', 'get', 'poll', 'dequeue', 'drain']
 
+/** Returns an offset or a token as a number. Drivers return large integers as digits. Returns undefined for other values. */
+export function numeric(value: unknown): number | bigint | undefined {
+  if (typeof value === 'string') return /^-?\d+$/.test(value) ? BigInt(value) : undefined
+  return typeof value === 'bigint' || Number.isFinite(value) ? (value as number | bigint) : undefined
+}
+
 /** Returns whether an operation has an output. */
-export const hasOutput = ({ output }: Operation): boolean => output !== undefined && output !== null
+export const hasOutput = ({ output }: Pick<Operation, 'output'>): boolean =>
+  output !== undefined && output !== null
+
+const functionOf = ({ input }: Pick<Operation, 'input'>): unknown => (input as { f?: unknown } | null)?.f
+
+/** @throws Error that names an operation which the checker does not know, and would otherwise skip or misread */
+export function assertKnown(name: string, history: readonly Operation[], known: readonly string[]): void {
+  const strange = history.find((operation) => !known.includes(functionOf(operation) as string))
+  if (strange !== undefined) throw unknownOperation(name, functionOf(strange), known)
+}
+
+/**
+ * Returns the options of a check without `view`.
+ *
+ * @throws InputError for an unknown option or an invalid value
+ */
+export function ownOptions<T extends HistoryCheckOptions>(
+  place: string,
+  options: T,
+  rules: Readonly<Record<string, OptionRule>> = {},
+): Omit<T, 'view'> {
+  assertOptions(place, options, { ...rules, view: FUNCTION })
+  const { view: _, ...own } = options
+  return own
+}
+
+/** Returns a user's function that refuses to return a promise. All promises have the same structure, so they would be one key. */
+export function synchronous<A, R>(field: string, given: (argument: A) => R): (argument: A) => R {
+  if (typeof given !== 'function') throw new InputError(field, `${shown(given)} is not a function`)
+  return (argument) => {
+    const result = given(argument)
+    if (typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then !== 'function') return result
+    throw new InputError(field, 'it returned a promise; expected a function that is not async')
+  }
+}
+
+/** Returns an operation as `view` translates it; undefined if it is ignored. */
+function viewed(
+  name: string,
+  operation: Operation,
+  view: HistoryCheckOptions['view'],
+): Operation | undefined {
+  if (view === undefined) return operation
+  const result = view(operation)
+  if (result === undefined) return undefined
+  if (typeof result === 'object' && result !== null && ('input' in result || 'output' in result))
+    return { ...operation, ...result }
+  throw new InputError(
+    `${name}.view`,
+    `it returned ${shown(result)}; expected { input, output } or undefined`,
+  )
+}
 
 /**
  * Creates a check that judges the history at the end of a run. A campaign must contain an answer that can show a violation. Otherwise the
  * check has judged nothing, which is reported as a state that was never reached.
  */
 export function historyCheck(
-  { name, judge, known, telling, isUsable = () => true, judgesErrors = false }: Judge,
-  { view }: HistoryCheckOptions,
+  { name, judge, known, telling, isUsable = () => true, nothing, judgesErrors = false }: Judge,
+  options: HistoryCheckOptions,
 ): Check {
-  const functionOf = ({ input }: Pick<Operation, 'input'>): unknown => (input as { f?: unknown } | null)?.f
+  const view = options.view && synchronous(`${name}.view`, options.view)
   const seen = (history: readonly Operation[]): Operation[] =>
-    history.flatMap((operation) => {
-      const viewed = view === undefined ? operation : view(operation)
-      if (viewed === undefined) return []
-      const status = operation.outcome === 'ok' && !judgesErrors ? (statusOf(operation) ?? 200) : 200
+    history.flatMap((given): Operation[] => {
+      const operation = viewed(name, given, view)
+      if (operation === undefined) return []
+      if (given.outcome !== 'ok') return [given.outcome ? operation : { ...operation, output: undefined }]
+      const f = functionOf(operation)
+      const status = judgesErrors ? 200 : (statusOf(given) ?? 200)
       // After an error, the service may or may not have done its work.
-      const isUnknown = status >= (READS.includes(functionOf(viewed)) ? 500 : 400)
-      return [{ ...operation, ...viewed, ...(isUnknown && { outcome: 'info' as const }) }]
+      if (status >= (READS.includes(f) ? 500 : 400)) return [{ ...operation, outcome: 'info' }]
+      const isEmpty = f === 'read' && given.output === undefined && operation.output === undefined
+      return [isEmpty ? { ...operation, output: nothing } : operation]
     })
   const canShowViolation = (operation: Operation): boolean =>
     operation.outcome === 'ok' &&
@@ -60,16 +125,15 @@ export function historyCheck(
     needsClients: true,
     reaches: [
       sometimes(`an answer that ${name} can judge`, () => ({
-        end: ({ history }) => seen(history).some(canShowViolation),
+        end: ({ history }) => orFalse(() => seen(history).some(canShowViolation)),
       })),
     ],
     monitor: () => ({
       end({ history }): CheckResult {
         const operations = seen(history)
-        const strange =
-          known && operations.find((operation) => !known.includes(functionOf(operation) as string))
-        if (strange !== undefined) throw unknownOperation(name, functionOf(strange), known!)
-        const { verdict, problems } = judge(operations)
+        if (known) assertKnown(name, operations, known)
+        const { verdict, problems, undecided } = judge(operations)
+        if (undecided !== undefined) return { verdict: 'undecided', reason: `${name}: ${undecided}` }
         if (verdict !== 'violation') return PASS
         const more = problems.length === 1 ? '' : ` (and ${problems.length - 1} more)`
         return { verdict: 'fail', message: `${problems[0].description}${more}`, details: problems }
@@ -85,17 +149,21 @@ export interface Problem<K extends string = string> {
   readonly description: string
 }
 
-/** The result of the domain checks. `unknown` means that the history contains no answer that could show a violation. @public */
+/** The result of the domain checks. `unknown` means that the history contains no answer that could show a violation, or the reason in `undecided`. @public */
 export interface DomainResult<K extends string = string> {
   readonly verdict: 'ok' | 'violation' | 'unknown'
   readonly problems: readonly Problem<K>[]
+  /** The reason for the verdict `unknown`, if the history has answers but they allow no decision. */
+  readonly undecided?: string
 }
 
 /** Combines problems, and whether any relevant answer was observed, into a result. */
 export function domainResult<K extends string>(
   problems: readonly Problem<K>[],
   observed: boolean,
+  undecided?: string,
 ): DomainResult<K> {
+  if (problems.length === 0 && undecided !== undefined) return { verdict: 'unknown', problems, undecided }
   return { verdict: problems.length > 0 ? 'violation' : observed ? 'ok' : 'unknown', problems }
 }
 

@@ -1,11 +1,17 @@
+import { InputError, shown } from '../../../engine/input/index.js'
+import { assertHistory } from '../../history/assert-history.js'
+import { firstWhere } from '../../history/first-where.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import { sameValue, showValue, structureKey } from '../values.js'
 import {
+  assertKnown,
   domainResult,
   type DomainResult,
   historyCheck,
   type HistoryCheckOptions,
+  numeric,
+  ownOptions,
   type Problem,
   wrongAnswers,
 } from './history-check.js'
@@ -14,10 +20,21 @@ type Kind = 'inconsistent-offset' | 'duplicate' | 'lost' | 'reordered' | 'wrong-
 
 type LogOperation = Operation<any, unknown>
 
+/** The operations that `checkLogOffsets` knows. */
+export const logOperations: readonly string[] = [
+  'send',
+  'poll',
+  'txn',
+  'assign',
+  'subscribe',
+  'crash',
+  'debug-topic-partitions',
+]
+
 /**
  * Judges a partitioned log like that of Kafka: `{ f: 'send', key, value }` returns the offset of the entry, and `{ f: 'poll', key }` a list
- * of `[offset, value]`. Each offset has only one value (`inconsistent-offset`). A value that was sent once has only one offset
- * (`duplicate`). Offsets increase within a poll, and from one poll of a process to its next (`reordered`). An acknowledged entry is in
+ * of `[offset, value]`. Each offset has only one value (`inconsistent-offset`). A value has at most as many offsets as it
+ * was sent (`duplicate`). Offsets increase within a poll, and from one poll of a process to its next (`reordered`). An acknowledged entry is in
  * every poll that covers its offset (`lost`). Offsets may have gaps. The operations of Jepsen's and Maelstrom's workload for Kafka, which
  * are lists of such steps, are judged as well. Their answers must repeat these steps (`wrong-answer`).
  *
@@ -28,13 +45,16 @@ type LogOperation = Operation<any, unknown>
  * @public
  */
 export function checkLogOffsets(history: readonly LogOperation[]): DomainResult<Kind> {
+  assertHistory(history)
+  assertKnown('log-offsets', history, logOperations)
   const problems: Problem<Kind>[] = wrongAnswers(history, repeatsStep)
   if (problems.length > 0) return domainResult(problems, true)
+  const timesSent = countSends(history)
   const logs = new Map<
     string | number,
     {
       values: Map<number, { value: unknown; by: LogOperation }>
-      offsets: Map<string, number>
+      offsets: Map<string, Set<number>>
       sent: [number, LogStep][]
     }
   >()
@@ -54,17 +74,20 @@ export function checkLogOffsets(history: readonly LogOperation[]): DomainResult<
         description: `inconsistent-offset: offset ${offset} of ${key} holds ${showValue(other.value)} for operation ${other.by.id}, and ${showValue(value)} for operation ${by.id}`,
       })
     }
-    const at = offsets.get(structureKey(value))
-    if (at === undefined) offsets.set(structureKey(value), offset)
-    else if (at !== offset)
+    const at = offsets.get(structureKey(value)) ?? new Set()
+    if (at.has(offset)) return
+    offsets.set(structureKey(value), at.add(offset))
+    if (at.size > 1 && at.size > (timesSent.get(structureKey([String(key), value])) ?? 0))
       problems.push({
         kind: 'duplicate',
         operations: [by],
-        description: `duplicate: ${showValue(value)} is at offsets ${at} and ${offset} of ${key}`,
+        description: `duplicate: ${showValue(value)} is at offsets ${[...at].join(' and ')} of ${key}`,
       })
   }
 
-  const steps = [...history].sort((a, b) => a.invoked - b.invoked).map((by) => ({ by, steps: stepsOf(by) }))
+  const steps = [...history]
+    .sort((a, b) => a.invoked - b.invoked || a.id - b.id)
+    .map((by) => ({ by, steps: stepsOf(by) }))
   for (const step of steps.flatMap(({ steps }) => (steps === 'moved' ? [] : steps))) {
     const { f, key, offset, value, by } = step
     if (f !== 'send' || offset === undefined) continue
@@ -103,7 +126,7 @@ export function checkLogOffsets(history: readonly LogOperation[]): DomainResult<
     if (entries.length < 2) return
     const shown = new Set(entries.map(([offset]) => offset))
     const { sent } = of(key)
-    for (let i = firstAbove(entries[0][0], sent); i < sent.length; i++) {
+    for (let i = firstWhere(sent, ([offset]) => offset > entries[0][0]); i < sent.length; i++) {
       const [offset, send] = sent[i]
       if (offset >= entries[entries.length - 1][0]) break
       if (shown.has(offset)) continue
@@ -116,16 +139,36 @@ export function checkLogOffsets(history: readonly LogOperation[]): DomainResult<
   }
 }
 
-/** Returns the position of the first entry with a larger offset. */
-function firstAbove(offset: number, sent: readonly (readonly [number, LogStep])[]): number {
-  let low = 0
-  let high = sent.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (sent[middle][0] <= offset) low = middle + 1
-    else high = middle
+/** Returns how often each value may have been sent to each log. */
+function countSends(history: readonly LogOperation[]): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>()
+  for (const { input, outcome } of history as readonly Operation<Record<string, unknown>>[]) {
+    if (outcome === 'fail') continue
+    for (const [f, key, value] of hasSteps(input.value) ? input.value : [[input.f, input.key, input.value]]) {
+      const name = structureKey([String(key), value])
+      if (f === 'send') counts.set(name, (counts.get(name) ?? 0) + 1)
+    }
   }
-  return low
+  return counts
+}
+
+/** Returns whether the value of a request is a list of steps in Jepsen's form. */
+function hasSteps(value: unknown): value is readonly unknown[][] {
+  return Array.isArray(value) && Array.isArray(value[0])
+}
+
+/** Returns the field `offset` of a step, unless the answer has none. */
+function offsetIn(answer: unknown): Pick<LogStep, 'offset'> {
+  const offset = numeric(answer)
+  return offset === undefined ? {} : { offset: Number(offset) }
+}
+
+/** @throws InputError unless the answer of a poll is a list of `[offset, value]` */
+function entriesOf(answer: unknown, { id }: Operation): LogStep['entries'] {
+  const isEntry = (entry: unknown): boolean => Array.isArray(entry) && numeric(entry[0]) !== undefined
+  if (!Array.isArray(answer) || !answer.every(isEntry))
+    throw new InputError(`operation ${id}: output`, `${shown(answer)} is not a list of [offset, value]`)
+  return (answer as unknown[][]).map(([offset, value]) => [Number(offset), value])
 }
 
 /**
@@ -140,6 +183,7 @@ function firstAbove(offset: number, sent: readonly (readonly [number, LogStep])[
  * @public
  */
 export function logOffsets(options: HistoryCheckOptions = {}): Check {
+  ownOptions('logOffsets', options)
   return historyCheck(
     {
       name: 'log-offsets',
@@ -187,16 +231,13 @@ function stepsOf(operation: Operation): readonly LogStep[] | 'moved' {
   const { f, key, value } = input
   if (moves.has(f)) return 'moved'
   if (outcome !== 'ok') return []
-  if (Array.isArray(value) && Array.isArray(value[0])) {
+  if (hasSteps(value)) {
     const answered = (output ?? value) as readonly unknown[][]
     return answered.flatMap((step) => stepsOfJepsen(step, operation))
   }
-  if (f === 'send')
-    return [
-      { f, key, value, ...(typeof output === 'number' && { offset: output }), entries: [], by: operation },
-    ]
+  if (f === 'send') return [{ f, key, value, ...offsetIn(output), entries: [], by: operation }]
   if (f === 'poll' && Array.isArray(output))
-    return [{ f, key, entries: output as LogStep['entries'], by: operation }]
+    return [{ f, key, entries: entriesOf(output, operation), by: operation }]
   return []
 }
 
@@ -215,13 +256,13 @@ function stepsOfJepsen([f, ...given]: readonly unknown[], by: Operation): LogSte
     // Without an answer, the step contains only the value.
     if (!Array.isArray(sent)) return [{ f, key: String(key), value: sent, entries: [], by }]
     const [offset, value] = sent as [unknown, unknown]
-    return [{ f, key: String(key), value, ...(typeof offset === 'number' && { offset }), entries: [], by }]
+    return [{ f, key: String(key), value, ...offsetIn(offset), entries: [], by }]
   }
   if (f !== 'poll' || typeof given[0] !== 'object' || given[0] === null) return []
   return Object.entries(given[0] as Record<string, LogStep['entries']>).map(([key, entries]): LogStep => ({
     f,
     key,
-    entries,
+    entries: entriesOf(entries, by),
     by,
   }))
 }

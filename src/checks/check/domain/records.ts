@@ -2,8 +2,9 @@ import { type Check, type CheckResult, type NodeView, PASS, type RunView, someti
 import { orFalse } from '../judged.js'
 import { showValue, structureKey } from '../values.js'
 import { InputError, shown } from '../../../engine/input/index.js'
+import { ANYTHING, assertOptions } from '../../history/assert-options.js'
 import type { Operation } from '../../history/operation.js'
-import { domainResult, historyCheck, type Problem } from './history-check.js'
+import { domainResult, historyCheck, type Problem, synchronous } from './history-check.js'
 
 /**
  * Checks that no two records in these files have the same key, on any disk. A record counts from the moment in which it is written, and
@@ -25,6 +26,7 @@ import { domainResult, historyCheck, type Problem } from './history-check.js'
  * @public
  */
 export function recordedOnce<R = any>(files: string | readonly string[], key: (record: R) => unknown): Check {
+  key = synchronous('recordedOnce.key', key)
   const all = [files].flat()
   return {
     name: `${all.join('-or-')}-recorded-once`,
@@ -174,9 +176,11 @@ export function leadsToRecord<R = any>(
   to: string | readonly string[],
   options: LeadsToRecordOptions<R>,
 ): Check {
-  const { key, within } = options
-  if (typeof key !== 'function')
-    throw new InputError('leadsToRecord.key', `${shown(key)} is not a function of a record`)
+  assertOptions('leadsToRecord', options, { key: ANYTHING, within: ANYTHING })
+  const { within } = options
+  if (typeof options.key !== 'function')
+    throw new InputError('leadsToRecord.key', `${shown(options.key)} is not a function of a record`)
+  const key = synchronous('leadsToRecord.key', options.key)
   if (!(within > 0 && within < Infinity))
     throw new InputError('leadsToRecord.within', `${shown(within)} is not a number of ms above 0`)
   const targets = [to].flat()
@@ -226,7 +230,10 @@ function missingKeys<R>(
   key: (record: R) => unknown,
 ): unknown[] {
   const keys = (node: NodeView, file: string): unknown[] =>
-    node.readDisk<R>(file).flatMap((record) => key(record) ?? [])
+    node
+      .readDisk<R>(file)
+      .map(key)
+      .filter((found) => found !== undefined && found !== null)
   const kept = new Set(
     run.nodes.flatMap((node) => targets.flatMap((file) => keys(node, file).map(structureKey))),
   )
@@ -253,6 +260,7 @@ function missingKeys<R>(
  * @public
  */
 export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Check {
+  key = synchronous('atMostOnce.key', key)
   return {
     name: `${kind}-at-most-once`,
     reaches: [
@@ -295,6 +303,7 @@ export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Ch
  * @public
  */
 export function atMostOnceAnswered(name: string, key: (operation: Operation) => unknown): Check {
+  key = synchronous('atMostOnceAnswered.key', key)
   const judge = (history: readonly Operation[]) => {
     const before = new Map<string, Operation>()
     const problems: Problem<'twice'>[] = []

@@ -1,6 +1,8 @@
+import { assertHistory } from '../../history/assert-history.js'
 import type { Operation } from '../../history/operation.js'
 import { askStep, type GrowthView, type Model } from '../model.js'
 import { decideCollection } from './collections.js'
+import { forNullElements } from './null-elements.js'
 import { layOut, RegisterClasses } from './problem.js'
 import type { Algorithm, Decision } from './result.js'
 import { search } from './search.js'
@@ -15,6 +17,7 @@ type Decided = Decision & { readonly algorithm: Algorithm }
  * backtracking.
  */
 export function decide(operations: readonly Operation[], model: Model, budget: number): Decided {
+  assertHistory(operations)
   const isProven = model.proven !== undefined && model.proven === model.step
   const decided = decideByParts(operations, model, budget, isProven)
   if (isProven || decided.verdict !== 'ok' || isAllowed(decided.order(), operations, model)) return decided
@@ -36,7 +39,10 @@ function decideByParts(
   const growth = isProven && model.growth && decideGrowth(operations, model.growth)
   if (growth) return { algorithm: 'growth', ...growth }
   const register = isProven ? RegisterClasses.of(operations, model) : undefined
-  return { algorithm: 'search', ...search(layOut(operations, model, register), budget) }
+  return {
+    algorithm: 'search',
+    ...search(layOut(operations, forNullElements(model, operations), register), budget),
+  }
 }
 
 /**
@@ -65,9 +71,6 @@ function isAllowed(order: readonly Operation[], operations: readonly Operation[]
  * @returns `undefined` if answers do not determine the order, because elements are removed or a log has equal entries
  */
 function decideGrowth(operations: readonly Operation[], view: GrowthView): Decision | undefined {
-  for (const { input, invoked, outcome, completed } of operations) {
-    if (view.kind(input) === 'other') return undefined
-    if (outcome === 'ok' && completed! < invoked) return undefined
-  }
+  if (operations.some(({ input }) => view.kind(input) === 'other')) return undefined
   return view.shape === 'set' ? decideGrowingSet(operations, view) : decideGrowingLog(operations, view)
 }

@@ -1,4 +1,5 @@
 import { distance } from 'fastest-levenshtein'
+import { ANYTHING, assertOptions } from '../../history/assert-options.js'
 import type { Model } from '../model.js'
 import { appendLog, priorityQueue, queue, set, stack, unorderedQueue } from './collections.js'
 import { casRegister, counter, kv, multiRegister, register } from './registers.js'
@@ -9,7 +10,7 @@ const models: Record<string, (options: { initial?: unknown }) => Model> = {
   'cas-register': (options) => casRegister(options),
   'multi-register': (options) => multiRegister(options),
   kv: (options) => kv(options),
-  counter: ({ initial }) => counter(typeof initial === 'number' ? { initial } : {}),
+  counter: ({ initial }) => counter({ initial: (initial ?? 0) as number }),
   set: () => set(),
   queue: () => queue(),
   'unordered-queue': () => unorderedQueue(),
@@ -35,6 +36,7 @@ export const modelNames: readonly string[] = Object.keys(models)
  * @public
  */
 export function modelByName(name: string, options: { initial?: unknown } = {}): Model {
+  assertOptions('modelByName', options, { initial: ANYTHING })
   const make = Object.hasOwn(models, name) ? models[name] : undefined
   if (make) return make(options)
   const nearest = [...modelNames].sort((a, b) => distance(name, a) - distance(name, b))[0]

@@ -1,7 +1,14 @@
+import { ANYTHING, assertOptions, NUMBER } from '../../history/assert-options.js'
 import { misfitOfSteps } from '../answered-steps.js'
 import { type Model, unknownOperation } from '../model.js'
 import { sameValue, showValue } from '../values.js'
 import { proven } from './collections.js'
+
+/** Returns the option `initial` of a model, `null` by default. */
+function initialOf<V>(model: string, options: { initial?: V }): V {
+  assertOptions(model, options, { initial: ANYTHING })
+  return options.initial ?? (null as V)
+}
 
 /** Inputs of {@link register}. @public */
 export type RegisterInput<V = unknown> = { f: 'read' } | { f: 'write'; value: V }
@@ -16,11 +23,8 @@ export type RegisterInput<V = unknown> = { f: 'read' } | { f: 'write'; value: V 
  * ```
  * @public
  */
-export function register<V = unknown>({ initial = null as V }: { initial?: V } = {}): Model<
-  V,
-  RegisterInput<V>,
-  V
-> {
+export function register<V = unknown>(options: { initial?: V } = {}): Model<V, RegisterInput<V>, V> {
+  const initial = initialOf('register', options)
   const pure = (input: RegisterInput<V>): boolean => input.f === 'read'
   return proven({
     name: 'register',
@@ -67,11 +71,10 @@ export type CasRegisterInput<V = unknown> =
  * ```
  * @public
  */
-export function casRegister<V = unknown>({ initial = null as V }: { initial?: V } = {}): Model<
-  V,
-  CasRegisterInput<V>,
-  V | boolean
-> {
+export function casRegister<V = unknown>(
+  options: { initial?: V } = {},
+): Model<V, CasRegisterInput<V>, V | boolean> {
+  const initial = initialOf('casRegister', options)
   return proven({
     name: 'cas-register',
     init: () => initial,
@@ -132,11 +135,10 @@ export type MultiRegisterInput = { f: 'txn'; value: readonly RegisterStep[] }
  * ```
  * @public
  */
-export function multiRegister({ initial = null }: { initial?: unknown } = {}): Model<
-  Readonly<Record<string, unknown>>,
-  MultiRegisterInput,
-  readonly RegisterStep[]
-> {
+export function multiRegister(
+  options: { initial?: unknown } = {},
+): Model<Readonly<Record<string, unknown>>, MultiRegisterInput, readonly RegisterStep[]> {
+  const initial = initialOf('multiRegister', options)
   return {
     name: 'multi-register',
     init: () => ({}),
@@ -149,7 +151,8 @@ export function multiRegister({ initial = null }: { initial?: unknown } = {}): M
           throw unknownOperation('multi-register', f, ['transactions of the steps r and w'])
         const answer = output?.[i]
         if (f === 'w') next = { ...next, [key]: value }
-        else if (answer && !sameValue(key in next ? next[key] : initial, answer[2])) return undefined
+        else if (answer && !sameValue(Object.hasOwn(next, key) ? next[key] : initial, answer[2]))
+          return undefined
       }
       return output === undefined || misfitOfSteps(input.value, output) === undefined ? next : undefined
     },
@@ -178,7 +181,8 @@ export type KvInput =
  * ```
  * @public
  */
-export function kv({ initial = null }: { initial?: unknown } = {}): Model<unknown, KvInput, unknown> {
+export function kv(options: { initial?: unknown } = {}): Model<unknown, KvInput, unknown> {
+  const initial = initialOf('kv', options)
   return proven({
     name: 'kv',
     init: () => initial,
@@ -271,7 +275,9 @@ export type CounterInput = { f: 'add'; value: number } | { f: 'add-and-get'; val
  * ```
  * @public
  */
-export function counter({ initial = 0 }: { initial?: number } = {}): Model<number, CounterInput, number> {
+export function counter(options: { initial?: number } = {}): Model<number, CounterInput, number> {
+  assertOptions('counter', options, { initial: NUMBER })
+  const { initial = 0 } = options
   return {
     name: 'counter',
     init: () => initial,

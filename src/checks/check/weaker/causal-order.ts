@@ -1,3 +1,5 @@
+import { assertHistory } from '../../history/assert-history.js'
+import { firstWhere } from '../../history/first-where.js'
 import type { Operation } from '../../history/operation.js'
 import { askStep, assertKnownOperations, type Model } from '../model.js'
 import { sameValue, showValue, structureKey } from '../values.js'
@@ -19,7 +21,7 @@ export class CausalOrder {
     for (let p = ready.pop(); p !== undefined; p = ready.pop()) {
       while (at[p] < processes[p].length) {
         const access = processes[p][at[p]]
-        const source = access.source
+        const source = access.source ?? access.after
         if (source && !this.clocks.has(source)) {
           const others = waiting.get(source)
           if (others) others.push(p)
@@ -71,14 +73,8 @@ export class LastWrites {
   *before(key: string | number, seen: (process: number) => number): Generator<Access> {
     for (const [process, own] of this.lists.get(key) ?? []) {
       const until = seen(process)
-      let low = 0
-      let high = own.length
-      while (low < high) {
-        const middle = (low + high) >>> 1
-        if (own[middle].position < until) low = middle + 1
-        else high = middle
-      }
-      if (low > 0) yield own[low - 1]
+      const count = firstWhere(own, ({ position }) => position >= until)
+      if (count > 0) yield own[count - 1]
     }
   }
 }
@@ -93,6 +89,8 @@ export interface Access {
   readonly position: number
   /** For reads: the write whose value was returned, or `undefined` for the initial value. */
   source?: Access | undefined
+  /** For a write with unknown outcome that has a process of its own: the access of its client before it. */
+  readonly after?: Access | undefined
 }
 
 /** The reads and writes of a history, by process and by key, with the source of each read. */
@@ -105,7 +103,8 @@ export interface SessionOrder {
 
 /**
  * Converts a history of registers, or of another model that describes registers, such as a store with only get and put. Failed operations
- * and reads without an answer are omitted. A write with unknown outcome is kept if a read returned its value.
+ * and reads without an answer are omitted. A write with unknown outcome is kept if a read returned its value. It may take effect
+ * after later operations of its client, so it becomes a process of its own if there are any.
  *
  * @throws Error if the model does not describe registers or does not know an operation, for other operations than reads and writes, or if a
  * value is written to a key twice, because the source of a read would then be ambiguous
@@ -114,6 +113,7 @@ export function sessionOrder(history: readonly Operation<unknown, unknown>[], mo
   const view = model.register
   if (!view)
     throw new Error(`the model ${model.name} does not read as registers; use register, cas-register or kv`)
+  assertHistory(history)
   assertAccesses(history, model)
   const initial = view.initial(model.init())
   const written = new Map<string, Operation>()
@@ -147,6 +147,7 @@ export function sessionOrder(history: readonly Operation<unknown, unknown>[], mo
   const writesByKey = new Map<string | number, Access[]>()
   const writes = new Map<string, Access>()
   const reads: { access: Access; value: string; initial: boolean }[] = []
+  const lastOf = new Map(kept.map(({ operation }) => [operation.process, operation]))
   for (const { operation, kind, key, value } of kept) {
     if (kind === 'write' && operation.outcome !== 'ok' && !readValues.has(value)) continue
     let process = numbers.get(operation.process)
@@ -154,7 +155,10 @@ export function sessionOrder(history: readonly Operation<unknown, unknown>[], mo
       process = processes.push([]) - 1
       numbers.set(operation.process, process)
     }
-    const access: Access = { operation, kind, key, process, position: processes[process].length }
+    const isApart = operation.outcome !== 'ok' && lastOf.get(operation.process) !== operation
+    const after = isApart ? processes[process].at(-1) : undefined
+    if (isApart) process = processes.push([]) - 1
+    const access: Access = { operation, kind, key, process, position: processes[process].length, after }
     processes[process].push(access)
     if (kind === 'read')
       reads.push({

@@ -1,3 +1,5 @@
+import { assertHistory } from '../../history/assert-history.js'
+import { assertOptions, BOOLEAN } from '../../history/assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import { assertKnownOperations, describeCall, type Model } from '../model.js'
 import { DependencyGraph, stronglyConnected } from '../transactions/dependency-graph.js'
@@ -14,7 +16,8 @@ export interface Contradiction {
 
 /** The result of the checks for weaker levels. @public */
 export interface WeakerResult {
-  readonly verdict: 'ok' | 'violation'
+  /** `unknown` means that there was nothing to judge. */
+  readonly verdict: 'ok' | 'violation' | 'unknown'
   readonly contradictions: readonly Contradiction[]
 }
 
@@ -34,24 +37,14 @@ export interface WeakerResult {
 export function checkCausalConsistency(
   history: readonly Operation[],
   model: Model,
-  { convergent = false }: { convergent?: boolean } = {},
+  options: { convergent?: boolean } = {},
 ): WeakerResult {
+  assertOptions('checkCausalConsistency', options, { convergent: BOOLEAN })
   const sessions = sessionOrder(history, model)
   const causal = new CausalOrder(sessions)
   const last = new LastWrites(sessions)
   const unfounded = new Set(sessions.unfounded)
-  const contradictions: Contradiction[] = sessions.unfounded.map((read) => ({
-    kind: 'ThinAirRead',
-    operations: [read.operation],
-    description: `ThinAirRead: ${name(read)}, which was never written`,
-  }))
-  if (causal.cyclic.length > 0) {
-    contradictions.push({
-      kind: 'CyclicCO',
-      operations: causal.cyclic.map(({ operation }) => operation),
-      description: `CyclicCO: ${causal.cyclic.map(name).join('; ')}: each depends on the others`,
-    })
-  }
+  const contradictions = impossibleReads(sessions, causal)
   for (const own of sessions.processes) {
     for (const read of own) {
       if (read.kind === 'write' || unfounded.has(read)) continue
@@ -59,9 +52,31 @@ export function checkCausalConsistency(
       if (found) contradictions.push(found)
     }
   }
-  if (convergent && contradictions.length === 0)
+  if (options.convergent && contradictions.length === 0)
     contradictions.push(...cyclicConflicts(sessions, causal, last))
-  return { verdict: contradictions.length > 0 ? 'violation' : 'ok', contradictions }
+  return weakerResult(contradictions, history.length > 0)
+}
+
+/** Combines contradictions, and whether there was anything to judge, into a result. */
+export function weakerResult(contradictions: readonly Contradiction[], observed: boolean): WeakerResult {
+  return { verdict: contradictions.length > 0 ? 'violation' : observed ? 'ok' : 'unknown', contradictions }
+}
+
+/** Returns the reads that no level allows: of a value that was never written, or that was written as a consequence of the read. */
+export function impossibleReads({ unfounded }: SessionOrder, { cyclic }: CausalOrder): Contradiction[] {
+  const contradictions: Contradiction[] = unfounded.map((read) => ({
+    kind: 'ThinAirRead',
+    operations: [read.operation],
+    description: `ThinAirRead: ${name(read)}, which was never written`,
+  }))
+  if (cyclic.length > 0) {
+    contradictions.push({
+      kind: 'CyclicCO',
+      operations: cyclic.map(({ operation }) => operation),
+      description: `CyclicCO: ${cyclic.map(name).join('; ')}: each depends on the others`,
+    })
+  }
+  return contradictions
 }
 
 function overwritten(read: Access, causal: CausalOrder, last: LastWrites): Contradiction | undefined {
@@ -101,7 +116,8 @@ function cyclicConflicts(
   for (const access of accesses) {
     if (access.position > 0)
       graph.add(number.get(processes[access.process][access.position - 1])!, number.get(access)!, 1, -1)
-    const { source } = access
+    const { source, after } = access
+    if (after) graph.add(number.get(after)!, number.get(access)!, 1, -1)
     if (access.kind === 'write' || !source) continue
     graph.add(number.get(source)!, number.get(access)!, 1, -1)
     for (const other of last.before(access.key, (process) => causal.seen(access, process))) {
@@ -124,7 +140,8 @@ function name({ operation: { process, input, output } }: Access): string {
 }
 
 /**
- * Judges whether replicas converged: all reads of a key that were invoked after the time `after` must return the same value.
+ * Judges whether replicas converged: all reads of a key that were invoked after the time `after` must return the same value. Without
+ * such a read, the verdict is `unknown`.
  *
  * @param options.after the time from which on replicas must agree, on the scale of the history (default: the completion of the last write with a known outcome)
  * @throws Error if the model does not describe registers
@@ -137,15 +154,19 @@ function name({ operation: { process, input, output } }: Access): string {
 export function checkConvergence(
   history: readonly Operation[],
   model: Model,
-  { after }: { after?: number } = {},
+  options: { after?: number } = {},
 ): WeakerResult {
+  assertHistory(history)
+  assertOptions('checkConvergence', options, {
+    after: ['a time', (value) => value === -Infinity || Number.isFinite(value)],
+  })
   const view = model.register
   if (!view)
     throw new Error(`the model ${model.name} does not read as registers; use register, cas-register or kv`)
   assertKnownOperations(history, model)
   const completed = history.filter(({ outcome }) => outcome === 'ok')
   const from =
-    after ??
+    options.after ??
     completed.reduce(
       (latest, { input, completed: at }) => (view.kind(input) === 'read' ? latest : Math.max(latest, at!)),
       -Infinity,
@@ -153,7 +174,7 @@ export function checkConvergence(
   const first = new Map<string | number, Operation>()
   const contradictions: Contradiction[] = []
   for (const read of completed) {
-    if (view.kind(read.input) !== 'read' || read.invoked <= from) continue
+    if (view.kind(read.input) !== 'read' || read.output === undefined || read.invoked <= from) continue
     const key = model.partition?.(read.input) ?? ''
     const other = first.get(key)
     if (!other) first.set(key, read)
@@ -165,5 +186,5 @@ export function checkConvergence(
       })
     }
   }
-  return { verdict: contradictions.length > 0 ? 'violation' : 'ok', contradictions }
+  return weakerResult(contradictions, first.size > 0)
 }

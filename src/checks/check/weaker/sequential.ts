@@ -1,5 +1,8 @@
+import { assertHistory } from '../../history/assert-history.js'
+import { assertOptions, type OptionRule } from '../../history/assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import { askStep, assertKnownOperations, type Model, nondeterministic } from '../model.js'
+import { forNullElements } from '../linearizability/null-elements.js'
 import type { Verdict } from '../linearizability/result.js'
 import { structureKey } from '../values.js'
 
@@ -12,12 +15,15 @@ export interface SequentialResult {
   readonly order: readonly Operation[]
 }
 
+const STEPS: OptionRule = ['a number from 0 on', (steps) => typeof steps === 'number' && steps >= 0]
+
 /**
  * Judges whether a history is sequentially consistent (Lamport 1979): whether there is one order of all operations that keeps the order of
  * each process and that `model` allows. Real time is ignored. The parts of the state cannot be judged separately, because this property
  * does not compose.
  *
- * An operation with unknown outcome may take effect at any position after the earlier operations of its process, or never.
+ * An operation with unknown outcome may take effect at any position after the earlier operations of its process, or never. The verdict
+ * for an empty history is `unknown`.
  *
  * @param options.steps the largest number of operations to place, including backtracking (default 2 million); beyond it, the verdict is `unknown`
  * @example
@@ -29,10 +35,15 @@ export interface SequentialResult {
 export function checkSequentialConsistency<S, I, O>(
   operations: readonly Operation<I, O>[],
   model: Model<S, I, O>,
-  { steps: budget = 2_000_000 }: { steps?: number } = {},
+  options: { steps?: number } = {},
 ): SequentialResult {
+  assertHistory(operations)
+  assertOptions('checkSequentialConsistency', options, { steps: STEPS })
+  const { steps: budget = 2_000_000 } = options
+  if (operations.length === 0) return { verdict: 'unknown', steps: 0, order: [] }
   assertKnownOperations(operations, model)
-  return new Search(operations, model.steps ? nondeterministic(model as Required<Model>) : model).run(budget)
+  const deterministic: Model = model.steps ? nondeterministic(model as Required<Model>) : model
+  return new Search(operations, forNullElements(deterministic, operations)).run(budget)
 }
 
 /**

@@ -1,6 +1,8 @@
+import { assertOptions, type OptionRule } from '../../history/assert-options.js'
+import { firstWhere } from '../../history/first-where.js'
 import type { Operation } from '../../history/operation.js'
 import { describeCall, type Model } from '../model.js'
-import type { Contradiction, WeakerResult } from './causal.js'
+import { impossibleReads, weakerResult, type WeakerResult } from './causal.js'
 import { type Access, CausalOrder, LastWrites, sessionOrder, type SessionOrder } from './causal-order.js'
 
 /** The four session guarantees (Terry et al., *Session guarantees for weakly consistent replicated data*, 1994). @public */
@@ -17,10 +19,17 @@ const guarantees: readonly SessionGuarantee[] = [
   'writes-follow-reads',
 ]
 
+const ONLY: OptionRule = [
+  `a list of at least one of ${guarantees.join(', ')}`,
+  (only) => Array.isArray(only) && only.length > 0 && only.every((one) => guarantees.includes(one as never)),
+]
+
 /**
  * Judges the session guarantees on a history of reads and writes. A read is a violation if it returns an older version than its session may
  * expect. The expected version follows from the session's own writes, its own reads, writes that preceded a write which it has seen, or
  * earlier reads of the writer of such a write. Causality determines which version is later. The initial version comes before all others.
+ * Reads are also not monotonic if a session returns to a version after it has read another one. A read of a value that was never written,
+ * or that was written as a consequence of the read, violates every guarantee.
  *
  * @param options.only the guarantees to check (default: all four)
  * @throws Error for other operations than reads and writes, or if a value is written to a key twice
@@ -33,19 +42,23 @@ const guarantees: readonly SessionGuarantee[] = [
 export function checkSessionGuarantees(
   history: readonly Operation[],
   model: Model,
-  { only = guarantees }: { only?: readonly SessionGuarantee[] } = {},
+  options: { only?: readonly SessionGuarantee[] } = {},
 ): WeakerResult {
+  assertOptions('checkSessionGuarantees', options, { only: ONLY })
+  const { only = guarantees } = options
   const sessions = sessionOrder(history, model)
   const causal = new CausalOrder(sessions)
   const writes = new LastWrites(sessions)
   const sources = new ReadSources(sessions)
   const unfounded = new Set(sessions.unfounded)
-  const contradictions: Contradiction[] = []
+  const contradictions = impossibleReads(sessions, causal)
   for (const [process, own] of sessions.processes.entries()) {
     const view = new SessionView(process, writes, sources)
     for (const read of own) {
       for (const guarantee of read.kind === 'write' || unfounded.has(read) ? [] : only) {
-        const missed = firstMissed(entitled(guarantee, view, read), read, causal)
+        const missed =
+          firstMissed(entitled(guarantee, view, read), read, causal) ??
+          (guarantee === 'monotonic-reads' ? view.replacement(read) : undefined)
         if (!missed) continue
         contradictions.push({
           kind: guarantee,
@@ -56,7 +69,7 @@ export function checkSessionGuarantees(
       view.passed(read)
     }
   }
-  return { verdict: contradictions.length > 0 ? 'violation' : 'ok', contradictions }
+  return weakerResult(contradictions, history.length > 0)
 }
 
 /** Returns the writes to the key of `read` that its session may expect to see. */
@@ -99,6 +112,10 @@ class SessionView {
   private readonly read: Latest = new Map()
   /** For each process, the number of its accesses that preceded a write which this session has read. */
   private readonly before: number[] = []
+  /** The version that the session has read last, by key. */
+  private readonly current = new Map<string | number, Access>()
+  /** For each version that the session has left, the one that it read next. */
+  private readonly replaced = new Map<Access, Access>()
 
   constructor(
     private readonly process: number,
@@ -110,7 +127,16 @@ class SessionView {
   passed({ source }: Access): void {
     if (!source) return
     noteLatest(this.read, source)
-    this.before[source.process] = Math.max(this.before[source.process] ?? 0, source.position)
+    const previous = this.current.get(source.key)
+    if (previous && previous !== source) this.replaced.set(previous, source)
+    this.current.set(source.key, source)
+    const { process, position } = source.after ?? source
+    this.before[process] = Math.max(this.before[process] ?? 0, source.after ? position + 1 : position)
+  }
+
+  /** Returns the version for which the session had left the one that it reads again. */
+  replacement({ source }: Access): Access | undefined {
+    return source && this.replaced.get(source)
   }
 
   /** Returns the session's own last write to the key. */
@@ -157,14 +183,8 @@ class ReadSources {
   /** Yields the writes to `key` that `process` had read in its first `until` accesses. */
   *before(process: number, key: string | number, until: number): Generator<Access> {
     for (const { positions, latest } of this.lists.get(listName(process, key))?.values() ?? []) {
-      let low = 0
-      let high = positions.length
-      while (low < high) {
-        const middle = (low + high) >>> 1
-        if (positions[middle] < until) low = middle + 1
-        else high = middle
-      }
-      if (low > 0) yield latest[low - 1]
+      const count = firstWhere(positions, (position) => position >= until)
+      if (count > 0) yield latest[count - 1]
     }
   }
 }

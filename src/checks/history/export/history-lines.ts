@@ -21,10 +21,8 @@ const RESERVED = new Set(['index', 'time', 'type', 'process', 'output', 'error']
  * @public
  */
 export function* historyLines(history: readonly Operation[], format: ExportFormat): Generator<string> {
-  const events = eventsOf(history)
-  events.sort((a, b) => a.at - b.at || a.order - b.order || a.operation.id - b.operation.id)
   let index = 0
-  for (const { at, operation, invoke } of events) {
+  for (const { at, operation, invoke } of eventsInOrder(history)) {
     const fields = { index: index++, time: at, ...eventFields(operation, invoke) }
     // JSON has no sets, and `JSON.stringify` throws for bigints.
     yield format === 'json' ? stringify(fields, setsAsArrays)! : edn(fields)
@@ -37,6 +35,11 @@ interface Event {
   readonly at: number
   /** The order of events at the same time: invocations first, completions last, except that the events of one process keep their order. */
   order: number
+}
+
+/** Returns the invocations and completions of a history in order of time. */
+export function eventsInOrder(history: readonly Operation[]): Event[] {
+  return eventsOf(history).sort((a, b) => a.at - b.at || a.order - b.order || a.operation.id - b.operation.id)
 }
 
 function eventsOf(history: readonly Operation[]): Event[] {

@@ -1,3 +1,5 @@
+import { timeOf } from './recorded-times.js'
+
 /** One event of a recorded history: the invocation or the completion of an operation. */
 export interface HistoryEvent {
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
@@ -18,6 +20,8 @@ export interface HistoryEvent {
   readonly token: unknown
   /** The position at which a read of a log begins. */
   readonly from: unknown
+  /** The time that the file states, in any unit. */
+  readonly time: number | bigint | undefined
   /** Whether a failure in a Jepsen log until 2016 has no reason. A compare-and-set may then have failed because of its comparison. */
   readonly unexplained: boolean
 }
@@ -33,7 +37,7 @@ const TYPES = ['invoke', 'ok', 'fail', 'info']
 export function eventOf(fields: unknown): HistoryEvent | undefined {
   if (typeof fields !== 'object' || fields === null || Array.isArray(fields))
     throw new Error(`expected an operation with the fields process, type, f and value; found ${show(fields)}`)
-  const { process, type, f, key, value, output, owner, token, from } = fields as Record<string, unknown>
+  const { process, type, f, key, value, output, owner, token, from, time } = fields as Record<string, unknown>
   if (process === 'nemesis' || process === ':nemesis') return undefined
   if (!isAbsent(process) && typeof process !== 'string' && typeof process !== 'number')
     throw new Error(`process: expected a number or a name, found ${show(process)}`)
@@ -57,6 +61,7 @@ export function eventOf(fields: unknown): HistoryEvent | undefined {
     owner: owner ?? undefined,
     token: token ?? undefined,
     from: from ?? undefined,
+    time: timeOf(time),
     unexplained: false,
   }
 }

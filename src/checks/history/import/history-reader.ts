@@ -1,3 +1,4 @@
+import { ANYTHING, assertOptions, oneOf } from '../assert-options.js'
 import type { Operation } from '../operation.js'
 import { parseEdn, parseJson } from './edn.js'
 import { eventOf, type HistoryEvent, show } from './history-event.js'
@@ -10,6 +11,7 @@ import {
 } from './operation-pairs.js'
 import { JepsenLog } from './jepsen-log.js'
 import { OperationNames } from './operation-names.js'
+import type { TimeConflict } from './recorded-times.js'
 
 /** `jepsen-log`: the log of Jepsen, or its `history.txt`; `edn` and `json`: operations in a vector, or one after the other. @public */
 export type HistoryFormat = 'jepsen-log' | 'edn' | 'json'
@@ -53,11 +55,25 @@ export interface HistoryReaderOptions {
   readonly independent?: boolean | 'auto'
   /** The stock model that will check the history. Operation names of other tools are translated to its names. */
   readonly model?: string
+  /**
+   * What orders the events if their field `time` contradicts their lines. Default: the times, if the lines cannot have been written as the
+   * events happened, as in joined logs. Otherwise both count.
+   */
+  readonly order?: 'lines' | 'time'
+}
+
+const OPTIONS = {
+  format: oneOf('jepsen-log', 'edn', 'json'),
+  source: ANYTHING,
+  independent: oneOf(true, false, 'auto'),
+  model: ANYTHING,
+  order: oneOf('lines', 'time'),
 }
 
 /**
  * Reads a recorded history: the log of Jepsen, its `history.txt`, EDN or JSON, in pieces of any size or line by line. The text is not
- * stored. Times are positions in the file: the lines of events, or their sequence numbers if a line has several events.
+ * stored. Times are positions in the file: the lines of events, or their sequence numbers if a line has several events. In a history that
+ * is ordered by the field `time`, they are the sequence numbers in that order.
  *
  * @example
  * ```ts
@@ -80,8 +96,11 @@ export class HistoryReader {
   private lines = 0
   private elements = 0
   private events = 0
+  /** The line of the first compare-and-set of the form `[key from to]`. */
+  private keyedCas: number | undefined
 
   constructor(private readonly options: HistoryReaderOptions = {}) {
+    assertOptions('HistoryReader', options, OPTIONS)
     this.source = options.source ?? 'history'
     this.format = options.format
     this.names = options.model === undefined ? undefined : new OperationNames(options.model)
@@ -123,24 +142,45 @@ export class HistoryReader {
    * @throws HistoryFormatError if the text ends within an event or a vector, or contains no history
    */
   end(): void {
-    if (this.cutter !== undefined) return this.cutter.end()
-    if (this.pending !== '') this.read('\n')
-    if (this.events === 0 && this.format === 'jepsen-log')
-      throw new HistoryFormatError(
-        this.source,
-        1,
-        'expected a history: the log of Jepsen or its history.txt, EDN maps or JSON objects; no line has an operation',
-      )
+    if (this.cutter === undefined && this.pending !== '') this.read('\n')
+    this.cutter?.end()
+    if (this.events > 0) return
+    throw new HistoryFormatError(
+      this.source,
+      1,
+      this.format === 'jepsen-log'
+        ? 'expected a history: the log of Jepsen or its history.txt, EDN maps or JSON objects; no line has an operation'
+        : 'expected a history, found no operation of any client',
+    )
   }
 
   /**
    * Returns the operations read so far. Operations without a completion are open.
    *
-   * @throws HistoryFormatError if the text read so far ends within an event, or `auto` cannot detect whether keys are independent
+   * @param order - replaces the option `order`
+   * @throws HistoryFormatError if the text read so far ends within an event, `auto` cannot detect whether keys are independent, or times
+   * contradict the lines and cannot order the events either
    */
-  operations(): readonly Operation[] {
+  operations(order = this.options.order): readonly Operation[] {
     this.cutter?.assertWhole()
-    const history = this.pairs.operations()
+    const history = this.withKeys(this.pairs.operations())
+    const { times } = this.pairs
+    if (order === 'lines' || (order === undefined && !times.decreases)) return history
+    if (times.unusable === undefined) return times.ordered(history, order)
+    throw new HistoryFormatError(
+      this.source,
+      times.unusable.line,
+      `the events must be ordered by their times${order === undefined ? ', which contradict the lines' : ''}, but ${times.unusable.reason}; if the lines are in the true order, set order to "lines" (--order lines)`,
+    )
+  }
+
+  /** Where the times of the events contradict their lines; undefined if they agree. @internal */
+  get timeConflict(): TimeConflict | undefined {
+    return this.pairs.times.conflict(this.pairs.operations())
+  }
+
+  /** Separates keys from values, if `auto` detects pairs. */
+  private withKeys(history: readonly Operation[]): readonly Operation[] {
     if (this.options.independent !== 'auto') return history
     const independent = haveIndependentKeys(history)
     if (independent === 'unclear')
@@ -148,6 +188,12 @@ export class HistoryReader {
         this.source,
         history[0].invoked,
         'every value is a pair, which may be [key value] of independent keys or a value as it is; independent decides it (--independent or --no-independent)',
+      )
+    if (independent === 'no' && this.keyedCas !== undefined)
+      throw new HistoryFormatError(
+        this.source,
+        this.keyedCas,
+        'cas: found a value of [key from to], but not all other values are [key value]; expected one form for all operations',
       )
     if (independent === 'no') return history
     const wrong = history.find(answersOtherKey)
@@ -198,11 +244,20 @@ export class HistoryReader {
       const event = parse()
       if (event === undefined) return
       this.events++
-      this.pairs.add(this.translated(event), { line, number })
+      this.pairs.add(this.withPairedCas(this.translated(event), line), { line, number })
     } catch (error) {
       const place = this.countsEvents ? `event ${number}: ` : ''
       throw new HistoryFormatError(this.source, line, place + (error as Error).message)
     }
+  }
+
+  /** Converts a compare-and-set of the form `[key from to]` to Jepsen's `[key [from to]]`. */
+  private withPairedCas(event: HistoryEvent, line: number): HistoryEvent {
+    const { f, value } = event
+    if (f !== 'cas' || !this.options.independent || !Array.isArray(value) || value.length !== 3) return event
+    // The value of a failure may be its reason.
+    if (event.type === 'invoke') this.keyedCas ??= line
+    return { ...event, value: [value[0], value.slice(1)] }
   }
 
   private translated(event: HistoryEvent): HistoryEvent {
@@ -215,9 +270,9 @@ export class HistoryReader {
 
 /** Returns the message of a log line that Jepsen writes as JSON (`:logging-json?`). */
 function messageOf(fields: unknown): string | undefined {
-  const { message, logger_name: logger, type } = (fields ?? {}) as Record<string, unknown>
+  const { message, logger_name: logger, type, '@timestamp': time } = (fields ?? {}) as Record<string, unknown>
   return typeof message === 'string' && typeof logger === 'string' && type === undefined
-    ? `${logger}: ${message}`
+    ? `${typeof time === 'string' ? time : ''} ${logger}: ${message}`
     : undefined
 }
 

@@ -6,7 +6,7 @@ import { eventOf, type HistoryEvent } from './history-event.js'
 const LOGGED = /\bjepsen\.(?:util|print)(?:(\s+-)|:)\s+(.*)$/s
 // 3	:invoke	:cas	[1 2]	:timeout                                                     history.txt
 const EVENT = /^(\d+|:?[\w.-]+)\s+:([\w-]+)\s+(:?\S+)(?:\s+(.*?))?\s*$/s
-const BEGINS_LIKE_EVENT = /^(\d+\s+:|:nemesis\s)/
+const BEGINS_LIKE_EVENT = /^(\d+\s+(?::|(?:invoke|ok|fail|info)\s+:)|:nemesis\s)/
 /** A word, or a vector of words. */
 const ONE_FORM = /^(?:[\w:-]*|\[[\w :-]*\])$/
 const TYPES = ['invoke', 'ok', 'fail', 'info']
@@ -40,6 +40,7 @@ export class JepsenLog {
       type,
       f: f === 'nil' ? undefined : f,
       value: timedOut || value === '' ? undefined : parseEdn(value),
+      time: logged === null ? undefined : line,
     })
     const unexplained = event?.type === 'fail' && logged?.[1] !== undefined && reason === '' && !timedOut
     return unexplained ? { ...event, unexplained } : event

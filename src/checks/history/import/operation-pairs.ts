@@ -3,6 +3,7 @@ import { sameValue } from '../same-value.js'
 import { namesOtherValue } from './completion-fit.js'
 import { type HistoryEvent, show } from './history-event.js'
 import { answers } from './operation-names.js'
+import { RecordedTimes } from './recorded-times.js'
 
 interface RecordedInput {
   f: string
@@ -25,6 +26,7 @@ const writing = new Set(['write', 'put', 'enqueue', 'push', 'append'])
 
 /** Combines invocations and completions into operations. */
 export class OperationPairs {
+  readonly times = new RecordedTimes()
   private readonly recorded: Operation<RecordedInput, unknown>[] = []
   private readonly open = new Map<string | number, { id: number; place: Place }>()
   /** The sequence numbers of the invocation and the completion, at twice the operation's id and the next index. */
@@ -91,6 +93,7 @@ export class OperationPairs {
     const invoked = this.timeOf(place)
     this.recorded.push({ id, process, input: this.inputOf(event), invoked })
     this.numbers.push(place.number, 0)
+    this.times.add(2 * id, process, event.time, place.line)
     this.open.set(process, { id, place })
   }
 
@@ -134,6 +137,7 @@ export class OperationPairs {
         ? { id, process, input, invoked, outcome, completed }
         : { id, process, input, invoked, outcome, completed, output }
     this.numbers[2 * open.id + 1] = place.number
+    this.times.add(2 * id + 1, process, event.time, place.line)
     this.open.delete(process)
   }
 
@@ -187,6 +191,7 @@ export class OperationPairs {
       ...(outcome === 'ok' && { output: value }),
     })
     this.numbers.push(invoked, place.number)
+    this.times.add(2 * id + 1, process, event.time, place.line)
     this.uninvoked.set(process, completed)
   }
 
@@ -286,7 +291,7 @@ export function withIndependentKeys(history: readonly Recorded[]): Recorded[] {
   return history.map((operation) => {
     const { input, output } = operation
     const [key, value] = askedValue(input) as [unknown, unknown]
-    const answer: unknown = Array.isArray(output) ? (output as unknown[])[1] : output
+    const answer: unknown = Array.isArray(output) ? ((output as unknown[])[1] ?? null) : output
     // Transactions keep their form. The key becomes part of the names in their steps.
     const within = (steps: unknown): unknown =>
       (steps as unknown[][]).map(([f, name, ...rest]) => [f, `${String(key)}/${String(name)}`, ...rest])
@@ -300,7 +305,7 @@ export function withIndependentKeys(history: readonly Recorded[]): Recorded[] {
 
 function keyed(f: string, name: unknown, value: unknown): RecordedInput {
   const key = typeof name === 'number' ? name : String(name)
-  if (f !== 'cas') return { f, key, ...(value !== null && { value }) }
+  if (f !== 'cas') return { f, key, ...((value !== null || writing.has(f)) && { value }) }
   const [from, to] = value as unknown[]
   return { f, key, from, to }
 }

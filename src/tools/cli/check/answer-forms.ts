@@ -51,6 +51,35 @@ const forms: Readonly<Record<string, Readonly<Record<string, Form | undefined>> 
   'unique-ids': { generate: ['an id', (output) => output !== undefined && output !== null] },
 }
 
+/** The operations that need a value, except in checks that do not read it. */
+const WRITES: readonly string[] = [
+  'write',
+  'put',
+  'append',
+  'add',
+  'add-and-get',
+  'insert',
+  'enqueue',
+  'push',
+  'send',
+]
+const WITHOUT_VALUES: readonly string[] = ['bank', 'fencing', 'long-fork', 'unique-ids']
+
+/** @throws InputError that names the line of a write without a value. It would count as a write of nothing, or be skipped */
+export function assertValues(
+  model: string,
+  history: readonly Operation<{ f: string }>[],
+  source: string,
+): void {
+  if (WITHOUT_VALUES.includes(model)) return
+  const empty = history.find(({ input }) => WRITES.includes(input.f) && !('value' in input))
+  if (empty !== undefined)
+    throw new InputError(
+      `${source}:${empty.invoked}`,
+      `${empty.input.f} has no value; expected a field value`,
+    )
+}
+
 /** @throws InputError that names the line of an answer which is missing, or has the wrong type for its request */
 export function assertAnswers(model: string, history: readonly Operation[], source: string): void {
   for (const { input, output, outcome, completed } of history as readonly Operation<

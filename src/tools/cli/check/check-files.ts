@@ -2,9 +2,10 @@ import { type ConsistencyLevel, consistencyLevels, type Counterexample, modelNam
 import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { type CheckArguments, type Judge, type Judged, noted, type Refused } from './judged.js'
 import { domainChecks, domainJudge } from './judge-domain.js'
+import { judgeInOrder } from './judge-in-order.js'
 import { linearizabilityJudge } from './judge-linearizability.js'
 import { transactionJudge, transactionModels } from './judge-transactions.js'
-import { assertAnswers } from './answer-forms.js'
+import { assertAnswers, assertValues } from './answer-forms.js'
 import { aboutFailedWrites, aboutInitialValue, aboutTypes } from './hints.js'
 import { forKeys, stockModel, withInitial } from './stock-model.js'
 import { colour, print, printJson } from '../output/print.js'
@@ -15,6 +16,8 @@ import { Progress } from '../output/progress.js'
 import { optimiseLater } from '../../campaign/threads/engine-settings.js'
 import { assertHistoryFiles, readHistoryFile, sourceOf } from './read-history-file.js'
 
+const ORDERS: readonly string[] = ['lines', 'time']
+
 /**
  * Returns the judge for a model.
  *
@@ -22,6 +25,8 @@ import { assertHistoryFiles, readHistoryFile, sourceOf } from './read-history-fi
  */
 export function chooseJudge(options: CheckArguments): Judge {
   const { model, initial, level, every, verify, steps } = options
+  if (options.order !== undefined && !ORDERS.includes(options.order))
+    throw unknownWord('--order', options.order, ORDERS, 'an order')
   const domain = domainJudge(options)
   if (domain !== undefined) return domain
   const transactions = transactionModels.includes(model)
@@ -132,15 +137,23 @@ export async function checkFiles(files: readonly string[], options: CheckArgumen
 export async function judgeFile(judge: Judge, file: string, options: CheckArguments): Promise<Judged> {
   const { model, independent = 'auto' } = options
   const source = sourceOf(file)
-  const { history, countsEvents, completionsOnly } = await readHistoryFile(file, { model, independent })
+  const read = await readHistoryFile(file, { model, independent })
+  const { history, countsEvents, completionsOnly } = read
   if (completionsOnly && !transactionModels.includes(model))
     throw new InputError(
       source,
       `expected invocations, without which the model ${model} cannot tell what overlapped`,
     )
+  assertValues(model, history, source)
   assertAnswers(model, history, source)
   try {
-    const judged = judge(source, history)
+    const judged = judgeInOrder((ordered) => judge(source, ordered), read, source, options.order)
+    if (judged.verdict === 'ok' && history.every(({ outcome }) => outcome !== 'ok'))
+      return noted(
+        { ...judged, verdict: 'unknown', ...(judged.verified && { verified: null }) },
+        source,
+        'No operation completed with ok, so there is nothing to judge.',
+      )
     if (judged.verdict === 'ok' || !countsEvents) return judged
     return noted(
       judged,
@@ -148,7 +161,8 @@ export async function judgeFile(judge: Judge, file: string, options: CheckArgume
       'Some lines have several events, so the numbers below and after the file name count events, not lines.',
     )
   } catch (error) {
-    if (isInputError(error)) throw error
+    // The checkers do not know the name of the file.
+    if (isInputError(error) && !/^operation \d/.test(error.message)) throw error
     const keyed = independent === 'auto' && history.some(({ input }) => 'key' in (input as object))
     const hint = keyed
       ? '. Values were read as pairs [key value] of independent keys; if they are not, use --no-independent'
@@ -159,7 +173,7 @@ export async function judgeFile(judge: Judge, file: string, options: CheckArgume
 
 function asJson(file: string, model: string, judged: Judged | Refused): object {
   if (judged.verdict === 'error') return { file, model, ...judged }
-  const { operations, verdict, ms, algorithm, counterexample, verified, more } = judged
+  const { operations, verdict, ms, algorithm, counterexample, verified, notes, more } = judged
   return {
     file,
     model,
@@ -169,6 +183,7 @@ function asJson(file: string, model: string, judged: Judged | Refused): object {
     algorithm,
     counterexample,
     ...(verified !== undefined && { verified }),
+    ...(notes && { notes }),
     ...more,
   }
 }

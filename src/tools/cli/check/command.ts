@@ -37,6 +37,7 @@ export function checkCommand(done: (exit: Exit) => void): Command {
     )
     .option('--no-independent', 'values are not pairs of independent keys')
     .option('--level <name>', 'the consistency level for transactions (default: strict-serializable)')
+    .option('--order <what>', 'what orders the events: lines or time (default: detected from the file)')
     .option('--every', 'check every partition, even after a violation')
     .option('--verify', 'verify the certificate of each verdict')
     .option(

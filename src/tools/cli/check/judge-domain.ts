@@ -11,8 +11,10 @@ import {
   type DomainResult,
 } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
+import { logOperations } from '../../../checks/check/domain/log-offsets.js'
 import { InputError, shown, unknownWord } from '../../../engine/input/index.js'
-import { type CheckArguments, type Judge, type Judged, since } from './judged.js'
+import { type CheckArguments, type Judge, type Judged, noted, since } from './judged.js'
+import { haveKeys } from './stock-model.js'
 import { count } from '../output/table.js'
 
 type History = readonly Operation[]
@@ -35,7 +37,7 @@ const withInitial: readonly string[] = ['bank', 'counter-bounds']
 /** The operations that each of these checks reads. It would ignore all others, even if one of them is misspelt. */
 const known: Readonly<Record<string, readonly string[]>> = {
   'counter-bounds': ['add', 'read'],
-  'log-offsets': ['send', 'poll', 'txn', 'assign', 'subscribe', 'crash', 'debug-topic-partitions'],
+  'log-offsets': logOperations,
   'long-fork': ['read', 'write', 'txn'],
   'set-full': ['add', 'read'],
   'total-queue': ['enqueue', 'dequeue', 'drain'],
@@ -48,6 +50,62 @@ function assertKnown(model: string, history: History, source: string): void {
   if (strange === undefined) return
   const { f } = strange.input as { f: string }
   throw unknownWord(`${source}:${strange.invoked}`, f, names, `an operation of the check ${model}`)
+}
+
+type Recorded = Operation<{ f: string; key?: unknown; token?: unknown }>
+
+/** For the checks that allow any operation: what they need, and the operations that they skip although these look relevant. */
+const skips: Readonly<
+  Record<string, readonly [needs: string, (answered: readonly Recorded[]) => Recorded[]] | undefined>
+> = {
+  bank: [
+    'operations named read',
+    (all) => all.filter(({ input }) => !['read', 'transfer'].includes(input.f)),
+  ],
+  fencing: [
+    'acquire, and write with a field token',
+    (all) => {
+      const usual = ['acquire', 'release', ...(all.some(({ input }) => 'token' in input) ? ['write'] : [])]
+      return all.filter(({ input }) => !usual.includes(input.f))
+    },
+  ],
+  'unique-ids': ['operations with an answer', (all) => all.filter(({ output }) => output === undefined)],
+}
+
+/** Adds a note about answered operations that the check has skipped, and that may be misspelt. */
+function withSkipped(judged: Judged, model: string, history: readonly Recorded[], source: string): Judged {
+  const [needs, among] = skips[model] ?? []
+  const skipped = among?.(history.filter(({ outcome }) => outcome === 'ok')) ?? []
+  if (skipped.length === 0) return judged
+  const [{ input, invoked }] = skipped
+  const more = skipped.length === 1 ? '' : ` and ${count(skipped.length - 1)} more`
+  return noted(judged, source, `Not judged: ${input.f} in line ${invoked}${more}. ${model} judges ${needs}.`)
+}
+
+/** The checks of one object. A history with keys has one object for each key. */
+const ofOneObject: readonly string[] = ['bank', 'counter-bounds', 'no-stale-read', 'set-full', 'total-queue']
+
+function judgeKeys(
+  model: string,
+  history: readonly Recorded[],
+  source: string,
+  initial?: number,
+): DomainResult {
+  // The key of a transfer may name an account.
+  const isMixed = model === 'bank' && history.some(({ input }) => input.key === undefined)
+  if (!ofOneObject.includes(model) || isMixed || !haveKeys(history, source))
+    return judges[model](history, initial)
+  const parts = new Map<unknown, Recorded[]>()
+  for (const operation of history)
+    if (!parts.get(operation.input.key)?.push(operation)) parts.set(operation.input.key, [operation])
+  const results = [...parts.values()].map((part) => judges[model](part, initial))
+  const problems = results.flatMap((result) => result.problems)
+  if (problems.length > 0) return { verdict: 'violation', problems }
+  return (
+    results.find(({ undecided }) => undecided) ??
+    results.find(({ verdict }) => verdict === 'ok') ??
+    results[0]
+  )
 }
 
 export const domainChecks: readonly string[] = Object.keys(judges)
@@ -72,14 +130,15 @@ export function domainJudge({
   for (const [name, value] of Object.entries(useless))
     if (value !== undefined) throw new InputError(`--${name}`, `it has no effect on the check ${model}`)
   const begin = initial === undefined ? undefined : Number(initial)
-  if (initial?.trim() === '' || Number.isNaN(begin))
+  if (initial?.trim() === '' || !Number.isFinite(begin ?? 0))
     throw new InputError('--initial', `${shown(initial)} is not a number, as ${model} requires`)
   return (source, history) => {
     assertKnown(model, history, source)
     const begun = performance.now()
-    const { verdict, problems } = judges[model](history, begin)
-    const story = storyOf(source, model, verdict, problems)
-    return {
+    const result = judgeKeys(model, history, source, begin)
+    const { verdict, problems } = result
+    const story = storyOf(source, model, result)
+    const judged: Judged = {
       operations: history.length,
       verdict,
       ms: since(begun),
@@ -91,18 +150,21 @@ export function domainJudge({
       more: { problems: problems.map(({ kind, description }) => ({ kind, description })) },
       ...(story && { story }),
     }
+    return withSkipped(judged, model, history, source)
   }
 }
 
 function storyOf(
   source: string,
   model: string,
-  verdict: DomainResult['verdict'],
-  problems: DomainResult['problems'],
+  { verdict, problems, undecided }: DomainResult,
 ): Judged['story'] {
   if (verdict === 'ok') return undefined
   if (verdict === 'unknown')
-    return { heading: `${source} · unknown`, lines: [`no operation has an answer that ${model} can judge`] }
+    return {
+      heading: `${source} · unknown`,
+      lines: [undecided ?? `no operation has an answer that ${model} can judge`],
+    }
   const line = ({ operations }: (typeof problems)[number]): number =>
     Math.max(...operations.map(({ invoked, completed = invoked }) => completed))
   const described = problems

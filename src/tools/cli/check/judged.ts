@@ -13,6 +13,8 @@ export interface Judged {
   readonly verified?: boolean | null
   /** Additional fields of the JSON output. */
   readonly more: object
+  /** The sentences of `noted`, for the JSON output. */
+  readonly notes?: readonly string[]
   /** The details for people: a heading and the lines below it. */
   readonly story?: { readonly heading: string; readonly lines: readonly string[] }
 }
@@ -24,10 +26,14 @@ export interface Refused {
   readonly error: string
 }
 
-/** Returns a result with an additional sentence for people. */
+/** Returns a result with an additional sentence. */
 export function noted(judged: Judged, source: string, note: string): Judged {
   const { heading, lines } = judged.story ?? { heading: source, lines: [] }
-  return { ...judged, story: { heading, lines: [...wrapped(note.split(' '), 100), ...lines] } }
+  return {
+    ...judged,
+    notes: [note, ...(judged.notes ?? [])],
+    story: { heading, lines: [...wrapped(note.split(' '), 100), ...lines] },
+  }
 }
 
 /** Judges a history. `source` is its file name. */
@@ -43,6 +49,7 @@ export interface CheckArguments {
   readonly model: string
   readonly initial?: string
   readonly independent?: boolean
+  readonly order?: string
   readonly level?: string
   readonly every?: boolean
   readonly verify?: boolean

@@ -29,7 +29,11 @@ export function assertHistoryFiles(files: readonly string[]): void {
 }
 
 export interface HistoryFile {
+  /** The operations in the order of the lines. */
   readonly history: readonly Operation[]
+  readonly timeConflict: HistoryReader['timeConflict']
+  /** Returns the operations in the order of their times, or by default in the order that the reader chooses. */
+  readonly ordered: (order?: 'time') => readonly Operation[]
   /** Whether times are numbers of events, because some lines have several events. Otherwise they are line numbers. */
   readonly countsEvents: boolean
   /** Whether the file has completions without invocations. */
@@ -56,11 +60,17 @@ export async function readHistoryFile(
     // An empty file is probably a failed recording, not a history without operations.
     if (blank) throw new InputError(`${source}:1`, 'expected a history, found an empty file')
     reader.end()
-    const history = reader.operations()
+    const history = reader.operations('lines')
     if (history.length === 0)
       throw new InputError(source, 'expected a history, found no operation of any client')
-    const { countsEvents, completionsOnly } = reader
-    return { history, countsEvents, completionsOnly }
+    const { countsEvents, completionsOnly, timeConflict } = reader
+    return {
+      history,
+      countsEvents,
+      completionsOnly,
+      timeConflict,
+      ordered: (order) => reader.operations(order),
+    }
   } catch (error) {
     if (error instanceof HistoryFormatError) throw new InputError('', error.message)
     if (error instanceof InputError) throw error

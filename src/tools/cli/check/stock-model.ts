@@ -24,16 +24,23 @@ export function stockModel(name: string, initial: string | undefined): Model {
  * @throws InputError that names an operation without a key, if others have one
  */
 export function forKeys(model: Model, history: readonly Operation[], source: string): Model {
-  const keyOf = ({ input }: Operation): string | number | undefined =>
-    (input as { key?: string | number }).key
-  if (model.name === 'kv' || history.every((operation) => keyOf(operation) === undefined)) return model
-  const without = history.find((operation) => keyOf(operation) === undefined)
-  if (without !== undefined)
-    throw new InputError(
-      `${source}:${without.invoked}`,
-      `expected a field key, which other operations have; found ${shown(without.input)}`,
-    )
+  if (model.name === 'kv' || !haveKeys(history, source)) return model
   return { ...model, partition: ({ key }: { key: string | number }) => key }
+}
+
+/**
+ * Returns whether the operations have keys.
+ *
+ * @throws InputError that names an operation without a key, if others have one
+ */
+export function haveKeys(history: readonly Operation<{ key?: unknown }>[], source: string): boolean {
+  if (history.every(({ input }) => input.key === undefined)) return false
+  const without = history.find(({ input }) => input.key === undefined)
+  if (without === undefined) return true
+  throw new InputError(
+    `${source}:${without.invoked}`,
+    `expected a field key, which other operations have; found ${shown(without.input)}`,
+  )
 }
 
 /** Parses a value as JSON, which allows numbers and null. Other text is used as it is. */

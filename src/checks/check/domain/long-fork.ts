@@ -1,0 +1,138 @@
+import { assertHistory } from '../../history/assert-history.js'
+import type { Operation } from '../../history/operation.js'
+import type { Check } from '../check.js'
+import { sameValue, showValue, structureKey } from '../values.js'
+import {
+  domainResult,
+  type DomainResult,
+  historyCheck,
+  type HistoryCheckOptions,
+  ownOptions,
+  type Problem,
+  wrongAnswers,
+} from './history-check.js'
+
+type ForkRead = Operation<{ f: string }, Record<string, unknown> | readonly Step[]>
+type Step = readonly [f: string, key: string | number, value: unknown]
+
+/**
+ * Finds long forks, which are allowed under parallel snapshot isolation, but not under snapshot isolation: two reads of the same two keys,
+ * each of which shows a write that the other does not. Each key must be written at most once, or else the verdict is `unknown`. Reads are `{ f: 'read' }`, answered `{ key: value,
+ * … }` with `null` for a key not written yet, or as Jepsen's workload has it: `[["r", key, value], …]`.
+ *
+ * @example
+ * ```ts
+ * checkLongFork(history).verdict
+ * ```
+ * @public
+ */
+export function checkLongFork(history: readonly ForkRead[]): DomainResult<'long-fork' | 'wrong-answer'> {
+  assertHistory(history, { timed: false })
+  const wrong = wrongAnswers(history)
+  if (wrong.length > 0) return domainResult(wrong, true)
+  const all = history.flatMap((read) => snapshotOf(read) ?? [])
+  const groups = new Map<string, Snapshot[]>()
+  for (const snapshot of all) {
+    const name = structureKey(snapshot.keys)
+    if (!groups.get(name)?.push(snapshot)) groups.set(name, [snapshot])
+  }
+  // Without a fork, the reads of a group form a chain: a read that shows more writes shows all writes of a read that shows fewer.
+  const chains = [...groups.values()].map((chain) => chain.sort((a, b) => a.shows.size - b.shows.size))
+  const within = chains.flatMap((chain) => chain.slice(1).flatMap((more, i) => forkOf(chain[i], more)))
+  return domainResult(within.length > 0 ? within : forksBetween(chains), all.length > 0, rewritten(all))
+}
+
+/** A read of several keys. */
+interface Snapshot {
+  readonly read: ForkRead
+  readonly keys: readonly string[]
+  /** The values of the keys that are written. */
+  readonly shows: ReadonlyMap<string, unknown>
+}
+
+function snapshotOf(read: ForkRead): Snapshot | undefined {
+  const values = Object.entries((read.outcome === 'ok' && valuesOf(read)) || {})
+  if (values.length < 2) return undefined
+  const shows = new Map(values.filter(([, value]) => value !== null && value !== undefined))
+  return { read, keys: values.map(([key]) => key).sort(), shows }
+}
+
+function forkOf(one: Snapshot, other: Snapshot): Problem<'long-fork'>[] {
+  const onlyIn = (a: Snapshot, b: Snapshot) => b.keys.find((key) => a.shows.has(key) && !b.shows.has(key))
+  const [first, second] = [onlyIn(one, other), onlyIn(other, one)]
+  if (first === undefined || second === undefined) return []
+  return [
+    {
+      kind: 'long-fork',
+      operations: [one.read, other.read],
+      description: `long-fork: operation ${one.read.id} read ${showValue(one.read.output)} and operation ${other.read.id} ${showValue(other.read.output)}: the one saw ${first} written before ${second}, the other ${second} before ${first}`,
+    },
+  ]
+}
+
+/** Returns a fork between two reads that have only some keys in common. */
+function forksBetween(chains: readonly (readonly Snapshot[])[]): Problem<'long-fork'>[] {
+  const readers = new Map<string, number>()
+  for (const [{ keys }] of chains) for (const key of keys) readers.set(key, (readers.get(key) ?? 0) + 1)
+  /** For two keys, a read that shows only the first. */
+  const witnesses = new Map<string, Snapshot>()
+  for (const chain of chains) {
+    let missing = chain[0].keys.filter((key) => readers.get(key)! > 1)
+    for (const snapshot of chain) {
+      const appeared = missing.filter((key) => snapshot.shows.has(key))
+      missing = missing.filter((key) => !snapshot.shows.has(key))
+      for (const [first, second] of appeared.flatMap((key) => missing.map((other) => [key, other]))) {
+        const opposite = witnesses.get(structureKey([second, first]))
+        if (opposite) return forkOf(opposite, snapshot)
+        witnesses.set(structureKey([first, second]), snapshot)
+      }
+    }
+  }
+  return []
+}
+
+/** Describes a key that was read with two values. The reads do not show which of them came first. */
+function rewritten(snapshots: readonly Snapshot[]): string | undefined {
+  const first = new Map<string, unknown>()
+  for (const { shows } of snapshots)
+    for (const [key, value] of shows) {
+      if (!first.has(key)) first.set(key, value)
+      else if (!sameValue(first.get(key), value))
+        return `${key} was read as ${showValue(first.get(key))} and as ${showValue(value)}; expected one write for each key, and null before it`
+    }
+  return undefined
+}
+
+/** Returns the values of a read by key; undefined for a write. */
+function valuesOf({ input, output }: ForkRead): Record<string, unknown> | undefined {
+  if (output === undefined || output === null) return undefined
+  if (!Array.isArray(output)) return input.f === 'read' ? (output as Record<string, unknown>) : undefined
+  const steps = output as readonly Step[]
+  return steps.every(([f]) => f === 'r')
+    ? Object.fromEntries(steps.map(([, key, value]) => [key, value]))
+    : undefined
+}
+
+/**
+ * Checks that no two reads see two writes in opposite orders. This is `checkLongFork` for a scenario, with its operation `read` of several
+ * keys.
+ *
+ * @example
+ * ```ts
+ * import { longFork } from 'seedbed/check'
+ * longFork().name // => 'long-fork'
+ * ```
+ * @public
+ */
+export function longFork(options: HistoryCheckOptions = {}): Check {
+  ownOptions('longFork', options)
+  return historyCheck(
+    {
+      name: 'long-fork',
+      judge: checkLongFork as never,
+      telling: ['read'],
+      isUsable: (read) => snapshotOf(read as ForkRead) !== undefined,
+    },
+    options,
+  )
+}

@@ -1,0 +1,121 @@
+import { eventsInOrder } from '../export/history-lines.js'
+import { firstWhere } from '../first-where.js'
+import type { Operation } from '../operation.js'
+
+const DATE = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?(Z|[+-]\d\d:\d\d)?/
+
+/** Returns the time of an event: a number, or ns for a text that begins with a date. Returns undefined for other values. */
+export function timeOf(value: unknown): number | bigint | undefined {
+  if (typeof value === 'number' || typeof value === 'bigint') return value
+  if (typeof value !== 'string') return undefined
+  if (/^\d+(\.\d+)?$/.test(value)) return value.includes('.') ? Number(value) : BigInt(value)
+  const date = DATE.exec(value)
+  if (date === null) return undefined
+  const [, day, clock, fraction = '', zone = 'Z'] = date
+  // eslint-disable-next-line no-restricted-globals -- it converts a text, and does not read the clock
+  const ms = Date.parse(`${day}T${clock}${zone}`)
+  return Number.isNaN(ms) ? undefined : BigInt(ms) * 1_000_000n + BigInt(fraction.padEnd(9, '0'))
+}
+
+interface Stamp {
+  readonly time: number
+  readonly line: number
+}
+
+/** A contradiction between the times of a file and its lines. */
+export interface TimeConflict {
+  /** The first line whose time is before that of an earlier line. */
+  readonly line: number
+  readonly earlierLine: number
+  /** Whether the lines cannot have been written as the events happened, as in the joined logs of several clients. */
+  readonly isJoined: boolean
+}
+
+/**
+ * The times that a file states for its events.
+ *
+ * A thread takes the time, writes the line of its invocation, calls the system, takes the time, and writes the line of its completion.
+ * Threads overtake each other between these steps, so times may decrease a little while lines and times are both true. But no operation
+ * can complete before the time of an invocation whose line precedes its own. If one does, the lines are not in the order of time.
+ */
+export class RecordedTimes {
+  /** The times of the invocation and the completion, at twice the operation's id and the next index. */
+  private readonly times: number[] = []
+  /** Subtracted from all times, because nanoseconds since 1970 do not fit a number. */
+  private origin: bigint | undefined
+  private latest: Stamp | undefined
+  private readonly latestOf = new Map<string | number, Stamp>()
+  private decrease: Omit<TimeConflict, 'isJoined'> | undefined
+  /** The first reason why the events cannot be ordered by their times. */
+  unusable: { readonly line: number; readonly reason: string } | undefined
+
+  /** Records the time of an event. `index` is twice the id of its operation, plus 1 for a completion. */
+  add(index: number, process: string | number, stated: number | bigint | undefined, line: number): void {
+    if (stated === undefined) {
+      this.unusable ??= { line, reason: 'this event has no time' }
+      return
+    }
+    this.origin ??= typeof stated === 'bigint' ? stated : 0n
+    const time = typeof stated === 'bigint' ? Number(stated - this.origin) : stated - Number(this.origin)
+    const own = this.latestOf.get(process)
+    if (own !== undefined && time < own.time)
+      this.unusable ??= { line, reason: `the time of process ${process} goes back after line ${own.line}` }
+    // A transaction without an invocation began after the previous one of its process.
+    if (index % 2 === 1) this.times[index - 1] ??= own?.time ?? -Infinity
+    this.times[index] = time
+    const stamp = { time, line }
+    this.latestOf.set(process, stamp)
+    if (this.latest === undefined || time >= this.latest.time) this.latest = stamp
+    else this.decrease ??= { line, earlierLine: this.latest.line }
+  }
+
+  /** Whether some time is before that of an earlier line. */
+  get decreases(): boolean {
+    return this.decrease !== undefined
+  }
+
+  conflict(history: readonly Operation[]): TimeConflict | undefined {
+    if (this.decrease === undefined) return undefined
+    const later = this.firstLater(history)
+    return { ...this.decrease, isJoined: history.some(({ id, invoked }) => later[id] < invoked) }
+  }
+
+  /**
+   * Returns the operations in the order of their times, if `order` asks for it or the lines are not in that order. Otherwise lines and
+   * times both count: a completion moves before the first invocation that has a later time.
+   */
+  ordered(history: readonly Operation[], order?: 'time'): readonly Operation[] {
+    if (order === 'time' || this.conflict(history)?.isJoined) return this.byTime(history)
+    const later = this.firstLater(history)
+    return history.map((operation) => {
+      const { id, invoked, outcome, completed } = operation
+      if (outcome !== 'ok' || later[id] >= completed!) return operation
+      return { ...operation, completed: Math.max(invoked, later[id] - 1) }
+    })
+  }
+
+  /** Returns, by id, the position of the first invocation whose time is after the operation's completion; Infinity if there is none. */
+  private firstLater(history: readonly Operation[]): number[] {
+    const records: { time: number; position: number }[] = []
+    for (const { id, invoked } of [...history].sort((a, b) => a.invoked - b.invoked)) {
+      const time = this.times[2 * id]
+      if (time > (records.at(-1)?.time ?? -Infinity)) records.push({ time, position: invoked })
+    }
+    return history.map(({ id }) => {
+      const completed = this.times[2 * id + 1] ?? Infinity
+      return records[firstWhere(records, ({ time }) => time > completed)]?.position ?? Infinity
+    })
+  }
+
+  /** Returns the operations with the numbers of their events in the order of time. */
+  private byTime(history: readonly Operation[]): Operation[] {
+    const timed = history.map((operation) => ({
+      ...operation,
+      invoked: this.times[2 * operation.id],
+      ...(operation.completed !== undefined && { completed: this.times[2 * operation.id + 1] }),
+    }))
+    for (const [i, { operation, invoke }] of eventsInOrder(timed).entries())
+      timed[operation.id][invoke ? 'invoked' : 'completed'] = i + 1
+    return timed.sort((a, b) => a.invoked - b.invoked).map((operation, id) => ({ ...operation, id }))
+  }
+}

@@ -1,0 +1,51 @@
+import { HistoryFormatError, type Operation } from 'seedbed/history'
+import { InputError } from '../../../engine/input/index.js'
+import { type Judged, noted } from './judged.js'
+import type { HistoryFile } from './read-history-file.js'
+
+const RENUMBERED = 'Numbers of lines below and after the file name count the events in the order of time.'
+
+/**
+ * Judges a file by its lines, by its times, or by both, and says so if they disagree.
+ *
+ * @param order - the option `--order`
+ * @throws InputError if the times are needed and cannot order the events
+ */
+export function judgeInOrder(
+  judge: (history: readonly Operation[]) => Judged,
+  { history, timeConflict, ordered }: HistoryFile,
+  source: string,
+  order: string | undefined,
+): Judged {
+  const judgeBy = (asked?: 'time'): Judged => {
+    try {
+      return judge(ordered(asked))
+    } catch (error) {
+      if (error instanceof HistoryFormatError) throw new InputError('', error.message)
+      // An invalid operation is invalid in every order. Only this one gives the error its true line.
+      judge(history)
+      throw error
+    }
+  }
+  if (order === 'time') {
+    const judged = judgeBy('time')
+    return judged.verdict === 'ok' ? judged : noted(judged, source, RENUMBERED)
+  }
+  if (order === 'lines' || timeConflict === undefined) return judge(history)
+  const conflict = `The time in line ${timeConflict.line} is before that in line ${timeConflict.earlierLine}.`
+  const otherClocks = 'If the times come from clocks that differ, add --order lines.'
+  if (timeConflict.isJoined) {
+    const judged = judgeBy()
+    const note = `${conflict} The lines cannot be in the order of the events, so the history was judged by its times. ${otherClocks}`
+    return noted(judged, source, judged.verdict === 'ok' ? note : `${note} ${RENUMBERED}`)
+  }
+  const byLines = judge(history)
+  if (byLines.verdict === 'violation') {
+    const note = `${conflict} By its times the history is ok. If it joins several logs, add --order time.`
+    return judgeBy('time').verdict === 'ok' ? noted(byLines, source, note) : byLines
+  }
+  const byBoth = judgeBy()
+  if (byBoth.verdict === byLines.verdict) return byLines
+  const note = `${conflict} By its lines alone the history is ${byLines.verdict}. For this verdict, each completion was moved before the invocations with later times. ${otherClocks}`
+  return noted(byBoth, source, note)
+}
