@@ -1,14 +1,35 @@
-// Compares the checkers with brute force on random small histories: 12,000 of every type, or as many as are asked for.
-//   npm run bench -- check-differential [histories of every type] [first seed]
-import { differential } from '../test/checks/check/linearizability/differential.js'
+// Compares each checker with its independent judge on small random histories, and prints the table of bench/measured/judges.md.
+//   npm run bench -- check-differential [histories of each generator] [first seed]
+import { compareCheckers } from '../test/checks/check/judges/compare.js'
 
-const count = Number(process.argv[2] ?? 12_000)
+const count = Number(process.argv[2] ?? 4000)
 const from = Number(process.argv[3] ?? 100_000)
-const { histories, violations, disagreements, unverified } = differential(count, from)
+const results = compareCheckers(count, from)
+
+const columns = ['compared', 'violations', 'wrongPasses', 'falseAlarms', 'unknown'] as const
+const line = (name: string, numbers: number[]): string =>
+  `| ${name} | ${numbers.map((number) => number.toLocaleString('en-US')).join(' | ')} |`
 console.log(
-  `${histories} histories, ${violations} of them in violation, ${disagreements.length} disagreements, ${unverified.length} certificates that do not verify`,
+  '| checker | histories | violations | wrong passes | false alarms | unknown |\n|---|---:|---:|---:|---:|---:|',
 )
-for (const disagreement of disagreements.slice(0, 3)) console.log(JSON.stringify(disagreement, null, 2))
-for (const { workload, seed, wrong } of unverified.slice(0, 3))
-  console.log(`${workload}, seed ${seed}: ${wrong}`)
-process.exitCode = disagreements.length + unverified.length > 0 ? 1 : 0
+for (const result of results)
+  console.log(
+    line(
+      result.name,
+      columns.map((column) => result[column]),
+    ),
+  )
+console.log(
+  line(
+    'all',
+    columns.map((column) => results.reduce((sum, result) => sum + result[column], 0)),
+  ),
+)
+
+for (const { name, disagreement } of results)
+  if (disagreement) console.error(name, JSON.stringify(disagreement))
+process.exitCode = results.some(
+  (result) => result.disagreement || result.wrongPasses + result.falseAlarms > 0,
+)
+  ? 1
+  : 0

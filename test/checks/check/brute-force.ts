@@ -1,31 +1,37 @@
 import type { Model } from '../../../src/checks/check/index.js'
 import type { Operation } from '../../../src/checks/history/index.js'
+import { same, type Specification, specifications } from './judges/specifications.js'
+
+/** Returns whether an operation is over before another one begins. One with unknown outcome never is. */
+export const precedes = (a: Operation, b: Operation): boolean =>
+  a.outcome === 'ok' && a.completed! < b.invoked
 
 /**
- * Decides linearizability by trying every order, with no cleverness at all: the oracle the real checkers are held to.
- * For histories of a handful of operations.
+ * Decides linearizability of a few operations by trying every order. It takes only the name and the initial value from the model.
+ *
+ * @param options.before - the order to keep, for other levels than linearizability
  */
-export function bruteForce(operations: readonly Operation[], model: Model): 'ok' | 'violation' {
+export function bruteForce(
+  operations: readonly Operation[],
+  model: Pick<Model, 'name' | 'init'>,
+  {
+    before = precedes,
+    specification = specifications[model.name],
+  }: { before?: typeof precedes; specification?: Specification } = {},
+): 'ok' | 'violation' {
   const happened = operations.filter(({ outcome }) => outcome !== 'fail')
-  return extend([model.init()], happened) ? 'ok' : 'violation'
+  return extend(undefined, happened) ? 'ok' : 'violation'
 
-  function extend(states: readonly unknown[], rest: readonly Operation[]): boolean {
+  function extend(state: unknown, rest: readonly Operation[]): boolean {
     if (rest.every(({ outcome }) => outcome !== 'ok')) return true
     return rest.some((operation) => {
-      const precededBy = (other: Operation) => other.outcome === 'ok' && other.completed! < operation.invoked
-      if (rest.some(precededBy)) return false
+      if (rest.some((other) => before(other, operation))) return false
       const output = operation.outcome === 'ok' ? operation.output : undefined
-      const next = states.flatMap((state) => {
-        if (model.steps) return [...model.steps(state, operation.input, output)]
-        const after = model.step(state, operation.input, output)
-        return after === undefined ? [] : [after]
-      })
-      return (
-        next.length > 0 &&
-        extend(
-          next,
-          rest.filter((other) => other !== operation),
-        )
+      const others = rest.filter((other) => other !== operation)
+      return specification(state, operation.input, model.init(), output).some(
+        ([answer, next]) =>
+          (output === undefined || (typeof answer === 'function' ? answer(output) : same(answer, output))) &&
+          extend(next, others),
       )
     })
   }

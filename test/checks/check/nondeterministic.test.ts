@@ -39,7 +39,10 @@ it('a model that allows several next states is judged by all of them, wrapped or
   let violations = 0
   for (let seed = 1; seed <= 1_500; seed++) {
     const history = randomHistory(new Random(seed))
-    const expected = bruteForce(history, bare)
+    const expected = bruteForce(history, bare, {
+      specification: (count = 0, { f }) =>
+        f === 'read' ? [[count, count]] : [1, 2].map((by) => [undefined, count + by]),
+    })
     if (expected === 'violation') violations++
     for (const model of [wrapped, bare]) {
       const result = checkLinearizability(history, model)

@@ -44,6 +44,8 @@ const container = (name: string, model: Model, put: string, take: string, nextVa
   output: (random, input, operations) =>
     input.f === take ? (random.chance(0.15) ? null : someValue(random, operations)) : undefined,
 })
+/** Values that are easily confused with each other, or with the answer for an empty state. */
+const odd = (random: Random): any => random.pick([null, null, 0, '0', false, [0]])
 const unique = (_random: Random, fresh: () => number) => fresh()
 
 export const workloads: readonly Workload[] = [
@@ -54,6 +56,12 @@ export const workloads: readonly Workload[] = [
       random.chance(0.5) ? { f: 'write', value: next(random, fresh) } : { f: 'read' },
     output: (random, input, operations) => (input.f === 'read' ? someValue(random, operations) : undefined),
   })),
+  {
+    name: 'register, odd values',
+    model: models.register(),
+    input: (random) => (random.chance(0.5) ? { f: 'write', value: odd(random) } : { f: 'read' }),
+    output: (random, input) => (input.f === 'read' ? odd(random) : undefined),
+  },
   {
     name: 'cas-register',
     model: models.casRegister({ initial: 0 }),
@@ -108,8 +116,8 @@ export const workloads: readonly Workload[] = [
       f: 'txn',
       value: Array.from({ length: 1 + random.below(2) }, () =>
         random.chance(0.5)
-          ? ['r', random.pick(['x', 'y']), null]
-          : ['w', random.pick(['x', 'y']), small(random)],
+          ? ['r', random.pick(['x', 'constructor']), null]
+          : ['w', random.pick(['x', 'constructor']), small(random)],
       ),
     }),
     candidates: (input) =>
@@ -162,6 +170,9 @@ export const workloads: readonly Workload[] = [
   },
   container('queue, unique values', models.queue(), 'enqueue', 'dequeue', unique),
   container('queue', models.queue(), 'enqueue', 'dequeue'),
+  container('queue, odd values', models.queue(), 'enqueue', 'dequeue', odd),
+  container('unordered queue, odd values', models.unorderedQueue(), 'enqueue', 'dequeue', odd),
+  container('stack, odd values', models.stack(), 'push', 'pop', odd),
   container('unordered queue, unique values', models.unorderedQueue(), 'enqueue', 'dequeue', unique),
   container('unordered queue', models.unorderedQueue(), 'enqueue', 'dequeue'),
   container('stack, unique values', models.stack(), 'push', 'pop', unique),
@@ -175,6 +186,7 @@ export const workloads: readonly Workload[] = [
       f: random.pick(['acquire', 'release']),
       ...(random.chance(0.5) && { owner: small(random) }),
     }),
+    candidates: () => [true, false],
     output: (random) => (random.chance(0.2) ? false : undefined),
   },
   {
@@ -282,7 +294,10 @@ function truth(
     )
     const after = accepts(model, state, input, output)
     if (after === undefined) continue
-    answers[i] = { possible: true, output: needsAnswer(input) ? output : undefined }
+    answers[i] = {
+      possible: true,
+      output: needsAnswer(input) || (output === false && input.f === 'release') ? output : undefined,
+    }
     state = after
   }
   return answers

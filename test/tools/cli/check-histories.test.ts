@@ -328,3 +328,87 @@ describe('advice hides no bug', () => {
     expect(await story('register', text)).not.toContain('--initial')
   })
 })
+
+describe('files that are easily misread', () => {
+  /** Writes a file with an invocation and a completion for each call, whose process is its number. */
+  const calls = (...all: [f: string, asked: unknown, answer?: unknown, times?: number[]][]) =>
+    file(
+      ...all.flatMap(([f, asked, answer = asked, times = []], process) =>
+        [asked, answer].map(
+          (value, i) =>
+            `${JSON.stringify({ process, type: i ? 'ok' : 'invoke', f, value, time: times[i] })}\n`,
+        ),
+      ),
+    )
+  const said = async (path: string, options: CheckArguments) => {
+    const { verdict, notes = [] } = await check(path, options)
+    return [verdict, ...notes].join(': ')
+  }
+  const model = 'register'
+
+  it('joined logs are judged by their times, with a note', async () => {
+    const stale = calls(['read', null, null, [50, 60]], ['write', 1, 1, [10, 20]])
+    expect(await said(stale, { model })).toMatch(/^violation: The time in line 3 is before that in line 2/)
+    expect(await said(stale, { model, order: 'lines' })).toBe('ok')
+    expect(await said(calls(['read', null, 1, [50, 60]], ['write', 1, 1, [10, 20]]), { model })).toMatch(
+      /^ok: .*by its times/,
+    )
+    await expect(
+      check(calls(['read', null, null, [50, 60]], ['raed', 1, 1, [10, 20]]), { model }),
+    ).rejects.toThrow(/:3: the model/)
+  })
+  it('a small inversion is mentioned only if the verdict depends on it', async () => {
+    const reading = (value: unknown) => calls(['write', 1, 1, [10, 21]], ['read', null, value, [20, 30]])
+    expect(await said(reading(1), { model })).toBe('ok')
+    expect(await said(reading(2), { model })).not.toContain('time')
+    expect(await said(reading(null), { model })).toMatch(/^violation: .* add --order time/)
+    expect(await said(reading(null), { model, order: 'time' })).toBe('ok')
+    const overtaken = file(
+      '{:process 0 :type :invoke :f :write :value 1 :time 1} {:process 1 :type :invoke :f :read :time 3}\n',
+      '{:process 0 :type :ok :f :write :value 1 :time 2} {:process 1 :type :ok :f :read :value nil :time 4}',
+    )
+    expect(await said(overtaken, { model })).toMatch(/^violation: .*By its lines alone the history is ok/)
+  })
+  it.each([{}, { independent: true }])('a compare-and-set may be [key from to]: %j', async (options) => {
+    const reading = (value: number) =>
+      calls(['write', ['a', 1]], ['cas', ['a', 1, 2]], ['read', ['a', null], ['a', value]])
+    for (const model of ['kv', 'cas-register', 'no-stale-read'])
+      expect([
+        await said(reading(2), { model, ...options }),
+        await said(reading(1), { model, ...options }),
+      ]).toEqual(['ok', expect.stringMatching(/^violation/)])
+  })
+  it('[key nil] writes nil, and checks of one property keep keys apart', async () => {
+    expect(await said(calls(['write', ['a', null]], ['read', ['a', null]]), { model: 'kv' })).toBe('ok')
+    const reading = (elements: number[]) => calls(['add', ['a', 1]], ['read', ['b', null], ['b', elements]])
+    expect(await said(reading([]), { model: 'set-full' })).toBe('ok')
+    expect(await said(reading([1]), { model: 'set-full' })).toBe('violation')
+  })
+  it('says what it has not judged', async () => {
+    expect(await said(file('{:process 0 :type :invoke :f :read}'), { model })).toMatch(
+      /^unknown: No operation completed/,
+    )
+    expect(await said(calls(['read', null, { a: 1 }], ['raed', null, { a: 2 }]), { model: 'bank' })).toMatch(
+      /^ok: Not judged: raed in line 3/,
+    )
+    expect(await said(calls(['acquire', null, 1], ['write', 1]), { model: 'fencing' })).toMatch(
+      /^ok: Not judged: write/,
+    )
+  })
+  it.each([
+    [calls(['write', 1], ['cas', ['a', 1, 2]]), 'cas-register', ':3: cas: found a value of [key from to]'],
+    [calls(['write', undefined], ['read', null]), 'register', ':1: write has no value'],
+    [
+      calls(['add', '1'], ['read', null, 1]),
+      'counter-bounds',
+      'it cannot be judged: operation 0: value: "1" is not a number',
+    ],
+    [
+      file('INFO jepsen.util - 0 :invoke :read nil\nINFO jepsen.util - 0 ok :read 7'),
+      'register',
+      ':2: expected "process',
+    ],
+  ])('refuses (%#)', async (path, model, message) => {
+    await expect(check(path, { model })).rejects.toThrow(message)
+  })
+})

@@ -353,6 +353,9 @@ describe('domain checks', () => {
       checkCounterBounds(history([add(1)], [{ f: 'read', value: null }, found]))
     expect([reads(1).verdict, reads(5).verdict]).toEqual(['ok', 'violation'])
   })
+  it('finds a loss after a stale read', () => {
+    expect(kinds(checkSetFull(history([add(1)], [read, []], [read, [1]], [read, []])))).toEqual(['lost'])
+  })
   it('lists stale elements, though they are no violation unless asked for', () => {
     expect(checkSetFull(history([add(1)], [read, []], [read, [1]]))).toMatchObject({
       verdict: 'ok',

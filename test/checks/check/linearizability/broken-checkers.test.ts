@@ -1,7 +1,8 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest'
 import { checkLinearizability } from '../../../../src/checks/check/index.js'
-import { differential, type Checker } from './differential.js'
+import { type Checker, compareCheckers, modelRows } from '../judges/compare.js'
+import type { Row } from '../judges/row.js'
 
 /** Mistakes that checkers are known to make. The suite is worth nothing unless it catches each of them. */
 const broken: Record<string, Checker> = {
@@ -70,6 +71,7 @@ const broken: Record<string, Checker> = {
 
 describe('the suite catches a checker that', () => {
   it.each(Object.entries(broken))('%s', (_name, checker) => {
-    expect(differential(60, 1, checker).disagreements.length).toBeGreaterThan(0)
+    const isCaught = (row: Row) => compareCheckers(60, 1, [row])[0].disagreement !== undefined
+    expect(modelRows(checker).some(isCaught)).toBe(true)
   })
 })

@@ -1,9 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import {
-  checkLinearizability,
-  checkSequentialConsistency,
-  verifyResult,
-} from '../../../../src/checks/check/index.js'
+import { checkLinearizability, verifyResult } from '../../../../src/checks/check/index.js'
 import type { Operation } from '../../../../src/checks/history/index.js'
 import { bruteForce } from '../brute-force.js'
 import { randomHistory, workloads } from '../random-history.js'
@@ -24,7 +20,6 @@ describe.each(workloads)('$name', (workload) => {
 
   it('the empty history is fine', () => {
     expect(check([])).toBe('ok')
-    expect(checkSequentialConsistency([], model).verdict).toBe('ok')
   })
   it('one operation', () => {
     for (let seed = 1; seed <= 40; seed++) {

@@ -8,7 +8,8 @@ const registers = workloads.filter(({ model }) => model.register !== undefined)
 
 it.each(registers)('$name: finds an order for most linearizable histories, and for no other', (workload) => {
   const verdicts = Array.from({ length: 100 }, (_, seed) => {
-    const history = randomHistory(new Random(seed + 1), workload, 6)
+    // It judges one partition.
+    const history = randomHistory(new Random(seed + 1), workload, 6).filter(({ input }) => input.key !== 'y')
     return {
       isLegal: bruteForce(history, workload.model) === 'ok',
       isFound: hasQuickOrder(history, workload.model),

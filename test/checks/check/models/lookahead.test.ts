@@ -68,6 +68,8 @@ describe.each(withLookahead)('lookahead of $name', (workload) => {
 describe.each(workloads)('pure operations of $name', (workload) => {
   it('leave every state that allows them as it was', () => {
     for (const { state, input, output, after } of transitions(workload)) {
+      // The checkers do not use `pure` for a collection that holds null.
+      if (workload.model.collection && state.includes(null)) continue
       if (workload.model.pure?.(input, output) && after !== undefined) expect(after).toEqual(state)
     }
   })

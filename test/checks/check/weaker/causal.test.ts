@@ -94,6 +94,10 @@ describe('checkSessionGuarantees', () => {
     expect(check('a: x=1', 'b: x?1', 'b: x=2', 'b: x?1')).toEqual(['read-your-writes'])
     expect(check('a: x=1', 'b: x=2', 'b: x?1')).toEqual([])
   })
+  it('refuses a return to a version that the session has left, and a value that nobody wrote', () => {
+    expect(check('a: x=1', 'b: x=2', 'c: x?1', 'c: x?2', 'c: x?1')).toEqual(['monotonic-reads'])
+    expect(check('a: x=1', 'a: x?0')).toEqual(['ThinAirRead'])
+  })
   it('judges only what is asked for', () => {
     expect(
       checkSessionGuarantees(history('a: x=1', 'a: x?'), kv(), { only: ['monotonic-reads'] }).verdict,

@@ -9,52 +9,6 @@ import { bruteForce } from '../brute-force.js'
 import { randomHistory, workloads } from '../random-history.js'
 import { Random } from '../random.js'
 
-/** Moves every process into a time of its own, one operation after the other, so that only its order is left. */
-function inProcesses(history: readonly Operation[], processes: number): Operation[] {
-  return history.map((operation, i) => ({
-    ...operation,
-    process: i % processes,
-    invoked: i,
-    ...(operation.completed !== undefined && { completed: i }),
-  }))
-}
-
-/** Whether some interleaving of the processes is legal, by trying them all. */
-function interleavings(history: readonly Operation[], model: (typeof workloads)[number]['model']): boolean {
-  const lines = new Map<unknown, Operation[]>()
-  for (const operation of history) {
-    if (operation.outcome === 'fail') continue
-    lines.set(operation.process, [...(lines.get(operation.process) ?? []), operation])
-  }
-  return extend(
-    [...lines.values()].map((line) => [...line]),
-    [model.init()],
-  )
-
-  function extend(rest: Operation[][], states: unknown[]): boolean {
-    if (rest.every((line) => line.every(({ outcome }) => outcome !== 'ok'))) return true
-    return rest.some((line, l) =>
-      line.some((operation, i) => {
-        // An operation of unknown outcome holds up nobody behind it.
-        if (line.slice(0, i).some(({ outcome }) => outcome === 'ok')) return false
-        const output = operation.outcome === 'ok' ? operation.output : undefined
-        const after = states.flatMap((state) => {
-          if (model.steps) return [...model.steps(state, operation.input, output)]
-          const next = model.step(state, operation.input, output)
-          return next === undefined ? [] : [next]
-        })
-        return (
-          after.length > 0 &&
-          extend(
-            rest.map((other, o) => (o === l ? other.filter((_, j) => j !== i) : other)),
-            after,
-          )
-        )
-      }),
-    )
-  }
-}
-
 describe('checkSequentialConsistency', () => {
   const write = (id: number, process: string, value: unknown, at: number): Operation => ({
     id,
@@ -101,32 +55,18 @@ describe('checkSequentialConsistency', () => {
     ]
     expect(checkSequentialConsistency(history, register(), { steps: 3 }).verdict).toBe('unknown')
   })
-  it('accepts the empty history', () => {
-    expect(checkSequentialConsistency([], register()).verdict).toBe('ok')
+  it('has nothing to judge in the empty history', () => {
+    expect(checkSequentialConsistency([], register()).verdict).toBe('unknown')
   })
-  it('agrees with trying every interleaving, and is implied by linearizability', { timeout: 600_000 }, () => {
-    for (const workload of workloads.filter(({ model }) => model.name !== 'kv')) {
-      for (let seed = 1; seed <= 100; seed++) {
-        const history = inProcesses(randomHistory(new Random(seed), workload, 6), 3)
-        const { verdict, order } = checkSequentialConsistency(history, workload.model)
-        expect({ workload: workload.name, seed, verdict }).toEqual({
-          workload: workload.name,
-          seed,
-          verdict: interleavings(history, workload.model) ? 'ok' : 'violation',
-        })
-        if (verdict === 'ok')
-          expect(
-            bruteForce(
-              order.map((operation, i) => ({
-                ...operation,
-                invoked: i,
-                ...(operation.outcome === 'ok' && { completed: i }),
-              })),
-              workload.model,
-            ),
-          ).toBe('ok')
-        if (bruteForce(history, workload.model) === 'ok') expect(verdict).toBe('ok')
+  it('returns an order that the model allows', () => {
+    for (const workload of workloads)
+      for (let seed = 1; seed <= 20; seed++) {
+        const { order } = checkSequentialConsistency(
+          randomHistory(new Random(seed), workload, 6),
+          workload.model,
+        )
+        const before = (a: Operation, b: Operation) => order.indexOf(a) < order.indexOf(b)
+        expect(bruteForce(order, workload.model, { before })).toBe('ok')
       }
-    }
   })
 })

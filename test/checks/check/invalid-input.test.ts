@@ -1,0 +1,164 @@
+import { describe, expect, it } from 'vitest'
+import * as checks from '../../../src/checks/check/index.js'
+import { type Operation, readHistory } from '../../../src/checks/history/index.js'
+
+const { kv } = checks
+const sequence = (...calls: [input: object, output?: unknown][]): Operation[] =>
+  calls.map(([input, output], id) => ({
+    id,
+    process: 0,
+    input,
+    output,
+    outcome: 'ok',
+    invoked: 2 * id,
+    completed: 2 * id + 1,
+  }))
+const atEnd = (check: checks.Check, history: Operation[]) =>
+  check.monitor(undefined as never).end!({ history } as never)
+
+/** Each checker with an operation that it knows, and whether it uses times. */
+const checkers: [string, (history: any, options?: any) => unknown, f: string, timed: boolean][] = [
+  ['linearizability', (history) => checks.checkLinearizability(history, kv()), 'get', true],
+  [
+    'sequential',
+    (history, options) => checks.checkSequentialConsistency(history, kv(), options),
+    'get',
+    true,
+  ],
+  ['causal', (history, options) => checks.checkCausalConsistency(history, kv(), options), 'get', true],
+  ['sessions', (history, options) => checks.checkSessionGuarantees(history, kv(), options), 'get', true],
+  ['convergence', (history, options) => checks.checkConvergence(history, kv(), options), 'get', true],
+  ['bank', checks.checkBank, 'read', false],
+  ['counter', checks.checkCounterBounds, 'read', true],
+  ['set', checks.checkSetFull, 'read', true],
+  ['queue', checks.checkTotalQueue, 'drain', false],
+  ['ids', checks.checkUniqueIds, 'generate', false],
+  ['stale reads', checks.checkStaleReads, 'get', true],
+  ['long fork', checks.checkLongFork, 'read', false],
+  ['log', checks.checkLogOffsets, 'poll', true],
+  ['fencing', checks.checkFencing, 'acquire', true],
+]
+
+describe.each(checkers)('%s', (name, check, f, timed) => {
+  const [valid] = sequence([{ f, key: 'x' }, []])
+  it('refuses operations of the wrong form', () => {
+    expect(() => check([{ ...valid, outcome: 'OK' }])).toThrow(
+      '"OK" is not the outcome of an operation; did you mean "ok"?',
+    )
+    expect(() => check([{ ...valid, outcome: undefined, type: 'ok' }])).toThrow('nothing is not the outcome')
+    expect(() => check([{ process: 0, type: 'ok', f }])).toThrow()
+    for (const wrong of timed
+      ? [{ invoked: '0' }, { invoked: NaN }, { completed: undefined }, { completed: -1 }]
+      : [])
+      expect(() => check([{ ...valid, ...wrong }])).toThrow(
+        /^operation 0.* (is not a number|before it was invoked)/,
+      )
+    check([{ ...valid, invoked: new Date(0), completed: new Date(1) }])
+  })
+  if (name === 'linearizability') return
+  it('passes neither an empty history nor a misspelt operation', () => {
+    expect(check([])).toMatchObject({ verdict: 'unknown' })
+    const misspelt = () => check([{ ...valid, input: { f: `${f}z` } }])
+    if (['bank', 'long fork', 'fencing'].includes(name))
+      expect(misspelt()).toMatchObject({ verdict: 'unknown' })
+    else if (name !== 'ids') expect(misspelt).toThrow(`found "${f}z"`)
+  })
+})
+
+it.each<[(options: any) => unknown, unknown, string]>([
+  [checks.bank, { totl: 1 }, 'did you mean "total"?'],
+  [checks.bank, { total: NaN }, 'bank.total: NaN is not a finite number'],
+  [(options) => checks.checkBank([], options), { overdraft: 'no' }, 'is not true or false'],
+  [checks.setFull, { linearisable: true }, 'did you mean "linearizable"?'],
+  [checks.counterBounds, { initial: '0' }, 'is not a finite number'],
+  ...[
+    checks.totalQueue,
+    checks.uniqueIds,
+    checks.noStaleRead,
+    checks.longFork,
+    checks.logOffsets,
+    checks.fencing,
+  ].map((create): [typeof create, unknown, string] => [
+    create,
+    { veiw: () => undefined },
+    'did you mean "view"?',
+  ]),
+  [kv, { inital: '' }, 'did you mean "initial"?'],
+  [checks.register, 0, 'is not an object of options'],
+  [(options) => checks.modelByName('counter', options), { initial: '5' }, 'is not a finite number'],
+  [(options) => checks.checkCausalConsistency([], kv(), options), { convergence: true }, '"convergent"?'],
+  [(options) => checks.checkSessionGuarantees([], kv(), options), { only: [] }, 'at least one of'],
+  [(options) => checks.checkConvergence([], kv(), options), { after: NaN }, 'is not a time'],
+  [(options) => readHistory('', options), { independent: 'yes' }, 'is not one of true, false, "auto"'],
+  [(options) => readHistory('[]', options), {}, 'found no operation of any client'],
+])('refuses options (%#)', (create, options, message) => {
+  expect(() => create(options)).toThrow(message)
+})
+
+it('refuses a view or a key that is async, and a view of another form', () => {
+  const history = sequence([{ f: 'generate' }, 1])
+  const later = (value: unknown) => Promise.resolve(value) as never
+  expect(() => atEnd(checks.uniqueIds({ view: later }), history)).toThrow(
+    'unique-ids.view: it returned a promise',
+  )
+  expect(() => atEnd(checks.atMostOnceAnswered('once', later), history)).toThrow('key: it returned a promise')
+  expect(() => atEnd(checks.bank({ view: () => ({ f: 'read' }) as never }), history)).toThrow(
+    'expected { input, output }',
+  )
+})
+
+it('a view or a key that ignores every operation leaves nothing to judge', () => {
+  const end = { history: sequence([{ f: 'generate' }, 1]) } as never
+  for (const { reaches } of [
+    checks.uniqueIds({ view: () => undefined }),
+    checks.atMostOnceAnswered('once', () => undefined),
+  ])
+    expect(reaches![0].monitor(undefined as never).end!(end)).toBe(false)
+})
+
+it('in a run, a read without a value has found nothing', () => {
+  for (const check of [checks.setFull(), checks.counterBounds()])
+    expect(atEnd(check, sequence([{ f: 'add', value: 1 }], [{ f: 'read' }]))).toMatchObject({
+      verdict: 'fail',
+    })
+})
+
+it('a run whose history allows no decision is undecided', () => {
+  const [enqueue, drain] = sequence([{ f: 'enqueue', value: 1 }], [{ f: 'drain' }])
+  expect(atEnd(checks.totalQueue(), [enqueue, { ...drain, outcome: 'info' }])).toMatchObject({
+    verdict: 'undecided',
+  })
+})
+
+it('tokens and offsets may be digits, and amounts must be numbers', () => {
+  const tokens = (...given: string[]) =>
+    checks.checkFencing(sequence(...given.map((token): [object] => [{ f: 'write', token }]))).verdict
+  expect([tokens('9', '10'), tokens('10', '9')]).toEqual(['ok', 'violation'])
+  expect(() => tokens('t1')).toThrow('operation 0: token: "t1" is not a number')
+  const polled = (...offsets: string[]) =>
+    checks.checkLogOffsets(
+      sequence([{ f: 'send', value: '10' }, '10'], [{ f: 'poll' }, offsets.map((at) => [at, at])]),
+    ).verdict
+  expect([polled('9', '10', '11'), polled('9', '11')]).toEqual(['ok', 'violation'])
+  expect(() => checks.checkCounterBounds(sequence([{ f: 'add', delta: 1 }]))).toThrow(
+    'nothing is not a number to add',
+  )
+})
+
+it('a key of a record that is a list is one key', () => {
+  const files: Record<string, unknown[]> = {
+    from: [
+      ['a', 1],
+      ['b', 2],
+    ],
+    to: [
+      ['a', 2],
+      ['b', 1],
+    ],
+  }
+  const run = { nodes: [{ readDisk: (file: string) => files[file] }] }
+  const monitor = checks
+    .leadsToRecord('from', 'to', { key: (record) => record, within: 1 })
+    .monitor(run as never)
+  expect(monitor.end!({ recovery: { core: ['n1'] } } as never)).toMatchObject({ verdict: 'fail' })
+})
