@@ -14,7 +14,7 @@ const joined = [
   [0, 'invoke', 'write', 1, 1],
   [0, 'ok', 'write', 1, 2],
 ] as const
-type Event = readonly [process: number, type: string, f: string, value: unknown, time?: unknown]
+type Event = readonly [process: number, type: string, f: string, value: number | null, time?: unknown]
 const json = ([process, type, f, value, time]: Event) => JSON.stringify({ process, type, f, value, time })
 const logged = ([process, type, f, value]: Event) => `${process}\t:${type}\t:${f}\t${value ?? 'nil'}`
 

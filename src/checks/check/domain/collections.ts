@@ -126,7 +126,7 @@ export function setFull(options: HistoryCheckOptions & { readonly linearizable?:
       judge: (history) => checkSetFull(history as never, own),
       nothing: NOTHING,
       telling: ['read'],
-      isUsable: ({ output }) => output !== NOTHING && hasOutput({ output }),
+      isUsable: (read) => read.output !== NOTHING && hasOutput(read),
     },
     options,
   )

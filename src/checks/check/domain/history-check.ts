@@ -42,8 +42,7 @@ export function numeric(value: unknown): number | bigint | undefined {
 }
 
 /** Returns whether an operation has an output. */
-export const hasOutput = ({ output }: Pick<Operation, 'output'>): boolean =>
-  output !== undefined && output !== null
+export const hasOutput = ({ output }: Operation): boolean => output !== undefined && output !== null
 
 const functionOf = ({ input }: Pick<Operation, 'input'>): unknown => (input as { f?: unknown } | null)?.f
 

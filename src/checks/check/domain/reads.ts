@@ -71,8 +71,8 @@ export function checkStaleReads(history: readonly Operation[]): DomainResult<'st
   return domainResult(problems, observed)
 }
 
-function mayHaveWritten({ input, outcome, output }: Operation<Call>): boolean {
-  const isRefused = input.f === 'cas' && outcome === 'ok' && output !== undefined && !output
+function mayHaveWritten({ input, outcome, output }: Operation): boolean {
+  const isRefused = (input as Call).f === 'cas' && outcome === 'ok' && output !== undefined && !output
   return outcome !== 'fail' && !isRefused
 }
 

@@ -7,6 +7,7 @@ import {
   answersOtherKey,
   haveIndependentKeys,
   OperationPairs,
+  type Recorded,
   withIndependentKeys,
 } from './operation-pairs.js'
 import { JepsenLog } from './jepsen-log.js'
@@ -180,7 +181,7 @@ export class HistoryReader {
   }
 
   /** Separates keys from values, if `auto` detects pairs. */
-  private withKeys(history: readonly Operation[]): readonly Operation[] {
+  private withKeys(history: readonly Recorded[]): readonly Operation[] {
     if (this.options.independent !== 'auto') return history
     const independent = haveIndependentKeys(history)
     if (independent === 'unclear')

@@ -258,7 +258,7 @@ export class OperationPairs {
   }
 }
 
-type Recorded = Operation<RecordedInput, unknown>
+export type Recorded = Operation<RecordedInput, unknown>
 
 /**
  * Returns whether the values of a history are pairs `[key value]`, as Jepsen's `independent` writes them.

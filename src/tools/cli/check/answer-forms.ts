@@ -66,13 +66,11 @@ const WRITES: readonly string[] = [
 const WITHOUT_VALUES: readonly string[] = ['bank', 'fencing', 'long-fork', 'unique-ids']
 
 /** @throws InputError that names the line of a write without a value. It would count as a write of nothing, or be skipped */
-export function assertValues(
-  model: string,
-  history: readonly Operation<{ f: string }>[],
-  source: string,
-): void {
+export function assertValues(model: string, history: readonly Operation[], source: string): void {
   if (WITHOUT_VALUES.includes(model)) return
-  const empty = history.find(({ input }) => WRITES.includes(input.f) && !('value' in input))
+  const empty = (history as readonly Operation<{ f: string }>[]).find(
+    ({ input }) => WRITES.includes(input.f) && !('value' in input),
+  )
   if (empty !== undefined)
     throw new InputError(
       `${source}:${empty.invoked}`,

@@ -132,7 +132,8 @@ export function domainJudge({
   const begin = initial === undefined ? undefined : Number(initial)
   if (initial?.trim() === '' || !Number.isFinite(begin ?? 0))
     throw new InputError('--initial', `${shown(initial)} is not a number, as ${model} requires`)
-  return (source, history) => {
+  return (source, operations) => {
+    const history = operations as readonly Recorded[]
     assertKnown(model, history, source)
     const begun = performance.now()
     const result = judgeKeys(model, history, source, begin)

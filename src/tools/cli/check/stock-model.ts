@@ -24,7 +24,7 @@ export function stockModel(name: string, initial: string | undefined): Model {
  * @throws InputError that names an operation without a key, if others have one
  */
 export function forKeys(model: Model, history: readonly Operation[], source: string): Model {
-  if (model.name === 'kv' || !haveKeys(history, source)) return model
+  if (model.name === 'kv' || !haveKeys(history as readonly Operation<object>[], source)) return model
   return { ...model, partition: ({ key }: { key: string | number }) => key }
 }
 
