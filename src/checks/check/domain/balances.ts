@@ -1,6 +1,6 @@
 import { InputError, shown } from '../../../engine/input/index.js'
-import { assertHistory } from '../../history/assert-history.js'
-import { assertOptions, BOOLEAN, NUMBER, type OptionRule } from '../../history/assert-options.js'
+import { assertHistory } from '../assert-history.js'
+import { assertOptions, BOOLEAN, NUMBER, type OptionRule } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import { showValue } from '../values.js'

@@ -1,5 +1,5 @@
-import { assertHistory } from '../../history/assert-history.js'
-import { assertOptions, BOOLEAN } from '../../history/assert-options.js'
+import { assertHistory } from '../assert-history.js'
+import { assertOptions, BOOLEAN } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import { isCollection, showValue, structureKey } from '../values.js'

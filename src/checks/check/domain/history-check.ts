@@ -1,5 +1,5 @@
 import { InputError, shown } from '../../../engine/input/index.js'
-import { assertOptions, FUNCTION, type OptionRule } from '../../history/assert-options.js'
+import { assertOptions, FUNCTION, type OptionRule } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import { areSteps, misfitOfSteps } from '../answered-steps.js'
 import { type Check, type CheckResult, PASS, sometimes } from '../check.js'

@@ -1,5 +1,5 @@
 import { InputError, shown } from '../../../engine/input/index.js'
-import { assertHistory } from '../../history/assert-history.js'
+import { assertHistory } from '../assert-history.js'
 import { firstWhere } from '../../history/first-where.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'

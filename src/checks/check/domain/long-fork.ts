@@ -1,4 +1,4 @@
-import { assertHistory } from '../../history/assert-history.js'
+import { assertHistory } from '../assert-history.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import { sameValue, showValue, structureKey } from '../values.js'

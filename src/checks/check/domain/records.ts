@@ -2,7 +2,7 @@ import { type Check, type CheckResult, type NodeView, PASS, type RunView, someti
 import { orFalse } from '../judged.js'
 import { showValue, structureKey } from '../values.js'
 import { InputError, shown } from '../../../engine/input/index.js'
-import { ANYTHING, assertOptions } from '../../history/assert-options.js'
+import { ANYTHING, assertOptions } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import { domainResult, historyCheck, type Problem, synchronous } from './history-check.js'
 

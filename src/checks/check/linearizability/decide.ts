@@ -1,4 +1,4 @@
-import { assertHistory } from '../../history/assert-history.js'
+import { assertHistory } from '../assert-history.js'
 import type { Operation } from '../../history/operation.js'
 import { askStep, type GrowthView, type Model } from '../model.js'
 import { decideCollection } from './collections.js'

@@ -1,5 +1,5 @@
 import { distance } from 'fastest-levenshtein'
-import { ANYTHING, assertOptions } from '../../history/assert-options.js'
+import { ANYTHING, assertOptions } from '../assert-options.js'
 import type { Model } from '../model.js'
 import { appendLog, priorityQueue, queue, set, stack, unorderedQueue } from './collections.js'
 import { casRegister, counter, kv, multiRegister, register } from './registers.js'

@@ -1,4 +1,4 @@
-import { ANYTHING, assertOptions, NUMBER } from '../../history/assert-options.js'
+import { ANYTHING, assertOptions, NUMBER } from '../assert-options.js'
 import { misfitOfSteps } from '../answered-steps.js'
 import { type Model, unknownOperation } from '../model.js'
 import { sameValue, showValue } from '../values.js'

@@ -1,4 +1,4 @@
-import { assertHistory } from '../../history/assert-history.js'
+import { assertHistory } from '../assert-history.js'
 import { firstWhere } from '../../history/first-where.js'
 import type { Operation } from '../../history/operation.js'
 import { askStep, assertKnownOperations, type Model } from '../model.js'

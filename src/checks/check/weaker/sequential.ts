@@ -1,5 +1,5 @@
-import { assertHistory } from '../../history/assert-history.js'
-import { assertOptions, type OptionRule } from '../../history/assert-options.js'
+import { assertHistory } from '../assert-history.js'
+import { assertOptions, type OptionRule } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import { askStep, assertKnownOperations, type Model, nondeterministic } from '../model.js'
 import { forNullElements } from '../linearizability/null-elements.js'

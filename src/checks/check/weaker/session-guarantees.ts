@@ -1,4 +1,4 @@
-import { assertOptions, type OptionRule } from '../../history/assert-options.js'
+import { assertOptions, type OptionRule } from '../assert-options.js'
 import { firstWhere } from '../../history/first-where.js'
 import type { Operation } from '../../history/operation.js'
 import { describeCall, type Model } from '../model.js'

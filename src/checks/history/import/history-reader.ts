@@ -1,4 +1,3 @@
-import { ANYTHING, assertOptions, oneOf } from '../assert-options.js'
 import type { Operation } from '../operation.js'
 import { parseEdn, parseJson } from './edn.js'
 import { eventOf, type HistoryEvent, show } from './history-event.js'
@@ -57,18 +56,32 @@ export interface HistoryReaderOptions {
   /** The stock model that will check the history. Operation names of other tools are translated to its names. */
   readonly model?: string
   /**
-   * What orders the events if their field `time` contradicts their lines. Default: the times, if the lines cannot have been written as the
+   * The order of the events if their field `time` contradicts their lines. Default: the times, if the lines cannot have been written as the
    * events happened, as in joined logs. Otherwise both count.
    */
   readonly order?: 'lines' | 'time'
 }
 
-const OPTIONS = {
-  format: oneOf('jepsen-log', 'edn', 'json'),
-  source: ANYTHING,
-  independent: oneOf(true, false, 'auto'),
-  model: ANYTHING,
-  order: oneOf('lines', 'time'),
+/** The values of each option; undefined for any text. */
+const OPTIONS: Readonly<Record<string, readonly unknown[] | undefined>> = {
+  format: ['jepsen-log', 'edn', 'json'],
+  source: undefined,
+  independent: [true, false, 'auto'],
+  model: undefined,
+  order: ['lines', 'time'],
+}
+
+function assertOptions(options: HistoryReaderOptions): void {
+  for (const [name, value] of Object.entries(options)) {
+    if (!Object.hasOwn(OPTIONS, name))
+      throw new Error(
+        `${show(name)} is not an option of HistoryReader (allowed: ${Object.keys(OPTIONS).join(', ')})`,
+      )
+    if (value !== undefined && OPTIONS[name]?.includes(value) === false)
+      throw new Error(
+        `HistoryReader.${name}: ${show(value)} is not one of ${OPTIONS[name].map(show).join(', ')}`,
+      )
+  }
 }
 
 /**
@@ -101,7 +114,7 @@ export class HistoryReader {
   private keyedCas: number | undefined
 
   constructor(private readonly options: HistoryReaderOptions = {}) {
-    assertOptions('HistoryReader', options, OPTIONS)
+    assertOptions(options)
     this.source = options.source ?? 'history'
     this.format = options.format
     this.names = options.model === undefined ? undefined : new OperationNames(options.model)

@@ -27,7 +27,7 @@ const ofSessions: Row['generate'] = (random) => {
   const history: Operation[] = []
   for (let id = 0; id < 10; id++) {
     const key = random.pick(['x', 'y'])
-    const outcome = random.chance(0.85) ? 'ok' : random.pick(['info', 'fail'] as const)
+    const outcome: Operation['outcome'] = random.chance(0.85) ? 'ok' : random.pick(['info', 'fail'] as const)
     const common = {
       id,
       process: random.chance(0.8) ? [0, 0, 1, 1, 1, 1, 2, 2, 2, 2][id] : random.below(3),

@@ -1,5 +1,5 @@
 import { InputError, shown, unknownWord } from '../../engine/input/index.js'
-import type { Operation } from './operation.js'
+import type { Operation } from '../history/operation.js'
 
 /**
  * Checks the form of the operations that a program passes to a checker. A misspelt outcome would count as unknown, and a time that is no

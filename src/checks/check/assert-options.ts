@@ -8,13 +8,8 @@ export const BOOLEAN: OptionRule = ['true or false', (value) => typeof value ===
 export const FUNCTION: OptionRule = ['a function', (value) => typeof value === 'function']
 export const NUMBER: OptionRule = ['a finite number', Number.isFinite]
 
-/** Returns the rule for an option that is one of a few values. */
-export function oneOf(...allowed: readonly unknown[]): OptionRule {
-  return [`one of ${allowed.map(shown).join(', ')}`, (value) => allowed.includes(value)]
-}
-
 /**
- * Checks the options of a checker, a model or a reader. An option that is undefined has its default.
+ * Checks the options of a checker or a model. An option that is undefined has its default.
  *
  * @throws InputError that names an unknown option, or one with an invalid value
  */
