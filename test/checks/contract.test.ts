@@ -25,7 +25,7 @@ const parts = {
   clients: callers('shop', {
     count: 1,
     requests: 2,
-    request: ({ n }) => (n === 0 ? { f: 'write', value: 7 } : { f: 'read' }),
+    request: ({ n }) => (n % 2 === 0 ? { f: 'write', value: 7 } : { f: 'read' }),
   }),
   duration: 100,
 }

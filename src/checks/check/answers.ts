@@ -58,7 +58,7 @@ export function giving<A extends unknown[], R>(
   give: (...given: A) => R,
   expected: string,
 ): (...given: A) => R {
-  assertFunction(expected, give, '({ id }) => id')
+  assertFunction('', give, '({ id }) => id')
   return (...given) => {
     const answer = dataOf(give(...given), expected)
     if (answer === undefined && lacksReturn(give)) throw noReturn(expected)

@@ -7,6 +7,7 @@ export const ANYTHING: OptionRule = ['a value', () => true]
 export const BOOLEAN: OptionRule = ['true or false', (value) => typeof value === 'boolean']
 export const FUNCTION: OptionRule = ['a function', (value) => typeof value === 'function']
 export const NUMBER: OptionRule = ['a finite number', Number.isFinite]
+export const STEPS: OptionRule = ['a number from 0 on', (steps) => typeof steps === 'number' && steps >= 0]
 
 /**
  * Checks the options of a checker or a model. An option that is undefined has its default.

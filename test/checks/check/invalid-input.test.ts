@@ -56,8 +56,10 @@ describe.each(checkers)('%s', (name, check, f, timed) => {
     check([{ ...valid, invoked: new Date(0), completed: new Date(1) }])
   })
   if (name === 'linearizability') return
-  it('passes neither an empty history nor a misspelt operation', () => {
-    expect(check([])).toMatchObject({ verdict: 'unknown' })
+  it('does not pass a misspelt operation, or a history without answers', () => {
+    // An empty history keeps every level of consistency.
+    if (!['sequential', 'causal', 'sessions', 'convergence'].includes(name))
+      expect(check([])).toMatchObject({ verdict: 'unknown' })
     const misspelt = () => check([{ ...valid, input: { f: `${f}z` } }])
     if (['bank', 'long fork', 'fencing'].includes(name))
       expect(misspelt()).toMatchObject({ verdict: 'unknown' })
@@ -98,10 +100,8 @@ it.each<[(options: any) => unknown, unknown, string]>([
 it('refuses a view or a key that is async, and a view of another form', () => {
   const history = sequence([{ f: 'generate' }, 1])
   const later = (value: unknown) => Promise.resolve(value) as never
-  expect(() => atEnd(checks.uniqueIds({ view: later }), history)).toThrow(
-    'unique-ids.view: it returned a promise',
-  )
-  expect(() => atEnd(checks.atMostOnceAnswered('once', later), history)).toThrow('key: it returned a promise')
+  expect(() => atEnd(checks.uniqueIds({ view: later }), history)).toThrow('returned a promise')
+  expect(() => atEnd(checks.atMostOnceAnswered('once', later), history)).toThrow('returned a promise')
   expect(() => atEnd(checks.bank({ view: () => ({ f: 'read' }) as never }), history)).toThrow(
     'expected { input, output }',
   )

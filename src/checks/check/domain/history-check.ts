@@ -1,9 +1,10 @@
-import { InputError, shown } from '../../../engine/input/index.js'
+import { giving, WrongAnswer } from '../answers.js'
 import { assertOptions, FUNCTION, type OptionRule } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import { areSteps, misfitOfSteps } from '../answered-steps.js'
 import { type Check, type CheckResult, PASS, sometimes } from '../check.js'
 import { statusOf } from '../confirmed.js'
+import { sentenceFrom } from '../finding.js'
 import { orFalse } from '../judged.js'
 import { unknownOperation } from '../model.js'
 
@@ -67,31 +68,16 @@ export function ownOptions<T extends HistoryCheckOptions>(
   return own
 }
 
-/** Returns a user's function that refuses to return a promise. All promises have the same structure, so they would be one key. */
-export function synchronous<A, R>(field: string, given: (argument: A) => R): (argument: A) => R {
-  if (typeof given !== 'function') throw new InputError(field, `${shown(given)} is not a function`)
-  return (argument) => {
-    const result = given(argument)
-    if (typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then !== 'function') return result
-    throw new InputError(field, 'it returned a promise; expected a function that is not async')
-  }
-}
+const VIEWED = '{ input, output }, or undefined to leave the operation out'
 
 /** Returns an operation as `view` translates it; undefined if it is ignored. */
-function viewed(
-  name: string,
-  operation: Operation,
-  view: HistoryCheckOptions['view'],
-): Operation | undefined {
+function viewed(operation: Operation, view: HistoryCheckOptions['view']): Operation | undefined {
   if (view === undefined) return operation
   const result = view(operation)
   if (result === undefined) return undefined
   if (typeof result === 'object' && result !== null && ('input' in result || 'output' in result))
     return { ...operation, ...result }
-  throw new InputError(
-    `${name}.view`,
-    `it returned ${shown(result)}; expected { input, output } or undefined`,
-  )
+  throw new WrongAnswer(result, VIEWED)
 }
 
 /**
@@ -102,10 +88,10 @@ export function historyCheck(
   { name, judge, known, telling, isUsable = () => true, nothing, judgesErrors = false }: Judge,
   options: HistoryCheckOptions,
 ): Check {
-  const view = options.view && synchronous(`${name}.view`, options.view)
+  const view = options.view && giving(options.view, VIEWED)
   const seen = (history: readonly Operation[]): Operation[] =>
     history.flatMap((given): Operation[] => {
-      const operation = viewed(name, given, view)
+      const operation = viewed(given, view)
       if (operation === undefined) return []
       if (given.outcome !== 'ok') return [given.outcome ? operation : { ...operation, output: undefined }]
       const f = functionOf(operation)
@@ -121,6 +107,7 @@ export function historyCheck(
     isUsable(operation)
   return {
     name,
+    origin: new Error(),
     needsClients: true,
     reaches: [
       sometimes(`an answer that ${name} can judge`, () => ({
@@ -207,10 +194,11 @@ export function wrongAnswers(
  * @public
  */
 export function eachAnswer(name: string, wrong: (operation: Operation) => string | undefined): Check {
+  const ask = sentenceFrom(wrong)
   const judge = (history: readonly Operation[]) => {
     const answered = history.filter(({ outcome }) => outcome === 'ok')
     const problems = answered.flatMap((operation): Problem<'wrong'>[] => {
-      const description = wrong(operation)
+      const description = ask(operation)
       return description === undefined ? [] : [{ kind: 'wrong', operations: [operation], description }]
     })
     return domainResult(problems, answered.length > 0)

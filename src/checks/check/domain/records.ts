@@ -1,10 +1,11 @@
 import { type Check, type CheckResult, type NodeView, PASS, type RunView, sometimes } from '../check.js'
+import { giving } from '../answers.js'
 import { orFalse } from '../judged.js'
 import { showValue, structureKey } from '../values.js'
 import { InputError, shown } from '../../../engine/input/index.js'
 import { ANYTHING, assertOptions } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
-import { domainResult, historyCheck, type Problem, synchronous } from './history-check.js'
+import { domainResult, historyCheck, type Problem } from './history-check.js'
 
 /**
  * Checks that no two records in these files have the same key, on any disk. A record counts from the moment in which it is written, and
@@ -26,10 +27,11 @@ import { domainResult, historyCheck, type Problem, synchronous } from './history
  * @public
  */
 export function recordedOnce<R = any>(files: string | readonly string[], key: (record: R) => unknown): Check {
-  key = synchronous('recordedOnce.key', key)
+  key = giving(key, KEY)
   const all = [files].flat()
   return {
     name: `${all.join('-or-')}-recorded-once`,
+    origin: new Error(),
     reaches: [
       sometimes(`a record in ${all.join(' or ')}`, () => ({
         wrote: (node) => all.some((file) => hasKey(node.readDisk<R>(file), key)),
@@ -52,6 +54,8 @@ export function recordedOnce<R = any>(files: string | readonly string[], key: (r
     },
   }
 }
+
+const KEY = 'a key, or undefined to leave it out'
 
 /** Returns whether one of the records has a key. Without any key, a check has nothing to judge. */
 const hasKey = <R>(records: readonly R[], key: (record: R) => unknown): boolean =>
@@ -180,7 +184,7 @@ export function leadsToRecord<R = any>(
   const { within } = options
   if (typeof options.key !== 'function')
     throw new InputError('leadsToRecord.key', `${shown(options.key)} is not a function of a record`)
-  const key = synchronous('leadsToRecord.key', options.key)
+  const key = giving(options.key, KEY)
   if (!(within > 0 && within < Infinity))
     throw new InputError('leadsToRecord.within', `${shown(within)} is not a number of ms above 0`)
   const targets = [to].flat()
@@ -188,6 +192,7 @@ export function leadsToRecord<R = any>(
   return {
     name,
     fairPhase: within,
+    origin: new Error(),
     reaches: [
       sometimes(`a record in ${from}`, () => ({ wrote: (node) => hasKey(node.readDisk<R>(from), key) })),
     ],
@@ -260,9 +265,10 @@ function missingKeys<R>(
  * @public
  */
 export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Check {
-  key = synchronous('atMostOnce.key', key)
+  key = giving(key, KEY)
   return {
     name: `${kind}-at-most-once`,
+    origin: new Error(),
     reaches: [
       sometimes(`a note of the kind ${kind}`, () => ({
         kinds: [kind],
@@ -303,7 +309,7 @@ export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Ch
  * @public
  */
 export function atMostOnceAnswered(name: string, key: (operation: Operation) => unknown): Check {
-  key = synchronous('atMostOnceAnswered.key', key)
+  key = giving(key, KEY)
   const judge = (history: readonly Operation[]) => {
     const before = new Map<string, Operation>()
     const problems: Problem<'twice'>[] = []

@@ -7,7 +7,8 @@ import { withEmptyAnswers } from './empty-answers.js'
 import { explained } from './explain.js'
 import type { Counterexample, LinearizabilityResult, PartitionResult } from './result.js'
 import { Work } from './shrinking.js'
-import { InputError, refuseUnknownFields, shown } from '../../../engine/input/index.js'
+import { assertHistory } from '../assert-history.js'
+import { assertOptions, BOOLEAN, STEPS } from '../assert-options.js'
 import { type Check, type CheckResult, PASS, type RunEnd } from '../check.js'
 
 /** Options of {@link checkLinearizability}. @public */
@@ -42,17 +43,12 @@ export function checkLinearizability<S, I, O>(
   model: Model<S, I, O>,
   options: LinearizabilityOptions = {},
 ): LinearizabilityResult {
-  refuseUnknownFields('checkLinearizability', options, { steps: true, every: true })
+  assertHistory(operations)
+  assertOptions('checkLinearizability', options, { steps: STEPS, every: BOOLEAN })
   const { steps = 20_000_000, every = false } = options
-  assertSteps('checkLinearizability', steps)
   return searchWith(model, operations, steps, (single, budget) =>
     decideAll(operations, single, budget, every),
   )
-}
-
-function assertSteps(field: string, steps: unknown): void {
-  if (!(typeof steps === 'number' && steps >= 0))
-    throw new InputError(`${field}.steps`, `found ${shown(steps)}; expected a number, 0 or more`)
 }
 
 function decideAll(
@@ -152,8 +148,6 @@ export interface LinearizableOptions {
 const ACCEPTS_ALL =
   'has judged nothing: its model accepts any answer to these operations. Its step must return undefined for an impossible answer'
 
-const known: Record<keyof LinearizableOptions, true> = { steps: true }
-
 /**
  * Checks that the clients' history is linearizable: every operation takes effect at one moment between its invocation and its completion
  * (Herlihy & Wing, 1990). It is judged at the end of the run, and undecided if the search runs out of steps. An operation that the model
@@ -169,9 +163,8 @@ const known: Record<keyof LinearizableOptions, true> = { steps: true }
  * @public
  */
 export function linearizable<S, I, O>(model: Model<S, I, O>, options: LinearizableOptions = {}): Check {
-  refuseUnknownFields('linearizable', options, known)
+  assertOptions('linearizable', options, { steps: STEPS })
   assertModel('linearizable', model)
-  assertSteps('linearizable', options.steps ?? 0)
   const judge = (history: RunEnd['history']): LinearizabilityResult | CheckResult => {
     try {
       return checkLinearizability(withEmptyAnswers(history, model) as never, model, options)

@@ -1,4 +1,3 @@
-import { assertHistory } from '../assert-history.js'
 import type { Operation } from '../../history/operation.js'
 import { askStep, type GrowthView, type Model } from '../model.js'
 import { decideCollection } from './collections.js'
@@ -17,7 +16,6 @@ type Decided = Decision & { readonly algorithm: Algorithm }
  * backtracking.
  */
 export function decide(operations: readonly Operation[], model: Model, budget: number): Decided {
-  assertHistory(operations)
   const isProven = model.proven !== undefined && model.proven === model.step
   const decided = decideByParts(operations, model, budget, isProven)
   if (isProven || decided.verdict !== 'ok' || isAllowed(decided.order(), operations, model)) return decided

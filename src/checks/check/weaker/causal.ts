@@ -16,8 +16,7 @@ export interface Contradiction {
 
 /** The result of the checks for weaker levels. @public */
 export interface WeakerResult {
-  /** `unknown` means that there was nothing to judge. */
-  readonly verdict: 'ok' | 'violation' | 'unknown'
+  readonly verdict: 'ok' | 'violation'
   readonly contradictions: readonly Contradiction[]
 }
 
@@ -54,12 +53,11 @@ export function checkCausalConsistency(
   }
   if (options.convergent && contradictions.length === 0)
     contradictions.push(...cyclicConflicts(sessions, causal, last))
-  return weakerResult(contradictions, history.length > 0)
+  return weakerResult(contradictions)
 }
 
-/** Combines contradictions, and whether there was anything to judge, into a result. */
-export function weakerResult(contradictions: readonly Contradiction[], observed: boolean): WeakerResult {
-  return { verdict: contradictions.length > 0 ? 'violation' : observed ? 'ok' : 'unknown', contradictions }
+export function weakerResult(contradictions: readonly Contradiction[]): WeakerResult {
+  return { verdict: contradictions.length > 0 ? 'violation' : 'ok', contradictions }
 }
 
 /** Returns the reads that no level allows: of a value that was never written, or that was written as a consequence of the read. */
@@ -140,8 +138,8 @@ function name({ operation: { process, input, output } }: Access): string {
 }
 
 /**
- * Judges whether replicas converged: all reads of a key that were invoked after the time `after` must return the same value. Without
- * such a read, the verdict is `unknown`.
+ * Judges whether replicas converged: all reads of a key that were invoked after the time `after` must return the same value. A history
+ * without such reads passes, so let the clients read each key at the end.
  *
  * @param options.after the time from which on replicas must agree, on the scale of the history (default: the completion of the last write with a known outcome)
  * @throws Error if the model does not describe registers
@@ -186,5 +184,5 @@ export function checkConvergence(
       })
     }
   }
-  return weakerResult(contradictions, first.size > 0)
+  return weakerResult(contradictions)
 }

@@ -1,9 +1,10 @@
 import { assertHistory } from '../assert-history.js'
-import { assertOptions, type OptionRule } from '../assert-options.js'
+import { assertOptions, STEPS } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
-import { askStep, assertKnownOperations, type Model, nondeterministic } from '../model.js'
+import { askStep, assertKnownOperations, type Model } from '../model.js'
 import { forNullElements } from '../linearizability/null-elements.js'
 import type { Verdict } from '../linearizability/result.js'
+import { searchWith } from '../own-model/own-model.js'
 import { structureKey } from '../values.js'
 
 /** The result of {@link checkSequentialConsistency}. @public */
@@ -15,15 +16,12 @@ export interface SequentialResult {
   readonly order: readonly Operation[]
 }
 
-const STEPS: OptionRule = ['a number from 0 on', (steps) => typeof steps === 'number' && steps >= 0]
-
 /**
  * Judges whether a history is sequentially consistent (Lamport 1979): whether there is one order of all operations that keeps the order of
  * each process and that `model` allows. Real time is ignored. The parts of the state cannot be judged separately, because this property
  * does not compose.
  *
- * An operation with unknown outcome may take effect at any position after the earlier operations of its process, or never. The verdict
- * for an empty history is `unknown`.
+ * An operation with unknown outcome may take effect at any position after the earlier operations of its process, or never.
  *
  * @param options.steps the largest number of operations to place, including backtracking (default 2 million); beyond it, the verdict is `unknown`
  * @example
@@ -40,10 +38,10 @@ export function checkSequentialConsistency<S, I, O>(
   assertHistory(operations)
   assertOptions('checkSequentialConsistency', options, { steps: STEPS })
   const { steps: budget = 2_000_000 } = options
-  if (operations.length === 0) return { verdict: 'unknown', steps: 0, order: [] }
-  assertKnownOperations(operations, model)
-  const deterministic: Model = model.steps ? nondeterministic(model as Required<Model>) : model
-  return new Search(operations, forNullElements(deterministic, operations)).run(budget)
+  return searchWith(model, operations, budget, (single, steps) => {
+    assertKnownOperations(operations, single)
+    return new Search(operations, forNullElements(single, operations)).run(steps)
+  })
 }
 
 /**

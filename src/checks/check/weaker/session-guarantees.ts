@@ -69,7 +69,7 @@ export function checkSessionGuarantees(
       view.passed(read)
     }
   }
-  return weakerResult(contradictions, history.length > 0)
+  return weakerResult(contradictions)
 }
 
 /** Returns the writes to the key of `read` that its session may expect to see. */

@@ -41,8 +41,7 @@ const sequential: Row[] = workloads.map((workload) => ({
     randomHistory(random, workload, 6)
       .sort((a, b) => a.invoked - b.invoked)
       .map((operation, id) => ({ ...operation, id, process: random.below(3) })),
-  judge: (history) =>
-    history.length === 0 ? 'unknown' : bruteForce(history, workload.model, { before: inSession }),
+  judge: (history) => bruteForce(history, workload.model, { before: inSession }),
   check: (history) => checkSequentialConsistency(history, workload.model).verdict,
 }))
 

@@ -160,7 +160,7 @@ const convergence: Row = {
     )
     return verdictOf(
       somePair(late, (a, b) => a.input.key === b.input.key && a.output !== b.output),
-      late.length > 0,
+      true,
     )
   },
   check: (history) => checks.checkConvergence(history, checks.kv()).verdict,

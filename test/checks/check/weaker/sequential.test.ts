@@ -55,8 +55,8 @@ describe('checkSequentialConsistency', () => {
     ]
     expect(checkSequentialConsistency(history, register(), { steps: 3 }).verdict).toBe('unknown')
   })
-  it('has nothing to judge in the empty history', () => {
-    expect(checkSequentialConsistency([], register()).verdict).toBe('unknown')
+  it('accepts the empty history', () => {
+    expect(checkSequentialConsistency([], register()).verdict).toBe('ok')
   })
   it('returns an order that the model allows', () => {
     for (const workload of workloads)
