@@ -1,3 +1,5 @@
+import { shown } from '../input/input-error.js'
+
 /**
  * A node's disk as its process sees it: named files of records. A record is plain data, written and checked as one (each carries a
  * checksum, as in a write-ahead log). Records that are not flushed do not survive a crash.
@@ -25,7 +27,11 @@ export interface Disk {
    * @throws DiskFullError when there is no space left.
    */
   append(file: string, record: unknown): void
-  /** Keeps the first `length` records of a file. */
+  /**
+   * Keeps the first `length` records of a file.
+   *
+   * @throws TypeError when `length` is not a whole number from 0 on.
+   */
   truncate(file: string, length: number): void
   /**
    * Replaces all records of a file atomically: after a crash the file has either the old or the new records, as if a new file had been
@@ -36,6 +42,20 @@ export interface Disk {
   replace(file: string, records: readonly unknown[]): void
   /** Waits until everything written so far is safe. The node handles no other event during that time. */
   flush(): void
+}
+
+/** @throws TypeError for a length that would silently remove the wrong records, such as the -1 of `indexOf` */
+export function checkLength(length: number): void {
+  if (!(length === Infinity || (Number.isInteger(length) && length >= 0)))
+    throw new TypeError(
+      `disk.truncate: found ${shown(length)}; expected the number of records to keep, 0 or more`,
+    )
+}
+
+/** @throws TypeError for a single record, which would silently empty the file */
+export function checkRecords(records: unknown): void {
+  if (!Array.isArray(records))
+    throw new TypeError(`disk.replace: found ${shown(records)}; expected a list of records, such as [state]`)
 }
 
 /** The disk of a process that hosts programs, with the functions of an operating system. @public */

@@ -104,7 +104,7 @@ export class Handling {
     try {
       if (typeof process.invoke !== 'function') throw MissingHandlerError.ofOperation(node)
       node.ignoredResult = false
-      const result: unknown = process.invoke(input, id)
+      const result: unknown = process.invoke(handedOver(input), id)
       const returned = (value: unknown): void => {
         node.ignoredResult = value !== undefined || (process.receive ?? process.timeout) === undefined
       }

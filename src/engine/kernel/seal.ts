@@ -76,6 +76,13 @@ function sealArray(value: readonly unknown[], hash: number, depth: number): numb
   return hash
 }
 
+/** Returns whether a value is a Uint8Array or a Buffer. Another subclass would lose its methods on a real network. */
+function isBytes(value: object): value is Uint8Array {
+  if (!(value instanceof Uint8Array)) return false
+  const { name } = value.constructor
+  return name === 'Uint8Array' || name === 'Buffer'
+}
+
 /** Seals an item of a long array. If it was frozen before, it will probably come again, and its words are kept. */
 function sealItem(item: object, hash: number, depth: number): number {
   const known = knownItems.get(item)
@@ -101,7 +108,7 @@ function add(hash: number, word: number): number {
 function sealObject(value: object, hash: number, depth: number): number {
   const prototype: unknown = Object.getPrototypeOf(value)
   if ((prototype !== Object.prototype && prototype !== null) || depth > DEPTH_LIMIT) {
-    if (value instanceof Uint8Array) return hashBytes(value, hash)
+    if (isBytes(value)) return hashBytes(value, hash)
     throw NOT_PLAIN
   }
   let names = 1
@@ -130,22 +137,34 @@ function hashBytes(bytes: Uint8Array, hash: number): number {
 
 /** Returns a sealed value for its next owner: the value itself, or a copy if it contains bytes. */
 export function handedOver<T>(value: T): T {
-  if (!anyBytes || typeof value !== 'object' || value === null || !holdBytes.has(value)) return value
-  return copied(value) as T
+  return hasBytes(value) ? (copied(value, sameBytes) as T) : value
 }
 
-function copied(value: unknown): unknown {
+/** Does the same as `handedOver`, but turns a Buffer into a Uint8Array. The hosts of programs exchange and store only these. */
+export function handedOverByHost<T>(value: T): T {
+  return hasBytes(value) ? (copied(value, (bytes) => new Uint8Array(bytes)) as T) : value
+}
+
+function hasBytes(value: unknown): boolean {
+  return anyBytes && typeof value === 'object' && value !== null && holdBytes.has(value)
+}
+
+/** Returns a copy of the same class. The method `slice` of a Buffer would share the memory. */
+const sameBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes)
+
+function copied(value: unknown, copyBytes: typeof sameBytes): unknown {
   if (typeof value !== 'object' || value === null) return value
-  const copy =
-    value instanceof Uint8Array
-      ? new Uint8Array(value)
-      : Object.freeze(
-          Array.isArray(value)
-            ? value.map(copied)
-            : Object.fromEntries(Object.entries(value).map(([key, field]) => [key, copied(field)])),
-        )
+  const copy = value instanceof Uint8Array ? copyBytes(value) : Object.freeze(withCopies(value, copyBytes))
   holdBytes.add(copy)
   return copy
+}
+
+function withCopies(value: object, copyBytes: typeof sameBytes): object {
+  if (Array.isArray(value)) return value.map((item) => copied(item, copyBytes))
+  const copy = Object.fromEntries(
+    Object.entries(value).map(([key, field]) => [key, copied(field, copyBytes)]),
+  )
+  return Object.getPrototypeOf(value) === null ? (Object.setPrototypeOf(copy, null) as object) : copy
 }
 
 function notPlainData(value: unknown): TypeError {
@@ -167,7 +186,7 @@ function offender(
   if (depth > DEPTH_LIMIT)
     return { found: `a cycle, or nesting deeper than ${DEPTH_LIMIT}`, path: path.slice(0, 3) }
   const prototype = Object.getPrototypeOf(value) as { constructor?: { name?: string } } | null
-  if (value instanceof Uint8Array) return undefined
+  if (isBytes(value)) return undefined
   if (!Array.isArray(value) && prototype !== Object.prototype && prototype !== null) {
     return { found: `an instance of ${prototype.constructor?.name ?? 'a class'}`, path }
   }

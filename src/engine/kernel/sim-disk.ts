@@ -1,4 +1,4 @@
-import type { HostDisk } from './disk.js'
+import { checkLength, checkRecords, type HostDisk } from './disk.js'
 import { hashString, mix } from './hash.js'
 import { EventKind, NONE } from './observer.js'
 import { handedOver, seal } from './seal.js'
@@ -12,6 +12,7 @@ interface Owner {
   mayAct(): boolean
   /** Called after each effect, because the node may crash at this point. */
   effect(): void
+  released<T>(value: T): T
 }
 
 /** The disk of a node for one incarnation. Each write is an effect. The disk cannot be used after the incarnation has ended. */
@@ -44,21 +45,23 @@ export class SimDisk implements HostDisk {
   append(file: string, record: unknown, needsSpace?: boolean): void {
     if (!this.env.mayAct()) return void this.scratch(file).push(record)
     const hash = seal(record)
-    const kept = handedOver(record)
+    const kept = this.env.released(record)
     this.node.disk.append(file, kept, this.safeFrom, needsSpace)
     this.wrote('append', file, hash, kept)
   }
 
   truncate(file: string, length: number): void {
     if (!this.env.mayAct()) return void this.scratch(file).splice(length)
+    checkLength(length)
     this.node.disk.truncate(file, length, this.safeFrom)
     this.wrote('truncate', file, length, length)
   }
 
   replace(file: string, records: readonly unknown[]): void {
     if (!this.env.mayAct()) return void this.scratchFiles.set(file, [...records])
+    checkRecords(records)
     const hash = seal(records)
-    const kept = handedOver(records)
+    const kept = this.env.released(records)
     this.node.disk.replace(file, kept, this.safeFrom)
     this.wrote('replace', file, hash, kept)
   }

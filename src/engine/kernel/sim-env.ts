@@ -23,7 +23,7 @@ import { EventKind, NONE } from './observer.js'
 import type { RandomStream, RandomStreams } from './random.js'
 import { forever, Remains } from './remains.js'
 import type { Roster } from './roster.js'
-import { handedOver, seal } from './seal.js'
+import { handedOver, handedOverByHost, seal } from './seal.js'
 import type { SettingsOfRun, VaryingEnv } from './settings.js'
 import { SimDisk } from './sim-disk.js'
 import type { Software } from './software.js'
@@ -78,6 +78,8 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   /** The start of the incarnation by the monotonic clock of the node. */
   private readonly startedAt: Micros
   private readonly streams = new Map<string, RandomStream>()
+  /** Each process has its own lists, because it may sort them. */
+  private readonly roles = new Map<string, readonly NodeId[]>()
   private remains: Remains | undefined
 
   constructor(
@@ -92,7 +94,14 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   }
 
   nodes(role: string): readonly NodeId[] {
-    return this.world.roster.ofRole(role)
+    let nodes = this.roles.get(role)
+    if (nodes === undefined) this.roles.set(role, (nodes = [...this.world.roster.ofRole(role)]))
+    return nodes
+  }
+
+  /** Returns a sealed value that leaves this process. Its bytes are copied, because the process may use them again. */
+  released<T>(value: T): T {
+    return this.host === null ? handedOver(value) : handedOverByHost(value)
   }
 
   send(to: NodeId, message: unknown): void {
@@ -105,7 +114,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
       if (world.turn.kind === EventKind.invoke) node.firstRequest ??= new Error('sent')
     }
     world.turn.onOutput?.()
-    world.traffic.send(node, receiver.index, handedOver(message), hash)
+    world.traffic.send(node, receiver.index, this.released(message), hash)
     this.effect()
   }
 
@@ -154,14 +163,16 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
       this.node.index,
       NONE,
       hash,
-      data === undefined ? text : { text, data },
+      data === undefined ? text : { text, data: handedOver(data) },
     )
   }
 
-  note(kind: string, data?: unknown): void {
+  note(kind: string, given?: unknown): void {
     if (!this.mayAct()) return
     const { turn, listener } = this.world
-    turn.record(EventKind.note, this.node.index, NONE, mix(hashString(kind), seal(data)), { kind, data })
+    const hash = mix(hashString(kind), seal(given))
+    const data = handedOver(given)
+    turn.record(EventKind.note, this.node.index, NONE, hash, { kind, data })
     outsideHandlers(() => listener.noted?.(this.node, kind, data))
   }
 
@@ -392,10 +403,11 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
       )
   }
 
-  private complete(outcome: 'ok' | 'fail' | 'info', output: unknown): void {
+  private complete(outcome: 'ok' | 'fail' | 'info', given: unknown): void {
     if (!this.mayAct()) return
     const { turn, listener } = this.world
-    const hash = mix(hashString(outcome), seal(output))
+    const hash = mix(hashString(outcome), seal(given))
+    const output = handedOver(given)
     turn.record(EventKind.complete, this.node.index, NONE, hash, { outcome, output })
     listener.completed?.(this.node, outcome, output)
   }

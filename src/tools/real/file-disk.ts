@@ -1,6 +1,6 @@
 import fs from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { type Disk, DiskError } from '../../engine/kernel/disk.js'
+import { checkLength, checkRecords, type Disk, DiskError } from '../../engine/kernel/disk.js'
 import { reasonOf } from '../../engine/kernel/reason-of.js'
 import { lock } from './folder-lock.js'
 import { headingOf, lineOf, textsIn } from './journal.js'
@@ -88,10 +88,12 @@ export class FileDisk implements Disk {
   }
 
   truncate(file: string, length: number): void {
+    checkLength(length)
     this.change(file, length, [])
   }
 
   replace(file: string, records: readonly unknown[]): void {
+    checkRecords(records)
     this.change(file, 0, Object.freeze(records))
   }
 
@@ -122,10 +124,7 @@ export class FileDisk implements Disk {
 
   private change(file: string, length: number, records: readonly unknown[]): void {
     if (this.failure !== undefined) throw this.failure
-    const [kept, texts] = [
-      Math.min(length || 0, this.files.get(file)?.length ?? 0),
-      Array.from(records, encode),
-    ]
+    const [kept, texts] = [Math.min(length, this.files.get(file)?.length ?? 0), Array.from(records, encode)]
     this.apply(file, kept, texts)
     this.unflushed += (this.unflushed && ',') + changeOf(file, kept, texts)
     if (this.unflushed.length > LARGE) this.flush()

@@ -36,6 +36,8 @@ const RANDOM_VALUES = 2 ** 47
 /** The environment of a process on a real machine. */
 export class RealEnv implements ClientEnv {
   readonly peers: readonly string[]
+  /** The process has its own lists, because it may sort them. */
+  private readonly roles: Roles
   private readonly timers = new Map<string, Alarm>()
   private readonly streams = new Map<string, RandomStream>()
   private readonly calls = new Map<string, (reply: Envelope) => void>()
@@ -48,15 +50,17 @@ export class RealEnv implements ClientEnv {
     private readonly node: Surroundings,
   ) {
     const { server, client } = node.roles
+    this.roles = { server: [...server], client: [...client] }
     this.peers = (server.includes(id) ? server : client).filter((other) => other !== id)
   }
 
   nodes(role: string): readonly string[] {
-    return role === 'server' || role === 'client' ? this.node.roles[role] : []
+    return role === 'server' || role === 'client' ? this.roles[role] : []
   }
 
   knows(id: string): boolean {
-    return this.nodes('server').includes(id) || this.nodes('client').includes(id)
+    const { server, client } = this.node.roles
+    return server.includes(id) || client.includes(id)
   }
 
   send(to: string, message: unknown): void {
@@ -161,7 +165,7 @@ export class RealEnv implements ClientEnv {
   }
 
   private after(ms: number, what: string, act: () => unknown): Alarm {
-    if (ms >= 0 && ms < Infinity) return this.node.events.after(ms, act)
+    if (ms >= 0 && ms < Infinity) return this.node.events.after(Number(ms), act)
     throw this.mistake(new RangeError(`${what} of ${this.id}: ${ms} is not a number of ms from 0 on`))
   }
 

@@ -8,7 +8,7 @@ import {
   refuseUnlessProcess,
 } from '../../engine/kernel/process.js'
 import { reasonOf } from '../../engine/kernel/reason-of.js'
-import { seal } from '../../engine/kernel/seal.js'
+import { handedOver, seal } from '../../engine/kernel/seal.js'
 import { Events } from './events.js'
 import { FileDisk } from './file-disk.js'
 import { MOST_CLIENTS, type RealNodeOptions, type RealTransport, type Roles, rolesOf } from './options.js'
@@ -134,7 +134,7 @@ class RunningNode implements RealNode {
     if (this.operations.length >= MOST_WAITING)
       return { outcome: 'fail', output: `${MOST_WAITING} operations wait already` }
     this.events.add(() => this.invokeNext())
-    return new Promise((resolve) => this.operations.push({ input, resolve }))
+    return new Promise((resolve) => this.operations.push({ input: handedOver(input), resolve }))
   }
 
   async call<R>(to: string, request: unknown, options: CallOptions): Promise<R> {
@@ -144,11 +144,12 @@ class RunningNode implements RealNode {
     if (!(options?.timeout >= 0 && options.timeout < Infinity))
       throw new InputError('call', `found ${shown(options)}; expected options such as { timeout: 1000 }`)
     if (this.isStopping) throw new Error(`${this.env.id} has stopped`)
+    const copy = handedOver(request)
     return new Promise((resolve, reject) => {
       this.callers.add(reject)
       this.events.add(() =>
         this.env
-          .call<R>(to, request, options)
+          .call<R>(to, copy, options)
           .then(resolve, reject)
           .then(() => this.callers.delete(reject)),
       )
@@ -159,7 +160,8 @@ class RunningNode implements RealNode {
     if (this.process.operate === undefined)
       throw new InputError('operate', `${this.env.id} has no method operate`)
     seal(given)
-    this.events.add(() => this.process.operate!(command, given))
+    const copy = handedOver(given)
+    this.events.add(() => this.process.operate!(command, copy))
   }
 
   stop(): Promise<void> {
@@ -192,7 +194,7 @@ class RunningNode implements RealNode {
     if (this.current === undefined)
       throw new Error(`${this.env.id} ended an operation while it had none in progress`)
     seal(output)
-    this.current.resolve({ outcome, output })
+    this.current.resolve({ outcome, output: handedOver(output) })
     this.current = undefined
     if (this.operations.length > 0) this.events.add(() => this.invokeNext())
   }

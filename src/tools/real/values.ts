@@ -9,7 +9,8 @@ function tagOf(value: unknown): string | undefined {
   if (typeof value === 'number')
     return Object.is(value, -0) ? '~n-0' : Number.isFinite(value) ? undefined : `~n${value}`
   if (typeof value === 'bigint') return `~i${value}`
-  if (value instanceof Uint8Array) return `~b${Buffer.from(value).toString('base64')}`
+  if (value instanceof Uint8Array)
+    return `~${Buffer.isBuffer(value) ? 'B' : 'b'}${Buffer.from(value).toString('base64')}`
   return value === undefined ? '~u' : undefined
 }
 
@@ -36,6 +37,8 @@ const UNTAG: Readonly<Record<string, (text: string) => unknown>> = {
   n: Number,
   i: BigInt,
   b: (text) => new Uint8Array(Buffer.from(text, 'base64')),
+  // A small Buffer of Node's pool would share its memory with others.
+  B: (text) => Buffer.from(new Uint8Array(Buffer.from(text, 'base64')).buffer),
   u: () => undefined,
 }
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { type ClientEnv, run, scenario, story } from 'seedbed'
 import { handedOver, seal } from '../../../src/engine/kernel/seal.js'
 import { Lab } from '../../lab.js'
 
@@ -133,6 +134,25 @@ describe('a message once sent', () => {
     expect(String(receiver)).toContain('Cannot assign to read only property')
     expect(receiver.stack).toContain('seal.test.ts')
     expect(message).toEqual({ type: 'x', list: [1] })
+  })
+
+  it('has its own bytes in the history and in notes too', async () => {
+    const bytes = Buffer.from('hi')
+    const client = (env: ClientEnv) => ({
+      invoke(input: Buffer) {
+        env.note('read', { bytes })
+        env.ok(bytes)
+        for (const one of [bytes, input]) one.fill(0)
+      },
+    })
+    const clients = { count: 1, process: client, workload: { draw: () => [], probe: () => 0 } }
+    const parts = { name: 'bytes', servers: { count: 1, process: () => ({}) }, clients, duration: 1 }
+    const reading = story(scenario({ ...parts, checks: [], defaultChecks: false }), async (sim) => {
+      await sim.ask('c1', Buffer.from('in'))
+      const [[{ input, output }], [{ data }]] = [sim.history, sim.notes]
+      expect([input, output, data.bytes].map(String)).toEqual(['in', 'hi', 'hi'])
+    })
+    expect((await run(reading, { seed: 1 })).violations).toEqual([])
   })
 
   it('nor can a record once written, a note or an answer', async () => {

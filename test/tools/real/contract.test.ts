@@ -111,8 +111,48 @@ describe.each([
     expect(await play(relay, ask(odd()), ask(), ask(Buffer.from([1])))).toStrictEqual([
       odd(),
       undefined,
-      new Uint8Array([1]),
+      Buffer.from([1]),
     ])
+  })
+
+  it('keeps the class of bytes, and copies them', async () => {
+    const server = serving(({ disk }, { bytes }) => {
+      disk.append('log', { bytes })
+      bytes.fill(0)
+      disk.read<any>('log')[0].bytes.fill(0)
+      return disk.read('log')
+    })
+    const step: Step = (env) => {
+      const bytes = [Buffer.from('hi'), Uint8Array.of(1)]
+      const answers = bytes.map((one) => env.call('a', { bytes: one }, patient))
+      for (const one of bytes) one.fill(9)
+      return Promise.all(answers).then((all) => all.map((records: any) => records.at(-1).bytes))
+    }
+    expect(await play(server, step)).toStrictEqual([[Buffer.from('hi'), Uint8Array.of(1)]])
+  })
+
+  it('gives each process its own lists of nodes', async () => {
+    const step: Step = (env) => ((env.nodes('server') as string[]).reverse(), env.call('a', 0, patient))
+    expect(
+      await play(
+        serving((env) => [...env.nodes('server')]),
+        step,
+      ),
+    ).toEqual([['a', 'b']])
+  })
+
+  it('ignores the timeout of a call that has lost a race', async () => {
+    const step: Step = async (env) => {
+      const first = await Promise.race([env.call('a', 0, { timeout: 20 }), env.sleep(1).then(() => 'sleep')])
+      await env.sleep(40)
+      return first
+    }
+    expect(
+      await play(
+        serving((env) => env.sleep(1e10)),
+        step,
+      ),
+    ).toEqual(['sleep'])
   })
 
   it('freezes a message on both sides, and refuses other data', async () => {
@@ -146,6 +186,9 @@ describe.each([
   it.each([
     ['is not a function', (env: any) => env.nothing()],
     ['there is no node "z"; there are a, b, c1', (env: Env) => env.send('z', 1)],
+    ['disk.truncate: found -1', (env: Env) => env.disk.truncate('log', -1)],
+    ['disk.replace: found {"term":1}', (env: any) => env.disk.replace('state', { term: 1 })],
+    ['found an instance of Key', (env: Env) => env.send('b', new (class Key extends Uint8Array {})(1))],
     ['timer "t" of a: -1 is not a number of ms from 0 on', (env: Env) => env.setTimer('t', -1)],
   ])('ends a server for a bug: %s', async (message, bug) => {
     await expect(play(serving(bug), ask())).rejects.toThrow(message)
