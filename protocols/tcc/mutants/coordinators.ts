@@ -126,7 +126,7 @@ export const endsWithoutAnswer = mutant(
   {
     coordinator: class extends TccCoordinator {
       protected override async insist(transaction: TccTransaction, branch: number): Promise<void> {
-        void this.ask(transaction.decision!, transaction, branch, this.settings.callTimeout)
+        this.ask(transaction.decision!, transaction, branch, this.settings.callTimeout).catch(() => undefined)
       }
     },
   },

@@ -48,7 +48,8 @@ export interface Env<M = any> {
   /**
    * Sends a request and resolves to the reply of the other side's `serve`.
    *
-   * @throws (rejects) CallTimeoutError when no reply came within `timeout` ms.
+   * @throws (rejects) CallTimeoutError when no reply came within `timeout` ms; RemoteError when `serve` threw. If nothing awaits or catches
+   * the error, it ends the node.
    */
   call<R>(to: NodeId, request: M, options: CallOptions): Promise<R>
 }

@@ -180,9 +180,8 @@ export class OpenCall<R = unknown> {
     this.reject = reject
   })
 
-  /** Rejects the call. If no code waits for the reply, the error is ignored. */
+  /** Rejects the call. If no code waits for the reply, the error ends the node, as it does on a real machine. */
   fail(error: Error): void {
-    this.reply.catch(() => undefined)
     const { stack } = this.caller ?? {}
     if (stack !== undefined)
       error.stack = `${error.name}: ${error.message}${stack.slice(stack.indexOf('\n'))}`
@@ -218,6 +217,6 @@ export interface WorldListener {
   queued?(arrival: number): void
   /** Called when a request stops waiting. It came with the event `arrival`, and was processed or rejected in the event `turn`. */
   unqueued?(arrival: number, turn: number, refused: boolean): void
-  /** Called when a handler of this node did something that the seed does not decide. */
-  nondeterministic?(node: NodeId, sentence: string): void
+  /** Called when a handler of this node, or without a node the story, did something that the seed does not decide. */
+  nondeterministic?(node: NodeId | undefined, sentence: string): void
 }

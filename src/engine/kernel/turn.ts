@@ -44,8 +44,8 @@ export class Turn {
     private readonly observer: Observer,
     private readonly listener: WorldListener,
     readonly steps: Steps,
-    /** Receives the error of a callback that the host has called during a turn, such as a tick. */
-    readonly escaped: (error: unknown) => void,
+    /** Receives the error of a callback that the host has called during a turn, such as a tick, or of a promise of unknown origin. */
+    readonly escaped: (error: unknown, promise?: Promise<unknown>) => void,
   ) {}
 
   /** Records an effect of the event. */

@@ -71,6 +71,7 @@ export class World implements Surroundings, Batch {
   readonly lifecycle: Lifecycle
   readonly calls: Calls
   readonly handling: Handling
+  readonly watch: Watch
   readonly guard: WorldGuard
   /** Present if the console output is dropped. */
   readonly silence: Silence | undefined
@@ -112,7 +113,9 @@ export class World implements Surroundings, Batch {
     const steps = new StepLimit(limits?.steps ?? MOST_STEPS, (id, error) =>
       this.handling.caught(roster.named(id), error),
     )
-    const turn = new Turn(scheduler, observer, listener, steps, (error) => this.escaped(error))
+    const turn = new Turn(scheduler, observer, listener, steps, (error, promise) =>
+      this.escaped(error, promise),
+    )
     const traffic = new Traffic(turn, scheduler, roster, transport, listener)
     const timers = new Timers(turn, scheduler)
     const lifecycle = new Lifecycle(turn, scheduler, traffic, timers, listener, (node) => this.boot(node))
@@ -123,6 +126,7 @@ export class World implements Surroundings, Batch {
     this.lifecycle = lifecycle
     const guard = guardOf(this, watch)
     const calls = new Calls(turn, guard, listener, (node, error) => this.handling.caught(node, error))
+    this.watch = watch
     this.guard = guard
     this.calls = calls
     const handling = new Handling({ turn, scheduler, roster, calls, lifecycle, listener, guard })
@@ -349,9 +353,13 @@ export class World implements Surroundings, Batch {
   }
 
   /** Without a watch, a callback may run after its event. `run` then throws its error, because no node is known. */
-  private escaped(error: unknown): void {
-    const { node } = this.turn
-    if (node !== null) this.handling.caught(node, error)
+  private escaped(error: unknown, promise?: Promise<unknown>): void {
+    // A watch knows the promises of handlers, so this one is from a check.
+    const node = promise !== undefined && this.watch !== 'none' ? null : this.turn.node
+    const host = node?.env?.host
+    if (promise !== undefined && host?.uncaught !== undefined)
+      host.uncaught(error, 'unhandledRejection', promise)
+    else if (node !== null) this.handling.caught(node, error)
     else if (error !== CRASH_SIGNAL && !this.guard.strayError()) this.stray ??= { error }
   }
 

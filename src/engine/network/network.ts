@@ -245,6 +245,14 @@ export class Network implements Transport {
     }
   }
 
+  /** Returns the messages that wait in clogged links. `sent` identifies the event of the sending. @internal */
+  heldMessages(): { from: string; to: string; message: unknown; sent: number }[] {
+    return this.used.flatMap((place) => {
+      const { from, to, held } = this.links[place]!
+      return held.map(({ message, sent }) => ({ from, to, message, sent }))
+    })
+  }
+
   /** Sets the time at which the delays and losses of the plan begin to apply. @internal */
   beginDecisionsAt(time: Micros): void {
     this.decided.period.from = time

@@ -275,7 +275,7 @@ export class Simulation implements WorldListener {
       if (error instanceof LimitError) return void this.monitors.undecided.push(error.message)
       // Otherwise the changes of programs to built-in objects would reach later runs.
       this.world.end()
-      throw error
+      throw this.monitors.unusable ?? error
     }
   }
 
@@ -342,9 +342,9 @@ export class Simulation implements WorldListener {
   }
 
   /** Reports only the first occurrence, because it may cause the later ones. */
-  nondeterministic(node: NodeId, sentence: string): void {
+  nondeterministic(node: NodeId | undefined, sentence: string): void {
     if (this.monitors.violations.some(({ check }) => check === 'determinism')) return
-    this.monitors.violated('determinism', sentence, this.world.nodeNamed(node))
+    this.monitors.violated('determinism', sentence, node === undefined ? node : this.world.nodeNamed(node))
   }
 
   /** Records the state of a node, for reports. */

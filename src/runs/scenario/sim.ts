@@ -82,7 +82,7 @@ export interface Sim<S = Scenario> {
   step(count?: number, options?: Within): Promise<boolean>
   /** Lets a timer of a node expire at once, as a fast clock would. Resolves to false if the timer is not set. Programs do not support this. */
   expire<T extends string>(node: Node<S, T>, timer: string): Promise<boolean>
-  /** Calls a condition now and after every event. Resolves to its first result that counts as true. */
+  /** Calls a condition now and after every event. Resolves to its first result that counts as true. A promise or an empty list is an error. */
   until<T>(condition: () => T, options?: Within): Promise<Truthy<T>>
   /** Runs until a node has handled its next timer, or the next one with this `name`. The end of a sleep and the time limit of a call count too. */
   nextTimer<T extends string>(node: Node<S, T>, options?: Within & { readonly name?: string }): Promise<void>
@@ -132,7 +132,7 @@ export interface Sim<S = Scenario> {
   messages<const F extends Names, const T extends Names>(filter?: MessageFilter<S, F, T>): SimMessage[]
   /** Keeps messages from arriving, also those that are already under way. They arrive when this ends. */
   hold<const F extends Names, const T extends Names>(filter?: MessageFilter<S, F, T>): Lasting
-  /** Loses messages until this ends, also those that are under way or held. */
+  /** Loses the messages that are under way or held, and those that are sent until this ends. */
   loseAll<const F extends Names, const T extends Names>(filter?: MessageFilter<S, F, T>): Lasting
   /** Lets a message arrive at once, even if it is held. With a filter, it waits for the first such message. */
   deliver<const F extends Names, const T extends Names>(

@@ -171,13 +171,13 @@ describe('a call', () => {
     ])
   })
 
-  it('that nobody waits for may fail without an error', async () => {
+  it('that nobody waits for ends its node if it fails', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({ start: () => void env.call('n2', { type: 'ask' }, { timeout: 10 }) }),
       n2: () => ({ serve: () => Promise.reject(new Error('no')) }),
     })
     await lab.run(100)
-    expect(lab.uncaught).toEqual([])
+    expect(lab.uncaught).toMatchObject([{ name: 'RemoteError', message: 'no' }])
   })
 
   it('is answered by what a later one, served at once, wakes', async () => {

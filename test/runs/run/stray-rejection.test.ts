@@ -1,5 +1,5 @@
-import { expect, it } from 'vitest'
-import { type Env, run, scenario } from 'seedbed'
+import { describe, expect, it } from 'vitest'
+import { at, ensure, type Env, run, scenario, type ScenarioOptions } from 'seedbed'
 
 it('a rejected promise that nobody awaits is an uncaught error, and no difference between two runs', async () => {
   const process = (env: Env) => ({
@@ -16,4 +16,64 @@ it('a rejected promise that nobody awaits is an uncaught error, and no differenc
   expect(violations).toMatchObject([
     { check: 'no-uncaught-errors', message: expect.stringContaining('broken') },
   ])
+})
+
+const refusing = { serve: () => Promise.reject(new Error('broken')) }
+const failing = async () => {
+  throw new Error('broken')
+}
+const withStart = (start: (env: Env) => unknown, more: Partial<ScenarioOptions> = {}) =>
+  scenario({
+    name: 'stray',
+    servers: { count: 1, process: (env: Env) => ({ ...refusing, start: () => start(env) }) },
+    checks: [],
+    duration: 100,
+    ...more,
+  })
+
+describe.each([true, false])('with guard: %s', (guard) => {
+  it.each<[string, (env: Env) => unknown]>([
+    ['a call', (env) => void env.call('n1', 1, { timeout: 50 })],
+    ['code after a sleep, in the last event', (env) => void env.sleep(100).then(failing)],
+    [
+      'a call that is awaited too late',
+      async (env) => {
+        const reply = env.call('n1', 1, { timeout: 50 })
+        await env.sleep(10)
+        await reply.catch(() => undefined)
+      },
+    ],
+  ])('the error of %s ends its node', async (_, start) => {
+    const { violations } = await run(withStart(start), { seed: 1, guard })
+    expect(violations).toMatchObject([
+      { check: 'no-uncaught-errors', node: 'n1', message: expect.stringContaining('broken') },
+    ])
+  })
+})
+
+it('a later crash does not hide such an error', async () => {
+  const crashing = withStart(() => void failing())
+  const { violations } = await run(crashing, {
+    seed: 1,
+    plan: { faults: [at(5).crash('n1').until(200)], operations: [] },
+  })
+  expect(violations).toMatchObject([{ check: 'no-uncaught-errors' }])
+})
+
+it('a full disk in such a promise ends the node, and is no bug', async () => {
+  const writing = withStart((env) => {
+    void env.sleep(10).then(() => env.disk.append('log', 1))
+  })
+  const plan = { faults: [{ at: 1, fault: 'disk-full', node: 'n1' } as const], operations: [] }
+  expect((await run(writing, { seed: 1, plan, outsideModel: true })).violations).toEqual([])
+})
+
+it('such an error of a check rejects its run', async () => {
+  const checks = [ensure('careless', () => (void failing(), true))]
+  await expect(
+    run(
+      withStart(() => undefined, { checks }),
+      { seed: 1 },
+    ),
+  ).rejects.toThrow('broken')
 })

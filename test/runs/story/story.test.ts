@@ -164,6 +164,47 @@ describe('messages', () => {
     expect([heard(sim), heard(sim, 'n3')]).toEqual([[], [1]])
   })
 
+  passes('are lost if they are sent or under way while loseAll holds, however soon it ends', async (sim) => {
+    sim.request('c1', 1)
+    await sim.until(() => sim.messages({ to: 'n2' }).length)
+    sim.loseAll({ to: 'n2' }).end()
+    const losing = sim.loseAll({ to: 'n3' })
+    await sim.until(() => sim.history[0].completed)
+    sim.request('c1', 1)
+    await sim.until(() => sim.node('n1').process!.count === 2)
+    losing.end()
+    await sim.advance(50)
+    expect([heard(sim), heard(sim, 'n3')]).toEqual([[2], []])
+  })
+
+  passes('are lost in a clogged link, and cannot be listed or delivered once they are lost', async (sim) => {
+    sim.inject('clog', { from: ['n1'], to: ['n2'] })
+    sim.loseAll({ type: 'count' })
+    sim.request('c1', 1)
+    await sim.until(() => sim.node('n1').process!.count)
+    expect(sim.messages({ type: 'count' })).toEqual([])
+    sim.heal()
+    await sim.advance(50)
+    expect([heard(sim), heard(sim, 'n3')]).toEqual([[], []])
+  })
+
+  passes('are shown to a filter of loseAll once', async (sim) => {
+    let seen = 0
+    sim.loseAll(({ to }) => to === 'n2' && ++seen % 2 === 0)
+    for (let n = 0; n < 4; n++) await Promise.all([sim.ask('c1', 1), sim.until(() => sim.messages().length)])
+    expect(heard(sim)).toEqual([1, 3])
+  })
+
+  it.each<[string, Script]>([
+    ['hold', (sim) => (sim.hold(({ body }) => body.tpye), sim.ask('c1', 1))],
+    [
+      'messages',
+      (sim) => (sim.request('c1', 1), sim.step(1).then(() => sim.messages(({ body }) => body.tpye))),
+    ],
+  ])('leave a campaign undecided if the filter of %s never answers', async (_, script) => {
+    expect((await judgeCampaign(story(counters, script), { seeds: 2 })).verdict).toBe('undecided')
+  })
+
   it.each([
     ['count', 'pass'],
     ['cuont', 'undecided'],
@@ -239,6 +280,42 @@ describe('faults', () => {
   })
 })
 
+describe('a race', () => {
+  const late = async (sim: Sim<typeof counters>) => {
+    await Promise.all([sim.advance(300), sim.advance(400)])
+    return 'late'
+  }
+
+  passes('may leave waits, requests and helper functions open', async (sim) => {
+    sim.hold({ from: 'c2' })
+    expect(await Promise.race([sim.ask('c1', 1), sim.ask('c2', 1), late(sim)])).toBe(1)
+    expect(await Promise.any([sim.ask('c1', -1), sim.advance(20).then(() => 'first'), late(sim)])).toBe(
+      'first',
+    )
+    await expect(Promise.all([sim.ask('c1', -1), late(sim)])).rejects.toThrow('only upwards')
+  })
+
+  passes('ignores the later error of a loser', async (sim) => {
+    await Promise.race([sim.advance(1), sim.until(() => false, { within: 5 })])
+    const both = await Promise.allSettled([sim.ask('c1', -1), sim.advance(50)])
+    expect(both.map(({ status }) => status)).toEqual(['rejected', 'fulfilled'])
+  })
+
+  it('leaves the functions of Promise as they were', async () => {
+    const before = Object.getOwnPropertyDescriptors(Promise)
+    await play((sim) => Promise.race([sim.advance(1)]))
+    expect(Object.getOwnPropertyDescriptors(Promise)).toEqual(before)
+  })
+})
+
+describe('a story may return', () => {
+  passes('the result of a wait, even false', (sim) => sim.expire('n1', 'tock'))
+  passes('results in a list', (sim) => Promise.all([sim.expire('n1', 'tock'), sim.until(() => 'a text')]))
+  passes('the error of a wait', (sim) => sim.ask('c1', -1).catch((error: unknown) => error))
+  passes('the result of expect', (sim) => expect(sim.now).to.equal(0))
+  passes('a name', (sim) => sim.servers[0].id)
+})
+
 describe('a failure', () => {
   it('of expect has its line, steps and replay', async () => {
     const wrong = story(
@@ -280,6 +357,11 @@ describe('a failure', () => {
     ['no timer "tock" of n1 (set: tick) expired', (sim) => sim.nextTimer('n1', { name: 'tock' })],
     ['sim.crash got undefined instead of a node', (sim) => sim.crash(sim.servers[7])],
     ['was not awaited by then', (sim) => expect(sim.ask('c1', 1)).toBe(1)],
+    ['the story returned false', async (sim) => (await sim.ask('c1', 1)) === 2],
+    [
+      'false in the list',
+      (sim) => Promise.all(sim.clients.map(async (one) => (await sim.ask(one, 1)) === 1)),
+    ],
     ['only read', (sim) => sim.node('n1').process!.start()],
     ['TypeError', (sim) => (sim.hold(({ body }) => body.a.b), sim.ask('c1', 1))],
   ])('says: %s', async (text, script) => {
@@ -303,6 +385,50 @@ it.each<[string, (sim: any) => unknown]>([
   ['sim.inject.rate', (sim) => sim.inject('loss', { rate: 2 })],
   ['takes effect at the next await', (sim) => (sim.restart('n1'), sim.node('n1').process)],
   ['found 100 after the node', (sim) => sim.pause('n1', 100)],
+  [`condition of sim.until.. ${HERE} returned ..;`, (sim) => sim.until(() => []).catch(() => undefined)],
+  ['returned a Set of 0', (sim) => sim.until(() => new Set())],
+  [
+    'has no return',
+    (sim) =>
+      Promise.race([
+        sim.advance(1),
+        sim.until(() => {
+          void sim.now
+        }),
+      ]),
+  ],
+  [
+    `filter of sim.hold.. ${HERE} returned a promise`,
+    (sim) => (sim.hold(async () => false), sim.ask('c1', 1)),
+  ],
+  [
+    'filter of sim.lose.* returned .*; expected true',
+    (sim) => (sim.request('c1', 1), sim.lose(() => () => true)),
+  ],
+  ['the story returned async', () => async () => undefined],
+  ['the story returned an iterator', function* () {}],
+  ['the story returned the error "late"', () => new Error('late')],
+  ['the story returned "not two"', async (sim) => (await sim.ask('c1', 1)) === 2 || 'not two'],
+  ['the story returned ."verdict"', () => ({ verdict: 'fail', message: 'no' })],
+  [`found NaN.* ${HERE}`, (sim) => Promise.allSettled([(async () => sim.advance(NaN))()])],
+  ['sim.ask.within: found "5"', (sim) => sim.ask('c1', 1, { within: '5' })],
+  ['500 is not an object of options', (sim) => sim.nextTimer('n1', 500)],
+  ['expected the name of a timer', (sim) => sim.expire('n1')],
+  ['found an instance of Array', (sim) => sim.deliver(sim.messages())],
+  ['found an instance of RegExp', (sim) => sim.loseAll(/count/)],
+  ['sim.hold.type: found', (sim) => sim.hold({ type: ['count'] })],
+  ['found 100 after the filter', (sim) => sim.loseAll({}, 100)],
+  ['sim.heal: found "n1"', (sim) => sim.heal('n1')],
+  ['found nothing after the kind', (sim) => sim.inject('loss')],
+  [
+    `Promise.race.. ${HERE} is not awaited`,
+    (sim) => (void Promise.race([sim.advance(1), sim.advance(99)]), sim.advance(5)),
+  ],
+  ['was still waiting', (sim) => void Promise.all([sim.advance(1), sim.advance(2)])],
+  [
+    'still waiting outside of Promise.race',
+    (sim) => (void sim.advance(500).then(String), Promise.race([sim.advance(1), sim.advance(99)])),
+  ],
   ['has no twin', (sim) => sim.inject('twins', { node: 'n1', groups: [[], []] })],
 ])('refuses a story: %s', async (text, script) => {
   await expect(play(script)).rejects.toMatchObject({

@@ -110,6 +110,14 @@ export function wholeStack(): string[] {
   return frames
 }
 
+/**
+ * Returns whether the running code only prepares the report of an error. The package source-map calls `Math.random` while jest formats a
+ * stack, and `node:assert` opens the output to ask for its colours.
+ */
+export function isReporting(): boolean {
+  return wholeStack().some((frame) => /^[^(]*(prepareStackTrace|\bgetStd(out|err)\b)/.test(frame))
+}
+
 /** Returns a text such as ` (shop.js:12)`, or an empty text if the line is unknown. */
 export function atLine(line: string | undefined): string {
   return line === undefined ? '' : ` (${line})`

@@ -1,12 +1,18 @@
 import { counter, letAct } from '../acting.js'
-import { caller } from './calling-line.js'
+import { caller, isReporting } from './calling-line.js'
 import { type AsyncHooks, builtinModule, hostGlobals, startedSoFar } from './host.js'
-import { Started, watchAwaits, watchAwaitsLightly } from './foreign.js'
+import { Ours, Started, watchAwaits, watchAwaitsLightly } from './foreign.js'
 import { realWork } from './real-work.js'
-import type { Site, Watched, WatchedLightly } from './site.js'
+import type { Site, Watched, WatchedLightly, WatchedStory } from './site.js'
 
-/** The lightly watched world that is running, or whose promises settle after its turn. */
-export const present: { guard: WatchedLightly | null } = { guard: null }
+export const present = {
+  /** The lightly watched world that is running, or whose promises settle after its turn. */
+  guard: null as WatchedLightly | null,
+  /** The story whose code is running. */
+  story: null as WatchedStory | null,
+  /** The number of active calls to observers when that code began. A condition is such a call itself. */
+  depth: 0,
+}
 /** The closely watched world whose loop is running. All code that runs meanwhile was called by it. */
 let spinning: Watched | null = null
 /**
@@ -24,6 +30,8 @@ const hooks = builtinModule<AsyncHooks>('node:async_hooks')
 const tracking = hooks?.createHook({
   init(_id, type, _trigger, resource) {
     if (present.guard !== null) return
+    const story = actingStory()
+    if (story !== null) return startedByStory(story, type, resource)
     const site = origin()
     if (site === null) return
     Started.mark(resource, site)
@@ -33,9 +41,21 @@ const tracking = hooks?.createHook({
     // The host schedules this resource to finish its interrupted processing later.
     if (round.interrupted && type === 'Immediate') return
     const work = realWork(type)
-    if (work !== undefined) site.world.startedRealWork(site, work)
+    if (work !== undefined && !isReporting()) site.world.startedRealWork(site, work)
   },
 })
+
+/** Marks a promise of a story, because that of a condition may be rejected while the world runs. Both watches may report it. */
+function markIfOfStory(promise: object): void {
+  const story = actingStory()
+  if (story !== null && Ours.owner(promise) === undefined) Ours.mark(promise, story)
+}
+
+function startedByStory(story: WatchedStory, type: string, resource: object): void {
+  if (type === 'PROMISE') return markIfOfStory(resource)
+  const work = realWork(type)
+  if (work !== undefined && story.isOn && !isReporting()) story.startedRealWork(work)
+}
 
 /** Whether this host reports which code started a promise. */
 export const tracksPromises = tracking !== undefined
@@ -49,7 +69,7 @@ export const ownsBatches = tracksPromises || hostGlobals.WorkerGlobalScope !== u
 // Messages to a worker may arrive between two turns. Their listeners do not belong to the run, which goes on with its next turn.
 if (hostGlobals.WorkerGlobalScope !== undefined)
   hostGlobals.addEventListener?.('message', () => {
-    present.guard = null
+    present.guard = present.story = null
     spinning = null
   })
 
@@ -63,7 +83,7 @@ let endLightly: (() => void) | null = null
 
 export function startTracking(watch: 'close' | 'light'): void {
   if (watch === 'light') {
-    endLightly = watchAwaitsLightly(watchedLightly)
+    endLightly = watchAwaitsLightly(watchedLightly, markIfOfStory)
     return
   }
   tracking?.enable()
@@ -84,6 +104,17 @@ export function stopTracking(watch: 'close' | 'light'): void {
 /** Returns the lightly watched world whose code is running. Returns null for code of observers. */
 export function watchedLightly(): WatchedLightly | null {
   return watching.calls > 0 ? null : present.guard
+}
+
+/** Marks all code from now on as that of a story, or with null as that of none. */
+export function enterStory(story: WatchedStory | null, depth = watching.calls): void {
+  present.story = story
+  present.depth = depth
+}
+
+/** Returns the story whose code is running. Returns null for observers that it has called, such as `console.log`. */
+export function actingStory(): WatchedStory | null {
+  return present.story !== null && watching.calls === present.depth ? present.story : null
 }
 
 /** Returns the event whose handler started the running code; null if no handler did. */

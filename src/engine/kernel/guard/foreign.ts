@@ -91,13 +91,17 @@ export function watchAwaits(origin: () => Site | null, line: () => string | unde
  * Marks a lightly watched world as suspected when one of its handlers waits for such a promise.
  *
  * @param watched - returns the world whose code is running
+ * @param other - receives the promises of all other code
  * @returns a function that stops the watch
  */
-export function watchAwaitsLightly(watched: () => WatchedLightly | null): () => void {
+export function watchAwaitsLightly(
+  watched: () => WatchedLightly | null,
+  other: (promise: object) => void,
+): () => void {
   if (v8 === undefined || util === undefined) return () => {}
   return v8.promiseHooks.onInit((promise, awaited) => {
     const guard = watched()
-    if (guard === null) return
+    if (guard === null) return other(promise)
     Ours.mark(promise, guard)
     if (awaited === undefined || Ours.owner(awaited) === guard) return
     if (guard.handles && isOpen(awaited)) guard.suspect()

@@ -1,8 +1,8 @@
 import { actingHost, actingTurn } from '../acting.js'
 import { CRASH_SIGNAL } from '../host-env.js'
 import { NondeterminismError } from './calling-line.js'
-import { currentSite, originOf, round } from './context.js'
-import type { WatchedLightly } from './site.js'
+import { actingStory, currentSite, originOf, present, round } from './context.js'
+import type { WatchedLightly, WatchedStory } from './site.js'
 import { hostGlobals, runningResources } from './host.js'
 import { Ours } from './foreign.js'
 
@@ -97,28 +97,30 @@ function realWorkThrew(error: unknown): boolean {
   return runningResources().some((id) => ranges.some(([first, last]) => first < id && id < last))
 }
 
+/** Passes the rejection of a promise that nobody awaits to its run. Returns false if it belongs to none. */
+function runRejected(reason: unknown, promise: Promise<unknown>): boolean {
+  if (stoppedHandler(reason)) return true
+  const site = originOf(promise)
+  // The host reports a rejection before it runs other code. So one during a batch belongs to that batch.
+  const owner = actingStory() ?? (Ours.owner(promise) as WatchedLightly | WatchedStory | undefined)
+  const guard = owner ?? present.guard
+  const turn = actingTurn()
+  if (site !== undefined) site.world.strayRejection(site, reason, promise)
+  else if (guard !== null) guard.strayRejection(reason, promise)
+  else if (turn !== null) turn.escaped(reason, promise)
+  else return false
+  return true
+}
+
+/** Keeps the host from warning about a promise of a run that gets a handler after its rejection was reported. */
+function runHandledLate(promise: Promise<unknown>): boolean {
+  actingHost()?.handledLate?.(promise)
+  return actingTurn() !== null || actingStory() !== null
+}
+
 function filtered(this: unknown, event: string, ...details: unknown[]): boolean {
   if (event === 'uncaughtException' && (runThrew(details[0]) || realWorkThrew(details[0]))) return true
-  if (event === 'unhandledRejection') {
-    const [reason, promise] = details
-    if (stoppedHandler(reason)) return true
-    const site = originOf(promise as object)
-    if (site !== undefined) {
-      site.world.strayRejection(site, reason, promise as Promise<unknown>)
-      return true
-    }
-    const guard = Ours.owner(promise as object)
-    if (guard !== undefined) {
-      ;(guard as WatchedLightly).strayRejection(reason, promise as Promise<unknown>)
-      return true
-    }
-  }
-  if (event === 'rejectionHandled') {
-    const program = actingHost()
-    if (program?.handledLate !== undefined) {
-      program.handledLate(details[0] as Promise<unknown>)
-      return true
-    }
-  }
+  if (event === 'unhandledRejection' && runRejected(details[0], details[1] as Promise<unknown>)) return true
+  if (event === 'rejectionHandled' && runHandledLate(details[0] as Promise<unknown>)) return true
   return before!.call(this, event, ...details)
 }

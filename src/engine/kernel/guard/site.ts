@@ -12,6 +12,16 @@ export interface WatchedLightly {
   strayRejection(error: unknown, promise: Promise<unknown>): void
 }
 
+/** A story, as the guard uses it. */
+export interface WatchedStory {
+  /** Whether it must avoid functions that the seed does not decide. */
+  readonly isOn: boolean
+  /** Reports the call of such a function, and throws. @param instead - the replacement for handlers */
+  refuse(call: string, instead: string): never
+  startedRealWork(work: RealWork): void
+  strayRejection(error: unknown): void
+}
+
 /** The world whose handlers are watched, as the guard uses it. */
 export interface Watched {
   /** Whether its run has ended. */

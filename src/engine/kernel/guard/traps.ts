@@ -1,9 +1,9 @@
 import { shown } from '../../input/index.js'
 import { actingHost, actingTurn } from '../acting.js'
-import { currentSite, mayBePage, outsideHandlers, uncounted, watchedLightly } from './context.js'
+import { actingStory, currentSite, mayBePage, outsideHandlers, uncounted, watchedLightly } from './context.js'
 import { clock, forbidden, type Forbidden } from './forbidden.js'
 import { builtinModule, hostGlobals } from './host.js'
-import { atLine, caller, NondeterminismError } from './calling-line.js'
+import { atLine, caller, isReporting, NondeterminismError } from './calling-line.js'
 
 /** Drops the console output of the handlers and checks of one run. */
 export class Silence {
@@ -204,8 +204,10 @@ function trapOfDate(original: DateConstructor): DateConstructor {
   })
 }
 
-/** Throws if a handler makes this call. Hosted programs may call whatever their host implements. */
+/** Throws if a handler or a story makes this call. Hosted programs may call whatever their host implements. */
 function refuseInHandlers(call: string, usual: string): void {
+  const story = actingStory()
+  if (story !== null) return story.isOn && !isReporting() ? story.refuse(call, usual) : undefined
   const program = actingHost()
   const instead = program === null ? usual : program.insteadOf?.(call)
   if (instead === undefined) return
@@ -215,7 +217,7 @@ function refuseInHandlers(call: string, usual: string): void {
     throw new NondeterminismError(`a handler called ${call}: ${instead}, which the seed decides`)
   }
   const site = currentSite()
-  if (site === null) return
+  if (site === null || isReporting()) return
   const where = atLine(outsideHandlers(caller).line)
   const sentence = `${site.node} called ${call}${where} ${site.during}: ${instead}, which the seed decides`
   site.world.nondeterministic(site, sentence)

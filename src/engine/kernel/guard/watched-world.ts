@@ -18,7 +18,7 @@ export interface WatchedWorld {
 export interface WorldGuard extends Batch {
   /** Whether a light watch has found something that a close watch should check. */
   readonly suspected: boolean
-  /** Whether an event has waited for a tick. Only a close watch sees ticks, so such a run may differ under a light one. */
+  /** Whether an event has waited for a tick, or a stray promise has ended a node. Only a close watch does so, so the run may differ under a light one. */
   readonly hasDeferred: boolean
   /**
    * Whether promises settle after each event, even if its handler returned none. In a worker of a browser, this is how a close watch knows

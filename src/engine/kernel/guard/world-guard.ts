@@ -20,6 +20,7 @@ import type { RealWork } from './real-work.js'
 import { startedByRun } from './rejections.js'
 import { Site, type Watched, type WatchedLightly } from './site.js'
 import type { WatchedWorld, WorldGuard } from './watched-world.js'
+import type { SimNode } from '../sim-node.js'
 import type { Turn } from '../turn.js'
 import { startedSoFar } from './host.js'
 
@@ -147,11 +148,22 @@ class CloseGuard implements WorldGuard, Watched {
       // A handler that was waiting may have been about to await this promise when its node crashed.
       if (error === CRASH_SIGNAL && !site.waits)
         this.nondeterministic(site, `${stray} met the crash of ${node.id}`)
+      else if (cameBeforeCrash(error, node, site)) world.listener.uncaught?.(node, error, stray)
       return
     }
     if (!(error instanceof DiskError)) world.listener.uncaught?.(node, error, stray)
+    this.hasDeferred = true
     world.exit(node, reasonOf(error))
   }
+}
+
+/**
+ * Returns whether the error of an incarnation that has ended is a bug. The host reports a rejection only when the loop waits, and a fault may
+ * crash the node before that. An error is ignored if the node went down within its own code, because that may have caused it.
+ */
+function cameBeforeCrash(error: unknown, node: SimNode, { incarnation }: Site): boolean {
+  if (error === CRASH_SIGNAL || error instanceof DiskError || node.lastEnv?.host) return false
+  return node.exitReason === null && (node.lastWords?.incarnation ?? 0) < incarnation
 }
 
 /**

@@ -1,15 +1,19 @@
+import { assertFunction } from '../../../checks/check/answers.js'
+import type { Judge } from '../../../checks/check/function-source.js'
 import type { NodeView, Note } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { at, type FaultDefinition, type FaultKind, type Written } from '../../../engine/faults/index.js'
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../../engine/input/index.js'
+import { InputError, shown, unknownWord } from '../../../engine/input/index.js'
 import { type RandomStream, seal, type SimNode, toMillis } from '../../../engine/kernel/index.js'
+import { handedOver } from '../../../engine/kernel/seal.js'
 import type { Answer, Lasting, MessageFilter, Sim, SimMessage, Truthy, Within } from '../../scenario/sim.js'
 import type { RunSite } from '../fair-phase.js'
-import { checkedTime, limitIn, refuseMore } from './arguments.js'
+import { checkedTime, checkFields, checkText, limitIn } from './arguments.js'
+import { Call } from './call.js'
 import type { StoryFaults } from './faults.js'
 import type { Matches, Messages } from './messages.js'
 import { stateLines } from './node-states.js'
-import type { Call, Waits } from './waits.js'
+import type { Waits } from './waits.js'
 
 /** The parts of a run through which its story acts. */
 export interface Controls {
@@ -21,7 +25,10 @@ export interface Controls {
   readonly nodes: readonly NodeView[]
   /** Whether each rule that must stop a message has done so. */
   readonly rules: Map<Call, boolean>
+  /** The functions that select messages, by their source. Each has its first call until it answers with another value than undefined. */
+  readonly filters: Map<string, Call | undefined>
   called(method: string): Call
+  consult<T>(call: () => Call, judge: Judge, ask: () => T): { readonly value: T; readonly isTrue: boolean }
 }
 
 type Node = NodeView | string
@@ -94,6 +101,7 @@ export class DrivenSim implements Sim {
   expire(node: Node, name: string): Promise<boolean> {
     const { world } = this.#run.site
     const own = world.nodeNamed(this.#viewOf(node, 'expire').id)
+    checkText('sim.expire', name, 'the name of a timer after the node')
     if (own.lastEnv?.host)
       throw new InputError('sim.expire', `${own.id} runs a program; use sim.nextTimer or sim.advance`)
     let value = false
@@ -110,26 +118,20 @@ export class DrivenSim implements Sim {
   }
 
   until<T>(condition: () => T, options?: Within): Promise<Truthy<T>> {
-    if (typeof condition !== 'function')
-      throw new InputError(
-        'sim.until',
-        `found ${shown(condition)}; expected a function, such as () => node.up`,
-      )
+    assertFunction('sim.until', condition, '() => node.up')
     const look = (): { value: Truthy<T> } | undefined => {
-      const value = condition()
-      if (typeof (value as Promise<unknown> | undefined)?.then === 'function')
-        throw new InputError(
-          'sim.until',
-          call.placed('the condition must answer at once, but returned a promise'),
-        )
-      return value ? { value: value as Truthy<T> } : undefined
+      const { value, isTrue } = this.#run.consult(() => call, condition, condition)
+      return isTrue ? { value: value as Truthy<T> } : undefined
     }
     const call = this.#run.called('until')
     return this.#wait(call, options, look, () => 'the condition did not come true', condition)
   }
 
-  nextTimer(node: Node, { name, ...options }: Within & { readonly name?: string } = {}): Promise<void> {
+  nextTimer(node: Node, given: Within & { readonly name?: string } = {}): Promise<void> {
     const { id } = this.#viewOf(node, 'nextTimer')
+    checkFields('nextTimer', given, { name: true, within: true })
+    const { name, ...options } = given
+    if (name !== undefined) checkText('sim.nextTimer.name', name, 'the name of a timer')
     const listener = (at: SimNode, expired = ''): void => {
       const counts = name === undefined ? !at.env?.host || OF_PROGRAM.test(expired) : name === expired
       if (at.id === id && counts) this.#onTimer.delete(listener)
@@ -167,18 +169,15 @@ export class DrivenSim implements Sim {
     return this.#wait(call, options, look, () => `${request()} did not end`)
   }
 
-  crash(node: Node, ...more: unknown[]): Lasting {
-    refuseMore('crash', more)
+  crash(node: Node): Lasting {
     return this.#inject('crash', at(this.now).crash(this.#viewOf(node, 'crash').id))
   }
 
-  pause(node: Node, ...more: unknown[]): Lasting {
-    refuseMore('pause', more)
+  pause(node: Node): Lasting {
     return this.#inject('pause', at(this.now).pause(this.#viewOf(node, 'pause').id))
   }
 
-  restart(node: Node, ...more: unknown[]): void {
-    refuseMore('restart', more)
+  restart(node: Node): void {
     this.#run.called('restart')
     this.#run.faults.restart(this.#viewOf(node, 'restart').id)
   }
@@ -207,6 +206,11 @@ export class DrivenSim implements Sim {
   }
 
   inject(kind: FaultKind | FaultDefinition, fields: object): Lasting {
+    if (typeof fields !== 'object' || fields === null)
+      throw new InputError(
+        'sim.inject',
+        `found ${shown(fields)} after the kind; expected an object of fields`,
+      )
     const { node } = fields as { readonly node?: Node }
     const named = node === undefined ? fields : { ...fields, node: this.#viewOf(node, 'inject').id }
     for (const time of ['at', 'until'])
@@ -224,7 +228,8 @@ export class DrivenSim implements Sim {
   }
 
   messages(filter: MessageFilter = {}): SimMessage[] {
-    return this.#run.messages.list(this.#matcher(filter, 'messages'))
+    // Conditions call this after every event, so its line is recorded only on demand.
+    return this.#run.messages.list(this.#matcher(filter, 'messages', () => new Call('messages')))
   }
 
   hold(filter: MessageFilter = {}): Lasting {
@@ -246,7 +251,7 @@ export class DrivenSim implements Sim {
   #take(action: 'deliver' | 'lose', filter: MessageFilter, options: Within | undefined): Promise<SimMessage> {
     const { messages } = this.#run
     const call = this.#run.called(action)
-    const matches = this.#matcher(filter, action)
+    const matches = this.#matcher(filter, action, () => call)
     let value: SimMessage | undefined
     const look = (): { value: SimMessage } | undefined => {
       if (value !== undefined) return { value }
@@ -264,7 +269,7 @@ export class DrivenSim implements Sim {
     const call = this.#run.called(action)
     const rule = {
       action,
-      matches: this.#matcher(filter, action),
+      matches: this.#matcher(filter, action, () => call),
       applied: () => void rules.set(call, true),
     }
     if (typeof filter !== 'function' && !messages.isMessage(filter) && Object.keys(filter).length > 0)
@@ -300,7 +305,7 @@ export class DrivenSim implements Sim {
       id,
       client,
       at: this.now,
-      input,
+      input: handedOver(input),
       ended: (outcome, output) => Object.assign(answer, { outcome, output }),
     })
     return answer
@@ -326,11 +331,20 @@ export class DrivenSim implements Sim {
     return this.#run.waits.add(call, { within, look, expire })
   }
 
-  #matcher(filter: MessageFilter, method: string): Matches {
-    if (typeof filter === 'function') return filter
+  #matcher(filter: MessageFilter, method: string, call: () => Call): Matches {
+    if (typeof filter === 'function') {
+      const [{ filters }, source] = [this.#run, String(filter)]
+      return (message) => {
+        const { value, isTrue } = this.#run.consult(call, filter, () => filter(message))
+        if (value !== undefined || !filters.has(source))
+          filters.set(source, value === undefined ? call() : undefined)
+        return isTrue
+      }
+    }
     if (this.#run.messages.isMessage(filter)) return (message) => message === filter
-    refuseUnknownFields(`sim.${method}`, filter, { from: true, to: true, type: true, kind: true })
+    checkFields(method, filter, { from: true, to: true, type: true, kind: true })
     const { type, kind } = filter
+    if (type !== undefined) checkText(`sim.${method}.type`, type, 'a text; for several types, use a function')
     const kinds = ['message', 'request', 'reply']
     if (kind !== undefined && !kinds.includes(kind)) throw unknownWord(`sim.${method}.kind`, kind, kinds)
     const [from, to] = (['from', 'to'] as const).map((end) =>

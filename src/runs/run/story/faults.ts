@@ -8,7 +8,8 @@ import {
 import { recordOf } from '../../../engine/faults/fault.js'
 import { validateFault } from '../../../engine/faults/validate.js'
 import { InputError } from '../../../engine/input/index.js'
-import { toMillis } from '../../../engine/kernel/index.js'
+import { type Micros, type SimNode, toMillis } from '../../../engine/kernel/index.js'
+import { handedOver } from '../../../engine/kernel/seal.js'
 import { faultNames, planBounds, serverIds } from '../../scenario/node-ids.js'
 import type { RunSite } from '../fair-phase.js'
 import { CurrentNodeView } from '../node-view.js'
@@ -16,6 +17,12 @@ import { CurrentNodeView } from '../node-view.js'
 /** A node that refuses to be read while its crash or restart is due, because a story would see the former process. */
 export class StoryNodeView extends CurrentNodeView {
   isOutdated = false
+
+  constructor(node: SimNode, worldNow: () => Micros) {
+    super(node, worldNow)
+    // A story keeps results across its waits. So it gets a copy, where a check gets the list of the disk itself.
+    Object.assign(this, { readDisk: (file: string) => node.disk.peek(file).map(handedOver) })
+  }
 
   override get up(): boolean {
     this.assertCurrent()

@@ -3,6 +3,7 @@ import type { World } from '../../../engine/kernel/index.js'
 import { labelOf } from '../../../engine/kernel/label.js'
 import { Queued, type QueuedEvent } from '../../../engine/kernel/scheduler.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
+import type { Network } from '../../../engine/network/index.js'
 import type { SimMessage } from '../../scenario/sim.js'
 import { messageOf } from '../node-view.js'
 
@@ -20,24 +21,31 @@ export class Messages {
   private readonly held = new Set<QueuedEvent>()
   /** The deliveries that are still in the queue, although the story has delivered or lost their messages. */
   private readonly taken = new Set<QueuedEvent>()
+  /** The messages that `loseAll` has lost before their time of arrival, by the event of their sending. */
+  private readonly lost = new Set<number>()
+  /** The messages that each `loseAll` has let pass. Its filter may count or draw, so it is asked only once. */
+  private readonly spared = new WeakMap<Rule, Set<number>>()
   private readonly views = new WeakMap<QueuedEvent, SimMessage>()
   private readonly deliveries = new WeakMap<object, QueuedEvent>()
 
   /** @param fail - receives the error of a rule */
   constructor(
     private readonly world: World,
+    private readonly network: Network,
     private readonly fail: (error: unknown) => void,
   ) {}
 
   /** Returns the messages that are under way, in the order in which they were sent. */
   list(matches: Matches): SimMessage[] {
-    const travelling = this.world.scheduler.waiting.filter(
-      (event) => isOnLink(event) && !this.taken.has(event),
-    )
-    return [...this.held, ...travelling]
-      .filter((event) => matches(this.viewOf(event)))
+    return [...this.held, ...this.travelling()]
       .sort((a, b) => a.cause - b.cause || a.sequence - b.sequence)
+      .filter((event) => !this.isLost(event.cause, this.viewOf(event)))
       .map((event) => this.viewOf(event))
+      .filter((message) => matches(message))
+  }
+
+  private travelling(): QueuedEvent[] {
+    return this.world.scheduler.waiting.filter((event) => isOnLink(event) && !this.taken.has(event))
   }
 
   isMessage(value: object): value is SimMessage {
@@ -63,11 +71,32 @@ export class Messages {
     )
   }
 
-  /** Adds a rule, and returns a function that ends it. A rule that loses messages also loses those that are held. */
+  /** Adds a rule, and returns a function that ends it. A rule that loses messages loses all that are under way or held at any time until then. */
   add(rule: Rule): () => void {
     this.world.traffic.intercept = this.intercept
+    if (rule.action === 'loseAll') this.spared.set(rule, new Set())
     this.setRules(rule.action === 'loseAll' ? [rule, ...this.rules] : [...this.rules, rule])
-    return () => this.setRules(this.rules.filter((other) => other !== rule))
+    return () => {
+      if (rule.action === 'loseAll') this.loseUnderWay()
+      this.setRules(this.rules.filter((other) => other !== rule))
+    }
+  }
+
+  /** Applies `loseAll` to the messages that have not arrived yet, also to those in clogged links. */
+  private loseUnderWay(): void {
+    for (const event of this.travelling()) this.isLost(event.cause, this.viewOf(event))
+    for (const { from, to, message, sent } of this.network.heldMessages())
+      this.isLost(sent, simMessageOf(from, to, message))
+  }
+
+  private isLost(sent: number, message: SimMessage): boolean {
+    for (const rule of this.rules) {
+      const spared = this.spared.get(rule)
+      if (this.lost.has(sent) || spared === undefined || spared.has(sent)) continue
+      spared.add(sent)
+      if (this.stops(rule, message)) this.lost.add(sent)
+    }
+    return this.lost.has(sent)
   }
 
   private setRules(rules: readonly Rule[]): void {
@@ -84,7 +113,7 @@ export class Messages {
 
   private readonly intercept = (event: QueuedEvent): boolean => {
     if (this.taken.delete(event)) return true
-    if (this.rules.length === 0 || !isOnLink(event)) return false
+    if ((this.rules.length === 0 && !this.lost.has(event.cause)) || !isOnLink(event)) return false
     const action = outsideHandlers(() => this.actionFor(event))
     if (action === 'hold') this.held.add(event)
     if (action === 'loseAll') this.drop(event)
@@ -92,12 +121,19 @@ export class Messages {
   }
 
   private actionFor(event: QueuedEvent): Rule['action'] | undefined {
+    const message = this.viewOf(event)
+    if (this.isLost(event.cause, message)) return 'loseAll'
+    return this.rules.find((rule) => rule.action === 'hold' && this.stops(rule, message))?.action
+  }
+
+  private stops({ matches, applied }: Rule, message: SimMessage): boolean {
     try {
-      const rule = this.rules.find(({ matches }) => matches(this.viewOf(event)))
-      rule?.applied()
-      return rule?.action
+      if (!matches(message)) return false
+      applied()
+      return true
     } catch (error) {
-      return void this.fail(error)
+      this.fail(error)
+      return false
     }
   }
 
@@ -109,12 +145,16 @@ export class Messages {
     const known = this.views.get(event)
     if (known !== undefined) return known
     const { nodes } = this.world
-    const message = messageOf(nodes[event.peer].id, nodes[event.node].id, event.payload)
-    const view = Object.assign(message, { type: labelOf(message.body) })
+    const view = simMessageOf(nodes[event.peer].id, nodes[event.node].id, event.payload)
     this.views.set(event, view)
     this.deliveries.set(view, event)
     return view
   }
+}
+
+function simMessageOf(from: string, to: string, payload: unknown): SimMessage {
+  const message = messageOf(from, to, payload)
+  return Object.assign(message, { type: labelOf(message.body) })
 }
 
 /** Leaves out a node's messages to itself, and those that the story is delivering. */

@@ -1,16 +1,22 @@
+import { holds, isWrongAnswer } from '../../../checks/check/answers.js'
+import type { Judge } from '../../../checks/check/function-source.js'
 import type { Note } from '../../../checks/check/index.js'
 import { showValue } from '../../../checks/check/values.js'
 import { InputError, thrownAt, withPlace } from '../../../engine/input/index.js'
+import { NondeterminismError, outsideHandlers, StoryGuard } from '../../../engine/kernel/guard/index.js'
 import { type SimNode, toMillis } from '../../../engine/kernel/index.js'
 import type { Recorder } from '../../../engine/trace/index.js'
 import type { RunSite } from '../fair-phase.js'
 import type { RunResult } from '../run-result.js'
 import { errorText } from '../violations.js'
+import { isInputError, reportingMistakes } from './arguments.js'
+import { Call, Watched } from './call.js'
 import { type Controls, DrivenSim } from './driven-sim.js'
 import { StoryFaults, StoryNodeView } from './faults.js'
 import { Messages } from './messages.js'
 import type { StoryEnd } from './plan-times.js'
-import { Call, Waits } from './waits.js'
+import { judgeReturned } from './returned.js'
+import { Waits } from './waits.js'
 
 /** The first phase of a run with a story. */
 export class StoryRun implements Controls {
@@ -19,7 +25,10 @@ export class StoryRun implements Controls {
   readonly faults: StoryFaults
   readonly notes: Note[] = []
   readonly rules = new Map<Call, boolean>()
+  readonly filters = new Map<string, Call | undefined>()
   readonly nodes: readonly StoryNodeView[]
+  private readonly guard: StoryGuard
+  private hasThrown = false
   private endedAt: number | undefined
   private isOver = false
 
@@ -29,8 +38,12 @@ export class StoryRun implements Controls {
     private readonly recorder: Recorder | undefined,
   ) {
     this.nodes = site.world.nodes.map((node) => new StoryNodeView(node, () => site.world.now))
-    this.waits = new Waits(site.world)
-    this.messages = new Messages(site.world, (error) => this.fail(error))
+    this.guard = new StoryGuard(site.world.guard, site.world.watch !== 'none', {
+      nondeterministic: (sentence) => site.world.listener.nondeterministic?.(undefined, sentence),
+      failed: (error) => this.fail(error),
+    })
+    this.waits = new Waits(site.world, this.guard)
+    this.messages = new Messages(site.world, site.network, (error) => this.fail(error))
     this.faults = new StoryFaults(site, this.nodes)
   }
 
@@ -43,31 +56,60 @@ export class StoryRun implements Controls {
 
   /** Runs the story, and ends its faults. Returns whether the run goes on. @throws InputError if the story uses the simulation wrongly */
   async play(): Promise<boolean> {
-    const { world, monitors, parts } = this.site
+    const { world, monitors } = this.site
     const hasFailed = (): boolean => monitors.violations.length > 0
     await world.run(0)
     if (hasFailed()) return false
-    void Promise.resolve(new DrivenSim(this))
-      .then(parts.story!.script)
-      .catch((error: unknown) => this.fail(error))
-      .finally(() => (this.isOver = true))
-    do {
+    await this.waits.runStory(() => void this.runScript())
+    while (!this.isOver && !this.hasThrown) {
+      await this.waits.runWorld()
+      if (hasFailed()) return false
       await this.waits.runStory()
-      if (!this.isOver) await this.waits.runWorld()
-    } while (!this.isOver && !hasFailed())
+    }
     if (hasFailed()) return false
     this.waits.assertNoneLeft()
     this.faults.end(() => true)
+    if (hasFailed()) return false
     this.endedAt = this.end.at
     return true
   }
 
-  /** Returns the lines with `hold` or `loseAll` that have stopped no message. */
+  private async runScript(): Promise<void> {
+    const { script } = this.site.parts.story!
+    try {
+      const result = script(reportingMistakes(new DrivenSim(this), (error) => this.fail(error)))
+      const returned: unknown = await result
+      // The value of `(sim) => sim.ask(…)` is an answer of the system, and no verdict of the story.
+      if (!(result instanceof Watched)) judgeReturned(returned, this.waits.results)
+    } catch (error) {
+      this.fail(error)
+    }
+    this.isOver = true
+  }
+
+  /** Calls a condition or a filter, and reads its answer. A wrong answer ends the run even if the story catches the error. */
+  consult<T>(call: () => Call, judge: Judge, ask: () => T): { readonly value: T; readonly isTrue: boolean } {
+    const value = this.guard.call(ask)
+    try {
+      return { value, isTrue: holds(value, judge) }
+    } catch (wrong) {
+      if (!isWrongAnswer(wrong)) throw wrong
+      const who = `the ${call().method === 'until' ? 'condition' : 'filter'} of ${call().placed()}`
+      const error = new InputError('story', `${who} ${wrong.message}`, '')
+      this.site.monitors.unusable ??= error
+      this.fail(error)
+      throw error
+    }
+  }
+
+  /** Returns the lines with `hold` or `loseAll` that have stopped no message, and those whose filter has never answered. */
   idleRules(): Pick<RunResult, 'idleRules'> {
     const linesOf = (hasApplied: boolean): string[] =>
       [...this.rules].flatMap(([call, has]) => (has === hasApplied ? call.placed() : []))
     const idle = new Set(linesOf(false))
     for (const line of idle.size === 0 ? [] : linesOf(true)) idle.delete(line)
+    for (const call of this.filters.values())
+      if (call !== undefined) idle.add(`${call.placed()}, whose filter always returned undefined,`)
     return idle.size === 0 ? {} : { idleRules: [...idle] }
   }
 
@@ -92,12 +134,17 @@ export class StoryRun implements Controls {
   }
 
   private fail(error: unknown): void {
+    const isFirst = !this.hasThrown
+    this.hasThrown = true
+    const isReported = error instanceof NondeterminismError && this.site.monitors.violations.length > 0
+    if (isFirst && !isReported) outsideHandlers(() => this.report(error))
+  }
+
+  private report(error: unknown): void {
     const { monitors } = this.site
     const at = thrownAt(error)
-    // The command has its own copy of this class.
-    const { name, field, message } = Object(error) as InputError
-    if (name === 'InputError' && typeof field === 'string')
-      monitors.unusable ??= new InputError(field, withPlace(message, at), '')
+    if (isInputError(error))
+      monitors.unusable ??= new InputError(error.field, withPlace(error.message, at), '')
     const remarks = [...this.waits.unawaited].map((call) => `${call.placed()} was not awaited by then`)
     // Test runners colour their messages if they write to a terminal.
     // eslint-disable-next-line no-control-regex -- the codes of colours begin with this character

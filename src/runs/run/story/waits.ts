@@ -1,27 +1,9 @@
 /** Lets a story and its world take turns. While the story runs, the world stands still. */
-import { InputError, thrownAt, withPlace } from '../../../engine/input/index.js'
-import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
+import { InputError } from '../../../engine/input/index.js'
+import { outsideHandlers, type StoryGuard } from '../../../engine/kernel/guard/index.js'
 import { type Micros, toMicros, toMillis, type World } from '../../../engine/kernel/index.js'
-import { macrotask } from '../../../engine/kernel/macrotask.js'
-
-/** A call of a method of `Sim`. */
-export class Call {
-  /** Its stack is formatted only if it is read. */
-  private readonly origin = new Error()
-
-  constructor(readonly method: string) {}
-
-  /** Returns a sentence that ends with the line of the call. */
-  placed(sentence = this.method === 'end' ? 'end()' : `sim.${this.method}()`): string {
-    return withPlace(sentence, thrownAt(this.origin))
-  }
-
-  /** Returns an error that the call seems to have thrown. */
-  error(message: string): Error {
-    const frames = (this.origin.stack ?? '').replace(/.*/, '')
-    return Object.assign(new Error(message), { stack: `Error: ${message}${frames}` })
-  }
-}
+import { type Call, Watched } from './call.js'
+import { Races } from './races.js'
 
 /** The event for which a call waits. */
 interface Goal<T> {
@@ -43,24 +25,19 @@ interface Wait {
   settle?: () => void
 }
 
-/** A promise that tells when it is awaited. */
-class Watched<T> implements Promise<T> {
-  readonly [Symbol.toStringTag] = 'Promise'
-
-  constructor(private readonly use: () => Promise<T>) {}
-
-  then: Promise<T>['then'] = (fulfilled, rejected) => this.use().then(fulfilled, rejected)
-  catch: Promise<T>['catch'] = (rejected) => this.use().catch(rejected)
-  finally: Promise<T>['finally'] = (settled) => this.use().finally(settled)
-}
-
 export class Waits {
   /** The calls whose promises the story has not used. */
   readonly unawaited = new Set<Call>()
   private open: Wait[] = []
+  /** The values and errors with which waits have ended. */
+  readonly results = new Set<unknown>()
+  private readonly races = new Races()
   private isDue = false
 
-  constructor(private readonly world: World) {}
+  constructor(
+    private readonly world: World,
+    private readonly guard: StoryGuard,
+  ) {}
 
   add<T>(call: Call, goal: Goal<T>): Promise<T> {
     const deadline = this.world.now + toMicros(goal.within)
@@ -76,12 +53,10 @@ export class Waits {
   }
 
   /** Lets the story run until it waits again. Like a check, it may read the nodes, but not make them act. */
-  async runStory(): Promise<void> {
+  async runStory(begin?: () => void): Promise<void> {
     const { turn } = this.world
     turn.beginLooking()
-    for (const { settle } of this.open) settle?.()
-    this.open = this.open.filter(({ settle }) => settle === undefined)
-    await macrotask()
+    await this.guard.batch(begin ?? this.resume, this.races)
     turn.endLooking(null)
     // A story may keep the promise of a request, and do other things before it awaits the answer.
     for (const call of this.unawaited) if (call.method !== 'ask') throw forgotten(call)
@@ -102,14 +77,22 @@ export class Waits {
     for (const wait of this.open) if (wait.deadline === deadline) this.attempt(wait, true)
   }
 
-  /** @throws InputError if the story has ended without waiting for one of its calls */
+  /** @throws InputError if the story has ended without waiting for one of its calls. Those that have lost a race may be open */
   assertNoneLeft(): void {
-    for (const call of this.unawaited) throw forgotten(call)
-    for (const { call } of this.open)
-      throw new InputError(
-        'story',
-        `it has ended while ${call.placed()} was still waiting. Write await before the function that makes this call`,
-      )
+    for (const call of [...this.unawaited, ...this.races.unawaited]) throw forgotten(call)
+    const { losers } = this.races
+    if (this.open.length <= losers) return
+    const calls = this.open.map(({ call }) => call.placed())
+    const which = losers > 0 ? `one of the calls ${[...new Set(calls)].join(', ')}` : calls[0]
+    throw new InputError(
+      'story',
+      `it has ended while ${which} was still waiting${losers > 0 ? ' outside of Promise.race' : ''}. Write await before the function that makes this call`,
+    )
+  }
+
+  private readonly resume = (): void => {
+    for (const { settle } of this.open) settle?.()
+    this.open = this.open.filter(({ settle }) => settle === undefined)
   }
 
   private readonly look = (): boolean => {
@@ -122,8 +105,12 @@ export class Waits {
     const acting = turn.beginLooking()
     try {
       const found = isLate ? { value: wait.goal.expire() } : wait.goal.look?.()
-      if (found !== undefined) wait.settle = () => wait.resolve(found.value as never)
+      if (found !== undefined) {
+        this.results.add(found.value)
+        wait.settle = () => wait.resolve(found.value as never)
+      }
     } catch (error) {
+      this.results.add(error)
       wait.settle = () => wait.reject(error)
     }
     turn.endLooking(acting)

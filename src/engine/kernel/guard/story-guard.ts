@@ -1,0 +1,79 @@
+import { type Batch, inTurns } from '../macrotask.js'
+import { atLine, caller, NondeterminismError } from './calling-line.js'
+import { enterStory, outsideHandlers, ownsBatches, present } from './context.js'
+import { outlives } from './guard.js'
+import type { RealWork } from './real-work.js'
+import type { WatchedStory } from './site.js'
+
+/** Receives the findings about a story. */
+interface StoryListener {
+  nondeterministic(sentence: string): void
+  /** Called for the rejection of a promise that nobody awaits. */
+  failed(error: unknown): void
+}
+
+/** The replacement for stories, by a word in the replacement for handlers. */
+const REPLACEMENTS: readonly (readonly [word: string, instead: string])[] = [
+  ['env.random', 'draw from sim.random'],
+  ['env.now', 'read sim.now'],
+  ['env.sleep', 'use sim.advance(ms) or sim.until(condition)'],
+  ['env.call', 'use sim.ask(client, request)'],
+]
+
+const forStory = (instead: string): string =>
+  REPLACEMENTS.find(([word]) => instead.includes(word))?.[1] ?? 'do it before the story'
+
+/** Checks that the code of a story depends only on the seed, and catches the errors of its promises. */
+export class StoryGuard implements WatchedStory {
+  /** @param world - the guard of the story's world. A light one counts the resources that the story starts */
+  constructor(
+    private readonly world: Batch,
+    readonly isOn: boolean,
+    private readonly listener: StoryListener,
+  ) {}
+
+  /** Calls code that resumes the story, and watches all code until its promises have settled. The host runs nothing else in a batch. */
+  batch(resume: () => void, around: Batch): Promise<void> {
+    const begins = (): void => {
+      this.world.begins()
+      around.begins()
+      if (ownsBatches) enterStory(this)
+    }
+    const ends = (): void => {
+      enterStory(null)
+      around.ends()
+      this.world.ends()
+    }
+    return inTurns(() => (resume(), false), { begins, ends })
+  }
+
+  /** Watches a function of the story, such as a condition. */
+  call<T>(code: () => T): T {
+    const { story, depth } = present
+    enterStory(this)
+    try {
+      return code()
+    } finally {
+      enterStory(story, depth)
+    }
+  }
+
+  refuse(call: string, instead: string): never {
+    const where = atLine(outsideHandlers(caller).line)
+    const sentence = `the story called ${call}${where}, which the seed does not decide: ${forStory(instead)}`
+    this.listener.nondeterministic(sentence)
+    throw new NondeterminismError(sentence)
+  }
+
+  startedRealWork({ what, instead }: RealWork): void {
+    outlives()
+    const where = atLine(outsideHandlers(caller).line)
+    this.listener.nondeterministic(
+      `the story started ${what}${where}, which the seed does not decide: ${forStory(instead)}`,
+    )
+  }
+
+  strayRejection(error: unknown): void {
+    this.listener.failed(error)
+  }
+}

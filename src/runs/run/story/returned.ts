@@ -1,0 +1,39 @@
+import { dataOf, refusal, WrongAnswer } from '../../../checks/check/answers.js'
+import { shown } from '../../../engine/input/index.js'
+
+const EXPECTED = 'nothing. A story fails by throwing, as assert and expect do'
+
+/**
+ * Judges the value that a story has returned. Most values are harmless, because an arrow function returns its last expression.
+ *
+ * @param results - the values and errors with which its waits have ended. The story may pass them on, except for `false` alone
+ * @throws Error if the story has returned `false`; InputError for another value that was meant to be judged or to be run
+ */
+export function judgeReturned(returned: unknown, results: ReadonlySet<unknown>): void {
+  if (returned === false) throw new Error('the story returned false')
+  if (returned === undefined || results.has(returned)) return
+  const given = new Set([...results].flatMap((result) => [result, ...fieldsOf(result)]))
+  // `Promise.all` gives a list.
+  const own = [returned].flat().filter((value) => !given.has(value))
+  if (own.includes(false)) throw new Error(`the story returned false in the list ${shown(returned)}`)
+  try {
+    for (const value of own.filter((one) => !isAssertion(one)))
+      if (isVerdict(dataOf(value, EXPECTED)) || Symbol.asyncIterator in Object(value))
+        throw new WrongAnswer(value, EXPECTED)
+  } catch (error) {
+    throw refusal(error, 'story', 'the story')
+  }
+}
+
+/** Recognises the result of `expect` in chai and vitest. It throws when an unknown field is read. */
+const isAssertion = (value: unknown): boolean => '__flags' in Object(value)
+
+const fieldsOf = (value: unknown): unknown[] =>
+  typeof value === 'object' && value !== null ? Object.values(value) : []
+
+/** Returns whether a value has the form in which a check reports a violation: a sentence, or a result. */
+function isVerdict(value: unknown): boolean {
+  if (typeof value === 'string') return /\s/.test(value)
+  const { verdict } = Object(value) as { readonly verdict?: unknown }
+  return verdict === 'fail' || verdict === 'undecided'
+}
