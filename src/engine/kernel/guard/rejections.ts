@@ -3,13 +3,19 @@ import { CRASH_SIGNAL } from '../host-env.js'
 import { NondeterminismError } from './calling-line.js'
 import { actingStory, currentSite, originOf, present, round } from './context.js'
 import type { WatchedLightly, WatchedStory } from './site.js'
-import { hostGlobals, runningResources } from './host.js'
+import { builtinModule, type Host, hostGlobals, runningResources } from './host.js'
 import { Ours } from './foreign.js'
 
 type Emit = (event: string, ...details: unknown[]) => boolean
 
 /** The real `process`. During the events of a program, the global variable is the program's own. */
 const { process: realProcess } = hostGlobals
+
+/** The object on which Node reports errors. jest gives tests only a copy of it. */
+const process =
+  builtinModule<{ runInThisContext(code: string): Host['process'] }>('node:vm')?.runInThisContext(
+    'globalThis.process',
+  ) ?? realProcess
 
 let before: Emit | undefined
 let queueBefore = hostGlobals.queueMicrotask
@@ -20,7 +26,6 @@ let inPlace = false
  * the host pass unchanged.
  */
 export function catchRejections(): void {
-  const { process } = hostGlobals
   if (inPlace || typeof process?.emit !== 'function') return
   inPlace = true
   before = process.emit
@@ -31,7 +36,6 @@ export function catchRejections(): void {
 
 /** Restores the host's function, unless other code has replaced it meanwhile. */
 export function releaseRejections(): void {
-  const { process } = hostGlobals
   if (!inPlace || process?.emit !== filtered) return
   inPlace = false
   process.emit = before!

@@ -213,6 +213,7 @@ function refuseInHandlers(call: string, usual: string): void {
   if (instead === undefined) return
   const guard = watchedLightly()
   if (guard?.handles) {
+    if (isReporting()) return
     guard.suspect()
     throw new NondeterminismError(`a handler called ${call}: ${instead}, which the seed decides`)
   }
