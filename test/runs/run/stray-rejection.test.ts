@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { at, ensure, type Env, run, scenario, type ScenarioOptions } from 'seedbed'
+import { at, type Check, ensure, type Env, run, scenario } from 'seedbed'
 
 it('a rejected promise that nobody awaits is an uncaught error, and no difference between two runs', async () => {
   const process = (env: Env) => ({
@@ -22,13 +22,12 @@ const refusing = { serve: () => Promise.reject(new Error('broken')) }
 const failing = async () => {
   throw new Error('broken')
 }
-const withStart = (start: (env: Env) => unknown, more: Partial<ScenarioOptions> = {}) =>
+const withStart = (start: (env: Env) => unknown, checks: Check[] = []) =>
   scenario({
     name: 'stray',
-    servers: { count: 1, process: (env: Env) => ({ ...refusing, start: () => start(env) }) },
-    checks: [],
+    servers: { count: 1, process: (env: Env) => ({ ...refusing, start: () => start(env) as Promise<void> }) },
+    checks,
     duration: 100,
-    ...more,
   })
 
 describe.each([true, false])('with guard: %s', (guard) => {
@@ -72,7 +71,7 @@ it('such an error of a check rejects its run', async () => {
   const checks = [ensure('careless', () => (void failing(), true))]
   await expect(
     run(
-      withStart(() => undefined, { checks }),
+      withStart(() => undefined, checks),
       { seed: 1 },
     ),
   ).rejects.toThrow('broken')

@@ -77,6 +77,16 @@ describe.each(['light', 'close'])('under a %s watch', (watch) => {
   })
 })
 
+it('a story that asserts and prints runs once for a seed', async () => {
+  const log = vi.spyOn(console, 'log').mockImplementation(() => process.nextTick(String))
+  await violationsOf(async (sim) => {
+    await expect(sim.ask('c1', 1)).resolves.toBe(1)
+    console.log('once')
+  })
+  expect(log.mock.calls).toEqual([['once']])
+  log.mockRestore()
+})
+
 it('without the guard, a story may read clocks, and still owns its errors', async () => {
   expect(await violationsOf(() => Date.now(), false)).toEqual([])
   expect(await violationsOf(() => void rejecting(), false)).toMatchObject([{ check: 'story' }])

@@ -47,7 +47,8 @@ const LAST_ARGUMENTS: Readonly<Record<string, readonly [count: number, last: str
 }
 
 function refuseMore(method: string, given: readonly unknown[]): void {
-  const [count = Infinity, last, advice] = LAST_ARGUMENTS[method] ?? []
+  if (!Object.hasOwn(LAST_ARGUMENTS, method)) return
+  const [count, last, advice] = LAST_ARGUMENTS[method]
   if (given[count] !== undefined)
     throw new InputError(
       `sim.${method}`,
