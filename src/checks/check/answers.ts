@@ -165,6 +165,7 @@ function isPromise(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Promise<unknown> | null | undefined)?.then === 'function'
 }
 
+/** The result of `expect` throws when an unknown field is read, so `next` is read last. */
 const isIterator = (value: unknown): boolean =>
-  typeof (value as Iterator<unknown> | null | undefined)?.next === 'function' &&
-  Symbol.iterator in Object(value)
+  (Symbol.iterator in Object(value) || Symbol.asyncIterator in Object(value)) &&
+  typeof (value as Iterator<unknown>).next === 'function'

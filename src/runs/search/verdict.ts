@@ -93,7 +93,7 @@ export function gapsOf(result: CampaignResult): Reason[] {
     ...(result.idleRules ?? []).map((line) =>
       undecided(
         'idle-story',
-        `${line} stopped no message in any run. Compare its filter with sim.messages(), or make it a function if it may match nothing`,
+        `${line} stopped no message in any run. Compare its filter with sim.messages(), or use a function that returns false if it may match nothing`,
       ),
     ),
     ...unreachedDatabases(result).map((node) =>

@@ -218,7 +218,7 @@ describe('as in turmoil', () => {
     { idempotent: false },
     async (sim) => {
       const charges = () => sim.node('payments').process.exports?.charges
-      await sim.until(() => charges() !== undefined)
+      await sim.until(charges)
       const order = sim.ask('c1', { url: 'http://shop:3000/orders/o-1', method: 'PUT' })
       await sim.until(() => charges().length === 1)
       sim.hold({ from: 'payments' })

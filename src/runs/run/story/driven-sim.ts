@@ -33,6 +33,9 @@ export interface Controls {
 
 type Node = NodeView | string
 
+const EMPTY_LIST =
+  'an empty list counts as true. Write list.length > 0 or list !== undefined in the condition of sim.until()'
+
 /** Matches the timers that a program has set itself. Its machine has others. */
 const OF_PROGRAM = /of (?!0 ms)/
 
@@ -119,8 +122,16 @@ export class DrivenSim implements Sim {
 
   until<T>(condition: () => T, options?: Within): Promise<Truthy<T>> {
     assertFunction('sim.until', condition, '() => node.up')
+    let value: T
+    const ask = (): unknown => {
+      value = condition()
+      // `exports?.charges` may wait for a list to exist, and gives the same list each time. `filter` gives a new one.
+      if (!Array.isArray(value) || value.length > 0 || condition() !== value) return value
+      this.#run.site.monitors.ofStory.add(call.placed(EMPTY_LIST))
+      return true
+    }
     const look = (): { value: Truthy<T> } | undefined => {
-      const { value, isTrue } = this.#run.consult(() => call, condition, condition)
+      const { isTrue } = this.#run.consult(() => call, condition, ask)
       return isTrue ? { value: value as Truthy<T> } : undefined
     }
     const call = this.#run.called('until')

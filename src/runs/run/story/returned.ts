@@ -1,4 +1,5 @@
 import { dataOf, refusal, WrongAnswer } from '../../../checks/check/answers.js'
+import { type Judge, writesTextForFalse } from '../../../checks/check/function-source.js'
 import { shown } from '../../../engine/input/index.js'
 
 const EXPECTED = 'nothing. A story fails by throwing, as assert and expect do'
@@ -9,7 +10,7 @@ const EXPECTED = 'nothing. A story fails by throwing, as assert and expect do'
  * @param results - the values and errors with which its waits have ended. The story may pass them on, except for `false` alone
  * @throws Error if the story has returned `false`; InputError for another value that was meant to be judged or to be run
  */
-export function judgeReturned(returned: unknown, results: ReadonlySet<unknown>): void {
+export function judgeReturned(returned: unknown, results: ReadonlySet<unknown>, script: Judge): void {
   if (returned === false) throw new Error('the story returned false')
   if (returned === undefined || results.has(returned)) return
   const given = new Set([...results].flatMap((result) => [result, ...fieldsOf(result)]))
@@ -18,8 +19,7 @@ export function judgeReturned(returned: unknown, results: ReadonlySet<unknown>):
   if (own.includes(false)) throw new Error(`the story returned false in the list ${shown(returned)}`)
   try {
     for (const value of own.filter((one) => !isAssertion(one)))
-      if (isVerdict(dataOf(value, EXPECTED)) || Symbol.asyncIterator in Object(value))
-        throw new WrongAnswer(value, EXPECTED)
+      if (isVerdict(dataOf(value, EXPECTED), script)) throw new WrongAnswer(value, EXPECTED)
   } catch (error) {
     throw refusal(error, 'story', 'the story')
   }
@@ -32,8 +32,8 @@ const fieldsOf = (value: unknown): unknown[] =>
   typeof value === 'object' && value !== null ? Object.values(value) : []
 
 /** Returns whether a value has the form in which a check reports a violation: a sentence, or a result. */
-function isVerdict(value: unknown): boolean {
-  if (typeof value === 'string') return /\s/.test(value)
+function isVerdict(value: unknown, script: Judge): boolean {
+  if (typeof value === 'string') return writesTextForFalse(script) || /\s/.test(value)
   const { verdict } = Object(value) as { readonly verdict?: unknown }
   return verdict === 'fail' || verdict === 'undecided'
 }

@@ -80,7 +80,7 @@ export class StoryRun implements Controls {
       const result = script(reportingMistakes(new DrivenSim(this), (error) => this.fail(error)))
       const returned: unknown = await result
       // The value of `(sim) => sim.ask(…)` is an answer of the system, and no verdict of the story.
-      if (!(result instanceof Watched)) judgeReturned(returned, this.waits.results)
+      if (!(result instanceof Watched)) judgeReturned(returned, this.waits.results, script)
     } catch (error) {
       this.fail(error)
     }
