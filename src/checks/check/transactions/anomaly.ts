@@ -69,9 +69,17 @@ export function kindsOf(anomalies: readonly Anomaly[]): Set<AnomalyKind> {
   return kinds
 }
 
-/** Returns whether an anomaly is a cycle that shows a fractured read. */
-export function isFracturedRead({ kind, cycle = [] }: Anomaly): boolean {
-  return kind === 'G-single' && cycle.length === 2 && cycle.some((dependency) => dependency.kind === 'wr')
+/** Returns whether an anomaly is a cycle that shows a fractured read, or has one in each case that `read-committed` allows. */
+export function isFracturedRead({ kind, cycle, cases }: Anomaly): boolean {
+  if (kind !== 'G-single') return false
+  const cycles = cases?.map((one) => one.cycle) ?? [cycle ?? []]
+  return cycles.every((one) => {
+    const kinds = one.map((dependency) => dependency.kind)
+    // An order of versions that was itself inferred may hold only at stronger levels.
+    const steps = one.flatMap(({ evidence }) => evidence?.order ?? [])
+    if (steps.some((step) => step.kind === 'rw' || step.evidence?.order)) return false
+    return kinds.includes('rw') ? kinds.length === 2 && kinds.includes('wr') : cases !== undefined
+  })
 }
 
 /** An event that a level of consistency forbids. @public */
@@ -86,6 +94,11 @@ export interface Anomaly {
   readonly shownBy?: Transaction
   /** For cycles: a shortest one of its kind among those that were found. */
   readonly cycle?: readonly Dependency[]
+  /**
+   * In place of `cycle`, if no read shows the order of some writes: a cycle for each of their orders. `assumed` contains the `ww`
+   * dependencies of one order.
+   */
+  readonly cases?: readonly { readonly assumed: readonly Dependency[]; readonly cycle: readonly Dependency[] }[]
   /** A description as a sentence. */
   readonly description: string
 }

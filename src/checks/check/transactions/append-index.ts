@@ -19,6 +19,8 @@ export interface ListOfKey {
   readers: number[][]
   /** Transactions that took effect although `order` contains none of their appends. */
   unobserved: readonly number[]
+  /** Transactions that took effect, and of whose appends `order` contains only some. */
+  unfinished: readonly number[]
 }
 
 /** All lists of a history, and the anomalies within the lists. */
@@ -49,6 +51,7 @@ export function indexAppends(transactions: readonly Transaction[]): AppendIndex 
           continuing: new Map(),
           readers: [],
           unobserved: [],
+          unfinished: [],
         }),
       )
     return list
@@ -128,7 +131,9 @@ export function indexAppends(transactions: readonly Transaction[]): AppendIndex 
     if (list.longest) anomalies.push(...garbageIn(list.order, list, list.longest))
     const missing = new Set<number>()
     for (const [value, by] of list.writer) if (!seen.has(value) && happened(by)) missing.add(by)
-    for (const [value, by] of list.writer) if (seen.has(value)) missing.delete(by)
+    const unfinished: number[] = []
+    for (const [value, by] of list.writer) if (seen.has(value) && missing.delete(by)) unfinished.push(by)
+    list.unfinished = unfinished
     list.unobserved = [...missing]
   }
   return { lists, anomalies }
@@ -184,7 +189,7 @@ function visitReads(
   if (status !== 'committed') return
   for (let i = 0; i < steps.length; i++) {
     const [f, key, value] = steps[i]
-    if (f !== 'r' || value === undefined) continue
+    if (f !== 'r') continue
     const read = (value ?? []) as readonly unknown[]
     let own = 0
     for (let j = i - 1; j >= 0; j--) {
@@ -260,9 +265,10 @@ function intermediateReads(list: ListOfKey, transactions: readonly Transaction[]
           `as it was after ${T} had appended ${showValue(value)}, but ${T} went on to append more to it`,
         ),
       ]
-    // A read of its own intermediate state is reported as a contradiction within the transaction.
-    if (!longest || longest.index === index) return []
+    if (!longest) return []
     const place = (element: unknown) => places.get(element) ?? (element === next ? -1 : Infinity)
+    if (longest.index === index)
+      return continuing.has(value) && place(previous) > i ? [ownOrder(longest, key, order, [previous, value])] : []
     if (next !== undefined && i + 1 < order.length && place(next) < i)
       return [
         g1b(longest.index, `with ${showValue(value)} of ${T}, and others behind it, not ${showValue(next)}`),
@@ -273,6 +279,17 @@ function intermediateReads(list: ListOfKey, transactions: readonly Transaction[]
       ]
     return []
   })
+}
+
+/** Reports a transaction that read its own appends in another order, or the later one without the earlier one. */
+function ownOrder(by: Transaction, key: Key, read: readonly unknown[], [first, second]: readonly unknown[]): Anomaly {
+  return {
+    kind: 'incompatible-order',
+    transactions: [by],
+    key,
+    values: [first, second],
+    description: `incompatible-order: T${by.operation.id} read ${key} as ${showValue(read)}, but it had appended ${showValue(first)} before ${showValue(second)}`,
+  }
 }
 
 /** Finds an append of an aborted transaction that is immediately followed by one of another transaction. */

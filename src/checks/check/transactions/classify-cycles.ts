@@ -10,6 +10,7 @@ import {
   stronglyConnected,
   WR,
   WW,
+  WW_IF_COMMITTED,
 } from './dependency-graph.js'
 import { dependencyOfTime, timeOrder } from './time-order.js'
 import type { Transaction } from './transaction.js'
@@ -41,11 +42,8 @@ const KINDS: readonly {
   { kind: 'G2-item', mask: WW | WR | RW | LINK, first: RW, antiDependencies: 'any' },
 ]
 
-const VARIANTS = [
-  { suffix: '', time: 0 },
-  { suffix: '-process', time: PROCESS },
-  { suffix: '-realtime', time: PROCESS | REALTIME },
-] as const
+/** The orders of time with which each kind is searched. */
+const VARIANTS = [0, PROCESS, PROCESS | REALTIME]
 
 /** The special cases of each kind. If one of them was found, the general kind adds no information. */
 const SPECIAL_CASES: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
@@ -58,25 +56,17 @@ const SPECIAL_CASES: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
 
 const SHORT = 5
 
-/** The result of the search for cycles. */
-export interface ClassifiedCycles {
-  readonly anomalies: readonly Anomaly[]
-  /** Kinds of cycles that may exist although none was found, because the search was too long. */
-  readonly undecided: readonly CycleAnomaly[]
-}
-
 /**
  * Finds the cycles of each kind, with a shortest one for each component. Each kind is reported in its weakest variant, and also in a
  * stronger one if that gives a shorter cycle. A special case is not reported again as the general kind: for example, each G-single cycle is
- * also a G2-item cycle.
+ * also a G2-item cycle. In a large component, cycles with anti-dependencies may be missed.
  */
 export function classifyCycles(
   graph: DependencyGraph,
   transactions: readonly Transaction[],
   explain: Explain,
-): ClassifiedCycles {
+): Anomaly[] {
   const anomalies: Anomaly[] = []
-  const undecided = new Set<CycleAnomaly>()
   const all = WW | WR | RW | LINK | PROCESS | REALTIME
   for (const whole of stronglyConnected(graph, all)) {
     const { graph: own, vertices } = cutOut(graph, whole)
@@ -86,13 +76,12 @@ export function classifyCycles(
     const found = new Map<CycleKind, number>()
     // Kinds for which the search was too long. With more edges, only short cycles are worth another search.
     const lost = new Set<CycleKind>()
-    for (const { suffix, time } of VARIANTS) {
+    for (const time of VARIANTS) {
       for (const { kind, mask, first, antiDependencies } of KINDS) {
         if (SPECIAL_CASES[kind].some((other) => found.has(other))) continue
         const shorterThan = found.get(kind) ?? (lost.has(kind) ? SHORT : Infinity)
         if (shorterThan <= 2) continue
         for (const component of stronglyConnected(own, mask | time)) {
-          const name: CycleAnomaly = `${kind}${suffix}`
           const { edges, complete } = search.find(component, {
             mask: mask | time,
             first,
@@ -102,10 +91,7 @@ export function classifyCycles(
             }),
             shorterThan,
           })
-          if (!edges && !complete && !found.has(kind)) {
-            undecided.add(name)
-            lost.add(kind)
-          }
+          if (!edges && !complete && !found.has(kind)) lost.add(kind)
           if (!edges) continue
           const anomaly = report(kind, edges, own, members, explain)
           found.set(kind, anomaly.transactions.length)
@@ -115,8 +101,7 @@ export function classifyCycles(
       }
     }
   }
-  const certain = new Set<string>(anomalies.map(({ kind }) => kind))
-  return { anomalies, undecided: [...undecided].filter((kind) => !certain.has(kind)) }
+  return anomalies
 }
 
 function report(
@@ -133,10 +118,13 @@ function report(
 
 /** Converts a cycle to an anomaly. */
 export function cycleAnomaly(kind: CycleAnomaly, cycle: readonly Dependency[]): Anomaly {
-  const description =
-    `${kind}: ${cycle.map(({ from, to, reason }) => `T${from.operation.id} precedes T${to.operation.id}, because ${reason}`).join('; ')}: ` +
-    'no order of these transactions is possible'
+  const description = `${kind}: ${describeCycle(cycle)}: no order of these transactions is possible`
   return { kind, transactions: cycle.map(({ from }) => from), cycle, description }
+}
+
+/** Returns one clause for each dependency of a cycle. */
+export function describeCycle(cycle: readonly Dependency[]): string {
+  return cycle.map(({ from, to, reason }) => `T${from.operation.id} precedes T${to.operation.id}, because ${reason}`).join('; ')
 }
 
 /**
@@ -180,20 +168,23 @@ export function dependenciesAlong(
     if (first === -1) first = edge
     if (graph.target[edge] >= graph.transactions) continue
     const to = transactions[graph.target[edge]]
-    const kind = nameOf(graph.kind[first])
-    result.push(
-      kind === 'process' || kind === 'realtime'
-        ? dependencyOfTime(kind, from, to)
-        : { kind, from, to, ...explain(kind, from, to, graph.label[first]) },
-    )
+    result.push(dependencyOf(graph.kind[first], from, to, graph.label[first], explain))
     from = to
     first = -1
   }
   return joined(result)
 }
 
+/** Converts the kind and the label of an edge to a dependency. */
+export function dependencyOf(edgeKind: number, from: Transaction, to: Transaction, label: number, explain: Explain): Dependency {
+  const kind = nameOf(edgeKind)
+  return kind === 'process' || kind === 'realtime'
+    ? dependencyOfTime(kind, from, to)
+    : { kind, from, to, ...explain(kind, from, to, label) }
+}
+
 /** Combines consecutive steps of the same order of time. */
-function joined(dependencies: readonly Dependency[]): Dependency[] {
+export function joined(dependencies: readonly Dependency[]): Dependency[] {
   const result: Dependency[] = []
   for (const dependency of dependencies) {
     const last = result.at(-1)
@@ -216,5 +207,5 @@ function originOf(edge: number, { start }: DependencyGraph): number {
 function nameOf(kind: number): Dependency['kind'] {
   if (kind === PROCESS) return 'process'
   if (kind === REALTIME) return 'realtime'
-  return kind === WW ? 'ww' : kind === WR ? 'wr' : 'rw'
+  return kind === WW || kind === WW_IF_COMMITTED ? 'ww' : kind === WR ? 'wr' : 'rw'
 }

@@ -8,6 +8,11 @@ export const PROCESS = 8
 export const REALTIME = 16
 /** The second half of an edge through an auxiliary vertex. The first half has the kind. */
 export const LINK = 32
+/**
+ * An order of two appends, one of which has an unknown outcome. It counts as `WR`: only a level without dirty reads can conclude from a read
+ * that both committed.
+ */
+export const WW_IF_COMMITTED = WR | 64
 
 /**
  * A graph in flat columns. Its first vertices are transactions. Auxiliary vertices may follow, so that orders between many transactions

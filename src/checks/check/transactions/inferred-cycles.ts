@@ -54,7 +54,7 @@ export function inferredCycle(
       })
       if (edges) shortest = dependenciesOf(edges, graph, transactions, explained)
     }
-    if (shortest) return cycleAnomaly(kindOf(shortest), shortest)
+    if (shortest) return cycleAnomaly(weakestKind([shortest]), shortest)
   }
   return undefined
 }
@@ -141,8 +141,8 @@ function pathBetween(
 
 const kinds: readonly CycleKind[] = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item']
 
-/** Returns the weakest kind among a cycle and those that other orders of its versions would cause. */
-function kindOf(cycle: readonly Dependency[]): CycleAnomaly {
+/** Returns the weakest kind among some cycles and those that other orders of their versions would cause. */
+export function weakestKind(cycles: readonly (readonly Dependency[])[]): CycleAnomaly {
   const seen = new Set<readonly Dependency[]>()
   let weakest = 0
   let time = 0
@@ -156,7 +156,7 @@ function kindOf(cycle: readonly Dependency[]): CycleAnomaly {
     for (const { kind, evidence } of dependencies)
       if (evidence?.order) visit(evidence.order, kind === 'ww' ? 'rw' : 'ww')
   }
-  visit(cycle)
+  for (const cycle of cycles) visit(cycle)
   return `${kinds[weakest]}${(time & REALTIME) !== 0 ? '-realtime' : time !== 0 ? '-process' : ''}`
 }
 

@@ -1,9 +1,12 @@
 import type { Operation } from '../../history/operation.js'
-import type { Anomaly } from './anomaly.js'
-import { DependencyGraph, LINK, RW, topologicalOrder, WR, WW } from './dependency-graph.js'
+import { type Anomaly, includes } from './anomaly.js'
+import { DependencyGraph, LINK, RW, topologicalOrder, WR, WW, WW_IF_COMMITTED } from './dependency-graph.js'
 import { dirtyUpdates, indexAppends, type ListOfKey, misreadLists } from './append-index.js'
 import { fracturedReads, lostUpdates, type Versions, writeConflicts } from './partial-views.js'
-import { judge, type TransactionOptions, type TransactionResult } from './result.js'
+import { type Decide, levelDecisions } from './level-decisions.js'
+import { timeOf } from './time-order.js'
+import type { KeyVersion } from './version-history.js'
+import { judge, levelOf, type TransactionOptions, type TransactionResult } from './result.js'
 import {
   type Key,
   type Step,
@@ -18,10 +21,11 @@ import type { Explanation } from './classify-cycles.js'
 /**
  * Checks transactions that append to lists and read them (Kingsbury and Alvaro, *Elle*, VLDB 2020). A list shows the order of its appends,
  * so the history contains nearly all dependencies between transactions. Cycles of dependencies are anomalies, and each kind has a name. The
- * cost is linear in the size of the history.
+ * order of appends that nobody read is found by a search. The verdict is `unknown` if that search is too long.
  *
  * All values appended to a key must be different.
  *
+ * @throws InputError for an unknown option or level
  * @throws TransactionError if a value is appended to a key twice, or an operation is not a transaction or has an unknown step
  * @example
  * ```ts
@@ -34,6 +38,7 @@ export function checkListAppend(
   history: readonly Operation<TransactionInput, readonly Step[]>[],
   options: TransactionOptions = {},
 ): TransactionResult {
+  const level = levelOf('checkListAppend', options)
   const transactions = transactionsOf(history, 'append')
   const index = indexAppends(transactions)
   const direct: Anomaly[] = [...index.anomalies, ...listInternalAnomalies(transactions)]
@@ -50,14 +55,32 @@ export function checkListAppend(
     unordered: [...index.lists].map(([key, { unobserved }]) => [key, unobserved] as const),
   }
   direct.push(
-    ...lostUpdates(transactions),
+    ...lostUpdates(transactions, versions),
     ...fracturedReads(transactions, versions),
     ...writeConflicts(transactions, versions),
   )
   const explain = (kind: 'ww' | 'wr' | 'rw', from: Transaction, to: Transaction, label: number) =>
     appendExplanation(kind, from, to, index.lists.get(keys[label])!)
-  const findOrder = (mask: number) => topologicalOrder(graph, mask, transactions)
-  return judge(graph, transactions, direct, explain, { findOrder }, options)
+  const observed = { graph, transactions, lists: true, keys, explain, versions: () => [...index.lists.values()].flatMap(versionsOfList) }
+  const search = levelDecisions(observed)
+  const orders = new Map<number, readonly number[] | undefined>()
+  // Any order that respects all dependencies of lists is a serial one.
+  const decide: Decide = (name) => {
+    if (!includes(name, 'serializable')) return search(name)
+    const mask = WW | WR | RW | LINK | timeOf(name)
+    if (!orders.has(mask)) orders.set(mask, topologicalOrder(graph, mask, transactions))
+    return orders.get(mask) ? { order: orders.get(mask)! } : search(name)
+  }
+  return judge(observed, { direct, decide }, level)
+}
+
+/** Returns the versions of a list whose reads end between the appends of different transactions. */
+function versionsOfList({ order, writer, readers, unobserved }: ListOfKey, label: number): KeyVersion[] {
+  const writers = [undefined, ...order.map((value) => writer.get(value))]
+  const read = writers.flatMap((by, length) =>
+    length < order.length && by === writers[length + 1] ? [] : [{ label, writer: by, readers: readers[length] ?? [], isOrdered: true }],
+  )
+  return [...read, ...unobserved.map((by) => ({ label, writer: by, readers: [], isOrdered: false }))]
 }
 
 /** Adds the dependencies that the list at one key shows. */
@@ -73,10 +96,10 @@ function addAppendDependencies(
     const by = list.writer.get(value)
     return by === undefined || transactions[by].status === 'aborted' ? undefined : by
   })
+  addAppendOrder(graph, list, transactions, label)
   let next: number | undefined
   for (let length = order.length; length >= 0; length--) {
     const by = length > 0 ? writer[length - 1] : undefined
-    if (by !== undefined && next !== undefined) graph.add(by, next, WW, label)
     for (const reader of readers[length] ?? []) {
       if (by !== undefined) graph.add(by, reader, WR, label)
       if (next !== undefined) graph.add(reader, next, RW, label)
@@ -84,21 +107,41 @@ function addAppendDependencies(
     next = by ?? next
   }
 
-  // A committed append that no read shows comes after all appends that were read, because lists only grow.
-  if (unobserved.length === 0) return
-  const last = writer[order.length - 1]
+  // The longest read lacks the appends that no read shows.
   const longest = readers[order.length] ?? []
-  if (longest.length === 0 && last === undefined) return
+  if (unobserved.length === 0 || longest.length === 0) return
+  const unread = new Set(unobserved)
   const hub = graph.auxiliary()
   for (const reader of longest) {
     // If one of them is its own append, there is no dependency on itself, but on the others.
-    if (!unobserved.includes(reader)) graph.add(reader, hub, RW, label)
+    if (!unread.has(reader)) graph.add(reader, hub, RW, label)
     else for (const other of unobserved) graph.add(reader, other, RW, label)
   }
-  for (const other of unobserved) {
-    graph.add(hub, other, LINK, label)
-    if (last !== undefined) graph.add(last, other, WW, label)
+  for (const other of unobserved) graph.add(hub, other, LINK, label)
+}
+
+/** Adds the order of the appends to one key. An append that no read shows comes after all that were read, because lists only grow. */
+function addAppendOrder(
+  graph: DependencyGraph,
+  { order, writer, unobserved, unfinished }: ListOfKey,
+  transactions: readonly Transaction[],
+  label: number,
+): void {
+  let last: number | undefined
+  let lastCommitted: number | undefined
+  const follow = (by: number): void => {
+    const isCommitted = transactions[by].status === 'committed'
+    if (isCommitted && lastCommitted !== undefined) graph.add(lastCommitted, by, WW, label)
+    if (last !== undefined && (!isCommitted || last !== lastCommitted)) graph.add(last, by, WW_IF_COMMITTED, label)
   }
+  for (const value of order) {
+    const by = writer.get(value)
+    if (by === undefined || transactions[by].status === 'aborted') continue
+    follow(by)
+    last = by
+    if (transactions[by].status === 'committed') lastCommitted = by
+  }
+  for (const by of [...unobserved, ...unfinished]) follow(by)
 }
 
 /** Returns the reason why one transaction precedes another at one key. */
@@ -114,12 +157,12 @@ function appendExplanation(
   const by = ({ index }: Transaction) => order.filter((value) => writer.get(value) === index)
   if (kind === 'ww') {
     const reason = `the latter appended ${words(appends(to))} to ${key} after the former's ${words(appends(from))}`
-    const after = by(to).at(-1) ?? appends(to)[0]
+    const after = appends(to).find((value) => !order.includes(value)) ?? by(to).at(-1)
     return { reason, evidence: { key, before: by(from)[0], after, ...(longest && { shownBy: longest }) } }
   }
   const read = ({ steps }: Transaction, fits: (list: readonly unknown[]) => boolean) =>
     steps
-      .filter(([f, k, value]) => f === 'r' && k === key && value !== undefined)
+      .filter(([f, k, value]) => f === 'r' && k === key)
       .map(([, , value]) => (value ?? []) as readonly unknown[])
       .find(fits) ?? []
   if (kind === 'wr') {
@@ -155,7 +198,6 @@ function internal(transaction: Transaction): Anomaly[] {
       known.set(key, { values: [...(before?.values ?? []), value], whole: before?.whole ?? false })
       return
     }
-    if (value === undefined) return
     const read = (value ?? []) as readonly unknown[]
     const later = steps.slice(i + 1).find(([g, k, v]) => g === 'append' && k === key && read.includes(v))
     if (later) {

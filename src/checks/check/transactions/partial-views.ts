@@ -1,4 +1,4 @@
-import { sameValue, showValue, structureKey } from '../values.js'
+import { sameValue, showValue } from '../values.js'
 import type { Anomaly } from './anomaly.js'
 import { type Key, touchesTwice, type Transaction } from './transaction.js'
 
@@ -80,7 +80,7 @@ function firstReads({ status, steps }: Transaction): Map<Key, unknown> {
   if (status !== 'committed') return reads
   const touched = new Set<Key>()
   for (const [f, key, value] of steps) {
-    if (f === 'r' && value !== undefined && !touched.has(key)) reads.set(key, value)
+    if (f === 'r' && !touched.has(key)) reads.set(key, value)
     touched.add(key)
   }
   return reads
@@ -115,23 +115,24 @@ function missedBy(
  * Finds committed transactions that read the same version of a key and then both wrote it. One of the two updates was made without
  * knowledge of the other.
  */
-export function lostUpdates(transactions: readonly Transaction[]): Anomaly[] {
+export function lostUpdates(transactions: readonly Transaction[], { lists }: Versions): Anomaly[] {
   const readAndWrote = new Map<Key, Map<unknown, { by: Transaction; value: unknown }>>()
   const anomalies: Anomaly[] = []
   for (const transaction of transactions) {
     const { steps, status } = transaction
     if (status !== 'committed' || !touchesTwice(steps)) continue
     steps.forEach(([f, key, value], i) => {
-      if (f !== 'r' || value === undefined || steps.findIndex(([, k]) => k === key) !== i) return
+      if (f !== 'r' || steps.findIndex(([, k]) => k === key) !== i) return
       if (!steps.some(([g, k], j) => j > i && g !== 'r' && k === key)) return
-      const version = versionOf(value)
+      // The last element identifies a list, because elements are unique.
+      const version = lists ? (value as unknown[] | null)?.at(-1) : value
       let versions = readAndWrote.get(key)
       if (!versions)
         readAndWrote.set(key, (versions = new Map<unknown, { by: Transaction; value: unknown }>()))
       const other = versions.get(version)
       if (!other) versions.set(version, { by: transaction, value })
       // Different lists with the same last element are reported as another anomaly.
-      else if (sameValue(wholeOf(other.value), wholeOf(value))) {
+      else if (sameValue(other.value ?? [], value ?? [])) {
         anomalies.push({
           kind: 'lost-update',
           transactions: [other.by, transaction],
@@ -143,16 +144,4 @@ export function lostUpdates(transactions: readonly Transaction[]): Anomaly[] {
     })
   }
   return anomalies
-}
-
-/** Normalises an empty list, which may also be read as `null`. */
-function wholeOf(value: unknown): unknown {
-  return Array.isArray(value) && value.length === 0 ? null : value
-}
-
-/** Returns the last element of a list, which identifies the list, because elements are unique. This makes comparisons cheap. */
-function versionOf(value: unknown): unknown {
-  const last: unknown = Array.isArray(value) ? value.at(-1) : value
-  if (last === undefined || last === null) return null
-  return typeof last === 'object' ? structureKey(last) : last
 }

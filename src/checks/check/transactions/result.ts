@@ -1,3 +1,4 @@
+import { refuseUnknownFields, unknownWord } from '../../../engine/input/index.js'
 import type { Verdict } from '../linearizability/result.js'
 import {
   type Anomaly,
@@ -11,10 +12,10 @@ import {
   kindsOf,
   levelsOf,
 } from './anomaly.js'
-import { classifyCycles, type Explain } from './classify-cycles.js'
-import { type DependencyGraph, LINK, PROCESS, REALTIME, RW, WR, WW } from './dependency-graph.js'
+import { classifyCycles } from './classify-cycles.js'
+import type { Decide, Observed } from './level-decisions.js'
 import { addTimeOrder } from './time-order.js'
-import type { Transaction } from './transaction.js'
+import { isEmpty, type Transaction } from './transaction.js'
 
 /** Options of the transaction checkers. @public */
 export interface TransactionOptions {
@@ -22,17 +23,27 @@ export interface TransactionOptions {
   readonly level?: ConsistencyLevel
 }
 
+/**
+ * Returns the level of some options.
+ *
+ * @param place - the function with these options
+ * @throws InputError for an unknown option or level
+ */
+export function levelOf(place: string, options: TransactionOptions): ConsistencyLevel {
+  refuseUnknownFields(place, options, { level: true })
+  const { level = 'strict-serializable' } = options
+  if (!consistencyLevels.includes(level)) throw unknownWord(`${place}.level`, level, consistencyLevels, 'a level of isolation')
+  return level
+}
+
 /** The result of the transaction checkers. @public */
 export interface TransactionResult {
-  /** Whether the expected level holds, as far as the history shows; `unknown` if one of `undecided` would violate it. */
+  /** Whether some order of the versions satisfies the expected level; `unknown` if one of `undecided` would violate it. */
   readonly verdict: Verdict
   readonly level: ConsistencyLevel
   /** The anomalies. Those that violate the expected level come first, and among them those with the fewest transactions. */
   readonly anomalies: readonly Anomaly[]
-  /**
-   * Kinds of cycles that may exist although none was found: the search was too long, or the history of a register does not show the order
-   * of its versions.
-   */
+  /** Kinds of cycles that may exist although none was found, because the search for an order of the versions was too long. */
   readonly undecided: readonly CycleAnomaly[]
   /** For the verdict `unknown`: the missing evidence. */
   readonly missing?: string
@@ -46,21 +57,18 @@ export interface TransactionResult {
   readonly dependencies: number
   /**
    * Returns an order of the transactions that proves the strongest possible level, from `serializable` on. Returns undefined if none of
-   * these levels holds, or if the search was too long, which can happen for registers.
+   * these levels is certain.
    */
   certificate(): SerialCertificate | undefined
 }
 
-/** Evidence in a history, in addition to the direct dependencies. */
+/** Evidence in a history, in addition to its graph. */
 export interface Evidence {
-  /** Returns a possible serial order of the transactions that respects the given kinds of edges. */
-  findOrder(mask: number): readonly number[] | undefined
+  /** The anomalies that are no cycles. */
+  readonly direct: readonly Anomaly[]
+  readonly decide: Decide
   /** Returns further anomalies. */
   furtherAnomalies?(found: ReadonlySet<AnomalyKind>): readonly Anomaly[]
-  /** Returns whether a level without counter-evidence is proven. Default: true. */
-  holds?(level: ConsistencyLevel): boolean
-  /** Returns the missing evidence for a level. */
-  whyUnknown?(level: ConsistencyLevel): string
 }
 
 /** For each level, the kind of cycle that violates it and as few other levels as possible. */
@@ -79,27 +87,18 @@ const BROKEN_BY: Readonly<Record<ConsistencyLevel, CycleAnomaly>> = {
 }
 
 /** Adds the order of time to the graph, classifies its cycles, and determines the levels that hold. */
-export function judge(
-  graph: DependencyGraph,
-  transactions: readonly Transaction[],
-  direct: readonly Anomaly[],
-  explain: Explain,
-  evidence: Evidence,
-  { level = 'strict-serializable' }: TransactionOptions,
-): TransactionResult {
+export function judge({ graph, transactions, explain }: Observed, evidence: Evidence, level: ConsistencyLevel): TransactionResult {
+  const { direct, decide } = evidence
   const dependencies = graph.edges
   addTimeOrder(graph, transactions)
   graph.seal()
-  const classified = classifyCycles(graph, transactions, explain)
-  const hasFracturedCycle = classified.anomalies.some(isFracturedRead)
-  const known = [
-    ...direct.filter(({ kind }) => kind !== 'fractured-read' || !hasFracturedCycle),
-    ...classified.anomalies,
-  ]
-  const further = evidence.furtherAnomalies?.(kindsOf(known)) ?? []
-  const anomalies = mostRelevantFirst([...known, ...further], level)
+  const cycles = classifyCycles(graph, transactions, explain)
+  const hasFracturedCycle = cycles.some(isFracturedRead)
+  const known = [...direct.filter(({ kind }) => kind !== 'fractured-read' || !hasFracturedCycle), ...cycles]
+  const found = [...known, ...(evidence.furtherAnomalies?.(kindsOf(known)) ?? [])]
+  const { refutations, undecided, missing } = decideLevels(kindsOf(found), decide, transactions)
+  const anomalies = mostRelevantFirst([...found, ...refutations], level)
   const kinds = kindsOf(anomalies)
-  const undecided = doubts(kinds, classified.undecided, evidence)
   const { strongest, broken } = levelsOf(kinds)
   const atWorst = levelsOf(new Set([...kinds, ...undecided])).strongest
   const holds = (levels: readonly ConsistencyLevel[]) => levels.some((strong) => includes(strong, level))
@@ -110,12 +109,7 @@ export function judge(
     level,
     anomalies,
     undecided,
-    ...(verdict === 'unknown' && {
-      missing:
-        classified.undecided.length > 0 || !evidence.whyUnknown
-          ? `there may be a cycle of a kind that breaks it, among too many to look through: ${undecided.join(', ')}`
-          : evidence.whyUnknown(level),
-    }),
+    ...(verdict === 'unknown' && { missing }),
     strongest,
     certain: atWorst,
     broken,
@@ -123,23 +117,36 @@ export function judge(
     dependencies,
     certificate: () =>
       (certificate ??= {
-        found: certify(atWorst, (mask) => evidence.findOrder(mask), transactions),
+        found: certify(atWorst, decide, transactions),
       }).found,
   }
 }
 
-/** Returns the kinds of cycles that may exist: those that are known to be undecided, and one for each level that is not proven. */
-function doubts(
-  found: ReadonlySet<AnomalyKind>,
-  known: readonly CycleAnomaly[],
-  evidence: Evidence,
-): readonly CycleAnomaly[] {
-  const undecided = new Set(known)
+/** What the searches for an order of the versions have added. */
+interface Searched {
+  readonly refutations: readonly Anomaly[]
+  /** One kind of cycle for each level whose search was too long. */
+  readonly undecided: readonly CycleAnomaly[]
+  readonly missing: string
+}
+
+/** Decides the levels that no anomaly violates, from the strongest down to those that hold. */
+function decideLevels(found: ReadonlySet<AnomalyKind>, decide: Decide, transactions: readonly Transaction[]): Searched {
+  const refutations: Anomaly[] = []
+  if (transactions.length > 0 && transactions.every(({ operation }) => isEmpty(operation)))
+    return { refutations, undecided: ['G0'], missing: 'no transaction of the history has a step' }
+  const undecided: CycleAnomaly[] = []
+  let missing = ''
   for (;;) {
-    const { strongest } = levelsOf(new Set([...found, ...undecided]))
-    const unproven = strongest.find((level) => evidence.holds && !evidence.holds(level))
-    if (unproven === undefined) return [...undecided]
-    undecided.add(BROKEN_BY[unproven])
+    const { strongest } = levelsOf(new Set([...found, ...kindsOf(refutations), ...undecided]))
+    const unproven = strongest.find((level) => decide(level).anomaly ?? decide(level).steps)
+    if (unproven === undefined) return { refutations, undecided, missing }
+    const { anomaly, steps } = decide(unproven)
+    if (anomaly) refutations.push(anomaly)
+    else {
+      undecided.push(BROKEN_BY[unproven])
+      missing = `no read shows the order of some writes, and a search of ${steps} steps found neither an order that satisfies the level nor a contradiction`
+    }
   }
 }
 
@@ -180,24 +187,16 @@ export interface SerialCertificate {
   readonly order: readonly Transaction[]
 }
 
-const certifiable = [
-  { level: 'strict-serializable', time: PROCESS | REALTIME },
-  { level: 'strong-session-serializable', time: PROCESS },
-  { level: 'serializable', time: 0 },
-] as const
+const certifiable = ['strict-serializable', 'strong-session-serializable', 'serializable'] as const
 
-/** Finds an order for the strongest level that holds, or else for weaker ones. */
+/** Returns the order for the strongest level that holds. */
 function certify(
   holdingLevels: readonly ConsistencyLevel[],
-  findOrder: (mask: number) => readonly number[] | undefined,
+  decide: Decide,
   transactions: readonly Transaction[],
 ): SerialCertificate | undefined {
-  for (const { level, time } of certifiable) {
-    if (!holdingLevels.some((strong) => includes(strong, level))) continue
-    const order = findOrder(WW | WR | RW | LINK | time)
-    if (!order) continue
-    const shows = consistencyLevels.filter((other) => includes(level, other))
-    return { level, shows, order: order.map((index) => transactions[index]) }
-  }
-  return undefined
+  const level = certifiable.find((name) => holdingLevels.includes(name))
+  if (level === undefined) return undefined
+  const shows = consistencyLevels.filter((other) => includes(level, other))
+  return { level, shows, order: decide(level).order!.map((index) => transactions[index]) }
 }

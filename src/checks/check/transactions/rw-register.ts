@@ -1,11 +1,13 @@
 import type { Operation } from '../../history/operation.js'
 import { sameValue, showValue } from '../values.js'
-import type { Anomaly } from './anomaly.js'
-import { DependencyGraph, LINK, RW, WR, WW } from './dependency-graph.js'
+import type { Anomaly, AnomalyKind } from './anomaly.js'
+import { DependencyGraph, LINK, RW, tookEffect, WR, WW } from './dependency-graph.js'
 import { fracturedReads, lostUpdates, type Versions, writeConflicts } from './partial-views.js'
-import { RegisterEvidence } from './register-evidence.js'
+import { inferredAnomalies } from './inferred-anomalies.js'
+import { levelDecisions } from './level-decisions.js'
+import type { KeyVersion } from './version-history.js'
 import type { Explanation } from './classify-cycles.js'
-import { judge, type TransactionOptions, type TransactionResult } from './result.js'
+import { judge, levelOf, type TransactionOptions, type TransactionResult } from './result.js'
 import {
   type Key,
   type Step,
@@ -24,6 +26,7 @@ import { indexVersions, type Version, type VersionsOfKey } from './version-index
  *
  * All values written to a key must be different.
  *
+ * @throws InputError for an unknown option or level
  * @throws TransactionError if a value is written to a key twice, `null` is written, or an operation is not a transaction or has an unknown step
  * @example
  * ```ts
@@ -36,12 +39,12 @@ export function checkRwRegister(
   history: readonly Operation<TransactionInput, readonly Step[]>[],
   options: TransactionOptions = {},
 ): TransactionResult {
+  const level = levelOf('checkRwRegister', options)
   const transactions = transactionsOf(history, 'w')
   const { keys, anomalies } = indexVersions(transactions)
   const direct: Anomaly[] = [
     ...anomalies,
     ...registerInternalAnomalies(transactions),
-    ...lostUpdates(transactions),
   ]
   const versions: Versions = {
     lists: false,
@@ -51,7 +54,7 @@ export function checkRwRegister(
       return [key, [...writers]] as const
     }),
   }
-  direct.push(...fracturedReads(transactions, versions), ...writeConflicts(transactions, versions))
+  direct.push(...lostUpdates(transactions, versions), ...fracturedReads(transactions, versions), ...writeConflicts(transactions, versions))
   const graph = new DependencyGraph(transactions.length)
   const registers = [...keys.values()]
   registers.forEach((register, label) => {
@@ -62,8 +65,29 @@ export function checkRwRegister(
   })
   const explain = (kind: 'ww' | 'wr' | 'rw', from: Transaction, to: Transaction, label: number) =>
     explanation(kind, from, to, registers[label])
-  const evidence = new RegisterEvidence(graph, registers, transactions, explain)
-  return judge(graph, transactions, direct, explain, evidence, options)
+  const observed = {
+    graph,
+    transactions,
+    lists: false,
+    keys: [...keys.keys()],
+    explain,
+    versions: () => registers.flatMap((register, label) => finalVersions(register, label, graph, transactions)),
+  }
+  const decide = levelDecisions(observed)
+  const furtherAnomalies = (found: ReadonlySet<AnomalyKind>) => inferredAnomalies(found, registers, observed, decide)
+  return judge(observed, { direct, decide, furtherAnomalies }, level)
+}
+
+/** Returns the initial version of a register, and the last one of each transaction that took effect. */
+function finalVersions(
+  { versions }: VersionsOfKey,
+  label: number,
+  graph: DependencyGraph,
+  transactions: readonly Transaction[],
+): KeyVersion[] {
+  return [...versions.values()]
+    .filter(({ writer, intermediate }) => writer === undefined || (!intermediate && tookEffect(graph, transactions[writer])))
+    .map(({ writer, readers }) => ({ label, writer, readers, isOrdered: writer === undefined }))
 }
 
 function addDependencies(
@@ -144,7 +168,8 @@ function explanation(
     const reason = `the latter read in ${key} the former's ${showValue(value)}`
     return { reason, evidence: { key, before: value, after: value } }
   }
-  const before = read(kind === 'ww' ? to : from)
+  const overwritten = ([f, k, v]: Step) => f === 'r' && k === key && versions.get(v)?.writer === from.index
+  const before = kind === 'ww' ? to.steps.find(overwritten)![2] : read(from)
   const evidence = { key, before, after: wrote(to) }
   if (kind === 'ww') {
     const reason = `the latter wrote ${showValue(wrote(to))} to ${key} over the former's ${showValue(before)}`
@@ -215,8 +240,6 @@ function internal(transaction: Transaction): Anomaly[] {
   const anomalies: Anomaly[] = []
   const known = new Map<Key, unknown>()
   steps.forEach(([f, key, value], i) => {
-    // The value of this read is unknown.
-    if (value === undefined) return
     if (f === 'r') {
       if (steps.slice(i + 1).some(([g, k, v]) => g === 'w' && k === key && sameValue(v, value))) {
         anomalies.push({

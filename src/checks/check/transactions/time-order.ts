@@ -1,6 +1,6 @@
 import { UNNAMED_PROCESS } from '../../history/operation.js'
 import { PROCESS, REALTIME, type DependencyGraph } from './dependency-graph.js'
-import type { Dependency } from './anomaly.js'
+import { type ConsistencyLevel, type Dependency, includes } from './anomaly.js'
 import type { Transaction } from './transaction.js'
 
 /**
@@ -33,6 +33,12 @@ export function addTimeOrder(graph: DependencyGraph, transactions: readonly Tran
     }
     if (barrier !== -1) graph.add(barrier, index, REALTIME, -1)
   }
+}
+
+/** Returns the orders of time that a level respects. */
+export function timeOf(level: ConsistencyLevel): number {
+  if (includes(level, 'strong-snapshot-isolation')) return PROCESS | REALTIME
+  return includes(level, 'strong-session-snapshot-isolation') ? PROCESS : 0
 }
 
 /** Returns the order of time in `mask` by which one transaction precedes another, if there is one. */

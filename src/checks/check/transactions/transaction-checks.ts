@@ -1,10 +1,11 @@
 import type { Operation } from '../../history/operation.js'
+import { areSteps } from '../answered-steps.js'
 import { type Check, type CheckResult, PASS, sometimes } from '../check.js'
 import { checkListAppend } from './list-append.js'
-import { meaningOf } from './anomaly.js'
-import type { TransactionOptions, TransactionResult } from './result.js'
+import { type ConsistencyLevel, meaningOf } from './anomaly.js'
+import { levelOf, type TransactionOptions, type TransactionResult } from './result.js'
 import { checkRwRegister } from './rw-register.js'
-import { type Step, TransactionError, type TransactionInput } from './transaction.js'
+import { isEmpty, type Step, TransactionError, type TransactionInput } from './transaction.js'
 
 type History = readonly Operation<TransactionInput, readonly Step[]>[]
 
@@ -12,6 +13,7 @@ type History = readonly Operation<TransactionInput, readonly Step[]>[]
  * Checks that transactions with appends to lists respect a level of isolation. This is `checkListAppend` for a scenario whose clients send
  * `{ f: 'txn', value: steps }`.
  *
+ * @throws InputError for an unknown option or level
  * @example
  * ```ts
  * import { listAppend } from 'seedbed/check'
@@ -20,13 +22,14 @@ type History = readonly Operation<TransactionInput, readonly Step[]>[]
  * @public
  */
 export function listAppend(options: TransactionOptions = {}): Check {
-  return transactionCheck(checkListAppend, options)
+  return transactionCheck(checkListAppend, levelOf('listAppend', options))
 }
 
 /**
  * Checks that transactions on registers respect a level of isolation. This is `checkRwRegister` for a scenario whose clients send `{ f:
  * 'txn', value: steps }`.
  *
+ * @throws InputError for an unknown option or level
  * @example
  * ```ts
  * import { rwRegister } from 'seedbed/check'
@@ -35,26 +38,27 @@ export function listAppend(options: TransactionOptions = {}): Check {
  * @public
  */
 export function rwRegister(options: TransactionOptions = {}): Check {
-  return transactionCheck(checkRwRegister, options)
+  return transactionCheck(checkRwRegister, levelOf('rwRegister', options))
 }
 
 function transactionCheck(
   judge: (history: History, options: TransactionOptions) => TransactionResult,
-  options: TransactionOptions,
+  level: ConsistencyLevel,
 ): Check {
-  const { level = 'strict-serializable' } = options
   return {
     name: level,
     needsClients: true,
     reaches: [
       sometimes(`an answer that ${level} can judge`, () => ({
-        end: ({ history }) => history.some(({ outcome }) => outcome === 'ok'),
+        end: ({ history }) => (history as History).some((operation) => operation.outcome === 'ok' && !isEmpty(operation)),
       })),
     ],
     monitor: () => ({
       end({ history }): CheckResult {
+        // A campaign in which all runs are like this one fails in `reaches`.
+        if ((history as History).every(isEmpty)) return PASS
         try {
-          return checkResultOf(judge(history as History, options))
+          return checkResultOf(judge((history as History).map(withEmptyReads), { level }))
         } catch (error) {
           if (!(error instanceof TransactionError)) throw error
           return { verdict: 'fail', message: `the history cannot be judged: ${error.message}` }
@@ -62,6 +66,14 @@ function transactionCheck(
       },
     }),
   }
+}
+
+/** Replaces `undefined` in reads with `null`. A client in a run that reads `undefined` has found nothing, and its answer is not unknown. */
+function withEmptyReads(operation: History[number]): History[number] {
+  const { output } = operation
+  const foundNothing = (step: Step): boolean => step[0] === 'r' && step.length > 2 && step[2] === undefined
+  if (!areSteps(output) || !output.some(foundNothing)) return operation
+  return { ...operation, output: output.map((step): Step => (foundNothing(step) ? ['r', step[1], null] : step)) }
 }
 
 function checkResultOf({ verdict, level, anomalies, missing = '' }: TransactionResult): CheckResult {

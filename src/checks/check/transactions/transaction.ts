@@ -62,7 +62,14 @@ export function transactionsOf(
     const asked = (input as TransactionInput | undefined)?.value
     const misfit = steps !== asked && areSteps(asked) ? misfitOfSteps(asked, steps) : undefined
     if (misfit !== undefined) throw new TransactionError(`operation ${id} ${misfit}`, [operation])
-    return { index, operation, status, steps: checked }
+    if (status === 'committed' && output === undefined && checked.some(([f]) => f === 'r'))
+      throw new TransactionError(
+        `operation ${id} asked ${showValue(asked)} and ended as ok without an answer; expected its steps, with the values that it read`,
+        [operation],
+      )
+    // A read with an unknown value shows nothing.
+    const isUnknown = ([f, , value]: Step): boolean => status === 'committed' && f === 'r' && value === undefined
+    return { index, operation, status, steps: checked.some(isUnknown) ? checked.filter((step) => !isUnknown(step)) : checked }
   })
 }
 
@@ -81,19 +88,29 @@ function known(step: Step, writes: Writes, operation: Operation, intern: (value:
       [operation],
     )
   }
-  const isPlain = typeof key !== 'object' && (typeof value !== 'object' || value === null)
-  if (isPlain) return step
-  const same = Array.isArray(value) && writes === 'append' ? value : intern(value)
-  const elements =
-    Array.isArray(same) && same.some((element) => typeof element === 'object' && element !== null)
-  return [f, intern(key) as Key, elements ? (same as unknown[]).map(intern) : same]
+  if (f !== 'r' && value === undefined) {
+    throw new TransactionError(
+      `operation ${operation.id} has a step ${showValue(f)} without a value for ${showValue(key)}; expected [${f} key value]`,
+      [operation],
+    )
+  }
+  if (!isObject(key) && !isObject(value)) return step
+  if (f !== 'r' || writes === 'w' || !Array.isArray(value)) return [f, intern(key) as Key, intern(value)]
+  return [f, intern(key) as Key, value.some(isObject) ? value.map(intern) : value]
+}
+
+const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
+
+/** Returns whether a transaction has no steps. */
+export function isEmpty({ input, output }: Operation<TransactionInput | undefined, readonly Step[]>): boolean {
+  return (output ?? input?.value)?.length === 0
 }
 
 /** Returns a function that maps objects of the same structure to one object, so that they can be compared by identity. */
 function interned(): (value: unknown) => unknown {
   const objects = new Map<string, unknown>()
   return (value) => {
-    if (typeof value !== 'object' || value === null) return value
+    if (!isObject(value)) return value
     const structure = structureKey(value)
     if (!objects.has(structure)) objects.set(structure, value)
     return objects.get(structure)
@@ -114,7 +131,7 @@ export type TransactionModel = 'list-append' | 'rw-register'
 export interface Recorded {
   readonly model: TransactionModel
   readonly known: ReadonlySet<Operation>
-  /** All written values by key. */
+  /** The `valueIdentity` of all written values by key. */
   readonly written: ReadonlyMap<unknown, ReadonlySet<unknown>>
 }
 
@@ -128,9 +145,14 @@ export function stepsAt({ operation }: Transaction, key: Key): readonly Step[] {
 }
 
 /** Returns whether a read of a register returned this value, or a read of a list contains it. */
-export function shows([f, , read]: Step, value: unknown): boolean {
+export function shows([f, , read]: Step, value: unknown, model: TransactionModel): boolean {
   if (f !== 'r') return false
-  return Array.isArray(read) ? read.includes(value) : sameValue(read, value)
+  return model === 'list-append' ? indexIn(read, value) !== -1 : sameValue(read, value)
+}
+
+/** Returns the position of an element in a list that was read; -1 if it is missing. */
+export function indexIn(list: unknown, value: unknown): number {
+  return ((list ?? []) as unknown[]).findIndex((element) => sameValue(element, value))
 }
 
 /** A history that a transaction checker cannot judge. @public */

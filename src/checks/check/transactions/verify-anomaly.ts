@@ -1,7 +1,7 @@
-import { sameValue } from '../values.js'
+import { sameValue, valueIdentity } from '../values.js'
 import type { Anomaly } from './anomaly.js'
-import { type Key, type Recorded, shows, type Step, stepsAt, type Transaction } from './transaction.js'
-import { verifyCycle } from './verify-cycle.js'
+import { indexIn, type Key, type Recorded, shows, type Step, stepsAt, type Transaction, type TransactionModel } from './transaction.js'
+import { verifyCases } from './verify-cycle.js'
 
 /**
  * Verifies the evidence of one anomaly against the recorded transactions.
@@ -9,11 +9,12 @@ import { verifyCycle } from './verify-cycle.js'
  * @returns the error, or `undefined` if there is none
  */
 export function verifyAnomaly(anomaly: Anomaly, recorded: Recorded): string | undefined {
-  const { transactions, cycle, key, values = [], shownBy, kind } = anomaly
+  const { transactions, cycle, cases, key, values = [], shownBy, kind } = anomaly
   const all = [...transactions, ...(shownBy ? [shownBy] : []), ...(cycle ?? []).map(({ from }) => from)]
   const stranger = all.find(({ operation }) => !recorded.known.has(operation))
   if (stranger) return `transaction ${stranger.operation.id} is not in the history`
-  if (cycle) return verifyCycle(kind, cycle, recorded)
+  if (cycle) return verifyCases(kind, [{ assumed: [], cycle }], recorded)
+  if (cases) return verifyCases(kind, cases, recorded)
   if (key === undefined || transactions.length === 0 || values.length === 0) return 'there is no evidence'
   return holds(anomaly, key, values, recorded) ? undefined : `the transactions at ${key} do not show it`
 }
@@ -27,7 +28,7 @@ function holds(
   const [a, b] = transactions
   const [first, other] = transactions.map((transaction) => stepsAt(transaction, key))
   const wrote = ([f, , v]: Step): boolean => f !== 'r' && sameValue(v, value)
-  const read = (step: Step): boolean => shows(step, value)
+  const read = (step: Step): boolean => shows(step, value, model)
   switch (kind) {
     case 'G1a':
       return a.operation.outcome === 'fail' && first.some(wrote) && other.some(read)
@@ -37,12 +38,10 @@ function holds(
       const writes = first.filter(([f]) => f !== 'r').map(([, , v]) => v)
       const at = writes.findIndex((v) => sameValue(v, value))
       const parted = ([, , list]: Step): boolean => {
-        if (!Array.isArray(list)) return at + 1 < writes.length
-        const i = list.indexOf(value)
-        return (
-          (at + 1 < writes.length && list[i + 1] !== writes[at + 1]) ||
-          (at > 0 && list[i - 1] !== writes[at - 1])
-        )
+        if (model === 'rw-register') return at + 1 < writes.length
+        const i = indexIn(list, value)
+        const differs = (by: number): boolean => at + by in writes && !sameValue((list as unknown[])[i + by], writes[at + by])
+        return differs(1) || differs(-1)
       }
       return a !== b && at !== -1 && other.some((step) => read(step) && parted(step))
     }
@@ -52,15 +51,15 @@ function holds(
       return first.some((step, i) => read(step) && first.slice(i + 1).some(wrote))
     case 'dirty-update': {
       const lists = shownBy ? stepsAt(shownBy, key).filter(read) : []
-      const overwrote = other.some(([f, , v]) => f !== 'r' && v === second) && b.operation.outcome !== 'fail'
+      const overwrote = other.some(([f, , v]) => f !== 'r' && sameValue(v, second)) && b.operation.outcome !== 'fail'
       const inOrder = ([, , list]: Step): boolean =>
-        (list as unknown[]).indexOf(value) < (list as unknown[]).indexOf(second)
+        indexIn(list, value) < indexIn(list, second)
       return a.operation.outcome === 'fail' && first.some(wrote) && overwrote && lists.some(inOrder)
     }
     case 'lost-update':
-      return a !== b && [first, other].every((steps) => readsAndWrites(steps, value))
+      return a !== b && [first, other].every((steps) => readsAndWrites(steps, value, model))
     case 'fractured-read':
-      return a !== b && first.some(wrote) && lacks(other, value, a, key) && showsAny(b, a, key)
+      return a !== b && first.some(wrote) && lacks(other, value, a, key, model) && showsAny(b, a, key, model)
     case 'write-conflict': {
       const wroteSecond = ([f, , v]: Step): boolean => f !== 'r' && sameValue(v, second)
       return (
@@ -68,26 +67,28 @@ function holds(
         first.some(wrote) &&
         other.some(wroteSecond) &&
         [a, b].every(({ operation }) => operation.outcome === 'ok') &&
-        missesSome(a, b) &&
-        missesSome(b, a)
+        missesSome(a, b, model) &&
+        missesSome(b, a, model)
       )
     }
     case 'duplicate-elements':
       return first.some(
         ([f, , list]) =>
-          f === 'r' && (list as unknown[]).indexOf(value) !== (list as unknown[]).lastIndexOf(value),
+          f === 'r' && ((list ?? []) as unknown[]).filter((element) => sameValue(element, value)).length > 1,
       )
     case 'incompatible-order':
+      if (transactions.length === 1) return reversesOwn(first, value, second)
       return first.some((one) => other.some((two) => one[0] === 'r' && two[0] === 'r' && differ(one, two)))
     case 'garbage-read':
-      return first.some(read) && !written.get(key)?.has(value)
+      return first.some(read) && !written.get(key)?.has(valueIdentity(value))
     case 'cyclic-versions': {
       // Each transaction wrote the value at its position, and had read the previous one.
       const circle = [value, ...(second === undefined ? [] : [second]), ...more]
       return transactions.every((transaction, i) => {
         const steps = stepsAt(transaction, key)
         const before = circle[(i + circle.length - 1) % circle.length]
-        return readsAndWrites(steps, before) && sameValue(steps.findLast(([f]) => f !== 'r')?.[2], circle[i])
+        const last = steps.findLastIndex(([f]) => f !== 'r')
+        return sameValue(steps[last]?.[2], circle[i]) && steps.slice(0, last).some((step) => shows(step, before, model))
       })
     }
     default:
@@ -96,38 +97,44 @@ function holds(
 }
 
 /** Returns whether the first step at a key is a read that cannot have seen a write of another transaction. */
-function lacks([first]: readonly Step[], value: unknown, writer: Transaction, key: Key): boolean {
+function lacks([first]: readonly Step[], value: unknown, writer: Transaction, key: Key, model: TransactionModel): boolean {
   if (first?.[0] !== 'r') return false
   const [, , read] = first
-  if (read === null || (Array.isArray(read) && !read.includes(value))) return true
+  if (model === 'list-append') return indexIn(read, value) === -1
+  if (read === null) return true
   const [before] = stepsAt(writer, key)
   return before[0] === 'r' && sameValue(before[2], read) && !sameValue(read, value)
 }
 
 /** Returns whether a transaction read a value that another one wrote to another key. */
-function showsAny(reader: Transaction, writer: Transaction, but: Key): boolean {
+function showsAny(reader: Transaction, writer: Transaction, but: Key, model: TransactionModel): boolean {
   return writer.steps.some(
-    ([f, key, value]) => f !== 'r' && key !== but && stepsAt(reader, key).some((step) => shows(step, value)),
+    ([f, key, value]) => f !== 'r' && key !== but && stepsAt(reader, key).some((step) => shows(step, value, model)),
   )
 }
 
-function missesSome(reader: Transaction, writer: Transaction): boolean {
-  return writer.steps.some(([f, key, value]) => f !== 'r' && lacks(stepsAt(reader, key), value, writer, key))
+function missesSome(reader: Transaction, writer: Transaction, model: TransactionModel): boolean {
+  return writer.steps.some(([f, key, value]) => f !== 'r' && lacks(stepsAt(reader, key), value, writer, key, model))
 }
 
-function readsAndWrites([first, ...rest]: readonly Step[], value: unknown): boolean {
+function readsAndWrites([first, ...rest]: readonly Step[], value: unknown, model: TransactionModel): boolean {
   if (first?.[0] !== 'r' || !rest.some(([f]) => f !== 'r')) return false
-  return sameValue(first[2] ?? null, value) || (value === null && isEmpty(first[2]))
+  return model === 'list-append' ? sameValue(first[2] ?? [], value ?? []) : sameValue(first[2], value)
 }
 
-function isEmpty(value: unknown): boolean {
-  return Array.isArray(value) && value.length === 0
+/** Returns whether a transaction appended two elements, and read the second one without the first one before it. */
+function reversesOwn(steps: readonly Step[], first: unknown, second: unknown): boolean {
+  const isInOrder = (list: unknown): boolean => indexIn(list, first) !== -1 && indexIn(list, first) < indexIn(list, second)
+  return (
+    isInOrder(steps.filter(([f]) => f !== 'r').map(([, , value]) => value)) &&
+    steps.some(([f, , list]) => f === 'r' && indexIn(list, second) !== -1 && !isInOrder(list))
+  )
 }
 
 /** Returns whether neither list is a prefix of the other. */
 function differ([, , one]: Step, [, , two]: Step): boolean {
   const [a, b] = [(one ?? []) as unknown[], (two ?? []) as unknown[]]
-  return a.some((value, i) => i < b.length && value !== b[i])
+  return a.some((value, i) => i < b.length && !sameValue(value, b[i]))
 }
 
 /** Returns whether some read of a register differs from the last value that the same transaction had read or written there. */
@@ -150,8 +157,8 @@ function listContradicts(steps: readonly Step[]): boolean {
     const from = list.length - appended.length
     if (from < 0 || (base && base.length !== from)) return true
     return (
-      appended.some(([, , value], j) => list[from + j] !== value) ||
-      (base?.some((value, j) => list[j] !== value) ?? false)
+      appended.some(([, , value], j) => !sameValue(list[from + j], value)) ||
+      (base?.some((value, j) => !sameValue(list[j], value)) ?? false)
     )
   })
 }

@@ -1,19 +1,62 @@
 import { UNNAMED_PROCESS } from '../../history/operation.js'
 import { sameValue } from '../values.js'
-import type { CycleKind, Dependency, Evidence } from './anomaly.js'
-import { type Recorded, shows, stepsAt } from './transaction.js'
+import type { Anomaly, CycleKind, Dependency, Evidence } from './anomaly.js'
+import { indexIn, type Recorded, shows, type Step, stepsAt, type Transaction, type TransactionModel } from './transaction.js'
+
+type Cases = NonNullable<Anomaly['cases']>
 
 /**
- * Verifies a cycle: each dependency must follow from the recorded transactions and begin where the previous one ended, and the cycle must
- * be of the stated kind.
+ * Verifies a cycle for each of some orders of writes. The cases must cover all orders, and the cycles must be of the stated kind.
  *
  * @returns the error, or `undefined` if there is none
  */
-export function verifyCycle(
-  kind: string,
-  cycle: readonly Dependency[],
-  recorded: Recorded,
-): string | undefined {
+export function verifyCases(kind: string, cases: Cases, recorded: Recorded): string | undefined {
+  if (!coversAllOrders(cases)) return 'its cases do not cover all orders'
+  for (const { from, to, evidence } of new Set(cases.flatMap(({ assumed }) => assumed))) {
+    if (from.operation === to.operation || ![from, to].every((writer) => installed(writer, evidence?.key, recorded)))
+      return `T${from.operation.id} and T${to.operation.id} did not both commit a write to ${evidence?.key}`
+  }
+  for (const { assumed, cycle } of cases) {
+    const wrong = verifyCycle(cycle, assumed, recorded)
+    if (wrong) return wrong
+  }
+  const cycles = cases.map(({ cycle }) => cycle)
+  return kindOf(cycles, kind, recorded.model) ? undefined : 'its dependencies make a cycle of another kind'
+}
+
+/** Returns whether the cases are the leaves of a binary tree, from left to right, that branches into the two orders of two writes. */
+function coversAllOrders(cases: Cases): boolean {
+  const open: (readonly Dependency[])[] = []
+  const areSiblings = (a: readonly Dependency[] | undefined, b: readonly Dependency[]): boolean =>
+    a?.length === b.length &&
+    b.length > 0 &&
+    a.every(({ from, to, evidence }, i) =>
+      i + 1 < a.length ? isOrder(b[i], from, to, evidence?.key) : isOrder(b[i], to, from, evidence?.key),
+    )
+  for (let { assumed } of cases) {
+    for (; areSiblings(open.at(-1), assumed); open.pop()) assumed = assumed.slice(0, -1)
+    open.push(assumed)
+  }
+  return open.length === 1 && open[0].length === 0
+}
+
+function isOrder({ from, to, evidence }: Dependency, first: Transaction, second: Transaction, key: unknown): boolean {
+  return from.operation === first.operation && to.operation === second.operation && evidence?.key === key
+}
+
+/** Returns whether a transaction wrote a key, and committed: it ended as `ok`, or another one read one of its values. */
+function installed(writer: Transaction, key: Evidence['key'] | undefined, { known, model }: Recorded): boolean {
+  const { operation } = writer
+  if (key === undefined || !known.has(operation) || stepsAt(writer, key).every(([f]) => f === 'r')) return false
+  if (operation.outcome === 'ok' || operation.outcome === 'fail') return operation.outcome === 'ok'
+  const answers = [...known].flatMap(({ outcome, output = [] }) => (outcome === 'ok' ? (output as readonly Step[]) : []))
+  return operation.input.value.some(
+    ([f, k, value]) => f !== 'r' && answers.some((step) => step[1] === k && shows(step, value, model)),
+  )
+}
+
+/** Verifies that each dependency follows from the transactions or from an assumed order, and begins where the previous one ended. */
+function verifyCycle(cycle: readonly Dependency[], assumed: readonly Dependency[], recorded: Recorded): string | undefined {
   for (const [i, dependency] of cycle.entries()) {
     const { from, to } = dependency
     const edge = `T${from.operation.id} precedes T${to.operation.id}`
@@ -21,9 +64,16 @@ export function verifyCycle(
       return `${edge}, but what comes before it ends elsewhere`
     if (from.operation === to.operation) return `${edge}, which is the same`
     if (from.operation.outcome === 'fail') return `T${from.operation.id} was aborted`
-    if (!follows(dependency, recorded)) return `that ${edge} (${dependency.kind}) does not follow`
+    if (!assumed.some((order) => followsFrom(order, dependency)) && !follows(dependency, recorded)) return `that ${edge} (${dependency.kind}) does not follow`
   }
-  return kindOf(cycle, kind) ? undefined : 'its dependencies make a cycle of another kind'
+  return undefined
+}
+
+/** Returns whether a dependency is an assumed order of two writes, or leads from a reader of the first one to the second one. */
+function followsFrom(order: Dependency, { kind, from, to, evidence }: Dependency): boolean {
+  if (!evidence || !isOrder(order, kind === 'ww' ? from : order.from, to, evidence.key)) return false
+  if (!leaves(order.from, evidence.key, evidence.before) || !leaves(to, evidence.key, evidence.after)) return false
+  return kind === 'ww' || (kind === 'rw' && readIt(from, evidence, 'rw-register'))
 }
 
 function follows(dependency: Dependency, recorded: Recorded): boolean {
@@ -41,7 +91,7 @@ function follows(dependency: Dependency, recorded: Recorded): boolean {
   if (!evidence) return false
   if (evidence.shownBy && !known.has(evidence.shownBy.operation)) return false
   if (evidence.order) return model === 'rw-register' && isInOrder(dependency, evidence.order, recorded)
-  if (kind === 'wr') return wrote(from, evidence.key, evidence.before) && readIt(to, evidence)
+  if (kind === 'wr') return wrote(from, evidence.key, evidence.before) && readIt(to, evidence, model)
   if (!wrote(to, evidence.key, evidence.after)) return false
   if (model === 'rw-register') return overwrote(kind, from, to, evidence)
   return kind === 'rw' ? readWithout(from, evidence) : appendedBefore(from, evidence)
@@ -62,12 +112,12 @@ function isInOrder(
   )
   if (!connected || !order.every((dependency) => follows(dependency, recorded))) return false
   if (!leaves(first.from, key, before) || !leaves(to, key, after) || sameValue(before, after)) return false
-  if (kind === 'rw') return readIt(from, evidence!) && last.to.operation === to.operation
+  if (kind === 'rw') return readIt(from, evidence!, 'rw-register') && last.to.operation === to.operation
   return (
     kind === 'ww' &&
     first.from.operation === from.operation &&
     last.to.operation === shownBy?.operation &&
-    stepsAt(shownBy, key).some((step) => shows(step, after))
+    stepsAt(shownBy, key).some((step) => shows(step, after, 'rw-register'))
   )
 }
 
@@ -81,8 +131,8 @@ function wrote(transaction: Dependency['from'], key: Evidence['key'], value: unk
   return stepsAt(transaction, key).some(([f, , v]) => f !== 'r' && sameValue(v, value))
 }
 
-function readIt(to: Dependency['to'], { key, before }: Evidence): boolean {
-  return stepsAt(to, key).some((step) => shows(step, before))
+function readIt(to: Dependency['to'], { key, before }: Evidence, model: TransactionModel): boolean {
+  return stepsAt(to, key).some((step) => shows(step, before, model))
 }
 
 /**
@@ -96,41 +146,45 @@ function overwrote(
   { key, before, after }: Evidence,
 ): boolean {
   const steps = stepsAt(to, key)
-  const last = steps.findLast(([f]) => f !== 'r')
-  if (!last || !sameValue(last[2], after)) return false
-  const updates = steps[0][0] === 'r' && sameValue(steps[0][2], before) && !sameValue(before, after)
+  const last = steps.findLastIndex(([f]) => f !== 'r')
+  if (last === -1 || !sameValue(steps[last][2], after)) return false
+  const isRead = (step: Step): boolean => shows(step, before, 'rw-register')
+  const updates = steps.slice(0, last).some(isRead) && !sameValue(before, after)
   if (kind === 'ww') return updates && wrote(from, key, before)
-  return (updates || before === null) && stepsAt(from, key).some((step) => shows(step, before))
+  return (updates || before === null) && stepsAt(from, key).some(isRead)
 }
 
 /** For lists: returns whether a read lacks an element, which was then appended later, because elements are never removed. */
 function readWithout(from: Dependency['from'], { key, after }: Evidence): boolean {
-  return stepsAt(from, key).some(([f, , list]) => f === 'r' && !((list ?? []) as unknown[]).includes(after))
+  return stepsAt(from, key).some(([f, , list]) => f === 'r' && indexIn(list, after) === -1)
 }
 
 /** For lists: returns whether a transaction read a list that contains the first append before the second, or only the first. */
 function appendedBefore(from: Dependency['from'], { key, before, after, shownBy }: Evidence): boolean {
   if (!shownBy || !wrote(from, key, before)) return false
   return stepsAt(shownBy, key).some(([f, , list]) => {
-    if (f !== 'r' || !Array.isArray(list) || !list.includes(before)) return false
-    return !list.includes(after) || list.indexOf(before) < list.indexOf(after)
+    if (f !== 'r' || indexIn(list, before) === -1) return false
+    return indexIn(list, after) === -1 || indexIn(list, before) < indexIn(list, after)
   })
 }
 
 /**
- * Returns whether the cycle is of this kind, and uses only the orders of time in its name. If an order of versions was inferred, the
+ * Returns whether some cycles are of this kind, and use only the orders of time in its name. If an order of versions was inferred, the
  * opposite order would cause another cycle. The name must also cover the kinds of all these cycles.
  */
-function kindOf(cycle: readonly Dependency[], name: string): boolean {
+function kindOf(cycles: readonly (readonly Dependency[])[], name: string, model: TransactionModel): boolean {
+  // The order of a list with an append of unknown outcome rests on a read.
+  const restsOnRead = ({ kind, from, to }: Dependency): boolean =>
+    model === 'list-append' && kind === 'ww' && [from, to].some(({ operation }) => operation.outcome !== 'ok')
   const [, base, suffix] = /^(.*?)(-process|-realtime)?$/.exec(name)!
   const ways = new Map<readonly Dependency[], readonly Dependency['kind'][]>()
   const collect = (way: readonly Dependency[], closing: readonly Dependency['kind'][]): void => {
     if (ways.has(way)) return
-    ways.set(way, [...way.map(({ kind }) => kind), ...closing])
+    ways.set(way, [...way.map((step) => (restsOnRead(step) ? 'wr' : step.kind)), ...closing])
     for (const { kind, evidence } of way)
       if (evidence?.order) collect(evidence.order, [kind === 'ww' ? 'rw' : 'ww'])
   }
-  collect(cycle, [])
+  for (const cycle of cycles) collect(cycle, [])
   const all = [...ways.values()]
   const has = (time: Dependency['kind']) => all.some((kinds) => kinds.includes(time))
   const time = has('realtime') ? '-realtime' : has('process') ? '-process' : undefined

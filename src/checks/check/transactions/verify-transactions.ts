@@ -1,4 +1,5 @@
 import type { Operation } from '../../history/operation.js'
+import { valueIdentity } from '../values.js'
 import { includes, kindsOf, levelsOf } from './anomaly.js'
 import type { Step, TransactionInput, TransactionModel } from './transaction.js'
 import type { TransactionResult } from './result.js'
@@ -9,7 +10,7 @@ import { verifySerialOrder } from './verify-serial-order.js'
  * Verifies the certificates of a result against the recorded history: every anomaly by its evidence, cycles edge by edge, and the serial
  * order by running it. It shares no code with the algorithms that found them.
  *
- * It does not confirm a verdict `ok` without a certificate. Such a verdict only means that no counter-evidence was found.
+ * It does not confirm a verdict `ok` without a certificate. Levels below `serializable` have none.
  *
  * @returns the error, or `undefined` if there is none
  * @example
@@ -30,8 +31,8 @@ export function verifyTransactions(
     for (const [f, key, value] of input.value) {
       if (f === 'r') continue
       const values = written.get(key)
-      if (values) values.add(value)
-      else written.set(key, new Set([value]))
+      if (values) values.add(valueIdentity(value))
+      else written.set(key, new Set([valueIdentity(value)]))
     }
   }
   const known = new Set<Operation>(history)

@@ -79,7 +79,7 @@ export function indexVersions(transactions: readonly Transaction[]): {
     const { steps, operation, index } = transaction
     for (let i = 0; i < steps.length; i++) {
       const [f, key, value] = steps[i]
-      if (f !== 'r' || value === undefined) continue
+      if (f !== 'r') continue
       const previous = steps.findLast(([, k], j) => j < i && k === key)
       if (previous?.[2] === value) continue
       const version = of(key).versions.get(value)
@@ -111,8 +111,10 @@ function orderVersions(
   }
   for (const version of versions.values()) {
     if (version === initial) continue
-    for (const reader of version.readers) {
-      const own = transactions[reader].steps.findLast(([f, k]) => f !== 'r' && k === key)
+    for (const reader of [...version.readers, ...version.laterReaders]) {
+      const steps = transactions[reader].steps.filter(([, k]) => k === key)
+      const after = steps.slice(steps.findIndex(([f, , value]) => f === 'r' && value === version.value))
+      const own = after.findLast(([f]) => f !== 'r')
       const written = own && versions.get(own[2])
       if (written && written !== version) version.later.push(written)
     }

@@ -24,10 +24,6 @@ export interface ClosedGraph {
   readonly graph: DependencyGraph
   /** The inferred orders. Edge labels beyond those of the keys refer to this list. */
   readonly inferred: readonly InferredOrder[]
-  /** Whether the transactions cannot be ordered. */
-  readonly cyclic: boolean
-  /** A key with two versions whose order is unknown, with these versions. */
-  readonly unordered?: { readonly key: VersionsOfKey; readonly versions: readonly [unknown, unknown] }
 }
 
 const ROUNDS = 8
@@ -35,7 +31,7 @@ const ROUNDS = 8
 /** The transactions that wrote the final versions at one key, and their readers. */
 interface Register {
   readonly of: VersionsOfKey
-  readonly versions: readonly { writer: number; value: unknown; readers: readonly number[] }[]
+  readonly versions: readonly { writer: number; readers: readonly number[] }[]
 }
 
 /**
@@ -56,11 +52,10 @@ export function inferVersions(
   let graph = base
   for (let round = 0; ; round++) {
     const order = topologicalVertices(graph, mask)
-    if (order === undefined) return { graph, inferred, cyclic: true }
+    if (order === undefined) return { graph, inferred }
     const before = predecessors(graph, mask, order)
-    if (before === undefined) return { graph, inferred, cyclic: false }
+    if (before === undefined) return { graph, inferred }
     const restsOn = inferred.length
-    let unordered: ClosedGraph['unordered']
     let added = 0
     const extended = graph.copy()
     const infer = (register: Register, kind: number, from: number, to: number, witness: number): void => {
@@ -85,9 +80,6 @@ export function inferVersions(
               infer(register, WW, other.writer, writer, reader)
           }
         }
-        const previous = sorted[i - 1]
-        if (!unordered && i > 0 && !before.has(writer, previous.writer))
-          unordered = { key: register.of, versions: [previous.value, version.value] }
       })
     }
     if (inferred.length > restsOn) {
@@ -95,7 +87,7 @@ export function inferVersions(
       graph = extended
     }
     if (added === 0 || round === ROUNDS)
-      return { graph, inferred, cyclic: false, ...(unordered && { unordered }) }
+      return { graph, inferred }
   }
 }
 
@@ -122,10 +114,10 @@ function registerOf(
   graph: DependencyGraph,
   transactions: readonly Transaction[],
 ): Register {
-  const versions = [...of.versions.values()].flatMap(({ writer, value, readers, intermediate }) =>
+  const versions = [...of.versions.values()].flatMap(({ writer, readers, intermediate }) =>
     writer === undefined || intermediate || !tookEffect(graph, transactions[writer])
       ? []
-      : [{ writer, value, readers }],
+      : [{ writer, readers }],
   )
   return { of, versions }
 }

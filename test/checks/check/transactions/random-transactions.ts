@@ -8,7 +8,7 @@ export type Kind = 'append' | 'w'
  * What a transaction sees of those that committed before it: all, a prefix, a set that includes what its members saw, any set, or another
  * prefix in each read. With `dirty`, it also sees those that abort.
  */
-export type Store = 'serial' | 'snapshot' | 'causal' | 'atomic' | 'committed' | 'dirty'
+type Store = 'serial' | 'snapshot' | 'causal' | 'atomic' | 'committed' | 'dirty'
 
 /** A transaction in the order of commits. Values are numbers, and each read has the whole list. */
 interface Planned {
@@ -32,8 +32,9 @@ const FORMS: readonly ((n: number) => unknown)[] = [
 /** Returns a few transactions of a random store, some with corrupted answers. The same values are written to all keys. */
 export function randomTransactions(random: Random, f: Kind): Operation[] {
   const store = random.pick<Store>(['serial', 'snapshot', 'snapshot', 'causal', 'causal', 'atomic', 'atomic', 'committed', 'dirty'])
-  const planned = run(random, f, store, 2 + random.below(6))
-  if (random.chance(0.35)) for (let i = 1 + random.below(2); i > 0; i--) corrupt(random, planned)
+  const isTangled = random.chance(0.4)
+  const planned = isTangled ? tangle(random, f, 3 + random.below(5)) : run(random, f, store, 2 + random.below(6))
+  if (random.chance(isTangled ? 0.05 : 0.35)) for (let i = 1 + random.below(2); i > 0; i--) corrupt(random, planned)
   const form = random.pick(FORMS)
   const spread = random.pick([1, 4, 12])
   const timed = planned.map((txn, i) => {
@@ -90,6 +91,30 @@ function run(random: Random, f: Kind, store: Store, count: number): Planned[] {
     if (detectsConflicts && log.some(conflicts)) txn.commits = false
     planned.push(txn)
   }
+  return planned
+}
+
+/**
+ * Returns transactions whose verdict depends on the order of their writes. Each writes a key of its own, and one or two shared keys without
+ * reading them. Others see or miss these writes at random.
+ */
+function tangle(random: Random, f: Kind, count: number): Planned[] {
+  const shared = ['x', 'y', 'z'].slice(0, 1 + random.below(3))
+  const planned = Array.from({ length: count }, (_, i): Planned => {
+    const keys = new Set([`k${i}`, ...[0.8, 0.2].flatMap((share) => (random.chance(share) ? [random.pick(shared)] : []))])
+    return { steps: [...keys].map((key) => [f, key, [i + 1]]), sees: new Set(), commits: true }
+  })
+  const [seeing, missing] = [random.pick([0.15, 0.3, 0.5]), random.pick([0.1, 0.2, 0.3])]
+  planned.forEach((txn, i) => {
+    const reads = planned.flatMap((other, j): Planned['steps'] => {
+      if (j < i && random.chance(seeing)) {
+        const key = f === 'w' ? random.pick(other.steps.filter(([g]) => g !== 'r'))[1] : `k${j}`
+        return [['r', key, [j + 1]]]
+      }
+      return j !== i && random.chance(missing) ? [['r', `k${j}`, []]] : []
+    })
+    txn.steps.unshift(...new Map(reads.map((read) => [read[1], read])).values())
+  })
   return planned
 }
 

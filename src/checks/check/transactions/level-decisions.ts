@@ -1,0 +1,49 @@
+import type { Anomaly, ConsistencyLevel } from './anomaly.js'
+import type { Explain } from './classify-cycles.js'
+import type { DependencyGraph } from './dependency-graph.js'
+import { refutationAnomaly } from './refutation.js'
+import type { Key, Transaction } from './transaction.js'
+import type { KeyVersion } from './version-history.js'
+import { searchVersions } from './version-search.js'
+
+/** The answer to whether a level holds. At most one field is present; none if the level holds without a search. */
+export interface Decision {
+  /** The transactions that took effect, in an order of commits that satisfies the level. */
+  readonly order?: readonly number[]
+  /** An anomaly that violates the level. */
+  readonly anomaly?: Anomaly
+  /** The number of steps after which the search gave up. */
+  readonly steps?: number
+}
+
+/** Decides a level that no other anomaly violates. */
+export type Decide = (level: ConsistencyLevel) => Decision
+
+/** What a checker has read from a history. */
+export interface Observed {
+  readonly graph: DependencyGraph
+  readonly transactions: readonly Transaction[]
+  readonly lists: boolean
+  /** The keys, by the labels of their edges. */
+  readonly keys: readonly Key[]
+  readonly explain: Explain
+  /** Returns the initial version of each key, and the versions of the transactions that took effect. The graph is sealed by then. */
+  readonly versions: () => readonly KeyVersion[]
+}
+
+/** Returns a function that decides each level once, by a search for an order of the versions. */
+export function levelDecisions({ graph, transactions, lists, keys, explain, versions }: Observed): Decide {
+  const decisions = new Map<ConsistencyLevel, Decision>([
+    // These levels forbid no anti-dependencies, so any order that respects the known dependencies satisfies them.
+    ['read-uncommitted', {}],
+    ['read-committed', {}],
+  ])
+  const search: Decide = (level) => {
+    const result = searchVersions({ graph, transactions, lists, versions: versions() }, level)
+    return 'refutation' in result ? { anomaly: refutationAnomaly(result.refutation, transactions, keys, explain) } : result
+  }
+  return (level) => {
+    if (!decisions.has(level)) decisions.set(level, search(level))
+    return decisions.get(level)!
+  }
+}

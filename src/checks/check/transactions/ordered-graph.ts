@@ -1,0 +1,154 @@
+/** The edges at each vertex in one direction, as linked lists with the newest edge first. */
+class Adjacency {
+  readonly first: Int32Array
+  readonly next: number[] = []
+  /** For each edge, the vertex to which it leads in this direction. */
+  readonly end: number[] = []
+
+  constructor(vertices: number) {
+    this.first = new Int32Array(vertices).fill(-1)
+  }
+
+  push(from: number, to: number): void {
+    this.next.push(this.first[from])
+    this.first[from] = this.end.push(to) - 1
+  }
+}
+
+/**
+ * A graph that keeps its vertices in a topological order while edges are added and removed. An edge against the order moves only vertices
+ * between its ends (Marchetti-Spaccamela, Nanni and Rohnert 1996). Edges are numbered from 0, in the order of their addition.
+ */
+export class OrderedGraph {
+  /** The vertex at each place. */
+  readonly order: Int32Array
+  /** The place of each vertex. */
+  readonly place: Int32Array
+  /** The number of edges and vertices that were visited to keep the order. */
+  steps = 0
+  private readonly forward: Adjacency
+  private readonly backward: Adjacency
+  private readonly visited: Int32Array
+  private readonly reachedBy: Int32Array
+  private walks = 0
+
+  /** @param moved - receives the first place whose vertex has changed */
+  constructor(
+    vertices: number,
+    private readonly moved: (place: number) => void,
+  ) {
+    this.order = new Int32Array(vertices)
+    this.place = new Int32Array(vertices).fill(-1)
+    this.forward = new Adjacency(vertices)
+    this.backward = new Adjacency(vertices)
+    this.visited = new Int32Array(vertices)
+    this.reachedBy = new Int32Array(vertices)
+  }
+
+  get edges(): number {
+    return this.forward.end.length
+  }
+
+  originOf(edge: number): number {
+    return this.backward.end[edge]
+  }
+
+  /** Adds an edge before {@link sort}. */
+  connect(from: number, to: number): void {
+    this.forward.push(from, to)
+    this.backward.push(to, from)
+  }
+
+  /**
+   * Finds the first order: the preferred vertices in turn, each after its predecessors, and then all others.
+   *
+   * @returns the edges of a cycle, if there is one
+   */
+  sort(preferred: readonly number[]): number[] | undefined {
+    const { order, place, visited } = this
+    const { next, end } = this.backward
+    const cursor = this.backward.first.slice()
+    const walk = ++this.walks
+    let placed = 0
+    for (const root of [...preferred, ...order.keys()]) {
+      if (visited[root] === walk) continue
+      visited[root] = walk
+      for (const path = [root]; path.length > 0; ) {
+        const v = path[path.length - 1]
+        const edge = cursor[v]
+        if (edge === -1) {
+          order[(place[v] = placed++)] = path.pop()!
+          continue
+        }
+        cursor[v] = next[edge]
+        if (visited[end[edge]] !== walk) {
+          visited[end[edge]] = walk
+          path.push(end[edge])
+        } else if (place[end[edge]] === -1) {
+          this.reach(this.forward, v, -1, order.length)
+          return this.cycleOf(edge)
+        }
+      }
+    }
+    return undefined
+  }
+
+  /**
+   * Adds an edge after {@link sort}.
+   *
+   * @returns the edges of a shortest cycle that it closes. The edge must then be removed.
+   */
+  add(from: number, to: number): number[] | undefined {
+    this.connect(from, to)
+    const [low, high] = [this.place[to], this.place[from]]
+    if (high < low) return undefined
+    const later = this.reach(this.forward, to, low, high)
+    if (this.visited[from] === this.walks) return this.cycleOf(this.edges - 1)
+    const earlier = this.reach(this.backward, from, low, high)
+    // The smaller group moves, so that most of the order stays.
+    const [walk, front] = earlier <= later ? [this.walks, true] : [this.walks - 1, false]
+    const between = this.order.slice(low, high + 1)
+    let at = low
+    for (const isMoving of [front, !front])
+      for (const v of between) if ((this.visited[v] === walk) === isMoving) this.order[(this.place[v] = at++)] = v
+    this.steps += between.length
+    this.moved(low)
+    return undefined
+  }
+
+  /** Removes the newest edges, until `edges` remain. The order stays valid. */
+  truncate(edges: number): void {
+    const { forward, backward } = this
+    while (this.edges > edges) {
+      forward.first[backward.end.pop()!] = forward.next.pop()!
+      backward.first[forward.end.pop()!] = backward.next.pop()!
+    }
+  }
+
+  /** Marks the vertices between two places that a breadth-first search reaches, and returns their number. */
+  private reach({ first, next, end }: Adjacency, start: number, low: number, high: number): number {
+    const { place, visited, reachedBy } = this
+    const walk = ++this.walks
+    visited[start] = walk
+    const queue = [start]
+    for (const v of queue) {
+      for (let edge = first[v]; edge !== -1; edge = next[edge]) {
+        const w = end[edge]
+        this.steps++
+        if (visited[w] === walk || place[w] < low || place[w] > high) continue
+        visited[w] = walk
+        reachedBy[w] = edge
+        queue.push(w)
+      }
+    }
+    return queue.length
+  }
+
+  /** Returns an edge, and the path back to its origin that the last search found. */
+  private cycleOf(closing: number): number[] {
+    const [from, to] = [this.originOf(closing), this.forward.end[closing]]
+    const path: number[] = []
+    for (let v = from; v !== to; v = this.originOf(this.reachedBy[v])) path.push(this.reachedBy[v])
+    return [closing, ...path.reverse()]
+  }
+}

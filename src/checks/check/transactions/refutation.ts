@@ -1,0 +1,80 @@
+import { showValue } from '../values.js'
+import type { Anomaly, Dependency } from './anomaly.js'
+import { cycleAnomaly, dependencyOf, describeCycle, type Explain, joined } from './classify-cycles.js'
+import { WW } from './dependency-graph.js'
+import { weakestKind } from './inferred-cycles.js'
+import type { Key, Transaction } from './transaction.js'
+import { type Link, linkOf, type VersionPair } from './version-history.js'
+import type { Refutation } from './version-search.js'
+
+/** The largest number of cases in a description. */
+const MOST_DESCRIBED = 4
+
+/**
+ * Converts a refutation to an anomaly with one cycle for each order of some versions.
+ *
+ * @param keys - the keys, by the labels of their edges
+ */
+export function refutationAnomaly(
+  refutation: Refutation,
+  transactions: readonly Transaction[],
+  keys: readonly Key[],
+  explain: Explain,
+): Anomaly {
+  const dependency = ({ kind, from, to, label, order }: Link): Dependency =>
+    dependencyOf(
+      kind,
+      transactions[from],
+      transactions[to],
+      label,
+      order ? explainAssumed(order, transactions, keys[label]) : explain,
+    )
+  const cases: NonNullable<Anomaly['cases']>[number][] = []
+  const open = [{ refutation, assumed: [] as Dependency[] }]
+  for (let next = open.pop(); next; next = open.pop()) {
+    if ('cycle' in next.refutation) {
+      const cycle = joined(betweenTransactions(next.refutation.cycle, transactions.length).map(dependency))
+      cases.push({ assumed: next.assumed, cycle })
+      continue
+    }
+    for (const { assumed, refutation: rest } of next.refutation.cases.toReversed())
+      open.push({ refutation: rest, assumed: [...next.assumed, dependency(linkOf(WW, assumed[0].writer!, assumed))] })
+  }
+  const kind = weakestKind(cases.map(({ cycle }) => cycle))
+  if (cases.length === 1) return cycleAnomaly(kind, cases[0].cycle)
+  const sentences = cases
+    .slice(0, MOST_DESCRIBED)
+    .map(({ assumed, cycle }) => `If ${assumed.map(describeOrder).join(' and ')}: ${describeCycle(cycle)}.`)
+  if (cases.length > MOST_DESCRIBED) sentences.push(`Other orders (${cases.length - MOST_DESCRIBED}) give cycles too.`)
+  return {
+    kind,
+    transactions: [...new Set(cases.flatMap(({ assumed, cycle }) => [...assumed, ...cycle].map(({ from }) => from)))],
+    cases,
+    description: `${kind}: no read shows the order of some writes, but each order gives a cycle. ${sentences.join(' ')} So no order of these transactions is possible`,
+  }
+}
+
+function describeOrder({ from, to, evidence }: Dependency): string {
+  return `T${from.operation.id} wrote ${evidence!.key} before T${to.operation.id}`
+}
+
+/** Explains the dependencies that follow from an assumed order of two versions. */
+function explainAssumed(order: VersionPair, transactions: readonly Transaction[], key: Key): Explain {
+  const [before, after] = order.map(
+    ({ writer }) => transactions[writer!].steps.findLast(([f, k]) => f !== 'r' && k === key)![2],
+  )
+  const [older, newer] = [showValue(before), showValue(after)]
+  return (kind) => ({
+    reason:
+      kind === 'ww'
+        ? `the latter wrote ${newer} to ${key} after the former's ${older}`
+        : `the former read ${key} as ${older}, and the latter overwrote that with ${newer}`,
+    evidence: { key, before, after },
+  })
+}
+
+/** Returns a cycle without auxiliary vertices. A path through them has the kind of its first link. */
+function betweenTransactions(cycle: readonly Link[], transactions: number): Link[] {
+  const starts = cycle.filter(({ from }) => from < transactions)
+  return starts.map((link, i) => ({ ...link, to: starts[(i + 1) % starts.length].from }))
+}

@@ -1,0 +1,162 @@
+import { RW, WR, WW } from './dependency-graph.js'
+
+/** The state of a key that one transaction left. */
+export interface KeyVersion {
+  /** The number of the key, which is also the label of its edges. */
+  readonly label: number
+  /** The transaction that wrote it; undefined for the initial version. */
+  readonly writer: number | undefined
+  /** The committed transactions that read it. */
+  readonly readers: readonly number[]
+  /** Whether the history shows for every other version of the key if it came before or after this one. */
+  readonly isOrdered: boolean
+}
+
+/** An edge between two vertices of the graph of dependencies. */
+export interface Link {
+  readonly kind: number
+  readonly from: number
+  readonly to: number
+  readonly label: number
+  /** The order of two versions on which the edge rests, if the history does not show it. */
+  readonly order?: VersionPair
+}
+
+/** Two versions of one key, the older one first. */
+export type VersionPair = readonly [older: KeyVersion, newer: KeyVersion]
+
+interface Version extends KeyVersion {
+  /** Its position among the versions of its key, while it is installed. */
+  slot: number
+}
+
+/** The versions of all keys, as transactions install them one after the other. Installations can be undone in reverse order. */
+export class VersionHistory {
+  /** The number of versions that were visited in searches for cycles. */
+  steps = 0
+  private readonly reads: Version[][]
+  private readonly writes: Version[][]
+  /** The installed versions of each key, beginning with the initial one. */
+  private readonly installed: Version[][] = []
+  private readonly trail: Version[] = []
+  private readonly places: number[] = []
+
+  constructor(versions: readonly KeyVersion[], transactions: number) {
+    this.reads = Array.from({ length: transactions }, () => [])
+    this.writes = Array.from({ length: transactions }, () => [])
+    for (const { label, writer, readers, isOrdered } of versions) {
+      const version = { label, writer, readers, isOrdered, slot: 0 }
+      if (writer === undefined) this.installed[label] = [version]
+      else this.writes[writer].push(version)
+      for (const reader of readers) this.reads[reader].push(version)
+    }
+  }
+
+  /** Installs the versions of a transaction, which has this place in the order. */
+  install(transaction: number, place: number): void {
+    for (const version of this.writes[transaction]) {
+      version.slot = this.installed[version.label].push(version) - 1
+      this.trail.push(version)
+      this.places.push(place)
+    }
+  }
+
+  /** Undoes the installations from this place on. */
+  rewind(place: number): void {
+    while (this.places.length > 0 && this.places[this.places.length - 1] >= place) {
+      this.places.pop()
+      this.installed[this.trail.pop()!.label].pop()
+    }
+  }
+
+  /** Returns a version that a transaction read although it is overwritten, with the next version and the latest one. */
+  staleRead(transaction: number): { read: KeyVersion; next: KeyVersion; latest: KeyVersion } | undefined {
+    const read = this.reads[transaction].find((version) => this.next(version))
+    return read && { read, next: this.next(read)!, latest: this.latest(read) }
+  }
+
+  /** Returns the latest version of a key that a transaction is about to write, if its writer satisfies a condition, and the new version. */
+  overwritten(transaction: number, condition: (writer: number) => boolean): VersionPair | undefined {
+    for (const version of this.writes[transaction]) {
+      const latest = this.latest(version)
+      if (latest.writer !== undefined && condition(latest.writer)) return [latest, version]
+    }
+    return undefined
+  }
+
+  /**
+   * Returns a cycle in which a transaction saw one write of another one and missed another write of it.
+   *
+   * @param lists - whether a read shows all earlier versions too
+   */
+  fracturedRead(reader: number, lists: boolean): Link[] | undefined {
+    const stale = this.staleReads(reader)
+    if (stale.size === 0) return undefined
+    for (const { label, slot } of this.reads[reader]) {
+      for (const { writer } of this.installed[label].slice(lists ? 0 : slot, slot + 1)) {
+        const missed = writer === undefined ? undefined : this.missed(reader, stale, writer)
+        if (missed) return [missed, { kind: WR, from: missed.to, to: reader, label }]
+      }
+    }
+    return undefined
+  }
+
+  /** Returns a cycle in which the transaction that was installed last missed a write of one on which it depends. */
+  singleAntiDependency(reader: number, place: Int32Array): Link[] | undefined {
+    const stale = this.staleReads(reader)
+    let earliest = place[reader]
+    for (const read of stale.values()) earliest = Math.min(earliest, place[this.next(read)!.writer!])
+    if (earliest === place[reader]) return undefined
+    // For each transaction on which the reader depends, the first link of a shortest path to the reader.
+    const paths = new Map<number, Link | undefined>([[reader, undefined]])
+    for (const transaction of paths.keys()) {
+      const missed = transaction === reader ? undefined : this.missed(reader, stale, transaction)
+      if (missed) {
+        const cycle = [missed]
+        for (let link = paths.get(transaction); link; link = paths.get(link.to)) cycle.push(link)
+        return cycle
+      }
+      for (const link of this.dependencies(transaction))
+        if (place[link.from] >= earliest && !paths.has(link.from)) paths.set(link.from, link)
+    }
+    return undefined
+  }
+
+  /** Returns the links from the writers of the versions that an installed transaction read or overwrote. */
+  private dependencies(to: number): Link[] {
+    const links: Link[] = []
+    for (const { writer, label } of this.reads[to])
+      if (writer !== undefined) links.push({ kind: WR, from: writer, to, label })
+    for (const version of this.writes[to]) {
+      const older = this.installed[version.label][version.slot - 1]
+      if (older.writer !== undefined) links.push(linkOf(WW, older.writer, [older, version]))
+    }
+    this.steps += links.length
+    return links
+  }
+
+  /** Returns the overwritten versions that a transaction read, by key. */
+  private staleReads(reader: number): Map<number, Version> {
+    return new Map(this.reads[reader].filter((read) => this.next(read)).map((read) => [read.label, read]))
+  }
+
+  /** Returns the link from a reader to an installed transaction that overwrote one of its reads. */
+  private missed(reader: number, stale: ReadonlyMap<number, Version>, writer: number): Link | undefined {
+    const newer = this.writes[writer].find(({ label, slot }) => (stale.get(label)?.slot ?? slot) < slot)
+    return newer && linkOf(RW, reader, [stale.get(newer.label)!, newer])
+  }
+
+  private next({ label, slot }: Version): Version | undefined {
+    return this.installed[label].at(slot + 1)
+  }
+
+  private latest({ label }: Version): Version {
+    return this.installed[label].at(-1)!
+  }
+}
+
+/** Returns the link to the writer of the newer of two versions, from the writer or a reader of the older one. */
+export function linkOf(kind: number, from: number, order: VersionPair): Link {
+  const [{ label, isOrdered }, { writer }] = order
+  return { kind, from, to: writer!, label, ...(!isOrdered && { order }) }
+}

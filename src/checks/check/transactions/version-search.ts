@@ -1,0 +1,243 @@
+import { type ConsistencyLevel, includes } from './anomaly.js'
+import { type DependencyGraph, LINK, RW, tookEffect, WR, WW } from './dependency-graph.js'
+import { OrderedGraph } from './ordered-graph.js'
+import { timeOf } from './time-order.js'
+import type { Transaction } from './transaction.js'
+import { type KeyVersion, type Link, linkOf, VersionHistory, type VersionPair } from './version-history.js'
+
+/** The number of steps after which a search gives up. A step visits one vertex or one edge. */
+const MOST_STEPS = 5_000_000
+const STEPS_PER_TRANSACTION = 500
+
+/** What a history shows about the versions of its keys. */
+export interface KnownVersions {
+  /** The sealed graph of the dependencies that exist in every order of the versions, and of the orders of time. */
+  readonly graph: DependencyGraph
+  readonly transactions: readonly Transaction[]
+  /** Whether keys contain lists or registers. */
+  readonly lists: boolean
+  /** The initial version of each key, and the versions of the transactions that took effect. */
+  readonly versions: readonly KeyVersion[]
+}
+
+/** A proof that a level does not hold if the orders in `uses` hold: a cycle, or a proof for each order of two more versions. */
+export type Refutation = { readonly uses: ReadonlySet<VersionPair> } & (
+  | { readonly cycle: readonly Link[] }
+  | { readonly cases: readonly [Case, Case] }
+)
+
+interface Case {
+  readonly assumed: VersionPair
+  readonly refutation: Refutation
+}
+
+/** An order of commits that satisfies the level, a proof that there is none, or the number of steps after which the search gave up. */
+export type SearchResult =
+  | { readonly order: readonly number[] }
+  | { readonly refutation: Refutation }
+  | { readonly steps: number }
+
+interface Assumption {
+  readonly order: VersionPair
+  /** The number of edges before those that follow from it. */
+  readonly edges: number
+  /** The opposite order, if that is already refuted. */
+  readonly opposite: Case | undefined
+}
+
+/**
+ * Searches for an order of the versions that satisfies a level from `read-atomic` on. The history must have no anomaly within a transaction,
+ * and must satisfy `read-committed`. The problem is NP-complete for most levels (Biswas and Enea, OOPSLA 2019).
+ *
+ * The search runs the transactions in an order that respects the known dependencies, at first close to the order of their completions. If
+ * one breaks the level, it assumes an order of the two versions concerned, and adds the edges that follow. If these close a cycle, it
+ * reverses the latest assumption on which the cycle rests.
+ */
+export function searchVersions(known: KnownVersions, level: ConsistencyLevel): SearchResult {
+  return new VersionSearch(known, level).run()
+}
+
+class VersionSearch {
+  /** What a transaction must see: the state at its commit, at its begin, all on which it depends, or all of each writer that it saw. */
+  private readonly view: 'commit' | 'begin' | 'dependencies' | 'writers'
+  /** With snapshots, the begin of a transaction is a vertex of its own, whose number is larger by this. Otherwise 0. */
+  private readonly begin: number
+  private readonly ordered: OrderedGraph
+  private readonly history: VersionHistory
+  /** For each of the first edges, its number in the known graph; -1 for the edge from a begin to its commit. */
+  private readonly knownEdges: number[] = []
+  /** The links of all later edges. */
+  private readonly assumedEdges: Link[] = []
+  private readonly assumptions: Assumption[] = []
+  private readonly assumed = new Map<KeyVersion, Map<KeyVersion, VersionPair>>()
+  /** The first place in the order that has not been checked. */
+  private cursor = 0
+  private steps = 0
+
+  constructor(
+    private readonly known: KnownVersions,
+    private readonly level: ConsistencyLevel,
+  ) {
+    const { graph, versions } = known
+    if (includes(level, 'repeatable-read')) this.view = 'commit'
+    else if (includes(level, 'snapshot-isolation')) this.view = 'begin'
+    else this.view = level === 'consistent-view' ? 'dependencies' : 'writers'
+    this.begin = this.view === 'begin' ? graph.vertices : 0
+    this.history = new VersionHistory(versions, graph.transactions)
+    const vertices = graph.vertices + (this.view === 'begin' ? graph.transactions : 0)
+    this.ordered = new OrderedGraph(vertices, (place) => this.rewind(place))
+  }
+
+  run(): SearchResult {
+    const { graph, transactions } = this.known
+    const { ordered, history } = this
+    // For `read-atomic`, the opposite of each assumption is already refuted, so the search never backtracks.
+    const most = this.view === 'writers' ? Infinity : MOST_STEPS + STEPS_PER_TRANSACTION * transactions.length
+    let refutation = this.sort()
+    while (refutation ? this.assumptions.length > 0 : this.cursor < ordered.order.length) {
+      if (++this.steps + ordered.steps + history.steps > most) return { steps: most }
+      refutation = refutation ? this.backtrack(refutation) : this.advance()
+    }
+    if (refutation) return { refutation }
+    return { order: [...ordered.order].filter((v) => v < graph.transactions && tookEffect(graph, transactions[v])) }
+  }
+
+  /** Whether a reader has to precede those who overwrote its versions. Below snapshot isolation, it may come after them. */
+  private get ordersReaders(): boolean {
+    return this.view === 'commit' || this.view === 'begin'
+  }
+
+  /** Adds the known edges, and finds the first order. */
+  private sort(): Refutation | undefined {
+    const { graph, transactions } = this.known
+    const mask = WW | WR | (this.ordersReaders ? RW | LINK : 0) | timeOf(this.level)
+    for (let v = 0; v < graph.vertices; v++) {
+      for (let e = graph.start[v]; e < graph.start[v + 1]; e++) {
+        if ((graph.kind[e] & mask) === 0) continue
+        this.ordered.connect(this.origin(graph.kind[e], v), this.target(graph.kind[e], graph.target[e]))
+        this.knownEdges.push(e)
+      }
+    }
+    for (let v = 0; this.view === 'begin' && v < graph.transactions; v++) {
+      this.ordered.connect(v + this.begin, v)
+      this.knownEdges.push(-1)
+    }
+    const committed = transactions.filter(({ status }) => status === 'committed').map(({ index }) => index)
+    const cycle = this.ordered.sort(committed.sort((a, b) => this.completed(a) - this.completed(b) || a - b))
+    return cycle && this.refutationOf(cycle)
+  }
+
+  /** Returns the vertex at which an edge begins. An anti-dependency leads from a begin to a commit, all others from a commit to a begin. */
+  private origin(kind: number, from: number): number {
+    return kind === RW ? from + this.begin : from
+  }
+
+  private target(kind: number, to: number): number {
+    return (kind & (RW | LINK)) !== 0 || to >= this.known.graph.transactions ? to : to + this.begin
+  }
+
+  /** Checks the vertex at the cursor. Moves on if it satisfies the level, and makes an assumption if not. */
+  private advance(): Refutation | undefined {
+    const { history, cursor, begin } = this
+    const { order, place } = this.ordered
+    const v = order[cursor]
+    const commits = v < this.known.graph.transactions
+    if (this.ordersReaders && (begin === 0 ? commits : v >= begin)) {
+      const stale = history.staleRead(v - begin)
+      if (stale) return this.assume(this.likelyOrder(v - begin, stale))
+    }
+    if (commits && this.view === 'begin') {
+      const overlap = history.overwritten(v, (writer) => place[writer] > place[v + begin])
+      if (overlap) return this.assume(overlap)
+    }
+    if (commits) history.install(v, cursor)
+    this.cursor++
+    if (!commits || this.ordersReaders) return undefined
+    const cycle =
+      this.view === 'writers' ? history.fracturedRead(v, this.known.lists) : history.singleAntiDependency(v, place)
+    if (!cycle) return undefined
+    this.rewind(cursor)
+    return this.avoid(cycle)
+  }
+
+  /** Guesses from real time whether a reader came before the versions that hide its version, or its version came after them. */
+  private likelyOrder(reader: number, { read, next, latest }: Record<'read' | 'next' | 'latest', KeyVersion>): VersionPair {
+    const precedes = ({ writer }: KeyVersion, other: number): boolean =>
+      this.completed(writer!) < this.known.transactions[other].operation.invoked
+    if (precedes(read, next.writer!)) return [read, next]
+    return precedes(latest, reader) && !precedes(read, latest.writer!) ? [latest, read] : [read, latest]
+  }
+
+  private completed(transaction: number): number {
+    const { status, operation } = this.known.transactions[transaction]
+    return status === 'committed' ? (operation.completed ?? operation.invoked) : Infinity
+  }
+
+  /** Reverses two versions on which a cycle in the current order rests. If all of them are assumed, the cycle is a refutation. */
+  private avoid(links: readonly Link[]): Refutation | undefined {
+    const cycle = links.map((link) => {
+      const order = link.order && this.assumed.get(link.order[0])?.get(link.order[1])
+      return order ? { ...link, order } : link
+    })
+    const open = cycle.filter((link, i) => link.order && link === links[i])
+    if (open.length === 0) return refutationBy(cycle)
+    const order = open[0].order!
+    return this.assume(reversed(order), open.length === 1 ? { assumed: order, refutation: refutationBy(cycle) } : undefined)
+  }
+
+  /** Assumes an order of two versions. Returns the refutation if its edges close a cycle. */
+  private assume(order: VersionPair, opposite?: Case): Refutation | undefined {
+    const [older, newer] = order
+    this.assumptions.push({ order, edges: this.ordered.edges, opposite })
+    this.assumed.set(older, (this.assumed.get(older) ?? new Map<KeyVersion, VersionPair>()).set(newer, order))
+    const readers = this.ordersReaders ? older.readers.filter((reader) => reader !== newer.writer) : []
+    this.steps += readers.length
+    for (const link of [linkOf(WW, older.writer!, order), ...readers.map((reader) => linkOf(RW, reader, order))]) {
+      this.assumedEdges.push(link)
+      const cycle = this.ordered.add(this.origin(link.kind, link.from), this.target(link.kind, link.to))
+      if (cycle) return this.refutationOf(cycle)
+    }
+    return undefined
+  }
+
+  /** Withdraws the latest assumption, and tries its opposite if the refutation rests on it. Returns the refutation that remains. */
+  private backtrack(refutation: Refutation): Refutation | undefined {
+    const { order, edges, opposite } = this.assumptions.pop()!
+    this.ordered.truncate(edges)
+    this.assumedEdges.length = edges - this.knownEdges.length
+    this.assumed.get(order[0])!.delete(order[1])
+    if (!refutation.uses.has(order)) return refutation
+    const refuted = { assumed: order, refutation }
+    if (!opposite) return this.assume(reversed(order), refuted)
+    const uses = new Set([...opposite.refutation.uses, ...refutation.uses])
+    this.steps += uses.size
+    uses.delete(order)
+    uses.delete(opposite.assumed)
+    return { uses, cases: [opposite, refuted] }
+  }
+
+  private rewind(place: number): void {
+    this.cursor = Math.min(this.cursor, place)
+    this.history.rewind(place)
+  }
+
+  private refutationOf(edges: readonly number[]): Refutation {
+    const { kind, label, target } = this.known.graph
+    const cycle = edges.flatMap((edge): Link[] => {
+      if (edge >= this.knownEdges.length) return [this.assumedEdges[edge - this.knownEdges.length]]
+      const e = this.knownEdges[edge]
+      if (e === -1) return []
+      const from = this.ordered.originOf(edge) - (kind[e] === RW ? this.begin : 0)
+      return [{ kind: kind[e], from, to: target[e], label: label[e] }]
+    })
+    return refutationBy(cycle)
+  }
+}
+
+function refutationBy(cycle: readonly Link[]): Refutation {
+  return { cycle, uses: new Set(cycle.flatMap(({ order }) => (order ? [order] : []))) }
+}
+
+function reversed([older, newer]: VersionPair): VersionPair {
+  return [newer, older]
+}
