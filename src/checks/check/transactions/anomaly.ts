@@ -98,7 +98,10 @@ export interface Anomaly {
    * In place of `cycle`, if no read shows the order of some writes: a cycle for each of their orders. `assumed` contains the `ww`
    * dependencies of one order.
    */
-  readonly cases?: readonly { readonly assumed: readonly Dependency[]; readonly cycle: readonly Dependency[] }[]
+  readonly cases?: readonly {
+    readonly assumed: readonly Dependency[]
+    readonly cycle: readonly Dependency[]
+  }[]
   /** A description as a sentence. */
   readonly description: string
 }

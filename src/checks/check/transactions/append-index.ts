@@ -268,7 +268,9 @@ function intermediateReads(list: ListOfKey, transactions: readonly Transaction[]
     if (!longest) return []
     const place = (element: unknown) => places.get(element) ?? (element === next ? -1 : Infinity)
     if (longest.index === index)
-      return continuing.has(value) && place(previous) > i ? [ownOrder(longest, key, order, [previous, value])] : []
+      return continuing.has(value) && place(previous) > i
+        ? [ownOrder(longest, key, order, [previous, value])]
+        : []
     if (next !== undefined && i + 1 < order.length && place(next) < i)
       return [
         g1b(longest.index, `with ${showValue(value)} of ${T}, and others behind it, not ${showValue(next)}`),
@@ -282,7 +284,12 @@ function intermediateReads(list: ListOfKey, transactions: readonly Transaction[]
 }
 
 /** Reports a transaction that read its own appends in another order, or the later one without the earlier one. */
-function ownOrder(by: Transaction, key: Key, read: readonly unknown[], [first, second]: readonly unknown[]): Anomaly {
+function ownOrder(
+  by: Transaction,
+  key: Key,
+  read: readonly unknown[],
+  [first, second]: readonly unknown[],
+): Anomaly {
   return {
     kind: 'incompatible-order',
     transactions: [by],

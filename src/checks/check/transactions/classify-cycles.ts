@@ -124,7 +124,9 @@ export function cycleAnomaly(kind: CycleAnomaly, cycle: readonly Dependency[]): 
 
 /** Returns one clause for each dependency of a cycle. */
 export function describeCycle(cycle: readonly Dependency[]): string {
-  return cycle.map(({ from, to, reason }) => `T${from.operation.id} precedes T${to.operation.id}, because ${reason}`).join('; ')
+  return cycle
+    .map(({ from, to, reason }) => `T${from.operation.id} precedes T${to.operation.id}, because ${reason}`)
+    .join('; ')
 }
 
 /**
@@ -176,7 +178,13 @@ export function dependenciesAlong(
 }
 
 /** Converts the kind and the label of an edge to a dependency. */
-export function dependencyOf(edgeKind: number, from: Transaction, to: Transaction, label: number, explain: Explain): Dependency {
+export function dependencyOf(
+  edgeKind: number,
+  from: Transaction,
+  to: Transaction,
+  label: number,
+  explain: Explain,
+): Dependency {
   const kind = nameOf(edgeKind)
   return kind === 'process' || kind === 'realtime'
     ? dependencyOfTime(kind, from, to)

@@ -1,5 +1,12 @@
 import { showValue } from '../values.js'
-import { type Anomaly, type AnomalyKind, type ConsistencyLevel, type Dependency, levelsOf } from './anomaly.js'
+import {
+  type Anomaly,
+  type AnomalyKind,
+  type ConsistencyLevel,
+  type Dependency,
+  includes,
+  levelsOf,
+} from './anomaly.js'
 import { cycleAnomaly } from './classify-cycles.js'
 import { LINK, PROCESS, REALTIME, RW, WR, WW } from './dependency-graph.js'
 import { inferredCycle } from './inferred-cycles.js'
@@ -26,7 +33,7 @@ const INFERENCES: readonly { readonly level: ConsistencyLevel; readonly mask: nu
 
 /**
  * Finds cycles that exist for every order of the versions of registers, for levels that the anomalies in `found` do not violate. The
- * inference is incomplete. It comes before the search for an order, because one cycle is easier to read than several cases.
+ * inference is incomplete and slow, so it runs only where the search found no order. Its one cycle is easier to read than several cases.
  */
 export function inferredAnomalies(
   found: ReadonlySet<AnomalyKind>,
@@ -46,10 +53,10 @@ export function inferredAnomalies(
   }
   const first = staleRead(keys, transactions, 'process') ?? staleRead(keys, transactions, 'realtime')
   const stale = first ? [first] : []
-  if (stale.length === 0 && !contradiction(ALL | PROCESS | REALTIME)) return []
   const kinds = new Set([...found, ...stale.map(({ kind }) => kind)])
   const inferred = INFERENCES.flatMap(({ level, mask }) => {
-    if (levelsOf(kinds).broken.includes(level)) return []
+    const open = levelsOf(kinds).strongest.filter((strong) => includes(strong, level))
+    if (open.length === 0 || [...open, level].some((name) => decide(name).order)) return []
     const anomaly = contradiction(mask)
     if (!anomaly || !levelsOf(new Set([anomaly.kind])).broken.includes(level)) return []
     kinds.add(anomaly.kind)

@@ -40,7 +40,9 @@ export function levelDecisions({ graph, transactions, lists, keys, explain, vers
   ])
   const search: Decide = (level) => {
     const result = searchVersions({ graph, transactions, lists, versions: versions() }, level)
-    return 'refutation' in result ? { anomaly: refutationAnomaly(result.refutation, transactions, keys, explain) } : result
+    return 'refutation' in result
+      ? { anomaly: refutationAnomaly(result.refutation, transactions, keys, explain) }
+      : result
   }
   return (level) => {
     if (!decisions.has(level)) decisions.set(level, search(level))

@@ -61,7 +61,14 @@ export function checkListAppend(
   )
   const explain = (kind: 'ww' | 'wr' | 'rw', from: Transaction, to: Transaction, label: number) =>
     appendExplanation(kind, from, to, index.lists.get(keys[label])!)
-  const observed = { graph, transactions, lists: true, keys, explain, versions: () => [...index.lists.values()].flatMap(versionsOfList) }
+  const observed = {
+    graph,
+    transactions,
+    lists: true,
+    keys,
+    explain,
+    versions: () => [...index.lists.values()].flatMap(versionsOfList),
+  }
   const search = levelDecisions(observed)
   const orders = new Map<number, readonly number[] | undefined>()
   // Any order that respects all dependencies of lists is a serial one.
@@ -78,7 +85,9 @@ export function checkListAppend(
 function versionsOfList({ order, writer, readers, unobserved }: ListOfKey, label: number): KeyVersion[] {
   const writers = [undefined, ...order.map((value) => writer.get(value))]
   const read = writers.flatMap((by, length) =>
-    length < order.length && by === writers[length + 1] ? [] : [{ label, writer: by, readers: readers[length] ?? [], isOrdered: true }],
+    length < order.length && by === writers[length + 1]
+      ? []
+      : [{ label, writer: by, readers: readers[length] ?? [], isOrdered: true }],
   )
   return [...read, ...unobserved.map((by) => ({ label, writer: by, readers: [], isOrdered: false }))]
 }
@@ -132,7 +141,8 @@ function addAppendOrder(
   const follow = (by: number): void => {
     const isCommitted = transactions[by].status === 'committed'
     if (isCommitted && lastCommitted !== undefined) graph.add(lastCommitted, by, WW, label)
-    if (last !== undefined && (!isCommitted || last !== lastCommitted)) graph.add(last, by, WW_IF_COMMITTED, label)
+    if (last !== undefined && (!isCommitted || last !== lastCommitted))
+      graph.add(last, by, WW_IF_COMMITTED, label)
   }
   for (const value of order) {
     const by = writer.get(value)

@@ -73,7 +73,7 @@ export class OrderedGraph {
     for (const root of [...preferred, ...order.keys()]) {
       if (visited[root] === walk) continue
       visited[root] = walk
-      for (const path = [root]; path.length > 0; ) {
+      for (const path = [root]; path.length > 0;) {
         const v = path[path.length - 1]
         const edge = cursor[v]
         if (edge === -1) {
@@ -110,7 +110,8 @@ export class OrderedGraph {
     const between = this.order.slice(low, high + 1)
     let at = low
     for (const isMoving of [front, !front])
-      for (const v of between) if ((this.visited[v] === walk) === isMoving) this.order[(this.place[v] = at++)] = v
+      for (const v of between)
+        if ((this.visited[v] === walk) === isMoving) this.order[(this.place[v] = at++)] = v
     this.steps += between.length
     this.moved(low)
     return undefined

@@ -38,17 +38,23 @@ export function refutationAnomaly(
       continue
     }
     for (const { assumed, refutation: rest } of next.refutation.cases.toReversed())
-      open.push({ refutation: rest, assumed: [...next.assumed, dependency(linkOf(WW, assumed[0].writer!, assumed))] })
+      open.push({
+        refutation: rest,
+        assumed: [...next.assumed, dependency(linkOf(WW, assumed[0].writer!, assumed))],
+      })
   }
   const kind = weakestKind(cases.map(({ cycle }) => cycle))
   if (cases.length === 1) return cycleAnomaly(kind, cases[0].cycle)
   const sentences = cases
     .slice(0, MOST_DESCRIBED)
     .map(({ assumed, cycle }) => `If ${assumed.map(describeOrder).join(' and ')}: ${describeCycle(cycle)}.`)
-  if (cases.length > MOST_DESCRIBED) sentences.push(`Other orders (${cases.length - MOST_DESCRIBED}) give cycles too.`)
+  if (cases.length > MOST_DESCRIBED)
+    sentences.push(`Other orders (${cases.length - MOST_DESCRIBED}) give cycles too.`)
   return {
     kind,
-    transactions: [...new Set(cases.flatMap(({ assumed, cycle }) => [...assumed, ...cycle].map(({ from }) => from)))],
+    transactions: [
+      ...new Set(cases.flatMap(({ assumed, cycle }) => [...assumed, ...cycle].map(({ from }) => from))),
+    ],
     cases,
     description: `${kind}: no read shows the order of some writes, but each order gives a cycle. ${sentences.join(' ')} So no order of these transactions is possible`,
   }

@@ -32,7 +32,8 @@ export interface TransactionOptions {
 export function levelOf(place: string, options: TransactionOptions): ConsistencyLevel {
   refuseUnknownFields(place, options, { level: true })
   const { level = 'strict-serializable' } = options
-  if (!consistencyLevels.includes(level)) throw unknownWord(`${place}.level`, level, consistencyLevels, 'a level of isolation')
+  if (!consistencyLevels.includes(level))
+    throw unknownWord(`${place}.level`, level, consistencyLevels, 'a level of isolation')
   return level
 }
 
@@ -87,7 +88,11 @@ const BROKEN_BY: Readonly<Record<ConsistencyLevel, CycleAnomaly>> = {
 }
 
 /** Adds the order of time to the graph, classifies its cycles, and determines the levels that hold. */
-export function judge({ graph, transactions, explain }: Observed, evidence: Evidence, level: ConsistencyLevel): TransactionResult {
+export function judge(
+  { graph, transactions, explain }: Observed,
+  evidence: Evidence,
+  level: ConsistencyLevel,
+): TransactionResult {
   const { direct, decide } = evidence
   const dependencies = graph.edges
   addTimeOrder(graph, transactions)
@@ -131,7 +136,11 @@ interface Searched {
 }
 
 /** Decides the levels that no anomaly violates, from the strongest down to those that hold. */
-function decideLevels(found: ReadonlySet<AnomalyKind>, decide: Decide, transactions: readonly Transaction[]): Searched {
+function decideLevels(
+  found: ReadonlySet<AnomalyKind>,
+  decide: Decide,
+  transactions: readonly Transaction[],
+): Searched {
   const refutations: Anomaly[] = []
   if (transactions.length > 0 && transactions.every(({ operation }) => isEmpty(operation)))
     return { refutations, undecided: ['G0'], missing: 'no transaction of the history has a step' }

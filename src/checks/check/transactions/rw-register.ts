@@ -42,10 +42,7 @@ export function checkRwRegister(
   const level = levelOf('checkRwRegister', options)
   const transactions = transactionsOf(history, 'w')
   const { keys, anomalies } = indexVersions(transactions)
-  const direct: Anomaly[] = [
-    ...anomalies,
-    ...registerInternalAnomalies(transactions),
-  ]
+  const direct: Anomaly[] = [...anomalies, ...registerInternalAnomalies(transactions)]
   const versions: Versions = {
     lists: false,
     writerOf: (key, read) => keys.get(key)?.versions.get(read)?.writer,
@@ -54,7 +51,11 @@ export function checkRwRegister(
       return [key, [...writers]] as const
     }),
   }
-  direct.push(...lostUpdates(transactions, versions), ...fracturedReads(transactions, versions), ...writeConflicts(transactions, versions))
+  direct.push(
+    ...lostUpdates(transactions, versions),
+    ...fracturedReads(transactions, versions),
+    ...writeConflicts(transactions, versions),
+  )
   const graph = new DependencyGraph(transactions.length)
   const registers = [...keys.values()]
   registers.forEach((register, label) => {
@@ -71,10 +72,12 @@ export function checkRwRegister(
     lists: false,
     keys: [...keys.keys()],
     explain,
-    versions: () => registers.flatMap((register, label) => finalVersions(register, label, graph, transactions)),
+    versions: () =>
+      registers.flatMap((register, label) => finalVersions(register, label, graph, transactions)),
   }
   const decide = levelDecisions(observed)
-  const furtherAnomalies = (found: ReadonlySet<AnomalyKind>) => inferredAnomalies(found, registers, observed, decide)
+  const furtherAnomalies = (found: ReadonlySet<AnomalyKind>) =>
+    inferredAnomalies(found, registers, observed, decide)
   return judge(observed, { direct, decide, furtherAnomalies }, level)
 }
 
@@ -86,7 +89,10 @@ function finalVersions(
   transactions: readonly Transaction[],
 ): KeyVersion[] {
   return [...versions.values()]
-    .filter(({ writer, intermediate }) => writer === undefined || (!intermediate && tookEffect(graph, transactions[writer])))
+    .filter(
+      ({ writer, intermediate }) =>
+        writer === undefined || (!intermediate && tookEffect(graph, transactions[writer])),
+    )
     .map(({ writer, readers }) => ({ label, writer, readers, isOrdered: writer === undefined }))
 }
 

@@ -50,7 +50,8 @@ function transactionCheck(
     needsClients: true,
     reaches: [
       sometimes(`an answer that ${level} can judge`, () => ({
-        end: ({ history }) => (history as History).some((operation) => operation.outcome === 'ok' && !isEmpty(operation)),
+        end: ({ history }) =>
+          (history as History).some((operation) => operation.outcome === 'ok' && !isEmpty(operation)),
       })),
     ],
     monitor: () => ({
@@ -73,7 +74,10 @@ function withEmptyReads(operation: History[number]): History[number] {
   const { output } = operation
   const foundNothing = (step: Step): boolean => step[0] === 'r' && step.length > 2 && step[2] === undefined
   if (!areSteps(output) || !output.some(foundNothing)) return operation
-  return { ...operation, output: output.map((step): Step => (foundNothing(step) ? ['r', step[1], null] : step)) }
+  return {
+    ...operation,
+    output: output.map((step): Step => (foundNothing(step) ? ['r', step[1], null] : step)),
+  }
 }
 
 function checkResultOf({ verdict, level, anomalies, missing = '' }: TransactionResult): CheckResult {

@@ -68,8 +68,14 @@ export function transactionsOf(
         [operation],
       )
     // A read with an unknown value shows nothing.
-    const isUnknown = ([f, , value]: Step): boolean => status === 'committed' && f === 'r' && value === undefined
-    return { index, operation, status, steps: checked.some(isUnknown) ? checked.filter((step) => !isUnknown(step)) : checked }
+    const isUnknown = ([f, , value]: Step): boolean =>
+      status === 'committed' && f === 'r' && value === undefined
+    return {
+      index,
+      operation,
+      status,
+      steps: checked.some(isUnknown) ? checked.filter((step) => !isUnknown(step)) : checked,
+    }
   })
 }
 
@@ -102,7 +108,10 @@ function known(step: Step, writes: Writes, operation: Operation, intern: (value:
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
 
 /** Returns whether a transaction has no steps. */
-export function isEmpty({ input, output }: Operation<TransactionInput | undefined, readonly Step[]>): boolean {
+export function isEmpty({
+  input,
+  output,
+}: Operation<TransactionInput | undefined, readonly Step[]>): boolean {
   return (output ?? input?.value)?.length === 0
 }
 

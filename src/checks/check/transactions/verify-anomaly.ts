@@ -1,6 +1,15 @@
 import { sameValue, valueIdentity } from '../values.js'
 import type { Anomaly } from './anomaly.js'
-import { indexIn, type Key, type Recorded, shows, type Step, stepsAt, type Transaction, type TransactionModel } from './transaction.js'
+import {
+  indexIn,
+  type Key,
+  type Recorded,
+  shows,
+  type Step,
+  stepsAt,
+  type Transaction,
+  type TransactionModel,
+} from './transaction.js'
 import { verifyCases } from './verify-cycle.js'
 
 /**
@@ -40,7 +49,8 @@ function holds(
       const parted = ([, , list]: Step): boolean => {
         if (model === 'rw-register') return at + 1 < writes.length
         const i = indexIn(list, value)
-        const differs = (by: number): boolean => at + by in writes && !sameValue((list as unknown[])[i + by], writes[at + by])
+        const differs = (by: number): boolean =>
+          at + by in writes && !sameValue((list as unknown[])[i + by], writes[at + by])
         return differs(1) || differs(-1)
       }
       return a !== b && at !== -1 && other.some((step) => read(step) && parted(step))
@@ -51,9 +61,9 @@ function holds(
       return first.some((step, i) => read(step) && first.slice(i + 1).some(wrote))
     case 'dirty-update': {
       const lists = shownBy ? stepsAt(shownBy, key).filter(read) : []
-      const overwrote = other.some(([f, , v]) => f !== 'r' && sameValue(v, second)) && b.operation.outcome !== 'fail'
-      const inOrder = ([, , list]: Step): boolean =>
-        indexIn(list, value) < indexIn(list, second)
+      const overwrote =
+        other.some(([f, , v]) => f !== 'r' && sameValue(v, second)) && b.operation.outcome !== 'fail'
+      const inOrder = ([, , list]: Step): boolean => indexIn(list, value) < indexIn(list, second)
       return a.operation.outcome === 'fail' && first.some(wrote) && overwrote && lists.some(inOrder)
     }
     case 'lost-update':
@@ -88,7 +98,10 @@ function holds(
         const steps = stepsAt(transaction, key)
         const before = circle[(i + circle.length - 1) % circle.length]
         const last = steps.findLastIndex(([f]) => f !== 'r')
-        return sameValue(steps[last]?.[2], circle[i]) && steps.slice(0, last).some((step) => shows(step, before, model))
+        return (
+          sameValue(steps[last]?.[2], circle[i]) &&
+          steps.slice(0, last).some((step) => shows(step, before, model))
+        )
       })
     }
     default:
@@ -97,7 +110,13 @@ function holds(
 }
 
 /** Returns whether the first step at a key is a read that cannot have seen a write of another transaction. */
-function lacks([first]: readonly Step[], value: unknown, writer: Transaction, key: Key, model: TransactionModel): boolean {
+function lacks(
+  [first]: readonly Step[],
+  value: unknown,
+  writer: Transaction,
+  key: Key,
+  model: TransactionModel,
+): boolean {
   if (first?.[0] !== 'r') return false
   const [, , read] = first
   if (model === 'list-append') return indexIn(read, value) === -1
@@ -109,12 +128,15 @@ function lacks([first]: readonly Step[], value: unknown, writer: Transaction, ke
 /** Returns whether a transaction read a value that another one wrote to another key. */
 function showsAny(reader: Transaction, writer: Transaction, but: Key, model: TransactionModel): boolean {
   return writer.steps.some(
-    ([f, key, value]) => f !== 'r' && key !== but && stepsAt(reader, key).some((step) => shows(step, value, model)),
+    ([f, key, value]) =>
+      f !== 'r' && key !== but && stepsAt(reader, key).some((step) => shows(step, value, model)),
   )
 }
 
 function missesSome(reader: Transaction, writer: Transaction, model: TransactionModel): boolean {
-  return writer.steps.some(([f, key, value]) => f !== 'r' && lacks(stepsAt(reader, key), value, writer, key, model))
+  return writer.steps.some(
+    ([f, key, value]) => f !== 'r' && lacks(stepsAt(reader, key), value, writer, key, model),
+  )
 }
 
 function readsAndWrites([first, ...rest]: readonly Step[], value: unknown, model: TransactionModel): boolean {
@@ -124,7 +146,8 @@ function readsAndWrites([first, ...rest]: readonly Step[], value: unknown, model
 
 /** Returns whether a transaction appended two elements, and read the second one without the first one before it. */
 function reversesOwn(steps: readonly Step[], first: unknown, second: unknown): boolean {
-  const isInOrder = (list: unknown): boolean => indexIn(list, first) !== -1 && indexIn(list, first) < indexIn(list, second)
+  const isInOrder = (list: unknown): boolean =>
+    indexIn(list, first) !== -1 && indexIn(list, first) < indexIn(list, second)
   return (
     isInOrder(steps.filter(([f]) => f !== 'r').map(([, , value]) => value)) &&
     steps.some(([f, , list]) => f === 'r' && indexIn(list, second) !== -1 && !isInOrder(list))

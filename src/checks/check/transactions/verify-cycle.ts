@@ -1,7 +1,15 @@
 import { UNNAMED_PROCESS } from '../../history/operation.js'
 import { sameValue } from '../values.js'
 import type { Anomaly, CycleKind, Dependency, Evidence } from './anomaly.js'
-import { indexIn, type Recorded, shows, type Step, stepsAt, type Transaction, type TransactionModel } from './transaction.js'
+import {
+  indexIn,
+  type Recorded,
+  shows,
+  type Step,
+  stepsAt,
+  type Transaction,
+  type TransactionModel,
+} from './transaction.js'
 
 type Cases = NonNullable<Anomaly['cases']>
 
@@ -13,7 +21,10 @@ type Cases = NonNullable<Anomaly['cases']>
 export function verifyCases(kind: string, cases: Cases, recorded: Recorded): string | undefined {
   if (!coversAllOrders(cases)) return 'its cases do not cover all orders'
   for (const { from, to, evidence } of new Set(cases.flatMap(({ assumed }) => assumed))) {
-    if (from.operation === to.operation || ![from, to].every((writer) => installed(writer, evidence?.key, recorded)))
+    if (
+      from.operation === to.operation ||
+      ![from, to].every((writer) => installed(writer, evidence?.key, recorded))
+    )
       return `T${from.operation.id} and T${to.operation.id} did not both commit a write to ${evidence?.key}`
   }
   for (const { assumed, cycle } of cases) {
@@ -40,23 +51,39 @@ function coversAllOrders(cases: Cases): boolean {
   return open.length === 1 && open[0].length === 0
 }
 
-function isOrder({ from, to, evidence }: Dependency, first: Transaction, second: Transaction, key: unknown): boolean {
+function isOrder(
+  { from, to, evidence }: Dependency,
+  first: Transaction,
+  second: Transaction,
+  key: unknown,
+): boolean {
   return from.operation === first.operation && to.operation === second.operation && evidence?.key === key
 }
 
 /** Returns whether a transaction wrote a key, and committed: it ended as `ok`, or another one read one of its values. */
-function installed(writer: Transaction, key: Evidence['key'] | undefined, { known, model }: Recorded): boolean {
+function installed(
+  writer: Transaction,
+  key: Evidence['key'] | undefined,
+  { known, model }: Recorded,
+): boolean {
   const { operation } = writer
-  if (key === undefined || !known.has(operation) || stepsAt(writer, key).every(([f]) => f === 'r')) return false
+  if (key === undefined || !known.has(operation) || stepsAt(writer, key).every(([f]) => f === 'r'))
+    return false
   if (operation.outcome === 'ok' || operation.outcome === 'fail') return operation.outcome === 'ok'
-  const answers = [...known].flatMap(({ outcome, output = [] }) => (outcome === 'ok' ? (output as readonly Step[]) : []))
+  const answers = [...known].flatMap(({ outcome, output = [] }) =>
+    outcome === 'ok' ? (output as readonly Step[]) : [],
+  )
   return operation.input.value.some(
     ([f, k, value]) => f !== 'r' && answers.some((step) => step[1] === k && shows(step, value, model)),
   )
 }
 
 /** Verifies that each dependency follows from the transactions or from an assumed order, and begins where the previous one ended. */
-function verifyCycle(cycle: readonly Dependency[], assumed: readonly Dependency[], recorded: Recorded): string | undefined {
+function verifyCycle(
+  cycle: readonly Dependency[],
+  assumed: readonly Dependency[],
+  recorded: Recorded,
+): string | undefined {
   for (const [i, dependency] of cycle.entries()) {
     const { from, to } = dependency
     const edge = `T${from.operation.id} precedes T${to.operation.id}`
@@ -64,7 +91,8 @@ function verifyCycle(cycle: readonly Dependency[], assumed: readonly Dependency[
       return `${edge}, but what comes before it ends elsewhere`
     if (from.operation === to.operation) return `${edge}, which is the same`
     if (from.operation.outcome === 'fail') return `T${from.operation.id} was aborted`
-    if (!assumed.some((order) => followsFrom(order, dependency)) && !follows(dependency, recorded)) return `that ${edge} (${dependency.kind}) does not follow`
+    if (!assumed.some((order) => followsFrom(order, dependency)) && !follows(dependency, recorded))
+      return `that ${edge} (${dependency.kind}) does not follow`
   }
   return undefined
 }
@@ -72,7 +100,8 @@ function verifyCycle(cycle: readonly Dependency[], assumed: readonly Dependency[
 /** Returns whether a dependency is an assumed order of two writes, or leads from a reader of the first one to the second one. */
 function followsFrom(order: Dependency, { kind, from, to, evidence }: Dependency): boolean {
   if (!evidence || !isOrder(order, kind === 'ww' ? from : order.from, to, evidence.key)) return false
-  if (!leaves(order.from, evidence.key, evidence.before) || !leaves(to, evidence.key, evidence.after)) return false
+  if (!leaves(order.from, evidence.key, evidence.before) || !leaves(to, evidence.key, evidence.after))
+    return false
   return kind === 'ww' || (kind === 'rw' && readIt(from, evidence, 'rw-register'))
 }
 

@@ -86,8 +86,7 @@ export function inferVersions(
       extended.seal()
       graph = extended
     }
-    if (added === 0 || round === ROUNDS)
-      return { graph, inferred }
+    if (added === 0 || round === ROUNDS) return { graph, inferred }
   }
 }
 

@@ -99,7 +99,9 @@ class VersionSearch {
       refutation = refutation ? this.backtrack(refutation) : this.advance()
     }
     if (refutation) return { refutation }
-    return { order: [...ordered.order].filter((v) => v < graph.transactions && tookEffect(graph, transactions[v])) }
+    return {
+      order: [...ordered.order].filter((v) => v < graph.transactions && tookEffect(graph, transactions[v])),
+    }
   }
 
   /** Whether a reader has to precede those who overwrote its versions. Below snapshot isolation, it may come after them. */
@@ -154,14 +156,19 @@ class VersionSearch {
     this.cursor++
     if (!commits || this.ordersReaders) return undefined
     const cycle =
-      this.view === 'writers' ? history.fracturedRead(v, this.known.lists) : history.singleAntiDependency(v, place)
+      this.view === 'writers'
+        ? history.fracturedRead(v, this.known.lists)
+        : history.singleAntiDependency(v, place)
     if (!cycle) return undefined
     this.rewind(cursor)
     return this.avoid(cycle)
   }
 
   /** Guesses from real time whether a reader came before the versions that hide its version, or its version came after them. */
-  private likelyOrder(reader: number, { read, next, latest }: Record<'read' | 'next' | 'latest', KeyVersion>): VersionPair {
+  private likelyOrder(
+    reader: number,
+    { read, next, latest }: Record<'read' | 'next' | 'latest', KeyVersion>,
+  ): VersionPair {
     const precedes = ({ writer }: KeyVersion, other: number): boolean =>
       this.completed(writer!) < this.known.transactions[other].operation.invoked
     if (precedes(read, next.writer!)) return [read, next]
@@ -182,7 +189,10 @@ class VersionSearch {
     const open = cycle.filter((link, i) => link.order && link === links[i])
     if (open.length === 0) return refutationBy(cycle)
     const order = open[0].order!
-    return this.assume(reversed(order), open.length === 1 ? { assumed: order, refutation: refutationBy(cycle) } : undefined)
+    return this.assume(
+      reversed(order),
+      open.length === 1 ? { assumed: order, refutation: refutationBy(cycle) } : undefined,
+    )
   }
 
   /** Assumes an order of two versions. Returns the refutation if its edges close a cycle. */
@@ -192,7 +202,10 @@ class VersionSearch {
     this.assumed.set(older, (this.assumed.get(older) ?? new Map<KeyVersion, VersionPair>()).set(newer, order))
     const readers = this.ordersReaders ? older.readers.filter((reader) => reader !== newer.writer) : []
     this.steps += readers.length
-    for (const link of [linkOf(WW, older.writer!, order), ...readers.map((reader) => linkOf(RW, reader, order))]) {
+    for (const link of [
+      linkOf(WW, older.writer!, order),
+      ...readers.map((reader) => linkOf(RW, reader, order)),
+    ]) {
       this.assumedEdges.push(link)
       const cycle = this.ordered.add(this.origin(link.kind, link.from), this.target(link.kind, link.to))
       if (cycle) return this.refutationOf(cycle)

@@ -42,7 +42,8 @@ export const definitions: Readonly<Record<ConsistencyLevel, (world: World) => bo
   'consistent-view': (world) =>
     keepsOwnView(world) && someGraph(world, ({ depends, rw }) => !closes(rw, closure(depends))),
   'repeatable-read': (world) =>
-    keepsOwnView(world) && someGraph(world, ({ depends, rw }) => !isCyclic(depends.map((to, i) => to | rw[i]))),
+    keepsOwnView(world) &&
+    someGraph(world, ({ depends, rw }) => !isCyclic(depends.map((to, i) => to | rw[i]))),
   'snapshot-isolation': (world) => canRun(world, true, never),
   'strong-session-snapshot-isolation': (world) => canRun(world, true, inProcess),
   'strong-snapshot-isolation': (world) => canRun(world, true, inTime),
@@ -95,11 +96,14 @@ function canRun({ lists, committed }: World, overlap: boolean, before: Before): 
       return !reads || values === undefined || same(values, state[key] ?? [])
     })
   }
+  const read = [
+    ...new Set(committed.flatMap(({ steps }) => steps.filter(({ reads }) => reads).map(({ key }) => key))),
+  ]
   const tried = new Set<string>()
   const run = (waiting: readonly Txn[], running: readonly Txn[], state: State): boolean => {
     if (waiting.length === 0) return true
-    const ids = (txns: readonly Txn[]) => txns.map(({ operation }) => operation.id).sort()
-    const place = JSON.stringify([ids(waiting), ids(running), state])
+    const bits = (txns: readonly Txn[]) => txns.reduce((sum, txn) => sum | (1 << committed.indexOf(txn)), 0)
+    const place = `${bits(waiting)} ${bits(running)} ${JSON.stringify(read.map((key) => state[key]))}`
     if (tried.has(place)) return false
     tried.add(place)
     const commit = (txn: Txn): boolean => {
@@ -151,9 +155,12 @@ function someVersionOrder(
   holds: (order: VersionOrder) => boolean,
 ): boolean {
   const keys = [...new Set(all.flatMap(({ steps }) => steps.map(({ key }) => key)))]
-  const orders = keys.map((key) =>
-    permutations(committed.filter(({ writes }) => writes.has(key))).filter((order) => possible(key, order)),
-  )
+  const orders = keys.map((key) => {
+    const writers = committed.filter(({ writes }) => writes.has(key))
+    return permutations(writers.length)
+      .map((order) => order.map((i) => writers[i]))
+      .filter((order) => possible(key, order))
+  })
   const choose = (chosen: readonly (readonly Txn[])[]): boolean =>
     chosen.length === keys.length
       ? holds(new Map(keys.map((key, i) => [key, chosen[i]])))
@@ -161,9 +168,13 @@ function someVersionOrder(
   return choose([])
 }
 
-function permutations<T>(items: readonly T[]): T[][] {
-  if (items.length === 0) return [[]]
-  return items.flatMap((first) => permutations(without(items, first)).map((rest) => [first, ...rest]))
+const PERMUTATIONS: number[][][] = [[[]]]
+
+/** Returns all orders of the numbers below `count`. */
+function permutations(count: number): number[][] {
+  return (PERMUTATIONS[count] ??= permutations(count - 1).flatMap((rest) =>
+    Array.from({ length: count }, (_, at) => rest.toSpliced(at, 0, count - 1)),
+  ))
 }
 
 /** For each committed transaction, its successors as bits. */
@@ -171,7 +182,8 @@ type Relation = number[]
 
 function closure(relation: Relation): Relation {
   const reach = [...relation]
-  for (const via of reach.keys()) for (const i of reach.keys()) if ((reach[i] >> via) & 1) reach[i] |= reach[via]
+  for (let via = 0; via < reach.length; via++)
+    for (let i = 0; i < reach.length; i++) if ((reach[i] >> via) & 1) reach[i] |= reach[via]
   return reach
 }
 
@@ -202,15 +214,23 @@ function hasNoWriteCycle(world: World): boolean {
     values.every((value) => world.all.some(({ writes }) => writes.get(key)?.includes(value)))
   const possible = (key: string, writers: readonly Txn[]): boolean => {
     const here = reads.filter((read) => read.key === key)
-    const place = (value: string): number => writers.findIndex(({ writes }) => writes.get(key)!.includes(value))
+    const place = (value: string): number =>
+      writers.findIndex(({ writes }) => writes.get(key)!.includes(value))
     if (!world.lists)
-      return here.every((read) => writtenAfter(read).length === 0 || place(read.values[0]) <= writers.indexOf(read.by))
+      return here.every(
+        (read) => writtenAfter(read).length === 0 || place(read.values[0]) <= writers.indexOf(read.by),
+      )
     const longest = here.toSorted((a, b) => b.values.length - a.values.length)[0]?.values ?? []
-    const unread = writers.flatMap(({ writes }) => writes.get(key)!).filter((value) => !longest.includes(value))
+    const unread = writers
+      .flatMap(({ writes }) => writes.get(key)!)
+      .filter((value) => !longest.includes(value))
     const places = [...longest, ...unread].map(place).filter((at) => at !== -1)
     return places.every((at, i) => i === 0 || places[i - 1] <= at)
   }
-  return reads.every(isReal) && someVersionOrder(world, possible, (order) => !isCyclic(writeDependencies(world, order)))
+  return (
+    reads.every(isReal) &&
+    someVersionOrder(world, possible, (order) => !isCyclic(writeDependencies(world, order)))
+  )
 }
 
 interface Graph {
@@ -242,9 +262,11 @@ function someGraph(world: World, holds: (graph: Graph) => boolean): boolean {
       const writers = order.get(read.key)!
       const version = versionOf(read, writers)
       if (version > 0) relate(world, depends, writers[version - 1], read.by)
-      for (const writer of writers.slice(0, version).slice(world.lists ? 0 : -1)) relate(world, saw, writer, read.by)
+      for (const writer of writers.slice(0, version).slice(world.lists ? 0 : -1))
+        relate(world, saw, writer, read.by)
       // A read of an own write misses nothing: what follows it, follows the transaction.
-      if (writers[version - 1] !== read.by) for (const writer of writers.slice(version)) relate(world, rw, read.by, writer)
+      if (writers[version - 1] !== read.by)
+        for (const writer of writers.slice(version)) relate(world, rw, read.by, writer)
     }
     return !isCyclic(depends) && holds({ depends, rw, saw })
   })

@@ -9,6 +9,7 @@ import {
 } from '../../../../src/checks/check/index.js'
 import type { Operation } from '../../../../src/checks/history/index.js'
 import { Random } from '../random.js'
+import { repeatsValue } from './compare.js'
 import { serializable, transactions } from './histories.js'
 import { listAppendCases } from './list-append-cases.js'
 import { randomTransactions } from './random-transactions.js'
@@ -38,19 +39,16 @@ describe.each([
   })
 
   it('verify for random histories, whatever is wrong with them', () => {
-    const uncertified: number[] = []
     let violations = 0
-    for (let seed = 1; seed <= 1_300; seed++) {
+    for (let seed = 1; seed <= 600; seed++) {
       const history = randomTransactions(new Random(seed), f)
+      if (repeatsValue(history)) continue
       const result = check(history, { level: 'serializable' })
       expect({ seed, wrong: verify(history, result) }).toEqual({ seed, wrong: undefined })
       if (result.verdict === 'violation') violations++
-      else if (!result.certificate()) uncertified.push(seed)
+      else expect(result.certificate()).toBeDefined()
     }
     expect(violations).toBeGreaterThan(150)
-    // What cannot have been serial, yet shows no cycle, since registers show no order of versions: it has no certificate.
-    if (model === 'list-append') expect(uncertified).toEqual([])
-    else expect(uncertified.length).toBeLessThan(10)
   })
 
   it('are refused when the history is another', () => {

@@ -41,7 +41,14 @@ export function compareTransactions(count: number, seed: number): Comparison[] {
       if (!repeatsValue(history)) histories.push(history)
     }
     return consistencyLevels.map((level) => {
-      const row = { name: `${model} ${level}`, compared: 0, violations: 0, wrongPasses: 0, falseAlarms: 0, unknown: 0 }
+      const row = {
+        name: `${model} ${level}`,
+        compared: 0,
+        violations: 0,
+        wrongPasses: 0,
+        falseAlarms: 0,
+        unknown: 0,
+      }
       for (const history of histories) {
         const holds = holdsByDefinition(history, f, level)
         const { verdict } = check(history, { level })

@@ -5,7 +5,7 @@ import {
   type Step,
   verifyTransactions,
 } from '../../../../src/checks/check/index.js'
-import { transactions } from './histories.js'
+import { concurrent, transactions } from './histories.js'
 
 describe.each([
   ['list-append', 'append', checkListAppend],
@@ -62,4 +62,38 @@ describe('list-append at read-uncommitted', () => {
     expect([result.verdict, result.anomalies[0].kind]).toEqual(['violation', kind])
     expect(verifyTransactions(history, 'list-append', result)).toBeUndefined()
   })
+})
+
+describe('a cycle of writes', () => {
+  const appends = (value: number): Step[] => [['append', 'x', value], ['append', 'y', value]] // prettier-ignore
+
+  it('is allowed at read-uncommitted if one of its transactions may have aborted', () => {
+    const reads: Step[] = [['r', 'x', [1, 2]], ['r', 'y', [2, 1]]] // prettier-ignore
+    const history = transactions([appends(1)], [appends(2), { outcome: 'info' }], [reads])
+    const result = checkListAppend(history)
+    expect(result.strongest).toEqual(['read-uncommitted'])
+    expect(verifyTransactions(history, 'list-append', result)).toBeUndefined()
+  })
+
+  it('is found if a transaction appends around another one, and nobody reads its second append', () => {
+    const history = concurrent([['append', 'x', 1], ['append', 'x', 3]], [['append', 'x', 2]], [['r', 'x', [1, 2]]]) // prettier-ignore
+    const result = checkListAppend(history, { level: 'read-uncommitted' })
+    expect([result.verdict, result.anomalies[0].kind]).toEqual(['violation', 'G0'])
+    expect(verifyTransactions(history, 'list-append', result)).toBeUndefined()
+  })
+
+  it('is found if a second read shows the version that is overwritten', () => {
+    const steps = (read: number, written: number): Step[] => [['r', 'x', null], ['r', 'x', read], ['w', 'x', written]] // prettier-ignore
+    const history = concurrent(steps(1, 2), steps(2, 1))
+    const result = checkRwRegister(history)
+    expect(result.strongest).toEqual([])
+    expect(verifyTransactions(history, 'rw-register', result)).toBeUndefined()
+  })
+})
+
+it('read-committed forbids to read own appends in another order', () => {
+  const history = concurrent([['append', 'x', 1], ['append', 'x', 2], ['r', 'x', [2, 1]]]) // prettier-ignore
+  const result = checkListAppend(history, { level: 'read-committed' })
+  expect([result.verdict, result.anomalies[0].kind]).toEqual(['violation', 'incompatible-order'])
+  expect(verifyTransactions(history, 'list-append', result)).toBeUndefined()
 })

@@ -79,3 +79,8 @@ export function serializable(random: Random, count: number, f: 'append' | 'w', p
     output: steps,
   }))
 }
+
+/** Returns a history of transactions that committed at the same time, each in a process of its own. */
+export function concurrent(...list: readonly (readonly Step[])[]): Operation[] {
+  return transactions(...list.map((steps) => [steps] as const))
+}

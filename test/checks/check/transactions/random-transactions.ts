@@ -31,27 +31,46 @@ const FORMS: readonly ((n: number) => unknown)[] = [
 
 /** Returns a few transactions of a random store, some with corrupted answers. The same values are written to all keys. */
 export function randomTransactions(random: Random, f: Kind): Operation[] {
-  const store = random.pick<Store>(['serial', 'snapshot', 'snapshot', 'causal', 'causal', 'atomic', 'atomic', 'committed', 'dirty'])
+  const store = random.pick<Store>([
+    'serial',
+    'snapshot',
+    'snapshot',
+    'causal',
+    'causal',
+    'atomic',
+    'atomic',
+    'committed',
+    'dirty',
+  ])
   const isTangled = random.chance(0.4)
-  const planned = isTangled ? tangle(random, f, 3 + random.below(5)) : run(random, f, store, 2 + random.below(6))
-  if (random.chance(isTangled ? 0.05 : 0.35)) for (let i = 1 + random.below(2); i > 0; i--) corrupt(random, planned)
+  const planned = isTangled
+    ? tangle(random, f, 3 + random.below(4))
+    : run(random, f, store, 2 + random.below(5))
+  if (random.chance(isTangled ? 0.15 : 0.45))
+    for (let i = 1 + random.below(2); i > 0; i--) corrupt(random, planned)
   const form = random.pick(FORMS)
   const spread = random.pick([1, 4, 12])
   const timed = planned.map((txn, i) => {
     const at = 20 + 2 * i
     return { txn, invoked: at - random.below(spread + 1), completed: at + random.below(spread) }
   })
-  if (random.chance(0.15)) for (const one of timed) one.completed = (one.invoked = random.below(12)) + random.below(4)
+  if (random.chance(0.15))
+    for (const one of timed) one.completed = (one.invoked = random.below(12)) + random.below(4)
   timed.sort((a, b) => a.invoked - b.invoked)
   const busy = [0, 0, 0]
   const unknown = random.pick([0, 0.1, 0.3])
   return timed.map(({ txn, invoked, completed }, id): Operation => {
     const process = busy.findIndex((until) => until <= invoked)
     if (process !== -1) busy[process] = completed
-    const outcome = random.chance(unknown) ? random.pick(['info', undefined] as const) : txn.commits ? 'ok' : 'fail'
+    const outcome = random.chance(unknown)
+      ? random.pick(['info', undefined] as const)
+      : txn.commits
+        ? 'ok'
+        : 'fail'
     const answer = ([g, key, values]: Planned['steps'][number]): Step => {
       if (g === 'r' && random.chance(0.02)) return [g, key, undefined]
-      if (g === 'r' && f === 'append') return [g, key, values.length === 0 && random.chance(0.5) ? null : values.map(form)]
+      if (g === 'r' && f === 'append')
+        return [g, key, values.length === 0 && random.chance(0.5) ? null : values.map(form)]
       return [g, key, values.length === 0 ? null : form(values.at(-1)!)]
     }
     return {
@@ -68,7 +87,11 @@ export function randomTransactions(random: Random, f: Kind): Operation[] {
 function run(random: Random, f: Kind, store: Store, count: number): Planned[] {
   const keys = ['x', 'y', 'z', 'u'].slice(0, random.pick([1, 2, 2, 3, 3, 4]))
   const counters = new Map<string, number>()
-  const [readShare, detectsConflicts, readsFirst] = [random.pick([0.35, 0.5, 0.65]), random.chance(0.5), random.chance(0.5)]
+  const [readShare, detectsConflicts, readsFirst] = [
+    random.pick([0.35, 0.5, 0.65]),
+    random.chance(0.5),
+    random.chance(0.5),
+  ]
   const planned: Planned[] = []
   for (let i = 0; i < count; i++) {
     const log = planned.filter(({ commits }) => commits || store === 'dirty')
@@ -82,7 +105,7 @@ function run(random: Random, f: Kind, store: Store, count: number): Planned[] {
         const upTo = writers.slice(0, writers.findLastIndex((other) => sees.has(other)) + 1)
         txn.steps.push(['r', key, [...upTo, txn].flatMap((other) => wrote(other, key))])
       } else {
-        counters.set(key, (counters.get(key) ?? 0) + (counters.has(key) && random.chance(0.003) ? 0 : 1))
+        counters.set(key, (counters.get(key) ?? 0) + (counters.has(key) && random.chance(0.02) ? 0 : 1))
         txn.steps.push([f, key, [counters.get(key)!]])
       }
     }
@@ -101,7 +124,10 @@ function run(random: Random, f: Kind, store: Store, count: number): Planned[] {
 function tangle(random: Random, f: Kind, count: number): Planned[] {
   const shared = ['x', 'y', 'z'].slice(0, 1 + random.below(3))
   const planned = Array.from({ length: count }, (_, i): Planned => {
-    const keys = new Set([`k${i}`, ...[0.8, 0.2].flatMap((share) => (random.chance(share) ? [random.pick(shared)] : []))])
+    const keys = new Set([
+      `k${i}`,
+      ...[0.8, 0.2].flatMap((share) => (random.chance(share) ? [random.pick(shared)] : [])),
+    ])
     return { steps: [...keys].map((key) => [f, key, [i + 1]]), sees: new Set(), commits: true }
   })
   const [seeing, missing] = [random.pick([0.15, 0.3, 0.5]), random.pick([0.1, 0.2, 0.3])]
@@ -120,7 +146,8 @@ function tangle(random: Random, f: Kind, count: number): Planned[] {
 
 function visible(random: Random, store: Store, log: readonly Planned[]): Set<Planned> {
   if (store === 'serial') return new Set(log)
-  if (store !== 'causal' && store !== 'atomic') return new Set(log.slice(0, Math.max(0, log.length - random.below(4))))
+  if (store !== 'causal' && store !== 'atomic')
+    return new Set(log.slice(0, Math.max(0, log.length - random.below(4))))
   const some = log.filter(() => random.chance(0.5))
   return new Set(store === 'atomic' ? some : some.flatMap((other) => [other, ...other.sees]))
 }
@@ -140,6 +167,7 @@ function corrupt(random: Random, planned: readonly Planned[]): void {
     all.slice(0, random.below(all.length + 1)),
     all.filter(() => random.chance(0.6)).reverse(),
     [...values, 1 + random.below(all.length + 1)],
-    [...values, all.length + 1],
+    [...values, 9],
+    [9],
   ])
 }

@@ -1,0 +1,54 @@
+import { describe, expect, it } from 'vitest'
+import { listAppend, rwRegister, type Step } from '../../../../src/checks/check/index.js'
+import type { Operation } from '../../../../src/checks/history/index.js'
+import { checkers } from './compare.js'
+import { concurrent, transactions } from './histories.js'
+
+describe.each(checkers)('$model', ({ f, check }) => {
+  const inRun = f === 'w' ? rwRegister : listAppend
+  const endOfRun = (history: Operation[]) => inRun().monitor!().end!({ history } as never)
+
+  it.each([
+    [{ levle: 'serializable' }, /"levle" is not an option of \w+; did you mean "level"/],
+    [{ view: () => undefined }, /"view" is not an option/],
+    [
+      { level: 'serialisable' },
+      /level: "serialisable" is not a level of isolation; did you mean "serializable"/,
+    ],
+    [{ level: null }, /null is not a level of isolation/],
+    ['serializable', /"serializable" is not an object of options/],
+  ])('refuses the options %j', (options, message) => {
+    expect(() => check([], options as never)).toThrow(message)
+    expect(() => inRun(options as never)).toThrow(message)
+  })
+
+  it('refuses a write without a value', () => {
+    expect(() => check(concurrent([[f, 'x', undefined]]))).toThrow(
+      `has a step "${f}" without a value for "x"`,
+    )
+  })
+
+  it('refuses a committed read without an answer', () => {
+    const [read, write] = concurrent([['r', 'x', null]], [[f, 'x', 1]]).map((operation) => ({
+      ...operation,
+      output: undefined,
+    }))
+    expect(() => check([read])).toThrow('ended as ok without an answer')
+    expect(check([write]).verdict).toBe('ok')
+  })
+
+  it('does not pass a history without steps', () => {
+    const history = concurrent([], [])
+    expect(check(history, { level: 'read-uncommitted' })).toMatchObject({
+      verdict: 'unknown',
+      missing: 'no transaction of the history has a step',
+    })
+  })
+
+  it('takes a read of undefined in a run for a read of nothing', () => {
+    const lost: Step = ['r', 'x', undefined]
+    const history = transactions([[[f, 'x', 1]], { at: [0, 1] }], [[lost], { at: [2, 3] }])
+    expect(endOfRun(history)).toMatchObject({ verdict: 'fail' })
+    expect(endOfRun(history.slice(1))).toMatchObject({ verdict: 'pass' })
+  })
+})
