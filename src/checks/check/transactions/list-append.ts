@@ -172,7 +172,7 @@ function appendExplanation(
   }
   const read = ({ steps }: Transaction, fits: (list: readonly unknown[]) => boolean) =>
     steps
-      .filter(([f, k, value]) => f === 'r' && k === key)
+      .filter(([f, k]) => f === 'r' && k === key)
       .map(([, , value]) => (value ?? []) as readonly unknown[])
       .find(fits) ?? []
   if (kind === 'wr') {

@@ -42,7 +42,7 @@ export interface TransactionResult {
   /** Whether some order of the versions satisfies the expected level; `unknown` if one of `undecided` would violate it. */
   readonly verdict: Verdict
   readonly level: ConsistencyLevel
-  /** The anomalies. Those that violate the expected level come first, and among them those with the fewest transactions. */
+  /** The anomalies. Those that violate the expected level come first, and among them those without `cases` and with the fewest transactions. */
   readonly anomalies: readonly Anomaly[]
   /** Kinds of cycles that may exist although none was found, because the search for an order of the versions was too long. */
   readonly undecided: readonly CycleAnomaly[]
@@ -141,7 +141,7 @@ function decideLevels(
   decide: Decide,
   transactions: readonly Transaction[],
 ): Searched {
-  const refutations: Anomaly[] = []
+  let refutations: readonly Anomaly[] = []
   if (transactions.length > 0 && transactions.every(({ operation }) => isEmpty(operation)))
     return { refutations, undecided: ['G0'], missing: 'no transaction of the history has a step' }
   const undecided: CycleAnomaly[] = []
@@ -151,12 +151,19 @@ function decideLevels(
     const unproven = strongest.find((level) => decide(level).anomaly ?? decide(level).steps)
     if (unproven === undefined) return { refutations, undecided, missing }
     const { anomaly, steps } = decide(unproven)
-    if (anomaly) refutations.push(anomaly)
+    // The refutation of a weaker level replaces those of the levels that include it.
+    if (anomaly) refutations = [...refutations.filter((other) => !implies(anomaly, other)), anomaly]
     else {
       undecided.push(BROKEN_BY[unproven])
       missing = `no read shows the order of some writes, and a search of ${steps} steps found neither an order that satisfies the level nor a contradiction`
     }
   }
+}
+
+/** Returns whether an anomaly violates all levels that another one violates. */
+function implies(anomaly: Anomaly, other: Anomaly): boolean {
+  const [broken, others] = [anomaly, other].map((one) => levelsOf(kindsOf([one])).broken)
+  return others.every((level) => broken.includes(level))
 }
 
 function mostRelevantFirst(anomalies: readonly Anomaly[], level: ConsistencyLevel): Anomaly[] {
@@ -165,7 +172,7 @@ function mostRelevantFirst(anomalies: readonly Anomaly[], level: ConsistencyLeve
     const kinds = kindsOf([anomaly])
     const key = [...kinds].join()
     if (!breaks.has(key)) breaks.set(key, levelsOf(kinds).broken.includes(level))
-    return involved(anomaly) + (breaks.get(key) ? 0 : 1e9)
+    return involved(anomaly) + (anomaly.cases ? 1e8 : 0) + (breaks.get(key) ? 0 : 1e9)
   }
   return anomalies
     .map((anomaly) => ({ anomaly, at: rank(anomaly) }))

@@ -58,28 +58,33 @@ export function transactionsOf(
       )
     }
     const status = outcome === 'ok' ? 'committed' : outcome === 'fail' ? 'aborted' : 'unknown'
-    const checked = steps.map((step: Step) => known(step, writes, operation, intern))
+    for (const step of steps as Step[]) assertKnown(step, writes, operation)
+    const checked = steps.map((step: Step) => comparable(step, writes, intern))
     const asked = (input as TransactionInput | undefined)?.value
     const misfit = steps !== asked && areSteps(asked) ? misfitOfSteps(asked, steps) : undefined
     if (misfit !== undefined) throw new TransactionError(`operation ${id} ${misfit}`, [operation])
-    if (status === 'committed' && output === undefined && checked.some(([f]) => f === 'r'))
-      throw new TransactionError(
-        `operation ${id} asked ${showValue(asked)} and ended as ok without an answer; expected its steps, with the values that it read`,
-        [operation],
-      )
-    // A read with an unknown value shows nothing.
-    const isUnknown = ([f, , value]: Step): boolean =>
-      status === 'committed' && f === 'r' && value === undefined
     return {
       index,
       operation,
       status,
-      steps: checked.some(isUnknown) ? checked.filter((step) => !isUnknown(step)) : checked,
+      steps: status === 'committed' ? answered(checked, operation) : checked,
     }
   })
 }
 
-function known(step: Step, writes: Writes, operation: Operation, intern: (value: unknown) => unknown): Step {
+/** Returns the steps of a committed transaction, without reads whose value is unknown. */
+function answered(steps: readonly Step[], operation: Operation): readonly Step[] {
+  if (operation.output === undefined && steps.some(([f]) => f === 'r')) {
+    throw new TransactionError(
+      `operation ${operation.id} asked ${showValue(steps)} and ended as ok without an answer; expected its steps, with the values that it read`,
+      [operation],
+    )
+  }
+  const isKnown = ([, , value]: Step): boolean => value !== undefined
+  return steps.every(isKnown) ? steps : steps.filter(isKnown)
+}
+
+function assertKnown(step: Step, writes: Writes, operation: Operation): void {
   const [f, key, value] = step
   if (f !== 'r' && f !== writes) {
     throw new TransactionError(
@@ -100,6 +105,11 @@ function known(step: Step, writes: Writes, operation: Operation, intern: (value:
       [operation],
     )
   }
+}
+
+/** Returns a step whose key and values can be compared by identity. */
+function comparable(step: Step, writes: Writes, intern: (value: unknown) => unknown): Step {
+  const [f, key, value] = step
   if (!isObject(key) && !isObject(value)) return step
   if (f !== 'r' || writes === 'w' || !Array.isArray(value)) return [f, intern(key) as Key, intern(value)]
   return [f, intern(key) as Key, value.some(isObject) ? value.map(intern) : value]
@@ -107,12 +117,13 @@ function known(step: Step, writes: Writes, operation: Operation, intern: (value:
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
 
-/** Returns whether a transaction has no steps. */
+/** Returns whether a transaction has no steps, in its request and in its answer. */
 export function isEmpty({
   input,
   output,
 }: Operation<TransactionInput | undefined, readonly Step[]>): boolean {
-  return (output ?? input?.value)?.length === 0
+  const lists = [input?.value, output].filter((steps) => Array.isArray(steps))
+  return lists.length > 0 && lists.every((steps) => steps.length === 0)
 }
 
 /** Returns a function that maps objects of the same structure to one object, so that they can be compared by identity. */

@@ -6,7 +6,7 @@ import { concurrent, transactions } from './histories.js'
 
 describe.each(checkers)('$model', ({ f, check }) => {
   const inRun = f === 'w' ? rwRegister : listAppend
-  const endOfRun = (history: Operation[]) => inRun().monitor!().end!({ history } as never)
+  const endOfRun = (history: Operation[]) => inRun().monitor(undefined as never).end!({ history } as never)
 
   it.each([
     [{ levle: 'serializable' }, /"levle" is not an option of \w+; did you mean "level"/],

@@ -82,7 +82,10 @@ it('describes each order with its cycle', () => {
 })
 
 it('the verdict is unknown if there are too many orders to try', { tags: 'long' }, () => {
-  const history = ring(30, 'append')
+  // T58 misses a write of T0. In one process, that violates the stronger levels without a search.
+  const history = ring(30, 'append').map((operation) =>
+    [0, 58].includes(operation.id) ? { ...operation, process: 'one' } : operation,
+  )
   const result = checkListAppend(history, { level: 'snapshot-isolation' })
   expect(result).toMatchObject({ verdict: 'unknown', certain: ['read-atomic', 'consistent-view'] })
   expect(result.missing).toMatch(/^no read shows the order of some writes, and a search of \d+ steps/)
