@@ -19,7 +19,7 @@ export interface Decision {
 /** Decides a level that no other anomaly violates. */
 export type Decide = (level: ConsistencyLevel) => Decision
 
-/** What a checker has read from a history. */
+/** The transactions of a history, with their dependencies and versions. */
 export interface Observed {
   readonly graph: DependencyGraph
   readonly transactions: readonly Transaction[]

@@ -21,7 +21,7 @@ import type { Explanation } from './classify-cycles.js'
 /**
  * Checks transactions that append to lists and read them (Kingsbury and Alvaro, *Elle*, VLDB 2020). A list shows the order of its appends,
  * so the history contains nearly all dependencies between transactions. Cycles of dependencies are anomalies, and each kind has a name. The
- * order of appends that nobody read is found by a search. The verdict is `unknown` if that search is too long.
+ * order of unread appends is found by a search. The verdict is `unknown` if that search is too long.
  *
  * All values appended to a key must be different.
  *

@@ -127,7 +127,7 @@ export function judge(
   }
 }
 
-/** What the searches for an order of the versions have added. */
+/** The results of the searches for an order of the versions. */
 interface Searched {
   readonly refutations: readonly Anomaly[]
   /** One kind of cycle for each level whose search was too long. */

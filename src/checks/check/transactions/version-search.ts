@@ -9,7 +9,7 @@ import { type KeyVersion, type Link, linkOf, VersionHistory, type VersionPair } 
 const MOST_STEPS = 5_000_000
 const STEPS_PER_TRANSACTION = 500
 
-/** What a history shows about the versions of its keys. */
+/** The versions of all keys, and the part of their order that the history shows. */
 export interface KnownVersions {
   /** The sealed graph of the dependencies that exist in every order of the versions, and of the orders of time. */
   readonly graph: DependencyGraph
@@ -58,7 +58,7 @@ export function searchVersions(known: KnownVersions, level: ConsistencyLevel): S
 }
 
 class VersionSearch {
-  /** What a transaction must see: the state at its commit, at its begin, all on which it depends, or all of each writer that it saw. */
+  /** The writes that a transaction must see: all before its commit, all before its begin, those of its dependencies, or those of the writers it read. */
   private readonly view: 'commit' | 'begin' | 'dependencies' | 'writers'
   /** With snapshots, the begin of a transaction is a vertex of its own, whose number is larger by this. Otherwise 0. */
   private readonly begin: number
