@@ -1,10 +1,11 @@
 // Compares each checker with its independent judge on small random histories, and prints the table of bench/measured/judges.md.
 //   npm run bench -- check-differential [histories of each generator] [first seed]
-import { compareCheckers } from '../test/checks/check/judges/compare.js'
+import { compareCheckers, type Comparison } from '../test/checks/check/judges/compare.js'
+import { compareTransactions } from '../test/checks/check/transactions/compare.js'
 
 const count = Number(process.argv[2] ?? 4000)
 const from = Number(process.argv[3] ?? 100_000)
-const results = compareCheckers(count, from)
+const results: Comparison[] = [...compareCheckers(count, from), ...compareTransactions(count, from)]
 
 const columns = ['compared', 'violations', 'wrongPasses', 'falseAlarms', 'unknown'] as const
 const line = (name: string, numbers: number[]): string =>

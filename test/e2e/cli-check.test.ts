@@ -140,7 +140,7 @@ describe('a verdict', () => {
     ])
   })
 
-  it.concurrent('on transactions is unknown when the history does not show the order of writes', async () => {
+  it.concurrent('on transactions tries each order of the writes that the history does not show', async () => {
     const txn = (process: number, type: string, ...steps: unknown[][]) => event(process, type, 'txn', steps)
     const unordered = file(
       'unordered.json',
@@ -153,11 +153,10 @@ describe('a verdict', () => {
       txn(1, 'ok', ['r', 'x', null], ['w', 'y', 1]),
     )
     const args = ['check', unordered, '--model', 'rw-register', '--verify', '--level']
-    const unknown = await seedbed([...args, 'snapshot-isolation'], cwd)
-    expect(unknown.code).toBe(3)
-    expect(unknown.stdout).toMatch(/^unordered\.json · unknown whether snapshot-isolation$/m)
-    expect(unknown.stdout).toMatch(/does not show which of the versions 5 and 2 of x was written first/)
-    expect(unknown.stdout).toMatch(/1 unknown · 0 certificates verified\n$/)
+    const broken = await seedbed([...args, 'snapshot-isolation'], cwd)
+    expect(broken.code).toBe(1)
+    expect(broken.stdout).toMatch(/^unordered\.json · not snapshot-isolation$/m)
+    expect(broken.stdout).toMatch(/1 in violation · 1 certificates verified\n$/)
     expect((await seedbed([...args, 'serializable'], cwd)).code).toBe(1)
   })
 

@@ -1,4 +1,5 @@
 import type { Operation } from '../../history/operation.js'
+import { assertHistory } from '../assert-history.js'
 import { type Anomaly, includes } from './anomaly.js'
 import { DependencyGraph, LINK, RW, topologicalOrder, WR, WW, WW_IF_COMMITTED } from './dependency-graph.js'
 import { dirtyUpdates, indexAppends, type ListOfKey, misreadLists } from './append-index.js'
@@ -39,6 +40,7 @@ export function checkListAppend(
   options: TransactionOptions = {},
 ): TransactionResult {
   const level = levelOf('checkListAppend', options)
+  assertHistory(history, { timed: includes(level, 'strong-snapshot-isolation') })
   const transactions = transactionsOf(history, 'append')
   const index = indexAppends(transactions)
   const direct: Anomaly[] = [...index.anomalies, ...listInternalAnomalies(transactions)]

@@ -1,6 +1,7 @@
 import type { Operation } from '../../history/operation.js'
+import { assertHistory } from '../assert-history.js'
 import { sameValue, showValue } from '../values.js'
-import type { Anomaly, AnomalyKind } from './anomaly.js'
+import { type Anomaly, type AnomalyKind, includes } from './anomaly.js'
 import { DependencyGraph, LINK, RW, tookEffect, WR, WW } from './dependency-graph.js'
 import { fracturedReads, lostUpdates, type Versions, writeConflicts } from './partial-views.js'
 import { inferredAnomalies } from './inferred-anomalies.js'
@@ -40,6 +41,7 @@ export function checkRwRegister(
   options: TransactionOptions = {},
 ): TransactionResult {
   const level = levelOf('checkRwRegister', options)
+  assertHistory(history, { timed: includes(level, 'strong-snapshot-isolation') })
   const transactions = transactionsOf(history, 'w')
   const { keys, anomalies } = indexVersions(transactions)
   const direct: Anomaly[] = [...anomalies, ...registerInternalAnomalies(transactions)]
