@@ -121,14 +121,14 @@ const modulesOf = {
     // Reads and writes the files of users.
     files: ['input', 'search', 'report'],
     // Loads the modules of users.
-    load: ['input', 'machine', 'node', 'report', 'files'],
+    load: ['input', 'run', 'machine', 'node', 'report', 'files'],
     // Runs a campaign and gives its verdict. The command and the adapters display it.
     campaign: [
       ...['input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
       ...['machine', 'report', 'files', 'load'],
     ],
     test: ['input', 'scenario', 'run', 'search', 'report', 'files', 'load', 'campaign'],
-    vitest: ['input', 'scenario', 'files', 'load', 'campaign', 'test'],
+    vitest: ['input', 'scenario', 'run', 'files', 'load', 'campaign', 'test'],
     // A process on real sockets and files.
     real: ['input', 'kernel'],
     cli: null,

@@ -17,7 +17,8 @@ import { fullSurveyOf, surveyOf } from './incidents/survey-run.js'
 import { moved } from './story/plan-times.js'
 import { usageOf } from './usage-run.js'
 import { serversTalk, type Usage } from '../../engine/faults/usage.js'
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { InputError, shown } from '../../engine/input/index.js'
+import { anything, checkedOptions, checkScenario, CODE, flag, record, type Rule } from './check-options.js'
 import {
   type Mutant,
   type Parameters,
@@ -67,26 +68,30 @@ export interface RunOptions<G = Parameters> {
   readonly quiet?: boolean
 }
 
-const known: Record<keyof RunOptions, true> = {
-  seed: true,
-  parameters: true,
-  strategy: true,
-  plan: true,
-  mutant: true,
-  trace: true,
-  traceAround: true,
-  decisions: true,
-  coverage: true,
-  outsideModel: true,
-  guard: true,
-  quiet: true,
-  states: true,
+function times(found: unknown): unknown {
+  const isTime = (at: unknown): boolean => typeof at === 'number' && at >= 0
+  if (found === undefined || (Array.isArray(found) && found.length > 0 && found.every(isTime))) return found
+  throw new InputError('run.traceAround', `${shown(found)} is not a list of one or more times from 0 ms on`)
+}
+
+export const OPTIONS_OF_RUNS: Record<keyof RunOptions, Rule> = {
+  seed: anything,
+  ...CODE,
+  plan: record,
+  trace: flag,
+  traceAround: times,
+  decisions: flag,
+  coverage: flag,
+  outsideModel: flag,
+  guard: flag,
+  quiet: flag,
+  states: record,
 }
 
 /**
  * Runs a scenario once. The same scenario, parameters, seed, and strategy or plan always give the same digest, on every machine.
  *
- * @throws InputError for an unknown option, or an invalid seed, parameter, strategy or plan
+ * @throws InputError for an unknown or invalid option
  *
  * @example
  * ```ts
@@ -103,15 +108,9 @@ export function run<P = Parameters, const G extends Parameters = Parameters>(
   options: RunOptions<Given<P, G>>,
 ): Promise<RunResult>
 export async function run(scenario: Scenario, options: RunOptions): Promise<RunResult> {
-  refuseUnknownFields('run', options, known)
-  const { seed, plan, parameters, mutant, strategy, ...kept } = options
+  checkScenario(scenario)
+  const { seed, plan, parameters, mutant, strategy, ...kept } = checkedOptions('run', options, OPTIONS_OF_RUNS)
   checkSeed(seed)
-  const { traceAround } = kept
-  if (traceAround !== undefined && !(traceAround.length > 0 && traceAround.every((at) => at >= 0)))
-    throw new InputError(
-      'run.traceAround',
-      `${shown(traceAround)} is not a list of one or more times from 0 ms on`,
-    )
   const subject = (): Subject =>
     subjectOf(scenario, { ...(parameters && { parameters }), ...(mutant && { mutant }) })
   if (plan !== undefined) return simulate(subject(), plan, seed, kept)
@@ -122,7 +121,7 @@ export async function run(scenario: Scenario, options: RunOptions): Promise<RunR
  * Prepares many runs of a scenario. The returned function runs one seed. Call it with ascending seeds: then seeds that learn from others do
  * not run those again.
  *
- * @throws InputError for an invalid parameter or strategy
+ * @throws InputError for an unknown or invalid option
  *
  * @example
  * ```ts
@@ -142,7 +141,9 @@ export function seedRunner(
     readonly strategy?: Strategy | string
   } = {},
 ): (seed: number) => Promise<RunSummary> {
-  const runner = new Runner(() => subjectOf(scenario, options), chosen(options.strategy), true)
+  checkScenario(scenario)
+  const code = checkedOptions('seedRunner', options, CODE)
+  const runner = new Runner(() => subjectOf(scenario, code), chosen(code.strategy), true)
   return async (seed) => {
     checkSeed(seed)
     return summarize(await runner.run(seed, { quiet: true }))

@@ -1,5 +1,19 @@
 import { hostsPrograms } from '../run/programs.js'
-import { refuseUnknownFields } from '../../engine/input/index.js'
+import { InputError } from '../../engine/input/index.js'
+import {
+  anything,
+  callback,
+  checkedOptions,
+  checkScenario,
+  CODE,
+  flag,
+  hasMethod,
+  optional,
+  type Rule,
+  runsFrom,
+  signal,
+  whole,
+} from '../run/check-options.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
 import { subjectOf } from '../run/simulate.js'
 import { addRun, addSmokeTest, emptyResult, type CampaignResult } from './campaign-result.js'
@@ -13,6 +27,7 @@ import { offerFor } from '../run/incidents/named.js'
 import { runSmokeTest, type SmokeResult } from './smoke-test.js'
 import { confirmed, runAlone } from './verify/confirm.js'
 import { OuterState } from './verify/outer-state.js'
+import { Repetition, withFailure } from './verify/repeat.js'
 
 /** Ends a campaign after the current runs if `aborted` is true. @public */
 export interface Signal {
@@ -32,7 +47,7 @@ export type SeedsRunner = (
 
 /** Options of `campaign`. @public */
 export interface CampaignOptions {
-  /** The number of seeds. */
+  /** The number of seeds. With 0, a campaign of programs makes only its smoke test. */
   readonly seeds: number
   /** The first seed. Default: 0. */
   readonly from?: number
@@ -68,22 +83,20 @@ export interface CampaignOptions {
   readonly more?: ((result: CampaignResult) => number) | undefined
 }
 
-const known: Record<keyof CampaignOptions, true> = {
-  seeds: true,
-  from: true,
-  parameters: true,
-  mutant: true,
-  strategy: true,
-  runner: true,
-  concurrency: true,
-  known: true,
-  onRun: true,
-  confirm: true,
-  signal: true,
-  bail: true,
-  tolerates: true,
-  smokeTest: true,
-  more: true,
+const rules: Record<keyof CampaignOptions, Rule> = {
+  seeds: runsFrom(0),
+  from: whole(0),
+  ...CODE,
+  runner: callback,
+  concurrency: whole(1),
+  known: optional('a list of runs', (found) => hasMethod(found, Symbol.iterator)),
+  onRun: callback,
+  confirm: callback,
+  signal,
+  bail: flag,
+  tolerates: callback,
+  smokeTest: anything,
+  more: callback,
 }
 
 /** The number of consecutive seeds that may learn from each other. Each task consists of such a group, so that no seed has to run twice. */
@@ -95,7 +108,9 @@ const STRETCH = 10
  * A campaign of programs begins with a smoke test, a run without faults in this thread. If the programs do not start or no request
  * succeeds, that run is the only one, and `smokeTest.message` of the result gives the reason.
  *
- * @throws InputError for an unknown option, or an invalid parameter or strategy
+ * If all seeds pass and no `runner` is given, a few of them run again. A seed whose runs differ violates `determinism`.
+ *
+ * @throws InputError for an unknown or invalid option
  *
  * @example
  * ```ts
@@ -106,11 +121,31 @@ const STRETCH = 10
  * ```
  * @public
  */
-export async function campaign(scenario: Scenario, options: CampaignOptions): Promise<CampaignResult> {
-  refuseUnknownFields('campaign', options, known)
+export async function campaign(scenario: Scenario, given: CampaignOptions): Promise<CampaignResult> {
+  checkScenario(scenario)
+  const options = checkedOptions('campaign', given, rules)
+  const { seeds, from = 0, parameters, mutant, strategy, signal, runner } = options
+  const known = [...(options.known ?? [])]
+  const repetition = new Repetition(scenario, from, { parameters, mutant, strategy, signal })
+  for (const one of known)
+    if (one.seed >= from && one.seed < from + seeds) repetition.look(one, 'any-version')
+  const onRun: CampaignOptions['onRun'] = (summary, sofar) => {
+    repetition.look(summary)
+    options.onRun?.(summary, sofar)
+  }
+  const result = await campaignRuns(scenario, { ...options, known, onRun })
+  if (seeds === 0 && (result.smokeTest?.verdict ?? 'skipped') === 'skipped')
+    throw new InputError('seeds', '0 would make no run; expected a whole number from 1 on')
+  const failure =
+    runner === undefined && result.failures.length === 0 ? await repetition.failure() : undefined
+  return failure === undefined ? result : withFailure(result, failure)
+}
+
+/** Runs the smoke test and the seeds of a campaign whose options have been checked. It repeats no pass. @internal */
+export async function campaignRuns(scenario: Scenario, options: CampaignOptions): Promise<CampaignResult> {
   const { seeds, from = 0, concurrency = 1, onRun, signal = { aborted: false }, bail = false } = options
   const subject = subjectOf(scenario, options)
-  const runner = options.runner ?? inThisThread(seedRunner(scenario, options))
+  const runner = options.runner ?? inThisThread(scenario, options)
   const confirm = options.confirm ?? confirmation(scenario, options, subject.parameters)
   const states = (subject.parts.sometimes ?? []).map(({ name }) => name)
   const result = emptyResult(scenario.name, from, states)
@@ -196,7 +231,8 @@ function confirmation(
     })
 }
 
-function inThisThread(runSeed: (seed: number) => Promise<RunSummary>): SeedsRunner {
+function inThisThread(scenario: Scenario, { parameters, mutant, strategy }: CampaignOptions): SeedsRunner {
+  const runSeed = seedRunner(scenario, { parameters, mutant, strategy })
   return async (seeds, onRun, signal) => {
     for (const seed of seeds) {
       if (signal.aborted) return

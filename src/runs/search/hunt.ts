@@ -1,5 +1,16 @@
 import type { RunResult } from '../run/index.js'
 import type { Mutant, Scenario } from '../scenario/index.js'
+import {
+  callback,
+  checkedOptions,
+  checkScenario,
+  CODE,
+  requiredMutant,
+  type Rule,
+  runsFrom,
+  signal,
+  whole,
+} from '../run/check-options.js'
 import { subjectOf } from '../run/simulate.js'
 import { Runner } from '../run/run.js'
 import { chosen, type Strategy } from '../run/strategies/index.js'
@@ -27,11 +38,26 @@ export interface HuntOptions {
   readonly signal?: { readonly aborted: boolean }
 }
 
-/** Runs a mutant with consecutive seeds, until the check that must find it does. @public */
+const rules: Record<keyof HuntOptions, Rule> = {
+  runs: runsFrom(1),
+  from: whole(0),
+  strategy: CODE.strategy,
+  onRun: callback,
+  signal,
+}
+
+/**
+ * Runs a mutant with consecutive seeds, until the check that must find it does.
+ *
+ * @throws InputError for an unknown or invalid option
+ * @public
+ */
 export async function hunt(scenario: Scenario, mutant: Mutant, options: HuntOptions): Promise<Hunt> {
-  const { runs: most, from = 0, onRun, signal } = options
+  checkScenario(scenario)
+  requiredMutant(mutant, 'mutant')
+  const { runs: most, from = 0, strategy, onRun, signal } = checkedOptions('hunt', options, rules)
   const others: Record<string, number> = {}
-  const runner = new Runner(() => subjectOf(scenario, { mutant }), chosen(options.strategy), true)
+  const runner = new Runner(() => subjectOf(scenario, { mutant }), chosen(strategy), true)
   let runs = 0
   while (runs < most && !signal?.aborted) {
     const result = await runner.run(from + runs, { quiet: true })

@@ -1,4 +1,4 @@
-export { campaign, type CampaignOptions, type SeedsRunner, type Signal } from './campaign.js'
+export { campaign, campaignRuns, type CampaignOptions, type SeedsRunner, type Signal } from './campaign.js'
 export { ENOUGH_RUNS, neverReached, unjudged, unreached, type CampaignResult } from './campaign-result.js'
 export {
   drawPlan,

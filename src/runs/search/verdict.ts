@@ -49,6 +49,7 @@ export function reasonsOf(
     ),
     ...(cutShort === undefined ? [] : [undecided('cut-short', cutShort)]),
   ]
+  if (all.length === 0 && result.runs === 0) return [undecided('cut-short', 'the campaign has made no run')]
   return all.sort((a, b) => Number(b.verdict === 'fail') - Number(a.verdict === 'fail'))
 }
 

@@ -38,6 +38,8 @@ export interface Examination {
   /** Ends the runs, and ends shrinking with the smallest plan so far. */
   readonly signal: Signal
   readonly listener: Listener
+  /** Whether the scenario is one of this package. */
+  readonly isListed?: boolean
 }
 
 /** A campaign whose input has been checked. */
@@ -52,6 +54,8 @@ export interface CampaignJob extends Examination {
   readonly outages: boolean
   /** Earlier runs. They count, and are not repeated. */
   readonly known?: readonly RunSummary[] | undefined
+  /** Whether this version of seedbed has made the earlier runs. Otherwise their digests may differ from today's. */
+  readonly knownAreCurrent?: boolean | undefined
   /** Stores the ids of new causes as accepted ones. Returns whether it could. */
   readonly accept?: ((ids: readonly string[]) => boolean) | undefined
 }

@@ -1,6 +1,7 @@
 import type { RunVerdict, Scenario, Violation } from 'seedbed'
-import { type CampaignResult, type Failure, groupFailures } from 'seedbed/search'
-import { refuseUnknownFields } from '../../engine/input/index.js'
+import { type CampaignResult, type Failure, groupFailures, parseShard, type Shard } from 'seedbed/search'
+import { isObject, shown } from '../../engine/input/index.js'
+import { checkedOptions, checkScenario, flag, type Rule, signal } from '../../runs/run/check-options.js'
 import type { Reason } from '../../runs/search/verdict.js'
 import { callingFile } from './home.js'
 import { Judge, type Judgement } from './judge.js'
@@ -35,11 +36,22 @@ export interface JudgedCampaign {
   readonly result: CampaignResult
 }
 
-const known: Record<keyof JudgeOptions, true> = { ...OPTIONS_OF_TESTS, shard: true, bail: true, signal: true }
+function shard(found: unknown): Shard | undefined {
+  if (found === undefined || found === null) return undefined
+  return parseShard(
+    isObject(found)
+      ? `${String(found.index)}/${String(found.count)}`
+      : typeof found === 'string'
+        ? found
+        : shown(found),
+  )
+}
+
+const rules: Record<keyof JudgeOptions, Rule> = { ...OPTIONS_OF_TESTS, shard, bail: flag, signal }
 
 /**
  * Runs the campaign of `seedbed run`, and returns its verdict. Its steps are the smoke test, the standard outages, the seeds, shrinking, confirmation, the
- * test for shared state, and acceptance. It prints nothing and writes no file.
+ * test for shared state, acceptance, and the repetition of a pass. It prints nothing and writes no file.
  *
  * @throws InputError when an option is invalid, or a seed cannot be run
  *
@@ -53,8 +65,9 @@ const known: Record<keyof JudgeOptions, true> = { ...OPTIONS_OF_TESTS, shard: tr
  * @public
  */
 export async function judgeCampaign(scenario: Scenario, options: JudgeOptions = {}): Promise<JudgedCampaign> {
-  refuseUnknownFields('judgeCampaign', options, known)
-  const job = await jobOf(scenario, options, callingFile(judgeCampaign))
+  checkScenario(scenario)
+  const checked = checkedOptions('judgeCampaign', options, rules)
+  const job = await jobOf(scenario, checked, callingFile(judgeCampaign))
   try {
     const judgement = await (await Judge.of(job)).run()
     const { verdict, reasons, result } = judgement
@@ -84,6 +97,12 @@ function findingsIn({ findings, result, found, smoke }: Judgement): CampaignFind
     const example = exampleIn(accepted ? undefined : found.exampleOf(finding))
     return { violation, seeds: [...seeds], outages: [...outages], ids: [...ids], accepted, ...example }
   })
+  // A run that does not repeat has no cause that could be accepted.
+  if (causes.every(({ accepted }) => accepted) && smoke === undefined)
+    return [
+      ...groupFailures(result.failures).map(({ violation, seeds }) => ({ ...plain, violation, seeds })),
+      ...causes,
+    ]
   if (smoke?.verdict !== 'fail') return causes
   return [{ ...plain, violation: smoke.run!.violations[0], seeds: [], ...exampleIn(smoke.kept) }, ...causes]
 }

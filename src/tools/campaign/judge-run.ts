@@ -3,6 +3,7 @@ import { summarize } from 'seedbed/search'
 import { FoundFailures } from './found-failures.js'
 import type { Examination } from './job.js'
 import type { Kept } from './kept.js'
+import { repetitionOf } from './repetition.js'
 import { record } from './runs.js'
 import { failedBySharing } from './shared-state.js'
 import { unlessEmpty } from './smoke-test.js'
@@ -13,11 +14,20 @@ export interface JudgedRun {
   readonly kept?: Kept | undefined
 }
 
+async function repeated(job: Examination, run: RunResult): Promise<RunResult> {
+  const repetition = repetitionOf(job, run.seed)
+  repetition.look(summarize(run))
+  const { verdict, violations, undecided } = (await repetition.failure()) ?? run
+  return { ...run, verdict, violations, undecided }
+}
+
 /** Judges a single run that has a trace, with the steps of a campaign. A failure is stored, shrunk and confirmed. */
 export async function judgeRun(job: Examination, run: RunResult): Promise<JudgedRun> {
   if (run.verdict === 'pass') {
     const shared = await failedBySharing(job.source, [run])
-    return shared === undefined ? unlessEmpty(job, run) : { result: shared }
+    if (shared !== undefined) return { result: shared }
+    const judged = await unlessEmpty(job, run)
+    return judged.result.verdict === 'pass' ? { result: await repeated(job, run) } : judged
   }
   const found = new FoundFailures({ ...job, accepted: undefined }, run.seed)
   const summary = summarize(run)

@@ -1,20 +1,24 @@
 import { performance } from 'node:perf_hooks'
 import type { RunVerdict } from 'seedbed'
 import {
-  campaign,
   type CampaignResult,
+  campaignRuns,
   findUnknownFields,
+  type Repetition,
   type RunSummary,
   seedsOfShard,
 } from 'seedbed/search'
+import { InputError } from '../../engine/input/index.js'
 import { hostsPrograms } from '../../runs/run/programs.js'
 import { type Reason, reasonsOf, verdictOf } from '../../runs/search/verdict.js'
+import { withFailure } from '../../runs/search/verify/repeat.js'
 import { furtherSeeds } from '../../runs/search/work.js'
 import { type Findings, judged, newFindings } from './findings/findings.js'
 import { FoundFailures } from './found-failures.js'
 import { type CampaignJob, DEFAULT_SEEDS } from './job.js'
 import type { Kept } from './kept.js'
 import { type KeptOutage, countsOutages, endsAtOutage, failedOutages, keepOutages } from './outages.js'
+import { repetitionOf } from './repetition.js'
 import { coverageOfAllShards, seedsOfAllShards } from './shards.js'
 import { failedBySharing, MOST_COMPARED } from './shared-state.js'
 import { keepSmokeTest, type KeptSmokeTest } from './smoke-test.js'
@@ -54,6 +58,9 @@ export class Judge {
   private readonly known: RunSummary[] = []
   /** The runs that the test for shared state may repeat. */
   private readonly firstRuns: RunSummary[] = []
+  private readonly repetition: Repetition
+  /** The run that has passed, and does not repeat. */
+  private unrepeated: RunSummary | undefined
   private outages: readonly KeptOutage[] = []
   private partial: CampaignResult | undefined
   private addedIds: readonly string[] = []
@@ -75,6 +82,12 @@ export class Judge {
     private readonly grows = false,
   ) {
     const own = seedsOfShard(job.shard ?? { index: 1, count: 1 }, { from: job.from, seeds: allSeeds })
+    if (own.seeds === 0)
+      throw new InputError(
+        'shard',
+        `${job.shard!.index}/${job.shard!.count} has none of the ${allSeeds} seeds; give more seeds or fewer shards`,
+      )
+    this.repetition = repetitionOf(job, job.from)
     this.from = own.from
     this.seeds = own.seeds
     this.found = new FoundFailures(job, own.from)
@@ -108,7 +121,12 @@ export class Judge {
     const ended = this.endOf(whole)
     const ofRuns = this.judgement(whole, ended)
     if (ofRuns.verdict === 'fail' || ended === 'bail' || ended === 'interrupt') return ofRuns
-    if (ofRuns.verdict === 'pass') await this.addUnknownFields(whole)
+    if (ofRuns.verdict === 'pass') {
+      this.unrepeated = await this.repetition.failure()
+      if (this.unrepeated !== undefined) return this.judgement(whole, ended)
+      if (job.signal.aborted) return this.judgement(whole, 'interrupt')
+      await this.addUnknownFields(whole)
+    }
     if (job.shard === undefined || ended === 'budget') return this.judgement(whole, ended, whole)
     const coverage = await coverageOfAllShards(job, whole, this.allSeeds)
     return job.signal.aborted ? this.judgement(whole, 'interrupt') : this.judgement(whole, ended, coverage)
@@ -132,7 +150,7 @@ export class Judge {
   private runSeeds(seeds: number, smokeTest: KeptSmokeTest | undefined): Promise<CampaignResult> {
     const { code, executor, listener, known = [] } = this.job
     const { found } = this
-    return campaign(code.scenario, {
+    return campaignRuns(code.scenario, {
       seeds,
       from: this.from,
       parameters: code.parameters,
@@ -148,6 +166,7 @@ export class Judge {
         this.partial = all
         listener.onRun?.(summary, all)
         this.look(summary)
+        this.repetition.look(summary)
       },
       confirm: async (failures) => {
         await found.keepExamples(failures, this.outages)
@@ -175,6 +194,7 @@ export class Judge {
       if (summary.seed < first || summary.seed >= this.from + this.seeds) continue
       this.known.push(summary)
       this.look(summary)
+      this.repetition.look(summary, this.job.knownAreCurrent ? 'this-version' : 'any-version')
     }
   }
 
@@ -228,7 +248,8 @@ export class Judge {
   }
 
   private judgement(whole: CampaignResult, ended: Judgement['ended'], coverage?: CampaignResult): Judgement {
-    const { result, findings } = this.withCauses(whole)
+    const { result: unaccepted, findings } = this.withCauses(whole)
+    const result = this.unrepeated === undefined ? unaccepted : withFailure(unaccepted, this.unrepeated)
     const { found, known, outages, requested: seeds } = this
     const fresh = newFindings(findings)
     const reasons = reasonsOf(result, {

@@ -1,8 +1,9 @@
 import { readdirSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { configure, type Mutant, type Parameters, type RunOptions, type Scenario } from 'seedbed'
-import { chosen, parseShard, type Shard, type Signal, strategies } from 'seedbed/search'
-import { InputError, shown } from '../../engine/input/index.js'
+import { chosen, type Shard, type Signal, strategies } from 'seedbed/search'
+import { InputError } from '../../engine/input/index.js'
+import { CODE, flag, optional, type Rule, seedsIn, whole } from '../../runs/run/check-options.js'
 import { hostsPrograms } from '../../runs/run/programs.js'
 import { acceptedFileOf, readAcceptedCauses } from '../files/accepted.js'
 import { statOf } from '../files/write-whole.js'
@@ -52,24 +53,27 @@ export interface JudgeOptions<G = Parameters> {
 
 /** The options that tests have too. */
 export const OPTIONS_OF_TESTS = {
-  seeds: true,
-  from: true,
-  parameters: true,
-  strategy: true,
-  mutant: true,
-  module: true,
-  workers: true,
-  outages: true,
-  accepted: true,
-  shrink: true,
-  shrinkFor: true,
-} as const
+  seeds: (found, field) => (found === undefined ? undefined : seedsIn(field, found)),
+  from: whole(0),
+  ...CODE,
+  module: optional(
+    'the path of a file, nor { file, export }',
+    (found) => typeof found === 'string' || typeof found.file === 'string',
+  ),
+  workers: whole(1, MOST_WORKERS),
+  outages: flag,
+  accepted: optional('the path of a file, nor a list of ids', (found) =>
+    [found].flat().every((text) => typeof text === 'string'),
+  ),
+  shrink: whole(0, 1e9),
+  shrinkFor: whole(1, 1e9),
+} satisfies Record<string, Rule>
 
 /** A campaign of the library. Its caller must close its source. */
 export type GivenJob = CampaignJob & { readonly source: GivenSource }
 
 /**
- * Checks the options of a campaign, and prepares it.
+ * Prepares a campaign whose options have been checked one by one.
  *
  * @param caller - the file to which paths are relative
  * @throws InputError
@@ -85,8 +89,8 @@ export async function jobOf(
       'module',
       'it starts a campaign when it is loaded; move the scenario into a module of its own',
     )
-  const { seeds, from, workers, ...limits } = checkedNumbers(options)
-  checkTypes(options)
+  const { seeds = 'auto', from = 0, shrink, shrinkFor, shard } = options
+  const workers = options.workers ?? (seeds === 'auto' ? defaultWorkers() : 1)
   const { bail = true, signal = { aborted: false }, outages = hasOutages({ seeds, from }) } = options
   const code = codeOf(scenario, options)
   const hasPrograms = hostsPrograms(scenario.options(code.parameters))
@@ -94,7 +98,7 @@ export async function jobOf(
     throw new InputError('accepted', 'only a scenario with programs has causes that can be accepted')
   const source = new GivenSource(code, await homeOf(code, options.module, caller), caller, workers > 1)
   const job: Omit<GivenJob, 'outages'> = {
-    ...{ code, source, seeds, from, signal, ...limits },
+    ...{ code, source, seeds, from, signal, shrink, shrinkFor, shard },
     executor: new ThisMachine(code, source, workers),
     accepted: hasPrograms
       ? await acceptedOf(options, source, caller).finally(() => source.endThreads())
@@ -120,31 +124,6 @@ function codeOf(scenario: Scenario, { mutant, ...options }: JudgeOptions): Code 
   }
 }
 
-function checkedNumbers({ seeds = 'auto', from = 0, workers, shrink, shrinkFor, shard }: JudgeOptions): Pick<
-  CampaignJob,
-  'seeds' | 'from' | 'shrink' | 'shrinkFor' | 'shard'
-> & {
-  readonly workers: number
-} {
-  return {
-    seeds: seedsIn('seeds', seeds),
-    from: wholeNumber('from', from, 0, Number.MAX_SAFE_INTEGER),
-    workers: wholeNumber('workers', workers ?? (seeds === 'auto' ? defaultWorkers() : 1), 1, MOST_WORKERS),
-    shrink: shrink === undefined ? undefined : wholeNumber('shrink', shrink, 0, 1e9),
-    shrinkFor: shrinkFor === undefined ? undefined : wholeNumber('shrinkFor', shrinkFor, 1, 1e9),
-    shard: shard && parseShard(`${shard.index}/${shard.count}`),
-  }
-}
-
-function checkTypes({ outages = true, bail = true, accepted = '', module = '' }: JudgeOptions): void {
-  for (const [name, value] of Object.entries({ outages, bail }))
-    if (typeof value !== 'boolean') throw new InputError(name, `${shown(value)} is not true or false`)
-  if (![accepted].flat().every((text) => typeof text === 'string'))
-    throw new InputError('accepted', `${shown(accepted)} is not the path of a file, nor a list of ids`)
-  if (typeof module !== 'string' && typeof module?.file !== 'string')
-    throw new InputError('module', `${shown(module)} is not the path of a file, nor { file, export }`)
-}
-
 async function acceptedOf({ accepted }: JudgeOptions, source: GivenSource, caller = '.'): Promise<Accepted> {
   if (typeof accepted === 'object') return { file: '', ids: accepted }
   if (accepted !== undefined) {
@@ -161,16 +140,4 @@ async function acceptedOf({ accepted }: JudgeOptions, source: GivenSource, calle
   const reference = mayExist && (await source.subject())?.reference
   const file = reference ? acceptedFileOf(reference, 'causes') : ''
   return { file, ids: readAcceptedCauses(file, 'accepted') }
-}
-
-/** @throws InputError when it is neither a number of seeds nor `auto` */
-export const seedsIn = (name: string, found: unknown): number | 'auto' =>
-  found === 'auto' ? found : wholeNumber(name, found, 1, 1e9, ', nor "auto"')
-
-/** @throws InputError when it is not a whole number within these bounds */
-export function wholeNumber(name: string, found: unknown, least: number, most: number, others = ''): number {
-  const value = typeof found === 'string' && /^\d+$/.test(found) ? Number(found) : found
-  if (Number.isSafeInteger(value) && (value as number) >= least && (value as number) <= most)
-    return value as number
-  throw new InputError(name, `${shown(found)} is not a whole number from ${least} to ${most}${others}`)
 }

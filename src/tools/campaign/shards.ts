@@ -1,5 +1,5 @@
 /** Lets the shards of a campaign reach its verdict without talking to each other. Each runs seeds of the others where it needs their results. */
-import { campaign, type CampaignOptions, type CampaignResult, type RunSummary } from 'seedbed/search'
+import { campaignRuns, type CampaignOptions, type CampaignResult, type RunSummary } from 'seedbed/search'
 import { addTraffic } from '../../runs/run/smoke/traffic.js'
 import { addIdleRules } from '../../runs/search/campaign-result.js'
 import { gapsOf } from '../../runs/search/verdict.js'
@@ -47,7 +47,7 @@ export async function coverageOfAllShards(
 
 /** Runs seeds whose failures another shard reports. */
 function unjudgedRuns({ code, executor }: CampaignJob, options: CampaignOptions): Promise<CampaignResult> {
-  return campaign(code.scenario, {
+  return campaignRuns(code.scenario, {
     ...options,
     parameters: code.parameters,
     concurrency: executor.size,

@@ -1,12 +1,9 @@
 import { InputError, shown } from '../../engine/input/index.js'
+import { wholeNumber as checked } from '../../runs/run/check-options.js'
 
 /** Parses an option that is a whole number within these bounds. */
 export function wholeNumber(option: string, least: number, most: number): (text: string) => number {
-  return (text) => {
-    const value = /^\d+$/.test(text) ? Number(text) : NaN
-    if (value >= least && value <= most) return value
-    throw new InputError(option, `${shown(text)} is not a whole number from ${least} to ${most}`)
-  }
+  return (text) => checked(option, text, least, most)
 }
 
 /** Refuses each of `others` that was given, if `option` was given. */

@@ -1,5 +1,6 @@
 import { type Arbitrary, integer, noShrink } from 'fast-check'
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { InputError } from '../../engine/input/index.js'
+import { checkedOptions, checkScenario, CODE, hasMethod, optional } from '../../runs/run/check-options.js'
 import { drawPlan } from '../../runs/run/index.js'
 import { clientIds, configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import { pct, pos, swarm } from '../../runs/search/index.js'
@@ -105,21 +106,23 @@ export function seeds(): Arbitrary<number> {
   return noShrink(integer({ min: 0, max: LARGEST_SEED }))
 }
 
+const rules = {
+  workload: optional('an arbitrary of fast-check, such as fc.array(…)', (found) =>
+    hasMethod(found, 'generate'),
+  ),
+}
+
 function trials(
   scenario: Scenario,
   given: Parameters,
   options: TrialOptions,
   source: Source,
 ): Arbitrary<Trial> {
+  checkScenario(scenario)
+  CODE.parameters(given, 'parameters')
   const parameters = configure(scenario, given)
   const parts = scenario.options(parameters)
-  refuseUnknownFields('options', options, { workload: true })
-  const { workload } = options
-  if (workload !== undefined && typeof workload?.generate !== 'function')
-    throw new InputError(
-      'workload',
-      `${shown(workload)} is not an arbitrary of fast-check, such as fc.array(…)`,
-    )
+  const { workload } = checkedOptions('options', options, rules)
   if (workload !== undefined && clientIds(parts).length === 0)
     throw new InputError(
       'workload',

@@ -1,7 +1,15 @@
 import type { Parameters, Scenario } from '../../runs/scenario/index.js'
-import { afresh, describePlan, runAlone, type RunSummary, summarize } from '../../runs/search/index.js'
+import {
+  afresh,
+  describePlan,
+  Repetition,
+  runAlone,
+  type RunSummary,
+  summarize,
+} from '../../runs/search/index.js'
 import { toStringMethod } from 'fast-check'
 import type { Plan, RunResult } from '../../runs/run/index.js'
+import { hasMethod, required } from '../../runs/run/check-options.js'
 import { run, type RunOptions } from '../../runs/run/run.js'
 
 /**
@@ -46,9 +54,29 @@ export async function passes(trial: Trial): Promise<boolean> {
 /** Scenarios whose runs change nothing outside of them. */
 const selfContained = new WeakSet<Scenario>()
 
+/** Scenarios with a pass that has repeated. */
+const repeating = new WeakSet<Scenario>()
+/** After the first trial of a scenario, one in so many runs again. */
+const REPEATED_ONE_IN = 53
+
+/** Runs some of the trials that pass again, as a campaign does. */
+async function repeated({ scenario, parameters }: Trial, passed: RunResult): Promise<RunSummary | RunResult> {
+  const { seed, plan } = passed
+  if (repeating.has(scenario) && seed % REPEATED_ONE_IN !== 0) return passed
+  const repetition = new Repetition(scenario, seed, { parameters, plan })
+  repetition.look(summarize(passed))
+  const failure = await repetition.failure()
+  if (failure === undefined) repeating.add(scenario)
+  return failure ?? passed
+}
+
+const aTrial = required('a trial of planFor, workloadFor or runOf', (found) => hasMethod(found, 'run'))
+
 /** Runs a trial. If it fails, it runs again without the changes that earlier runs made outside of them, because these could be the only cause. */
 async function judged(trial: Trial): Promise<Pick<RunSummary, 'verdict' | 'violations' | 'undecided'>> {
+  aTrial(trial, 'trial')
   const found = await trial.run()
+  if (found.verdict === 'pass') return repeated(trial, found)
   const { scenario, seed, parameters, plan } = trial
   if (found.verdict !== 'fail' || selfContained.has(scenario)) return found
   const { result, outliving, alone } = await runAlone(scenario, { seed, parameters, plan })

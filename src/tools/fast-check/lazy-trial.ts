@@ -1,5 +1,7 @@
 import { toStringMethod } from 'fast-check'
 import type { RunResult } from '../../runs/run/index.js'
+import { checkedOptions } from '../../runs/run/check-options.js'
+import { OPTIONS_OF_RUNS } from '../../runs/run/run.js'
 import { Trial } from './holds.js'
 import type { Stage } from './smaller.js'
 
@@ -55,6 +57,7 @@ export class LazyTrial extends Trial {
   }
 
   override async run(options: Parameters<Trial['run']>[0] = {}): Promise<RunResult> {
+    checkedOptions('run', options, OPTIONS_OF_RUNS)
     const stage = this.#stage
     const result = stage.known === undefined ? await this.#search?.(options) : undefined
     // The plan may have been read during the run.

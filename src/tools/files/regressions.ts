@@ -14,6 +14,10 @@ import { writeWhole } from './write-whole.js'
 export interface Regression {
   /** The full name of the test. */
   readonly test: string
+  /** Hashes of the scenario when the failure was stored. They tell tests of one name apart, and find a test that has a new name. */
+  readonly owner?: string | undefined
+  /** Present if several tests of the file have this name. */
+  readonly shared?: true | undefined
   readonly failure: Failure
   /** Present if a deep search has not found the bug again. */
   readonly fixed?: Fix | undefined
@@ -29,6 +33,8 @@ export function regressionsFile(testFile: string): string {
 
 const lineSchema = v.object({
   test: v.string('the name of a test'),
+  owner: v.optional(v.string('a text')),
+  shared: v.optional(v.literal(true, 'true')),
   failure: v.unknown(),
   fixed: v.optional(v.unknown()),
 })
@@ -58,9 +64,13 @@ function parseRegressions(text: string): Regression[] {
       schemaError(fileSchema, result.issues[0], { field: '', whole: 'a file of stored failures' }),
       json,
     )
-  const lines = result.output.regressions.map(({ test, failure, fixed }, i) => {
+  const lines = result.output.regressions.map(({ failure, fixed, ...others }, i) => {
     try {
-      return { test, failure: failureIn(failure), ...(fixed !== undefined && { fixed: parseFix(fixed) }) }
+      return {
+        ...others,
+        failure: failureIn(failure),
+        ...(fixed !== undefined && { fixed: parseFix(fixed) }),
+      }
     } catch (error) {
       throw withLine(new InputError(`regressions.${i}`, (error as Error).message), json)
     }
@@ -87,29 +97,45 @@ const byKey = ([a]: readonly [string, unknown], [b]: readonly [string, unknown])
 const keyOf = ({ test, failure }: Regression): string =>
   [test, failure.violation.check, String(failure.seed).padStart(16, '0'), idOf(failure)].join('\n')
 
+/** Returns the line that a test has stored for a failure. */
+export const storedLine = (testFile: string, line: Regression): Regression | undefined =>
+  readRegressions(testFile).find((one) => keyOf(one) === keyOf(line))
+
 /** Returns whether a failure is stored for its test. */
 export const isStored = (testFile: string, line: Regression): boolean =>
-  readRegressions(testFile).map(keyOf).includes(keyOf(line))
+  storedLine(testFile, line) !== undefined
 
-/** Adds a failure, or replaces its line. */
+/** Adds a failure, or replaces its line. The line keeps its owner while its run stays the same. */
 export function keepRegression(testFile: string, line: Regression): void {
-  change(testFile, (lines) => [...lines, line])
+  change(testFile, (lines) => {
+    const before = lines.find((one) => keyOf(one) === keyOf(line))
+    const owner =
+      before?.failure.digest === line.failure.digest ? before.owner : (line.owner ?? before?.owner)
+    return [...lines, { ...line, owner, shared: line.shared ?? before?.shared }]
+  })
 }
 
 export function removeRegression(testFile: string, line: Regression): void {
   change(testFile, (lines) => lines.filter((one) => keyOf(one) !== keyOf(line)))
 }
 
-/** The file is sorted and has one line per failure, so that its versions merge well. The trail is omitted: it is long, and the plan is sufficient. */
+/** Leaves the file alone if no line changes, because a formatter may have given it another layout. */
 function change(testFile: string, changed: (lines: readonly Regression[]) => readonly Regression[]): void {
   const file = regressionsFile(testFile)
   withLock(file, () => {
-    const unique = new Map(changed(readRegressions(testFile)).map((line) => [keyOf(line), line]))
-    if (unique.size === 0) return rmSync(file, { force: true })
-    const lines = [...unique].sort(byKey).map(([, { test, failure, fixed }]) => {
-      const short = failureIn({ ...failure, test: undefined, trail: '' })
-      return `    ${JSON.stringify({ test, id: idOf(failure), failure: short, fixed })}`
-    })
-    writeWhole(file, `{\n  "seedbed": "regressions",\n  "regressions": [\n${lines.join(',\n')}\n  ]\n}\n`)
+    const before = readRegressions(testFile)
+    const after = changed(before)
+    if (after.length === 0) return rmSync(file, { force: true })
+    if (textOf(after) !== textOf(before)) writeWhole(file, textOf(after))
   })
+}
+
+/** The file is sorted and has one line per failure, so that its versions merge well. The trail is omitted: it is long, and the plan is sufficient. */
+function textOf(all: readonly Regression[]): string {
+  const unique = new Map(all.map((line) => [keyOf(line), line]))
+  const lines = [...unique].sort(byKey).map(([, { test, owner, shared, failure, fixed }]) => {
+    const short = failureIn({ ...failure, test: undefined, trail: '' })
+    return `    ${JSON.stringify({ test, id: idOf(failure), owner, shared, failure: short, fixed })}`
+  })
+  return `{\n  "seedbed": "regressions",\n  "regressions": [\n${lines.join(',\n')}\n  ]\n}\n`
 }

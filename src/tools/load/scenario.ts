@@ -1,5 +1,6 @@
 import { configure, type Parameters, type Scenario } from 'seedbed'
 import { InputError, unknownWord } from '../../engine/input/index.js'
+import { isScenario } from '../../runs/run/check-options.js'
 import { isInputError } from '../files/bad-input.js'
 import { errorText } from '../files/error-text.js'
 import { exported, loadModule } from './module.js'
@@ -69,9 +70,4 @@ export function settings(
       `the scenario "${scenario.name}" cannot be built: ${errorText(error).replace(/^Error: /, '')}`,
     )
   }
-}
-
-export function isScenario(value: unknown): value is Scenario {
-  const { name, parameters, options } = (value ?? {}) as Partial<Scenario>
-  return typeof name === 'string' && typeof parameters === 'object' && typeof options === 'function'
 }

@@ -1,13 +1,21 @@
 import { type Scenario, type Sim, story, type StoryOptions } from 'seedbed'
 import { InputError, shown } from '../../engine/input/index.js'
+import { checkScenario, record } from '../../runs/run/check-options.js'
 
 /** Reads the arguments of `simTest`. The runner and the command both need them. @throws InputError */
 export function readSimTest<O>(given: readonly unknown[]): { name: string; scenario: Scenario; options: O } {
   const title = typeof given[0] === 'string' ? given[0] : undefined
-  const [scenario, ...rest] = given.slice(title === undefined ? 0 : 1) as [Scenario, ...unknown[]]
+  const [scenario, ...rest] = given.slice(title === undefined ? 0 : 1)
+  checkScenario(scenario)
   const name = title ?? scenario.name
   const script = rest.find((one): one is (sim: Sim) => unknown => typeof one === 'function')
-  const { handOver, ...options } = (rest.find((one) => typeof one !== 'function') ?? {}) as StoryOptions
+  const [first, second] = rest.filter((one) => one !== script && one !== undefined)
+  if (second !== undefined)
+    throw new InputError(
+      'simTest',
+      `${shown(second)} is an argument too many; give one object of options and one story`,
+    )
+  const { handOver, ...options } = (record(first, 'simTest') ?? {}) as StoryOptions
   if (script !== undefined)
     return { name, scenario: story(scenario, script, { handOver }), options: options as O }
   if (handOver !== undefined)
@@ -15,5 +23,5 @@ export function readSimTest<O>(given: readonly unknown[]): { name: string; scena
       'simTest.handOver',
       `found ${shown(handOver)}, but no story; add a function as the last argument`,
     )
-  return { name, scenario, options: (rest[0] === undefined ? {} : rest[0]) as O }
+  return { name, scenario, options: options as O }
 }

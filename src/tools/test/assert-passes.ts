@@ -1,29 +1,34 @@
-import { resolve } from 'node:path'
+import { existsSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
 import { runInThisContext } from 'node:vm'
 import type { Parameters, Scenario } from 'seedbed'
-import { parseShard } from 'seedbed/search'
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { parseShard, type Shard } from 'seedbed/search'
+import { InputError, shown } from '../../engine/input/index.js'
+import {
+  anything,
+  callback,
+  checkedOptions,
+  checkScenario,
+  type Rule,
+  seedsIn,
+  text,
+  wholeNumber,
+} from '../../runs/run/check-options.js'
 import { hostsPrograms } from '../../runs/run/programs.js'
 import type { Given } from '../../runs/scenario/types.js'
 import { callingFile, plainPath } from '../campaign/home.js'
 import { DEFAULT_SEEDS } from '../campaign/job.js'
 import { Judge } from '../campaign/judge.js'
-import {
-  type GivenJob,
-  jobOf,
-  type JudgeOptions,
-  seedsIn,
-  wholeNumber,
-  OPTIONS_OF_TESTS,
-} from '../campaign/options.js'
+import { type GivenJob, jobOf, type JudgeOptions } from '../campaign/options.js'
 import { saveBackgroundWork } from '../campaign/threads/engine-settings.js'
 import { Thread } from '../campaign/threads/thread.js'
 import { warningsOf } from '../campaign/warnings.js'
-import { readStored } from '../files/stored-failures.js'
+import { readStored, type StoredFailure } from '../files/stored-failures.js'
 import type { Subject } from '../load/subject.js'
 import { judgeStored } from './judge-stored.js'
 import { reportCampaign, type Outcome, type TestContext, reportReplay } from './report-failure.js'
-import { watchForOrphans } from './orphans.js'
+import { OPTIONS_OF_RUNNERS } from './options.js'
+import { Owner, type Position } from './owners.js'
 import { TestFiles } from './test-files.js'
 import { startWatchdog } from './watchdog.js'
 
@@ -52,11 +57,14 @@ export function asked(
     )
   if (seed)
     return { from: wholeNumber('SEEDBED_SEED', seed, 0, Number.MAX_SAFE_INTEGER), seeds: 1, outages: false }
-  return {
-    ...given,
-    ...(seeds && { seeds: seedsIn('SEEDBED_SEEDS', seeds) }),
-    ...(shard && { shard: parseShard(shard, 'SEEDBED_SHARD') }),
-  }
+  const all = { ...given, ...(seeds && { seeds: seedsIn('SEEDBED_SEEDS', seeds) }) }
+  return shard ? { ...all, shard: withSeeds(parseShard(shard, 'SEEDBED_SHARD'), all.seeds) } : all
+}
+
+/** The variable applies to all tests. If one has fewer seeds than there are shards, the further shards repeat a seed, so that none passes without a run. */
+function withSeeds(shard: Shard, seeds: SeedSelection['seeds']): Shard {
+  if (typeof seeds !== 'number' || seeds >= shard.count) return shard
+  return { index: ((shard.index - 1) % seeds) + 1, count: seeds }
 }
 
 /** Options of `assertPasses`. @public */
@@ -82,18 +90,19 @@ export interface AssertPassesOptions<G = Parameters> extends Omit<
    * @param failureFile - the value for `SEEDBED_REPLAY`. Undefined if no file could be written
    */
   readonly rerun?: (failureFile: string | undefined) => string
-  /** Called with the reason if `SEEDBED_REPLAY` is a failure of another scenario. Test runners skip the test then. Default: the test passes. */
+  /** Called with the reason if `SEEDBED_REPLAY` is a failure of another scenario. Test runners skip the test then. Default: the test passes with a warning. */
   readonly skip?: (reason: string) => void
+  /** @internal */
+  readonly position?: Position
 }
 
-const known: Record<keyof AssertPassesOptions, true> = {
-  ...OPTIONS_OF_TESTS,
-  report: true,
-  timeout: true,
-  file: true,
-  name: true,
-  rerun: true,
-  skip: true,
+const rules: Record<keyof AssertPassesOptions, Rule> = {
+  ...OPTIONS_OF_RUNNERS,
+  file: text,
+  name: text,
+  rerun: callback,
+  skip: callback,
+  position: anything,
 }
 
 /** The error of a failing test. Its message contains the violated check, the seed, a small plan and the command that replays it. @public */
@@ -120,21 +129,36 @@ export function assertPasses<P = Parameters, const G extends Parameters = Parame
   scenario: Scenario<P>,
   options?: AssertPassesOptions<Given<P, G>>,
 ): Promise<void>
-export async function assertPasses(scenario: Scenario, options: AssertPassesOptions = {}): Promise<void> {
-  refuseUnknownFields('assertPasses', options, known)
+export async function assertPasses(scenario: Scenario, given: AssertPassesOptions = {}): Promise<void> {
+  checkScenario(scenario)
+  const options = checkedOptions('assertPasses', given, rules)
   startWatchdog()
-  const testFile = options.file === undefined ? callingFile(assertPasses) : resolve(plainPath(options.file))
+  const caller = callingFile(assertPasses)
+  const testFile = options.file === undefined ? caller : pathOf(plainPath(options.file), caller)
   if (testFile === undefined)
     throw new InputError('file', 'the file of this test is not known: give its path, or import.meta.url')
   const call = { stack: '' }
   Error.captureStackTrace(call, assertPasses)
-  const outcome = await judge(scenario, options, testFile)
+  const { name = scenario.name, position = { id: call.stack.split('\n')[1] } } = options
+  const outcome = await judge(
+    scenario,
+    { ...options, position },
+    new Owner(testFile, name, scenario, position),
+  )
   if (outcome === undefined) return
   const { message, verdict } = outcome
   const failure = Object.assign(new SimulationFailure(message), { verdict })
   // Use the stack of the call, which contains the line of the test. The current stack does not.
   failure.stack = `${failure.name}: ${message}\n${call.stack.split('\n').slice(1).join('\n')}`
   throw failure
+}
+
+/** Resolves the option `file`. Tests may start in any folder, so a relative path that leads nowhere is tried from the folders above the caller. */
+function pathOf(file: string, caller: string | undefined): string {
+  const paths = [resolve(file)]
+  for (let below = caller ?? '.'; dirname(below) !== below; below = dirname(below))
+    paths.push(resolve(dirname(below), file))
+  return paths.find((path) => existsSync(path)) ?? paths[0]
 }
 
 /** The part of a test's time after which a test that cannot pass stops its work. The rest is for its message. */
@@ -144,17 +168,11 @@ const SHARE_OF_TIMEOUT = 0.8
 async function judge(
   scenario: Scenario,
   options: AssertPassesOptions,
-  testFile: string,
+  owner: Owner,
 ): Promise<Outcome | undefined> {
-  const {
-    seeds = DEFAULT_SEEDS,
-    name: test = scenario.name,
-    timeout = Infinity,
-    report = true,
-    rerun,
-  } = options
-  checkOwnOptions(timeout, report)
-  const { replay, ...selected } = asked({ seeds: seedsIn('seeds', seeds) }, process.env)
+  const { testFile } = owner
+  const { seeds = DEFAULT_SEEDS, timeout = Infinity, report = true, rerun } = options
+  const { replay, ...selected } = asked({ seeds }, process.env)
   // For test runners, 0 means no limit.
   const deadline = performance.now() + (timeout || Infinity) * SHARE_OF_TIMEOUT
   let mayPass = true
@@ -163,7 +181,7 @@ async function judge(
       return !mayPass && performance.now() >= deadline
     },
   }
-  const files = new TestFiles(testFile, test)
+  const files = new TestFiles(owner)
   const job: GivenJob = await jobOf(scenario, { ...options, ...selected, signal }, testFile, {
     onKept(kept) {
       mayPass &&= kept === undefined
@@ -177,7 +195,7 @@ async function judge(
     if (subject && typeof job.code.strategy === 'string')
       return await outsideSandbox(subject, { ...options, file: testFile })
     if (replay !== undefined) return await replayFile(replay, place, options)
-    watchForOrphans(testFile, test)
+    owner.begin()
     return (await judgeStored(place, searchesDeeply())) ?? (await search(place))
   } finally {
     await job.source.close()
@@ -188,13 +206,6 @@ function searchesDeeply(): boolean {
   const { SEEDBED_NEARBY: value = '' } = process.env
   if (!['', '0', '1'].includes(value)) throw new InputError('SEEDBED_NEARBY', `${shown(value)} is not 0 or 1`)
   return value === '1'
-}
-
-function checkOwnOptions(timeout: unknown, report: unknown): void {
-  if (!(typeof timeout === 'number' && timeout >= 0))
-    throw new InputError('timeout', `${shown(timeout)} is not a number of ms, 0 or more`)
-  if (typeof report !== 'boolean' && typeof report !== 'string')
-    throw new InputError('report', `${shown(report)} is not true, false or the path of a file`)
 }
 
 /** Whether the runner gives tests their own global object, as jest does. Programs need the real one, on which Node's own modules work. */
@@ -212,17 +223,28 @@ function outsideSandbox(subject: Subject, given: AssertPassesOptions): Promise<O
     .finally(() => thread.end())
 }
 
+const warnOfSkip = (reason: string): void =>
+  console.warn(`seedbed: a test has made no run, because ${reason}`)
+
+/** Returns whether a failure is for this test. If its test file has moved, only the names decide. */
+function isOfTest({ reference, test }: StoredFailure, { job, files }: TestContext): boolean {
+  const { name } = job.code.scenario
+  if (
+    test !== undefined &&
+    existsSync(test.file) &&
+    (test.file !== files.testFile || test.name !== files.test)
+  )
+    return false
+  return (reference.name ?? name) === name && (reference.test ?? files.test) === files.test
+}
+
 async function replayFile(
   file: string,
   place: TestContext,
   { skip }: AssertPassesOptions,
 ): Promise<Outcome | undefined> {
-  const { name } = place.job.code.scenario
-  const own = readStored(file).filter(
-    ({ reference }) =>
-      (reference.name ?? name) === name && (reference.test ?? place.files.test) === place.files.test,
-  )
-  if (own.length === 0) skip?.(`${file} is of another scenario`)
+  const own = readStored(file).filter((one) => isOfTest(one, place))
+  if (own.length === 0) (skip ?? warnOfSkip)(`${file} is of another scenario`)
   for (const one of own) {
     const outcome = await reportReplay(one.failure, one.file, place)
     if (outcome !== undefined) return outcome

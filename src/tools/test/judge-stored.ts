@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { run, type RunResult, type Scenario } from 'seedbed'
 import { type Failure, storedPlan, validateFailure } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'
@@ -6,6 +7,7 @@ import { answerOf, isOf, judgeFix, unlessTolerated } from '../campaign/judge-fix
 import { isInputError } from '../files/bad-input.js'
 import { replayCommand } from '../files/quoted.js'
 import { idOf, keepRegression, type Regression, regressionsFile } from '../files/regressions.js'
+import type { Doubtful } from './owners.js'
 import { type TestContext, type Outcome, reportRun } from './report-failure.js'
 
 const nameOf = (failure: Failure): string =>
@@ -25,7 +27,9 @@ export async function judgeStored(place: TestContext, isDeep: boolean): Promise<
   const { code } = place.job
   const file = regressionsFile(place.files.testFile)
   const passing: Regression[] = []
-  for (const line of place.files.stored.filter(({ failure }) => failure.mutant === code.mutant?.name)) {
+  const { own, doubtful, ofOthers } = place.files.owner.lines()
+  for (const line of ofOthers) place.files.markAsShared(line)
+  for (const line of own.filter(({ failure }) => failure.mutant === code.mutant?.name)) {
     const { failure } = line
     if (!isOf(failure, code.scenario, code)) {
       warn(
@@ -43,7 +47,50 @@ export async function judgeStored(place: TestContext, isDeep: boolean): Promise<
       warn(line, `passes, because this conformance rule no longer judges these processes. It is in ${file}`)
     else if (verdict === 'pass' && failure.verdict === undefined) passing.push(line)
   }
-  return judgeSimilar(passing, place, isDeep)
+  return (await judgeDoubtful(doubtful, place)) ?? judgeSimilar(passing, place, isDeep)
+}
+
+/** Runs the failures that this test may have stored under another name or in another file. Those of other scenarios cannot fail it. */
+async function judgeDoubtful(
+  doubtful: readonly Doubtful[],
+  place: TestContext,
+): Promise<Outcome | undefined> {
+  const { files, job } = place
+  for (const { line, testFile } of doubtful) {
+    const { failure } = line
+    if (failure.mutant !== job.code.mutant?.name) continue
+    const file = regressionsFile(testFile)
+    const failed = await failsAgain(line, place)
+    const isElsewhere = testFile !== files.testFile || line.test !== files.test
+    const under = `it was found before by "${line.test}", and runs first: ${file}`
+    const remove = isElsewhere ? '. This test stores it too, so delete that line' : ''
+    if (failed) return reportRun(failed, place, under + remove, 0)
+    // Other warnings name the files and lines that have no test.
+    if (!isElsewhere)
+      warn(
+        line,
+        `may be of another test with this name, so no similar plans were run. Give each test its own name, and write it into the field "test" in ${file}`,
+      )
+    else if (testFile !== files.testFile && existsSync(testFile))
+      warn(line, `is in ${file}, whose test file no longer has this test. Move its line`)
+  }
+  return undefined
+}
+
+/** Returns the run of a line if this scenario claims to survive its plan, and violates the same check. */
+async function failsAgain(line: Regression, { job, files }: TestContext): Promise<RunResult | undefined> {
+  const { failure } = line
+  const claims = files.owner.claimsAs(line)
+  if (claims === false || !isOf(failure, job.code.scenario, job.code)) return undefined
+  try {
+    validateFailure(failure, job.code.scenario)
+  } catch (error) {
+    if (isInputError(error)) return undefined
+    throw error
+  }
+  const failed = await unlessTolerated({ ...failure, plan: storedPlan(failure) }, job)
+  const isSame = failed?.violations[0]?.check === failure.violation.check
+  return isSame && (claims === true || failed.outsideModel.length === 0) ? failed : undefined
 }
 
 function reportStored(

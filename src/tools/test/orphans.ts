@@ -1,8 +1,6 @@
 /** Reports stored failures that no test runs. */
-import { readdirSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
-import { readRegressions, REGRESSIONS, regressionsFile } from '../files/regressions.js'
-import { statOf } from '../files/write-whole.js'
+import { existsSync } from 'node:fs'
+import { readRegressions, regressionsFile } from '../files/regressions.js'
 
 /** Returns a warning for each name in the file that is not among those of the tests. */
 export function orphanWarnings(
@@ -18,35 +16,40 @@ export function orphanWarnings(
     )
 }
 
-/** Returns a warning for each file of stored failures in a folder whose test file is gone. */
-export function strayFileWarnings(folder: string): string[] {
-  const names = statOf(folder) === undefined ? [] : readdirSync(folder)
-  return names
-    .filter((name) => name.endsWith(REGRESSIONS) && !names.includes(name.slice(0, -REGRESSIONS.length)))
+/** Returns a warning for each of these test files that is gone, and has left its stored failures. */
+export function strayFileWarnings(testFiles: readonly string[]): string[] {
+  return testFiles
+    .filter((file) => !existsSync(file))
     .map(
-      (name) =>
-        `seedbed: ${relative('', join(folder, name))} belongs to no test file. Rename or move it with its tests`,
+      (file) => `seedbed: ${regressionsFile(file)} belongs to no test file. Rename or move it with its tests`,
     )
 }
 
-/** The tests that have begun in this process, by their file. */
-const begun = new Map<string, string[]>()
+/** For each test file of this process, a function that returns the names of the tests that have begun. */
+const begun = new Map<string, () => readonly string[]>()
 
-/** Call it when a test begins. `assertPasses` does not know the other tests, so it can report their failures only at the end of the process. */
-export function watchForOrphans(testFile: string, test: string): void {
+/**
+ * Call it when the first test of a file begins. `assertPasses` does not know the other tests, so it can report their failures only at the end
+ * of the process.
+ *
+ * @param others - the other test files of the project that have stored failures
+ */
+export function warnOfUnused(
+  testFile: string,
+  others: readonly string[],
+  tests: () => readonly string[],
+): void {
   // With `--test-name-pattern`, other tests are left out on purpose.
   if (begun.size === 0 && !process.execArgv.some((option) => /^--test-(name|skip|only)/.test(option)))
-    process.once('beforeExit', warnOfUnused)
-  if (begun.get(testFile)?.push(test)) return
-  begun.set(testFile, [test])
-  if (statOf(testFile) !== undefined)
-    for (const warning of strayFileWarnings(dirname(testFile))) console.warn(warning)
+    process.once('beforeExit', warnAtEnd)
+  begun.set(testFile, tests)
+  for (const warning of strayFileWarnings(others)) console.warn(warning)
 }
 
-function warnOfUnused(): void {
+function warnAtEnd(): void {
   for (const [file, tests] of begun)
     try {
-      for (const warning of orphanWarnings(file, tests, 'has not run')) console.warn(warning)
+      for (const warning of orphanWarnings(file, tests(), 'has not run')) console.warn(warning)
     } catch {
       // Its tests have reported the damaged file.
     }

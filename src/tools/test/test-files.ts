@@ -5,11 +5,12 @@ import { FAILURES, type Reference, writeReference } from '../files/reference.js'
 import {
   isStored,
   keepRegression,
-  readRegressions,
   type Regression,
   regressionsFile,
   removeRegression,
+  storedLine,
 } from '../files/regressions.js'
+import type { Owner } from './owners.js'
 import { mayBeTypo } from './typos.js'
 
 /** Writes the files of one failing test. */
@@ -19,15 +20,13 @@ export class TestFiles {
   /** The file and the new line of a failure that is not confirmed yet. */
   private provisional: { readonly file: string | undefined; readonly line: Regression | false } | undefined
 
-  /** @param test - the name under which the failures of the test are stored */
-  constructor(
-    readonly testFile: string,
-    readonly test: string,
-  ) {}
+  readonly testFile: string
+  /** The name under which the failures of the test are stored. */
+  readonly test: string
 
-  /** The failures that this test has found earlier. */
-  get stored(): Regression[] {
-    return readRegressions(this.testFile).filter(({ test }) => test === this.test)
+  constructor(readonly owner: Owner) {
+    this.testFile = owner.testFile
+    this.test = owner.test
   }
 
   /** Writes a failure before it is shrunk, because the test runner may end the test meanwhile. */
@@ -50,11 +49,20 @@ export class TestFiles {
 
   /** Adds a failure to the file beside the test, and returns whether it has. A smoke test is not stored, because every campaign begins with it. */
   store(failure: Failure): boolean {
-    const { testFile, test } = this
-    return (
-      failure.plan.smoke !== true &&
-      this.attempt(regressionsFile(testFile), () => keepRegression(testFile, { test, failure }))
-    )
+    const { testFile, test, owner } = this
+    const line: Regression = { test, failure, owner: owner.mark, ...(owner.isShared && { shared: true }) }
+    const write = (): void => {
+      const before = storedLine(testFile, line)
+      if (before === undefined || !owner.mayBeOfOther(before)) keepRegression(testFile, line)
+    }
+    return failure.plan.smoke !== true && this.attempt(regressionsFile(testFile), write)
+  }
+
+  /** Records that a line has the name of several tests. A test that runs alone cannot know this. */
+  markAsShared(line: Regression): void {
+    const { testFile } = this
+    if (line.shared !== true)
+      this.attempt(regressionsFile(testFile), () => keepRegression(testFile, { ...line, shared: true }))
   }
 
   /**

@@ -1,6 +1,8 @@
 import type { Operation, RunResult } from 'seedbed'
 import { checkLinearizability, drawHistory, type Model } from 'seedbed/check'
 import { describePlan, type CampaignResult } from 'seedbed/search'
+import { isObject, unknownWord } from '../../engine/input/index.js'
+import { required } from '../../runs/run/check-options.js'
 
 /** The matchers that `seedbed/vitest` adds to `expect`. @public */
 export interface SimMatchers<R = unknown> {
@@ -26,9 +28,21 @@ interface Matched {
   readonly message: () => string
 }
 
+// These throw, so that `not` cannot turn a wrong argument into a pass.
+const aRun = required(
+  'the result of a run',
+  (found) => Array.isArray(found?.violations) && 'verdict' in found,
+)
+const aHistory = required('the result of a run, nor a history', (found) =>
+  Array.isArray(found?.history ?? found),
+)
+const aResult = required('the result of a run or a campaign', (found) => typeof found?.reached === 'object')
+const aState = required('the name of a state', (found) => typeof found === 'string')
+
 /** The matchers in the format of `expect.extend`. */
 export const matchers = {
   toBeLinearizable(found: RunResult | readonly Operation[], model: Model<any, any, any>): Matched {
+    aHistory(found, 'toBeLinearizable')
     const history = 'history' in found ? found.history : found
     const { verdict, counterexample, steps, partition } = checkLinearizability(history as never, model)
     if (verdict === 'unknown')
@@ -44,7 +58,9 @@ export const matchers = {
     }
   },
 
-  toPass({ scenario, seed, verdict, violations, undecided, plan }: RunResult): Matched {
+  toPass(found: RunResult): Matched {
+    aRun(found, 'toPass')
+    const { scenario, seed, verdict, violations, undecided, plan } = found
     const reasons = [...violations.map(({ check, message }) => `${check}: ${message}`), ...undecided]
     return {
       pass: verdict === 'pass',
@@ -55,7 +71,12 @@ export const matchers = {
     }
   },
 
-  toHaveReached({ reached }: RunResult | CampaignResult, state: string): Matched {
+  toHaveReached(found: RunResult | CampaignResult, state: string): Matched {
+    aResult(found, 'toHaveReached')
+    aState(state, 'toHaveReached')
+    const { reached } = found
+    if (isObject(reached) && !Object.hasOwn(reached, state))
+      throw unknownWord('toHaveReached', state, Object.keys(reached), 'a state of this scenario')
     const states = Array.isArray(reached)
       ? (reached as string[])
       : Object.entries(reached).flatMap(([name, runs]) => (runs > 0 ? [name] : []))

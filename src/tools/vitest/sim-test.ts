@@ -2,9 +2,9 @@ import { relative } from 'node:path'
 import type { Parameters, Scenario, Sim } from 'seedbed'
 import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
 import { test } from 'vitest'
-import { refuseUnknownFields } from '../../engine/input/index.js'
-import { OPTIONS_OF_TESTS } from '../campaign/options.js'
+import { anything, checkedOptions, type Rule } from '../../runs/run/check-options.js'
 import { quotedPath, quotedPattern } from '../files/quoted.js'
+import { OPTIONS_OF_RUNNERS } from '../test/options.js'
 import { orphanWarnings } from '../test/orphans.js'
 import { readSimTest } from '../load/sim-test-call.js'
 import type { Given } from '../../runs/scenario/types.js'
@@ -12,7 +12,7 @@ import type { Given } from '../../runs/scenario/types.js'
 /** Options of `simTest`. @public */
 export interface SimTestOptions<G = Parameters> extends Omit<
   AssertPassesOptions<G>,
-  'file' | 'name' | 'rerun' | 'skip'
+  'file' | 'name' | 'rerun' | 'skip' | 'position'
 > {
   /** The timeout of the test runner, ms of real time. Shrinking ends early enough for the message. Default: ten minutes. */
   readonly timeout?: number
@@ -20,12 +20,7 @@ export interface SimTestOptions<G = Parameters> extends Omit<
   readonly handOver?: boolean | number
 }
 
-const known: Record<keyof SimTestOptions, true> = {
-  ...OPTIONS_OF_TESTS,
-  report: true,
-  timeout: true,
-  handOver: true,
-}
+const rules: Record<keyof SimTestOptions, Rule> = { ...OPTIONS_OF_RUNNERS, handOver: anything }
 
 /**
  * Defines a test that runs the campaign of `seedbed run`. The test fails unless the campaign passes, with a small plan and the
@@ -60,13 +55,22 @@ export function simTest(...given: unknown[]): void {
   const definition = new Error()
   const { timeout = 600_000 } = options
   test(name, { timeout }, async ({ task, skip }) => {
-    refuseUnknownFields('simTest', options, known)
+    checkedOptions('simTest', options, rules)
     const file = task.file.filepath
     const names = namesOf(task)
+    const position = { id: task.id, tests: testsIn(task.file) }
     warnOfOrphans(task.file)
     try {
       const rerun = (failure: string | undefined): string => vitestCommand(file, names, failure)
-      await assertPasses(scenario, { ...options, timeout, file, name: names.join(' '), rerun, skip })
+      await assertPasses(scenario, {
+        ...options,
+        timeout,
+        file,
+        name: names.join(' '),
+        rerun,
+        skip,
+        position,
+      })
     } catch (error) {
       // Use the stack of the definition, which contains the line of the test. The current stack does not.
       if (error instanceof Error && error.name === 'SimulationFailure')
@@ -90,9 +94,10 @@ const compared = new WeakSet<object>()
 function warnOfOrphans(file: Named & { readonly filepath: string }): void {
   if (compared.has(file)) return
   compared.add(file)
-  const testsIn = (task: Named): string[] => task.tasks?.flatMap(testsIn) ?? [namesOf(task).join(' ')]
   for (const warning of orphanWarnings(file.filepath, testsIn(file))) console.warn(warning)
 }
+
+const testsIn = (task: Named): string[] => task.tasks?.flatMap(testsIn) ?? [namesOf(task).join(' ')]
 
 interface Named {
   readonly tasks?: readonly Named[]

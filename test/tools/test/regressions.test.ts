@@ -64,9 +64,9 @@ describe('the stored failures of a test', () => {
 
   it('are reported if their test file is gone', () => {
     keepRegression(testFile, { test: 'ring', failure: failure(0, 'a') })
-    expect(strayFileWarnings(folder)).toEqual([expect.stringContaining('belongs to no test file')])
+    expect(strayFileWarnings([testFile])).toEqual([expect.stringContaining('belongs to no test file')])
     writeFileSync(testFile, '')
-    expect(strayFileWarnings(folder)).toEqual([])
+    expect(strayFileWarnings([testFile])).toEqual([])
   })
 
   it('survive a merge that keeps both sides, and an error names the line and the field', () => {

@@ -1,6 +1,18 @@
 import { run } from '../../run/index.js'
 import type { Parameters, Scenario } from '../../scenario/index.js'
-import { InputError, refuseUnknownFields } from '../../../engine/input/index.js'
+import { InputError } from '../../../engine/input/index.js'
+import {
+  callback,
+  checkedOptions,
+  checkScenario,
+  CODE,
+  optional,
+  required,
+  type Rule,
+  runsFrom,
+  signal,
+  whole,
+} from '../../run/check-options.js'
 import { chosen, type Strategy } from '../../run/strategies/index.js'
 import { Runner } from '../../run/run.js'
 import { subjectOf } from '../../run/simulate.js'
@@ -65,16 +77,16 @@ export interface CompareOptions {
   readonly signal?: Signal
 }
 
-const known: Record<keyof CompareOptions, true> = {
-  by: true,
-  values: true,
-  seeds: true,
-  from: true,
-  parameters: true,
-  strategy: true,
-  within: true,
-  onRun: true,
-  signal: true,
+const rules: Record<keyof CompareOptions, Rule> = {
+  by: required('the name of a parameter', (found) => typeof found === 'string'),
+  values: optional('a list of values', Array.isArray),
+  seeds: runsFrom(1),
+  from: whole(0),
+  parameters: CODE.parameters,
+  strategy: CODE.strategy,
+  within: optional('a number of ms above 0', (found) => typeof found === 'number' && found > 0),
+  onRun: callback,
+  signal,
 }
 
 /** The result of a scenario with one value of the parameter. @public */
@@ -114,7 +126,7 @@ export interface Comparison {
  * Runs a scenario with the same seeds for each value of one parameter, and measures the service for clients: answers in time, consistency,
  * and the cost of an operation.
  *
- * @throws InputError for an invalid parameter, value or strategy
+ * @throws InputError for an unknown or invalid option
  *
  * @example
  * ```ts
@@ -125,8 +137,9 @@ export interface Comparison {
  * ```
  * @public
  */
-export async function compare(scenario: Scenario, options: CompareOptions): Promise<Comparison> {
-  refuseUnknownFields('compare', options, known)
+export async function compare(scenario: Scenario, given: CompareOptions): Promise<Comparison> {
+  checkScenario(scenario)
+  const options = checkedOptions('compare', given, rules)
   const { by, seeds, from = 0, within = 500, parameters = {} } = options
   const values = options.values ?? scenario.choices?.[by]
   if (values === undefined || values.length < 2)

@@ -1,4 +1,5 @@
 import { builtinModule } from '../../../engine/kernel/guard/index.js'
+import { isSaved } from '../../../engine/kernel/guard/saved-calls.js'
 import { configure, type Parameters, type Scenario, type ScenarioOptions } from '../../scenario/index.js'
 import { allOf, Allowance, type Contents, contentsOf } from './contents.js'
 
@@ -174,6 +175,11 @@ export class OuterState {
   private readonly holders = new Map<object, Holder>()
   private readonly variables = new Map<object, Variables>()
 
+  /** The methods of functions that the scenario calls, such as `_.random`. */
+  private readonly methods: unknown[] = []
+  /** Whether a variable or field seems to hold a function such as `Math.random`. Its calls escape the guard. */
+  reachesSaved = false
+
   private constructor() {}
 
   /**
@@ -195,6 +201,10 @@ export class OuterState {
     return Scopes.use((scopes) => {
       const state = new OuterState()
       state.walk(parts, scopes)
+      // The variables of packages are not restored, so they get a state of their own.
+      const ofMethods = new OuterState()
+      ofMethods.walk(state.methods, scopes)
+      state.reachesSaved ||= ofMethods.reachesSaved
       return state
     })
   }
@@ -226,12 +236,24 @@ export class OuterState {
     return [...variables, ...fields].filter(([, value]) => !isObject(value) && typeof value !== 'symbol')
   }
 
+  /** Returns the source texts of the functions. */
+  sources(): string[] {
+    return [...this.variables.keys()].map((one) => Function.prototype.toString.call(one))
+  }
+
   /** Restores the original contents of all objects, does some work, and then restores their current contents. */
-  async asAtFirst<T>(work: () => Promise<T>): Promise<T> {
+  asAtFirst<T>(work: () => Promise<T>): Promise<T> {
+    return this.withoutChanges(() => {
+      this.restore()
+      return work()
+    })
+  }
+
+  /** Does some work, and then gives all objects the contents that they have now. */
+  async withoutChanges<T>(work: () => Promise<T>): Promise<T> {
     const now = [...this.holders].flatMap(([object, { contents }]) =>
       contents.isWhole && !contents.isSame() ? [allOf(object)] : [],
     )
-    this.restore()
     try {
       return await work()
     } finally {
@@ -261,7 +283,7 @@ export class OuterState {
     return found ?? []
   }
 
-  private walk(parts: ScenarioOptions, scopes: Scopes): void {
+  private walk(parts: object, scopes: Scopes): void {
     const allowance = new Allowance()
     const waiting: [value: unknown, name: string, by: object | undefined][] = [[parts, '', undefined]]
     // The loop adds items to the list that it reads.
@@ -274,6 +296,7 @@ export class OuterState {
         this.holders.set(value, { name, by, contents })
         for (const [key, inner] of contents.entries)
           if (isObject(inner)) waiting.push([inner, inside(name, key, inner), by])
+        this.reachesSaved ||= contents.entries.some(([, inner]) => isSaved(inner, value))
         continue
       }
       const source = Function.prototype.toString.call(value)
@@ -282,6 +305,16 @@ export class OuterState {
       const mentioned = mentionedIn(source, scopes.around(value))
       this.variables.set(value, mentioned)
       for (const [variable, found] of Object.entries(mentioned)) waiting.push([found, variable, value])
+      this.lookForSaved(Object.values(mentioned), source)
+    }
+  }
+
+  private lookForSaved(mentioned: readonly unknown[], source: string): void {
+    for (const value of mentioned) {
+      if (typeof value !== 'function') continue
+      this.reachesSaved ||= isSaved(value)
+      for (const key of Object.keys(value))
+        if (source.includes(`.${key}(`)) this.methods.push(Object.getOwnPropertyDescriptor(value, key)?.value)
     }
   }
 }

@@ -1,4 +1,5 @@
 import { type Env, type ProcessFactory, RandomStream } from '../../../engine/kernel/index.js'
+import { findSavedCall } from '../../../engine/kernel/guard/saved-calls.js'
 import { createProcess } from '../../../engine/kernel/process.js'
 import {
   type Mutant,
@@ -8,6 +9,8 @@ import {
   mutated,
 } from '../../scenario/index.js'
 import type { Plan, RunResult } from '../../run/index.js'
+import { checkScenario } from '../../run/check-options.js'
+import { hostsPrograms } from '../../run/programs.js'
 import { run, type RunOptions } from '../../run/run.js'
 import { differingField, type Divergence, divergenceOf } from './divergence.js'
 import { outlives } from './confirm.js'
@@ -109,7 +112,7 @@ export interface Verification {
 
 /**
  * Runs a seed twice, the second time after a run of another seed, and compares all events. It reports the difference between the runs, and
- * state that nodes share. It also reports forbidden calls of handlers, which every run finds.
+ * state that nodes share. It also reports forbidden calls of handlers, even those through a saved reference.
  *
  * @throws InputError for an invalid seed, parameter or plan
  *
@@ -123,24 +126,36 @@ export interface Verification {
  * @public
  */
 export async function verifyRun(scenario: Scenario, options: VerifyOptions): Promise<Verification> {
-  const { mutant, ...given } = options
+  checkScenario(scenario)
+  const { result, shared, divergence, differences } = await runTwice(scenario, options)
+  const isSuspected =
+    differences.length > 0 ||
+    (OuterState.of(scenario, options.parameters)?.reachesSaved === true &&
+      !hostsPrograms(scenario.options(result.parameters)))
+  const call = isSuspected ? await findSavedCall(() => run(scenario, { ...options, quiet: true })) : undefined
+  const reasons = [
+    ...result.violations.flatMap(({ check, message }) => (check === 'determinism' ? message : [])),
+    ...(call?.byHandler ? [call.sentence] : []),
+    ...shared.sentences,
+    ...differences,
+  ]
+  return { deterministic: reasons.length === 0, reasons, ...(divergence && { divergence }), result }
+}
+
+/** The first of two runs of a seed, and how the second one differs. */
+interface Compared extends Watched {
+  readonly divergence: Divergence | undefined
+  readonly differences: readonly string[]
+}
+
+/** Runs a seed twice with a trace, the second time after a run of another seed. */
+export async function runTwice(scenario: Scenario, options: VerifyOptions): Promise<Compared> {
   const outer = OuterState.of(scenario, options.parameters)
   const one = await watchedRun(scenario, options)
-  await run(scenario, { ...given, ...(mutant && { mutant }), seed: other(given.seed), quiet: true })
+  await run(scenario, { ...options, seed: other(options.seed), quiet: true })
   const two = await watchedRun(scenario, options)
-  const trapped = one.result.violations.filter(({ check }) => check === 'determinism')
   const divergence = divergenceOf(one.result.trace!, two.result.trace!)
-  const reasons = [
-    ...trapped.map(({ message }) => message),
-    ...one.shared.sentences,
-    ...parting(one, two, divergence, () => outer?.changed() ?? []),
-  ]
-  return {
-    deterministic: reasons.length === 0,
-    reasons,
-    ...(divergence && { divergence }),
-    result: one.result,
-  }
+  return { ...one, divergence, differences: parting(one, two, divergence, () => outer?.changed() ?? []) }
 }
 
 interface Watched {

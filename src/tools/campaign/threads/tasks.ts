@@ -1,9 +1,10 @@
 /** The tasks of a campaign that load its scenario. Each is a `Task` of a thread. */
 import { findSharing, runCandidate, type Sharing, type Signal } from 'seedbed/search'
+import { isScenario } from '../../../runs/run/check-options.js'
 import type { Reference } from '../../files/reference.js'
 import { leftOpen } from '../../load/left-open.js'
 import { importAgain, loadModule } from '../../load/module.js'
-import { isScenario, scenarioIn } from '../../load/scenario.js'
+import { scenarioIn } from '../../load/scenario.js'
 import { loaded, type Subject } from '../../load/subject.js'
 import { outlineOf, type Settings, settingsOf } from '../likeness.js'
 import {

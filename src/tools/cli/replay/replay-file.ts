@@ -9,7 +9,7 @@ import { writeReference } from '../../files/reference.js'
 import { readStored, type StoredFailure } from '../../files/stored-failures.js'
 import { assertWritableFile } from '../../files/write-whole.js'
 import { loadMutant } from '../../load/mutant.js'
-import { loadScenario } from '../../load/scenario.js'
+import { scenarioOf } from '../files/scenario-of.js'
 import { Exit } from '../exit-code.js'
 import { exitOfRun, fileLines, verdictWord, violationLines } from '../output/describe.js'
 import { label, storyLines } from '../output/layout.js'
@@ -175,7 +175,7 @@ function saveInterimOutput(
 
 async function load({ failure, file, reference }: StoredFailure, withoutMutant: boolean): Promise<Played> {
   try {
-    const scenario = await loadScenario(reference, 'scenario')
+    const scenario = await scenarioOf(failure, reference)
     const wanted = withoutMutant ? undefined : failure.mutant
     const mutant = wanted === undefined ? undefined : await loadMutant(wanted, reference, 'mutant')
     return { scenario, mutant }

@@ -33,6 +33,7 @@ export function examinationOf(
   return {
     ...{ code, source, accepted, shrinkFor, signal },
     executor: new ThisMachine(code, source, workers, (work, isHere) => watched(subject, work, isHere)),
+    isListed: subject.reference.name !== undefined,
     files: filesIn(job.out, subject.reference),
     shrink: job.shrink ? undefined : 0,
     listener: { onSmokeTest: watchThisThread(scenario.name), onFound: announceFailure, ...listener },

@@ -23,6 +23,8 @@ export class Journal {
     readonly job: Job,
     /** The runs that the journal already had, each seed once. */
     readonly known: readonly RunSummary[],
+    /** Whether this version of seedbed has begun it. */
+    readonly isCurrent: boolean,
     private readonly file: number,
   ) {}
 
@@ -50,7 +52,7 @@ export class Journal {
       // Remove an incomplete last line, which was left when its process ended. Its seed runs again.
       const opened = openToAppend(file, length)
       if (length === 0) writeFileSync(opened, `${JSON.stringify(header)}\n`)
-      return new Journal(file, job, known, opened)
+      return new Journal(file, job, known, found?.release === version() && 'export' in found, opened)
     } catch (error) {
       throw unwritable(file, error)
     }
@@ -100,7 +102,9 @@ function headerOf({ scenario, subject }: Job): object {
     mutant: mutant ?? null,
     strategy,
     ...(strategy === 'portfolio' && { portfolio: PORTFOLIO }),
-    ...(reference.file !== undefined && { code: codeOf(reference.file) }),
+    // Variants keep the name of their scenario.
+    code: reference.file === undefined ? undefined : codeOf(reference.file),
+    export: reference.member ?? null,
   }
 }
 
@@ -149,8 +153,7 @@ function refuseOther(has: Readonly<Record<string, unknown>>, wanted: object, fil
   if (has.seedbed !== 'journal') throw noJournal(file)
   for (const [key, value] of Object.entries(wanted)) {
     if (JSON.stringify(has[key]) === JSON.stringify(value)) continue
-    // Journals of earlier releases continue. Those of the first release do not contain a hash of the code.
-    if (key === 'release' || (key === 'code' && has.code === undefined)) continue
+    if (key === 'release' || isMissingSince(has, key)) continue
     if (key === 'code')
       throw new InputError(
         '--resume',
@@ -162,6 +165,10 @@ function refuseOther(has: Readonly<Record<string, unknown>>, wanted: object, fil
     )
   }
 }
+
+/** Returns whether the release of a journal did not write a field yet. The first release wrote no hash of the code. */
+const isMissingSince = (has: Readonly<Record<string, unknown>>, key: string): boolean =>
+  has[key] === undefined && (key === 'export' || (key === 'code' && has.release === '0.0.0'))
 
 function noJournal(file: string): InputError {
   return new InputError('--resume', `${file} is not the journal of a campaign`)

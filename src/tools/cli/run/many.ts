@@ -93,6 +93,7 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
       ...{ ...examination, seeds, from, shard, budget, outages },
       executor: asked.executor ?? examination.executor,
       known: journal?.known,
+      knownAreCurrent: journal?.isCurrent,
       stopsAt: stopOf(job, asked),
       accept: job.accept ? (ids) => accept(job.accepted!.file, ids) : undefined,
     })

@@ -19,7 +19,7 @@ import type { Reference } from '../../files/reference.js'
 import { readFailureFile } from '../../files/stored-failures.js'
 import { assertWritableFile, isDevice, statOf } from '../../files/write-whole.js'
 import { loadMutant } from '../../load/mutant.js'
-import { loadScenario } from '../../load/scenario.js'
+import { scenarioOf } from '../files/scenario-of.js'
 import { Exit } from '../exit-code.js'
 import { keepFailureAs } from '../files/keep-failures.js'
 import { failureLines, continueLine } from '../output/describe.js'
@@ -128,7 +128,7 @@ async function shrinkLoaded(
   watch: ShrinkWatch,
 ): Promise<LimitedShrunk | null> {
   try {
-    const scenario = await loadScenario(reference, 'scenario')
+    const scenario = await scenarioOf(failure, reference)
     const mutant =
       failure.mutant === undefined ? undefined : await loadMutant(failure.mutant, reference, 'mutant')
     return await shrinkWithin(failure, scenario, mutant, limits, watch)

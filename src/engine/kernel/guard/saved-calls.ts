@@ -1,0 +1,156 @@
+/**
+ * Finds calls that no trap sees, because the code has saved the function before the run, as in `const { random } = Math`. Breakpoints on the
+ * original functions see them. The engine discards its optimised code for a breakpoint, so only suspicious runs are watched.
+ */
+import { type Frame, frameOf, placeOf } from '../../input/index.js'
+import { actingHost } from '../acting.js'
+import { isOwnCode, packageFolderOf } from '../own-code.js'
+import { currentSite, outsideHandlers, watchedLightly } from './context.js'
+import { clock, forbidden } from './forbidden.js'
+import { builtinModule, hostGlobals } from './host.js'
+
+/** A call of a function whose result the seed does not decide. */
+export interface SavedCall {
+  /** Names the function and the user's line. */
+  readonly sentence: string
+  /** False for code that may call it without harm, such as a check. */
+  readonly byHandler: boolean
+}
+
+interface Original {
+  readonly holder: object
+  readonly call: string
+  readonly instead: string
+}
+
+let known: Map<unknown, Original> | undefined
+
+/** Returns the clocks and sources of randomness. Saved timers and `fetch` start real work, which every run notices. */
+function originals(): ReadonlyMap<unknown, Original> {
+  if (known !== undefined) return known
+  known = new Map()
+  for (const { holder, key, call, instead } of forbidden())
+    if (holder !== (globalThis as object)) known.set(holder[key], { holder, call: `${call}()`, instead })
+  const { Date: date } = hostGlobals
+  if (date === undefined) return known
+  known.set(Reflect.get(date, 'now'), { holder: date, call: 'Date.now()', instead: clock })
+  return known.set(date, { holder: globalThis, call: 'new Date()', instead: clock })
+}
+
+/** Returns whether a value may be a saved clock or source of randomness. @param holder - the object that has it as a field */
+export function isSaved(value: unknown, holder?: object): boolean {
+  if (typeof value !== 'function') return false
+  const original = originals().get(value)
+  if (original !== undefined) return original.holder !== holder
+  const name: unknown = Object.getOwnPropertyDescriptor(value, 'name')?.value
+  const key = typeof name === 'string' && /^bound (\w+)$/.exec(name)?.[1]
+  return Boolean(key) && [...originals().values()].some(({ call }) => call.endsWith(`.${key}()`))
+}
+
+interface Inspector {
+  readonly Session: new () => {
+    connect(): void
+    disconnect(): void
+    post(method: string, parameters?: object, answered?: (error: unknown, answer: unknown) => void): void
+    on(event: string, listener: () => void): void
+  }
+}
+
+interface Vm {
+  runInThisContext(code: 'globalThis'): Record<symbol, unknown>
+}
+
+let watches = 0
+
+/**
+ * Watches the runs of `work`. Returns the first call by a handler, or else the first one by other code of the user. Returns undefined if there
+ * is none, or if the host has no inspector.
+ *
+ * @param work - gets a function that returns whether a handler has made a call
+ */
+export async function findSavedCall(
+  work: (isFound: () => boolean) => Promise<unknown>,
+): Promise<SavedCall | undefined> {
+  let found: SavedCall | undefined
+  const stop = breakAtOriginals((original) => {
+    // Hosted programs get simulated functions, which may use the real ones.
+    if (found?.byHandler || actingHost() !== null) return
+    const inHandler = watchedLightly()?.handles === true || currentSite() !== null
+    if (inHandler || found === undefined) found = outsideHandlers(() => callOf(original, inHandler)) ?? found
+  })
+  if (stop === undefined) return undefined
+  try {
+    await work(() => found?.byHandler === true)
+    return found
+  } finally {
+    stop()
+  }
+}
+
+/** Reports each call of an original function. Returns a function that ends this; undefined if the host cannot do it. */
+function breakAtOriginals(onCall: (original: Original) => void): (() => void) | undefined {
+  const inspector = builtinModule<Inspector>('node:inspector')
+  if (inspector === undefined) return undefined
+  const session = new inspector.Session()
+  const name = `seedbed/saved-calls/${watches++}`
+  const all = [...originals()]
+  // The inspector works in the main context. jest runs tests in another one.
+  const shared = builtinModule<Vm>('node:vm')!.runInThisContext('globalThis')
+  shared[Symbol.for(name)] = all.map(([target, original]) => ({
+    target,
+    // A date with arguments reads no clock. As the condition of a breakpoint, this never pauses.
+    called: (given: number) => void ((original.holder !== globalThis || given === 0) && onCall(original)),
+  }))
+  const stop = (): void => {
+    session.disconnect()
+    delete shared[Symbol.for(name)]
+  }
+  try {
+    session.connect()
+    // The code of the user may contain `debugger`.
+    session.on('Debugger.paused', () => session.post('Debugger.resume'))
+    session.post('Debugger.enable')
+    for (const i of all.keys()) {
+      const entry = `globalThis[Symbol.for('${name}')][${i}]`
+      session.post('Runtime.evaluate', { expression: `${entry}.target` }, (_, answer) => {
+        const { objectId } = (answer as { result: { objectId: string } }).result
+        const condition = `${entry}.called(typeof arguments === 'object' ? arguments.length : 0)`
+        session.post('Debugger.setBreakpointOnFunctionCall', { objectId, condition })
+      })
+    }
+    return stop
+  } catch {
+    // This is another engine, or the inspector is switched off.
+    stop()
+    return undefined
+  }
+}
+
+const ENOUGH_FRAMES = 40
+
+/** Describes the call at which a breakpoint has stopped. Returns undefined if seedbed or Node has made it. */
+function callOf({ call, instead }: Original, byHandler: boolean): SavedCall | undefined {
+  const stacks = Error as { stackTraceLimit?: number }
+  const { stackTraceLimit } = stacks
+  stacks.stackTraceLimit = ENOUGH_FRAMES
+  const lines = (new Error().stack ?? '').split('\n')
+  stacks.stackTraceLimit = stackTraceLimit
+  const folder = packageFolderOf(frameOf(lines[1] ?? '')?.path ?? '') ?? ''
+  const isOuter = ({ path }: Frame): boolean => !isOwnCode(path, folder) && !path.startsWith('node:')
+  // The frames of the condition and of the original function come first.
+  const below = lines.slice(lines.findIndex((line) => /^\s+at eval\b/.test(line)) + 2)
+  const frames = below.flatMap((line) => frameOf(line) ?? [])
+  // Outside of handlers, a trap passes the call on.
+  if (!byHandler && /\b(apply|construct)$/.test(frames[0]?.call ?? '')) frames.shift()
+  const end = frames.findIndex((frame) => !isOuter(frame))
+  const outer = end === -1 ? frames : frames.slice(0, end)
+  const users = outer.find(({ path }) => !path.includes('/node_modules/'))
+  const innermost = users ?? (byHandler ? outer.at(0) : undefined)
+  if (innermost === undefined) return undefined
+  const inPackage = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(outer[0].path)?.[1]
+  const line = `${placeOf(innermost)}${inPackage === undefined ? '' : `, through the package ${inPackage}`}`
+  const sentence = byHandler
+    ? `a handler called ${call} (${line}) by a reference that was saved before the run: ${instead}, which the seed decides`
+    : `${call} was called outside of handlers (${line}), and the seed does not decide its result`
+  return { sentence, byHandler }
+}

@@ -1,0 +1,158 @@
+/** Tests that a pass repeats. A pass that depends on more than its seed says nothing about the next run of that seed. */
+import { findSavedCall } from '../../../engine/kernel/guard/saved-calls.js'
+import { hostsPrograms } from '../../run/programs.js'
+import { run } from '../../run/run.js'
+import { type RunSummary, summarize } from '../../run/run-result.js'
+import { subjectOf } from '../../run/simulate.js'
+import type { Scenario } from '../../scenario/index.js'
+import type { CampaignResult } from '../campaign-result.js'
+import { outlives, runAlone } from './confirm.js'
+import { OuterState, type Outliving } from './outer-state.js'
+import { runTwice, type VerifyOptions } from './verify-run.js'
+
+/** The distance between two seeds that run again. It limits their cost to 2 %, and is a prime so that their strategies differ. */
+const DISTANCE = 53
+const MOST_REPEATED = 40
+/** The number of seeds in which calls are watched, if the scenario can reach a saved clock or source of randomness. */
+const MOST_WATCHED = 100
+
+/** The result of a seed that no earlier run has affected. */
+interface First {
+  readonly summary: Pick<RunSummary, 'digest'>
+  readonly outliving: readonly Outliving[]
+}
+
+/** The code of a campaign, and the means to examine it. */
+export interface RepeatOptions extends Omit<VerifyOptions, 'seed'> {
+  readonly signal?: { readonly aborted: boolean } | undefined
+  /** Whether the scenario is one of this package, which saves no clock. This saves the time of a search. */
+  readonly isListed?: boolean
+  /** Runs a seed as if it were the first. Default: in this thread. */
+  readonly runFirst?: (seed: number) => Promise<First | undefined>
+}
+
+/** Where a run was made: in this process, or in an earlier one by this version of seedbed or by any version. */
+type Origin = 'here' | 'this-version' | 'any-version'
+
+/** Selects some runs of a campaign, and runs them again. The selection depends only on the first seed of the whole campaign. @internal */
+export class Repetition {
+  private readonly selected = new Map<number, { readonly first: RunSummary; readonly origin: Origin }>()
+  private readonly early = new Set<number>()
+
+  /** @param from - the first seed of all shards */
+  constructor(
+    private readonly scenario: Scenario,
+    private readonly from: number,
+    private readonly options: RepeatOptions,
+  ) {}
+
+  /** Call it for each run of the campaign. */
+  look(first: RunSummary, origin: Origin = 'here'): void {
+    const { seed, verdict } = first
+    const offset = seed - this.from
+    if (verdict !== 'pass') return
+    if (offset < MOST_WATCHED) this.early.add(seed)
+    // The last seed of each ten needs three other runs for its plan.
+    const isCheap = offset === 0 || seed % 10 !== 9
+    if (offset % DISTANCE === 0 && offset < DISTANCE * MOST_REPEATED && isCheap)
+      this.selected.set(seed, { first, origin })
+  }
+
+  /** Returns the first run that does not repeat, as one that has not passed; undefined if all repeat. */
+  async failure(): Promise<RunSummary | undefined> {
+    const { scenario, options } = this
+    const hasPrograms = hostsPrograms(subjectOf(scenario, options).parts)
+    const outer = hasPrograms || options.isListed ? undefined : OuterState.of(scenario, options.parameters)
+    const work = async (): Promise<RunSummary | undefined> =>
+      (await this.differing()) ?? (outer?.reachesSaved ? this.calling() : undefined)
+    // A test may collect values in its checks, and expects them once for each seed.
+    return outer?.withoutChanges(work) ?? work()
+  }
+
+  private optionsOf(seed: number): VerifyOptions {
+    const { signal: _, isListed: __, runFirst: ___, ...code } = this.options
+    return { ...code, seed }
+  }
+
+  private async run(seed: number): Promise<RunSummary> {
+    return summarize(await run(this.scenario, { ...this.optionsOf(seed), quiet: true }))
+  }
+
+  private async differing(): Promise<RunSummary | undefined> {
+    for (const [seed, { first, origin }] of [...this.selected].sort(([a], [b]) => a - b)) {
+      if (this.options.signal?.aborted) break
+      // A stored run may be the first of its process, like the next run here. Only the run after that shows what they leave behind.
+      const runs = origin === 'any-version' ? [] : [first]
+      if (origin !== 'here') runs.push(await this.run(seed))
+      runs.push(await this.run(seed))
+      if (runs.every(({ digest, verdict }) => digest === runs[0].digest && verdict === runs[0].verdict))
+        continue
+      const failure = await this.explained(first, origin)
+      if (failure !== undefined) return failure
+    }
+    return undefined
+  }
+
+  /** Looks for a handler that calls a saved function. Equal runs do not rule that out: a clock may change the run only once a minute. */
+  private async calling(): Promise<RunSummary | undefined> {
+    let last: RunSummary | undefined
+    const call = await findSavedCall(async (isFound) => {
+      for (const seed of [...this.early].sort((a, b) => a - b))
+        if (!isFound() && !this.options.signal?.aborted) last = await this.run(seed)
+    })
+    return call?.byHandler ? failed(last!, call.sentence) : undefined
+  }
+
+  /** Finds the reason why two runs of a seed have differed. */
+  private async explained(first: RunSummary, origin: Origin): Promise<RunSummary | undefined> {
+    const { seed, software } = first
+    const head = 'a second run of this seed differed'
+    const call = await findSavedCall(() => this.run(seed))
+    if (call?.byHandler) return failed(first, `${head}: ${call.sentence}`)
+    const { differences, result } = await runTwice(this.scenario, this.optionsOf(seed))
+    const [difference] = differences
+    if (software !== undefined)
+      // Other programs of the machine may disturb one run with an installed server.
+      return difference === undefined ? undefined : undecided(first, `${head}: ${difference}`)
+    if (difference !== undefined && call !== undefined)
+      return failed(first, `${head}: ${call.sentence}\n${difference}`)
+    const alone = await this.runFirst(seed)
+    const outliving = alone?.outliving.length ? outlives(alone.outliving) : undefined
+    if (difference !== undefined) {
+      const isNamed = outliving === undefined || difference.includes(outliving)
+      return failed(first, `${head}: ${isNamed ? '' : `${outliving}\n`}${difference}`)
+    }
+    if (origin === 'this-version' && alone?.summary.digest === result.digest)
+      return undecided(
+        first,
+        'the journal has another run of this seed, so it is of other code or data; delete it',
+      )
+    return failed(first, `${head}: ${outliving ?? call?.sentence ?? outlives([])}`)
+  }
+
+  private async runFirst(seed: number): Promise<First | undefined> {
+    if (this.options.runFirst !== undefined) return this.options.runFirst(seed)
+    const { result, outliving } = await runAlone(this.scenario, { ...this.optionsOf(seed), quiet: true })
+    return { summary: result, outliving }
+  }
+}
+
+const failed = (passed: RunSummary, message: string): RunSummary => ({
+  ...passed,
+  verdict: 'fail',
+  violations: [{ check: 'determinism', message }],
+  undecided: [],
+})
+
+const undecided = (passed: RunSummary, reason: string): RunSummary => ({
+  ...passed,
+  verdict: 'undecided',
+  undecided: [reason],
+})
+
+/** Returns the result of a campaign in which one run that has passed is replaced by a failure. */
+export function withFailure(result: CampaignResult, failure: RunSummary): CampaignResult {
+  const count = failure.verdict === 'fail' ? 'failed' : 'undecided'
+  const failures = [...result.failures, failure].sort((a, b) => a.seed - b.seed)
+  return { ...result, failures, passed: result.passed - 1, [count]: result[count] + 1 }
+}

@@ -1,0 +1,11 @@
+import { optional } from '../../runs/run/check-options.js'
+import { OPTIONS_OF_TESTS } from '../campaign/options.js'
+
+/** The options that both `assertPasses` and `simTest` have. */
+export const OPTIONS_OF_RUNNERS = {
+  ...OPTIONS_OF_TESTS,
+  report: optional('true, false or the path of a file', (found) =>
+    ['boolean', 'string'].includes(typeof found),
+  ),
+  timeout: optional('a number of ms, 0 or more', (found) => typeof found === 'number' && found >= 0),
+}
