@@ -20,7 +20,7 @@ function markOf(scenario: Scenario): string {
   const outer = OuterState.of(scenario)
   const script = Object.values(story ?? {}).map(String)
   const claims = [typeof faults === 'function' ? faults.open : faults, faultModel, script]
-  const values = outer?.values().filter(([, value]) => value !== scenario.name)
+  const values = outer?.values().filter(([name]) => name !== '.name')
   return `${hashOf(claims)}-${hashOf([outer?.sources(), values])}`
 }
 

@@ -57,7 +57,7 @@ interface Inspector {
 }
 
 interface Vm {
-  runInThisContext(code: 'globalThis'): Record<symbol, unknown>
+  runInThisContext(code: 'globalThis'): Record<string, unknown>
 }
 
 let watches = 0
@@ -92,18 +92,19 @@ function breakAtOriginals(onCall: (original: Original) => void): (() => void) | 
   const inspector = builtinModule<Inspector>('node:inspector')
   if (inspector === undefined) return undefined
   const session = new inspector.Session()
-  const name = `seedbed/saved-calls/${watches++}`
+  // A condition runs in the scope of the call, which may hide common names such as `Symbol`.
+  const name = `seedbed$savedCalls${watches++}`
   const all = [...originals()]
   // The inspector works in the main context. jest runs tests in another one.
   const shared = builtinModule<Vm>('node:vm')!.runInThisContext('globalThis')
-  shared[Symbol.for(name)] = all.map(([target, original]) => ({
+  shared[name] = all.map(([target, original]) => ({
     target,
     // A date with arguments reads no clock. As the condition of a breakpoint, this never pauses.
     called: (given: number) => void ((original.holder !== globalThis || given === 0) && onCall(original)),
   }))
   const stop = (): void => {
     session.disconnect()
-    delete shared[Symbol.for(name)]
+    delete shared[name]
   }
   try {
     session.connect()
@@ -111,7 +112,7 @@ function breakAtOriginals(onCall: (original: Original) => void): (() => void) | 
     session.on('Debugger.paused', () => session.post('Debugger.resume'))
     session.post('Debugger.enable')
     for (const i of all.keys()) {
-      const entry = `globalThis[Symbol.for('${name}')][${i}]`
+      const entry = `${name}[${i}]`
       session.post('Runtime.evaluate', { expression: `${entry}.target` }, (_, answer) => {
         const { objectId } = (answer as { result: { objectId: string } }).result
         const condition = `${entry}.called(typeof arguments === 'object' ? arguments.length : 0)`

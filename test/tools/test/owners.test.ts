@@ -1,0 +1,132 @@
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { callers, type Env, nemesis, type Scenario, scenario, services } from 'seedbed'
+import { recordedOnce } from 'seedbed/check'
+import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
+import { readRegressions, regressionsFile } from '../../../src/tools/files/regressions.js'
+
+/** A till that books a repeated sale again. Seed 0 does not show that. */
+const tillOf = ({ name = 'till', hasFaults = true, node = 'till' } = {}): Scenario =>
+  scenario({
+    name,
+    servers: services({
+      [node]: (env: Env) => ({
+        serve(sale: unknown) {
+          env.disk.append('sales', sale)
+          env.disk.flush()
+        },
+      }),
+    }),
+    clients: callers(node, { count: 1, requests: 3, retries: 1, timeout: 100, request: ({ n }) => n }),
+    faults: hasFaults ? nemesis({ only: ['loss', 'crash'] }) : [],
+    duration: 1000,
+    checks: [recordedOnce('sales', (sale: number) => sale)],
+  })
+
+const home = process.cwd()
+let project: string
+let warnings: string[]
+beforeEach(() => {
+  process.chdir(mkdtempSync(join(tmpdir(), 'seedbed-owners-')))
+  project = process.cwd()
+  writeFileSync('package.json', '{}')
+  warnings = []
+  vi.spyOn(console, 'warn').mockImplementation((text: string) => void warnings.push(text))
+})
+afterEach(() => {
+  vi.restoreAllMocks()
+  process.chdir(home)
+  rmSync(project, { recursive: true })
+})
+
+function testFile(path: string): string {
+  const file = join(project, path)
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(file, 'assertPasses()')
+  return file
+}
+
+/** Runs a test with one seed, and returns its message. */
+const outcome = (of: Scenario, file: string, options: AssertPassesOptions = {}): Promise<string> =>
+  assertPasses(of, { seeds: 1, shrink: 0, report: false, file, ...options }).then(
+    () => 'passes',
+    (error: Error) => error.message,
+  )
+
+let found: string | undefined
+
+/** Returns the path of a new test file, beside which a failure is stored. */
+async function withStoredFailure(path: string): Promise<string> {
+  if (found === undefined) {
+    const first = testFile('first.test.ts')
+    expect(await outcome(tillOf(), first)).toBe('passes')
+    expect(await outcome(tillOf(), first, { seeds: 100 })).toContain('till violates')
+    found = readFileSync(regressionsFile(first), 'utf8')
+    rmSync(regressionsFile(first))
+  }
+  const file = testFile(path)
+  writeFileSync(regressionsFile(file), found)
+  return file
+}
+
+describe('a stored failure', () => {
+  it.each([
+    ['has moved', 'new/deep/till.test.ts', 'till'],
+    ['has moved, and its scenario has another name', 'new/till.test.ts', 'sales'],
+  ])('fails its test after the test file %s', async (_, path, name) => {
+    rmSync(await withStoredFailure('old/till.test.ts'))
+    const left = join('old', 'till.test.ts.seedbed.json')
+    expect(await outcome(tillOf({ name }), testFile(path))).toContain(`runs first: ${left}`)
+    expect(warnings).toEqual([expect.stringContaining(`${left} belongs to no test file`)])
+  })
+
+  it('fails its test after the scenario has got another name', async () => {
+    const file = await withStoredFailure('till.test.ts')
+    expect(await outcome(tillOf({ name: 'sales' }), file)).toContain('found before by "till"')
+  })
+
+  it('does not fail another scenario of its name after a move', async () => {
+    rmSync(await withStoredFailure('old/till.test.ts'))
+    expect(await outcome(tillOf({ hasFaults: false }), testFile('calm.test.ts'))).toBe('passes')
+    expect(await outcome(tillOf({ node: 'shop' }), testFile('shop.test.ts'))).toBe('passes')
+  })
+
+  it('is left to its own test if another file has a test of its name', async () => {
+    await withStoredFailure('a/till.test.ts')
+    expect(await outcome(tillOf(), testFile('b/till.test.ts'))).toBe('passes')
+    expect(warnings).toEqual([])
+  })
+
+  it('reaches only its own test of two with one name, also if one runs alone', async () => {
+    const file = await withStoredFailure('till.test.ts')
+    const calm = tillOf({ hasFaults: false })
+    expect(await outcome(tillOf(), file, { position: { id: 'first' } })).toContain('found before')
+    expect(await outcome(calm, file, { position: { id: 'second' } })).toBe('passes')
+    const alone = testFile('alone.test.ts')
+    renameSync(regressionsFile(file), regressionsFile(alone))
+    expect(await outcome(calm, alone)).toBe('passes')
+    expect(warnings.at(-1)).toContain('may be of another test with this name')
+    expect(await outcome(tillOf(), alone)).toContain('found before')
+    expect(readRegressions(alone)).toHaveLength(1)
+  })
+
+  it('keeps the layout that a formatter has given its file', async () => {
+    const file = await withStoredFailure('till.test.ts')
+    const formatted = JSON.stringify(JSON.parse(readFileSync(regressionsFile(file), 'utf8')), null, 2)
+    writeFileSync(regressionsFile(file), formatted)
+    expect(await outcome(tillOf(), file)).toContain('found before')
+    expect(readFileSync(regressionsFile(file), 'utf8')).toBe(formatted)
+  })
+
+  it('of an earlier release, which names no owner, fails its test before and after a move', async () => {
+    const file = await withStoredFailure('old/till.test.ts')
+    const stored = regressionsFile(file)
+    writeFileSync(stored, readFileSync(stored, 'utf8').replace(/"owner":"[^"]*",/, ''))
+    expect(await outcome(tillOf(), file)).toContain('found before')
+    expect(readRegressions(file)[0].owner).toBeUndefined()
+    rmSync(file)
+    expect(await outcome(tillOf(), testFile('new/till.test.ts'))).toContain('found before')
+  })
+})
