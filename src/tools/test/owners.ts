@@ -24,7 +24,7 @@ function markOf(scenario: Scenario): string {
   return `${hashOf(claims)}-${hashOf([outer?.sources(), values])}`
 }
 
-/** What a test runner knows about the file of a test. */
+/** The place of a test among the tests of its file. */
 export interface Position {
   /** Tells this test from the others of its file. */
   readonly id: string
