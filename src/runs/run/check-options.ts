@@ -55,22 +55,24 @@ export const seedsIn = (field: string, found: unknown): number | 'auto' =>
 
 const isPromise = (value: unknown): boolean => hasMethod(value, 'then')
 
-export const hasMethod = (value: unknown, name: PropertyKey): boolean =>
-  typeof value === 'object' && value !== null && typeof Reflect.get(value, name) === 'function'
+export const fieldOf = (value: unknown, name: PropertyKey): unknown =>
+  typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined
 
-export const described = (value: unknown): string =>
-  isPromise(value) ? 'a promise without await' : shown(value)
+export const hasMethod = (value: unknown, name: PropertyKey): boolean =>
+  typeof fieldOf(value, name) === 'function'
+
+const described = (value: unknown): string => (isPromise(value) ? 'a promise without await' : shown(value))
 
 /** Returns the rule for a field that must be present. */
 export const required =
-  (expected: string, accepts: (found: any) => boolean): Rule =>
+  (expected: string, accepts: (found: unknown) => boolean): Rule =>
   (found, field) => {
     if (accepts(found)) return found
     throw new InputError(field, `${described(found)} is not ${expected}`)
   }
 
 /** Returns the rule for a field that may be absent or null. */
-export function optional(expected: string, accepts: (found: any) => boolean): Rule {
+export function optional(expected: string, accepts: (found: unknown) => boolean): Rule {
   const rule = required(expected, accepts)
   return (found, field) => (found === undefined || found === null ? undefined : rule(found, field))
 }
@@ -99,11 +101,10 @@ export const anything: Rule = (found) => found
 
 export const signal = optional(
   'a signal with the field `aborted`, such as controller.signal',
-  (found) => typeof found.aborted === 'boolean',
+  (found) => typeof fieldOf(found, 'aborted') === 'boolean',
 )
 
-const isMutant = (found: { readonly name?: unknown } | undefined): boolean =>
-  isObject(found) && typeof found.name === 'string' && !isScenario(found)
+const isMutant = (found: unknown): boolean => typeof fieldOf(found, 'name') === 'string' && !isScenario(found)
 
 export const requiredMutant = required('a mutant, such as one of `mutants` of seedbed/scenarios', isMutant)
 

@@ -109,7 +109,11 @@ export function run<P = Parameters, const G extends Parameters = Parameters>(
 ): Promise<RunResult>
 export async function run(scenario: Scenario, options: RunOptions): Promise<RunResult> {
   checkScenario(scenario)
-  const { seed, plan, parameters, mutant, strategy, ...kept } = checkedOptions('run', options, OPTIONS_OF_RUNS)
+  const { seed, plan, parameters, mutant, strategy, ...kept } = checkedOptions(
+    'run',
+    options,
+    OPTIONS_OF_RUNS,
+  )
   checkSeed(seed)
   const subject = (): Subject =>
     subjectOf(scenario, { ...(parameters && { parameters }), ...(mutant && { mutant }) })

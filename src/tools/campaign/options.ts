@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path'
 import { configure, type Mutant, type Parameters, type RunOptions, type Scenario } from 'seedbed'
 import { chosen, type Shard, type Signal, strategies } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'
-import { CODE, flag, optional, type Rule, seedsIn, whole } from '../../runs/run/check-options.js'
+import { CODE, fieldOf, flag, optional, type Rule, seedsIn, whole } from '../../runs/run/check-options.js'
 import { hostsPrograms } from '../../runs/run/programs.js'
 import { acceptedFileOf, readAcceptedCauses } from '../files/accepted.js'
 import { statOf } from '../files/write-whole.js'
@@ -58,7 +58,7 @@ export const OPTIONS_OF_TESTS = {
   ...CODE,
   module: optional(
     'the path of a file, nor { file, export }',
-    (found) => typeof found === 'string' || typeof found.file === 'string',
+    (found) => typeof found === 'string' || typeof fieldOf(found, 'file') === 'string',
   ),
   workers: whole(1, MOST_WORKERS),
   outages: flag,

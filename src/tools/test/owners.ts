@@ -7,6 +7,7 @@ import { readRegressions, type Regression } from '../files/regressions.js'
 import { statOf } from '../files/write-whole.js'
 import { warnOfUnused } from './orphans.js'
 import { testFilesWithFailures, textOf } from './strays.js'
+import { isWatching } from './typos.js'
 
 const hashOf = (value: unknown): string =>
   createHash('sha256')
@@ -86,10 +87,13 @@ export class Owner {
 
   /** The tests of this name that have begun with another scenario. */
   private get namesakes(): Owner[] {
-    const begun = seen.get(this.testFile)?.begun ?? []
-    return begun.filter(
-      (one) => one.test === this.test && one.scenario !== this.scenario && one.mark !== this.mark,
-    )
+    const { begun = [], changed } = seen.get(this.testFile) ?? {}
+    const { id, tests } = this.position
+    // The same call is a loop over scenarios, unless the test may have run before with other code.
+    const mayRunAgain = tests !== undefined || changed === undefined || isWatching()
+    return begun
+      .filter((one) => one.test === this.test && !(mayRunAgain && one.position.id === id))
+      .filter((one) => one.scenario !== this.scenario && one.mark !== this.mark)
   }
 
   /** Whether another test of the file is known to have this name. */
@@ -110,12 +114,10 @@ export class Owner {
 
   /** Sorts the stored failures of the project. */
   lines(): { readonly own: Regression[]; readonly doubtful: Doubtful[]; readonly ofOthers: Regression[] } {
-    const { testFile, test, position } = this
+    const { testFile, test } = this
     const all = readRegressions(testFile)
     const named = all.filter((line) => line.test === test)
-    // The same call with another scenario may be this test again, after a change of the code.
-    const isOfOther = ({ owner }: Regression): boolean =>
-      this.namesakes.some((one) => one.mark === owner && one.position.id !== position.id)
+    const isOfOther = ({ owner }: Regression): boolean => this.namesakes.some(({ mark }) => mark === owner)
     const unclear = named.filter((line) => this.mayBeOfOther(line) && !isOfOther(line))
     const renamed = all.filter((line) => line.test !== test && this.hadName(line))
     return {

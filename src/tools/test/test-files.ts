@@ -11,7 +11,7 @@ import {
   storedLine,
 } from '../files/regressions.js'
 import type { Owner } from './owners.js'
-import { mayBeTypo } from './typos.js'
+import { isWatching, mayBeTypo } from './typos.js'
 
 /** Writes the files of one failing test. */
 export class TestFiles {
@@ -61,7 +61,8 @@ export class TestFiles {
   /** Records that a line has the name of several tests. A test that runs alone cannot know this. */
   markAsShared(line: Regression): void {
     const { testFile } = this
-    if (line.shared !== true)
+    // In watch mode, the other test may be this one before an edit.
+    if (line.shared !== true && !isWatching())
       this.attempt(regressionsFile(testFile), () => keepRegression(testFile, { ...line, shared: true }))
   }
 

@@ -7,7 +7,7 @@ import type { Code } from '../campaign/runs.js'
 const MISSPELT =
   /ReferenceError: |TypeError: (Cannot (read|set) properties of|.* is not (a function|a constructor|iterable))/
 
-const isWatching = (): boolean =>
+export const isWatching = (): boolean =>
   process.env.VITEST_MODE === 'WATCH' ||
   process.env.WATCH_REPORT_DEPENDENCIES !== undefined ||
   process.argv.some((option) => /^--watch(All)?$/.test(option))

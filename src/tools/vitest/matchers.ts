@@ -2,7 +2,7 @@ import type { Operation, RunResult } from 'seedbed'
 import { checkLinearizability, drawHistory, type Model } from 'seedbed/check'
 import { describePlan, type CampaignResult } from 'seedbed/search'
 import { isObject, unknownWord } from '../../engine/input/index.js'
-import { required } from '../../runs/run/check-options.js'
+import { fieldOf, required } from '../../runs/run/check-options.js'
 
 /** The matchers that `seedbed/vitest` adds to `expect`. @public */
 export interface SimMatchers<R = unknown> {
@@ -29,14 +29,14 @@ interface Matched {
 }
 
 // These throw, so that `not` cannot turn a wrong argument into a pass.
-const aRun = required(
-  'the result of a run',
-  (found) => Array.isArray(found?.violations) && 'verdict' in found,
-)
+const aRun = required('the result of a run', (found) => Array.isArray(fieldOf(found, 'violations')))
 const aHistory = required('the result of a run, nor a history', (found) =>
-  Array.isArray(found?.history ?? found),
+  Array.isArray(fieldOf(found, 'history') ?? found),
 )
-const aResult = required('the result of a run or a campaign', (found) => typeof found?.reached === 'object')
+const aResult = required(
+  'the result of a run or a campaign',
+  (found) => typeof fieldOf(found, 'reached') === 'object',
+)
 const aState = required('the name of a state', (found) => typeof found === 'string')
 
 /** The matchers in the format of `expect.extend`. */

@@ -102,8 +102,8 @@ describe('a stored failure', () => {
   it('reaches only its own test of two with one name, also if one runs alone', async () => {
     const file = await withStoredFailure('till.test.ts')
     const calm = tillOf({ hasFaults: false })
-    expect(await outcome(tillOf(), file, { position: { id: 'first' } })).toContain('found before')
-    expect(await outcome(calm, file, { position: { id: 'second' } })).toBe('passes')
+    expect(await outcome(tillOf(), file)).toContain('found before')
+    expect(await outcome(calm, file)).toBe('passes')
     const alone = testFile('alone.test.ts')
     renameSync(regressionsFile(file), regressionsFile(alone))
     expect(await outcome(calm, alone)).toBe('passes')

@@ -2,7 +2,7 @@
  * Finds calls that no trap sees, because the code has saved the function before the run, as in `const { random } = Math`. Breakpoints on the
  * original functions see them. The engine discards its optimised code for a breakpoint, so only suspicious runs are watched.
  */
-import { type Frame, frameOf, placeOf } from '../../input/index.js'
+import { type Frame, frameOf, placeOf } from '../../input/stack-frame.js'
 import { actingHost } from '../acting.js'
 import { isOwnCode, packageFolderOf } from '../own-code.js'
 import { currentSite, outsideHandlers, watchedLightly } from './context.js'
