@@ -121,18 +121,21 @@ export class Judge {
     const ended = this.endOf(whole)
     const ofRuns = this.judgement(whole, ended)
     if (ofRuns.verdict === 'fail' || ended === 'bail' || ended === 'interrupt') return ofRuns
-    if (ofRuns.verdict === 'pass') {
-      this.unrepeated = await this.repetition.failure()
-      if (this.unrepeated !== undefined) return this.judgement(whole, ended)
-      if (job.signal.aborted) return this.judgement(whole, 'interrupt')
-      await this.addUnknownFields(whole)
-    }
+    if (ofRuns.verdict === 'pass') await this.examinePass(whole)
+    return this.unrepeated === undefined ? this.withCoverage(whole, ended) : this.judgement(whole, ended)
+  }
+
+  private async withCoverage(whole: CampaignResult, ended: Judgement['ended']): Promise<Judgement> {
+    const { job } = this
+    if (job.signal.aborted) return this.judgement(whole, 'interrupt')
     if (job.shard === undefined || ended === 'budget') return this.judgement(whole, ended, whole)
     const coverage = await coverageOfAllShards(job, whole, this.allSeeds)
     return job.signal.aborted ? this.judgement(whole, 'interrupt') : this.judgement(whole, ended, coverage)
   }
 
-  private async addUnknownFields(whole: CampaignResult): Promise<void> {
+  private async examinePass(whole: CampaignResult): Promise<void> {
+    this.unrepeated = await this.repetition.failure()
+    if (this.unrepeated !== undefined) return
     const found = await findUnknownFields(this.job.code.scenario, this.job.code)
     if (found.length > 0) whole.unknownFields = found
   }

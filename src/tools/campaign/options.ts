@@ -89,8 +89,8 @@ export async function jobOf(
       'module',
       'it starts a campaign when it is loaded; move the scenario into a module of its own',
     )
-  const { seeds = 'auto', from = 0, shrink, shrinkFor, shard } = options
-  const workers = options.workers ?? (seeds === 'auto' ? defaultWorkers() : 1)
+  const { seeds, from, workers } = sizeOf(options)
+  const { shrink, shrinkFor, shard } = options
   const { bail = true, signal = { aborted: false }, outages = hasOutages({ seeds, from }) } = options
   const code = codeOf(scenario, options)
   const hasPrograms = hostsPrograms(scenario.options(code.parameters))
@@ -113,6 +113,12 @@ export async function jobOf(
     )
   return { ...job, outages: outages && countsOutages(job) }
 }
+
+const sizeOf = ({ seeds = 'auto', from = 0, workers }: JudgeOptions) => ({
+  seeds,
+  from,
+  workers: workers ?? (seeds === 'auto' ? defaultWorkers() : 1),
+})
 
 function codeOf(scenario: Scenario, { mutant, ...options }: JudgeOptions): Code {
   const strategy = chosen(options.strategy)
