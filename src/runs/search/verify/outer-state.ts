@@ -330,7 +330,8 @@ function mentionedIn(source: string, scopes: readonly Variables[]): Variables {
   const words = new Set(source.match(/[\w$]+/g))
   const mentioned: Record<string, unknown> = {}
   for (const variables of [...scopes].reverse()) {
-    for (const name of Object.keys(variables)) {
+    // The engine lists variables in an order that differs between processes.
+    for (const name of Object.keys(variables).sort()) {
       if (!words.has(name)) continue
       const value = variables[name]
       if (!isModule(value)) mentioned[name] = value
