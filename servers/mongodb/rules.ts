@@ -40,7 +40,6 @@ export function documentCheck(
   const ask = sentenceFrom(judge)
   return {
     name,
-    origin: new Error(),
     fairPhase: RECOVERY,
     reaches: [documentWith(name, collection, [])],
     monitor: (run) => {

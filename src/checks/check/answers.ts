@@ -5,6 +5,7 @@
 import { InputError, isObject, shown, thrownAt } from '../../engine/input/index.js'
 import type { CheckResult } from './check.js'
 import { type Judge, lacksReturn, writesTextForFalse } from './function-source.js'
+import type { Origin } from './origin.js'
 
 /** The error for a mistake in a check that makes it unable to judge. It is recognised by its name, because a process may load this module twice. */
 export class UnusableCheck extends Error {
@@ -28,11 +29,11 @@ export function isWrongAnswer(error: unknown): error is Error {
  * Returns the error that the user sees for a wrong answer, and any other error unchanged.
  *
  * @param who - such as `the check in-stock`
- * @param origin - an error whose stack has the line that defines the function. Default: the line that is running
+ * @param origin - the line that defines the function. Default: the line that is running
  */
-export function refusal<E>(error: E, field: string, who: string, origin?: unknown): E | InputError {
+export function refusal<E>(error: E, field: string, who: string, origin?: Origin): E | InputError {
   if (!isWrongAnswer(error)) return error
-  const place = (thrownAt(origin) ?? thrownAt(error))?.place
+  const place = origin?.place ?? thrownAt(error)?.place
   return new InputError(field, `${who} ${error.message}${place === undefined ? '' : `. See ${place}`}`, '')
 }
 

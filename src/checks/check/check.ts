@@ -2,6 +2,7 @@ import type { ErrorOrigin } from '../../engine/input/index.js'
 import type { OpenCall } from '../../engine/trace/wait-finder.js'
 import type { Operation } from '../history/index.js'
 import { Findings } from './finding.js'
+import { Origin } from './origin.js'
 
 /** A node, as checks see it. Checks may read its process, but must not change it. @public */
 export interface NodeView<P = any> {
@@ -185,7 +186,7 @@ export interface Sometimes {
   /** As in `Check`. @internal */
   readonly writtenFor?: Check['writtenFor']
   /** As in `Check`. @internal */
-  readonly origin?: Error
+  readonly origin?: Origin
   /** Set by `sometimes`, so that a state is not taken for a check. @internal */
   readonly isState?: true
   /** Whether the scenario has it without listing it. @internal */
@@ -211,8 +212,8 @@ export interface SometimesMonitor {
 
 /** A property of runs. Each run has its own monitor. @public */
 export interface Check {
-  /** An error whose stack has the line that defines the check. @internal */
-  readonly origin?: Error
+  /** The line that defines the check. @internal */
+  readonly origin?: Origin
   /** The name of the model against which it judges the history. @internal */
   readonly modelName?: string
   /** The name of the property in kebab case, such as `election-safety`. */
@@ -338,7 +339,7 @@ const isCaller = ({ role, process }: NodeView): boolean =>
 function watching<P>(name: string, hook: 'changed' | 'wrote', watch: Watch<P>): Check {
   return {
     name,
-    origin: new Error(),
+    origin: new Origin(),
     readsNodes: true,
     monitor(run) {
       const judge = watch(run)
@@ -371,7 +372,7 @@ function watching<P>(name: string, hook: 'changed' | 'wrote', watch: Watch<P>): 
  * @public
  */
 export function sometimes(name: string, monitor: (run: RunView) => SometimesMonitor): Sometimes {
-  return { name, origin: new Error(), isState: true, monitor }
+  return { name, origin: new Origin(), isState: true, monitor }
 }
 
 /**

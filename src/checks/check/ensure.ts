@@ -1,6 +1,7 @@
 import { unknownWord } from '../../engine/input/index.js'
 import { type Check, type NodeView, PASS } from './check.js'
 import { conditionOf, UnusableCheck } from './answers.js'
+import { Origin } from './origin.js'
 
 /** Ends a call of a condition that reads a server which is not running. */
 const NOT_RUNNING = new Error('this server is not running; the check is called again after the next event')
@@ -30,7 +31,7 @@ export function ensure<S extends object = Readonly<Record<string, any>>>(
 ): Check {
   return {
     name,
-    origin: new Error(),
+    origin: new Origin(),
     readsNodes: true,
     monitor(run) {
       if (typeof condition !== 'function')

@@ -4,6 +4,7 @@ import type { Check, RunView } from './check.js'
 import { hasNoEffect, lacksReturn, returnsOnlyFalse } from './function-source.js'
 import { type Moment, Moments, type Note } from './moment.js'
 import { type LivenessOptions, limitOf, Obligation } from './properties.js'
+import { Origin } from './origin.js'
 
 /**
  * Creates a check from a small state machine that observes a run, with hot and cold states as in the specifications of P# (Deligiannis et
@@ -44,7 +45,7 @@ export function monitor<S extends string>(
   const within = limitOf(name, options)
   return {
     name,
-    origin: new Error(),
+    origin: new Origin(),
     ...(within !== undefined && { fairPhase: within }),
     monitor: (run: RunView) => {
       const given = typeof machine === 'function' ? machine() : machine

@@ -1,5 +1,4 @@
 import { holds, requirementOf } from './answers.js'
-import type { Judge } from './function-source.js'
 
 /** A predicate of the user during one run. It reads the answers, and remembers those that may be mistakes. */
 export class AskedPredicate<T> {
@@ -13,14 +12,14 @@ export class AskedPredicate<T> {
   holds(given: T): boolean {
     const answer = this.ask(given)
     if (typeof answer === 'string' && /\s/.test(answer)) this.hasOddValue = true
-    return holds(answer, this.predicate as Judge)
+    return holds(answer, this.predicate)
   }
 
   /** Asks a predicate that must hold. Returns true, false or its sentence. */
   requires(given: T): boolean | string {
     const answer = this.ask(given)
     if (answer !== true) this.hasOddValue = true
-    return requirementOf(answer, this.predicate as Judge)
+    return requirementOf(answer, this.predicate)
   }
 
   /** Returns what is suspicious about its answers so far; see `Monitor.doubts`. */

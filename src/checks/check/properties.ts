@@ -12,6 +12,7 @@ import {
 import { orFalse } from './judged.js'
 import { AskedPredicate } from './predicate.js'
 import { showValue } from './values.js'
+import { Origin } from './origin.js'
 
 /**
  * Checks that a predicate is true after every event of a run: □p (Pnueli, “The Temporal Logic of Programs”, 1977). The predicate gets all
@@ -53,7 +54,7 @@ function afterEvents<P>(
   assertFunction(`the predicate of ${shown(name)}`, predicate, EXAMPLE)
   return {
     name,
-    origin: new Error(),
+    origin: new Origin(),
     readsNodes: true,
     monitor: (run: RunView) => {
       const moments = new Moments<P>(run, false)
@@ -206,7 +207,7 @@ function liveness<P>(
   const within = limitOf(name, options)
   return {
     name,
-    origin: new Error(),
+    origin: new Origin(),
     readsNodes: true,
     ...(within !== undefined && { fairPhase: within }),
     monitor: (run: RunView) => {

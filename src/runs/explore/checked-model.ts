@@ -10,18 +10,19 @@ import {
 import type { Judge } from '../../checks/check/function-source.js'
 import { InputError, isObject, shown, unknownWord } from '../../engine/input/index.js'
 import type { Model, Property } from './model.js'
+import type { Origin } from '../../checks/check/origin.js'
 
 const KINDS = ['always', 'sometimes']
 
 /**
  * Returns properties that answer with true or false. One without a kind must always hold.
  *
- * @param origin - an error whose stack has the line that defines them
+ * @param origin - the line that defines them
  * @throws InputError for an invalid property; the result throws one for an answer without a meaning
  */
 export function checkedProperties<State>(
   properties: readonly (Omit<Property<State>, 'kind'> & Partial<Pick<Property<State>, 'kind'>>)[],
-  origin?: Error,
+  origin?: Origin,
 ): Property<State>[] {
   if (!Array.isArray(properties as unknown))
     throw new InputError('properties', `found ${shown(properties)}; expected a list of { name, kind, holds }`)
@@ -47,7 +48,7 @@ export function checkedProperties<State>(
 }
 
 /** Runs a function that reads an answer. @throws InputError if the answer has no meaning */
-export function reading<T>(who: string, read: () => T, origin?: Error): T {
+export function reading<T>(who: string, read: () => T, origin?: Origin): T {
   try {
     return read()
   } catch (error) {

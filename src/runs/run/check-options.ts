@@ -1,6 +1,6 @@
 /** The rules for the options of runs and campaigns. Every entry of the library, the tests and the command uses them. */
 import { InputError, isObject, refuseUnknownFields, shown } from '../../engine/input/index.js'
-import type { Scenario } from '../scenario/index.js'
+import { isScenario } from '../scenario/scenario.js'
 
 /** Returns the value of an option in the form that the code uses; undefined if it is absent. @throws InputError */
 export type Rule = (found: unknown, field: string) => unknown
@@ -28,17 +28,6 @@ export function checkedOptions<T extends object>(
     if (value !== undefined) checked[field] = value
   }
   return checked as T
-}
-
-/** @throws InputError if the value is not a scenario */
-export function checkScenario(found: unknown): asserts found is Scenario {
-  if (!isScenario(found))
-    throw new InputError('scenario', `${described(found)} is not a scenario; create one with scenario({ … })`)
-}
-
-export function isScenario(value: unknown): value is Scenario {
-  const { name, parameters, options } = (value ?? {}) as Partial<Scenario>
-  return typeof name === 'string' && typeof parameters === 'object' && typeof options === 'function'
 }
 
 /** Reads a whole number, or its digits from a command line or an environment variable. @throws InputError */

@@ -31,6 +31,7 @@ import {
 } from './violations.js'
 import { waitsOf } from './waits.js'
 import { Watcher } from './watcher.js'
+import type { Origin } from '../../checks/check/origin.js'
 
 type AnyWatcher = Watcher<Monitor> | Watcher<SometimesMonitor>
 
@@ -78,12 +79,12 @@ export class Monitors {
   private readonly notedKinds = new Set<string>()
   private fairPhase: FairPhase | undefined
 
-  /** @param origin - an error whose stack has the line of the scenario */
+  /** @param origin - the line of the scenario */
   constructor(
     private readonly world: World,
     checks: readonly Check[],
     sometimes: readonly Sometimes[],
-    origin?: unknown,
+    origin?: Origin,
   ) {
     this.views = world.nodes.map((node) => new CurrentNodeView(node, () => world.now))
     this.versions = this.views.map(() => -1)
@@ -96,7 +97,7 @@ export class Monitors {
       this.addHooks(watcher, false)
       const waits = waitsOf(check, monitor, run)
       if (waits)
-        this.hooks.waits.push({ watcher, isOfState: false, judge: monitor.waits ?? waits, call: waits })
+        this.hooks.waits.push({ watcher, isOfState: false, judge: Reflect.get(monitor, 'waits') ?? waits, call: waits })
       if (monitor.operates) this.operating.push(monitor.operates.bind(monitor))
     }
     for (const state of sometimes) {

@@ -18,7 +18,8 @@ import { moved } from './story/plan-times.js'
 import { usageOf } from './usage-run.js'
 import { serversTalk, type Usage } from '../../engine/faults/usage.js'
 import { InputError, shown } from '../../engine/input/index.js'
-import { anything, checkedOptions, checkScenario, CODE, flag, record, type Rule } from './check-options.js'
+import { anything, checkedOptions, CODE, flag, record, type Rule } from './check-options.js'
+import { checkScenario } from '../scenario/scenario.js'
 import {
   type Mutant,
   type Parameters,

@@ -5,24 +5,25 @@ import { checkedMonitor, JUDGING_HOOKS, uncalledMethods } from '../../checks/che
 import type { Check, Monitor, RunView, Sometimes, SometimesMonitor } from '../../checks/check/index.js'
 import { InputError, thrownAt, withPlace } from '../../engine/input/index.js'
 import { errorText } from './violations.js'
+import type { Origin } from '../../checks/check/origin.js'
 
 /** A check or a state with its monitor for one run. */
 export class Watcher<M extends Monitor | SometimesMonitor> {
   readonly name: string
   readonly monitor: M
   readonly findings = new Findings()
-  private readonly origin: unknown
+  private readonly origin: Origin | undefined
 
   /**
    * @param field - the part of the scenario that lists it
-   * @param listedAt - an error whose stack has the line of the scenario
+   * @param listedAt - the line of the scenario
    * @throws InputError if it throws, or can never give an answer
    */
   constructor(
     private readonly field: 'checks' | 'sometimes',
     private readonly given: (Check | Sometimes) & { monitor(run: RunView): M },
     run: RunView,
-    listedAt: unknown,
+    listedAt: Origin | undefined,
   ) {
     this.name = given.name
     this.origin = given.origin ?? listedAt
@@ -52,7 +53,9 @@ export class Watcher<M extends Monitor | SometimesMonitor> {
    * @param isMissing - returns whether the run has looked for a state in vain
    */
   doubts(noted: ReadonlySet<string>, isMissing: (state: string) => boolean): string[] {
-    const { kinds, doubts } = this.monitor as Monitor
+    const monitor = this.monitor as Monitor
+    const { kinds } = monitor
+    const doubts = monitor.doubts?.()
     const { kind, reaches } = this.given as Check
     // Ready checks list the states that they need, and those of protocols have a kind.
     const isUnheard =
@@ -61,7 +64,7 @@ export class Watcher<M extends Monitor | SometimesMonitor> {
       ![kinds].flat().some((one) => noted.has(one))
     const found = [
       ...this.findings.doubts(),
-      ...(doubts?.call(this.monitor) ?? []),
+      ...(doubts ?? []),
       ...uncalledMethods(this.monitor).map((name) => `has the function ${name}, which nothing calls`),
       ...(isUnheard ? [`has got no note: no process has noted ${[kinds].flat().join(' or ')}`] : []),
       ...(kind === undefined ? (reaches ?? []) : []).flatMap(({ name }) =>
@@ -69,7 +72,7 @@ export class Watcher<M extends Monitor | SometimesMonitor> {
       ),
     ]
     if (found.length === 0) return found
-    const place = thrownAt(this.origin)?.place
+    const place = this.origin?.place
     return found.map((text) => `the check ${this.name} ${text}${place === undefined ? '' : `. See ${place}`}`)
   }
 

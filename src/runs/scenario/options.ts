@@ -4,6 +4,7 @@ import type { ClientFactory, Limits, NodeId, ProcessFactory } from '../../engine
 import type { Latency, NetworkOptions } from '../../engine/network/index.js'
 import type { Workload } from './workload.js'
 import type { SetUp } from './set-up.js'
+import type { Origin } from '../../checks/check/origin.js'
 
 /** Values that `--set key=value` can change. @public */
 export type Parameters = Readonly<Record<string, number | string | boolean>>
@@ -98,8 +99,8 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
   readonly hasOtherServers?: true
   /** The nodes through which the grader of a lab speaks. Pictures show only their messages to and from the other nodes. @internal */
   readonly grader?: readonly NodeId[]
-  /** An error whose stack has the line of the scenario. @internal */
-  readonly origin?: Error
+  /** The line that lists the checks. @internal */
+  readonly origin?: Origin
   /** Set by `story`. @internal */
   readonly story?: { readonly script: (sim: any) => unknown; readonly handsOver: boolean } | undefined
   /** States that a campaign must reach. */

@@ -4,8 +4,8 @@ import { frameOf } from '../../engine/input/index.js'
 const mark = Symbol.for('seedbed.origin')
 
 /** Records the calls that are creating a scenario, so that other threads can load its module. */
-export function withOrigin<T extends { readonly options: object }>(scenario: T, origin = new Error()): T {
-  Object.defineProperty(scenario.options, mark, { value: origin })
+export function withOrigin<T extends { readonly options: object }>(scenario: T): T {
+  Object.defineProperty(scenario.options, mark, { value: new Error() })
   return scenario
 }
 

@@ -8,6 +8,7 @@ import { validateParts } from './validate-parts.js'
 import type { Parameters, ScenarioOptions } from './options.js'
 import type { Built, Exchange, NodesOf, ProcessOf, Values } from './types.js'
 import type { ProcessFactory } from '../../engine/kernel/index.js'
+import { Origin } from '../../checks/check/origin.js'
 
 /**
  * A scenario: its processes, workload, faults and checks. `scenario` infers its type arguments.
@@ -106,32 +107,35 @@ export function scenario(definition: PlainScenario | ParametricScenario<Paramete
       `found ${shown(definition)}; expected { name, servers, duration, checks }`,
     )
   const { name, summary = '' } = definition
-  const origin = new Error()
+  const origin = new Origin()
   checkName(name)
   if ('build' in definition) {
     refuseUnknownFields(name, definition, fieldsOfParametric)
     const { parameters = {}, build, shrinks, choices } = definition
     assertFunction(`${name}.build`, build, '(parameters) => ({ servers, duration, checks })')
-    return withOrigin<Scenario>(
-      {
-        name,
-        summary,
-        parameters,
-        ...(shrinks && { shrinks: leastValues(shrinks, parameters, name) }),
-        ...(choices && { choices: checkedChoices(choices, parameters, name) }),
-        options: (given) => checked({ ...build({ ...parameters, ...given }), origin }, name),
-      },
-      origin,
-    )
+    return withOrigin<Scenario>({
+      name,
+      summary,
+      parameters,
+      ...(shrinks && { shrinks: leastValues(shrinks, parameters, name) }),
+      ...(choices && { choices: checkedChoices(choices, parameters, name) }),
+      options: (given) => checked({ ...build({ ...parameters, ...given }), origin }, name),
+    })
   }
   const options = checked({ ...definition, origin }, name, { name: true, summary: true })
-  return withOrigin({ name, summary, parameters: {}, options: () => options }, origin)
+  return withOrigin({ name, summary, parameters: {}, options: () => options })
 }
 
-/** @throws InputError unless it is a scenario */
-export function assertScenario(field: string, given: unknown): void {
-  if (typeof (given as Partial<Scenario> | undefined)?.options !== 'function')
-    throw new InputError(field, `found ${shown(given)}; expected the result of scenario(…)`)
+/** @throws InputError if the value is not a scenario */
+export function checkScenario(found: unknown, field = 'scenario'): asserts found is Scenario {
+  if (isScenario(found)) return
+  const what = found instanceof Promise ? 'a promise without await' : shown(found)
+  throw new InputError(field, `${what} is not a scenario; create one with scenario({ … })`)
+}
+
+export function isScenario(value: unknown): value is Scenario {
+  const { name, parameters, options } = (value ?? {}) as Partial<Scenario>
+  return typeof name === 'string' && typeof parameters === 'object' && typeof options === 'function'
 }
 
 /** @throws InputError unless it is a name for a scenario */

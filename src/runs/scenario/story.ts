@@ -2,7 +2,7 @@ import { assertFunction } from '../../checks/check/answers.js'
 import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
 import type { ScenarioOptions } from './options.js'
 import { withOrigin } from './origin.js'
-import { assertScenario, checkName, type Scenario } from './scenario.js'
+import { checkScenario, checkName, type Scenario } from './scenario.js'
 import type { Sim } from './sim.js'
 
 /** Options of `story`. @public */
@@ -38,7 +38,7 @@ export function story<P, N, C>(
   script: (sim: Sim<Scenario<P, N, C>>) => unknown,
   options: StoryOptions = {},
 ): Scenario<P, N, C> {
-  assertScenario('story', scenario)
+  checkScenario(scenario, 'story')
   assertFunction('story', script, 'async (sim) => { … }')
   refuseUnknownFields('story', options, { name: true, handOver: true })
   const { name = scenario.name, handOver = false } = options

@@ -6,11 +6,12 @@ import { adapted } from './adaptable.js'
 import { changed, isRule, withChosenRules } from './conformance.js'
 import { customFaultStates, DEFAULT_STATES, withDefaultChecks } from './default-checks.js'
 import type { Parameters, ScenarioOptions } from './options.js'
-import { assertScenario, checkName, configure, type Scenario } from './scenario.js'
+import { checkScenario, checkName, configure, type Scenario } from './scenario.js'
 import { withOtherFaults, withSettledFaults } from './settled-faults.js'
 import type { Exchange, Given, NameOf, NodesOf, ProcessOf } from './types.js'
 import { validateParts } from './validate-parts.js'
 import type { Workload } from './workload.js'
+import { Origin } from '../../checks/check/origin.js'
 
 /** The parts that a variant replaces. @public */
 export interface Replacement {
@@ -92,13 +93,13 @@ export function variant<
   [H] extends [never] ? C : Exchange<ProcessOf<H>, N>
 >
 export function variant(scenario: Scenario, replacement: Replacement): Scenario {
-  assertScenario('variant', scenario)
+  checkScenario(scenario, 'variant')
   refuseUnknownFields('variant', replacement, known)
   const { name = scenario.name } = replacement
   // The name becomes part of the names of files.
   if (typeof name !== 'string' || !/^[^/\\]+$/.test(name)) checkName(name)
   const parameters = configure(scenario, replacement.parameters ?? {})
-  const origin = new Error()
+  const origin = new Origin()
   const options: Scenario['options'] = (given) => {
     const own = scenario.options({ ...parameters, ...given })
     const { server, checks, customFaults, sometimes } = replacement
@@ -117,7 +118,7 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
     )
     return { ...whole, sometimes: statesOfVariant(own, whole, replacement) }
   }
-  return withOrigin<Scenario>({ ...scenario, name, parameters, options }, origin)
+  return withOrigin<Scenario>({ ...scenario, name, parameters, options })
 }
 
 /** Returns the states that a scenario with the same parts has, except that other processes and other faults need not reach all of them. */

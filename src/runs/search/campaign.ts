@@ -4,7 +4,6 @@ import {
   anything,
   callback,
   checkedOptions,
-  checkScenario,
   CODE,
   flag,
   hasMethod,
@@ -14,6 +13,7 @@ import {
   signal,
   whole,
 } from '../run/check-options.js'
+import { checkScenario } from '../scenario/scenario.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
 import { subjectOf } from '../run/simulate.js'
 import { addRun, addSmokeTest, emptyResult, type CampaignResult } from './campaign-result.js'

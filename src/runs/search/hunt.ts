@@ -3,7 +3,6 @@ import type { Mutant, Scenario } from '../scenario/index.js'
 import {
   callback,
   checkedOptions,
-  checkScenario,
   CODE,
   requiredMutant,
   type Rule,
@@ -11,6 +10,7 @@ import {
   signal,
   whole,
 } from '../run/check-options.js'
+import { checkScenario } from '../scenario/scenario.js'
 import { subjectOf } from '../run/simulate.js'
 import { Runner } from '../run/run.js'
 import { chosen, type Strategy } from '../run/strategies/index.js'

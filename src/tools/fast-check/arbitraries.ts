@@ -1,6 +1,7 @@
 import { type Arbitrary, integer, noShrink } from 'fast-check'
 import { InputError } from '../../engine/input/index.js'
-import { checkedOptions, checkScenario, CODE, hasMethod, optional } from '../../runs/run/check-options.js'
+import { checkedOptions, CODE, hasMethod, optional } from '../../runs/run/check-options.js'
+import { checkScenario } from '../../runs/scenario/scenario.js'
 import { drawPlan } from '../../runs/run/index.js'
 import { clientIds, configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import { pct, pos, swarm } from '../../runs/search/index.js'

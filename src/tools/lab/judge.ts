@@ -1,7 +1,7 @@
 import type { ProcessFactory } from '../../engine/kernel/index.js'
 import { run, type RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
-import { assertScenario } from '../../runs/scenario/scenario.js'
+import { checkScenario } from '../../runs/scenario/scenario.js'
 import { shrink } from '../../runs/search/index.js'
 import { crashingAfter, heard, type Heard, isConversation, wasInterrupted } from './conversation.js'
 import { checkProperty, type Property } from './lab.js'
@@ -84,7 +84,7 @@ async function judgeRuns(
   const seedOf = (index: number): number =>
     publicSeeds ? index : (options.seedOf?.(property, index) ?? index)
   const scenario = test(server)
-  assertScenario(`${property.name}.test`, scenario)
+  checkScenario(scenario, `${property.name}.test`)
   // Conversations happen without delays, which would change the meaning of their messages. Public seeds must keep their plans.
   const strategy = (isConversation(scenario) || publicSeeds) && { strategy: 'random' }
   const reached = new Set<string>()

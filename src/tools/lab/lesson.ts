@@ -1,7 +1,8 @@
 import { assertFunction, refusal, requirementOf } from '../../checks/check/answers.js'
 import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
 import type { Mutant, Scenario, Sim } from '../../runs/scenario/index.js'
-import { assertScenario } from '../../runs/scenario/scenario.js'
+import { checkScenario } from '../../runs/scenario/scenario.js'
+import { Origin } from '../../checks/check/origin.js'
 
 /** A question about the next step. */
 interface Question {
@@ -69,17 +70,18 @@ export function lesson<S extends Scenario>(
   })
   if (typeof options.title !== 'string')
     throw new InputError('lesson.title', `found ${shown(options.title)}; expected a text`)
-  assertScenario('lesson.scenario', options.scenario)
+  checkScenario(options.scenario, 'lesson.scenario')
   assertFunction('lesson', script, 'async (sim, say) => { … }')
   const play: Lesson['play'] = (sim, steps = Infinity, onStep) =>
     new Promise((resolve, reject) => {
       let said = 0
       const say: Say = async (caption, fact, question) => {
         checkStep(fact, question)
+        const origin = new Origin()
         const untrue = new Error(`step ${++said} is not true of the run: ${caption}`)
         // The faults and requests of this step take effect.
         await sim.step(0)
-        if (!isTrue(fact, said, untrue)) throw untrue
+        if (!isTrue(fact, said, origin)) throw untrue
         onStep?.(caption, question)
         // After the last requested step, the script waits for ever.
         if (said >= steps) await new Promise(() => resolve())
@@ -89,8 +91,7 @@ export function lesson<S extends Scenario>(
   return { ...options, play }
 }
 
-/** @param origin - an error whose stack has the line of the step */
-function isTrue(fact: () => unknown, step: number, origin: Error): boolean {
+function isTrue(fact: () => unknown, step: number, origin: Origin): boolean {
   try {
     return requirementOf(fact(), fact) === true
   } catch (error) {

@@ -1,6 +1,6 @@
 import { configure, type Parameters, type Scenario } from 'seedbed'
 import { InputError, unknownWord } from '../../engine/input/index.js'
-import { isScenario } from '../../runs/run/check-options.js'
+import { isScenario } from '../../runs/scenario/scenario.js'
 import { isInputError } from '../files/bad-input.js'
 import { errorText } from '../files/error-text.js'
 import { exported, loadModule } from './module.js'

@@ -1,6 +1,7 @@
 import { type Scenario, type Sim, story, type StoryOptions } from 'seedbed'
 import { InputError, shown } from '../../engine/input/index.js'
-import { checkScenario, record } from '../../runs/run/check-options.js'
+import { record } from '../../runs/run/check-options.js'
+import { checkScenario } from '../../runs/scenario/scenario.js'
 
 /** Reads the arguments of `simTest`. The runner and the command both need them. @throws InputError */
 export function readSimTest<O>(given: readonly unknown[]): { name: string; scenario: Scenario; options: O } {

@@ -8,12 +8,12 @@ import {
   anything,
   callback,
   checkedOptions,
-  checkScenario,
   type Rule,
   seedsIn,
   text,
   wholeNumber,
 } from '../../runs/run/check-options.js'
+import { checkScenario } from '../../runs/scenario/scenario.js'
 import { hostsPrograms } from '../../runs/run/programs.js'
 import type { Given } from '../../runs/scenario/types.js'
 import { callingFile, plainPath } from '../campaign/home.js'

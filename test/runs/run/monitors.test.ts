@@ -275,7 +275,11 @@ describe('what a check returns', () => {
   })
 
   it('is a condition for predicates: a name counts as true, nothing and 0 as false', async () => {
-    const checks = [always('named', said('n1')), eventually('listed', said(['n1'])), never('counted', said(0))]
+    const checks = [
+      always('named', said('n1')),
+      eventually('listed', said(['n1'])),
+      never('counted', said(0)),
+    ]
     expect((await run(ticking(checks), { seed: 1 })).violations).toEqual([])
   })
 })

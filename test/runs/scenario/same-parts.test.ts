@@ -82,8 +82,8 @@ it.each([
 })
 
 it.each([
-  [() => variant(parts, {}), 'expected the result of scenario(…)'],
-  [() => story(parts, async () => {}), 'expected the result of scenario(…)'],
+  [() => variant(parts, {}), 'is not a scenario'],
+  [() => story(parts, async () => {}), 'is not a scenario'],
   [() => variant(scenario({ ...parts, checks: [] }), { name: '../up' }), 'is not a name for a scenario'],
   [
     () => variant(scenario({ ...parts, checks: [] }), { workload: () => [] }).options({}),

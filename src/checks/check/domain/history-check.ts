@@ -7,6 +7,7 @@ import { statusOf } from '../confirmed.js'
 import { sentenceFrom } from '../finding.js'
 import { orFalse } from '../judged.js'
 import { unknownOperation } from '../model.js'
+import { Origin } from '../origin.js'
 
 /** Options of checks that judge the operations of clients. @public */
 export interface HistoryCheckOptions {
@@ -107,7 +108,7 @@ export function historyCheck(
     isUsable(operation)
   return {
     name,
-    origin: new Error(),
+    origin: new Origin(),
     needsClients: true,
     reaches: [
       sometimes(`an answer that ${name} can judge`, () => ({

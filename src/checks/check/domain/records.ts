@@ -6,6 +6,7 @@ import { InputError, shown } from '../../../engine/input/index.js'
 import { ANYTHING, assertOptions } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import { domainResult, historyCheck, type Problem } from './history-check.js'
+import { Origin } from '../origin.js'
 
 /**
  * Checks that no two records in these files have the same key, on any disk. A record counts from the moment in which it is written, and
@@ -31,7 +32,7 @@ export function recordedOnce<R = any>(files: string | readonly string[], key: (r
   const all = [files].flat()
   return {
     name: `${all.join('-or-')}-recorded-once`,
-    origin: new Error(),
+    origin: new Origin(),
     reaches: [
       sometimes(`a record in ${all.join(' or ')}`, () => ({
         wrote: (node) => all.some((file) => hasKey(node.readDisk<R>(file), key)),
@@ -192,7 +193,7 @@ export function leadsToRecord<R = any>(
   return {
     name,
     fairPhase: within,
-    origin: new Error(),
+    origin: new Origin(),
     reaches: [
       sometimes(`a record in ${from}`, () => ({ wrote: (node) => hasKey(node.readDisk<R>(from), key) })),
     ],
@@ -268,7 +269,7 @@ export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Ch
   key = giving(key, KEY)
   return {
     name: `${kind}-at-most-once`,
-    origin: new Error(),
+    origin: new Origin(),
     reaches: [
       sometimes(`a note of the kind ${kind}`, () => ({
         kinds: [kind],

@@ -10,6 +10,7 @@ import { Work } from './shrinking.js'
 import { assertHistory } from '../assert-history.js'
 import { assertOptions, BOOLEAN, STEPS } from '../assert-options.js'
 import { type Check, type CheckResult, PASS, type RunEnd } from '../check.js'
+import { Origin } from '../origin.js'
 
 /** Options of {@link checkLinearizability}. @public */
 export interface LinearizabilityOptions {
@@ -176,7 +177,7 @@ export function linearizable<S, I, O>(model: Model<S, I, O>, options: Linearizab
   }
   return {
     name: 'linearizable',
-    origin: new Error(),
+    origin: new Origin(),
     needsClients: true,
     judgesEarly: true,
     modelName: model.name,

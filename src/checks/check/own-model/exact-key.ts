@@ -19,7 +19,7 @@ export class ExactKeys {
   }
 
   private kindOf(value: object, type: object): string {
-    const text = value instanceof Date || value instanceof RegExp ? structureKey(value) : ''
+    const text = 'getTime' in value || value instanceof RegExp ? structureKey(value) : ''
     return `${this.numberOf(hasPrivateFields(type) ? value : type)}/${text}`
   }
 

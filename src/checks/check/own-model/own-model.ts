@@ -141,7 +141,7 @@ class OwnModel {
   private identityOf(state: unknown): string | number {
     const { model } = this
     const identity = model.identity
-      ? this.asking('identity', () => partOf(model.identity!(state))!)
+      ? this.asking('identity', () => partOf(model.identity!(state)))
       : structureKey(state)
     if (this.hasMerged) return identity
     const earlier = this.byIdentity.get(identity)

@@ -11,6 +11,7 @@ import { canJudge, orFalse } from '../../../checks/check/judged.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { InputError, shown } from '../../../engine/input/index.js'
 import { confirmation, listOf, promisesIn, textOfKey } from './keeps-confirmed.js'
+import { Origin } from '../../../checks/check/origin.js'
 
 /** A message that a server has received, as the delivery checks see it. @public */
 export interface SentMessage {
@@ -101,7 +102,7 @@ export function deliveryChecks<M extends SentMessage>(delivery: Delivery<M>): De
     waits = (seen: Deliveries<M>): boolean => seen.waits(),
   ): Check => ({
     name,
-    origin: new Error(),
+    origin: new Origin(),
     fairPhase: within,
     reaches: [needs],
     monitor(run) {

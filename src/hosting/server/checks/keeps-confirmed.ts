@@ -4,6 +4,7 @@ import { withSourceOf } from '../../../checks/check/function-source.js'
 import { type Check, PASS, type RunView, type Sometimes } from '../../../checks/check/index.js'
 import { canJudge } from '../../../checks/check/judged.js'
 import type { Operation } from '../../../checks/history/index.js'
+import { Origin } from '../../../checks/check/origin.js'
 
 /** Options of `keepsConfirmed`. @public */
 export interface KeepsConfirmedOptions {
@@ -41,7 +42,7 @@ export function keepsConfirmed(name: string, options: KeepsConfirmedOptions): Ch
   const { describe = (key) => `${key} was confirmed, but the server does not have it` } = options
   return {
     name,
-    origin: new Error(),
+    origin: new Origin(),
     fairPhase: within,
     needsClients: true,
     reaches: [confirmation(name, confirmed)],

@@ -7,6 +7,7 @@ import { Describer } from './describe.js'
 import { Independence, Successors } from './successors.js'
 import { Renaming } from './renaming.js'
 import { WorldSpace } from './world-space.js'
+import { Origin } from '../../../checks/check/origin.js'
 
 /** A model of processes, for `explore` and for tests. @public */
 export interface WorldModel extends Model<WorldState, WorldAction> {
@@ -36,7 +37,7 @@ export function worldModel(options: WorldModelOptions): WorldModel {
   checkWorldOptions(options)
   for (const operations of options.clients?.operations ?? [])
     for (const operation of operations) seal(operation)
-  const properties = checkedProperties(options.properties, new Error())
+  const properties = checkedProperties(options.properties, new Origin())
   const budgets = new Budgets(options.budgets ?? {})
   const partsOf = (keepsOrder: boolean): Parts => {
     const space = new WorldSpace(options, budgets, keepsOrder)

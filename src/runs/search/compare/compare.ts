@@ -4,7 +4,6 @@ import { InputError } from '../../../engine/input/index.js'
 import {
   callback,
   checkedOptions,
-  checkScenario,
   CODE,
   optional,
   required,
@@ -13,6 +12,7 @@ import {
   signal,
   whole,
 } from '../../run/check-options.js'
+import { checkScenario } from '../../scenario/scenario.js'
 import { chosen, type Strategy } from '../../run/strategies/index.js'
 import { Runner } from '../../run/run.js'
 import { subjectOf } from '../../run/simulate.js'

@@ -9,7 +9,7 @@ import {
   mutated,
 } from '../../scenario/index.js'
 import type { Plan, RunResult } from '../../run/index.js'
-import { checkScenario } from '../../run/check-options.js'
+import { checkScenario } from '../../scenario/scenario.js'
 import { hostsPrograms } from '../../run/programs.js'
 import { run, type RunOptions } from '../../run/run.js'
 import { differingField, type Divergence, divergenceOf } from './divergence.js'

@@ -1,6 +1,6 @@
 /** The tasks of a campaign that load its scenario. Each is a `Task` of a thread. */
 import { findSharing, runCandidate, type Sharing, type Signal } from 'seedbed/search'
-import { isScenario } from '../../../runs/run/check-options.js'
+import { isScenario } from '../../../runs/scenario/scenario.js'
 import type { Reference } from '../../files/reference.js'
 import { leftOpen } from '../../load/left-open.js'
 import { importAgain, loadModule } from '../../load/module.js'
