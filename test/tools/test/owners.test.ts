@@ -48,9 +48,12 @@ function testFile(path: string): string {
   return file
 }
 
+/** Hides the module of a scenario, so that a failure starts no thread. */
+const homeless = (of: Scenario): Scenario => ({ ...of, options: (parameters) => of.options(parameters) })
+
 /** Runs a test with one seed, and returns its message. */
 const outcome = (of: Scenario, file: string, options: AssertPassesOptions = {}): Promise<string> =>
-  assertPasses(of, { seeds: 1, shrink: 0, report: false, file, ...options }).then(
+  assertPasses(homeless(of), { seeds: 1, shrink: 0, report: false, file, ...options }).then(
     () => 'passes',
     (error: Error) => error.message,
   )

@@ -27,7 +27,11 @@ const clock = { now: performance.now.bind(performance) }
 const library = Object.assign(() => undefined, { jitter: () => random() })
 
 let counter = 0
-const counting = (): Scenario => sending(() => counter++)
+/** Has no known module, so that a failure starts no thread. */
+function counting(): Scenario {
+  const of = sending(() => counter++)
+  return { ...of, options: (parameters) => of.options(parameters) }
+}
 
 function caching(): Scenario {
   const cache = new Set<string>()
@@ -47,7 +51,6 @@ describe('a pass that does not repeat', () => {
     ],
     ['a saved Date.now that rarely matters', sending(() => now() > 0), /Date\.now\(\) \(repeat\.test\.ts:/],
     ['a bound performance.now', sending(() => clock.now() > 0), /performance\.now\(\) \(repeat\.test\.ts:/],
-    ['a counter', counting(), /counter \(.*repeat\.test\.ts\) outlives a run/],
     ['a cache that only the first run fills', caching(), /cache \(.*repeat\.test\.ts\) outlives a run/],
     [
       'a workload that draws by itself',
@@ -72,7 +75,9 @@ describe('a pass that does not repeat', () => {
     const file = join(folder, 'none.test.ts')
     const { verdict, findings } = await judgeCampaign(counting(), { seeds: 1 })
     expect([verdict, findings[0].violation.check]).toEqual(['fail', 'determinism'])
-    await expect(assertPasses(counting(), { seeds: 1, file })).rejects.toThrow('violates determinism')
+    await expect(assertPasses(counting(), { seeds: 1, file })).rejects.toThrow(
+      /determinism.*counter \(.*\) outlives a run/,
+    )
     await expect(holds(fc.sample(planFor(counting()), { numRuns: 1, seed: 1 })[0])).rejects.toThrow(
       'determinism',
     )
