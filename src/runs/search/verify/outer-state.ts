@@ -227,7 +227,9 @@ export class OuterState {
 
   /** Returns the original numbers, texts and booleans, each with the name of its variable or field. */
   values(): (readonly [name: string, value: unknown])[] {
-    const fields = [...this.holders.values()].flatMap(({ name, contents }) =>
+    // The stack of an error depends on who has loaded a module.
+    const holders = [...this.holders].filter(([object]) => !(object instanceof Error))
+    const fields = holders.flatMap(([, { name, contents }]) =>
       contents.entries.flatMap(([key, value]) =>
         typeof key === 'string' ? [[`${name}.${key}`, value] as const] : [],
       ),
