@@ -74,6 +74,7 @@ function objectKey(value: object): string {
 function textOf(value: object): string {
   if (isPlain(value) || ArrayBuffer.isView(value)) return ''
   if (value instanceof ArrayBuffer) return structureKey(new Uint8Array(value))
-  const text: unknown = Object.keys(value).length === 0 ? (value as { toString?(): unknown }).toString?.() : undefined
+  const text: unknown =
+    Object.keys(value).length === 0 ? (value as { toString?(): unknown }).toString?.() : undefined
   return typeof text === 'string' && text !== '[object Object]' ? `T${structureKey(text)}` : ''
 }

@@ -97,7 +97,12 @@ export class Monitors {
       this.addHooks(watcher, false)
       const waits = waitsOf(check, monitor, run)
       if (waits)
-        this.hooks.waits.push({ watcher, isOfState: false, judge: Reflect.get(monitor, 'waits') ?? waits, call: waits })
+        this.hooks.waits.push({
+          watcher,
+          isOfState: false,
+          judge: Reflect.get(monitor, 'waits') ?? waits,
+          call: waits,
+        })
       if (monitor.operates) this.operating.push(monitor.operates.bind(monitor))
     }
     for (const state of sometimes) {

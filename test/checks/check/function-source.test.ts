@@ -39,5 +39,5 @@ it.each([
   [maySay, false, "n => n.role !== 'leader' || n.stock >= 0"],
   [maySay, false, 'run => run.history.every((one) => one.ok)'],
 ])('%$: a rule reads a source', (rule, expected, source) => {
-  expect(rule({ toString: () => source }), source).toBe(expected)
+  expect(rule({ toString: () => source } as never), source).toBe(expected)
 })
