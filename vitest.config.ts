@@ -59,7 +59,7 @@ export default defineConfig({
           name: 'unit',
           tags,
           setupFiles,
-          include: ['{test,servers,protocols,scenarios,studio}/**/*.test.ts'],
+          include: ['{test,servers,protocols,scenarios,studio}/**/*.test.{ts,js}'],
           exclude: ['test/e2e/**', ...inBrowser, ...rules],
           // Files share a process, as scenarios do in a campaign: what one of them leaves behind fails another.
           // Loading the library anew for each cost more than most of them.

@@ -39,7 +39,7 @@ describe('a model is refused', () => {
     ['a list with null', { steps: (...given) => [registerWith(null)(...given)] }],
   ])('if its step returns %s', (_, model) => {
     const message =
-      /^the model own accepts an answer that nobody could have given: .* See own-model.test.ts:\d+$/
+      /^the model own accepts an answer that nobody could have given: .* See own-model.test.js:\d+$/
     expect(() => verdictOf(stale, model)).toThrow(message)
   })
 
