@@ -62,10 +62,9 @@ function statesOf(options: ScenarioOptions): readonly Sometimes[] {
   const { clients, checks, faults = [], story, defaultChecks } = options
   // A story alone decides what happens in its runs.
   if (story?.handsOver === false) return []
-  const ofChecks = checks.flatMap(({ reaches = [] }) => reaches)
   const answers = clients === undefined ? [] : [answered]
-  if (defaultChecks === false)
-    return [...ofChecks, ...(checks.some(({ needsClients }) => needsClients) ? answers : [])]
+  if (defaultChecks === false) return checks.some(({ needsClients }) => needsClients) ? answers : []
+  const ofChecks = checks.flatMap(({ reaches = [] }) => reaches)
   const hasFaults = !Array.isArray(faults) || faults.length > 0
   return [...ofChecks, ...(hasFaults ? [touched] : []), ...answers, ...customFaultStates(options)]
 }
