@@ -16,7 +16,7 @@ export class UnusableCheck extends Error {
 export class WrongAnswer extends UnusableCheck {
   constructor(answer: unknown, expected: string) {
     super(`returned ${describeAnswer(answer)}; expected ${expected}`)
-    // This error replaces whatever the promise rejects with.
+    // A later rejection of the promise would only hide this error.
     if (isPromise(answer)) answer.then(undefined, () => undefined)
   }
 }

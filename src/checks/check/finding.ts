@@ -11,8 +11,8 @@ import {
 const EXPECTED = 'a sentence that says what is violated'
 
 /**
- * Returns the sentence that a function has found, like `findingOf`. `false` means that all is well here, and the opposite in `ensure`. So the first
- * `false` of a run is compared with the source of the function.
+ * Reads the answers of one check during a run, like `findingOf`. Here `false` means that all is well, and in `ensure` it means the opposite. So
+ * the first `false` of each function is compared with its source.
  */
 export class Findings {
   private readonly doubted = new Set<string>()
@@ -32,7 +32,7 @@ export class Findings {
     this.doubt(`has no function with a return, so it can report nothing. Return ${EXPECTED}`)
   }
 
-  doubt(sentence: string): void {
+  private doubt(sentence: string): void {
     this.doubted.add(sentence)
   }
 

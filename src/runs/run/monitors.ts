@@ -54,7 +54,7 @@ export class Monitors {
   readonly reached = new Set<string>()
   /** The states that are recognised by notes which the processes need not write. */
   readonly optionalStates: string[] = []
-  /** What may be a mistake in the story, as sentences. */
+  /** Sentences about possible mistakes in the story. */
   readonly ofStory = new Set<string>()
   /** The error of the first check that returned a value of the wrong type. The run cannot be judged. */
   unusable: InputError | undefined
@@ -283,12 +283,13 @@ export class Monitors {
 
   /** Returns what may be a mistake in the checks, as sentences. A violation shows that they can fail. */
   doubts(): { readonly doubts?: readonly string[] } {
+    if (this.violations.length > 0) return {}
     const isMissing = (state: string): boolean => this.states.includes(state) && !this.reached.has(state)
     const doubts = [
       ...this.checks.flatMap((check) => check.doubts(this.notedKinds, isMissing)),
       ...this.ofStory,
     ]
-    return doubts.length === 0 || this.violations.length > 0 ? {} : { doubts: [...new Set(doubts)] }
+    return doubts.length === 0 ? {} : { doubts: [...new Set(doubts)] }
   }
 
   /**

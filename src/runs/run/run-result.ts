@@ -48,7 +48,7 @@ export interface RunResult {
   readonly smoke?: SmokeFindings
   /** The lines of a story that should hold or lose messages, and have stopped none. @internal */
   readonly idleRules?: readonly string[]
-  /** What may be a mistake in a check, such as a function that has only returned undefined. @internal */
+  /** Sentences about possible mistakes in checks, such as a function that has only returned undefined. @internal */
   readonly doubts?: readonly string[]
   readonly faults: FaultCounts
   /** The kinds of faults in the plan that the protocol does not claim to survive. Consider them when you read the verdict. */

@@ -83,7 +83,10 @@ export class Watcher<M extends Monitor | SometimesMonitor> {
         throw new UnusableCheck(
           'can never be reached, because its function has no return; expected true or false',
         )
-      // A check without hooks may only need the fair phase.
-    } else if (hooks.length > 0 || !(this.given as Check).fairPhase) this.findings.expectAnswer(hooks)
+      return
+    }
+    // A check may only keep the fair phase going.
+    const onlyWaits = 'waits' in this.monitor || (hooks.length === 0 && (this.given as Check).fairPhase)
+    if (!onlyWaits) this.findings.expectAnswer(hooks)
   }
 }

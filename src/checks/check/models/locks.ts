@@ -1,4 +1,5 @@
 import { type Model, unknownOperation } from '../model.js'
+import { proven } from './collections.js'
 
 /** Inputs of {@link mutex}. With `owner`, only the owner can release the mutex. @public */
 export type MutexInput = { f: 'acquire' | 'release'; owner?: string | number }
@@ -14,7 +15,7 @@ export type MutexInput = { f: 'acquire' | 'release'; owner?: string | number }
  * @public
  */
 export function mutex(): Model<string, MutexInput, unknown> {
-  return {
+  return proven({
     name: 'mutex',
     init: () => 'free',
     step(state, input, output) {
@@ -26,7 +27,7 @@ export function mutex(): Model<string, MutexInput, unknown> {
       return succeeds ? (input.f === 'acquire' ? held : 'free') : undefined
     },
     pure: (_input, output) => output === false,
-  }
+  })
 }
 
 /** Inputs of {@link fencedLock}. @public */
@@ -49,7 +50,7 @@ export interface FencedLockState {
  * @public
  */
 export function fencedLock(): Model<FencedLockState, FencedLockInput, number> {
-  return {
+  return proven({
     name: 'fenced-lock',
     init: () => ({ held: false, token: -Infinity }),
     step({ held, token }, input, output) {
@@ -64,5 +65,5 @@ export function fencedLock(): Model<FencedLockState, FencedLockInput, number> {
       return output > token ? { held: true, token: output } : undefined
     },
     identity: ({ held, token }) => (held ? `held ${token}` : `free ${token}`),
-  }
+  })
 }

@@ -139,7 +139,7 @@ export function multiRegister(
   options: { initial?: unknown } = {},
 ): Model<Readonly<Record<string, unknown>>, MultiRegisterInput, readonly RegisterStep[]> {
   const initial = initialOf('multiRegister', options)
-  return {
+  return proven({
     name: 'multi-register',
     init: () => ({}),
     step(state, input, output) {
@@ -157,7 +157,7 @@ export function multiRegister(
       return output === undefined || misfitOfSteps(input.value, output) === undefined ? next : undefined
     },
     pure: (input) => input.value.every(([f]) => f === 'r'),
-  }
+  })
 }
 
 /** Inputs of {@link kv}. @public */
@@ -278,7 +278,7 @@ export type CounterInput = { f: 'add'; value: number } | { f: 'add-and-get'; val
 export function counter(options: { initial?: number } = {}): Model<number, CounterInput, number> {
   assertOptions('counter', options, { initial: NUMBER })
   const { initial = 0 } = options
-  return {
+  return proven({
     name: 'counter',
     init: () => initial,
     step(count, input, output) {
@@ -294,5 +294,5 @@ export function counter(options: { initial?: number } = {}): Model<number, Count
       }
     },
     pure: (input) => input.f === 'read',
-  }
+  })
 }

@@ -1,0 +1,105 @@
+/** Checks that may be right get a warning if all runs leave a doubt. Checks that are right in an unusual way get none. */
+import assert from 'node:assert'
+import { expect, it } from 'vitest'
+import { callers, run, scenario, services, story } from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
+import { always, atMostOnce, eventually, invariant, linearizable, monitor, never } from 'seedbed/check'
+
+const shop = (env) => ({
+  stock: 1,
+  title: 'two words',
+  orders: [],
+  start: () => env.note('opened', 1),
+  serve: () => 'ok',
+})
+const withChecks = (...checks) =>
+  scenario({
+    name: 'shop',
+    servers: services({ shop }),
+    clients: callers('shop', { count: 1, requests: 1, request: () => 1 }),
+    duration: 100,
+    checks,
+  })
+const own = (hooks) => ({ name: 'own', monitor: () => hooks })
+const first = ({ nodes }) => nodes[0].process
+const seen = []
+
+it.each([
+  [always('own', (moment) => first(moment).stock), 'which count as true'],
+  [eventually('own', (moment) => first(moment).title), 'which count as true'],
+  [never('own', (moment) => first(moment).isBroken), 'has only returned undefined'],
+  [invariant('own', () => (node) => node.incarnation > 1), 'false, which means here that the property holds'],
+  [invariant('own', () => (node) => { seen.push(node) }), 'has no function with a return'], // prettier-ignore
+  [own({}), 'has no function with a return'],
+  [own({ sent: () => undefined, finish: () => 'wrong' }), 'has the function finish, which nothing calls'],
+  [own({ kinds: ['opend'], noted: () => 'wrong' }), 'no process has noted opend'],
+  [
+    monitor('own', { start: 'a', states: { a: { on: { opend: { wrong: 'x' } } } } }),
+    'no process has noted opend',
+  ],
+  [atMostOnce('opend', (key) => key), 'no run has reached a note of the kind opend'],
+  [linearizable({ name: 'own', init: () => 0, step: (n) => n + 1 }), 'its model accepts any answer'],
+])('a suspicious check passes with a doubt: %#', async (check, doubt) => {
+  const { verdict, doubts } = await run(withChecks(check), { seed: 1 })
+  expect([verdict, doubts]).toEqual(['pass', [expect.stringContaining(doubt)]])
+  expect(doubts[0]).toMatch(/See warnings\.test\.js:\d+$/)
+})
+
+class Counter {
+  count = 0
+  sent() {
+    return this.add()
+  }
+  add() {
+    return ++this.count > 99 && 'too many'
+  }
+}
+
+it.each([
+  never('own', ({ nodes }) => nodes.find(({ up }) => !up)),
+  eventually('own', ({ nodes }) => nodes.find(({ up }) => up)?.id),
+  invariant(
+    'own',
+    () =>
+      ({ incarnation }) =>
+        incarnation > 1 && 'it has restarted',
+  ),
+  invariant('own', () => ({ incarnation }) => { assert.ok(incarnation < 2) }), // prettier-ignore
+  { name: 'own', monitor: () => new Counter() },
+  { name: 'own', fairPhase: 10, monitor: () => ({}) },
+])('a right check passes without one: %#', async (check) => {
+  const { verdict, doubts } = await run(withChecks(check), { seed: 1 })
+  expect([verdict, doubts]).toEqual(['pass', undefined])
+})
+
+it.each([
+  [own({ sent() {}, recieved: () => 'wrong' }), 'did you mean "received"?'],
+  [own({ sent() {}, onEnd: () => 'wrong' }), '"onEnd" is not a function of a monitor'],
+  [{ name: 'own', monitor: async () => ({ end: () => 'wrong' }) }, 'returned a promise'],
+  [monitor('own', { start: 'a', states: { a: { Hot: true } } }), 'did you mean "hot"?'],
+])('a part that nothing would call is refused: %#', async (check, message) => {
+  await expect(run(withChecks(check), { seed: 1 })).rejects.toThrow(message)
+})
+
+it('a story warns of a stored list that is empty', async () => {
+  const { doubts } = await run(
+    story(withChecks(), (sim) => sim.until(() => sim.node('shop').process.orders)),
+    { seed: 1 },
+  )
+  expect(doubts).toEqual([
+    expect.stringMatching(/^an empty list counts as true.* at warnings\.test\.js:\d+$/),
+  ])
+})
+
+it('a campaign shows a doubt only if all its runs have it', async () => {
+  const warningsOf = async (chance) => {
+    const noting = (env) => ({ start: () => env.random('coin').chance(chance) && env.note('sold', 1) })
+    const checks = [atMostOnce('sold', (key) => key)]
+    const given = scenario({ name: 'shop', servers: services({ noting }), duration: 10, checks })
+    return (await judgeCampaign(given, { seeds: 10 })).warnings
+  }
+  expect(await warningsOf(0)).toEqual([
+    expect.stringContaining('the check sold-at-most-once has judged nothing'),
+  ])
+  expect(await warningsOf(0.5)).toEqual([])
+})
