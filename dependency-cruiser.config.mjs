@@ -121,7 +121,7 @@ const modulesOf = {
     // Reads and writes the files of users.
     files: ['input', 'search', 'report'],
     // Loads the modules of users.
-    load: ['input', 'run', 'machine', 'node', 'report', 'files'],
+    load: ['input', 'scenario', 'run', 'machine', 'node', 'report', 'files'],
     // Runs a campaign and gives its verdict. The command and the adapters display it.
     campaign: [
       ...['input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],

@@ -165,7 +165,10 @@ const ways = {
     exploring: (holds) => explore.exploring(flips({ holds })).next().value.verdict,
     walk: (holds) => (explore.walk(flips({ holds }), { seed: 1, walks: 1 }).counterexample ? 'fail' : 'pass'),
     worldModel: (holds) => explore.explore(worldWith({ name: 'own', holds })).verdict,
-    judge: (judge) => graded(() => scenario({ ...parts, checks: [always('own', judge)] })),
+    judge: (judge) =>
+      graded((server) =>
+        scenario({ ...parts, servers: services({ shop: server }), checks: [always('own', judge)] }),
+      ),
   },
   forbidden: {
     never: checked((judge) => never('own', judge)),
@@ -270,7 +273,7 @@ const withoutJudge = `
 function exportedWays() {
   const read = (file) => readFileSync(root + file, 'utf8')
   const sources = ['src', 'servers'].flatMap((folder) =>
-    readdirSync(root + folder, { recursive: true })
+    readdirSync(root + folder, { recursive: true, encoding: 'utf8' })
       .filter((file) => file.endsWith('.ts') && !/(^|[\\/])test[\\/]/.test(file))
       .map((file) => read(`${folder}/${file}`)),
   )

@@ -1,9 +1,20 @@
 /** Checks that may be right get a warning if all runs leave a doubt. Checks that are right in an unusual way get none. */
 import assert from 'node:assert'
 import { expect, it } from 'vitest'
-import { callers, run, scenario, services, story } from 'seedbed'
+import { callers, run, scenario, services, story, variant } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
-import { always, atMostOnce, eventually, invariant, linearizable, monitor, never } from 'seedbed/check'
+import {
+  always,
+  atMostOnce,
+  checkLinearizability,
+  register,
+  eventually,
+  invariant,
+  linearizable,
+  monitor,
+  never,
+} from 'seedbed/check'
+import { conversation, judge } from 'seedbed/lab'
 
 const shop = (env) => ({
   stock: 1,
@@ -37,7 +48,7 @@ it.each([
     monitor('own', { start: 'a', states: { a: { on: { opend: { wrong: 'x' } } } } }),
     'no process has noted opend',
   ],
-  [atMostOnce('opend', (key) => key), 'no run has reached a note of the kind opend'],
+  [atMostOnce('opend', (key) => key), 'no run has reached the state "a note of the kind opend"'],
   [linearizable({ name: 'own', init: () => 0, step: (n) => n + 1 }), 'its model accepts any answer'],
 ])('a suspicious check passes with a doubt: %#', async (check, doubt) => {
   const { verdict, doubts } = await run(withChecks(check), { seed: 1 })
@@ -102,4 +113,33 @@ it('a campaign shows a doubt only if all its runs have it', async () => {
     expect.stringContaining('the check sold-at-most-once has judged nothing'),
   ])
   expect(await warningsOf(0.5)).toEqual([])
+})
+
+it('a small campaign warns if no client got an answer', async () => {
+  const refusing = () => ({ serve: () => Promise.reject(new Error('forbidden')) })
+  const given = variant(withChecks(), {
+    server: refusing,
+    checks: [{ name: 'own', fairPhase: 1, monitor: () => ({}) }],
+  })
+  expect((await judgeCampaign(given, { seeds: 2 })).warnings).toEqual([
+    expect.stringContaining('a client that was answered'),
+  ])
+})
+
+it('a history whose answers are in another field is refused', () => {
+  const read = { id: 0, process: 0, input: { f: 'read' }, result: 7, outcome: 'ok', invoked: 0, completed: 1 }
+  expect(() => checkLinearizability([read], register())).toThrow('found the field "result"')
+})
+
+it.each([
+  [() => withChecks(), 'never uses the solution'],
+  [
+    conversation(async ({ next, broken }) => void (next('n2', 'pong') || broken('no pong'))),
+    'next is not awaited',
+  ],
+  [conversation(async () => 'n1 does not answer'), 'n1 does not answer'],
+  [[], 'a list of one or more parts'],
+])('a property of a lab gives no points without a test of the solution: %#', async (test, problem) => {
+  const { message } = await judge({ name: 'own', points: 1, rule: '', test }, shop).catch((error) => error)
+  expect(message).toContain(problem)
 })

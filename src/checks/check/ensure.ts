@@ -1,4 +1,5 @@
 import { unknownWord } from '../../engine/input/index.js'
+import { containsAsync, HAS_ASYNC } from './function-source.js'
 import { type Check, type NodeView, PASS } from './check.js'
 import { conditionOf, UnusableCheck } from './answers.js'
 import { Origin } from './origin.js'
@@ -57,6 +58,7 @@ export function ensure<S extends object = Readonly<Record<string, any>>>(
           if (found === true) return undefined
           return found || `it is false after ${up ? `an event of ${id}` : `${id} went down`}`
         },
+        doubts: () => (containsAsync(condition) ? [HAS_ASYNC] : []),
         end: () =>
           hasJudged
             ? PASS

@@ -1,11 +1,12 @@
 import { findingOf, giving, UnusableCheck, WrongAnswer } from './answers.js'
 import {
+  containsAsync,
+  HAS_ASYNC,
   hasNoEffect,
   type Judge,
   lacksReturn,
   maySay,
   returnsOnlyFalse,
-  writesText,
 } from './function-source.js'
 
 const EXPECTED = 'a sentence that says what is violated'
@@ -26,6 +27,7 @@ export class Findings {
 
   /** Examines the functions that are all that a check has. @throws UnusableCheck if none can return or throw anything */
   expectAnswer(judges: readonly Judge[]): void {
+    if (judges.some(containsAsync)) this.doubt(HAS_ASYNC)
     if (!judges.every(lacksReturn)) return
     if (judges.length > 0 && judges.every(hasNoEffect))
       throw new UnusableCheck(`can find nothing, because its function has no return; expected ${EXPECTED}`)
@@ -51,15 +53,14 @@ export class Findings {
 }
 
 /**
- * Returns a function that asks a judge of the user, and gives its sentence or undefined. It is for a judge that has no other job.
+ * Returns a function that asks a judge of the user, and gives its sentence or undefined. `false` is refused, because it is what `output === expected` gives for a violation.
  * @internal
  */
 export function sentenceFrom<T>(judge: (given: T) => unknown): (given: T) => string | undefined {
   const ask = giving(judge, EXPECTED)
   return (given) => {
     const answer = ask(given)
-    if (answer === false && !writesText(judge))
-      throw new WrongAnswer(answer, `${EXPECTED}, or undefined if nothing is`)
+    if (answer === false) throw new WrongAnswer(answer, `${EXPECTED}, or undefined if nothing is`)
     return findingOf(answer)
   }
 }

@@ -96,13 +96,16 @@ const RESULT = String.raw`(\breturn|=>|&&|\|\||[?:])[\s(]*`
 const TEXT_AS_RESULT = new RegExp(`${RESULT}''`)
 const CALL_AS_RESULT = new RegExp(String.raw`${RESULT}[\w$.?!]+(?<!\.(every|some|includes|has))\(`)
 
-/** Returns whether a function contains a sentence that it may return, as `bad && 'oversold'` does. */
-export const writesText = remembered((judge) => TEXT_AS_RESULT.test(codeOf(judge)))
-
-/** Returns whether a function may return a sentence: its own, or that of another function, as in `bad && describe(node)`. */
+/** Returns whether a function may return a sentence, as `bad && 'oversold'` and `bad && describe(node)` do. */
 export const maySay = remembered(
-  (judge) => writesText(judge) || CALL_AS_RESULT.test(codeOf(judge)) || isNative(judge),
+  (judge) => TEXT_AS_RESULT.test(codeOf(judge)) || CALL_AS_RESULT.test(codeOf(judge)) || isNative(judge),
 )
+
+/** Returns whether a function contains an async one. In `list.every(async …)`, each promise counts as true. */
+export const containsAsync = remembered((judge) => /\basync\b/.test(codeOf(judge)))
+
+export const HAS_ASYNC =
+  'contains an async function. Its promise counts as true, and checks must answer at once'
 
 const isNative = (judge: Judge): boolean => String(judge).includes('[native code]')
 

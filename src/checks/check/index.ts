@@ -13,6 +13,7 @@ export {
   type RegisterView,
 } from './model.js'
 export * from './check.js'
+export * from './invariant.js'
 export { linearizable, type LinearizableOptions } from './linearizability/check-linearizability.js'
 export { recovers, type RecoversOptions } from './recovers.js'
 export { always, eventually, leadsTo, never, type LivenessOptions } from './properties.js'

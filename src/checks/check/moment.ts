@@ -63,7 +63,8 @@ export class Moments<P> {
     }
     const notes = this.notes.length === 0 ? NO_NOTES : this.notes
     if (notes !== NO_NOTES) this.notes = []
-    return { nodes: this.live, notes, now: this.run.now() }
+    const moment = { nodes: this.live, notes, now: this.run.now() }
+    return this.run.spy === undefined ? moment : this.run.spy(moment)
   }
 
   /** Returns whether the events of this node count. */

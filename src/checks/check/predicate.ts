@@ -1,4 +1,5 @@
 import { holds, requirementOf } from './answers.js'
+import { containsAsync, HAS_ASYNC } from './function-source.js'
 
 /** A predicate of the user during one run. It reads the answers, and remembers those that may be mistakes. */
 export class AskedPredicate<T> {
@@ -24,6 +25,7 @@ export class AskedPredicate<T> {
 
   /** Returns what is suspicious about its answers so far; see `Monitor.doubts`. */
   doubts(): string[] {
+    if (containsAsync(this.predicate)) return [HAS_ASYNC]
     if (this.hasOddValue)
       return ['returns values such as texts, numbers or lists, which count as true. Return true or false']
     // `find` returns undefined as long as all is well.

@@ -68,7 +68,7 @@ export class Watcher<M extends Monitor | SometimesMonitor> {
       ...uncalledMethods(this.monitor).map((name) => `has the function ${name}, which nothing calls`),
       ...(isUnheard ? [`has got no note: no process has noted ${[kinds].flat().join(' or ')}`] : []),
       ...(kind === undefined ? (reaches ?? []) : []).flatMap(({ name }) =>
-        isMissing(name) ? `has judged nothing: no run has reached ${name}` : [],
+        isMissing(name) ? `has judged nothing: no run has reached the state "${name}"` : [],
       ),
     ]
     if (found.length === 0) return found

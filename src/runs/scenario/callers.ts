@@ -1,4 +1,4 @@
-import { WITHOUT_STATE } from '../../checks/check/check.js'
+import { WITHOUT_STATE } from '../../checks/check/invariant.js'
 import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
 import {
   CallTimeoutError,

@@ -31,6 +31,10 @@ export function customFaultStates({ customFaults = [] }: ScenarioOptions): reado
 /** The names of the states that scenarios get by default. */
 export const DEFAULT_STATES: readonly string[] = [touched.name, answered.name]
 
+/** Returns whether a state is one of these, or that of a custom fault. */
+export const isDefaultState = (name: string): boolean =>
+  DEFAULT_STATES.includes(name) || /^a fault ".*" that had an effect$/.test(name)
+
 /**
  * Adds the default checks to a scenario, unless it opts out. The system must recover when the faults end. In a campaign, some fault must
  * take effect, some client must get an answer, and each check must have something to judge. A scenario that opts out needs an answer only if

@@ -1,15 +1,14 @@
 /**
  * Finds the fields that a user's check reads, and that no process has. Such a check often passes for ever. The checks get proxies for this, which
- * could change their results. So these runs are separate, and their verdicts are ignored.
+ * could change their results. The proxies also find the mistakes of `Misuses`. So these runs are separate, and their verdicts are ignored.
  */
 import type { Check, Monitor, NodeView, RunView } from '../../checks/check/index.js'
-import { frameOf, placeOf } from '../../engine/input/index.js'
-import { isOwnCode, packageFolderOf } from '../../engine/kernel/own-code.js'
 import { drawPlan } from '../run/plan.js'
 import { hostsPrograms } from '../run/programs.js'
 import { simulate, subjectOf } from '../run/simulate.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import type { UnknownField } from './campaign-result.js'
+import { Misuses, NODE, readerOf } from './misuses.js'
 
 /** The largest number of runs that wait for a process to get a field. */
 const MOST_RUNS = { processes: 20, programs: 2 }
@@ -23,11 +22,14 @@ export async function findUnknownFields(
   options: { readonly parameters?: Parameters; readonly mutant?: Mutant },
 ): Promise<UnknownField[]> {
   const reads = new Reads()
-  const most = MOST_RUNS[hostsPrograms(subjectOf(scenario, options).parts) ? 'programs' : 'processes']
+  const hasPrograms = hostsPrograms(subjectOf(scenario, options).parts)
+  const most = MOST_RUNS[hasPrograms ? 'programs' : 'processes']
   for (let seed = 0; seed === 0 || (seed < most && reads.unknown().length > 0); seed++) {
     const subject = subjectOf(scenario, options)
     const { parts } = subject
-    const checks = parts.checks.filter(mayReadFields).map((check) => reads.watched(check))
+    const checks = parts.checks
+      .filter((check) => mayReadFields(check) || (!hasPrograms && isHandWritten(check)))
+      .map((check) => reads.watched(check))
     if (checks.length === 0) break
     const watched = { ...subject, parts: { ...parts, checks, sometimes: [] } }
     await simulate(watched, drawPlan(parts, seed), seed, { quiet: true }).catch(() => undefined)
@@ -41,6 +43,17 @@ function mayReadFields(check: Check): boolean {
     check.baseline === undefined &&
     (check.readsNodes === true || /\bprocess\b/.test(check.monitor.toString()))
   )
+}
+
+/** Selects the objects `{ name, monitor }` of the user. Ready checks know their line, and those of protocols have a kind. */
+const isHandWritten = ({ name, kind, origin, baseline }: Check): boolean =>
+  (kind ?? origin ?? baseline) === undefined && name !== 'recovers'
+
+/** The first argument of the hooks that get no node. */
+const GIVEN: Readonly<Record<string | symbol, string | undefined>> = {
+  sent: 'a message',
+  received: 'a message',
+  end: 'the end of the run',
 }
 
 interface Miss {
@@ -59,13 +72,22 @@ class Reads {
   private readonly informed = new Set<string>()
   private readonly fieldsOfServers = new Set<string>()
   private readonly sources = new Set<string>()
+  /** By the name of their check. The checks of protocols have none, because deep proxies are slow. */
+  private readonly misuses = new Map<string, Misuses>()
   private readonly seen = new WeakSet<object>()
 
   watched(check: Check): Check {
+    if (check.kind === undefined && !this.misuses.has(check.name))
+      this.misuses.set(check.name, new Misuses(check.name))
     return { ...check, name: check.name, monitor: (run) => this.monitorOf(check, run) }
   }
 
   unknown(): UnknownField[] {
+    const sentences = [...this.misuses.values()].flatMap((misuses) => misuses.sentences())
+    return [...this.unknownOfProcesses(), ...sentences.map((message) => ({ message, isBlind: false }))]
+  }
+
+  private unknownOfProcesses(): UnknownField[] {
     return [...this.misses.values()].flatMap(({ check, path, place }) => {
       if (place === undefined || this.known.has(path) || this.isAssigned(path)) return []
       const others = [...this.fieldsOfServers].slice(0, 12).join(', ')
@@ -85,13 +107,22 @@ class Reads {
 
   private monitorOf(check: Check, run: RunView): Monitor {
     const spy = this.spyOf(check.name)
-    const views = new Map(
-      run.nodes.map((node) => [
-        node,
-        new Proxy(node, { get: (_, key) => (key === 'process' ? spy(node.process, '') : bound(node, key)) }),
-      ]),
+    const misuses = this.misuses.get(check.name)
+    const viewOf = (node: NodeView): NodeView => {
+      const get = (_: object, key: string | symbol): unknown => {
+        if (key === 'process') return spy(node.process, '')
+        return key === 'readDisk' && misuses ? diskOf(node, misuses) : bound(node, key)
+      }
+      const view = new Proxy(node, { get })
+      return misuses?.own(view, NODE) ?? view
+    }
+    const views = new Map(run.nodes.map((node) => [node, viewOf(node)]))
+    const monitor = check.monitor(
+      Object.create(run, {
+        nodes: { value: [...views.values()] },
+        spy: { value: misuses && ((moment: object) => misuses.own(moment, 'the moment')) },
+      }) as RunView,
     )
-    const monitor = check.monitor(Object.create(run, { nodes: { value: [...views.values()] } }) as RunView)
     return new Proxy<Monitor>(
       {},
       {
@@ -99,7 +130,9 @@ class Reads {
           const hook = bound(monitor, key) as ((...given: unknown[]) => unknown) | undefined
           if (typeof hook !== 'function' && key !== 'changed') return hook
           return (first: NodeView<object>, ...rest: unknown[]) => {
-            const result = hook?.(views.get(first) ?? first, ...rest)
+            const what = Object.hasOwn(GIVEN, key) ? GIVEN[key] : undefined
+            const given = what && misuses ? misuses.own(first, what) : (views.get(first) ?? first)
+            const result = hook?.(given, ...rest.map((one) => misuses?.data(one, 'data') ?? one))
             if (key === 'changed') this.look(first)
             return result
           }
@@ -111,6 +144,7 @@ class Reads {
   /** Returns a function that gives a process, or the exports of a program, a proxy that records reads. */
   private spyOf(check: string): (value: unknown, prefix: string) => unknown {
     const proxies = new WeakMap<object, object>()
+    const misuses = this.misuses.get(check)
     const spy = (value: unknown, prefix: string): unknown => {
       if (typeof value !== 'object' || value === null) return value
       const get = (_: object, key: string | symbol): unknown => {
@@ -123,11 +157,24 @@ class Reads {
           this.informed.add(check)
         } else if (!this.misses.has(`${check} ${path}`))
           this.misses.set(`${check} ${path}`, { check, path, place: readerOf(new Error()) })
-        return bound(value, key)
+        const field = bound(value, key)
+        if (misuses === undefined || key in Object.prototype) return field
+        if (typeof field !== 'function') return misuses.data(field, path)
+        if (misuses.isOpen(`${path}()`))
+          misuses.suspect(
+            `${path}()`,
+            new Error(),
+            `reads the method ${path}`,
+            'It never calls it, and a function counts as true',
+          )
+        return (...given: unknown[]): unknown => (
+          misuses.withdraw(`${path}()`),
+          Reflect.apply(field, value, given)
+        )
       }
       if (!proxies.has(value) && isProgram(value))
         this.sources.add((value as { readSource?(): string }).readSource?.() ?? '')
-      if (!proxies.has(value)) proxies.set(value, new Proxy(value, { get }))
+      if (!proxies.has(value)) proxies.set(value, new Proxy(value, { ...misuses?.changes('a process'), get }))
       return proxies.get(value)
     }
     return spy
@@ -161,6 +208,17 @@ class Reads {
   }
 }
 
+/** Returns `readDisk` of a node. It reports a check whose files are all empty, because their names may be misspelt. */
+function diskOf(node: NodeView, misuses: Misuses): NodeView['readDisk'] {
+  return <R>(file: string) => {
+    const records = node.readDisk<R>(file)
+    if (records.length > 0) misuses.withdraw('disk')
+    if (misuses.isOpen('disk'))
+      misuses.suspect('disk', new Error(), `reads "${file}"`, 'No node has written this file')
+    return records
+  }
+}
+
 const isProgram = (process: object): process is { readonly exports: unknown; readonly view?: unknown } =>
   'loadedModules' in process && 'exports' in process
 
@@ -170,14 +228,4 @@ function bound(object: object, key: string | symbol): unknown {
   return typeof value === 'function' && key !== 'constructor' && !Object.isFrozen(object)
     ? value.bind(object)
     : value
-}
-
-/** Returns the line that has called a proxy. Ready-made checks and other packages test for fields on purpose, and do not count. */
-function readerOf({ stack = '' }: Error): string | undefined {
-  const [own, reader] = stack.split('\n').flatMap((line) => frameOf(line) ?? [])
-  const folder = own && packageFolderOf(own.path)
-  if (!folder || !reader || /^node:|node_modules/.test(reader.path)) return undefined
-  return isOwnCode(reader.path, folder) || reader.path.startsWith(`${folder}protocols`)
-    ? undefined
-    : placeOf(reader)
 }

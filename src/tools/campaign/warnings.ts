@@ -1,4 +1,5 @@
-import type { CampaignResult, Traffic } from 'seedbed/search'
+import { type CampaignResult, ENOUGH_RUNS, neverReached, type Traffic } from 'seedbed/search'
+import { isDefaultState } from '../../runs/scenario/default-checks.js'
 import { describeSkipped } from '../../runs/scenario/index.js'
 import { smokeWarnings } from './smoke-test.js'
 
@@ -19,6 +20,14 @@ export const checkWarnings = ({ unknownFields = [], doubts = [] }: CampaignResul
   ...doubts,
 ]
 
+/** A campaign of 100 runs fails without these states, and the command lists them. */
+const idleWarnings = (result: CampaignResult): string[] =>
+  result.failures.length > 0 || result.runs >= ENOUGH_RUNS
+    ? []
+    : neverReached(result)
+        .filter(isDefaultState)
+        .map((state) => `no run has reached the state "${state}"`)
+
 /**
  * Returns sentences about what a campaign of the library tests little or not at all.
  *
@@ -31,8 +40,11 @@ export function warningsOf(name: string, result: CampaignResult, ofSource: Itera
     ...[...(skippedRules ? [`skips ${describeSkipped(skippedRules)}`] : []), ...ofSource].map(
       (text) => `"${name}" ${text}`,
     ),
-    ...[...trafficWarnings(traffic), ...smokeWarnings(smokeTest), ...checkWarnings(result)].map(
-      (text) => `"${name}": ${text}`,
-    ),
+    ...[
+      ...trafficWarnings(traffic),
+      ...smokeWarnings(smokeTest),
+      ...checkWarnings(result),
+      ...idleWarnings(result),
+    ].map((text) => `"${name}": ${text}`),
   ]
 }

@@ -12,6 +12,7 @@ import {
   type RandomStream,
 } from '../../engine/kernel/index.js'
 import { constant } from '../../engine/network/index.js'
+import { Watched } from '../../runs/run/story/call.js'
 import { scenario, type Scenario } from '../../runs/scenario/index.js'
 import { type Order, Puppet, type Said } from './puppet.js'
 
@@ -251,6 +252,8 @@ class Director implements Talk {
   readonly others: readonly NodeId[]
   readonly random: RandomStream
   private isInSteps = false
+  /** The promises of `next` that the script has not used. */
+  private readonly unawaited = new Set<unknown>()
 
   constructor(
     private readonly env: ClientEnv,
@@ -279,7 +282,10 @@ class Director implements Talk {
   /** A script may end like the condition of `ensure`, with false or a sentence. */
   private read(result: unknown): void {
     if (dataOf(result, 'nothing, or a call of broken') === false) this.broken('the script returned false')
-    if (typeof result === 'string' && writesTextForFalse(this.script)) this.broken(result)
+    if (typeof result === 'string' && (/\s/.test(result) || writesTextForFalse(this.script)))
+      this.broken(result)
+    if (this.unawaited.size > 0)
+      throw new TypeError('a call of next is not awaited, and its promise counts as true')
   }
 
   async send(from: NodeId, message: object): Promise<void> {
@@ -288,8 +294,10 @@ class Director implements Talk {
     await this.sleep(PAUSE)
   }
 
-  async next(to: NodeId, type: string | readonly string[], within = 1000): Promise<Said | undefined> {
-    return (await this.order(to, { next: [type].flat(), within })) ?? undefined
+  next(to: NodeId, type: string | readonly string[], within = 1000): Promise<Said | undefined> {
+    const said = this.order(to, { next: [type].flat(), within }).then((found) => found ?? undefined)
+    this.unawaited.add(said)
+    return new Watched(() => (this.unawaited.delete(said), said))
   }
 
   async forget(): Promise<void> {

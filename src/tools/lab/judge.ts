@@ -1,5 +1,6 @@
+import { InputError } from '../../engine/input/index.js'
 import type { ProcessFactory } from '../../engine/kernel/index.js'
-import { run, type RunResult } from '../../runs/run/index.js'
+import { run, type RunOptions, type RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import { shrink } from '../../runs/search/index.js'
@@ -101,9 +102,25 @@ async function judgeRuns(
       for (const state of result.reached) reached.add(state)
     }
   }
+  await assertUsesSolution(property, test, { ...strategy, seed: seedOf(0), quiet: true })
   if (options.output === true) await run(scenario, { ...strategy, seed: seedOf(0) })
   if (reaches === undefined || reached.has(reaches)) return { property, verdict: 'pass' }
   return { property, verdict: 'undecided', message: `no run reached this state: ${reaches}` }
+}
+
+/** Runs a test with a solution that throws at its first use. @throws InputError if the test never uses it, so that every solution would pass */
+async function assertUsesSolution({ name }: Property, test: Test, options: RunOptions): Promise<void> {
+  let isUsed = false
+  const use = (): never => {
+    isUsed = true
+    throw new Error('this solution only tests whether it is used')
+  }
+  try {
+    await run(test(new Proxy(class {}, { get: use, apply: use, construct: use })), options)
+  } catch {
+    return
+  }
+  if (!isUsed) throw new InputError(`${name}.test`, 'its scenario never uses the solution that it gets')
 }
 
 /** A test with its scenario for the judged servers. */

@@ -38,8 +38,7 @@ describe('a model is refused', () => {
     ['the state for any answer', { step: (s, i) => (i.f === 'write' ? i.value : s) }],
     ['a list with null', { steps: (...given) => [registerWith(null)(...given)] }],
   ])('if its step returns %s', (_, model) => {
-    const message =
-      /^the model own accepts an answer that nobody could have given: .* See own-model.test.js:\d+$/
+    const message = /^the model own accepts an impossible answer: .* See own-model.test.js:\d+$/
     expect(() => verdictOf(stale, model)).toThrow(message)
   })
 
@@ -50,7 +49,9 @@ describe('a model is refused', () => {
           ? state
           : false
         : registerWith(undefined)(state, input, output)
-    expect(() => verdictOf(sequence(write(1), read(1), [{ f: 'size' }, 7]), { step })).toThrow('for size →')
+    expect(() => verdictOf(sequence(write(1), read(1), [{ f: 'size' }, 7]), { step })).toThrow(
+      'made up size →',
+    )
   })
 
   it.each([
@@ -92,12 +93,12 @@ describe('a model is refused', () => {
       init: () => 0,
       steps: (...given) => [registerWith(false)(...given)],
     })
-    expect(() => checkLinearizability(stale, model)).toThrow('nobody could have given')
+    expect(() => checkLinearizability(stale, model)).toThrow('accepts an impossible answer')
   })
 
   it('for sequential consistency too', () => {
     const model = { name: 'own', init: () => 0, step: registerWith(null) }
-    expect(() => checkSequentialConsistency(stale, model)).toThrow('nobody could have given')
+    expect(() => checkSequentialConsistency(stale, model)).toThrow('accepts an impossible answer')
   })
 })
 

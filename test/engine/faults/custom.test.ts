@@ -225,7 +225,7 @@ describe('a campaign', () => {
         .options({})
         .sometimes!.map(({ name }) => name)
     expect(states({ customFaults: [idle] })).toEqual(['a fault "idle" that had an effect'])
-    expect(states({ faults: nemesis({ only: ['crash'] }) })).toEqual([])
+    expect(states({ faults: nemesis({ only: ['crash'] }) })).toEqual(['a fault that touched something'])
   })
 })
 

@@ -105,3 +105,13 @@ it.each([
   const options = { name: 'idle', servers: { count: 1, process: class {} }, properties: [], ...part }
   expect(() => worldModel(options)).toThrow(message)
 })
+
+it('a property that takes a node for its process is refused', () => {
+  const properties = [{ name: 'none', holds: ({ nodes }) => !nodes[0].leads }]
+  const world = worldModel({
+    name: 'idle',
+    servers: { count: 1, process: () => ({ leads: true }) },
+    properties,
+  })
+  expect(() => explore(world)).toThrow('write node.process?.leads')
+})

@@ -87,3 +87,60 @@ it('checks for servers do not get clients, or say that they have', async () => {
     ),
   ).toBe('it is true after an event of n2')
 })
+
+class Shop {
+  stats = { oversold: 0 }
+  byId = new Map([['a', { left: 1 }]])
+  orders = ['a']
+  constructor(private readonly env: Env) {}
+  start() {
+    this.env.note('opened', { stock: 1 })
+    this.env.disk.append('sales', 1)
+  }
+  serve() {
+    return this.isOpen()
+  }
+  isOpen() {
+    return true
+  }
+}
+
+async function warningsAbout(check: Check): Promise<readonly string[]> {
+  const clients = callers('n1', { request })
+  const shop = scenario({
+    name: 'shop',
+    servers: { count: 1, process: Shop },
+    clients,
+    duration: 100,
+    checks: [check],
+  })
+  return (await judgeCampaign(shop, { seeds: 1 })).warnings
+}
+
+it.each<[Check, string]>([
+  [ensure('c', ({ n1 }) => !n1.stats.overSold), 'the unknown field "stats.overSold"'],
+  [ensure('c', ({ n1 }) => Object.values(n1.byId).every(() => false)), 'lists the fields of "byId"'],
+  [ensure('c', ({ n1 }) => Boolean(n1.isOpen)), 'reads the method isOpen'],
+  [ensure('c', ({ n1 }) => n1.orders.pop() !== 'b'), 'changes "orders"'],
+  [ensure('c', ({ n1 }) => Boolean((n1.orders = []))), 'changes a process'],
+  [ensure('c', ({ n1 }) => n1.orders.every(async () => false)), 'contains an async function'],
+  [always('c', ({ nodes }) => !(nodes[0] as any).stats), '"stats" of a node'],
+  [always('c', ({ notes }) => notes.every((note: any) => note.type !== 'opened')), '"type" of a note'],
+  [always('c', ({ nodes }) => nodes[0].readDisk('sale').length === 0), 'No node has written this file'],
+  [{ name: 'c', monitor: () => ({ sent: (message: any) => message.type && 'x' }) }, '"type" of a message'],
+  [{ name: 'c', monitor: () => ({ noted: (_, __, data) => data.stokk && 'x' }) }, '"data.stokk"'],
+  [{ name: 'c', monitor: () => ({ end: ({ history }: any) => history[0].type }) }, '"type" of an operation'],
+])('a check that misreads its data gets a warning with its line (%#)', async (check, problem) => {
+  const warnings = await warningsAbout(check)
+  expect(warnings).toEqual([expect.stringContaining(problem)])
+  expect(warnings[0]).toMatch(/unknown-fields\.test\.ts:\d+/)
+})
+
+it.each<Check>([
+  ensure('c', ({ n1 }) => n1.isOpen() && !n1.stats.refunds && [...n1.orders].sort().length === n1.byId.size),
+  ensure('c', ({ n1 }) => [...n1.byId].length === 1 && JSON.stringify(n1.stats) !== ''),
+  always('c', ({ nodes }) => nodes.every((node) => node.readDisk('sales').length < 2 && !node.twinOf)),
+  { name: 'c', monitor: () => ({ sent: ({ error, call }) => error !== undefined && `call ${call} failed` }) },
+])('a check that reads its data as it is gets none (%#)', async (check) => {
+  expect(await warningsAbout(check)).toEqual([])
+})

@@ -3,7 +3,7 @@ import { UnusableCheck } from '../answers.js'
 import { assertKnownOperations, isModelError, isUnknownOperation, type Model } from '../model.js'
 import { assertModel, rejectsNothing, searchWith } from '../own-model/own-model.js'
 import { decide } from './decide.js'
-import { withEmptyAnswers } from './empty-answers.js'
+import { assertHasAnswers, withEmptyAnswers } from './empty-answers.js'
 import { explained } from './explain.js'
 import type { Counterexample, LinearizabilityResult, PartitionResult } from './result.js'
 import { Work } from './shrinking.js'
@@ -47,6 +47,8 @@ export function checkLinearizability<S, I, O>(
   assertHistory(operations)
   assertOptions('checkLinearizability', options, { steps: STEPS, every: BOOLEAN })
   const { steps = 20_000_000, every = false } = options
+  assertModel('model', model)
+  assertHasAnswers(operations, model)
   return searchWith(model, operations, steps, (single, budget) =>
     decideAll(operations, single, budget, every),
   )

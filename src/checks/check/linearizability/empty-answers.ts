@@ -1,3 +1,4 @@
+import { InputError } from '../../../engine/input/index.js'
 import type { Operation } from '../../history/operation.js'
 import type { Model } from '../model.js'
 
@@ -11,6 +12,22 @@ export function withEmptyAnswers(history: readonly Operation[], model: Model): r
     const output = emptyAnswer(model, operation.input ?? {})
     return output === undefined ? operation : { ...operation, output }
   })
+}
+
+const FIELDS = ['id', 'process', 'input', 'invoked', 'outcome', 'completed']
+
+/** @throws InputError if no operation has `output`, and a read has another field instead. Every history without answers is linearizable */
+export function assertHasAnswers(history: readonly Operation[], model: Model): void {
+  if (history.some((operation) => 'output' in operation)) return
+  const read = history.find(
+    ({ input, outcome }) => outcome === 'ok' && emptyAnswer(model, input ?? {}) !== undefined,
+  )
+  const other = Object.keys(read ?? {}).find((field) => !FIELDS.includes(field))
+  if (other !== undefined)
+    throw new InputError(
+      `operation ${read!.id}`,
+      `found the field "${other}"; expected the answer in the field "output"`,
+    )
 }
 
 /** Returns the answer of a read that finds nothing. Returns undefined for other operations, and for models of users. */

@@ -1,5 +1,5 @@
 /**
- * Tests a model with answers that nobody has given. Its form proves nothing, because `false`, `null` and any text may be true states. So a step that
+ * Tests a model with made-up answers. Its form proves nothing, because `false`, `null` and any text may be true states. So a step that
  * returns one of them for an impossible answer accepts that answer.
  */
 import type { Operation } from '../../history/operation.js'
@@ -44,8 +44,8 @@ export function probe(model: Model, operations: readonly Operation[]): boolean {
     if (next === undefined) continue
     if (isMeantAsRefusal(one, next, rejects) || (!rejects && isDeaf(model, one, probes, operations)))
       throw new UnusableCheck(
-        `accepts an answer that nobody could have given: for ${describeCall(input, answer)} in the state ${shown(state)}, ` +
-          `it returned ${shown(next)}, which counts as the next state. Return ${model.steps ? 'an empty list' : 'undefined'} for an impossible answer`,
+        `accepts an impossible answer: seedbed has made up ${describeCall(input, answer)}. In the state ${shown(state)}, ` +
+          `the model returned ${shown(next)}, which counts as the next state. Compare the third argument with the state, and return ${model.steps ? 'an empty list' : 'undefined'} if it does not fit`,
       )
   }
   return rejects

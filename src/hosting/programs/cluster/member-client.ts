@@ -1,4 +1,4 @@
-import { WITHOUT_STATE } from '../../../checks/check/check.js'
+import { WITHOUT_STATE } from '../../../checks/check/invariant.js'
 import { InputError, refuseUnknownFields, shown } from '../../../engine/input/index.js'
 import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from '../../../engine/kernel/index.js'
 import type { MemberCall, MemberReply } from './member.js'

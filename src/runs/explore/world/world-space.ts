@@ -1,3 +1,4 @@
+import { InputError, thrownAt, withPlace } from '../../../engine/input/index.js'
 import { createProcess } from '../../../engine/kernel/process.js'
 import type { NodeId } from '../../../engine/kernel/index.js'
 import type { Budgets, WorldModelOptions } from './world-options.js'
@@ -89,7 +90,7 @@ export class WorldSpace {
         process,
         readDisk: <R>(file: string) => (seen[file] ?? []) as readonly R[],
       }
-      views.set(local, view)
+      views.set(local, Object.setPrototypeOf(view, withoutFieldsOf(process)) as WorldNode)
     }
     return view
   }
@@ -131,4 +132,15 @@ export class WorldSpace {
     }
     this.snapshots.compare(make(), make(), id)
   }
+}
+
+/** Returns the prototype of a node. It refuses a field of the process, because `node.leader` would always be undefined. */
+function withoutFieldsOf(process: object | null): object {
+  const get = (plain: object, key: string | symbol, node: unknown): unknown => {
+    if (process === null || typeof key === 'symbol' || !Object.hasOwn(process, key))
+      return Reflect.get(plain, key, node)
+    const problem = withPlace(`a node has no field "${key}"`, thrownAt(new Error()))
+    throw new InputError('model', `${problem}; write node.process?.${key}`, '')
+  }
+  return new Proxy({}, { get })
 }

@@ -1,0 +1,83 @@
+import type { Check, Finding, NodeView, RunView } from './check.js'
+import { Findings } from './finding.js'
+import { Origin } from './origin.js'
+
+/** Begins to observe a run. Returns a function that checks a node, and returns the violation as a sentence. */
+type Watch<P> = (run: RunView) => (node: NodeView<P>) => Finding | void
+
+/**
+ * Defines a property that must hold after every event. `watch` is called once for each run, and returns a function that is called after
+ * each event with the node that has just acted. Data about the past (history variables) belongs in its closure. The function returns a
+ * sentence if the property is violated, and nothing or `false` otherwise. It is also called for clients, except the running ones of `callers(server)`.
+ *
+ * @param name - the name of the property, in kebab case
+ * @typeParam P - the type of the nodes' processes
+ *
+ * @example
+ * ```ts
+ * import { invariant } from 'seedbed'
+ * const oneLeaderATerm = invariant<{ leader: boolean; term: number }>('one-leader-a-term', () => {
+ *   const leaders = new Map<number, string>()
+ *   return ({ id, process }) => {
+ *     if (!process?.leader) return
+ *     const other = leaders.get(process.term) ?? id
+ *     leaders.set(process.term, other)
+ *     if (other !== id) return `${other} and ${id} both led term ${process.term}`
+ *   }
+ * })
+ * oneLeaderATerm.name // => 'one-leader-a-term'
+ * ```
+ * @public
+ */
+export function invariant<P>(name: string, watch: Watch<P>): Check {
+  return watching(name, 'changed', watch)
+}
+
+/**
+ * Defines a property of records on disks. It is like `invariant`, but is checked only after events with a write, and when a node has come
+ * up or gone down. This is faster, because most events write nothing.
+ *
+ * @param name - the name of the property, in kebab case
+ * @typeParam P - the type of the nodes' processes
+ *
+ * @example
+ * ```ts
+ * import { recordInvariant } from 'seedbed'
+ * const oneVoteATerm = recordInvariant('one-vote-a-term', () => ({ id, readDisk }) => {
+ *   const terms = readDisk<{ term: number }>('votes').map(({ term }) => term)
+ *   if (new Set(terms).size < terms.length) return `${id} has voted twice in a term`
+ * })
+ * oneVoteATerm.name // => 'one-vote-a-term'
+ * ```
+ * @public
+ */
+export function recordInvariant<P>(name: string, watch: Watch<P>): Check {
+  return watching(name, 'wrote', watch)
+}
+
+/** Marks the clients of `callers`. They have no fields for checks, and an invariant could take them for servers. @internal */
+export const WITHOUT_STATE = Symbol.for('seedbed.without-state')
+
+const isCaller = ({ role, process }: NodeView): boolean =>
+  role === 'client' && process !== null && WITHOUT_STATE in process
+
+function watching<P>(name: string, hook: 'changed' | 'wrote', watch: Watch<P>): Check {
+  return {
+    name,
+    origin: new Origin(),
+    readsNodes: true,
+    monitor(run) {
+      const judge = watch(run)
+      if (typeof judge !== 'function')
+        throw new TypeError(
+          'watch is called once a run, and returns the function that looks at a node after each event',
+        )
+      const findings = new Findings()
+      findings.expectAnswer([judge])
+      return {
+        [hook]: (node: NodeView<P>) => (isCaller(node) ? undefined : findings.read(judge(node), judge)),
+        doubts: () => findings.doubts(),
+      }
+    },
+  }
+}
