@@ -99,6 +99,9 @@ describe('a model of your own', () => {
       { ...called({ f: 'read' }, 'ok', []), id: 1, invoked: 3, completed: 4 },
     ]
     expect(checkLinearizability(history, stale).verdict).toBe('violation')
-    expect(checkLinearizability(history, { ...stale, step: (state) => state }).verdict).toBe('ok')
+    // It forgets every element, so only the empty list is a right answer.
+    const step: Model['step'] = (state, { f }, output) =>
+      f === 'read' && output?.length > 0 ? undefined : state
+    expect(checkLinearizability(history, { ...stale, step }).verdict).toBe('ok')
   })
 })

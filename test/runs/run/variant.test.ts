@@ -45,7 +45,7 @@ describe('variant', () => {
     const inputs = [...(await run(changed, { seed: 1 })).history].map(({ input }) => input as string)
     expect(inputs).toContain('new')
     expect(inputs).not.toContain('old')
-    expect(changed.options({}).sometimes).toEqual([reached])
+    expect(changed.options({}).sometimes).toMatchObject([reached, { name: 'a client that was answered' }])
     expect(() => variant(idle, { workload: ask('new') }).options({})).toThrow(
       'workload: the scenario has no clients',
     )

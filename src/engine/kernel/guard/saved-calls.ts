@@ -5,9 +5,11 @@
 import { type Frame, frameOf, placeOf } from '../../input/stack-frame.js'
 import { actingHost } from '../acting.js'
 import { isOwnCode, packageFolderOf } from '../own-code.js'
+import { isReporting } from './calling-line.js'
 import { currentSite, outsideHandlers, watchedLightly } from './context.js'
 import { clock, forbidden } from './forbidden.js'
 import { builtinModule, hostGlobals } from './host.js'
+import { unwrapped } from './wrappers.js'
 
 /** A call of a function whose result the seed does not decide. */
 export interface SavedCall {
@@ -30,17 +32,18 @@ function originals(): ReadonlyMap<unknown, Original> {
   if (known !== undefined) return known
   known = new Map()
   for (const { holder, key, call, instead } of forbidden())
-    if (holder !== (globalThis as object)) known.set(holder[key], { holder, call: `${call}()`, instead })
+    if (holder !== (globalThis as object))
+      known.set(unwrapped(holder[key]), { holder, call: `${call}()`, instead })
   const { Date: date } = hostGlobals
   if (date === undefined) return known
-  known.set(Reflect.get(date, 'now'), { holder: date, call: 'Date.now()', instead: clock })
-  return known.set(date, { holder: globalThis, call: 'new Date()', instead: clock })
+  known.set(unwrapped(Reflect.get(date, 'now')), { holder: date, call: 'Date.now()', instead: clock })
+  return known.set(unwrapped(date), { holder: globalThis, call: 'new Date()', instead: clock })
 }
 
 /** Returns whether a value may be a saved clock or source of randomness. @param holder - the object that has it as a field */
 export function isSaved(value: unknown, holder?: object): boolean {
   if (typeof value !== 'function') return false
-  const original = originals().get(value)
+  const original = originals().get(unwrapped(value))
   if (original !== undefined) return original.holder !== holder
   const name: unknown = Object.getOwnPropertyDescriptor(value, 'name')?.value
   const key = typeof name === 'string' && /^bound (\w+)$/.exec(name)?.[1]
@@ -141,8 +144,10 @@ function callOf({ call, instead }: Original, byHandler: boolean): SavedCall | un
   // The frames of the condition and of the original function come first.
   const below = lines.slice(lines.findIndex((line) => /^\s+at eval\b/.test(line)) + 2)
   const frames = below.flatMap((line) => frameOf(line) ?? [])
-  // Outside of handlers, a trap passes the call on.
-  if (!byHandler && /\b(apply|construct)$/.test(frames[0]?.call ?? '')) frames.shift()
+  if (isReporting()) return undefined
+  // Proxies pass the call on.
+  while (frames.length > 0 && !isOuter(frames[0]) && /\b(apply|construct)$/.test(frames[0].call ?? ''))
+    frames.shift()
   const end = frames.findIndex((frame) => !isOuter(frame))
   const outer = end === -1 ? frames : frames.slice(0, end)
   const users = outer.find(({ path }) => !path.includes('/node_modules/'))

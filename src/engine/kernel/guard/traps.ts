@@ -4,6 +4,7 @@ import { actingStory, currentSite, mayBePage, outsideHandlers, uncounted, watche
 import { clock, forbidden, type Forbidden } from './forbidden.js'
 import { builtinModule, hostGlobals } from './host.js'
 import { atLine, caller, isReporting, NondeterminismError } from './calling-line.js'
+import { wrapping } from './wrappers.js'
 
 /** Drops the console output of the handlers and checks of one run. */
 export class Silence {
@@ -169,7 +170,7 @@ function install(holder: Record<string, unknown>, key: string, trapFor: (found: 
   const found = holder[key]
   if (typeof found !== 'function') return
   let trap = made.get(found)
-  if (trap === undefined) made.set(found, (trap = trapFor(found)))
+  if (trap === undefined) made.set(found, (trap = wrapping(found, trapFor(found))))
   // Plain assignment is several times as fast, and every run does this.
   if (before?.writable) holder[key] = trap
   else Object.defineProperty(holder, key, { value: trap, configurable: true, writable: true })

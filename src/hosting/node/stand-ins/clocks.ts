@@ -1,3 +1,4 @@
+import { wrapping } from '../../../engine/kernel/guard/wrappers.js'
 import type { Effects } from '../../machine/effects.js'
 import { current, currentEffects, type Incarnation } from '../incarnation.js'
 import { localeOf, routeLocales } from './locales.js'
@@ -67,6 +68,7 @@ export function routeDate(realm: Realm): void {
     writable: true,
     configurable: true,
   }
+  wrapping(RealDate, put.value)
   Object.defineProperty(RealDate.prototype, 'constructor', put)
   replace(realm, 'Date', put)
 }

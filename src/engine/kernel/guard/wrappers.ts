@@ -1,0 +1,12 @@
+/** Traps and the hosts of programs put proxies around clocks and sources of randomness. A breakpoint needs the function itself. */
+const targets = new WeakMap<object, unknown>()
+
+/** Records that a proxy passes its calls on to a function, and returns the proxy. */
+export function wrapping<W>(original: unknown, wrapper: W): W {
+  targets.set(wrapper as object, original)
+  return wrapper
+}
+
+/** Returns the function behind all recorded proxies. */
+export const unwrapped = (value: unknown): unknown =>
+  targets.has(value as object) ? unwrapped(targets.get(value as object)) : value
