@@ -34,12 +34,12 @@ const complete = { endedBy: 'exhausted', violations: [], unreached: [] }
 describe('the processes of atomic commitment, in every order of events', () => {
   it.each([
     ['two-phase-commit', {}, 27, 15],
-    ['two-phase-commit', { crashes: 1, patience: 1, inquiries: 1 }, 12_557, 21],
+    ['two-phase-commit', { crashes: 1, patience: 1, inquiries: 1 }, 42_935, 21],
     ['three-phase-commit', {}, 35, 19],
-    ['three-phase-commit', { crashes: 1, patience: 1, inquiries: 1 }, 6_605, 33],
+    ['three-phase-commit', { crashes: 1, patience: 1, inquiries: 1 }, 88_816, 33],
     ['paxos-commit', {}, 18, 13],
     ['paxos-commit', { ballots: 1 }, 7_026, 24],
-    ['paxos-commit', { crashes: 1 }, 3_157, 18],
+    ['paxos-commit', { crashes: 1 }, 4_519, 18],
   ])('%s with %o', (name, parameters, states, depth) => {
     expect(explored(name, parameters)).toEqual({ states, depth, ...complete })
   })
