@@ -32,9 +32,14 @@ export function checkedMonitor<M>(monitor: M): M {
 
 /** Returns the methods of a monitor that are no hooks, and that none of its methods names. */
 export function uncalledMethods(monitor: object): string[] {
+  // Each run asks this for each of its monitors, and most of them have only hooks.
+  if (
+    Object.getPrototypeOf(monitor) === Object.prototype &&
+    Object.keys(monitor).every((name) => KNOWN.has(name))
+  )
+    return []
   const methods = methodsOf(monitor)
   const others = [...methods.keys()].filter((name) => !KNOWN.has(name))
-  if (others.length === 0) return others
   const sources = [...methods.values()].map(String)
   return others.filter((name) => !sources.some((source) => source.includes(`.${name}`)))
 }

@@ -77,6 +77,8 @@ export class Watcher<M extends Monitor | SometimesMonitor> {
   }
 
   private expectAnswer(): void {
+    // Such a monitor examines the function of the user itself.
+    if ('doubts' in this.monitor && Object.hasOwn(this.given, 'origin')) return
     const hooks = JUDGING_HOOKS.flatMap((hook) => (this.monitor[hook] as Judge | undefined) || [])
     if (this.field === 'sometimes') {
       if (hooks.length > 0 && hooks.every(lacksReturn))
