@@ -134,7 +134,7 @@ it('a history whose answers are in another field is refused', () => {
 it.each([
   [() => withChecks(), 'never uses the solution'],
   [
-    conversation(async ({ next, broken }) => void (next('n2', 'pong') || broken('no pong'))),
+    conversation(async ({ next, broken }) => void (next('n2', 'pong') ?? broken('no pong'))),
     'next is not awaited',
   ],
   [conversation(async () => 'n1 does not answer'), 'n1 does not answer'],

@@ -58,7 +58,7 @@ export class Misuses {
       if (item !== undefined) return (value as object[]).map((one) => this.own(one, item))
       return key === 'node' || key === 'nodes' ? value : this.data(value, String(key))
     }
-    return new Proxy(what === NODE ? object : { ...object }, { get })
+    return new Proxy<T>(what === NODE ? object : { ...object }, { get })
   }
 
   /** Returns a proxy for plain data, a Map or a Set, and any other value itself. @param path - such as `stats` */

@@ -113,7 +113,7 @@ class Reads {
         if (key === 'process') return spy(node.process, '')
         return key === 'readDisk' && misuses ? diskOf(node, misuses) : bound(node, key)
       }
-      const view = new Proxy(node, { get })
+      const view = new Proxy<NodeView>(node, { get })
       return misuses?.own(view, NODE) ?? view
     }
     const views = new Map(run.nodes.map((node) => [node, viewOf(node)]))

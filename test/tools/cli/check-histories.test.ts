@@ -378,6 +378,10 @@ describe('files that are easily misread', () => {
         await said(reading(1), { model, ...options }),
       ]).toEqual(['ok', expect.stringMatching(/^violation/)])
   })
+  it('reads whose answers are in another field get a note', async () => {
+    const misnamed = file('{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :result 7}')
+    expect(await said(misnamed, { model })).toMatch(/^ok: No read has the field value/)
+  })
   it('[key nil] writes nil, and checks of one property keep keys apart', async () => {
     expect(await said(calls(['write', ['a', null]], ['read', ['a', null]]), { model: 'kv' })).toBe('ok')
     const reading = (elements: number[]) => calls(['add', ['a', 1]], ['read', ['b', null], ['b', elements]])

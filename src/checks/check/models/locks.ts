@@ -50,7 +50,7 @@ export interface FencedLockState {
  * @public
  */
 export function fencedLock(): Model<FencedLockState, FencedLockInput, number> {
-  return proven({
+  return proven<FencedLockState, FencedLockInput, number>({
     name: 'fenced-lock',
     init: () => ({ held: false, token: -Infinity }),
     step({ held, token }, input, output) {

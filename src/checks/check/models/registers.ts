@@ -139,7 +139,7 @@ export function multiRegister(
   options: { initial?: unknown } = {},
 ): Model<Readonly<Record<string, unknown>>, MultiRegisterInput, readonly RegisterStep[]> {
   const initial = initialOf('multiRegister', options)
-  return proven({
+  return proven<Readonly<Record<string, unknown>>, MultiRegisterInput, readonly RegisterStep[]>({
     name: 'multi-register',
     init: () => ({}),
     step(state, input, output) {

@@ -188,6 +188,11 @@ export class HistoryReader {
     )
   }
 
+  /** Whether reads have completed, and none has a field for its answer. @internal */
+  get lacksAnswers(): boolean {
+    return this.pairs.readsHaveValues === false
+  }
+
   /** Where the times of the events contradict their lines; undefined if they agree. @internal */
   get timeConflict(): TimeConflict | undefined {
     return this.pairs.times.conflict(this.pairs.operations())

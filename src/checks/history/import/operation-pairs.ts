@@ -27,6 +27,8 @@ const writing = new Set(['write', 'put', 'enqueue', 'push', 'append'])
 /** Combines invocations and completions into operations. */
 export class OperationPairs {
   readonly times = new RecordedTimes()
+  /** Whether the completion of any read has a field for its answer; undefined before the first one. */
+  readsHaveValues: boolean | undefined
   private readonly recorded: Operation<RecordedInput, unknown>[] = []
   private readonly open = new Map<string | number, { id: number; place: Place }>()
   /** The sequence numbers of the invocation and the completion, at twice the operation's id and the next index. */
@@ -122,6 +124,8 @@ export class OperationPairs {
         `process ${process} completes ${f} with the ${field} ${show(found)}, but invoked it with ${show(asked)} on ${this.at(open.place)}; expected the same ${field}`,
       )
     }
+    if (outcome === 'ok' && (f === 'read' || f === 'get'))
+      this.readsHaveValues ||= event.value !== undefined || event.output !== undefined
     const unexplained = event.unexplained && f === 'cas'
     // Some tools report in the failure that the comparison failed.
     const refused = unexplained || (f === 'cas' && outcome === 'fail' && event.output === false)

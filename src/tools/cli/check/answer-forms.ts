@@ -92,11 +92,3 @@ export function assertAnswers(model: string, history: readonly Operation[], sour
     throw new InputError(`${source}:${completed}`, `${input.f} ${found}; expected ${expected}`)
   }
 }
-
-/** Returns whether a history has reads, and none has found anything. Its answers may be in another field. */
-export function hasOnlyEmptyAnswers(history: readonly Operation[]): boolean {
-  const reads = (history as readonly Operation<{ f: string }>[]).filter(
-    ({ input, outcome }) => outcome === 'ok' && (input.f === 'read' || input.f === 'get'),
-  )
-  return reads.length > 0 && reads.every(({ output }) => output === undefined || output === null)
-}

@@ -5,7 +5,7 @@ import { domainChecks, domainJudge } from './judge-domain.js'
 import { judgeInOrder } from './judge-in-order.js'
 import { linearizabilityJudge } from './judge-linearizability.js'
 import { transactionJudge, transactionModels } from './judge-transactions.js'
-import { assertAnswers, assertValues, hasOnlyEmptyAnswers } from './answer-forms.js'
+import { assertAnswers, assertValues } from './answer-forms.js'
 import { aboutFailedWrites, aboutInitialValue, aboutTypes } from './hints.js'
 import { forKeys, stockModel, withInitial } from './stock-model.js'
 import { colour, print, printJson } from '../output/print.js'
@@ -154,8 +154,8 @@ export async function judgeFile(judge: Judge, file: string, options: CheckArgume
         source,
         'No operation completed with ok, so there is nothing to judge.',
       )
-    if (judged.verdict === 'ok' && hasOnlyEmptyAnswers(history))
-      return noted(judged, source, 'Every answer is null or missing. An answer belongs into the field value.')
+    if (judged.verdict === 'ok' && read.lacksAnswers)
+      return noted(judged, source, 'No read has the field value, so each counts as having found null.')
     if (judged.verdict === 'ok' || !countsEvents) return judged
     return noted(
       judged,

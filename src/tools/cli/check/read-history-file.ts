@@ -38,6 +38,8 @@ export interface HistoryFile {
   readonly countsEvents: boolean
   /** Whether the file has completions without invocations. */
   readonly completionsOnly: boolean
+  /** Whether reads have completed, and none has a field for its answer. */
+  readonly lacksAnswers: boolean
 }
 
 /**
@@ -63,11 +65,12 @@ export async function readHistoryFile(
     const history = reader.operations('lines')
     if (history.length === 0)
       throw new InputError(source, 'expected a history, found no operation of any client')
-    const { countsEvents, completionsOnly, timeConflict } = reader
+    const { countsEvents, completionsOnly, lacksAnswers, timeConflict } = reader
     return {
       history,
       countsEvents,
       completionsOnly,
+      lacksAnswers,
       timeConflict,
       ordered: (order) => reader.operations(order),
     }
