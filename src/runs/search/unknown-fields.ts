@@ -9,6 +9,7 @@ import { simulate, subjectOf } from '../run/simulate.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import type { UnknownField } from './campaign-result.js'
 import { Misuses, NODE, readerOf } from './misuses.js'
+import { OuterState } from './verify/outer-state.js'
 
 /** The largest number of runs that wait for a process to get a field. */
 const MOST_RUNS = { processes: 20, programs: 2 }
@@ -16,13 +17,24 @@ const MOST_RUNS = { processes: 20, programs: 2 }
 /** Fields that JavaScript and test runners look for in any object. */
 const PROBED = new Set(['then', 'toJSON'])
 
+interface Code {
+  readonly parameters?: Parameters
+  readonly mutant?: Mutant
+}
+
 /** Makes one run, and more while a field is missing. @internal */
-export async function findUnknownFields(
-  scenario: Scenario,
-  options: { readonly parameters?: Parameters; readonly mutant?: Mutant },
-): Promise<UnknownField[]> {
+export async function findUnknownFields(scenario: Scenario, options: Code): Promise<UnknownField[]> {
+  const { parts } = subjectOf(scenario, options)
+  const hasPrograms = hostsPrograms(parts)
+  const search = (): Promise<UnknownField[]> => searchRuns(scenario, options, hasPrograms)
+  // A test may collect values in its checks, and expects them once for each seed.
+  const outer =
+    !hasPrograms && parts.checks.some(isHandWritten) ? OuterState.of(scenario, options.parameters) : undefined
+  return outer?.withoutChanges(search) ?? search()
+}
+
+async function searchRuns(scenario: Scenario, options: Code, hasPrograms: boolean): Promise<UnknownField[]> {
   const reads = new Reads()
-  const hasPrograms = hostsPrograms(subjectOf(scenario, options).parts)
   const most = MOST_RUNS[hasPrograms ? 'programs' : 'processes']
   for (let seed = 0; seed === 0 || (seed < most && reads.unknown().length > 0); seed++) {
     const subject = subjectOf(scenario, options)

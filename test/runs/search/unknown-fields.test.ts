@@ -144,3 +144,12 @@ it.each<Check>([
 ])('a check that reads its data as it is gets none (%#)', async (check) => {
   expect(await warningsAbout(check)).toEqual([])
 })
+
+it('a test that collects values in a check gets them once for each seed', async () => {
+  const lengths: number[] = []
+  await warningsAbout({
+    name: 'c',
+    monitor: () => ({ end: ({ history }) => (lengths.push(history.length), { verdict: 'pass' }) }),
+  })
+  expect(lengths).toHaveLength(1)
+})
