@@ -211,7 +211,7 @@ const forbidden = [
     from: {
       path: '^src/[^/]+/',
       pathNot: [
-        '^src/hosting/node-entry\\.ts$',
+        '^src/services/hosting/node-entry\\.ts$',
         ...modules.map(({ name, layer }) => `^src/${layer}/${name}/`),
       ],
     },
@@ -318,7 +318,7 @@ export default {
     exclude: {
       path: [
         '^(dist|\\.dist-[^/]+|build|coverage)/',
-        '^test/hosting/node/like-node/programs/',
+        '^test/services/hosting/node/like-node/programs/',
         '^bench/clients/.*cjs$',
         '^bench/races/services/.*[.]js$',
       ],

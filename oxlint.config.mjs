@@ -2,17 +2,14 @@ import { builtinModules } from 'node:module'
 import { defineConfig } from 'oxlint'
 
 /** Rooms whose outcome the seed alone decides, and that also run in a browser. */
-const deterministic = ['src/{engine,checks,runs}/**/*.ts', 'protocols/**/*.ts', 'scenarios/**/*.ts']
+const deterministic = ['src/{engine,checks,runs,services/runs}/**/*.ts', 'protocols/**/*.ts', 'scenarios/**/*.ts']
 
 /** Folders whose functions have at most 15 branches. Add new and moved code. */
 const withFewBranches = [
-  'src/hosting/{machine,programs,maelstrom,go,http2,sync}',
-  'src/hosting/node/native/level',
-  'src/tools/{campaign,files,load,real,test}',
-  'src/tools/init',
-  'src/tools/cli/init',
-  'src/tools/requests',
-  'src/tools/races',
+  'src/services/hosting/{machine,programs,maelstrom,go,http2,sync}',
+  'src/services/hosting/node/native/level',
+  'src/tools/{campaign,files,load,real,system,test}',
+  'src/services/{campaign,cli/init,init,races,requests}',
   'src/tools/report/causes',
 ]
 
@@ -52,7 +49,7 @@ export default defineConfig({
     'build/',
     'coverage/',
     'test/**/fixtures/',
-    'test/hosting/node/like-node/programs/',
+    'test/services/hosting/node/like-node/programs/',
   ],
   plugins: ['typescript'],
   options: { typeAware: true },
@@ -147,7 +144,7 @@ export default defineConfig({
     },
     {
       // `whole &&= …` reads a member, and a constructor may take what its class will need.
-      files: ['src/tools/cli/run/journal.ts', 'src/hosting/machine/tcp/tcp.ts'],
+      files: ['src/tools/cli/run/journal.ts', 'src/services/hosting/machine/tcp/tcp.ts'],
       rules: { 'no-unused-private-class-members': 'off' },
     },
     {
@@ -198,8 +195,8 @@ export default defineConfig({
       // Programs that simulations start as they are: nobody has typed them.
       files: [
         'examples/**/*.{js,cjs}',
-        'test/hosting/node/programs/**',
-        'test/tools/races/programs/**',
+        'test/services/hosting/node/programs/**',
+        'test/services/races/programs/**',
         'servers/*/test/{programs,probes}/**',
         'bench/{clients,clusters}/*.cjs',
         'bench/races/services/**/*.js',

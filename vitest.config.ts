@@ -22,7 +22,7 @@ const rules = ['test/architecture.test.ts', 'test/exports.test.ts']
 const inBrowser = [
   'studio/test/studio.test.ts',
   'studio/test/live.test.ts',
-  'test/tools/races/chromium.test.ts',
+  'test/services/races/chromium.test.ts',
 ]
 
 /** Does what `define` does in a build. Here, `define` would add a global variable that hosted programs see. */
@@ -31,7 +31,7 @@ const embeddedScripts = {
   transform(code: string, id: string) {
     if (id.endsWith('/src/tools/report/html/page.ts'))
       return code.replace('= PICTURE_SCRIPT', () => `= ${pictureScript.PICTURE_SCRIPT}`)
-    if (id.endsWith('/src/tools/races/report/script.ts'))
+    if (id.endsWith('/src/services/races/report/script.ts'))
       return code.replace('return RACE_PROGRAM', () => `return ${raceProgram.RACE_PROGRAM}`)
     return undefined
   },

@@ -15,7 +15,7 @@ import { createRequire } from 'node:module'
 import { type AddressInfo, Socket } from 'node:net'
 import { join, resolve } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { fieldsOf, jsonIn, type Session, sourcesOf } from '../src/tools/requests/index.js'
+import { fieldsOf, jsonIn, type Session, sourcesOf } from '../src/services/requests/index.js'
 
 interface Item {
   readonly item?: Item[]

@@ -12,7 +12,7 @@ const CODE = /\.[cm]?[jt]s$/
 const SETTINGS = /(^|\/)tsconfig[\w.]*\.json$|^(oxlint|dependency-cruiser)\.config\.mjs$|^\.oxfmtrc\.json$/
 /** The programs of tests, which tsconfig.json excludes. */
 const UNTYPED =
-  /^(test\/hosting\/node(\/like-node)?|test\/tools\/races|servers\/[^/]+\/test)\/(programs|probes)\//
+  /^(test\/services\/(hosting\/node(\/like-node)?|races)|servers\/[^/]+\/test)\/(programs|probes)\//
 const LINT = 'oxlint/bin/oxlint --config oxlint.config.mjs --no-error-on-unmatched-pattern'
 /** The largest number of unchanged files that are checked because they import a changed one. */
 const MOST_IMPORTERS = 100

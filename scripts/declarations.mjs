@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, posix } from 'node:path'
 import ts from 'typescript'
-import { builtPath, entries, root } from './entries.mjs'
+import { entries, root } from './entries.mjs'
 
 /**
  * Writes the compiler's own declarations of the public entries and their imports into a folder. TypeScript 7 does this several times faster.
@@ -42,7 +42,7 @@ const IN_BOTH_FORMATS = /^src\/tools\/fast-check\//
 const formatOf = (module, format) => (IN_BOTH_FORMATS.test(module) ? format : 'cjs')
 
 /** Returns the path of a module's declarations in `dist/`, without extension. @param {string} module */
-const typesPath = (module) => `types/${builtPath(module)}`
+const typesPath = (module) => `types/${module.replace(/^src\//, '')}`
 
 /** Returns the specifier by which a file of `dist/` imports the types of a module. @param {string} from @param {string} module @param {Format} format */
 function specifierOf(from, module, format) {

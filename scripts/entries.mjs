@@ -14,13 +14,13 @@ import { fileURLToPath } from 'node:url'
 export const root = fileURLToPath(new URL('..', import.meta.url))
 
 /** The folders of `src/`, from the lowest layer to the highest. */
-export const layers = ['engine', 'checks', 'runs', 'hosting', 'tools']
+export const layers = ['engine', 'checks', 'runs', 'tools', 'services']
 
 /** The folders whose contents are built into `dist/`. */
-const places = [...layers.map((layer) => `src/${layer}/`), 'src/', 'servers/', '']
+const places = ['src/services/hosting/', ...layers.map((layer) => `src/${layer}/`), 'src/', 'servers/', '']
 
 /** The sources of entries whose folder has another name. @type {Record<string, string | undefined>} */
-const ELSEWHERE = { 'node/index': 'src/hosting/node-entry.ts' }
+const ELSEWHERE = { 'node/index': 'src/services/hosting/node-entry.ts' }
 
 /** Returns the path of a source in `dist/`: `check/index` for `src/checks/check/index`. @param {string} source */
 export const builtPath = (source) => source.slice(places.find((place) => source.startsWith(place))?.length)

@@ -3,7 +3,7 @@ import { transformSync } from 'esbuild'
 import { root } from './entries.mjs'
 
 const textOf = (file: string): string =>
-  readFileSync(`${root}src/tools/${file}`, 'utf8').replaceAll('\r\n', '\n')
+  readFileSync(`${root}src/services/${file}`, 'utf8').replaceAll('\r\n', '\n')
 
 const included = [
   'requests/json.ts',
@@ -22,5 +22,5 @@ const text = textOf('races/report/race-program.mjs')
       `// Tells refusals from successes, finds values in pages, and fills in those of a recording.\n${code}\n${start}`,
   )
 
-/** Replaces the constant in `src/tools/races/report/script.ts` by the text of the program that tries a finding. */
+/** Replaces the constant in `src/services/races/report/script.ts` by the text of the program that tries a finding. */
 export const raceProgram = { RACE_PROGRAM: JSON.stringify(text) }

@@ -3,7 +3,7 @@ import { cpSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { bugs, plant } from '../../bench/go-test/bugs.mjs'
-import { COLD, folderOf, hasGo } from '../hosting/go/installed.js'
+import { COLD, folderOf, hasGo } from '../services/hosting/go/installed.js'
 import { UserProject } from './user-project.js'
 
 const project = new UserProject()

@@ -86,7 +86,7 @@ function counters(): string {
   const cwd = mkdtempSync(join(inject('project'), 'races-'))
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }))
   for (const name of ['counters.cjs', 'counters.http'])
-    cpSync(join(root, 'test/tools/races/programs', name), join(cwd, name))
+    cpSync(join(root, 'test/services/races/programs', name), join(cwd, name))
   mkdirSync(join(cwd, 'node_modules'))
   symlinkSync(join(root, 'node_modules/ioredis'), join(cwd, 'node_modules/ioredis'))
   writeFileSync(

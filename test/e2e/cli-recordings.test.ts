@@ -29,7 +29,7 @@ const entry = (path: string, status: number, sent: object, received: object[], b
 it('shows no recorded secret, even if the service needs it, stores it and answers with it', async () => {
   const cwd = mkdtempSync(join(inject('project'), 'recording-'))
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }))
-  cpSync(join(root, 'test/tools/races/programs/guarded.js'), join(cwd, 'guarded.js'))
+  cpSync(join(root, 'test/services/races/programs/guarded.js'), join(cwd, 'guarded.js'))
   mkdirSync(join(cwd, 'node_modules'))
   for (const name of ['express', 'ioredis', 'jose', 'openid-client'])
     symlinkSync(join(root, 'node_modules', name), join(cwd, 'node_modules', name))

@@ -2,7 +2,7 @@
 import { dirname, isAbsolute, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isOwnCode } from '../../engine/kernel/own-code.js'
-import { packedFile } from '../../hosting/machine/own-package.js'
+import { packedFile } from '../system/own-package.js'
 import { originOf } from '../../runs/scenario/origin.js'
 import type { Reference } from '../files/reference.js'
 import type { Code } from './runs.js'

@@ -1,8 +1,8 @@
 import fs from 'node:fs'
 import Module from 'node:module'
 import { fileURLToPath } from 'node:url'
-import { isOwnFile } from '../../hosting/machine/callers-folder.js'
-import { withSteps } from '../../hosting/node/graph/loops.js'
+import { isOwnFile } from '../system/callers-folder.js'
+import { withSteps } from '../system/loops.js'
 
 type Source = string | Uint8Array
 

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { relative, resolve, sep } from 'node:path'
-import { onUse } from '../../hosting/machine/used-files.js'
+import { onUse } from '../system/used-files.js'
 import { statOf } from '../files/write-whole.js'
 
 export interface FileState {

@@ -7,8 +7,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { Jiti, JitiOptions, TransformOptions, TransformResult } from 'jiti'
 import { errorText } from '../files/error-text.js'
 import { statOf } from '../files/write-whole.js'
-import { withSteps } from '../../hosting/node/graph/loops.js'
-import { builtFile, cacheFolder, entryNames, version } from '../../hosting/machine/own-package.js'
+import { withSteps } from '../system/loops.js'
+import { builtFile, cacheFolder, entryNames, version } from '../system/own-package.js'
 import { oneLine } from '../report/text/safe-text.js'
 import { asLoading, refuseEndings } from './supervised.js'
 import { countingSteps } from './counting.js'
@@ -51,7 +51,7 @@ export async function loadModule(
  */
 async function importModule(file: string, byNode = true, edited?: Edited): Promise<Record<string, unknown>> {
   // Scenarios of the package do not need the compiler.
-  const { createJiti } = await import('../../hosting/node/jiti.js')
+  const { createJiti } = await import('../system/jiti.js')
   const entries = await ownEntries()
   // Node's functions must be replaced before a package of the user stores references to them.
   if (readFileSync(file, 'utf8').includes('seedbed/node')) void entries['seedbed/node']

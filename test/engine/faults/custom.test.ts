@@ -345,7 +345,7 @@ describe('a mistake in a definition', () => {
 })
 
 describe('on a hosted node, a custom fault', () => {
-  const servers = programs({ n1: '../../hosting/node/programs/cached.cjs' })
+  const servers = programs({ n1: '../../services/hosting/node/programs/cached.cjs' })
   type Cached = { exports: { evict(): Promise<boolean> } }
 
   it('calls the exports of a program, with its simulated timers', async () => {

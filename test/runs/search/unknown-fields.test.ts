@@ -55,7 +55,7 @@ it.each(['broken', 'rare'])('the field %s, which processes get only sometimes, i
 })
 
 it('the exports of a program count as its fields', async () => {
-  const desk = programs({ desk: '../../hosting/node/programs/ticket-desk.js' })
+  const desk = programs({ desk: '../../services/hosting/node/programs/ticket-desk.js' })
   const checks = [ensure('c', (all) => !(all.desk.exports.minutes > 5))]
   const { reasons } = await judgeCampaign(scenario({ name: 'desk', servers: desk, duration: 100, checks }), {
     seeds: 1,

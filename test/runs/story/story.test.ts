@@ -117,7 +117,7 @@ describe('time', () => {
   it('goes on to the timers of a program, and shows its exports', async () => {
     const desk = scenario({
       name: 'desk',
-      servers: programs({ desk: '../../hosting/node/programs/ticket-desk.js' }),
+      servers: programs({ desk: '../../services/hosting/node/programs/ticket-desk.js' }),
       duration: 1,
       checks: [],
     })

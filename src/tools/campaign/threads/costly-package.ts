@@ -1,7 +1,7 @@
 /** Finds out whether one package of a hosted program takes most of a run. Only a hint on stderr depends on these measurements. */
 import type { Profiler } from 'node:inspector'
 import { fileURLToPath } from 'node:url'
-import { onUse } from '../../../hosting/machine/used-files.js'
+import { onUse } from '../../system/used-files.js'
 
 /** The time between two samples of the stack, ms. */
 const INTERVAL = 5

@@ -3,7 +3,7 @@ import inspector from 'node:inspector'
 import { parentPort, type Transferable, Worker, workerData } from 'node:worker_threads'
 import type { Signal } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { builtFile } from '../../../hosting/machine/own-package.js'
+import { builtFile } from '../../system/own-package.js'
 import { resourceLimits } from './engine-settings.js'
 import { endThreads, sharePulse, watchPulses } from './pulse.js'
 

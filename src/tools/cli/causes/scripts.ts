@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { SourceMap, type SourceMapPayload } from 'node:module'
 import { basename, isAbsolute } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { STEP } from '../../../hosting/node/graph/loops.js'
-import { builtFile } from '../../../hosting/machine/own-package.js'
+import { STEP } from '../../system/loops.js'
+import { builtFile } from '../../system/own-package.js'
 
 /** The sources of this package that are under test, as its source maps name them. */
 const PROTOCOL = /^(?:\.\.\/)+((?:protocols|scenarios)\/.+)/

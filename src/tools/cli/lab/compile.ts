@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
-import { createJiti } from '../../../hosting/node/jiti.js'
-import { cacheFolder, version } from '../../../hosting/machine/own-package.js'
+import { createJiti } from '../../system/jiti.js'
+import { cacheFolder, version } from '../../system/own-package.js'
 import { countSteps } from './steps.js'
 
 // The cache is separate, because other commands compile the same files without steps.

@@ -1,7 +1,7 @@
 import { fork } from 'node:child_process'
 import type { Property } from 'seedbed/lab'
 import { InputError } from '../../../engine/input/index.js'
-import { builtFile } from '../../../hosting/machine/own-package.js'
+import { builtFile } from '../../system/own-package.js'
 import { overdueAfter } from '../threads/watch.js'
 
 /** The task of one process. */

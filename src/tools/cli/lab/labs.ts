@@ -2,7 +2,7 @@ import { InputError, unknownWord } from '../../../engine/input/index.js'
 import type { Lab } from 'seedbed/lab'
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { builtFile } from '../../../hosting/machine/own-package.js'
+import { builtFile } from '../../system/own-package.js'
 import { statOf } from '../../files/write-whole.js'
 import { exported, loadModule } from '../../load/module.js'
 

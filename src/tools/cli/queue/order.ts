@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
-import { builtFile, version } from '../../../hosting/machine/own-package.js'
+import { builtFile, version } from '../../system/own-package.js'
 import type { NotedSummary } from '../../campaign/runs.js'
 import { parseReference, writeReference } from '../../files/reference.js'
 import {

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
-import { builtFile } from '../../../hosting/machine/own-package.js'
+import { builtFile } from '../../system/own-package.js'
 
 /** Outgoing connections take higher ports, and so cannot take that of a server while it is down. */
 const [FIRST_PORT, PORTS] = [20_000, 12_000]

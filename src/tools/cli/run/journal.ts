@@ -5,7 +5,7 @@ import { InputError, shown } from '../../../engine/input/index.js'
 import { assertWritableFile, openToAppend, statOf } from '../../files/write-whole.js'
 import { attempt } from '../files/unwritten.js'
 import { codeOf } from '../../load/module.js'
-import { version } from '../../../hosting/machine/own-package.js'
+import { version } from '../../system/own-package.js'
 import type { Job } from './prepare.js'
 
 const VERSION = 1

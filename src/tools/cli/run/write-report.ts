@@ -9,7 +9,7 @@ import { quoted, quotedPath } from '../../files/quoted.js'
 import { writeReference } from '../../files/reference.js'
 import { writeWhole } from '../../files/write-whole.js'
 import { attemptLater } from '../files/unwritten.js'
-import { commandFor } from '../maelstrom/command-line.js'
+import { commandFor } from '../../../services/cli/maelstrom/command-line.js'
 import { studioFor } from '../studio/studio-page.js'
 import type { Job } from './prepare.js'
 

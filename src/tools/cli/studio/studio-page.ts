@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { dirname, relative, resolve, sep } from 'node:path'
 import type { Scenario } from 'seedbed'
 import { scenarioNamed } from '../../../../scenarios/by-name.js'
-import { builtFile } from '../../../hosting/machine/own-package.js'
+import { builtFile } from '../../system/own-package.js'
 
 /** Returns the path of the studio, which is a page in one file. */
 export const studioPage = (): string => builtFile('studio/studio.html')

@@ -1,7 +1,7 @@
 import type { RunSeeds } from '../../campaign/executor.js'
 import type { CostlyPackage } from '../../campaign/threads/costly-package.js'
 import type { Subject } from '../../load/subject.js'
-import { commandFor } from '../maelstrom/command-line.js'
+import { commandFor } from '../../../services/cli/maelstrom/command-line.js'
 import { wholeNumber } from '../options.js'
 import { overdue, supervision } from '../supervised/supervision.js'
 

@@ -8,7 +8,7 @@ import { judgeCampaign } from 'seedbed/campaign'
 import { holds, planFor } from 'seedbed/fast-check'
 import { campaign, type RunSummary, verifyRun } from 'seedbed/search'
 import { assertPasses } from 'seedbed/test'
-import { standIn } from '../../../../src/hosting/node/stand-ins/index.js'
+import { standIn } from '../../../../src/services/hosting/node/stand-ins/index.js'
 
 /** A server that sends itself one message. */
 const sending = (body: (env: Env) => unknown, checks: Check[] = []): Scenario =>

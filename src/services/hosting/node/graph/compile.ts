@@ -1,0 +1,181 @@
+import path from 'node:path'
+import vm from 'node:vm'
+import { outsideHandlers } from '../../../../engine/kernel/guard/index.js'
+import { withReports } from './branches.js'
+import { Cache, hashOf } from './cache.js'
+import { inSource, type Moved } from './layout.js'
+import { IMPORT, withImportVariable } from './lexer.js'
+import { inserted, isCounted, isOfPackage, originalColumn, type Shifts, shiftsOf, stepsIn } from '../../../../tools/system/loops.js'
+import { nestBuildOf } from './nest-plugins.js'
+import { isTypeScript, packageOf, sourceOf } from './packages.js'
+import { fromEngine } from './syntax-errors.js'
+import { compilerVersion } from './swc.js'
+import { linked, transform, type Transformed } from './transform.js'
+import { type CompilerOptions, tsconfigOf } from './tsconfig.js'
+import { isWasm, wrapperOf } from './wasm-module.js'
+import { errorOnMachine, onHost, onMachine } from '../../../../tools/system/paths.js'
+
+/** The name that compiled code calls in place of `import`. The function itself is `import()`. */
+export interface Importer {
+  (id: unknown): Promise<unknown>
+  readonly meta: ImportMeta
+  /** Returns the module of an `import` statement, by its index in `imports`. */
+  now(index: number): object
+  later(index: number): Promise<object>
+  /** Replaces `import.source()`. */
+  source(id: unknown): Promise<object>
+  /** Replaces the statement `import source`. */
+  sourceNow(id: string): object
+}
+
+/** The function that contains the code of a module. It has Node's parameters and one more. */
+export type Body = (
+  this: unknown,
+  exports: object,
+  require: (id: string) => unknown,
+  module: object,
+  filename: string,
+  dirname: string,
+  importer: Importer,
+) => unknown
+
+/** A compiled file. Each process compiles a file once. */
+export interface Compiled extends Pick<Transformed, 'kind' | 'awaits' | 'imports'> {
+  /** Runs the module. With a top-level `await`, it returns a promise. */
+  readonly run: Body
+  /** Returns an ES module as an async function that awaits its imports. */
+  readonly toWait?: () => Body
+}
+
+const HEAD = `function (exports, require, module, __filename, __dirname, ${IMPORT}) {`
+
+const compiled = new Map<string, Compiled>()
+const movedByFile = new Map<string, Moved>()
+const shiftsByFile = new Map<string, Shifts>()
+const filesByNumber = new Map<number, string>()
+
+/** @throws SyntaxError with the position in the file */
+export function compile(file: string): Compiled {
+  let known = compiled.get(file)
+  const source = (): string => (isWasm(file) ? wrapperOf(onHost(file)) : sourceOf(file))
+  if (known === undefined) compiled.set(file, (known = compileText(file, outsideHandlers(source))))
+  return known
+}
+
+/** Compiles text as the content of a file. The compiler's own calls are not simulated. */
+export function compileText(file: string, text: string): Compiled {
+  try {
+    return outsideHandlers(() => read(onHost(file), text))
+  } catch (error) {
+    throw errorOnMachine(error)
+  }
+}
+
+/** Returns the position in the source for the position of a stack frame. They differ only for code that the compiler has moved, and after a count of steps. */
+export function positionInSource(file: string, line: number, column: number): [line: number, column: number] {
+  return inSource(
+    movedByFile.get(onHost(file)) ?? {},
+    line,
+    originalColumn(shiftsByFile.get(onHost(file)), line, column),
+  )
+}
+
+/** Returns the file and the position in it for a report of compiled code. */
+export function reportedAt(
+  number: number,
+  line: number,
+  column: number,
+): [file: string, line: number, column: number] {
+  const file = filesByNumber.get(number)!
+  return [file, ...inSource(movedByFile.get(file) ?? {}, line, column)]
+}
+
+/** The errors of the engine for syntax that only ES modules have. */
+const OF_MODULES = /import statement|Unexpected token 'export'|import\.meta|await is only valid/
+
+function read(file: string, source: string): Compiled {
+  const options = isTypeScript(file) || file.endsWith('.jsx') ? tsconfigOf(file)?.options : undefined
+  const kind = kindOf(file, options)
+  if (kind === 'esm' || isTypeScript(file)) return transformed(file, source, kind, options)
+  try {
+    return {
+      kind,
+      run: script(file, source, HEAD, withImportVariable(source, false)),
+      awaits: false,
+      imports: [],
+    }
+  } catch (error) {
+    // Like Node, treat a file of unknown type as an ES module if it is not valid CommonJS.
+    const isCertain = OF_MODULES.test(String(error))
+    if (!file.endsWith('.js') || !(isCertain || packageOf(path.dirname(file)).type === undefined)) throw error
+    try {
+      return transformed(file, source, 'esm')
+    } catch (ofModule) {
+      throw isCertain ? ofModule : error
+    }
+  }
+}
+
+function transformed(
+  file: string,
+  source: string,
+  asked: Compiled['kind'],
+  options?: CompilerOptions,
+): Compiled {
+  const build = isTypeScript(file) ? nestBuildOf(file) : undefined
+  const hash = hashOf(JSON.stringify([asked, options, compilerVersion(), build?.hash]) + source)
+  const result = Cache.of(path.dirname(file)).transformed(file, hash, () =>
+    transform(file, source, asked, options, build?.emit(file)),
+  )
+  const { kind, awaits, imports } = result
+  movedByFile.set(file, result.moved)
+  if (kind === 'commonjs') return { kind, awaits, imports, run: script(file, source, HEAD, result.code) }
+  // In a block, the module can declare names such as `__dirname`.
+  const body = (waits: boolean): Body =>
+    script(file, source, `${waits ? 'async ' : ''}${HEAD}'use strict';{`, `${linked(result, waits)}\n}`)
+  let waiting: Body | undefined
+  const toWait = (): Body => (waiting ??= outsideHandlers(() => body(true)))
+  return { kind, awaits, imports, run: awaits ? toWait() : body(false), toWait }
+}
+
+function script(filename: string, source: string, head: string, code: string): Body {
+  const key = `${head.length} ${filename}`
+  const text = counted(filename, key, `(${head}${code}\n})`, head.length + 1)
+  const create = (cachedData: Uint8Array | undefined): vm.Script =>
+    new vm.Script(text, {
+      filename: onMachine(filename),
+      columnOffset: -head.length - 1,
+      ...(cachedData && { cachedData }),
+    })
+  try {
+    return Cache.of(path.dirname(filename)).script(key, hashOf(text), create).runInThisContext() as Body
+  } catch (error) {
+    throw fromEngine(error, onMachine(filename), source)
+  }
+}
+
+/**
+ * Returns code that counts its steps.
+ *
+ * @param start - the offset at which the code of the file begins
+ */
+function counted(file: string, key: string, code: string, start: number): string {
+  if (!isCounted(code)) return code
+  const hash = hashOf(code)
+  // Programs can read the text of their functions, so it must not contain a path.
+  const number = Number.parseInt(hash.slice(0, 7), 16)
+  if (!isOfPackage(file)) filesByNumber.set(number, file)
+  const steps = Cache.of(path.dirname(file)).steps(key, hash, () =>
+    isOfPackage(file) ? stepsIn(code, true) : withReports(code, stepsIn(code), number),
+  )
+  shiftsByFile.set(file, shiftsOf(code, steps, start))
+  return inserted(code, steps)
+}
+
+/** Returns what Node takes a file for. TypeScript is CommonJS if tsc would compile it to that. */
+function kindOf(file: string, options: CompilerOptions | undefined): Compiled['kind'] {
+  if (/\.(?:mjs|mts|jsx|wasm)$/.test(file)) return 'esm'
+  if (/\.c[jt]s$/.test(file)) return 'commonjs'
+  if (packageOf(path.dirname(file)).type === 'module') return 'esm'
+  return !isTypeScript(file) || /^(?:commonjs|node)/.test(options?.module ?? '') ? 'commonjs' : 'esm'
+}

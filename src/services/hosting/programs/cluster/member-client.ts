@@ -1,0 +1,142 @@
+import { WITHOUT_STATE } from '../../../../checks/check/invariant.js'
+import { InputError, refuseUnknownFields, shown } from '../../../../engine/input/index.js'
+import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from '../../../../engine/kernel/index.js'
+import type { MemberCall, MemberReply } from './member.js'
+
+/** Options of `memberClient`. @public */
+export interface MemberClientOptions {
+  /** The name of the exported function. Default: the field `f` of the request, such as `get` or `put`. */
+  readonly call?: string
+  /** With `leader`, a member whose view has another role is not called. With `any`, each request begins at a random member. Default: `leader`. */
+  readonly at?: 'leader' | 'any'
+  /** Returns whether an error of the function means that the request has certainly had no effect. Default: no error does. */
+  readonly isRejected?: (error: {
+    readonly name: string
+    readonly message: string
+    readonly code?: string | number
+  }) => boolean
+  /** The time for which the client looks for a member, and for which it waits for each answer, ms. Default: 1000. */
+  readonly timeout?: number
+}
+
+const known: Record<keyof MemberClientOptions, true> = {
+  call: true,
+  at: true,
+  isRejected: true,
+  timeout: true,
+}
+
+/**
+ * Returns the process for `callers` that passes each request to a function that the members of a `cluster` export. After a rejection it tries the next member.
+ * An operation is `ok` with the function's result, `fail` if it was only rejected, and `info` after any other error or without an answer.
+ *
+ * @throws InputError for an unknown or invalid option
+ *
+ * @example
+ * ```ts
+ * import { callers, kvWorkload } from 'seedbed'
+ * import { memberClient } from 'seedbed/node'
+ * callers(memberClient({ isRejected: ({ code }) => code === 'NOT_LEADER' }), { workload: kvWorkload() }).count // => 3
+ * ```
+ * @public
+ */
+export function memberClient(options: MemberClientOptions = {}): ProcessFactory {
+  refuseUnknownFields('memberClient', options, known)
+  const { call = '', at = 'leader', isRejected = () => false, timeout = 1000 } = options
+  const check = (name: keyof MemberClientOptions, isValid: boolean, expected: string): void => {
+    if (!isValid)
+      throw new InputError(`memberClient.${name}`, `found ${shown(options[name])}; expected ${expected}`)
+  }
+  check('call', typeof call === 'string', 'the name of an exported function')
+  check('at', ['leader', 'any'].includes(at), '"leader" or "any"')
+  check('isRejected', typeof isRejected === 'function', 'a function')
+  check('timeout', Number.isFinite(timeout) && timeout > 0, 'a number of ms above 0')
+  return (env: ClientEnv) => {
+    const client = new MemberClient(env, { call, at, isRejected, timeout })
+    // Reports would show the fields of the client itself.
+    return {
+      [WITHOUT_STATE]: true,
+      invoke: client.invoke.bind(client),
+      receive: client.receive.bind(client),
+      timeout: client.timeout.bind(client),
+    }
+  }
+}
+
+/** The operation that a client carries out. */
+interface Operation {
+  readonly method: string
+  readonly input: unknown
+  readonly until: number
+  /** The call whose answer it waits for. */
+  id?: number | undefined
+  rejections: number
+}
+
+class MemberClient implements ClientProcess {
+  private readonly members: readonly NodeId[]
+  private next = 0
+  private operation: Operation | undefined
+
+  constructor(
+    private readonly env: ClientEnv,
+    private readonly options: Required<MemberClientOptions>,
+  ) {
+    this.members = env.nodes('server').filter((id) => /^n\d+$/.test(id))
+  }
+
+  invoke(input: unknown): void {
+    const { env, options, members } = this
+    const method = options.call || (Object(input) as { readonly f?: unknown }).f
+    if (members.length === 0)
+      throw new InputError('memberClient', 'the servers of the scenario must be a cluster()')
+    if (typeof method !== 'string')
+      throw new InputError(
+        'memberClient.call',
+        `is needed, because the request ${shown(input)} has no field "f"`,
+      )
+    // A client that stayed with one leader would rarely meet a second one.
+    const random = env.random('member')
+    if (options.at === 'any' || random.chance(0.3)) this.next = random.int(0, members.length - 1)
+    this.operation = { method, input, until: env.uptime() + options.timeout, rejections: 0 }
+    this.send()
+  }
+
+  receive(reply: MemberReply, from: NodeId): void {
+    const { env, operation } = this
+    if (operation?.id !== reply.id) return
+    operation.id = undefined
+    env.cancelTimer('no answer')
+    if ('result' in reply) return env.ok(reply.result)
+    this.next++
+    if ('error' in reply)
+      return this.options.isRejected(reply.error)
+        ? this.tryNext(reply.error.message)
+        : env.info(reply.error.message)
+    this.tryNext(`${from} ${reply.refused}`)
+  }
+
+  timeout(name: string): void {
+    if (name === 'try again') return this.send()
+    this.operation = undefined
+    const { members, options } = this
+    this.env.info(`no answer from ${members[this.next++ % members.length]} within ${options.timeout} ms`)
+  }
+
+  private tryNext(reason: string): void {
+    const { env, operation } = this
+    if (env.uptime() >= operation!.until) env.fail(reason)
+    else if (++operation!.rejections % this.members.length > 0) this.send()
+    else env.setTimer('try again', this.options.timeout / 8)
+  }
+
+  private send(): void {
+    const { env, members, options } = this
+    const { method, input } = this.operation!
+    // A counter would begin again when the client restarts.
+    const id = (this.operation!.id = env.random('call').int(0, 2 ** 31))
+    const call: MemberCall = { type: 'member/call', id, method, input, needsLeader: options.at === 'leader' }
+    env.send(members[this.next % members.length], call)
+    env.setTimer('no answer', options.timeout)
+  }
+}

@@ -1,0 +1,145 @@
+import { createHash } from 'node:crypto'
+import { callers, type FaultModel, nemesis, type Plan, recovers, run, type Scenario, scenario } from 'seedbed'
+import { client, inProduction, inProductionWith, programs } from 'seedbed/node'
+import { campaign, failureOf, replay, shrink } from 'seedbed/search'
+import { describe, expect, it } from 'vitest'
+import { NAMED_KINDS, offerFor } from '../../../src/runs/run/incidents/named.js'
+import { standardOutages } from '../../../src/runs/run/incidents/standard.js'
+import { fullSurveyOf } from '../../../src/runs/run/incidents/survey-run.js'
+import type { Survey } from '../../../src/runs/run/incidents/survey.js'
+import { drawPlan } from '../../../src/runs/run/plan.js'
+import { subjectOf } from '../../../src/runs/run/simulate.js'
+import { fitted, strategyNamed } from '../../../src/runs/run/strategies/portfolio.js'
+import { memberOf } from '../../../src/runs/run/strategies/strategy.js'
+import { scenarioText } from '../../../src/services/init/scenario-text.js'
+
+const file = '../hosting/node/programs/load-app.cjs'
+const withLoad = inProductionWith({ crowds: true, quietTimes: true })
+
+async function visit(): Promise<void> {
+  const answer = await fetch('http://app:3000/')
+  const text = await answer.text()
+  if (!answer.ok) throw new Error(text)
+}
+
+const service = (
+  env: Record<string, string> = {},
+  faultModel: FaultModel = withLoad,
+  nameOf = (id: string): string => id,
+): Scenario =>
+  scenario({
+    name: 'load',
+    servers: programs({ app: { file, env }, store: { file, env: { IS_STORE: '1' } } }),
+    clients: callers(client(visit, { pauseAfterError: 2000 }), {
+      ...{ count: 2, requests: 3 },
+      request: ({ client, n }) => `${nameOf(client)}-${n}`,
+    }),
+    ...{ faults: nemesis(), faultModel, duration: 4000, checks: [recovers({ within: 10_000 })] },
+  })
+
+const link = { client: 'app', server: 'store', answers: 1, handshake: 0, canFailOver: true, connections: 1 }
+/** Has a target for each kind of incident. */
+const SURVEY: Survey = {
+  dependencies: [true, false].map((isHttp) => ({ ...link, isHttp })),
+  ...{ replicas: ['store'], readyAt: 100, delays: [600_000], idleTimeOfRun: 100_000 },
+}
+
+const outagesOf = (of: Scenario, survey = SURVEY) => standardOutages(of.options({}), survey)
+const planOf = (of: Scenario, name: string, survey = SURVEY): Plan =>
+  outagesOf(of, survey).find(({ outage }) => outage === name)!.plan
+
+/** Returns the incident of each seed, or else the name of its strategy. */
+function seedsOf(of: Scenario, name = 'portfolio'): (Plan | string)[] {
+  const parts = of.options({})
+  const site = { parts, survey: SURVEY, lessons: [], draw: (seed: number) => drawPlan(parts, seed) }
+  return Array.from({ length: 100 }, (_, seed) => {
+    const member = memberOf(fitted(strategyNamed(name), parts), seed)
+    return member.name === 'incidents' ? member.plan(seed, site) : member.name
+  })
+}
+
+describe('crowds and quiet times', { timeout: 120_000 }, () => {
+  it.each([
+    ['keeps waiter', 'stalls under a crowd'],
+    ['lost trial', 'is down in quiet times'],
+  ])('find "%s" when the server %s, and pass the correct service', async (FLAW, outage) => {
+    const options = { seed: 0, plan: planOf(service(), outage) }
+    expect((await run(service({ FLAW }), options)).violations[0].message).toMatch(/^c1 and c2 got nothing/)
+    expect((await run(service(), options)).verdict).toBe('pass')
+  })
+
+  it('exceed the pool that a survey observes, and know the timers of an outage', async () => {
+    const large = service({ POOL: '40' })
+    const survey = (await fullSurveyOf(subjectOf(large, {})))!
+    expect(survey.dependencies).toMatchObject([{ pool: { size: 40, filledBy: 40 } }])
+    expect(survey.delays).not.toContain(7000)
+    expect(survey.delaysUnderLoad).toContain(7000)
+    expect(planOf(large, 'is slow under a crowd', survey).crowd).toBe(80)
+    const mixed = service({}, withLoad, (id) => (id === 'c1' ? 'read' : 'write'))
+    expect(planOf(mixed, 'is slow under a crowd', survey).crowd).toBe(98)
+  })
+
+  it('replay from a file, and shrink to a smaller crowd', async () => {
+    const flawed = service({ FLAW: 'nested', POOL: '3' })
+    const whole = planOf(flawed, 'is slow under a crowd')
+    const plan = {
+      ...whole,
+      crowd: 4,
+      operations: whole.operations.filter(({ client }) => /^c[1-6]$/.test(client)),
+    }
+    const result = await run(flawed, { seed: 0, plan, trace: true })
+    const { failure } = (await shrink(failureOf(result, flawed.name), flawed, { runs: 6 }))!
+    expect(failure.plan.crowd).toBeLessThan(3)
+    const stored = JSON.parse(JSON.stringify(failure))
+    expect(await replay(stored, flawed)).toMatchObject({ reproduced: true, sameDigest: true })
+  })
+
+  it('have unique inputs, also from a workload that knows only its own clients', () => {
+    const users: Record<string, string> = { c1: 'ann', c2: 'bob' }
+    for (const nameOf of [(id: string) => users[id], (id: string) => users[id].trim()]) {
+      const { operations } = planOf(service({}, withLoad, nameOf), 'is slow under a crowd')
+      expect(new Set(operations.map(({ input }) => input)).size).toBe(operations.length)
+      for (const { input } of operations) expect(input).toMatch(/^(ann|bob)-/)
+    }
+  })
+
+  it('add no client if crowds are declined', () => {
+    const quiet = service({}, inProductionWith({ crowds: false, quietTimes: true }))
+    expect(JSON.stringify([outagesOf(quiet), seedsOf(quiet)])).not.toContain('crowd')
+  })
+
+  it('refuse invalid values', async () => {
+    expect(() => inProductionWith({ crowd: true } as never)).toThrow('crowds')
+    expect(() => inProductionWith({ crowds: 9 } as never)).toThrow('found 9; expected true or false')
+    const plan = { faults: [], operations: [], crowd: 1e6 }
+    await expect(run(service(), { seed: 0, plan })).rejects.toThrow('plan.crowd: found 1000000')
+  })
+})
+
+describe('a new kind of incident', () => {
+  // Do not update these hashes. A new kind belongs into NAMED_KINDS, and gets a further row.
+  it.each([
+    ['none', inProduction, '243bd29d4232'],
+    ['crowds and quiet times', withLoad, 'dd540dd4f1f0'],
+  ])('changes no plan of a scenario that names %s', (_, model, hash) => {
+    const old = service({}, model)
+    const plans = JSON.stringify([outagesOf(old), seedsOf(old), seedsOf(old, 'incidents')])
+    expect(createHash('sha256').update(plans).digest('hex').slice(0, 12)).toBe(hash)
+  })
+
+  it('is offered by a campaign, with the line that new scenarios have', async () => {
+    const { offer } = await campaign(service({}, inProduction), { seeds: 0 })
+    const line = offer!.split('`')[1]
+    for (const name of Object.keys(NAMED_KINDS)) expect(line).toContain(`${name}: true`)
+    expect(scenarioText.toString()).toContain(line)
+  })
+
+  it('is not offered if it is declined, or if the scenario has no incidents', async () => {
+    const offerWith = (given: object) => offerFor(service({}, inProductionWith(given)).options({}))
+    expect(offerWith({ crowds: false })).toMatch(/^to test quiet times.*crowds: false, quietTimes: true/)
+    expect(
+      offerWith(Object.fromEntries(Object.keys(NAMED_KINDS).map((name) => [name, false]))),
+    ).toBeUndefined()
+    expect((await campaign(service({}, { ...inProduction }), { seeds: 0 })).offer).toBeUndefined()
+  })
+})
