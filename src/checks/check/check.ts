@@ -1,5 +1,5 @@
 import type { ErrorOrigin } from '../../engine/input/index.js'
-import type { OpenCall } from '../../engine/trace/wait-finder.js'
+import type { OpenCall } from '../../services/runs/wait-finder.js'
 import type { Operation } from '../history/index.js'
 import { Origin } from './origin.js'
 

@@ -8,7 +8,7 @@ import {
   type Recovery,
   type RecoveryRequest,
 } from './check.js'
-import { censusOf } from './leaks.js'
+import { censusOf } from '../../services/runs/leaks.js'
 import { describeCall } from './model.js'
 import { showValue } from './values.js'
 

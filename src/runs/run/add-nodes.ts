@@ -4,7 +4,7 @@ import { samplerOf } from '../../engine/network/index.js'
 import { SimulatedDisk } from '../../engine/storage/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
 import { giveSetUpState } from '../scenario/set-up.js'
-import type { Beginning } from './set-up.js'
+import type { Beginning } from '../../services/runs/set-up.js'
 
 /**
  * Adds the servers and clients of a scenario to a world. Returns their disks.

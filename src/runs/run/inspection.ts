@@ -5,7 +5,7 @@ import type { SimNode, World } from '../../engine/kernel/index.js'
 import type { Recorder, TraceEvent } from '../../engine/trace/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import { privateFields } from './private-fields.js'
-import { recordOf } from './smoke/connections.js'
+import { recordOf } from '../../services/runs/smoke/connections.js'
 import { formatsOf } from './programs.js'
 
 /** Called just before a process handles an event. */

@@ -4,7 +4,7 @@ import { drawAimedPlan, fieldsOf, type Plan, planOf } from './plan.js'
 import { checkSeed, simulate, type SimulateOptions, type Subject, subjectOf } from './simulate.js'
 import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from './strategies/index.js'
 import { hostsPrograms } from './programs.js'
-import { hasTargets } from './strategies/incidents.js'
+import { hasTargets } from '../../services/runs/incidents/strategy.js'
 import {
   drawsIncidents,
   fitted,
@@ -12,8 +12,8 @@ import {
   portfolioOfClients,
   portfolioWithoutIncidents,
 } from './strategies/portfolio.js'
-import type { Survey } from './incidents/survey.js'
-import { fullSurveyOf, surveyOf } from './incidents/survey-run.js'
+import type { Survey } from '../../services/runs/incidents/survey.js'
+import { fullSurveyOf, surveyOf } from '../../services/runs/incidents/survey-run.js'
 import { moved } from './story/plan-times.js'
 import { usageOf } from './usage-run.js'
 import { serversTalk, type Usage } from '../../engine/faults/usage.js'

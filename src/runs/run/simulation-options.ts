@@ -2,7 +2,7 @@ import type { Steer, Watch } from '../../engine/kernel/index.js'
 import type { StateWindow, Trace } from '../../engine/trace/index.js'
 import type { RunSite } from './fair-phase.js'
 import type { OnStep } from './inspection.js'
-import type { Beginning } from './set-up.js'
+import type { Beginning } from '../../services/runs/set-up.js'
 
 /** Takes control of the random numbers of one simulation, for shrinking. `now` returns the virtual time, ms. */
 export type Steering = (now: () => number) => Steer

@@ -1,5 +1,5 @@
 import { sometimes, sometimesFault, type Check, type Sometimes } from '../../checks/check/index.js'
-import { NO_LEAKS, noLeaks } from '../../checks/check/leaks.js'
+import { NO_LEAKS, noLeaks } from '../../services/runs/leaks.js'
 import { recoversWithin } from '../../checks/check/recovers.js'
 import { GOROUTINE_DELAYS } from '../../engine/faults/kinds/settings.js'
 import { changed } from './conformance.js'

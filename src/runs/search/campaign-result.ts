@@ -1,8 +1,8 @@
 import type { FaultCounts } from '../../engine/faults/index.js'
 import { digestOf } from '../../engine/trace/index.js'
 import { addThrown, type RunSummary, summarize, type ThrownError } from '../run/run-result.js'
-import { addTraffic, type Traffic } from '../run/smoke/traffic.js'
-import type { SmokeResult } from './smoke-test.js'
+import { addTraffic, type Traffic } from '../../services/runs/smoke/traffic.js'
+import type { SmokeResult } from '../../services/runs/smoke/smoke-run.js'
 
 /** A field that a check reads, and that no process has had. */
 export interface UnknownField {

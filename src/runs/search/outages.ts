@@ -1,6 +1,6 @@
 import { countedAs } from '../../engine/faults/index.js'
-import { standardOutages } from '../run/incidents/standard.js'
-import { fullSurveyOf } from '../run/incidents/survey-run.js'
+import { standardOutages } from '../../services/runs/incidents/standard.js'
+import { fullSurveyOf } from '../../services/runs/incidents/survey-run.js'
 import { run } from '../run/run.js'
 import type { RunResult } from '../run/run-result.js'
 import { subjectOf } from '../run/simulate.js'

@@ -29,7 +29,7 @@ export { inProduction, inProductionWith } from './programs/production.js'
 export { programs, type ProgramFile } from './programs/programs.js'
 export type { SetUpStep } from './programs/set-up.js'
 export { signedWebhook } from './programs/signed-webhook.js'
-export { smokeTest, type SmokeTestOptions } from '../../checks/check/smoke-test.js'
+export { smokeTest, type SmokeTestOptions } from '../runs/smoke/expectations.js'
 export { specialDates } from './programs/special-dates.js'
 export {
   requestsTo,

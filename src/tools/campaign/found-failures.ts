@@ -9,10 +9,10 @@ import {
   type Signal,
 } from 'seedbed/search'
 import { shrunkPath } from '../files/failure-files.js'
-import { type Finding, findingsOf, isAccepted } from './findings/findings.js'
+import { type Finding, findingsOf, isAccepted } from '../../services/campaign/findings/findings.js'
 import type { Examination } from './job.js'
 import { type Kept, notYetShrunk } from './kept.js'
-import { failedOutages, type KeptOutage } from './outages.js'
+import { failedOutages, type KeptOutage } from '../../services/campaign/outages.js'
 import { type FirstRun, type NotedSummary, again, isSame, recordSeed } from './runs.js'
 import { type LimitedShrunk, type ShrinkLimits, timeToShrink } from './shrink-within.js'
 import { traceWidth } from './story-layout.js'
@@ -261,7 +261,7 @@ export class FoundFailures {
   private async showsRival(key: Key, failure: LimitedShrunk['failure']): Promise<boolean> {
     const rivals = this.rivals.get(key) ?? []
     if (rivals.length === 0 || this.job.signal.aborted) return false
-    return (await import('./findings/causes-in.js')).showsOthers(failure, rivals, this.job.code)
+    return (await import('../../services/campaign/findings/causes-in.js')).showsOthers(failure, rivals, this.job.code)
   }
 
   /** Returns the limits for shrinking. By default, the second failure gets half of the work of the first one, the third a third, and so on. */

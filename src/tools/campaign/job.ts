@@ -1,6 +1,6 @@
 import type { CampaignResult, Failure, RunSummary, Shard, ShrinkProgress, Signal } from 'seedbed/search'
 import type { Executor } from './executor.js'
-import type { Accepted } from './findings/findings.js'
+import type { Accepted } from '../../services/campaign/findings/findings.js'
 import type { FailureFiles, Kept } from './kept.js'
 import type { Code } from './runs.js'
 import type { Source } from './source.js'

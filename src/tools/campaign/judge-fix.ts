@@ -2,8 +2,8 @@
 import { configure, type Mutant, type Parameters, type RunResult, type Scenario } from 'seedbed'
 import { type Failure, type Nearby, runAlone, searchNearby } from 'seedbed/search'
 import type { NearbyOptions } from '../../runs/search/nearby/search.js'
-import { causesIn } from './findings/causes-in.js'
-import { isAccepted } from './findings/findings.js'
+import { causesIn } from '../../services/campaign/findings/causes-in.js'
+import { isAccepted } from '../../services/campaign/findings/findings.js'
 import type { Examination } from './job.js'
 
 type Judged = Pick<Examination, 'code' | 'accepted'>

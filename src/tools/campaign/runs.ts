@@ -14,10 +14,10 @@ import { macrotask } from '../../engine/kernel/macrotask.js'
 import { hostsPrograms } from '../../runs/run/programs.js'
 import { cannotRun } from '../files/bad-input.js'
 import type { FileState } from '../load/file-states.js'
-import type { RunCause } from './findings/causes-of-run.js'
+import type { RunCause } from '../../services/campaign/findings/causes-of-run.js'
 import { traceWidth } from './story-layout.js'
 import type { Recorded } from './story.js'
-import { type CostlyPackage, sampledIfSlow } from './threads/costly-package.js'
+import { type CostlyPackage, sampledIfSlow } from '../../services/campaign/costly-package.js'
 
 /** Everything that determines a run, except its seed. */
 export interface Code {
@@ -64,7 +64,7 @@ export async function runSeeds(
       notesCauses &&
       hasPrograms &&
       result.verdict === 'fail' &&
-      (await (await import('./findings/causes-in.js')).causesIn(result, scenario, options.mutant))
+      (await (await import('../../services/campaign/findings/causes-in.js')).causesIn(result, scenario, options.mutant))
     onRun({
       ...summarize(result),
       ...(causes && { causes }),

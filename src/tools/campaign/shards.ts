@@ -1,6 +1,6 @@
 /** Lets the shards of a campaign reach its verdict without talking to each other. Each runs seeds of the others where it needs their results. */
 import { campaignRuns, type CampaignOptions, type CampaignResult, type RunSummary } from 'seedbed/search'
-import { addTraffic } from '../../runs/run/smoke/traffic.js'
+import { addTraffic } from '../../services/runs/smoke/traffic.js'
 import { keepCommon } from '../../runs/search/campaign-result.js'
 import { gapsOf } from '../../runs/search/verdict.js'
 import { defaultSeeds } from '../../runs/search/work.js'

@@ -1,6 +1,6 @@
 import { clusterOf } from '../../../engine/kernel/member-state.js'
 import { guided, guidedBy } from './guided.js'
-import { everyKind, incidentsBy, namedKinds } from './incidents.js'
+import { everyKind, incidentsBy, namedKinds } from '../../../services/runs/incidents/strategy.js'
 import { live } from './live.js'
 import { rounds } from './rounds.js'
 import { pct, pos, random, swarm } from './scheduled.js'

@@ -1,5 +1,5 @@
 import type { Usage } from '../../../engine/faults/usage.js'
-import type { Survey } from '../incidents/survey.js'
+import type { Survey } from '../../../services/runs/incidents/survey.js'
 import type { Plan } from '../plan.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
 

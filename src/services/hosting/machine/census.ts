@@ -1,5 +1,5 @@
 /** Counts what a program holds: connections, UDP sockets, transactions, timers and listeners. */
-import { type Census, type Holding, QUIET, TRANSACTIONS } from '../../../checks/check/leaks.js'
+import { type Census, type Holding, QUIET, TRANSACTIONS } from '../../runs/leaks.js'
 import type { Segment } from './tcp/segment.js'
 import type { Tcp } from './tcp/tcp.js'
 import type { Timers } from './timers.js'

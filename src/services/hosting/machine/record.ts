@@ -1,4 +1,4 @@
-import { PROGRAM_RECORD, type ProgramRecord } from '../../../checks/check/smoke-test.js'
+import { PROGRAM_RECORD, type ProgramRecord } from '../../runs/smoke/expectations.js'
 import type { HostEnv } from '../../../engine/kernel/index.js'
 import { excerptOf } from './excerpt.js'
 

@@ -1,4 +1,4 @@
-import { PROGRAM_RECORD } from '../../../checks/check/smoke-test.js'
+import { PROGRAM_RECORD } from '../../runs/smoke/expectations.js'
 import { reportUnavailable } from '../../../engine/kernel/guard/context.js'
 import { atLine, programLine } from '../../../engine/kernel/guard/index.js'
 import { portable } from './portable.js'

@@ -2,7 +2,7 @@
 import { basename, dirname } from 'node:path'
 import { type Clients, scenario, type Scenario, type ScenarioOptions } from '../../../runs/scenario/index.js'
 import { listAppend, recovers, rwRegister } from '../../../checks/check/index.js'
-import { smokeTest } from '../../../checks/check/smoke-test.js'
+import { smokeTest } from '../../runs/smoke/expectations.js'
 import { type Fault, nemesis, type Nemesis, onlyFaults } from '../../../engine/faults/index.js'
 import { drawPartition } from '../../../engine/faults/kinds/partitions.js'
 import type { ClientEnv } from '../../../engine/kernel/index.js'

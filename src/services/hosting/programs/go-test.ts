@@ -2,7 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs'
 import path from 'node:path'
 import type { Check, CheckResult } from '../../../checks/check/index.js'
-import { smokeTest } from '../../../checks/check/smoke-test.js'
+import { smokeTest } from '../../runs/smoke/expectations.js'
 import { GO_TEST } from '../../../engine/faults/kinds/settings.js'
 import { InputError, shown } from '../../../engine/input/index.js'
 import { type HostEnv, hosting } from '../../../engine/kernel/index.js'

@@ -1,7 +1,7 @@
 import type { MessageView, NodeView, RunView } from '../../../checks/check/index.js'
 import { startsHttp } from '../../../engine/trace/http-format.js'
 import { asText } from '../../../engine/trace/message-format.js'
-import { messagesIn } from '../../../engine/trace/websocket-format.js'
+import { messagesIn } from '../../report/wire/websocket-format.js'
 import { isSegment } from '../machine/tcp/segment.js'
 
 /** A message that has arrived, and the length of the chain of messages that has led to it. */

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
 import { CodeObserver, type Conduct } from '../../hosting/node/code-observer.js'
-import { PROGRAM_RECORD } from '../../../checks/check/smoke-test.js'
+import { PROGRAM_RECORD } from '../../runs/smoke/expectations.js'
 import { InputError } from '../../../engine/input/index.js'
 import type { HostEnv, Process, ProcessFactory } from '../../../engine/kernel/index.js'
 import { current } from '../../hosting/node/incarnation.js'

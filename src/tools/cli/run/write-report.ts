@@ -1,7 +1,7 @@
 import { run, type RunResult } from 'seedbed'
 import { campaignReport, runReport, type RunReportOptions } from 'seedbed/report'
 import type { RunSummary } from 'seedbed/search'
-import { runsOf } from '../../campaign/findings/findings.js'
+import { runsOf } from '../../../services/campaign/findings/findings.js'
 import type { Judgement } from '../../campaign/judge.js'
 import type { Kept } from '../../campaign/kept.js'
 import { type Played, type RunInput, withStates } from '../../campaign/with-states.js'

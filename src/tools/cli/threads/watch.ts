@@ -1,5 +1,5 @@
 import type { RunSeeds } from '../../campaign/executor.js'
-import type { CostlyPackage } from '../../campaign/threads/costly-package.js'
+import type { CostlyPackage } from '../../../services/campaign/costly-package.js'
 import type { Subject } from '../../load/subject.js'
 import { commandFor } from '../../../services/cli/maelstrom/command-line.js'
 import { wholeNumber } from '../options.js'

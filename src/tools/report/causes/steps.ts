@@ -1,7 +1,7 @@
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import type { Snapshot } from '../../../engine/trace/process-log.js'
 import { isOfConnection, messageContent, messageName, sentIn } from '../messages.js'
-import type { Wire } from '../wire/wire.js'
+import type { Wire } from '../../../services/report/wire/wire.js'
 import { type Change, changesOf } from './changes.js'
 import { LogEntries, type LogEntry } from './log-entries.js'
 

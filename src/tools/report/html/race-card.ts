@@ -1,5 +1,5 @@
 import type { RunResult } from '../../../runs/run/index.js'
-import { raceOf, stepsOfRace } from '../races/race-of.js'
+import { raceOf, stepsOfRace } from '../../../services/report/races/race-of.js'
 import { escape, time } from './page.js'
 
 /** Returns the race between two database transactions that explains the violation, side by side. */

@@ -3,7 +3,7 @@ import { describeEffect, describeFault, type Fault } from '../../../engine/fault
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { brief } from '../values.js'
 import { isOfConnection, messageContent, messageName, sentIn, withoutMarkup } from '../messages.js'
-import { Wire } from '../wire/wire.js'
+import { Wire } from '../../../services/report/wire/wire.js'
 import { keepingError, logSummary, logText } from './log-text.js'
 import { timesUpTo } from './times.js'
 

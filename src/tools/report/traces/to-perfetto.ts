@@ -5,7 +5,7 @@ import { messageName } from '../messages.js'
 import { eventText, messageText } from '../text/trace-lines.js'
 import { brief, wellFormed } from '../values.js'
 import { wholeTrace } from '../../../engine/trace/whole-trace.js'
-import { Wire } from '../wire/wire.js'
+import { Wire } from '../../../services/report/wire/wire.js'
 import { operationSpans } from './operation-spans.js'
 
 /** An event in Chrome's trace format. @public */

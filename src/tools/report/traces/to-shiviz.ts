@@ -3,7 +3,7 @@ import type { TraceEvent } from '../../../engine/trace/index.js'
 import { eventText, messageText } from '../text/trace-lines.js'
 import { brief, wellFormed } from '../values.js'
 import { wholeTrace } from '../../../engine/trace/whole-trace.js'
-import { Wire } from '../wire/wire.js'
+import { Wire } from '../../../services/report/wire/wire.js'
 
 /** Matches a line of the log. ShiViz requires the groups `host`, `clock` and `event`. */
 const PARSER = String.raw`(?<host>\S+) (?<clock>\{\S*\}) (?<event>.*)`

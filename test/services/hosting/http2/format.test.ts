@@ -14,8 +14,8 @@ import { headerBlock } from '../../../../src/services/hosting/http2/hpack.js'
 import { Http2Calls } from '../../../../src/services/hosting/http2/calls.js'
 import { readHttp } from '../../../../src/engine/trace/http-format.js'
 import { readHttp2 } from '../../../../src/services/hosting/http2/describe.js'
-import { routeOf } from '../../../../src/runs/run/smoke/traffic.js'
-import { joined } from '../../../../src/tools/report/wire/wire.js'
+import { routeOf } from '../../../../src/services/runs/smoke/traffic.js'
+import { joined } from '../../../../src/services/report/wire/wire.js'
 import { protobufText } from '../../../../src/services/hosting/http2/protobuf.js'
 
 const GRPC = { 'content-type': 'application/grpc' }

@@ -1,5 +1,5 @@
 import { registerHttp2 } from '../../../../engine/trace/message-format.js'
-import { registerWaitFinder } from '../../../../engine/trace/wait-finder.js'
+import { registerWaitFinder } from '../../../runs/wait-finder.js'
 import { WaitFinder } from '../waits/wait-finder.js'
 import { http2 } from '../../http2/format.js'
 import { syncBuiltinESMExports } from 'node:module'

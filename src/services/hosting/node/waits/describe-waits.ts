@@ -1,4 +1,4 @@
-import type { OpenCall, Waits } from '../../../../engine/trace/wait-finder.js'
+import type { OpenCall, Waits } from '../../../runs/wait-finder.js'
 import { callersOf, placeOf, withoutValues } from './places.js'
 import type { Request } from './requests.js'
 

@@ -1,5 +1,5 @@
 import { startsHttp } from '../../../../engine/trace/http-format.js'
-import type { FinderOfWaits, Waits, WaitSite } from '../../../../engine/trace/wait-finder.js'
+import type { FinderOfWaits, Waits, WaitSite } from '../../../runs/wait-finder.js'
 import type { Connection, User } from '../../machine/tcp/connection.js'
 import { TAP, type Tap, type Tapped } from '../../machine/tcp/tap.js'
 import { type Client, describeWaits } from './describe-waits.js'

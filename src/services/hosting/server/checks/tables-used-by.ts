@@ -1,5 +1,5 @@
-import { footprintOf } from '../../../../checks/check/sql/footprint.js'
-import { withSqlValues } from '../../../../checks/check/sql/tokens.js'
+import { footprintOf } from './sql/footprint.js'
+import { withSqlValues } from './sql/tokens.js'
 
 /** A table that an SQL statement reads or writes. @public */
 export interface TableAccess {

@@ -1,0 +1,145 @@
+import { BY_SPLIT } from '../../campaign/findings/causes-in.js'
+import { type Finding, type Findings, newFindings, runsOf } from '../../campaign/findings/findings.js'
+import type { Kept } from '../../../tools/campaign/kept.js'
+import { INDENT, traceWidth } from '../../../tools/campaign/story-layout.js'
+import { replayCommand } from '../../../tools/files/quoted.js'
+import { oneLine } from '../../../tools/report/text/safe-text.js'
+import { keptJson } from '../../../tools/cli/files/keep-failures.js'
+import { label } from '../../../tools/cli/output/layout.js'
+import { colour } from '../../../tools/cli/output/print.js'
+import { count } from '../../../tools/cli/output/table.js'
+import { sizeText } from '../../../tools/cli/shrink/shrunk-line.js'
+
+/** Returns the stored example of a cause. */
+type ExampleOf = (finding: Finding) => Kept | undefined
+
+/** The most causes that are printed, and the most seeds, outages and ids for each. */
+const MOST = { causes: 20, seeds: 10, outages: 2, ids: 5 }
+/** The most characters of a line of text, without its indentation. */
+const width = (): number => Math.max(60, Math.min(traceWidth(), 160) - INDENT)
+
+const ENDS_RUNS =
+  '  An uncaught error ends its run, so later bugs stay unseen. With mayFail, the program restarts instead'
+
+const counted = (n: number, noun: string): string => `${count(n)} ${noun}${n === 1 ? '' : 's'}`
+
+const cut = (text: string): string => (text.length > width() ? `${text.slice(0, width() - 1)}…` : text)
+
+function some(items: readonly (string | number)[], most: number, separator: string): string {
+  const left = items.length - most
+  return `${items.slice(0, most).join(separator)}${left > 0 ? ` and ${count(left)} more` : ''}`
+}
+
+/** Breaks a text into lines at its spaces. */
+const broken = (text: string): string[] =>
+  oneLine(text).match(new RegExp(`\\S.{0,${width() - 1}}(?= |$)|\\S+`, 'g')) ?? []
+
+/** Returns an id without the words with which another one begins too. */
+function differing(id: string, other: string): string {
+  const [words, others] = [id.split(' '), other.split(' ')]
+  const same = words.findIndex((word, i) => word !== others[i])
+  return same === -1 ? id : `… ${words.slice(Math.max(1, same - 1)).join(' ')}`
+}
+
+function entry(finding: Finding, kept: Kept | undefined, isInFull: boolean): string[] {
+  const { detail, violation } = finding
+  const [[id, ...others], seeds, outages] = [[...finding.ids], [...finding.seeds], [...finding.outages]]
+  const [title, ...more] = broken(id).map((line) => colour.bold(line))
+  const also = others.slice(0, MOST.ids - 1).flatMap((other) => broken(`or ${differing(other, id)}`))
+  const left = finding.ids.size - MOST.ids
+  const file = kept?.shrunk?.file ?? kept?.file
+  const size = kept?.shrunk === undefined ? '' : `${sizeText(kept.shrunk.after)}: `
+  const [message] = (kept?.shrunk?.failure.violation ?? violation).message.split('\n', 1)
+  // The id of an error has its message, and the evidence of a leak ends with its line.
+  const evidence = detail ?? (violation.check === 'no-uncaught-errors' ? '' : message)
+  const text =
+    violation.check === 'no-leaks' || detail === BY_SPLIT ? broken(evidence) : [cut(evidence)].filter(Boolean)
+  const runs = [
+    ...(seeds.length === 0 ? [] : [`seed${seeds.length === 1 ? '' : 's'} ${some(seeds, MOST.seeds, ' ')}`]),
+    ...(outages.length === 0 ? [] : [`when ${some(outages, MOST.outages, ', ')}`]),
+  ]
+  const lines = [
+    ...more,
+    ...also,
+    ...(left > 0 ? [`or ${count(left)} more, which --json lists`] : []),
+    ...(isInFull && detail !== BY_SPLIT ? ['described below'] : text),
+    ...runs.map((line) => colour.dim(cut(line))),
+    ...(file === undefined ? [] : [`${size}${replayCommand(file)}`]),
+  ]
+  return [`${count(runsOf(finding)).padStart(8)} ×  ${title}`, ...lines.map((line) => label('') + line)]
+}
+
+function listed(heading: string, texts: readonly string[]): string[] {
+  const more = texts.length - MOST.causes
+  const lines = [
+    ...texts.slice(0, MOST.causes).map((text) => cut(oneLine(text))),
+    ...(more > 0 ? [`and ${count(more)} more`] : []),
+  ]
+  return lines.map((line, i) => `${label(i === 0 ? heading : '')}${line}`)
+}
+
+/**
+ * Lists the new causes, the accepted ones, and the accepted ids that did not occur.
+ *
+ * @param full - the failure that is shown in full below
+ */
+export function findingLines(findings: Findings, exampleOf: ExampleOf, full: Kept | undefined): string[] {
+  const { all, unseen, file, added } = findings
+  const fresh = newFindings(findings)
+  const known = all.filter(({ isAccepted }) => isAccepted)
+  const more = fresh.length - MOST.causes
+  const blocks = [
+    fresh.length > 0 && [
+      `  ${counted(fresh.length, known.length > 0 ? 'new cause' : 'cause')}${fresh.length > 1 ? ', the worst first' : ''}`,
+      ...fresh.slice(0, MOST.causes).flatMap((one) => {
+        const kept = exampleOf(one)
+        return entry(one, kept, kept !== undefined && kept === full)
+      }),
+      ...(more > 0 ? [`  and ${count(more)} more, which --json lists`] : []),
+      `  --accept adds ${fresh.length === 1 ? 'it' : 'them'} to ${file}; then only other causes fail`,
+    ],
+    known.length + unseen.length > 0 && [
+      `  ${added === undefined ? 'accepted in' : `added ${counted(added, 'id')} to`} ${file}`,
+      ...listed(
+        'accepted',
+        known.map((one) => `${count(runsOf(one))} × ${[...one.ids][0]}`),
+      ),
+      ...listed('not seen', unseen),
+      ...(known.some(({ violation }) => violation.check === 'no-uncaught-errors') ? [ENDS_RUNS] : []),
+    ],
+  ]
+  return blocks.flatMap((lines) => (lines === false ? [] : ['', ...lines]))
+}
+
+/** Returns the fields of `--json` about causes. */
+export function findingsJson({ all, acceptedRuns, unseen }: Findings, exampleOf: ExampleOf): object {
+  return {
+    accepted: acceptedRuns,
+    findings: all.map((finding) => {
+      const { ids, isAccepted, violation, seeds, outages } = finding
+      const { check, message, place } = violation
+      const files = keptJson(isAccepted ? undefined : exampleOf(finding))
+      return {
+        ids: [...ids],
+        check,
+        message,
+        place,
+        accepted: isAccepted,
+        count: runsOf(finding),
+        seeds: [...seeds],
+        outages: [...outages],
+        ...files,
+      }
+    }),
+    acceptedNotSeen: unseen,
+  }
+}
+
+/** Returns the parts of the verdict line about causes. */
+export function findingsVerdict(findings: Findings | undefined): string[] {
+  const outages = new Set(newFindings(findings).flatMap(({ outages }) => [...outages])).size
+  return [
+    ...(outages > 0 ? [`${counted(outages, 'standard outage')} failed`] : []),
+    ...(findings?.acceptedRuns ? [`${count(findings.acceptedRuns)} with accepted causes only`] : []),
+  ]
+}

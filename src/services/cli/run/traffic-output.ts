@@ -1,0 +1,68 @@
+import type { RouteAnswers, Traffic } from 'seedbed/search'
+import { trafficWarnings } from '../../../tools/campaign/warnings.js'
+import { visible } from '../../../tools/report/text/safe-text.js'
+import { label } from '../../../tools/cli/output/layout.js'
+import { colour } from '../../../tools/cli/output/print.js'
+import { count, table } from '../../../tools/cli/output/table.js'
+
+const MOST_ROWS = 12
+/** The longest route, and the largest number of statuses in a row. With them a row fits into 100 columns. */
+const LONGEST = 36
+const MOST_STATUSES = 4
+const MOST_REASONS = 5
+
+/**
+ * Returns a table of the answers by route and status, one of the reasons of server errors, and warnings about the traffic. Each part begins with an empty line.
+ *
+ * @param others - further warnings
+ */
+export function trafficLines(traffic: Traffic | undefined, others: readonly string[] = []): string[] {
+  return [...answerLines(traffic), ...warningLines(traffic, others)]
+}
+
+export function answerLines(traffic: Traffic | undefined): string[] {
+  const { answers = [], reasons = [] } = traffic ?? {}
+  const rows = answers.slice(0, MOST_ROWS).map(rowOf)
+  const more = answers.length - rows.length
+  return [
+    ...(rows.length > 0 ? ['', table(['server', 'route', 'from', 'answers'], rows)] : []),
+    ...(more > 0 ? [`  and ${more} more ${more === 1 ? 'route' : 'routes'}; --json lists all`] : []),
+    ...reasonLines(reasons),
+  ]
+}
+
+export function warningLines(traffic: Traffic | undefined, others: readonly string[] = []): string[] {
+  const lines = [...trafficWarnings(traffic), ...others].map(
+    (text) => `${label('warning')}${colour.yellow(text)}`,
+  )
+  return lines.length === 0 ? [] : ['', ...lines]
+}
+
+function reasonLines(reasons: NonNullable<Traffic['reasons']>): string[] {
+  if (reasons.length === 0) return []
+  const rows = reasons
+    .slice(0, MOST_REASONS)
+    .map(({ server, status, times, body }) => [server, `${status} ×${count(times)}`, bodyCell(body)])
+  const more = reasons.length - rows.length
+  return [
+    '',
+    table(['server', 'answers', 'reason'], rows),
+    ...(more > 0 ? [`  and ${more} more ${more === 1 ? 'reason' : 'reasons'} in --json`] : []),
+  ]
+}
+
+/** Returns a body in lines of at most 70 characters. The message of a JSON body often comes last, so none is cut. */
+function bodyCell(body: string): string {
+  const lines = visible(body).match(/\S.{0,69}(?= |$)|\S{1,70}/gu)
+  return lines?.join('\n') ?? '(no body)'
+}
+
+function rowOf({ server, route, from, statuses }: RouteAnswers): string[] {
+  const all = Object.entries(statuses)
+  const frequent = [...all].sort(([, a], [, b]) => b - a).slice(0, MOST_STATUSES)
+  const texts = all
+    .filter((one) => frequent.includes(one))
+    .map(([status, times]) => `${status} ×${count(times)}`)
+  const shown = route.length > LONGEST ? `${route.slice(0, LONGEST - 1)}…` : route
+  return [server, shown, from, [...texts, ...(all.length > texts.length ? ['…'] : [])].join(', ')]
+}

@@ -1,0 +1,349 @@
+import { shown, thrownAt, withPlace } from '../../../engine/input/index.js'
+import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
+import {
+  asText,
+  type DecodedMessage,
+  http2Format,
+  type MessageFormat,
+} from '../../../engine/trace/message-format.js'
+import { startsHttp, transferred } from '../../../engine/trace/http-format.js'
+import { readHttpOrWebSocket } from './websocket-format.js'
+import { isDatagram } from '../../../tools/report/messages.js'
+import { plain } from '../../../tools/report/values.js'
+import { readFrames } from './frames.js'
+
+/** A numbered part of the data that is sent in one direction of a connection. */
+interface Segment {
+  readonly type: string
+  readonly id: string
+  readonly up: boolean
+  readonly n?: number
+  readonly data?: string
+  readonly isJoined?: true
+}
+
+/** The data that is sent in one direction of a connection. */
+interface Stream {
+  /** The node that has accepted the connection. */
+  readonly server: string | undefined
+  /** The bytes of each segment, by its number. */
+  readonly parts: Map<number, string>
+  /** The event in which each segment was first sent, by its number. */
+  readonly sendings: Map<number, number>
+  /** The number of its first segment. An excerpt may begin later than the connection. */
+  readonly begin: number
+  /** The segments that have arrived. */
+  readonly arrived: Set<number>
+  /** The number of the next segment that the program has not received. */
+  next: number
+  /** The number of messages that the program has received. */
+  got: number
+  messages?: readonly Placed[]
+}
+
+/** A message, and the segments that contain it. */
+interface Placed {
+  readonly message: DecodedMessage
+  readonly first: number
+  readonly last: number
+}
+
+/** The number of bytes that are enough to recognise the protocol. */
+const OPENING = 16
+
+/**
+ * Reads the TCP data between hosted programs as messages of HTTP, databases and message brokers. A message may be split over several segments, which
+ * may be lost and sent again. It belongs to the event in which the receiving program has all of it.
+ */
+export class Wire {
+  private readonly streams = new Map<string, Stream>()
+  private readonly texts = new Map<number, string>()
+  private readonly causes = new Map<number, number>()
+  private readonly sendings = new Map<number, number | undefined>()
+  /** The last event in which the server of each connection received data. */
+  private readonly asked = new Map<string, number>()
+
+  private readonly formats: ReadonlyMap<string, MessageFormat>
+
+  /** The description of each arrival of a write's first part. */
+  private readonly splits = new Map<number, string>()
+  /** The connections that a client has asked for, and that have not been accepted. */
+  private readonly opening = new Set<string>()
+
+  constructor(private readonly trace: Trace) {
+    this.formats = trace.formats
+    for (const { id, kind, node, peer, payload } of trace)
+      if (kind === 'send' && isSegment(payload)) this.sent(payload, id, payload.up ? peer : node)
+    for (const event of trace) {
+      if (event.kind !== 'deliver' && event.kind !== 'drop') continue
+      const sent = event.cause === undefined ? event.payload : trace.get(event.cause).payload
+      if (isDatagram(sent))
+        this.texts.set(
+          event.id,
+          this.datagramText(isDatagram(event.payload) ? event.payload.data : sent.data),
+        )
+      if (!isSegment(sent)) continue
+      if (event.kind === 'drop' || event.payload === sent) this.ended(event, sent)
+      else this.texts.set(event.id, `${damagedText(event.payload)}, corrupted`)
+    }
+  }
+
+  /**
+   * Returns the messages that arrive or are lost in an event; undefined if a program receives nothing, or the event does not belong to a
+   * connection.
+   */
+  textOf({ id }: TraceEvent): string | undefined {
+    return this.texts.get(id)
+  }
+
+  /** Describes the data of an event in which a program receives only the first part of a write. */
+  splitIn({ id }: TraceEvent): string | undefined {
+    return this.splits.get(id)
+  }
+
+  /**
+   * Returns the cause of an event. For bytes that were sent again, this is the event in which they were first sent. For an answer, it is
+   * the arrival of its request, even if the server had to wait for something else.
+   */
+  causeOf({ id, cause }: TraceEvent): number | undefined {
+    return this.causes.get(id) ?? cause
+  }
+
+  /** Returns the event in which the segment of an arrival or a loss was first sent. */
+  firstSendingOf({ id, cause }: TraceEvent): number | undefined {
+    return this.sendings.get(id) ?? cause
+  }
+
+  private sent({ type, id, up, n, data = '' }: Segment, event: number, server: string | undefined): void {
+    if (type === 'tcp syn' && !this.streams.has(`${id} true`)) this.opening.add(id)
+    else if (type !== 'tcp rst') this.opening.delete(id)
+    if (n === undefined) return
+    const key = `${id} ${up}`
+    let stream = this.streams.get(key)
+    if (stream === undefined)
+      this.streams.set(
+        key,
+        (stream = {
+          server,
+          parts: new Map(),
+          sendings: new Map(),
+          begin: n,
+          arrived: new Set(),
+          next: n,
+          got: 0,
+        }),
+      )
+    if (stream.parts.has(n)) return
+    stream.parts.set(n, data)
+    stream.sendings.set(n, event)
+  }
+
+  private ended({ id, kind }: TraceEvent, segment: Segment): void {
+    const { type, n } = segment
+    if (type === 'tcp rst')
+      return void this.texts.set(
+        id,
+        this.opening.has(segment.id)
+          ? `connection refused at port ${/:(\d+) /.exec(segment.id)?.[1]}`
+          : 'connection reset',
+      )
+    if (type === 'tcp syn' && kind === 'drop') return void this.texts.set(id, 'connects')
+    const stream = this.streams.get(`${segment.id} ${segment.up}`)
+    if (n === undefined || stream === undefined) return
+    this.sendings.set(id, stream.sendings.get(n))
+    if (kind === 'deliver') this.follow(id, segment, stream.sendings.get(n))
+    const isNext = kind === 'deliver' && stream.next === n && !stream.arrived.has(n + 1)
+    if (isNext && !segment.isJoined && this.isContinued(stream, n)) {
+      const [first, rest] = [stream.parts.get(n)!, stream.parts.get(n + 1)!]
+      this.splits.set(
+        id,
+        `split write, ${first.length} of ${first.length + rest.length} bytes: ${asText(first)}`.replace(
+          /: \d+ bytes$/,
+          '',
+        ),
+      )
+    }
+    const texts = kind === 'drop' ? this.lost(segment, n) : this.arrived(segment, stream, n)
+    if (texts.length > 0) this.texts.set(id, joined(texts))
+  }
+
+  /** Returns whether the next segment has more data of the same write. */
+  private isContinued({ parts, sendings }: Stream, n: number): boolean {
+    if (!parts.get(n + 1) || !sendings.has(n)) return false
+    const [first, second] = [n, n + 1].map((one) => this.trace.get(sendings.get(one)!))
+    return first.cause === second.cause && first.at === second.at
+  }
+
+  private datagramText(data: string): string {
+    return (
+      this.decoded(data) ??
+      readFrames(data)
+        ?.map(({ text }) => text)
+        .join('; ') ??
+      (asText(data) || '0 bytes')
+    )
+  }
+
+  /** Returns what the decoder of the scenario makes of a write. */
+  private decoded(data: string): string | undefined {
+    try {
+      const value = this.trace.processes.decode?.(bufferOf(data))
+      return value === undefined || typeof value === 'string' ? value : plain(value, 1_000)
+    } catch (error) {
+      return notDecoded(error) + asText(data)
+    }
+  }
+
+  /** Returns a message for each write of a stream that has a text. */
+  private writesOf(
+    stream: Stream,
+    numbers: readonly number[],
+    textOf: (data: string) => string | undefined,
+  ): Placed[] {
+    const writes: Placed[] = []
+    let [first, data] = [0, '']
+    for (const last of numbers) {
+      if (data === '') first = last
+      data += stream.parts.get(last)!
+      if (data === '' || this.isContinued(stream, last)) continue
+      const text = textOf(data)
+      if (text !== undefined) writes.push({ message: { text, from: 0, to: data.length }, first, last })
+      data = ''
+    }
+    return writes
+  }
+
+  private follow(event: number, { id, up, type }: Segment, sending: number | undefined): void {
+    const cause = up || type === 'tcp fin' ? sending : (this.asked.get(id) ?? sending)
+    if (cause !== undefined) this.causes.set(event, cause)
+    if (up) this.asked.set(id, event)
+  }
+
+  private lost(segment: Segment, n: number): string[] {
+    if (segment.type === 'tcp fin') return ['closes the connection']
+    return this.messagesOf(segment)
+      .filter(({ first, last }) => first <= n && n <= last)
+      .map(({ message }) => message.text)
+  }
+
+  private arrived(segment: Segment, stream: Stream, n: number): string[] {
+    if (n < stream.next || stream.arrived.has(n)) return []
+    stream.arrived.add(n)
+    const before = stream.next
+    while (stream.arrived.has(stream.next)) stream.next++
+    if (stream.next === before) return []
+    const messages = this.messagesOf(segment)
+    const texts: string[] = []
+    for (; stream.got < messages.length && messages[stream.got].last < stream.next; stream.got++) {
+      const { message } = messages[stream.got]
+      texts.push(message.cut ? `${message.text} (the rest never came)` : message.text)
+    }
+    return segment.type === 'tcp fin' ? [...texts, 'closes the connection'] : texts
+  }
+
+  private messagesOf({ id, up }: Segment): readonly Placed[] {
+    const stream = this.streams.get(`${id} ${up}`)!
+    if (stream.messages !== undefined) return stream.messages
+    const numbers = [...stream.parts.keys()].sort((a, b) => a - b)
+    const ends: number[] = []
+    let bytes = ''
+    for (const n of numbers) ends.push((bytes += stream.parts.get(n)!).length)
+    let at = 0
+    // Call it with ascending positions.
+    const segmentAt = (place: number): number => {
+      while (place >= ends[at]) at++
+      return numbers[at]
+    }
+    const asSent = (remark = ''): Placed[] =>
+      this.writesOf(
+        stream,
+        numbers,
+        (data) => this.decoded(data) ?? transferred(data)?.replace(/^/, () => remark),
+      )
+    const hasDecoder = (): boolean =>
+      this.trace.processes.decode !== undefined &&
+      this.writesOf(stream, numbers, (data) => this.decoded(data)).length > 0
+    try {
+      const format = this.formatOf(id, stream.server, bytes)
+      stream.messages =
+        (format
+          ? format.read(bytes, up, () => this.askedIn(id))
+          : hasDecoder()
+            ? undefined
+            : readFrames(bytes)
+        )
+          ?.map(checked)
+          .filter(({ text, to, from }) => text !== '' && to > from && from < bytes.length)
+          .map((message) => ({
+            message,
+            first: segmentAt(message.from),
+            last: segmentAt(Math.min(message.to, bytes.length) - 1),
+          })) ?? asSent()
+    } catch (error) {
+      // A report must also be possible if a program has sent nonsense, or the format has a mistake.
+      stream.messages = asSent(notDecoded(error))
+    }
+    return stream.messages
+  }
+
+  /** Returns everything that the client of a connection has sent. */
+  private askedIn(id: string): string {
+    const parts = [...(this.streams.get(`${id} true`)?.parts ?? [])].sort(([a], [b]) => a - b)
+    return parts.map(([, data]) => data).join('')
+  }
+
+  /** Returns the format of a connection, from its server and from the first bytes of its client, which may arrive in pieces. */
+  private formatOf(id: string, server: string | undefined, bytes: string): MessageFormat | undefined {
+    const client = this.streams.get(`${id} true`)
+    let asked = ''
+    for (let n = client?.begin ?? 0; asked.length < OPENING; n++) {
+      const part = client?.parts.get(n)
+      if (part === undefined) break
+      asked += part
+    }
+    const own = server === undefined ? undefined : this.formats.get(server)
+    if (own !== undefined && (own.recognises?.(asked) ?? true)) return own
+    const http2 = http2Format()
+    if (http2?.recognises(asked) === true && !bytes.startsWith('HTTP/1')) return http2
+    if (startsHttp(asked) || /^HTTP\/1/.test(bytes)) return { read: readHttpOrWebSocket }
+    return [...this.formats.values()].find((format) => format.recognises?.(asked) === true)
+  }
+}
+
+/** Joins the messages of one event. A message that continues the stream of the one before it does not repeat its number. */
+export function joined(texts: readonly string[]): string {
+  const streamOf = (text = ''): string | undefined => /^(?:[A-Za-z]+ \S+ )?(#\d+)(?: |$)/.exec(text)?.[1]
+  return texts.reduce((all, text, i) => {
+    const stream = streamOf(texts[i - 1])
+    return stream !== undefined && text.startsWith(`${stream} `)
+      ? all + text.slice(stream.length)
+      : `${all}; ${text}`
+  })
+}
+
+/** Checks a message of a format, because one in JavaScript has no types. */
+function checked(message: DecodedMessage): DecodedMessage {
+  const { text, from, to } = message
+  if (typeof text === 'string' && Number.isInteger(from) && Number.isInteger(to)) return message
+  throw new TypeError(`read returned ${shown(message)}; expected { text, from, to }`)
+}
+
+/** Only runs of programs have bytes to decode, and they need Node. */
+const bufferOf = (data: string): Uint8Array =>
+  (globalThis as unknown as { Buffer: { from(text: string, encoding: string): Uint8Array } }).Buffer.from(
+    data,
+    'latin1',
+  )
+
+const notDecoded = (error: unknown): string =>
+  `(not decoded: ${withPlace(error instanceof Error ? error.message : String(error), thrownAt(error))}) `
+
+function damagedText(segment: unknown): string {
+  const { data } = (segment ?? {}) as { readonly data?: unknown }
+  return (typeof data === 'string' ? transferred(data) : undefined) ?? 'a message'
+}
+
+function isSegment(payload: unknown): payload is Segment {
+  const type = (payload as { type?: unknown } | null)?.type
+  return typeof type === 'string' && type.startsWith('tcp ')
+}

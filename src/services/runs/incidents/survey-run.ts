@@ -1,0 +1,78 @@
+import type { Fault } from '../../../engine/faults/index.js'
+import { isHosting } from '../../../engine/kernel/index.js'
+import { onceForSubject } from '../../../runs/run/once-for-subject.js'
+import { drawPlan, type Plan } from '../../../runs/run/plan.js'
+import { simulate, type Subject, subjectOf } from '../../../runs/run/simulate.js'
+import { burst, interlude } from './crowd.js'
+import { SECOND, usualStart } from './incidents.js'
+import { canBeCrowded, SLOW, slowness, WAVES } from './load.js'
+import { namedKindsOf } from './named.js'
+import { type Dependency, IDLE, type Survey } from './survey.js'
+
+/** Runs the operations of seed 0 without faults and checks. Returns undefined if the servers are no programs. */
+export const surveyOf = onceForSubject(async (subject): Promise<Survey | undefined> => {
+  const { parts } = subject
+  if (!isHosting(parts.servers.process)) return undefined
+  const { operations } = drawPlan(parts, 0)
+  return observe(subject, { faults: [], operations, duration: parts.duration + IDLE })
+})
+
+/** Also observes the programs under load, if the scenario names a kind of incident. That takes up to two further runs. */
+export const fullSurveyOf = onceForSubject(async (subject): Promise<Survey | undefined> => {
+  const { parts } = subject
+  const survey = await surveyOf(subject)
+  const links = survey?.dependencies ?? []
+  const hasLoad = links.length > 0 && namedKindsOf(parts).some(({ appliesTo }) => appliesTo({ parts, links }))
+  return hasLoad ? underLoad(subject, survey!) : survey
+})
+
+async function observe(subject: Subject, plan: Plan): Promise<Survey> {
+  const unchecked = { ...subject, parts: { ...subject.parts, checks: [], sometimes: [], story: undefined } }
+  return (await simulate(unchecked, plan, 0, { quiet: true, surveys: true })).survey!
+}
+
+/** The time in which a pool opens its connections to a slow server, ms. */
+const FILLING = 2 * SECOND
+
+/** Adds what only load shows: the limits of pools, and the timers of programs that wait or have met errors. */
+async function underLoad(subject: Subject, survey: Survey): Promise<Survey> {
+  const { parts, scenario } = subject
+  const { dependencies: links } = survey
+  const at = Math.round(Math.max(usualStart(parts, survey), survey.readyAt))
+  const scene = { parts, seed: 0, at, operations: drawPlan(parts, 0).operations.filter((one) => one.at < at) }
+  const servers = [...new Set(links.map(({ server }) => server))]
+  const slow = slowness(servers, at, at + FILLING, SLOW)
+  const hasCrowds = canBeCrowded({ parts, links })
+  const size = hasCrowds ? WAVES[0] : parts.clients!.count
+  const exits = servers
+    .filter((node) => !links.some(({ client }) => client === node))
+    .map((node): Fault => ({ at: at + FILLING, until: at + IDLE, fault: 'exit', node }))
+  const few = await observe(subjectOf(scenario, subject), {
+    ...interlude(scene, 0, [...burst(size, at), ...burst(size, at + FILLING, Math.ceil(36 / size))]),
+    faults: [slow, ...exits],
+    duration: at + IDLE,
+  })
+  const crowd = (): Plan => ({
+    ...interlude(scene, 0, burst(WAVES[1], at)),
+    faults: [slow],
+    duration: at + FILLING,
+  })
+  const many = hasCrowds ? await observe(subjectOf(scenario, subject), crowd()) : undefined
+  return {
+    ...survey,
+    dependencies: many ? links.map((link) => withPool(link, few, many)) : links,
+    delaysUnderLoad: [...new Set([...survey.delays, ...few.delays, ...(many?.delays ?? [])])],
+  }
+}
+
+/** A program has a pool if its connections grow clearly less than the number of clients. */
+function withPool(link: Dependency, ...waves: readonly Survey[]): Dependency {
+  const [few, many] = waves.map(
+    ({ dependencies }) =>
+      dependencies.find(({ client, server }) => client === link.client && server === link.server)
+        ?.connections ?? 0,
+  )
+  // Less than one connection for each client shows that only some of them need the server.
+  const filledBy = Math.ceil(many * Math.max(1, WAVES[0] / Math.max(1, few)))
+  return filledBy < 0.85 * WAVES[1] ? { ...link, pool: { size: many, filledBy } } : link
+}

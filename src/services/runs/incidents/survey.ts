@@ -1,0 +1,102 @@
+/** Observes in a run without faults what programs depend on, so that incidents strike what is used. */
+import type { HistoryRecorder } from '../../../checks/history/index.js'
+import { type SimNode, toMicros, toMillis, type World } from '../../../engine/kernel/index.js'
+import type { ScenarioOptions } from '../../../runs/scenario/index.js'
+import { type Connections, type Link, recordOf } from '../smoke/connections.js'
+
+/** A program, and a server that has answered it. */
+export interface Dependency {
+  readonly client: string
+  readonly server: string
+  readonly isHttp: boolean
+  /** The number of answers for each operation of the clients, with those of handshakes. */
+  readonly answers: number
+  /** The number of answers before the first request of a connection. It is 0 for unknown protocols. */
+  readonly handshake: number
+  /** Whether the server can leave a read-only writer behind. */
+  readonly canFailOver: boolean
+  /** The largest number of connections that were open at once. */
+  readonly connections: number
+  /** The limit of connections if a crowd has shown one, and the number of simultaneous clients that reach it. */
+  readonly pool?: { readonly size: number; readonly filledBy: number }
+}
+
+export interface Survey {
+  /** The most used come first. */
+  readonly dependencies: readonly Dependency[]
+  /** The servers that have equal ones beside them, and that no client asks itself. The most used come first. */
+  readonly replicas: readonly string[]
+  /** The time of the first success of a client, or else of the first request of a program, ms. */
+  readonly readyAt: number
+  /** The long delays of the programs' timers, ms, ascending. */
+  readonly delays: readonly number[]
+  /** These, and the delays that only a crowd or an outage has shown. Set for scenarios that name kinds of incidents. */
+  readonly delaysUnderLoad?: readonly number[]
+  /** The time without requests that has as many events as the run with them, ms. */
+  readonly idleTimeOfRun: number
+}
+
+/** The time without requests at the end of a survey, ms. */
+export const IDLE = 10_000
+
+/** A visitor only asks, and accepts errors. A client that speaks another protocol uses a library, which is worth testing. */
+const isDependency = ({ from, to, answers, isHttp, port }: Link): boolean =>
+  from !== to &&
+  to.role === 'server' &&
+  port !== 0 &&
+  answers + Number(!isHttp) > 0 &&
+  (recordOf(from)?.isFile === true ? from.role === 'server' || !isHttp : from.role === 'client' && !isHttp)
+
+function canFailOver({ env, process }: SimNode): boolean {
+  const faults = env?.host?.connectionFaults
+  return faults !== undefined && faults.refusesFailover(process!, 'read-only') === undefined
+}
+
+/** Begins to watch a world that has not started. Returns the function to call at the end of the run. */
+export function watchSurvey(
+  world: World,
+  connections: Connections,
+  history: HistoryRecorder,
+  parts: ScenarioOptions,
+): () => Survey {
+  let busyEvents = 0
+  world.schedule(toMicros(parts.duration - IDLE), () => (busyEvents = world.events))
+  return () => {
+    const operations = history.operations()
+    const links = connections.links.toSorted((a, b) => b.answers - a.answers)
+    const used = links.filter((link) => link.isConnected && isDependency(link))
+    const success = operations.find(({ outcome }) => outcome === 'ok')?.completed
+    const delays = world.nodes.flatMap((node) => [
+      ...((recordOf(node)?.isFile && recordOf(node)?.delays) || []),
+    ])
+    const hasEnded = toMillis(world.now) >= parts.duration
+    return {
+      dependencies: used
+        .filter(({ from, to }, i) => used.findIndex((one) => one.from === from && one.to === to) === i)
+        .map(({ from, to, isHttp, answers, mostOpen, handshake = 0 }) => ({
+          client: from.id,
+          server: to.id,
+          isHttp,
+          handshake,
+          connections: mostOpen,
+          canFailOver: canFailOver(to),
+          answers: answers / Math.max(1, operations.length),
+        })),
+      replicas: replicasAmong(parts, links),
+      readyAt: success ?? used[0]?.askedAt ?? 0,
+      delays: [...new Set(delays)].sort((a, b) => a - b),
+      idleTimeOfRun: hasEnded ? (IDLE * busyEvents) / Math.max(1, world.events - busyEvents) : IDLE,
+    }
+  }
+}
+
+/** Returns the servers of each group of equal programs, if programs use that group and clients do not. */
+function replicasAmong({ servers }: ScenarioOptions, links: readonly Link[]): string[] {
+  const answersOf = (id: string): number =>
+    links.reduce((sum, { to, answers }) => sum + (to.id === id ? answers : 0), 0)
+  return (servers.replicas ?? []).flatMap((group) => {
+    const callers = links.filter(({ from, to }) => group.includes(to.id) && !group.includes(from.id))
+    const isHidden = callers.length > 0 && callers.every(({ from }) => from.role === 'server')
+    return isHidden ? group.toSorted((a, b) => answersOf(b) - answersOf(a)) : []
+  })
+}

@@ -1,0 +1,207 @@
+import { Splits } from '../../engine/kernel/splits.js'
+import { PROGRAM_RECORD } from './smoke/expectations.js'
+import { InputError } from '../../engine/input/index.js'
+import {
+  createProcess,
+  type Env,
+  hosting,
+  LimitError,
+  type NodeId,
+  RandomStreams,
+  type SimNode,
+  toMillis,
+  World,
+  type WorldListener,
+} from '../../engine/kernel/index.js'
+import { START_DATE } from '../../engine/kernel/world.js'
+import { Network } from '../../engine/network/index.js'
+import { SimulatedDisk } from '../../engine/storage/index.js'
+import { Recorder } from '../../engine/trace/index.js'
+import { type ScenarioOptions, serverIds } from '../../runs/scenario/index.js'
+import { giveSetUpState, type SetUp, type SetUpStep } from '../../runs/scenario/set-up.js'
+import type { Installed } from '../../runs/run/plan.js'
+import { factsOfPrograms } from '../../runs/run/programs.js'
+import { recordOf } from './smoke/connections.js'
+
+/** The result of the set-up steps on one node. */
+export interface Prepared {
+  /** The records of its disk, by file. */
+  readonly files: ReadonlyMap<string, readonly unknown[]>
+  /** The state of a server that does not keep it on the simulated disk. */
+  readonly saved?: unknown
+}
+
+/** The result of the set-up steps, by node. */
+export type Beginning = ReadonlyMap<NodeId, Prepared>
+
+/** The time that servers get to start before the first step, and to write their data after the last one, ms. */
+const REST = 2000
+/** The interval at which the end of a step is noticed, ms. */
+const SLICE = 100
+
+/** The results in this thread, by scenario, and by everything else that they depend on. */
+const results = new WeakMap<object, Map<string, Promise<Beginning>>>()
+
+/**
+ * Returns the state after the set-up steps of a scenario. They run once in each thread, always with the same seed.
+ *
+ * @throws InputError when a step fails or does not end
+ */
+export function beginningOf(
+  subject: {
+    readonly scenario: object
+    readonly parameters: object
+    readonly mutant?: { readonly name: string }
+    readonly parts: ScenarioOptions
+  },
+  installed: Installed,
+): Promise<Beginning> {
+  const { scenario, parameters, mutant, parts } = subject
+  const known = results.get(scenario) ?? new Map<string, Promise<Beginning>>()
+  results.set(scenario, known)
+  const keyFor = ({ software, nodeDefaults }: Installed): string =>
+    JSON.stringify([parameters, mutant?.name, software, nodeDefaults])
+  const runSteps = async (): Promise<Beginning> => {
+    const setUp = new SetUpRun(parts, parts.servers.setUp!, installed)
+    const beginning = await setUp.run()
+    // The plans of finished runs name the versions that were chosen, and the defaults of Node.
+    const { software, nodes } = setUp.world
+    const { nodeDefaults } = factsOfPrograms(nodes, undefined)
+    for (const used of [software.used, installed.software])
+      known.set(keyFor({ software: used, nodeDefaults }), Promise.resolve(beginning))
+    return beginning
+  }
+  const result = known.get(keyFor(installed)) ?? runSteps()
+  known.set(keyFor(installed), result)
+  return result
+}
+
+/** A simulation without faults and clients, in which the steps run one after the other. */
+class SetUpRun implements WorldListener {
+  readonly world: World
+  private readonly recorder: Recorder
+  private readonly disks = new Map<NodeId, SimulatedDisk>()
+  private step: SetUpStep | undefined
+  /** The first error outside the step, or its first use of the real machine. */
+  private problem: string | undefined
+
+  constructor(
+    parts: ScenarioOptions,
+    private readonly setUp: SetUp,
+    { software, nodeDefaults }: Installed,
+  ) {
+    const streams = new RandomStreams(0)
+    const network = new Network(streams, undefined, { until: 0 })
+    this.recorder = new Recorder(
+      () => this.world.nodeIds,
+      false,
+      undefined,
+      (from, to) => network.nextOn(from, to),
+    )
+    this.world = new World({
+      streams,
+      transport: network,
+      observer: this.recorder,
+      listener: this,
+      quiet: true,
+      limits: { virtualMs: setUp.steps.reduce((sum, { within }) => sum + within + SLICE, 3 * REST) },
+      ...(software && { software }),
+      nodeDefaults,
+      splits: new Splits(parts.network?.splitWrites),
+      startDate: setUp.startBefore([parts.startDate ?? START_DATE].flat()),
+    })
+    const program = hosting((env: Env) => createProcess(this.step?.process ?? setUp.idle, env))
+    for (const id of serverIds(parts)) {
+      const disk = new SimulatedDisk(streams.get(`disk/${id}`))
+      this.disks.set(id, disk)
+      const process = setUp.stopped.includes(id) ? program : parts.servers.process
+      giveSetUpState(this.world.addNode(id, 'server', process, disk), { isRunning: true })
+    }
+  }
+
+  async run(): Promise<Beginning> {
+    const { world } = this
+    try {
+      world.start()
+      await this.wait(REST)
+      for (const step of this.setUp.steps) await this.runStep(step)
+      await this.wait(REST)
+      return await this.save()
+    } finally {
+      world.end()
+    }
+  }
+
+  uncaught(node: SimNode, error: unknown): void {
+    if (node.id !== this.step?.node) this.problem ??= `${node.id} threw ${String(error)}`
+  }
+
+  nondeterministic(_node: NodeId, sentence: string): void {
+    this.problem ??= sentence
+  }
+
+  private async runStep(step: SetUpStep): Promise<void> {
+    const { world } = this
+    const node = world.nodeNamed(step.node)
+    const failure = (what: string): InputError => {
+      const lines = recordOf(node)?.lastOutput() ?? []
+      const output = lines.length === 0 ? [] : ['last output:', ...lines.map((line) => `  ${line}`)]
+      const refused = recordOf(node)?.refused
+      const call = refused === undefined ? [] : [`it has made a call that is not simulated: ${refused}`]
+      const head = `the set-up step ${step.command} ${what}`
+      return new InputError(step.field, [head, ...output, ...call].join('\n'))
+    }
+    this.step = step
+    // An error shows the output of this step only.
+    node.belongings.delete(PROGRAM_RECORD)
+    world.schedule(world.now, () => world.lifecycle.start(node))
+    try {
+      for (let waited = 0; waited === 0 || (node.up && waited < step.within); waited += SLICE)
+        await this.wait(SLICE)
+    } catch (error) {
+      throw error instanceof LimitError ? failure(`does not end: ${error.message}`) : error
+    }
+    if (this.problem !== undefined) throw failure(`has failed: ${this.problem}`)
+    if (node.up)
+      throw failure(
+        `does not end within ${step.within / 1000} s of virtual time; it must close its connections or call process.exit()`,
+      )
+    if (node.exitReason !== 'exit with code 0') throw failure(`has failed: ${node.exitReason}`)
+  }
+
+  private async wait(ms: number): Promise<void> {
+    const { world } = this
+    await world.guard.attend(async () => {
+      try {
+        await world.run(toMillis(world.now) + ms)
+      } finally {
+        await world.guard.rest()
+      }
+    })
+    const { missing } = world.software
+    if (missing !== undefined) throw new InputError('plan.software', missing)
+  }
+
+  /** Lets the servers save what they have in memory, and returns the state of all nodes. */
+  private async save(): Promise<Beginning> {
+    const { world } = this
+    const digest = this.recorder.digest.toString()
+    const saved = new Map<NodeId, unknown>()
+    world.schedule(world.now, () => {
+      for (const node of world.nodes) {
+        const server = node.process as { afterSetUp?(digest: string): unknown } | null
+        if (server?.afterSetUp !== undefined)
+          world.actInBackground(node, () => saved.set(node.id, server.afterSetUp!(digest)))
+      }
+      world.stop()
+    })
+    await this.wait(0)
+    if (this.problem !== undefined) throw new InputError('setUp', this.problem)
+    return new Map(
+      [...this.disks].map(([id, disk]) => [
+        id,
+        { files: saved.get(id) === undefined ? disk.contents() : new Map(), saved: saved.get(id) },
+      ]),
+    )
+  }
+}

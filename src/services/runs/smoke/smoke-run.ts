@@ -1,0 +1,88 @@
+import { expectationsOf } from './expectations.js'
+import { isHosting } from '../../../engine/kernel/index.js'
+import { drawPlan, fieldsOf, planOf } from '../../../runs/run/plan.js'
+import { run } from '../../../runs/run/run.js'
+import type { RunResult } from '../../../runs/run/run-result.js'
+import { subjectOf } from '../../../runs/run/simulate.js'
+import { Requests, statusesOf } from './requests.js'
+import type { Traffic } from './traffic.js'
+import type { Mutant, Parameters, Scenario } from '../../../runs/scenario/index.js'
+
+/** The result of the run without faults with which a campaign of programs begins. @public */
+export interface SmokeResult {
+  /** `skipped` if the scenario has `smokeTest({ skip: true })`. */
+  readonly verdict: 'pass' | 'fail' | 'undecided' | 'skipped'
+  /** The reason why it did not pass, in several lines, with the last output of programs. */
+  readonly message?: string
+  /** Whether the programs do so little that no seed was run. */
+  readonly endsCampaign: boolean
+  /** Sentences about parts of the system that the campaign tests little or not at all. */
+  readonly warnings: readonly string[]
+  /** The servers that have answered only before the first request of a client. @internal */
+  readonly usedOnlyAtStart?: readonly string[]
+  readonly traffic?: Traffic
+  /** The run with its last events, if it did not pass. `failureOf` makes its failure file. */
+  readonly run?: RunResult
+}
+
+/**
+ * Runs the requests of seed 0 without faults, and judges whether the programs start and answer. Returns undefined for a scenario without
+ * programs.
+ *
+ * @throws InputError for an invalid parameter
+ * @internal
+ */
+export async function runSmokeTest(
+  scenario: Scenario,
+  options: { readonly parameters?: Parameters; readonly mutant?: Mutant } = {},
+): Promise<SmokeResult | undefined> {
+  const { parts, parameters, mutant } = subjectOf(scenario, options)
+  // The workload of a story may need what the story prepares.
+  if (!isHosting(parts.servers.process) || parts.story !== undefined) return undefined
+  if (expectationsOf(parts.checks).skip) return { verdict: 'skipped', endsCampaign: false, warnings: [] }
+  const plan = planOf({ ...fieldsOf(drawPlan({ ...parts, faults: [] }, 0)), smoke: true, splits: [] })
+  const kept = { trace: true, traceAround: [Infinity], quiet: true, ...(mutant && { mutant }) }
+  const result = await run(scenario, { seed: 0, parameters, plan, ...kept })
+  const { verdict, violations, undecided, smoke, traffic } = result
+  const found = { verdict, ...smoke!, traffic: traffic! }
+  if (verdict === 'pass') return found
+  return { ...found, message: violations[0]?.message ?? undecided.join('\n'), run: result }
+}
+
+/**
+ * Returns whether the programs of a run seem to have done nothing: `wholly` if no request succeeded, `partly` if a route had no success or a
+ * server had no request. Faults may be the reason. @internal
+ */
+export function looksEmpty(
+  scenario: Scenario,
+  { parameters, history, traffic }: RunResult,
+): 'wholly' | 'partly' | undefined {
+  if (traffic === undefined) return undefined
+  const { checks, story } = scenario.options(parameters)
+  const { statuses, skip } = expectationsOf(checks)
+  if (skip || story !== undefined) return undefined
+  const requests = new Requests(history, traffic, statuses)
+  if (history.length > 0 && !requests.hasSucceeded) return 'wholly'
+  const isPartly = history.length === 0 || requests.unsuccessful().length > 0 || traffic.unreached.length > 0
+  return isPartly ? 'partly' : undefined
+}
+
+/**
+ * Returns whether programs without clients have done their work in a run with written faults. Such a program is often a test that expects these
+ * faults, so the rules of the smoke test judge the plan of the run.
+ *
+ * @internal
+ */
+export async function worksAsScripted(
+  { scenario, mutant }: { readonly scenario: Scenario; readonly mutant?: Mutant | undefined },
+  { seed, parameters, plan, traffic }: RunResult,
+): Promise<boolean> {
+  const { faults = [], clients, checks } = scenario.options(parameters)
+  if (clients !== undefined || !Array.isArray(faults) || faults.length === 0) return false
+  const isSuccess = (status: number): boolean =>
+    status < 400 || expectationsOf(checks).statuses.includes(status)
+  if (traffic?.unreached.length !== 0 || !traffic.answers.every((route) => statusesOf(route).some(isSuccess)))
+    return false
+  const same = { seed, parameters, quiet: true, ...(mutant && { mutant }) }
+  return (await run(scenario, { ...same, plan: { ...plan, smoke: true } })).verdict === 'pass'
+}

@@ -1,0 +1,48 @@
+import type { Belonging } from '../../engine/kernel/host-env.js'
+import type { MessageFormat } from '../../engine/trace/message-format.js'
+
+/** The parts of a run in which a finder looks for unanswered requests. */
+export interface WaitSite {
+  readonly servers: readonly { readonly id: string; readonly belongings: Map<string, Belonging> }[]
+  /** The formats of the servers' messages, by node. */
+  readonly formats: ReadonlyMap<string, MessageFormat>
+  /** Returns the virtual time, ms. */
+  readonly now: () => number
+}
+
+/** A call for whose answer a program waits. */
+export interface OpenCall {
+  readonly node: string
+  readonly server: string
+  /** ms */
+  readonly since: number
+  readonly request: string
+  /** The `file:line` that has sent it. */
+  readonly place: string | undefined
+  readonly needsLock: boolean
+}
+
+/** The waits at the end of a run, as lines for people and as data. */
+export interface Waits {
+  readonly waiting: readonly string[]
+  readonly openCalls: readonly OpenCall[]
+}
+
+/** Watches the sockets of programs from the start of a run, without an effect on it. */
+export interface FinderOfWaits {
+  /** Describes the requests that have had no answer since this time, ms. */
+  waits(since: number): Waits
+}
+
+type Create = (site: WaitSite) => FinderOfWaits
+
+/** The host of programs registers the finder, so that runs without programs need no code for it. It is global, because a program may load this module twice. */
+const registered = ((globalThis as unknown as Record<symbol, { create?: Create } | undefined>)[
+  Symbol.for('seedbed.wait-finder')
+] ??= {})
+
+export function registerWaitFinder(create: Create): void {
+  registered.create = create
+}
+
+export const waitFinder = (site: WaitSite): FinderOfWaits | undefined => registered.create?.(site)

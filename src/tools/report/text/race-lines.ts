@@ -1,0 +1,34 @@
+import type { RunResult } from '../../../runs/run/index.js'
+import { brief } from '../values.js'
+import type { Race } from '../../../services/report/races/anomaly.js'
+import { raceOf, stepsOfRace } from '../../../services/report/races/race-of.js'
+
+/** The width of the column with the time. */
+const TIME = 12
+const GAP = 2
+
+/**
+ * Returns the race between two database transactions that explains a violation: its name, and the statements and results of both, side by side. Returns an
+ * empty list if there is none.
+ *
+ * @throws RangeError if the run has no trace
+ * @public
+ */
+export function raceLines(result: RunResult, { width = 160 }: { readonly width?: number } = {}): string[] {
+  const race = raceOf(result)
+  return race === undefined ? [] : [race.text, ...sideBySide(race, width)]
+}
+
+function sideBySide({ units }: Race, width: number): string[] {
+  const column = Math.floor((width - TIME - GAP) / 2)
+  const line = (time: string, side: number, text: string): string =>
+    `${time.padEnd(TIME)}${' '.repeat(side * (column + GAP))}${brief(text, column)}`
+  const titles = units.map(({ title }) => brief(title, column).padEnd(column)).join(' '.repeat(GAP))
+  return [
+    `${' '.repeat(TIME)}${titles.trimEnd()}`,
+    ...stepsOfRace(units).flatMap(({ at, sql, outcome, side }) => [
+      line(`${at.toFixed(1).padStart(8)} ms`, side, sql),
+      ...(outcome === '' ? [] : [line('', side, `→ ${outcome}`)]),
+    ]),
+  ]
+}
