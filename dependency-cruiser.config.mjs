@@ -7,8 +7,8 @@ const layersBelow = {
   engine: [],
   checks: ['engine'],
   runs: ['engine', 'checks'],
-  hosting: ['engine', 'checks', 'runs'],
-  tools: ['engine', 'checks', 'runs', 'hosting'],
+  tools: ['engine', 'checks', 'runs'],
+  services: ['engine', 'checks', 'runs', 'tools'],
 }
 
 /**
@@ -52,16 +52,50 @@ const modulesOf = {
     // Every state of a small model.
     explore: ['input', 'kernel', 'history', 'check'],
   },
-  hosting: {
+  tools: {
+    // This package's own files, the paths of this machine, and the compiler.
+    system: ['input', 'kernel'],
+    report: ['input', 'network', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
+    'fast-check': ['input', 'kernel', 'faults', 'scenario', 'run', 'search'],
+    // Exercises for courses.
+    lab: ['input', 'kernel', 'network', 'faults', 'check', 'scenario', 'run', 'search'],
+    // Reads and writes the files of users.
+    files: ['input', 'search', 'report'],
+    // Loads the modules of users.
+    load: ['input', 'scenario', 'run', 'system', 'report', 'files'],
+    // Runs a campaign and gives its verdict. The command and the adapters display it.
+    campaign: [
+      ...['input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
+      ...['system', 'report', 'files', 'load'],
+    ],
+    test: ['input', 'scenario', 'run', 'search', 'report', 'files', 'load', 'campaign'],
+    vitest: ['input', 'scenario', 'run', 'files', 'load', 'campaign', 'test'],
+    // A process on real sockets and files.
+    real: ['input', 'kernel'],
+    cli: null,
+  },
+  'services/hosting': {
     // The bytes of HTTP/2 and gRPC.
     http2: ['trace'],
     // The parts that all programs share: files, sockets, timers, and the interface of a runtime.
-    machine: ['input', 'kernel', 'check'],
+    machine: ['input', 'kernel', 'check', 'system', 'services/runs'],
     // The two runtimes. Neither knows the other.
-    node: ['input', 'kernel', 'trace', 'http2', 'machine'],
-    go: ['input', 'kernel', 'faults', 'check', 'machine'],
+    node: ['input', 'kernel', 'trace', 'check', 'http2', 'machine', 'system', 'services/runs'],
+    go: ['input', 'kernel', 'faults', 'check', 'machine', 'system'],
     // Programs as the servers and clients of a scenario.
-    programs: ['input', 'kernel', 'faults', 'history', 'check', 'scenario', 'machine', 'node', 'go'],
+    programs: [
+      'input',
+      'kernel',
+      'faults',
+      'history',
+      'check',
+      'scenario',
+      'machine',
+      'node',
+      'go',
+      'system',
+      'services/runs',
+    ],
     // Programs that speak Maelstrom's protocol, and its workloads.
     maelstrom: [
       'input',
@@ -74,6 +108,8 @@ const modulesOf = {
       'machine',
       'programs',
       'go',
+      'system',
+      'services/runs',
     ],
     // Devices of sync engines, and their checks.
     sync: [
@@ -87,19 +123,36 @@ const modulesOf = {
       'machine',
       'node',
       'programs',
+      'system',
+      'services/report',
     ],
     // The interface on which servers are built.
-    server: ['input', 'kernel', 'trace', 'history', 'check', 'scenario', 'machine', 'node'],
+    server: ['input', 'kernel', 'trace', 'history', 'check', 'scenario', 'machine', 'node', 'system'],
   },
-  tools: {
-    report: ['input', 'network', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
-    'fast-check': ['input', 'kernel', 'faults', 'scenario', 'run', 'search'],
-    // Exercises for courses.
-    lab: ['input', 'kernel', 'network', 'faults', 'check', 'scenario', 'run', 'search'],
+  services: {
+    // The parts of runs, reports, campaigns and the command that serve only programs. `plug-in.ts` gives them to the core.
+    'services/runs': [
+      'input',
+      'kernel',
+      'network',
+      'storage',
+      'faults',
+      'trace',
+      'history',
+      'check',
+      'scenario',
+      'run',
+    ],
+    'services/report': ['input', 'trace', 'check', 'run', 'report', 'server'],
+    'services/campaign': [
+      ...['kernel', 'faults', 'trace', 'history', 'check', 'search', 'system', 'report', 'campaign'],
+      ...['services/runs', 'services/report'],
+    ],
+    'services/cli': null,
     // Reads OpenAPI documents, Postman collections and .http files, and makes requests from them.
     requests: ['input', 'server'],
     // Reads a project, and writes a scenario for it.
-    init: ['input', 'check', 'requests'],
+    init: ['input', 'check', 'requests', 'services/runs'],
     // Finds races in services without a check.
     races: [
       'input',
@@ -117,28 +170,21 @@ const modulesOf = {
       'report',
       'files',
       'requests',
+      'system',
+      'services/runs',
     ],
-    // Reads and writes the files of users.
-    files: ['input', 'search', 'report'],
-    // Loads the modules of users.
-    load: ['input', 'scenario', 'run', 'machine', 'node', 'report', 'files'],
-    // Runs a campaign and gives its verdict. The command and the adapters display it.
-    campaign: [
-      ...['input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
-      ...['machine', 'report', 'files', 'load'],
-    ],
-    test: ['input', 'scenario', 'run', 'search', 'report', 'files', 'load', 'campaign'],
-    vitest: ['input', 'scenario', 'run', 'files', 'load', 'campaign', 'test'],
-    // A process on real sockets and files.
-    real: ['input', 'kernel'],
-    cli: null,
   },
 }
-const modules = layers.flatMap((layer) =>
-  Object.entries(modulesOf[layer]).map(([name, mayImport]) => ({ name, layer, mayImport })),
+const modules = Object.entries(modulesOf).flatMap(([layer, own]) =>
+  Object.entries(own).map(([name, mayImport]) => ({
+    name,
+    mayImport,
+    folder: `^src/${layer}/${name.split('/').at(-1)}/`,
+  })),
 )
+const plugIn = '^src/services/plug-in\\.ts$'
 /** Code that runs in a browser and gives the same result on every machine. */
-const pure = '^(src/(engine|checks|runs|tools/(lab|fast-check))|protocols|scenarios)/'
+const pure = '^(src/(engine|checks|runs|services/runs|tools/(lab|fast-check))|protocols|scenarios)/'
 
 const project = '^(src|servers|protocols|scenarios|studio|test|bench|scripts)/'
 /** Tests stand beside what they test, and import what they need. */
@@ -159,6 +205,8 @@ const alsoImported = {
   init: [...publicSources, '^servers/by-word\\.ts$'],
   load: [...publicSources, '^scenarios/by-name\\.ts$'],
   campaign: publicSources,
+  'services/campaign': publicSources,
+  ...Object.fromEntries(['programs', 'maelstrom', 'sync', 'server', 'races'].map((name) => [name, [plugIn]])),
   test: publicSources,
   vitest: publicSources,
 }
@@ -172,17 +220,21 @@ const forbidden = [
     from: { path: `^src/${layer}/` },
     to: { path: '^src/[^/]+/', pathNot: `^src/(${[layer, ...layersBelow[layer]].join('|')})/` },
   })),
-  ...modules.flatMap(({ name, layer, mayImport }) =>
+  ...modules.flatMap(({ name, folder, mayImport }) =>
     mayImport === null
       ? []
       : {
           name: `${name}-arrows`,
           comment: `${name} imports ${mayImport.join(', ') || 'no other module'}`,
           severity: /** @type {const} */ ('error'),
-          from: { path: `^src/${layer}/${name}/` },
+          from: { path: folder },
           to: {
             path: project,
-            pathNot: [`^src/[^/]+/(${[name, ...mayImport].join('|')})/`, ...(alsoImported[name] ?? [])],
+            pathNot: [
+              folder,
+              ...modules.filter((one) => mayImport.includes(one.name)).map((one) => one.folder),
+              ...(alsoImported[name] ?? []),
+            ],
           },
         },
   ),
@@ -190,9 +242,20 @@ const forbidden = [
     name: `${name}-by-index`,
     comment: `other modules import ${name} through its index.ts`,
     severity: /** @type {const} */ ('error'),
-    from: { path: '^src/', pathNot: `^src/tools/${name}/` },
-    to: { path: `^src/tools/${name}/`, pathNot: `^src/tools/${name}/index\\.ts$` },
+    from: { path: '^src/', pathNot: `^src/services/${name}/` },
+    to: { path: `^src/services/${name}/`, pathNot: `^src/services/${name}/index\\.ts$` },
   })),
+  {
+    name: 'core-knows-no-services',
+    comment:
+      'services plug in through src/runs/run/hosting.ts, and add commands through src/tools/cli/extension.ts',
+    severity: 'error',
+    from: {
+      path: '^(src|protocols|scenarios|studio|labs|test/(engine|checks|runs|tools))/',
+      pathNot: '^src/services/',
+    },
+    to: { path: '^(src/services|servers|test/services)/' },
+  },
   {
     name: 'trace-kernel-types-only',
     comment: 'trace observes: it takes types from the kernel, and values only from its vocabulary',
@@ -210,10 +273,7 @@ const forbidden = [
     severity: 'error',
     from: {
       path: '^src/[^/]+/',
-      pathNot: [
-        '^src/services/hosting/node-entry\\.ts$',
-        ...modules.map(({ name, layer }) => `^src/${layer}/${name}/`),
-      ],
+      pathNot: ['^src/services/hosting/node-entry\\.ts$', plugIn, ...modules.map(({ folder }) => folder)],
     },
     to: {},
   },

@@ -2,7 +2,11 @@ import { builtinModules } from 'node:module'
 import { defineConfig } from 'oxlint'
 
 /** Rooms whose outcome the seed alone decides, and that also run in a browser. */
-const deterministic = ['src/{engine,checks,runs,services/runs}/**/*.ts', 'protocols/**/*.ts', 'scenarios/**/*.ts']
+const deterministic = [
+  'src/{engine,checks,runs,services/runs}/**/*.ts',
+  'protocols/**/*.ts',
+  'scenarios/**/*.ts',
+]
 
 /** Folders whose functions have at most 15 branches. Add new and moved code. */
 const withFewBranches = [

@@ -18,6 +18,8 @@ const started = ['main', 'command', 'worker']
   .concat({ name: 'test-worker', source: 'src/tools/test/worker.ts' })
   .concat({ name: 'real-server', source: 'src/tools/cli/real/server.ts' })
   .concat({ name: 'overview', source: 'src/tools/cli/list/overview.ts' })
+  .concat({ name: 'extension', source: 'src/services/cli/extension.ts' })
+  .concat({ name: 'services-worker', source: 'src/services/cli/worker.ts' })
   .filter(({ source }) => existsSync(source))
 
 /** Creates databases, in a process of its own. */
@@ -76,7 +78,7 @@ const files = (list: { name: string; source: string }[]) =>
 export default defineConfig(
   [
     { entry: files(inSrc), ...esm },
-    { entry: files([...servers, createDatabase]), ...esm },
+    { entry: files(servers.length === 0 ? [] : [...servers, createDatabase]), ...esm },
     // Apart, so that its chunks, which use Node's built-ins, stay in its folder. It imports the library by its public names.
     {
       entry: files(started),

@@ -34,6 +34,7 @@ function foldersWithIndex(parent) {
 /**
  * Returns the public entries from `exports` in package.json. The build, the tests and `npm run arrows` all use this list.
  * A pattern such as `./protocols/*` stands for each folder there that has an `index.ts`, unless `exports` sets it to `null`.
+ * A copy without `src/services/` and `servers/` has only the entries of the core.
  *
  * @returns {Entry[]}
  */
@@ -47,8 +48,10 @@ export function entries() {
       const key = pattern.replace('*', folder)
       if (exports[key] === null) return []
       const name = target.import.default.replace('*', folder).replace(/^\.\/dist\/(.*)\.js$/, '$1')
-      const source =
-        ELSEWHERE[name] ?? places.map((place) => `${place}${name}.ts`).find((file) => existsSync(root + file))
+      const source = [ELSEWHERE[name], ...places.map((place) => `${place}${name}.ts`)].find(
+        (file) => file && existsSync(root + file),
+      )
+      if (source === undefined && !existsSync(`${root}src/services`)) return []
       if (source === undefined)
         throw new Error(`package.json exports ${key}, but it has no source ${name}.ts`)
       const needsNode = target.require.default.endsWith('.js')

@@ -56,7 +56,7 @@ const planted: [file: string, source: string, rules: string[]][] = [
     [],
   ],
   ['servers/redis/index.ts', "import './codec.js'", []],
-  ['src/tools/cli/with.ts', "import 'seedbed/redis'", []],
+  ['src/services/cli/with.ts', "import 'seedbed/redis'; import '../../tools/cli/main.js'", []],
 
   // Arrows that are not.
   ['src/engine/kernel/up.ts', "import '../network/links.js'", ['kernel-arrows']],
@@ -89,8 +89,12 @@ const planted: [file: string, source: string, rules: string[]][] = [
   ['protocols/raft/files.ts', "import 'node:crypto'", ['no-node-built-ins']],
   ['src/tools/cli/test.ts', "import '../../../test/x.js'", ['src-knows-no-protocols']],
   ['src/tools/cli/raft.ts', "import 'seedbed/protocols/raft'", ['src-knows-no-protocols']],
-  ['src/tools/cli/codec.ts', "import '../../../servers/redis/codec.js'", ['tools-load-by-name']],
-  ['src/tools/report/server.ts', "import 'seedbed/redis'", ['report-arrows']],
+  ['src/services/cli/codec.ts', "import '../../../servers/redis/codec.js'", ['tools-load-by-name']],
+  ['src/tools/report/server.ts', "import 'seedbed/redis'", ['core-knows-no-services', 'report-arrows']],
+  ['src/tools/cli/up.ts', "import '../../services/cli/with.js'", ['core-knows-no-services', 'tools-layer']],
+  ['src/deprecated.ts', "import './services/cli/with.js'", ['core-knows-no-services']],
+  ['protocols/raft/server.ts', "import 'seedbed/redis'", ['core-knows-no-services']],
+  ['test/runs/server.ts', "import 'seedbed/redis'", ['core-knows-no-services']],
   [
     'servers/redis/inside.ts',
     "import '../../src/engine/kernel/world.js'",

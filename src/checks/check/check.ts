@@ -1,5 +1,4 @@
 import type { ErrorOrigin } from '../../engine/input/index.js'
-import type { OpenCall } from '../../services/runs/wait-finder.js'
 import type { Operation } from '../history/index.js'
 import { Origin } from './origin.js'
 
@@ -326,4 +325,16 @@ export function ofRun<T>(make: (run: RunView) => T): (run: RunView) => T {
     made.set(run, known)
     return known
   }
+}
+
+/** A call for whose answer a program waits. */
+export interface OpenCall {
+  readonly node: string
+  readonly server: string
+  /** ms */
+  readonly since: number
+  readonly request: string
+  /** The `file:line` that has sent it. */
+  readonly place: string | undefined
+  readonly needsLock: boolean
 }

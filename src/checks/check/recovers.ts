@@ -4,11 +4,10 @@ import {
   PASS,
   type Check,
   type CheckResult,
-  type NodeView,
   type Recovery,
   type RecoveryRequest,
+  type NodeView,
 } from './check.js'
-import { censusOf } from '../../services/runs/leaks.js'
 import { describeCall } from './model.js'
 import { showValue } from './values.js'
 
@@ -62,12 +61,7 @@ export function recoversWithin(within: number, remark: string): Check {
           return { verdict: 'undecided', reason: 'recovery: there is no client to ask for anything' }
         const waiting = requests.filter(({ answered }) => answered === undefined || answered > from + within)
         if (waiting.length === 0) return PASS
-        const silent = nodes.flatMap(
-          (node) =>
-            censusOf(node)
-              ?.silentPeers()
-              .map((to) => `from ${node.id} to ${to}`) ?? [],
-        )
+        const silent = nodes.flatMap((node) => silentPeersOf(node).map((to) => `from ${node.id} to ${to}`))
         return {
           verdict: 'fail',
           get message() {
@@ -169,3 +163,12 @@ function shortened(text: string): string {
 function list(names: readonly string[]): string {
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
 }
+
+/** The part of a hosted program that knows its open connections. */
+interface Connected {
+  readonly census?: { silentPeers(): readonly string[] }
+}
+
+/** Returns the server of each open connection of a server that is silent for good. */
+const silentPeersOf = ({ role, process }: NodeView): readonly string[] =>
+  (role === 'server' && (process as Connected | null)?.census?.silentPeers()) || []

@@ -94,15 +94,19 @@ function isClass(factory: ProcessFactory): factory is new (env: Env) => Process 
 const mark = Symbol.for('seedbed.hosting')
 
 /**
- * Marks a factory whose processes host ordinary programs. Node starts many resources for such programs, which a light watch would suspect,
- * so that the scenario would run twice. It therefore gets a close watch from the start.
+ * Marks a factory whose processes host ordinary programs.
  *
+ * @param plugIn - adapts runs, campaigns and reports to these programs. The kernel only carries it
  * @internal
  */
-export function hosting(factory: ProcessFactory): ProcessFactory {
-  return Object.assign(factory, { [mark]: true })
+export function hosting(factory: ProcessFactory, plugIn?: object): ProcessFactory {
+  return Object.assign(factory, { [mark]: plugIn })
 }
 
 /** @internal */
 export const isHosting = (factory: ProcessFactory | undefined): boolean =>
   factory !== undefined && mark in factory
+
+/** Returns the plug-in of the first of these factories that has one. */
+export const plugInOf = (factories: readonly (ProcessFactory | undefined)[]): object | undefined =>
+  factories.map((factory) => (factory as { [mark]?: object } | undefined)?.[mark]).find(Boolean)

@@ -92,6 +92,7 @@ export class Excerpt extends Trace {
     const excerpt = new Excerpt(trace.nodeIds, moments)
     trace.copyTo(excerpt)
     excerpt.formats = trace.formats
+    excerpt.reader = trace.reader
     excerpt.processes = trace.processes
     return excerpt
   }

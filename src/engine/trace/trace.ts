@@ -179,6 +179,8 @@ export class Trace {
   processes = new ProcessLog()
   /** The formats of the messages of servers, by node. @internal */
   formats: ReadonlyMap<string, MessageFormat> = new Map()
+  /** The `TraceReader` with which reports read the messages of hosted programs. @internal */
+  reader: object | undefined
   private readonly columns = new Columns()
 
   /** @param nodeIds - the names of the nodes, by their index */

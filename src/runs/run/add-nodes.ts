@@ -3,8 +3,7 @@ import { type RandomStreams, toMillis, twinOf, type World } from '../../engine/k
 import { samplerOf } from '../../engine/network/index.js'
 import { SimulatedDisk } from '../../engine/storage/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
-import { giveSetUpState } from '../scenario/set-up.js'
-import type { Beginning } from '../../services/runs/set-up.js'
+import { giveSetUpState, type Beginning } from '../scenario/set-up.js'
 
 /**
  * Adds the servers and clients of a scenario to a world. Returns their disks.

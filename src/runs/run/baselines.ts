@@ -1,17 +1,11 @@
 import type { Check, RunView } from '../../checks/check/index.js'
-import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
+import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
 import { fieldsOf, type Plan, planOf } from './plan.js'
-import type { Outcome } from './simulation.js'
+import type { Subject } from './subject.js'
+import type { RunResult } from './run-result.js'
 
 /** Changes the parts of a scenario for one run. */
 export type Adapt = (parts: ScenarioOptions) => ScenarioOptions
-
-interface Subject {
-  readonly scenario: Scenario
-  readonly parameters: Parameters
-  readonly mutant?: Mutant
-  readonly parts: ScenarioOptions
-}
 
 /** The last idle run of each scenario. It does not depend on the seed, so programs need not be loaded twice for each run. */
 const idleRuns = new WeakMap<
@@ -27,8 +21,9 @@ const idleRuns = new WeakMap<
 export async function withBaselines(
   { scenario, parameters, mutant, parts: { checks } }: Subject,
   plan: Plan,
-  simulate: (plan: Plan, adapt: Adapt) => Promise<Outcome>,
+  simulate: (plan: Plan, adapt: Adapt) => Promise<RunResult>,
 ): Promise<Adapt> {
+  if (checks.every(({ baseline }) => baseline === undefined)) return (parts) => parts
   const { faults, operations, software, nodeDefaults, startDate, crowd, duration = 0 } = fieldsOf(plan)
   const prepared = new Map<number, (check: Check) => Check['monitor']>()
   for (const [index, { baseline }] of checks.entries()) {

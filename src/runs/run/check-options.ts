@@ -42,6 +42,13 @@ export function wholeNumber(field: string, found: unknown, least: number, most: 
 export const seedsIn = (field: string, found: unknown): number | 'auto' =>
   found === 'auto' ? found : wholeNumber(field, found, 1, MOST_SEEDS, ', nor "auto"')
 
+/** @throws InputError if `seed` is not a valid seed */
+export function checkSeed(seed: unknown): void {
+  if (!(Number.isSafeInteger(seed) && (seed as number) >= 0)) {
+    throw new InputError('seed', `${shown(seed)} is not a whole number from 0 to ${Number.MAX_SAFE_INTEGER}`)
+  }
+}
+
 const isPromise = (value: unknown): boolean => hasMethod(value, 'then')
 
 export const fieldOf = (value: unknown, name: PropertyKey): unknown =>

@@ -1,15 +1,12 @@
 /** Lets a run with a trace record what a reader needs besides its events. */
 import { laterLine } from '../../engine/kernel/guard/calling-line.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
-import type { SimNode, World } from '../../engine/kernel/index.js'
+import type { World } from '../../engine/kernel/index.js'
 import type { Recorder, TraceEvent } from '../../engine/trace/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import { privateFields } from './private-fields.js'
-import { recordOf } from '../../services/runs/smoke/connections.js'
-import { formatsOf } from './programs.js'
-
-/** Called just before a process handles an event. */
-export type OnStep = (event: TraceEvent, process: object | null) => void
+import type { OnStep } from './simulation-options.js'
+import { hostingOf } from './hosting.js'
 
 /** The number of sendings and writes whose lines are kept. Each costs a stack trace. */
 const MOST_LINES = 2_000
@@ -20,7 +17,7 @@ export function inspect(world: World, recorder: Recorder, parts: ScenarioOptions
   const trace = recorder.trace!
   const { processes } = trace
   const { turn, silence } = world
-  trace.formats = formatsOf(parts.servers)
+  hostingOf(parts).inspect?.(trace, parts)
   processes.decode = parts.network?.decode
   processes.grader = parts.grader ?? []
   processes.privateFieldsOf = privateFields()
@@ -37,10 +34,4 @@ export function inspect(world: World, recorder: Recorder, parts: ScenarioOptions
     const event = trace.get(trace.length - 1)
     if (STEPS.has(event.kind)) outsideHandlers(() => onStep(event, world.nodeNamed(event.node!).process))
   }
-}
-
-/** Records the state of a node after one of its events. */
-export function lookAt(node: SimNode, { trace, events }: Recorder): void {
-  trace!.processes.look(node, events)
-  trace!.processes.lookedUp(node.id, events, recordOf(node)?.unknownHosts)
 }

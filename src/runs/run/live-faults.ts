@@ -11,8 +11,8 @@ import { type Micros, toMicros, toMillis, type World } from '../../engine/kernel
 import { samplerOf, uniform } from '../../engine/network/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
 import type { Live } from './plan.js'
-import { hostsPrograms } from './programs.js'
 import { postponed } from './story/plan-times.js'
+import { hostingOf } from './hosting.js'
 
 /** Returns whether faults may be added to a run in progress. A baseline runs first, and needs all faults in advance. */
 export function allowsLiveFaults({ checks }: ScenarioOptions): boolean {
@@ -67,7 +67,7 @@ export class LiveFaults {
     const scope = new Scope(openNemeses(parts)[live.nemesis ?? 0].options, {
       ...{ servers, clients, ...(groups && { groups }) },
       ...{ model, duration, planned },
-      hostsPrograms: hostsPrograms(parts),
+      mostRestarts: hostingOf(parts).mostRestarts,
       usage: live.usage,
     })
     const random = world.streams.get('plan/live')

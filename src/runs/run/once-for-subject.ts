@@ -1,4 +1,4 @@
-import type { Subject } from './simulate.js'
+import type { Subject } from './subject.js'
 
 /** Returns a function that does the same as `observe`, but only once for each scenario, mutant and set of parameters. This only saves time. */
 export function onceForSubject<T>(

@@ -1,25 +1,7 @@
-import { isHosting, type SimNode } from '../../engine/kernel/index.js'
-import { formatOf, type MessageFormat } from '../../engine/trace/message-format.js'
-import type { ScenarioOptions, Servers } from '../scenario/index.js'
-import type { Services } from '../scenario/services.js'
+import type { SimNode } from '../../engine/kernel/index.js'
+import type { ScenarioOptions } from '../scenario/index.js'
 import type { Plan } from './plan.js'
 import type { RunResult } from './run-result.js'
-
-/** Returns whether ordinary programs run on the nodes. Their runs cost much more than those of processes that use `Env`. */
-export function hostsPrograms({ servers, clients }: ScenarioOptions): boolean {
-  return isHosting(servers.process) || isHosting(clients?.process)
-}
-
-/** Returns the formats in which reports describe the messages of servers, by node. */
-export function formatsOf({ process }: Servers): ReadonlyMap<string, MessageFormat> {
-  const { processes = {} } = process as { readonly processes?: Services }
-  return new Map(
-    Object.entries(processes).flatMap(([node, factory]) => {
-      const format = formatOf(factory)
-      return format === undefined ? [] : [[node, format] as const]
-    }),
-  )
-}
 
 /** Returns the date at which programs see a run begin, if the plan or the scenario contains one. */
 export function startDateOf(parts: ScenarioOptions, plan: Plan): string | undefined {

@@ -6,11 +6,9 @@ import type { MessageDecisions } from '../../engine/network/index.js'
 import type { States, Trace } from '../../engine/trace/index.js'
 import type { Plan } from './plan.js'
 import type { Parameters } from '../scenario/index.js'
-import type { SmokeFindings } from '../../services/runs/smoke/smoke-test.js'
-import type { Survey } from '../../services/runs/incidents/survey.js'
-import type { Traffic } from '../../services/runs/smoke/traffic.js'
 import { thrownAt } from '../../engine/input/index.js'
 import { positionOf } from '../../engine/input/stack-frame.js'
+import type { Traffic } from './traffic.js'
 
 /** The verdict of a run. An undecided run never counts as passed. @public */
 export type RunVerdict = 'pass' | 'fail' | 'undecided'
@@ -42,10 +40,8 @@ export interface RunResult {
   readonly loadedModules?: number
   /** The answers by route and status, and the servers that no request reached; absent if no server is a program. */
   readonly traffic?: Traffic
-  /** @internal */
-  readonly survey?: Survey
-  /** The further findings of a plan with `smoke`. @internal */
-  readonly smoke?: SmokeFindings
+  /** Further observations of the hosting, in a form that only it reads. @internal */
+  readonly observed?: unknown
   /** The lines of a story that should hold or lose messages, and have stopped none. @internal */
   readonly idleRules?: readonly string[]
   /** Sentences about possible mistakes in checks, such as a function that has only returned undefined. @internal */
@@ -84,6 +80,23 @@ export interface RunResult {
   readonly decisions?: MessageDecisions
   /** The split writes that the seed has decided, if `decisions` are requested. @internal */
   readonly splits?: Plan['splits']
+}
+
+/** The result of the run without faults with which a campaign of programs begins. @public */
+export interface SmokeResult {
+  /** `skipped` if the scenario has `smokeTest({ skip: true })`. */
+  readonly verdict: 'pass' | 'fail' | 'undecided' | 'skipped'
+  /** The reason why it did not pass, in several lines, with the last output of programs. */
+  readonly message?: string
+  /** Whether the programs do so little that no seed was run. */
+  readonly endsCampaign: boolean
+  /** Sentences about parts of the system that the campaign tests little or not at all. */
+  readonly warnings: readonly string[]
+  /** The servers that have answered only before the first request of a client. @internal */
+  readonly usedOnlyAtStart?: readonly string[]
+  readonly traffic?: Traffic
+  /** The run with its last events, if it did not pass. `failureOf` makes its failure file. */
+  readonly run?: RunResult
 }
 
 /** Returns the field `unused` of a result, without empty lists. */

@@ -1,24 +1,14 @@
 import { type RunResult, type RunSummary, summarize } from './run-result.js'
 import { allowsLiveFaults } from './live-faults.js'
 import { drawAimedPlan, fieldsOf, type Plan, planOf } from './plan.js'
-import { checkSeed, simulate, type SimulateOptions, type Subject, subjectOf } from './simulate.js'
+import { simulate, type SimulateOptions } from './simulate.js'
 import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from './strategies/index.js'
-import { hostsPrograms } from './programs.js'
-import { hasTargets } from '../../services/runs/incidents/strategy.js'
-import {
-  drawsIncidents,
-  fitted,
-  portfolio,
-  portfolioOfClients,
-  portfolioWithoutIncidents,
-} from './strategies/portfolio.js'
-import type { Survey } from '../../services/runs/incidents/survey.js'
-import { fullSurveyOf, surveyOf } from '../../services/runs/incidents/survey-run.js'
+import { fitted, portfolio, portfolioOfClients } from './strategies/portfolio.js'
 import { moved } from './story/plan-times.js'
 import { usageOf } from './usage-run.js'
 import { serversTalk, type Usage } from '../../engine/faults/usage.js'
 import { InputError, shown } from '../../engine/input/index.js'
-import { anything, checkedOptions, CODE, flag, record, type Rule } from './check-options.js'
+import { anything, checkedOptions, CODE, flag, record, type Rule, checkSeed } from './check-options.js'
 import { checkScenario } from '../scenario/scenario.js'
 import {
   type Mutant,
@@ -29,6 +19,8 @@ import {
 } from '../scenario/index.js'
 import type { Given } from '../scenario/types.js'
 import type { StateWindow } from '../../engine/trace/index.js'
+import { type Subject, subjectOf } from './subject.js'
+import { hostingOf } from './hosting.js'
 
 /** Options of `run`. @public */
 export interface RunOptions<G = Parameters> {
@@ -164,7 +156,7 @@ export function tracingRunner(
   options: Pick<RunOptions, 'parameters' | 'mutant' | 'strategy'>,
 ): (seed: number) => Promise<RunResult> {
   const runner = new Runner(() => subjectOf(scenario, options), chosen(options.strategy), true)
-  const trace = hostsPrograms(subjectOf(scenario, options).parts)
+  const trace = hostingOf(subjectOf(scenario, options).parts).isCostly
   return (seed) => runner.run(seed, { quiet: true, ...(trace && { trace, traceAround: [Infinity] }) })
 }
 
@@ -187,7 +179,7 @@ const REMEMBERED = 64
 export class Runner {
   private readonly lessons = new Map<number, Lesson>()
   private fitted: Strategy | undefined
-  private survey: Survey | undefined
+  private observed: unknown
   private usage: Usage | undefined
 
   constructor(
@@ -226,15 +218,9 @@ export class Runner {
 
   /** Makes the runs that the plan of a seed depends on. */
   private async lessonsFor(seed: number): Promise<Lesson[]> {
-    const { needsSurvey = false } = memberOf(this.strategy, seed)
-    if (needsSurvey !== false) {
-      const survey = await (needsSurvey === 'full' ? fullSurveyOf : surveyOf)(this.subject())
-      // The full survey contains the other one.
-      if (needsSurvey === 'full' || this.survey === undefined) this.survey = survey
-      // The two differ only in the seeds of incidents.
-      if (drawsIncidents(this.strategy) && !(this.survey && hasTargets(this.survey)))
-        this.fitted = portfolioWithoutIncidents
-    }
+    const prepared = await memberOf(this.strategy, seed).prepare?.(this.subject())
+    if (prepared !== undefined) this.observed = prepared.observed
+    if (prepared?.instead !== undefined) this.fitted = prepared.instead
     if (memberOf(this.strategy, seed).needsUsage === true && this.usage === undefined) {
       const subject = this.subject()
       this.usage = await usageOf(subject)
@@ -277,7 +263,7 @@ export class Runner {
       draw: (of, evenly = false) => drawAimedPlan(parts, of, { evenly, usage }),
       usage,
       lessons,
-      survey: this.survey,
+      observed: this.observed,
     }
     const plan = this.strategy.plan(seed, site)
     return allowsLiveFaults(parts) ? planOf({ live: {}, ...fieldsOf(plan) }) : plan

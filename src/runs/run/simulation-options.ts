@@ -1,33 +1,35 @@
-import type { Steer, Watch } from '../../engine/kernel/index.js'
-import type { StateWindow, Trace } from '../../engine/trace/index.js'
+import type { Steer } from '../../engine/kernel/index.js'
+import type { StateWindow, Trace, TraceEvent } from '../../engine/trace/index.js'
+import type { Beginning } from '../scenario/set-up.js'
 import type { RunSite } from './fair-phase.js'
-import type { OnStep } from './inspection.js'
-import type { Beginning } from '../../services/runs/set-up.js'
 
 /** Takes control of the random numbers of one simulation, for shrinking. `now` returns the virtual time, ms. */
 export type Steering = (now: () => number) => Steer
 
-/** The data to keep in addition to the verdict, and whether faults may exceed the fault model. */
+/** Called just before a process handles an event. */
+export type OnStep = (event: TraceEvent, process: object | null) => void
+
+/** The data to keep in addition to the verdict, and whether faults may exceed the fault model. `RunOptions` describes the public fields. */
 export interface SimulationOptions {
-  readonly trace: boolean
-  readonly events?: boolean | undefined
-  readonly onStep?: OnStep | undefined
+  readonly trace?: boolean
+  /** Whether to keep a trace of the events alone, which costs far less. */
+  readonly events?: boolean
+  /** Needs a trace. The run is then never repeated to explain it. */
+  readonly onStep?: OnStep
   readonly traceAround?: readonly number[]
   readonly states?: StateWindow
-  readonly decisions: boolean
-  readonly coverage: boolean
-  readonly situations: boolean
-  readonly outsideModel: boolean
-  readonly watch: Watch
-  readonly quiet: boolean
-  readonly placesOfCalls: boolean
-  /** Whether to find out what programs wait for at the end. This takes a stack trace for each promise. */
-  readonly findsWaiting: boolean
-  /** Whether to observe what programs depend on. */
-  readonly surveys?: boolean | undefined
-  readonly steering?: Steering | undefined
-  /** Called before the run, and before each repetition that the guard needs. */
-  readonly observe?: ((site: RunSite, trace: Trace | null) => void) | undefined
+  readonly decisions?: boolean
+  readonly coverage?: boolean
+  readonly situations?: boolean
+  readonly outsideModel?: boolean
+  readonly quiet?: boolean
+  /** Whether to record the line of each call. Default: true with `onStep`, and if a second run would cost more. */
+  readonly placesOfCalls?: boolean
+  /** A word of the hosting for what it should observe in its programs. */
+  readonly observes?: string
+  readonly steering?: Steering
+  /** Called before the run, and before each repetition. */
+  readonly observe?: (site: RunSite, trace: Trace | null) => void
   /** The result of the scenario's set-up steps. */
-  readonly beginning?: Beginning | undefined
+  readonly beginning?: Beginning
 }

@@ -1,5 +1,5 @@
 import { Splits } from '../../engine/kernel/splits.js'
-import { inspect, lookAt } from './inspection.js'
+import { inspect } from './inspection.js'
 import type { Recovery, RunEnd, Violation } from '../../checks/check/index.js'
 import {
   defaultFaultModel,
@@ -10,7 +10,6 @@ import {
   type Fault,
   type FaultKind,
 } from '../../engine/faults/index.js'
-import { expectationsOf } from '../../services/runs/smoke/expectations.js'
 import { siteOf } from '../../engine/faults/kinds/site.js'
 import type { Settings } from '../../engine/faults/settings.js'
 import { HistoryRecorder } from '../../checks/history/index.js'
@@ -18,7 +17,6 @@ import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import {
   defaultLimits,
   EndlessError,
-  isHosting,
   LimitError,
   MissingHandlerError,
   RandomStreams,
@@ -28,6 +26,7 @@ import {
   type NodeId,
   type SimNode,
   type WorldListener,
+  type Watch,
 } from '../../engine/kernel/index.js'
 import { InputError } from '../../engine/input/index.js'
 import { Network } from '../../engine/network/index.js'
@@ -37,7 +36,6 @@ import { Situations } from '../../engine/trace/situations.js'
 import { addNodes } from './add-nodes.js'
 import { ClientDriver } from './client-driver.js'
 import { FairPhaseRun, type RunSite } from './fair-phase.js'
-import { type Survey, watchSurvey } from '../../services/runs/incidents/survey.js'
 import { LiveFaults } from './live-faults.js'
 import { Monitors } from './monitors.js'
 import { OtherLayout, clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js'
@@ -47,26 +45,11 @@ import { judgeReliance } from './violations.js'
 import { operationsByClient, type Plan, validateDecisions } from './plan.js'
 import { factsOfPrograms, realServersOf, startDateOf, whoThrows } from './programs.js'
 import type { SimulationOptions } from './simulation-options.js'
-import { Connections } from '../../services/runs/smoke/connections.js'
-import { endsInErrors } from '../../services/runs/smoke/requests.js'
-import { runUntilSettled } from '../../services/runs/smoke/rounds.js'
-import { SmokeTest } from '../../services/runs/smoke/smoke-test.js'
-import type { Traffic } from '../../services/runs/smoke/traffic.js'
-import { moved, postponed, type StoryEnd } from './story/plan-times.js'
+import { moved, postponed } from './story/plan-times.js'
 import { StoryRun } from './story/story-run.js'
-import { type Waiting, watchWaiting } from '../../services/runs/waiting.js'
-import { type RunResult, ThrownErrors, unusedParts } from './run-result.js'
-
-/** The result of a simulation, without the fields that identify the run. */
-export interface Outcome extends Omit<RunResult, 'scenario' | 'seed' | 'parameters' | 'plan'> {
-  readonly software?: Plan['software']
-  readonly nodeDefaults?: Plan['nodeDefaults']
-  /** The faults that were drawn during the run. */
-  readonly added?: readonly Fault[]
-  readonly storyEnd?: StoryEnd | undefined
-  readonly hasRealServers?: boolean
-  readonly waiting?: Waiting | undefined
-}
+import { ThrownErrors, unusedParts } from './run-result.js'
+import { hostingOf, type ProgramWatch } from './hosting.js'
+import type { Outcome } from './outcome.js'
 
 /** One run of a scenario: creates a world from a plan and a seed, runs it to its end, and judges it. */
 export class Simulation implements WorldListener {
@@ -85,14 +68,10 @@ export class Simulation implements WorldListener {
   private readonly outside: readonly FaultKind[]
   private readonly states: StateLog | undefined
   private readonly thrown = new ThrownErrors()
-  private readonly connections: Connections | undefined
-  private readonly smokeTest: SmokeTest | undefined
-  private readonly findWaiting: (() => Waiting) | undefined
-  private readonly survey: (() => Survey) | undefined
+  private readonly programs: ProgramWatch | undefined
   private readonly story: StoryRun | undefined
   /** Schedules the faults and operations of the plan, from this time on, ms. */
   private readonly beginPlan: (at: number) => void
-  private waiting: Waiting | undefined
   private recovery: Recovery | undefined
   sent: WorldListener['sent']
   received: WorldListener['received']
@@ -101,9 +80,11 @@ export class Simulation implements WorldListener {
     private readonly parts: ScenarioOptions,
     private readonly plan: Plan,
     seed: number,
+    watch: Watch,
     private readonly options: SimulationOptions,
   ) {
     const { duration, faultModel = defaultFaultModel } = parts
+    const hosting = hostingOf(parts)
     const steer = options.steering?.(() => toMillis(this.world?.now ?? 0))
     this.streams = new RandomStreams(plan.chanceOf ?? seed, plan.overrides, steer)
     const bounds = planBounds(parts)
@@ -115,12 +96,13 @@ export class Simulation implements WorldListener {
     this.outside = outsideModel(all, faultModel, serverIds(parts))
     this.recorder = new Recorder(
       () => this.world.nodeIds,
-      options.trace || options.events === true,
+      options.trace === true || options.events === true,
       options.traceAround,
       (from, to) => this.network.nextOn(from, to),
     )
     this.coverage = options.coverage ? new Coverage(this.recorder) : null
-    this.situations = options.situations ? new Situations(this.coverage ?? this.recorder) : null
+    this.situations =
+      options.situations && !hosting.isIsolated ? new Situations(this.coverage ?? this.recorder) : null
     const { calm, delays, losses, schedule } = plan
     const decisions = { calm, delays, losses, schedule, until: duration }
     if (plan.startDate !== undefined) validateDate('plan.startDate', plan.startDate)
@@ -132,7 +114,7 @@ export class Simulation implements WorldListener {
       transport: network,
       observer: this.situations ?? this.coverage ?? this.recorder,
       listener: this,
-      watch: options.watch,
+      watch,
       quiet: options.quiet,
       placesOfCalls: options.placesOfCalls,
       limits: { virtualMs: Math.max(defaultLimits.virtualMs, 2 * duration), ...parts.limits },
@@ -152,20 +134,11 @@ export class Simulation implements WorldListener {
         options.states,
         this.world.nodes.filter(({ id }) => !parts.grader?.includes(id)),
       )
-    if (isHosting(parts.servers.process)) this.connections = new Connections(this.world)
-    this.findWaiting =
-      this.connections && watchWaiting(this.world, this.connections, parts, options.findsWaiting)
-    if (options.surveys === true)
-      this.survey = watchSurvey(this.world, this.connections!, this.history, parts)
-    if (plan.smoke === true && this.connections !== undefined)
-      this.smokeTest = new SmokeTest(this.world, this.connections, this.history, parts)
+    this.programs = hosting.watch?.({ world: this.world, parts, plan, history: this.history, options })
     this.layout = new OtherLayout(parts, () => serverIds(parts).flatMap((id) => [...disks.get(id)!.opened]))
     if (parts.hasOtherServers) for (const disk of disks.values()) disk.onPeek = this.layout.peeked
-    // The checks of the scenario judge the seeds. They must not end the smoke test before it has its verdict.
-    const { checks, sometimes = [] } =
-      this.smokeTest === undefined
-        ? { ...parts, checks: this.layout.checks }
-        : { checks: parts.checks.filter(({ watchesSmokeTest }) => watchesSmokeTest) }
+    const { checks, sometimes = [] }: Pick<ScenarioOptions, 'checks' | 'sometimes'> = this.programs
+      ?.judge ?? { ...parts, checks: this.layout.checks }
     this.monitors = new Monitors(this.world, checks, sometimes, parts.origin)
     this.listenToMessages()
     this.world.start()
@@ -203,8 +176,7 @@ export class Simulation implements WorldListener {
     this.options.observe?.(this.site(), this.recorder.trace)
     await this.guard.attend(() => this.drive())
     this.states?.end()
-    const smoke = this.smokeTest?.judge(this.monitors, this.parts.duration)
-    const [traffic, survey] = [this.traffic(), this.survey?.()]
+    const observations = this.programs?.end(this.site(), this.recovery)
     const { hasRealServers, doubted } = realServersOf(this.world.nodes)
     this.world.end()
     const { reached, unusable } = this.monitors
@@ -232,12 +204,9 @@ export class Simulation implements WorldListener {
       storyEnd: this.story?.end,
       ...{ ...this.story?.idleRules(), ...this.monitors.doubts() },
       hasRealServers,
-      waiting: this.waiting,
       ...(Object.keys(used).length > 0 && { software: used }),
       ...factsOfPrograms(this.world.nodes, startDateOf(this.parts, this.plan)),
-      ...(traffic && { traffic }),
-      ...(smoke && { smoke }),
-      ...(survey && { survey }),
+      ...observations,
       outsideModel: [...new Set([...(this.story?.faults.outsideModel() ?? []), ...this.outside])],
       reached: [...reached],
       ...(optionalStates.length > 0 && { optionalStates }),
@@ -257,19 +226,18 @@ export class Simulation implements WorldListener {
   private async drive(): Promise<void> {
     const { guard } = this
     try {
-      const { story } = this
+      const { story, programs } = this
       if (story !== undefined && (await story.play())) this.beginPlan(story.end.at)
       await this.world.run((story?.end.at ?? 0) + this.parts.duration)
-      if (this.smokeTest === undefined) this.recovery = await new FairPhaseRun(this.site()).run()
-      else await runUntilSettled(this.world, this.smokeTest, this.monitors, this.plan, this.drivers)
+      if (programs?.judge === undefined) this.recovery = await new FairPhaseRun(this.site()).run()
+      else await programs.judge.settle(this.site())
       this.recorder.trace?.processes.end(this.world.nodes, this.recovery)
       await guard.rest()
-      // Checks may end the transactions of programs.
-      this.waiting = this.findWaiting?.()
+      programs?.beforeChecks()
       const judge = (): void => this.monitors.end(this.end())
       if (this.world.silence === undefined) judge()
       else this.world.silence.during(judge)
-      if (this.smokeTest === undefined) judgeReliance(this.monitors, this.network.unsent)
+      if (programs?.judge === undefined) judgeReliance(this.monitors, this.network.unsent)
     } catch (error) {
       await guard.rest()
       if (error instanceof LimitError) return void this.monitors.undecided.push(error.message)
@@ -279,19 +247,13 @@ export class Simulation implements WorldListener {
     }
   }
 
-  private traffic(): Traffic | undefined {
-    const traffic = this.connections?.traffic(expectationsOf(this.parts.checks).optional)
-    const hasEndedInErrors = traffic && this.recovery !== undefined && endsInErrors(this.history.operations())
-    return hasEndedInErrors ? { ...traffic, endedInErrors: 1 } : traffic
-  }
-
   private listenToMessages(): void {
-    const [connections, adversary] = [this.connections, this.live.adversary]
+    const [programs, adversary] = [this.programs, this.live.adversary]
     const { sent, received } = this.monitors.messageListeners()
     Object.assign(this, { sent, received })
-    if (connections === undefined && adversary === undefined) return
+    if (programs?.sent === undefined && adversary === undefined) return
     this.sent = (from, to, message) => {
-      connections?.sent(from, to, message)
+      programs?.sent?.(from, to, message)
       adversary?.sent(from, to, message)
       sent?.(from, to, message)
     }
@@ -312,7 +274,7 @@ export class Simulation implements WorldListener {
   }
 
   noted(node: SimNode, kind: string, data: unknown): void {
-    this.smokeTest?.noted(node, kind, data)
+    this.programs?.noted?.(node, kind, data)
     this.story?.noted(node, kind, data)
     this.monitors.nodeNoted(node, kind, data)
   }
@@ -355,7 +317,9 @@ export class Simulation implements WorldListener {
       states.look(node, toMillis(this.world.now))
       this.world.turn.endLooking(acting)
     }
-    if (this.options.trace) lookAt(node, recorder)
+    if (!this.options.trace) return
+    recorder.trace!.processes.look(node, recorder.events)
+    this.programs?.looked(node, recorder.trace!, recorder.events)
   }
 
   /** The waits of the trace. An excerpt has none, so that its memory does not depend on the length of the run. */

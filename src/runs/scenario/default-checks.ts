@@ -1,9 +1,9 @@
 import { sometimes, sometimesFault, type Check, type Sometimes } from '../../checks/check/index.js'
-import { NO_LEAKS, noLeaks } from '../../services/runs/leaks.js'
 import { recoversWithin } from '../../checks/check/recovers.js'
 import { GOROUTINE_DELAYS } from '../../engine/faults/kinds/settings.js'
 import { changed } from './conformance.js'
 import type { ScenarioOptions } from './options.js'
+import { plugInOf } from '../../engine/kernel/process.js'
 
 /** The longest time for recovery if a scenario has no limit of its own, ms. Protocols that recover at all need much less. */
 const DEFAULT_RECOVERY_MS = 30_000
@@ -45,15 +45,19 @@ export function withDefaultChecks(options: ScenarioOptions): ScenarioOptions {
   const added = statesOf(options).map((state) => changed(state, { isDefault: true }))
   const states = [...listed, ...added]
   if (options.defaultChecks === false) return { ...options, sometimes: states }
+  const plugIn = plugInOf([options.servers.process, options.clients?.process]) as AddsChecks | undefined
   return {
     ...options,
-    checks: [...checksOf(options), ...(judgesLeaks(options) ? [noLeaks()] : [])],
+    checks: [...checksOf(options), ...(plugIn?.defaultChecks(options) ?? [])],
     sometimes: states,
   }
 }
 
-const judgesLeaks = ({ faultModel, clients, checks }: ScenarioOptions): boolean =>
-  faultModel?.hasIncidents === true && clients !== undefined && !checks.some(({ name }) => name === NO_LEAKS)
+/** The part of `Hosting` that scenarios use. */
+export interface AddsChecks {
+  /** Returns the default checks of programs that the scenario does not have yet. */
+  defaultChecks(options: ScenarioOptions): readonly Check[]
+}
 
 function checksOf({ clients, checks }: ScenarioOptions): readonly Check[] {
   const livenessIsJudged = checks.some(({ fairPhase }) => fairPhase !== undefined)

@@ -9,6 +9,7 @@ import {
 import { adapted, type Change } from './adaptable.js'
 import type { Servers } from './options.js'
 import type { Makes, ProcessOf } from './types.js'
+import { plugInOf } from '../../engine/kernel/process.js'
 
 /** Processes by the names of their nodes. */
 export type Services = Readonly<Record<string, ProcessFactory>>
@@ -89,6 +90,7 @@ function byName(processes: Services): ProcessFactory & ByName {
         `${shown(process)} is not a process: a class or a function that makes one`,
       )
   const process = Object.assign((env: Env) => createProcess(processes[env.id], env), { processes })
-  if (Object.values(processes).some(isHosting)) hosting(process)
+  const all = Object.values(processes)
+  if (all.some(isHosting)) hosting(process, plugInOf(all))
   return process
 }

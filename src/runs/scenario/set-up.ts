@@ -13,6 +13,17 @@ export interface SetUpStep {
   readonly within: number
 }
 
+/** The result of the set-up steps on one node. */
+export interface Prepared {
+  /** The records of its disk, by file. */
+  readonly files: ReadonlyMap<string, readonly unknown[]>
+  /** The state of a server that does not keep it on the simulated disk. */
+  readonly saved?: unknown
+}
+
+/** The result of the set-up steps, by node. */
+export type Beginning = ReadonlyMap<NodeId, Prepared>
+
 /** The steps from whose result every run begins. */
 export interface SetUp {
   readonly steps: readonly SetUpStep[]

@@ -1,8 +1,13 @@
 import type { FaultCounts } from '../../engine/faults/index.js'
 import { digestOf } from '../../engine/trace/index.js'
-import { addThrown, type RunSummary, summarize, type ThrownError } from '../run/run-result.js'
-import { addTraffic, type Traffic } from '../../services/runs/smoke/traffic.js'
-import type { SmokeResult } from '../../services/runs/smoke/smoke-run.js'
+import {
+  addThrown,
+  type RunSummary,
+  summarize,
+  type ThrownError,
+  type SmokeResult,
+} from '../run/run-result.js'
+import { type Traffic, addTraffic } from '../run/traffic.js'
 
 /** A field that a check reads, and that no process has had. */
 export interface UnknownField {
@@ -90,6 +95,20 @@ export function unjudged(result: CampaignResult): string[] {
   const isNeeded = (name: string): boolean => statesOfChecks.includes(name) && !optionalStates.includes(name)
   return runs === 0 ? [] : neverReached(result).filter(isNeeded)
 }
+
+/** Returns the databases that no request has reached. */
+export function unreachedDatabases({ databases = [], traffic, smokeTest }: CampaignResult): string[] {
+  // With faults, programs start at any time. So only the smoke test can tell their start from requests, and only for its own routes.
+  const known = servedRoutes(smokeTest?.traffic)
+  const isTypical = known.length > 0 && servedRoutes(traffic).every((route) => known.includes(route))
+  const idle = [...(traffic?.unreached ?? []), ...((isTypical && smokeTest!.usedOnlyAtStart) || [])]
+  return databases.filter((group) => group.every((node) => idle.includes(node))).flat()
+}
+
+const servedRoutes = (traffic: Traffic | undefined): string[] =>
+  (traffic?.answers ?? []).flatMap(({ server, route, statuses }) =>
+    Object.keys(statuses).some((status) => Number(status) < 400) ? `${server} ${route}` : [],
+  )
 
 /** Returns the states that have not been reached so far, for any number of runs. @public */
 export function neverReached({ reached }: CampaignResult): string[] {

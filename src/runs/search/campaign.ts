@@ -1,4 +1,3 @@
-import { hostsPrograms } from '../run/programs.js'
 import { InputError } from '../../engine/input/index.js'
 import {
   anything,
@@ -14,20 +13,18 @@ import {
   whole,
 } from '../run/check-options.js'
 import { checkScenario } from '../scenario/scenario.js'
-import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
-import { subjectOf } from '../run/simulate.js'
+import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import { addRun, addSmokeTest, emptyResult, type CampaignResult } from './campaign-result.js'
-import { databasesOf } from '../../services/runs/databases.js'
 import { OrderedRuns } from './ordered-runs.js'
-import type { RunSummary } from '../run/run-result.js'
+import type { RunSummary, SmokeResult } from '../run/run-result.js'
 import { run, seedRunner } from '../run/run.js'
 import type { Strategy } from '../run/strategies/index.js'
-import { drawsIncidents, fitted, portfolio } from '../run/strategies/portfolio.js'
-import { offerFor } from '../../services/runs/incidents/named.js'
-import { runSmokeTest, type SmokeResult } from '../../services/runs/smoke/smoke-run.js'
 import { confirmed, runAlone } from './verify/confirm.js'
 import { OuterState } from './verify/outer-state.js'
 import { Repetition, withFailure } from './verify/repeat.js'
+import { subjectOf } from '../run/subject.js'
+import { runSmokeTest } from './smoke-test.js'
+import { hostingOf } from '../run/hosting.js'
 
 /** Ends a campaign after the current runs if `aborted` is true. @public */
 export interface Signal {
@@ -199,17 +196,11 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
   const final = await ordered.result(confirm)
   final.interrupted = final.runs < end - from
   if (smokeTest !== undefined) addSmokeTest(final, smokeTest)
-  else if (!(subject.parts.story?.handsOver && hostsPrograms(subject.parts))) return final
-  final.statesOfChecks = subject.parts.checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name))
-  final.databases = databasesOf(subject.parts)
-  return withOffer(final, subject.parts)
-}
-
-/** Offers further kinds of incidents to a scenario that they could strike. */
-function withOffer(result: CampaignResult, parts: ScenarioOptions): CampaignResult {
-  const hasTargets = parts.servers.count > 1 || 'incidents' in result.strategies
-  const offer = hasTargets && parts.clients && drawsIncidents(fitted(portfolio, parts)) && offerFor(parts)
-  return offer ? Object.assign(result, { offer }) : result
+  const { parts } = subject
+  const hosting = hostingOf(parts)
+  if (hosting.conclude === undefined || (smokeTest === undefined && !parts.story?.handsOver)) return final
+  final.statesOfChecks = parts.checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name))
+  return Object.assign(final, hosting.conclude(parts, Object.keys(final.strategies)))
 }
 
 /** Returns the default of `confirm`, which runs failures again in this thread. If a runner is given, the runner is responsible for this. */

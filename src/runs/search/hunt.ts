@@ -11,9 +11,9 @@ import {
   whole,
 } from '../run/check-options.js'
 import { checkScenario } from '../scenario/scenario.js'
-import { subjectOf } from '../run/simulate.js'
 import { Runner } from '../run/run.js'
 import { chosen, type Strategy } from '../run/strategies/index.js'
+import { subjectOf } from '../run/subject.js'
 
 /** The result of the search for a mutant. @public */
 export interface Hunt {

@@ -1,12 +1,11 @@
 import { countedAs } from '../../engine/faults/index.js'
-import { standardOutages } from '../../services/runs/incidents/standard.js'
-import { fullSurveyOf } from '../../services/runs/incidents/survey-run.js'
 import { run } from '../run/run.js'
 import type { RunResult } from '../run/run-result.js'
-import { subjectOf } from '../run/simulate.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import { type Failure, failureOf } from './failure.js'
 import type { Shard } from './shard.js'
+import { subjectOf } from '../run/subject.js'
+import { hostingOf } from '../run/hosting.js'
 
 /** The result of an outage of one node. @public */
 export interface OutageResult {
@@ -50,9 +49,8 @@ export async function runOutages(
   const { mutant, signal, onRun, onFailed, shard = { index: 1, count: 1 } } = options
   const subject = subjectOf(scenario, options)
   const { parameters, parts } = subject
-  const survey = await fullSurveyOf(subject)
   const results: OutageResult[] = []
-  const all = survey === undefined ? [] : [...standardOutages(parts, survey)]
+  const all = (await hostingOf(parts).outages?.(subject)) ?? []
   for (const { outage, node, plan } of all.filter((_, i) => i % shard.count === shard.index - 1)) {
     if (signal?.aborted) break
     onRun?.({ outage, node })

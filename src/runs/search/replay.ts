@@ -1,12 +1,13 @@
 import type { Violation } from '../../checks/check/index.js'
 import { isObject } from '../../engine/input/index.js'
 import { drawPlan, type Plan, type RunResult } from '../run/index.js'
-import type { OnStep } from '../run/inspection.js'
-import { simulate, subjectOf } from '../run/simulate.js'
+import { simulate } from '../run/simulate.js'
 import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
 import { run, type RunOptions } from '../run/run.js'
 import { partingOf, type TraceEvent } from '../../engine/trace/index.js'
 import { storedPlan, validateFailure, type Failure } from './failure.js'
+import { subjectOf } from '../run/subject.js'
+import type { OnStep } from '../run/simulation-options.js'
 
 /** The result of running a failure again. @public */
 export interface Replay {

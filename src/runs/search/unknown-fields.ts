@@ -4,12 +4,13 @@
  */
 import type { Check, Monitor, NodeView, RunView } from '../../checks/check/index.js'
 import { drawPlan } from '../run/plan.js'
-import { hostsPrograms } from '../run/programs.js'
-import { simulate, subjectOf } from '../run/simulate.js'
+import { simulate } from '../run/simulate.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import type { UnknownField } from './campaign-result.js'
 import { Misuses, NODE, readerOf } from './misuses.js'
 import { OuterState } from './verify/outer-state.js'
+import { subjectOf } from '../run/subject.js'
+import { hostingOf } from '../run/hosting.js'
 
 /** The largest number of runs that wait for a process to get a field. */
 const MOST_RUNS = { processes: 20, programs: 2 }
@@ -25,22 +26,22 @@ interface Code {
 /** Makes one run, and more while a field is missing. @internal */
 export async function findUnknownFields(scenario: Scenario, options: Code): Promise<UnknownField[]> {
   const { parts } = subjectOf(scenario, options)
-  const hasPrograms = hostsPrograms(parts)
-  const search = (): Promise<UnknownField[]> => searchRuns(scenario, options, hasPrograms)
+  const { isIsolated } = hostingOf(parts)
+  const search = (): Promise<UnknownField[]> => searchRuns(scenario, options, isIsolated)
   // A test may collect values in its checks, and expects them once for each seed.
   const outer =
-    !hasPrograms && parts.checks.some(isHandWritten) ? OuterState.of(scenario, options.parameters) : undefined
+    !isIsolated && parts.checks.some(isHandWritten) ? OuterState.of(scenario, options.parameters) : undefined
   return outer?.withoutChanges(search) ?? search()
 }
 
-async function searchRuns(scenario: Scenario, options: Code, hasPrograms: boolean): Promise<UnknownField[]> {
+async function searchRuns(scenario: Scenario, options: Code, isIsolated: boolean): Promise<UnknownField[]> {
   const reads = new Reads()
-  const most = MOST_RUNS[hasPrograms ? 'programs' : 'processes']
+  const most = MOST_RUNS[isIsolated ? 'programs' : 'processes']
   for (let seed = 0; seed === 0 || (seed < most && reads.unknown().length > 0); seed++) {
     const subject = subjectOf(scenario, options)
     const { parts } = subject
     const checks = parts.checks
-      .filter((check) => mayReadFields(check) || (!hasPrograms && isHandWritten(check)))
+      .filter((check) => mayReadFields(check) || (!isIsolated && isHandWritten(check)))
       .map((check) => reads.watched(check))
     if (checks.length === 0) break
     const watched = { ...subject, parts: { ...parts, checks, sometimes: [] } }

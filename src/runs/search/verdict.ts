@@ -1,7 +1,6 @@
 /** The rules for the verdict of a campaign. Exit codes, tests and reports only display their result. */
 import type { RunSummary, RunVerdict } from '../run/run-result.js'
-import { type CampaignResult, unjudged, unreached } from './campaign-result.js'
-import { unreachedDatabases } from '../../services/runs/databases.js'
+import { type CampaignResult, unjudged, unreached, unreachedDatabases } from './campaign-result.js'
 
 /** A reason why a campaign has not passed. @public */
 export interface Reason {

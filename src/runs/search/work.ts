@@ -20,12 +20,12 @@ const ENDLESS_RUNS = 6
  * Estimates the work of a run. Long histories count more, because checking them takes longer. The start of a program may do work that no
  * number shows, so each run of programs counts as much.
  *
- * @param hasPrograms - whether ordinary programs ran on the nodes
+ * @param isCostly - whether ordinary programs ran on the nodes
  */
-export function workOf(result: RunResult, hasPrograms: boolean): number {
+export function workOf(result: RunResult, isCostly: boolean): number {
   const { events, history, violations, loadedModules = 0 } = result
   if (violations.some(({ check }) => check === 'handlers-return')) return MOST_WORK / ENDLESS_RUNS
-  const runWork = hasPrograms ? 3_000 + 4 * events + 15 * loadedModules : START + events
+  const runWork = isCostly ? 3_000 + 4 * events + 15 * loadedModules : START + events
   return Math.min(runWork + history.length ** 2 / 8, MOST_WORK / FEWEST_RUNS)
 }
 

@@ -2,6 +2,7 @@
 import type { Profiler } from 'node:inspector'
 import { fileURLToPath } from 'node:url'
 import { onUse } from '../../tools/system/used-files.js'
+import type { CostlyPackage, Measured } from '../../tools/campaign/hooks.js'
 
 /** The time between two samples of the stack, ms. */
 const INTERVAL = 5
@@ -9,14 +10,6 @@ const INTERVAL = 5
 const SLOW = 250
 /** The number of runs that a thread samples at most. Starting the profiler takes time in proportion to the loaded code. */
 const MOST_SAMPLED = 2
-
-export interface CostlyPackage {
-  readonly name: string
-  /** Its part of the run, from 0.5 to 1. It includes Node's functions that the package has called. */
-  readonly share: number
-}
-
-type Measured<T> = readonly [result: T, costly?: CostlyPackage | undefined]
 
 /**
  * Does a run under V8's sampling profiler.

@@ -1,8 +1,8 @@
 import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
-import { checkSeed } from '../../runs/run/simulate.js'
 import type { Parameters } from '../../runs/scenario/index.js'
 import type { RequestOptions } from '../requests/index.js'
 import type { RacesProgress } from './result.js'
+import { checkSeed } from '../../runs/run/check-options.js'
 
 /** Options of `findRaces`. @public */
 export interface RacesOptions extends RequestOptions {

@@ -1,7 +1,7 @@
 import * as v from 'valibot'
 import { type Check, PASS } from '../../checks/check/index.js'
 import { InputError, schemaError } from '../../engine/input/index.js'
-import { type ClientEnv, createProcess, type HostEnv, hosting } from '../../engine/kernel/index.js'
+import { type ClientEnv, createProcess, type HostEnv } from '../../engine/kernel/index.js'
 import { constant } from '../../engine/network/index.js'
 import { Program } from '../hosting/machine/program.js'
 import { inNode } from '../hosting/node/runtime.js'
@@ -11,6 +11,7 @@ import { Confirmation, type Judged, setUpSchema, testSchema } from './confirm.js
 import { summaryOf } from './findings.js'
 import { Sender } from './trials/sender.js'
 import { Service } from './trials/service.js'
+import { hosting } from '../plug-in.js'
 
 export const CHECK = 'same-as-serial'
 const DIFFERS = 'seedbed/differs'

@@ -1,8 +1,6 @@
 /** Finds the databases that a campaign of a service has not tested. */
 import { expectationsOf } from './smoke/expectations.js'
-import type { Traffic } from './smoke/traffic.js'
 import type { ScenarioOptions } from '../../runs/scenario/index.js'
-import type { CampaignResult } from '../../runs/search/campaign-result.js'
 
 const mark = Symbol.for('seedbed.server-definition')
 
@@ -32,17 +30,3 @@ export function databasesOf({ servers, checks }: ScenarioOptions): string[][] {
   const needed = skip ? [] : stores.filter(({ node }) => !optional.includes(node))
   return [...kinds].map((kind) => needed.flatMap((one) => (one.kind === kind ? one.node : [])))
 }
-
-/** Returns the databases that no request has reached. */
-export function unreachedDatabases({ databases = [], traffic, smokeTest }: CampaignResult): string[] {
-  // With faults, programs start at any time. So only the smoke test can tell their start from requests, and only for its own routes.
-  const known = servedRoutes(smokeTest?.traffic)
-  const isTypical = known.length > 0 && servedRoutes(traffic).every((route) => known.includes(route))
-  const idle = [...(traffic?.unreached ?? []), ...((isTypical && smokeTest!.usedOnlyAtStart) || [])]
-  return databases.filter((group) => group.every((node) => idle.includes(node))).flat()
-}
-
-const servedRoutes = (traffic: Traffic | undefined): string[] =>
-  (traffic?.answers ?? []).flatMap(({ server, route, statuses }) =>
-    Object.keys(statuses).some((status) => Number(status) < 400) ? `${server} ${route}` : [],
-  )

@@ -1,5 +1,13 @@
 /** Finds resources that a program loses with each fault. It counts them in the pauses between rounds of requests, which repeated faults bring. */
-import { type Check, type CheckResult, type NodeView, PASS, type RunEnd, type RunView } from '../../checks/check/check.js'
+import {
+  type Check,
+  type CheckResult,
+  type NodeView,
+  PASS,
+  type RunEnd,
+  type RunView,
+} from '../../checks/check/check.js'
+import type { ScenarioOptions } from '../../runs/scenario/index.js'
 
 export const NO_LEAKS = 'no-leaks'
 
@@ -57,7 +65,7 @@ interface Watched {
   cuts: Cut[]
 }
 
-export const censusOf = ({ role, process }: NodeView): Census | undefined =>
+const censusOf = ({ role, process }: NodeView): Census | undefined =>
   role === 'server' ? (process as { readonly census?: Census } | null)?.census : undefined
 
 /** Returns the default check of programs in production. It judges only runs in which faults are repeated without a restart. */
@@ -103,6 +111,9 @@ export const noLeaks = (): Check => ({
     }
   },
 })
+
+export const judgesLeaks = ({ faultModel, clients, checks }: ScenarioOptions): boolean =>
+  faultModel?.hasIncidents === true && clients !== undefined && !checks.some(({ name }) => name === NO_LEAKS)
 
 /** A resource that a program loses. The `details` of a violation list them as `lost`. */
 export interface Leak {

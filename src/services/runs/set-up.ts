@@ -18,21 +18,11 @@ import { Network } from '../../engine/network/index.js'
 import { SimulatedDisk } from '../../engine/storage/index.js'
 import { Recorder } from '../../engine/trace/index.js'
 import { type ScenarioOptions, serverIds } from '../../runs/scenario/index.js'
-import { giveSetUpState, type SetUp, type SetUpStep } from '../../runs/scenario/set-up.js'
+import { giveSetUpState, type SetUp, type SetUpStep, type Beginning } from '../../runs/scenario/set-up.js'
 import type { Installed } from '../../runs/run/plan.js'
 import { factsOfPrograms } from '../../runs/run/programs.js'
 import { recordOf } from './smoke/connections.js'
-
-/** The result of the set-up steps on one node. */
-export interface Prepared {
-  /** The records of its disk, by file. */
-  readonly files: ReadonlyMap<string, readonly unknown[]>
-  /** The state of a server that does not keep it on the simulated disk. */
-  readonly saved?: unknown
-}
-
-/** The result of the set-up steps, by node. */
-export type Beginning = ReadonlyMap<NodeId, Prepared>
+import type { Subject } from '../../runs/run/subject.js'
 
 /** The time that servers get to start before the first step, and to write their data after the last one, ms. */
 const REST = 2000
@@ -47,15 +37,7 @@ const results = new WeakMap<object, Map<string, Promise<Beginning>>>()
  *
  * @throws InputError when a step fails or does not end
  */
-export function beginningOf(
-  subject: {
-    readonly scenario: object
-    readonly parameters: object
-    readonly mutant?: { readonly name: string }
-    readonly parts: ScenarioOptions
-  },
-  installed: Installed,
-): Promise<Beginning> {
+export function beginningOf(subject: Subject, installed: Installed): Promise<Beginning> {
   const { scenario, parameters, mutant, parts } = subject
   const known = results.get(scenario) ?? new Map<string, Promise<Beginning>>()
   results.set(scenario, known)

@@ -1,5 +1,6 @@
 import type { Belonging } from '../../engine/kernel/host-env.js'
 import type { MessageFormat } from '../../engine/trace/message-format.js'
+import type { OpenCall } from '../../checks/check/check.js'
 
 /** The parts of a run in which a finder looks for unanswered requests. */
 export interface WaitSite {
@@ -8,18 +9,6 @@ export interface WaitSite {
   readonly formats: ReadonlyMap<string, MessageFormat>
   /** Returns the virtual time, ms. */
   readonly now: () => number
-}
-
-/** A call for whose answer a program waits. */
-export interface OpenCall {
-  readonly node: string
-  readonly server: string
-  /** ms */
-  readonly since: number
-  readonly request: string
-  /** The `file:line` that has sent it. */
-  readonly place: string | undefined
-  readonly needsLock: boolean
 }
 
 /** The waits at the end of a run, as lines for people and as data. */

@@ -2,8 +2,8 @@ import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import { toMillis, type World } from '../../engine/kernel/index.js'
 import { waitFinder, type Waits } from './wait-finder.js'
 import type { ScenarioOptions } from '../../runs/scenario/index.js'
-import { formatsOf } from '../../runs/run/programs.js'
 import type { Connections } from './smoke/connections.js'
+import { formatsOf } from './formats.js'
 
 /** The requests for whose answers programs wait. It is empty if the run has not looked for them, and undefined if there are none. */
 export type Waiting = Partial<Waits> | undefined

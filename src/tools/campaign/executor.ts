@@ -2,10 +2,11 @@ import { availableParallelism } from 'node:os'
 import { performance } from 'node:perf_hooks'
 import type { Failure, Signal } from 'seedbed/search'
 import { cannotRun } from '../files/bad-input.js'
-import { type Code, type NotedSummary, runSeeds, type SeedsTask } from './runs.js'
+import { type NotedSummary, runSeeds, type SeedsTask } from './runs.js'
 import { type LimitedShrunk, type ShrinkLimits, type ShrinkWatch, shrinkWithin } from './shrink-within.js'
 import type { Ask, Source } from './source.js'
 import { Slots } from './threads/slots.js'
+import type { Code } from './code.js'
 
 export interface ShrinkTask {
   readonly failure: Omit<Failure, 'scenario'>

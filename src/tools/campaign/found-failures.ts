@@ -9,14 +9,14 @@ import {
   type Signal,
 } from 'seedbed/search'
 import { shrunkPath } from '../files/failure-files.js'
-import { type Finding, findingsOf, isAccepted } from '../../services/campaign/findings/findings.js'
 import type { Examination } from './job.js'
 import { type Kept, notYetShrunk } from './kept.js'
-import { failedOutages, type KeptOutage } from '../../services/campaign/outages.js'
 import { type FirstRun, type NotedSummary, again, isSame, recordSeed } from './runs.js'
 import { type LimitedShrunk, type ShrinkLimits, timeToShrink } from './shrink-within.js'
 import { traceWidth } from './story-layout.js'
 import type { Recorded } from './story.js'
+import { type Finding, type KeptOutage, failedOutages } from './findings.js'
+import { type CampaignHooks, hooksOf } from './hooks.js'
 
 /** The number of failures that get a file. After them, only the first failure of each kind does. */
 export const MOST_FILES = 20
@@ -68,11 +68,16 @@ export class FoundFailures {
   /** Whether a run has ended the campaign. Threads may have run later seeds. */
   isOver = false
 
+  /** Set if failures are grouped by their causes. */
+  private readonly causes: CampaignHooks | undefined
+
   /** @param next - the first seed of the campaign */
   constructor(
     private readonly job: Examination,
     private next: number,
-  ) {}
+  ) {
+    this.causes = job.accepted && hooksOf(job.code)
+  }
 
   /** The time after which the command must end, ms; undefined while no time limit applies. */
   get timeLeft(): number | undefined {
@@ -85,7 +90,7 @@ export class FoundFailures {
 
   /** Returns whether a run has failed only by accepted causes. */
   private isTolerated(summary: RunSummary): boolean {
-    return isAccepted(summary, this.job.accepted?.ids ?? [])
+    return this.causes?.isAccepted(summary, this.job.accepted!.ids) === true
   }
 
   /** Returns whether no later seed counts after this run. */
@@ -159,7 +164,7 @@ export class FoundFailures {
     const { accepted, shrink } = this.job
     if (accepted === undefined) return
     await this.written()
-    const all = findingsOf(found, failedOutages(outages), accepted.ids)
+    const all = this.causes!.findingsOf(found, failedOutages(outages), accepted.ids)
     const keys = new Set<Key>()
     for (const finding of all.filter((one) => !one.isAccepted).slice(0, MOST_KINDS)) {
       await this.keepExample(finding, outages)
@@ -261,7 +266,7 @@ export class FoundFailures {
   private async showsRival(key: Key, failure: LimitedShrunk['failure']): Promise<boolean> {
     const rivals = this.rivals.get(key) ?? []
     if (rivals.length === 0 || this.job.signal.aborted) return false
-    return (await import('../../services/campaign/findings/causes-in.js')).showsOthers(failure, rivals, this.job.code)
+    return this.causes!.showsOthers(failure, rivals, this.job.code)
   }
 
   /** Returns the limits for shrinking. By default, the second failure gets half of the work of the first one, the third a third, and so on. */

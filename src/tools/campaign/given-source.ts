@@ -8,8 +8,9 @@ import { statOf } from '../files/write-whole.js'
 import { REPLACES_CODE } from '../load/tests.js'
 import type { Subject } from '../load/subject.js'
 import { differingSetting, outlineOf, type Settings, settingsOf } from './likeness.js'
-import { type Code, type FirstRun, type FirstTask, isSame, runAsFirst } from './runs.js'
+import { type FirstRun, type FirstTask, isSame, runAsFirst } from './runs.js'
 import { type Ask, ModuleSource, type Source } from './source.js'
+import type { Code } from './code.js'
 
 /** The number of runs that each worker thread repeats before its results count. */
 const REPEATED = 3

@@ -5,7 +5,7 @@ import { isOwnCode } from '../../engine/kernel/own-code.js'
 import { packedFile } from '../system/own-package.js'
 import { originOf } from '../../runs/scenario/origin.js'
 import type { Reference } from '../files/reference.js'
-import type { Code } from './runs.js'
+import type { Code } from './code.js'
 
 /** The module that exports a scenario, as a path or `import.meta.url`, and the name of the export if there are several. @public */
 export type Home = string | { readonly file: string; readonly export?: string }

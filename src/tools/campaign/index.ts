@@ -1,3 +1,3 @@
 export type { Reason } from '../../runs/search/verdict.js'
 export { type CampaignFinding, judgeCampaign, type JudgedCampaign } from './judge-campaign.js'
-export type { JudgeOptions } from './options.js'
+export type { JudgeOptions } from './declared-options.js'

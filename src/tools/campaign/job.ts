@@ -1,9 +1,10 @@
 import type { CampaignResult, Failure, RunSummary, Shard, ShrinkProgress, Signal } from 'seedbed/search'
 import type { Executor } from './executor.js'
-import type { Accepted } from '../../services/campaign/findings/findings.js'
 import type { FailureFiles, Kept } from './kept.js'
-import type { Code } from './runs.js'
 import type { Source } from './source.js'
+import type { Accepted } from './findings.js'
+import type { Code } from './code.js'
+import { DEFAULT_SEEDS, type Settings } from './declared-options.js'
 
 /** Callbacks for the progress of a campaign. */
 export interface Listener {
@@ -21,7 +22,7 @@ export interface Listener {
 }
 
 /** The code to test, the means to run it, and the treatment of its failures. */
-export interface Examination {
+export interface Examination extends Settings {
   readonly code: Code
   readonly source: Source
   readonly executor: Executor
@@ -33,8 +34,6 @@ export interface Examination {
   readonly stopsAt?: 'failure' | 'any' | undefined
   /** The most runs for shrinking a failure. 0 turns it off. Default: a limit of work. */
   readonly shrink?: number | undefined
-  /** The time limit for shrinking, ms. Default: a limit of work. */
-  readonly shrinkFor?: number | undefined
   /** Ends the runs, and ends shrinking with the smallest plan so far. */
   readonly signal: Signal
   readonly listener: Listener
@@ -59,9 +58,6 @@ export interface CampaignJob extends Examination {
   /** Stores the ids of new causes as accepted ones. Returns whether it could. */
   readonly accept?: ((ids: readonly string[]) => boolean) | undefined
 }
-
-/** The number of seeds of a test without `seeds`, and of a default campaign of programs. */
-export const DEFAULT_SEEDS = 100
 
 /** Returns whether a campaign has the standard outages by default. A short one is a quick look, and one with later seeds continues another. */
 export const hasOutages = ({ seeds, from }: Pick<CampaignJob, 'seeds' | 'from'>): boolean =>

@@ -7,8 +7,9 @@ import type { Reason } from '../../runs/search/verdict.js'
 import { callingFile } from './home.js'
 import { Judge, type Judgement } from './judge.js'
 import type { Kept } from './kept.js'
-import { jobOf, type JudgeOptions, OPTIONS_OF_TESTS } from './options.js'
+import { jobOf } from './options.js'
 import { warningsOf } from './warnings.js'
+import { type JudgeOptions, OPTIONS_OF_TESTS } from './declared-options.js'
 
 /** One kind of failure of a protocol, or one cause of failures of programs. @public */
 export interface CampaignFinding {

@@ -2,9 +2,8 @@
 import { configure, type Mutant, type Parameters, type RunResult, type Scenario } from 'seedbed'
 import { type Failure, type Nearby, runAlone, searchNearby } from 'seedbed/search'
 import type { NearbyOptions } from '../../runs/search/nearby/search.js'
-import { causesIn } from '../../services/campaign/findings/causes-in.js'
-import { isAccepted } from '../../services/campaign/findings/findings.js'
 import type { Examination } from './job.js'
+import { hooksOf } from './hooks.js'
 
 type Judged = Pick<Examination, 'code' | 'accepted'>
 
@@ -45,9 +44,9 @@ export async function unlessTolerated(
     quiet: true,
   })
   if (result.verdict === 'pass') return undefined
-  const causes =
-    result.verdict === 'fail' && accepted?.ids.length && (await causesIn(result, scenario, mutant))
-  return causes && isAccepted({ ...result, causes }, accepted.ids)
+  const ids = result.verdict === 'fail' ? (accepted?.ids ?? []) : []
+  const programs = ids.length > 0 ? hooksOf({ scenario, parameters: result.parameters }) : undefined
+  return programs?.isAccepted({ ...result, causes: await programs.causesIn(result, scenario, mutant) }, ids)
     ? undefined
     : { ...result, ...(strategy && { strategy }) }
 }

@@ -9,19 +9,20 @@ import {
   seedsOfShard,
 } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'
-import { hostsPrograms } from '../../runs/run/programs.js'
 import { type Reason, reasonsOf, verdictOf } from '../../runs/search/verdict.js'
 import { withFailure } from '../../runs/search/verify/repeat.js'
 import { furtherSeeds } from '../../runs/search/work.js'
-import { type Findings, judged, newFindings } from '../../services/campaign/findings/findings.js'
 import { FoundFailures } from './found-failures.js'
-import { type CampaignJob, DEFAULT_SEEDS } from './job.js'
+import type { CampaignJob } from './job.js'
 import type { Kept } from './kept.js'
-import { type KeptOutage, countsOutages, endsAtOutage, failedOutages, keepOutages } from '../../services/campaign/outages.js'
 import { repetitionOf } from './repetition.js'
 import { coverageOfAllShards, seedsOfAllShards } from './shards.js'
 import { failedBySharing, MOST_COMPARED } from './shared-state.js'
 import { keepSmokeTest, type KeptSmokeTest } from './smoke-test.js'
+import { hostingOf } from '../../runs/run/hosting.js'
+import { type Findings, newFindings, type KeptOutage, failedOutages } from './findings.js'
+import { type CampaignHooks, hooksOf } from './hooks.js'
+import { DEFAULT_SEEDS } from './declared-options.js'
 
 /** Everything that is known about a campaign. Commands, tests and reports display it. */
 export interface Judgement {
@@ -52,6 +53,7 @@ const ENDLESS = 1e9
 export class Judge {
   readonly found: FoundFailures
   private readonly begun = performance.now()
+  private readonly programs: CampaignHooks | undefined
   private readonly from: number
   /** The number of seeds of this shard. That of a default campaign grows. */
   private seeds: number
@@ -70,7 +72,7 @@ export class Judge {
     const { seeds = ENDLESS, shard, code } = job
     if (seeds !== 'auto') return new Judge(job, seeds)
     // Events say little about the cost of a run of programs.
-    if (hostsPrograms(code.scenario.options(code.parameters))) return new Judge(job, DEFAULT_SEEDS)
+    if (hostingOf(code.scenario.options(code.parameters)).isCostly) return new Judge(job, DEFAULT_SEEDS)
     return shard === undefined
       ? new Judge(job, DEFAULT_SEEDS, true)
       : new Judge(job, await seedsOfAllShards(job))
@@ -87,6 +89,7 @@ export class Judge {
         'shard',
         `${job.shard!.index}/${job.shard!.count} has none of the ${allSeeds} seeds; give more seeds or fewer shards`,
       )
+    this.programs = hooksOf(job.code)
     this.repetition = repetitionOf(job, job.from)
     this.from = own.from
     this.seeds = own.seeds
@@ -108,13 +111,15 @@ export class Judge {
   }
 
   async run(): Promise<Judgement> {
-    const { job } = this
+    const { job, programs } = this
     const smokeTest = await keepSmokeTest(job)
     if (smokeTest?.endsCampaign) return this.judgement(await this.runSeeds(0, smokeTest), 'smoke-test')
     // Earlier runs include no outages, so those that count run again.
-    if (job.outages && (!job.known?.length || countsOutages(job))) this.outages = await keepOutages(job)
-    if (endsAtOutage(job, failedOutages(this.outages)))
-      return this.judgement(await this.runSeeds(0, smokeTest), 'bail')
+    if (job.outages && programs && (!job.known?.length || programs.countsOutages(job))) {
+      const { outages, endsCampaign } = await programs.keepOutages(job)
+      this.outages = outages
+      if (endsCampaign) return this.judgement(await this.runSeeds(0, smokeTest), 'bail')
+    }
     this.takeKnown(this.from)
     const whole = await this.withSharing(await this.runSeeds(this.seeds, smokeTest))
     this.acceptCauses(whole)
@@ -227,7 +232,7 @@ export class Judge {
       addedIds,
     } = this
     if (accepted === undefined) return { result: whole, findings: undefined }
-    const { result, findings } = judged(whole, failedOutages(this.outages), {
+    const { result, findings } = this.programs!.judged(whole, failedOutages(this.outages), {
       ...accepted,
       ids: [...accepted.ids, ...addedIds],
     })

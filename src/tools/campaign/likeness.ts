@@ -1,6 +1,6 @@
 /** Tells whether a scenario that another thread has loaded is the one that a test was given. Its source text cannot, because test runners compile it. */
 import { OuterState } from '../../runs/search/verify/outer-state.js'
-import type { Code } from './runs.js'
+import type { Code } from './code.js'
 
 /** Returns the declared parts of a scenario as a text. */
 export function outlineOf({ scenario, parameters }: Code): string {

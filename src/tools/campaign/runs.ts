@@ -1,31 +1,22 @@
 /** The work of a campaign on code that this thread has loaded. Tasks and results are plain data, so that other threads can request the work. */
-import { type Mutant, type Parameters, type Plan, run, type RunResult, type Scenario } from 'seedbed'
+import { type Parameters, type Plan, run, type RunResult } from 'seedbed'
 import {
   type Failure,
   type Outliving,
   runAlone,
   type RunSummary,
   type Signal,
-  type Strategy,
   summarize,
   tracingRunner,
 } from 'seedbed/search'
 import { macrotask } from '../../engine/kernel/macrotask.js'
-import { hostsPrograms } from '../../runs/run/programs.js'
 import { cannotRun } from '../files/bad-input.js'
 import type { FileState } from '../load/file-states.js'
-import type { RunCause } from '../../services/campaign/findings/causes-of-run.js'
 import { traceWidth } from './story-layout.js'
 import type { Recorded } from './story.js'
-import { type CostlyPackage, sampledIfSlow } from '../../services/campaign/costly-package.js'
-
-/** Everything that determines a run, except its seed. */
-export interface Code {
-  readonly scenario: Scenario
-  readonly mutant?: Mutant
-  readonly parameters: Parameters
-  readonly strategy: Strategy | string
-}
+import type { RunCause } from './findings.js'
+import { type CostlyPackage, hooksOf } from './hooks.js'
+import type { Code } from './code.js'
 
 export interface SeedsTask {
   readonly seeds: readonly number[]
@@ -52,19 +43,16 @@ export async function runSeeds(
   signal: Signal,
 ): Promise<void> {
   const runSeed = tracingRunner(scenario, options)
-  const hasPrograms = hostsPrograms(scenario.options(options.parameters))
+  const programs = hooksOf({ scenario, ...options })
   for (const seed of seeds) {
     // Let signals and timers be handled between runs. A run with synchronous handlers never yields the thread.
     await macrotask()
     if (signal.aborted) return
     const runIt = (): Promise<RunResult> => runSeed(seed).catch(cannotRun(seed))
-    const [result, costly] = notesCostly && hasPrograms ? await sampledIfSlow(runIt) : [await runIt()]
+    const [result, costly] = notesCostly && programs ? await programs.sampledIfSlow(runIt) : [await runIt()]
     const recorded = records && result.trace?.gaps.length === 0 && (await record(result, records.width))
     const causes =
-      notesCauses &&
-      hasPrograms &&
-      result.verdict === 'fail' &&
-      (await (await import('../../services/campaign/findings/causes-in.js')).causesIn(result, scenario, options.mutant))
+      notesCauses && result.verdict === 'fail' && (await programs?.causesIn(result, scenario, options.mutant))
     onRun({
       ...summarize(result),
       ...(causes && { causes }),

@@ -1,10 +1,11 @@
 /** Lets the shards of a campaign reach its verdict without talking to each other. Each runs seeds of the others where it needs their results. */
 import { campaignRuns, type CampaignOptions, type CampaignResult, type RunSummary } from 'seedbed/search'
-import { addTraffic } from '../../services/runs/smoke/traffic.js'
 import { keepCommon } from '../../runs/search/campaign-result.js'
 import { gapsOf } from '../../runs/search/verdict.js'
 import { defaultSeeds } from '../../runs/search/work.js'
-import { type CampaignJob, DEFAULT_SEEDS } from './job.js'
+import type { CampaignJob } from './job.js'
+import { addTraffic } from '../../runs/run/traffic.js'
+import { DEFAULT_SEEDS } from './declared-options.js'
 
 /** The most seeds that a shard runs to find what its own seeds have not reached. */
 const MOST_BORROWED = 10_000

@@ -1,5 +1,41 @@
-/** The options that all commands with a campaign have. */
-import { Option } from 'commander'
+/** The options that the commands with a campaign share. */
+import { type Command, Option } from 'commander'
+import { DECLARED, type Declared, type Settings, SETTINGS, settingsIn } from '../campaign/declared-options.js'
+import { budget, exclude } from './options.js'
+
+const longOf = ({ flag }: Declared): string => flag.split(' ')[0]
+
+/** Returns the flag of a declared option. @param help - replaces its usual description */
+export function campaignOption(name: keyof typeof DECLARED, help?: string): Option {
+  const declared: Declared = DECLARED[name]
+  const [option, long] = [new Option(declared.flag, help ?? declared.help), longOf(declared)]
+  if (declared.flag.endsWith('<time>')) return option.argParser(budget(long))
+  return declared.flag.endsWith('<n>') ? option.argParser((text) => declared.rule(text, long)) : option
+}
+
+/** Adds `--no-shrink` and the flags of all settings. */
+export function withSettings(command: Command): Command {
+  for (const name of ['shrink', ...Object.keys(SETTINGS)] as (keyof typeof DECLARED)[])
+    command.addOption(campaignOption(name))
+  return command
+}
+
+/** Returns whether a flag, such as `--shrink-for`, is that of a setting. */
+export const isSetting = (long: string): boolean =>
+  Object.values(SETTINGS).some((one) => longOf(one) === long)
+
+/** Returns the given settings by the names of their flags, for `exclude`. */
+export const settingsByFlag = (options: Settings): Record<string, unknown> =>
+  Object.fromEntries(
+    Object.entries(settingsIn(options)).map(([name, value]) => [
+      longOf(SETTINGS[name as keyof Settings]).slice(2),
+      value,
+    ]),
+  )
+
+/** @throws InputError if shrinking is both turned off and limited */
+export const refuseIdleLimit = ({ shrink, shrinkFor }: Settings & { readonly shrink: boolean }): void =>
+  exclude(!shrink, '--no-shrink', { 'shrink-for': shrinkFor })
 
 export const junitOption = (): Option =>
   new Option('--junit <file>', 'write the verdict and its reasons as JUnit XML')

@@ -1,4 +1,5 @@
 /** Runs one command: in a thread that `main.ts` supervises, or in the main thread for `list`, `check`, `real` and a process that is debugged. */
+import { existsSync } from 'node:fs'
 import { thrownAt, withPlace } from '../../engine/input/index.js'
 import { errorText } from '../files/error-text.js'
 import type { Exit } from './exit-code.js'
@@ -24,6 +25,8 @@ async function run(): Promise<Exit> {
   filterOutput()
   // Imported only now, because colours depend on where the output goes.
   const { afterOutput, handleOutputErrors: outliveReaders } = await import('./supervised/output-streams.js')
+  const services = new URL('./extension.js', import.meta.url)
+  if (existsSync(services)) await import(services.href)
   const { main } = await import('./program.js')
   outliveReaders()
   return afterOutput(await main(process.argv.slice(2)))

@@ -4,16 +4,11 @@ import { checkCommand } from './check/command.js'
 import { compareCommand } from './compare/command.js'
 import { demoCommand } from './demo/command.js'
 import { exploreCommand } from './explore/command.js'
-import { goCommand, withGoFlags } from '../../services/cli/go/command.js'
-import { initCommand } from '../../services/cli/init/command.js'
 import { labCommand } from './lab/command.js'
 import { listCommand } from './list/command.js'
-import { maelstromCommand } from '../../services/cli/maelstrom/command.js'
 import { mutantsCommand } from './mutants/command.js'
-import { nodeCommand } from '../../services/cli/node/command.js'
 import { withoutMisplacedSecrets } from './queue/address.js'
 import { campaignsCommand, workerCommand } from './queue/command.js'
-import { racesCommand } from '../../services/cli/races/command.js'
 import { realCommand } from './real/command.js'
 import { replayCommand } from './replay/command.js'
 import { runCommand } from './run/command.js'
@@ -26,6 +21,7 @@ import { printRaw } from './output/print.js'
 import { sentence } from './sentence.js'
 import { forgetKnown, unprintedFailure } from './supervised/known.js'
 import { version } from '../system/own-package.js'
+import { extension } from './extension.js'
 
 const exitCodes = `
 Exit codes:
@@ -49,38 +45,35 @@ export async function main(args: readonly string[]): Promise<Exit> {
     .version(version(), '-V, --version', 'print the version')
     .helpCommand(false)
     .addHelpText('after', exitCodes)
-    .commandsGroup('First steps:')
-    .addCommand(demoCommand(done))
-    .addCommand(listCommand(done))
-    .addCommand(studioCommand(done))
-    .commandsGroup('Any scenario:')
-    .addCommand(runCommand(done))
-    .addCommand(replayCommand(done))
-    .addCommand(shrinkCommand(done))
-    .addCommand(adoptCommand(done))
-    .addCommand(compareCommand(done))
-    .commandsGroup('Services and programs:')
-    .addCommand(initCommand(done))
-    .addCommand(racesCommand(done))
-    .addCommand(nodeCommand(done))
-    .addCommand(goCommand(done))
-    .commandsGroup('Protocols and databases:')
-    .addCommand(checkCommand(done))
-    .addCommand(exploreCommand(done))
-    .addCommand(mutantsCommand(done))
-    .addCommand(realCommand(done))
-    .commandsGroup('Courses:')
-    .addCommand(labCommand(done))
-    .addCommand(maelstromCommand(done))
-    .commandsGroup('Campaigns on many machines:')
-    .addCommand(workerCommand(done))
-    .addCommand(campaignsCommand(done))
+  const { services = [], courses = [] } = extension()?.commands(done) ?? {}
+  const groups = {
+    'First steps:': [demoCommand(done), listCommand(done), studioCommand(done)],
+    'Any scenario:': [
+      runCommand(done),
+      replayCommand(done),
+      shrinkCommand(done),
+      adoptCommand(done),
+      compareCommand(done),
+    ],
+    'Services and programs:': services,
+    'Protocols and databases:': [
+      checkCommand(done),
+      exploreCommand(done),
+      mutantsCommand(done),
+      realCommand(done),
+    ],
+    'Courses:': [labCommand(done), ...courses],
+    'Campaigns on many machines:': [workerCommand(done), campaignsCommand(done)],
+  }
+  for (const [heading, commands] of Object.entries(groups))
+    for (const command of commands) program.commandsGroup(heading).addCommand(command)
   for (const command of [program, ...program.commands.flatMap((one) => [one, ...one.commands])]) {
     command.exitOverride().configureOutput({ outputError: () => undefined })
     command.helpOption('-h, --help', 'print this help')
   }
   try {
-    await program.parseAsync(withGoFlags(withoutMisplacedSecrets(args)), { from: 'user' })
+    const safe = withoutMisplacedSecrets(args)
+    await program.parseAsync(extension()?.rewrite(safe) ?? safe, { from: 'user' })
     return reportUnwritten(exit)
   } catch (error) {
     // The user asked for the help or the version.

@@ -1,13 +1,13 @@
 import { Arbitrary, type Random, Stream, Value } from 'fast-check'
 import type { Plan } from '../../runs/run/index.js'
 import { Runner } from '../../runs/run/run.js'
-import { subjectOf } from '../../runs/run/simulate.js'
 import type { Parameters, Scenario, ScenarioOptions } from '../../runs/scenario/index.js'
 import { portfolio, shrink } from '../../runs/search/index.js'
 import { Trial } from './holds.js'
 import { LazyStage, LazyTrial, type Origin, stageOf } from './lazy-trial.js'
 import { withInputs, withShrunkInputs } from './own-workload.js'
 import { smallerStages, type Stage } from './smaller.js'
+import { subjectOf } from '../../runs/run/subject.js'
 
 export const LARGEST_SEED = 0x7fffffff
 

@@ -13,6 +13,16 @@ const wanted = {
   is: isScenario,
 }
 
+/** The functions of services that make the scenarios to which failure files refer, by their entries. */
+interface Makers {
+  readonly races: { racesOf(scenario: Scenario): Scenario }
+  readonly node: Record<'goTestScenario' | 'maelstromScenario', (path: string) => Scenario>
+}
+
+/** Loads an entry by its name, like the module of a user. */
+const entry = <Name extends keyof Makers>(name: Name): Promise<Makers[Name]> =>
+  import(['seedbed', name].join('/')) as Promise<Makers[Name]>
+
 /**
  * Finds a scenario by its reference.
  *
@@ -22,11 +32,11 @@ const wanted = {
 export async function loadScenario({ isRaces, ...reference }: Reference, field: string): Promise<Scenario> {
   if (isRaces) {
     const scenario = await loadScenario(reference, field)
-    return (await import('seedbed/races')).racesOf(scenario)
+    return (await entry('races')).racesOf(scenario)
   }
   const { name, file, member, program, goPackage } = reference
-  if (goPackage !== undefined) return (await import('seedbed/node')).goTestScenario(goPackage)
-  if (program !== undefined) return (await import('seedbed/node')).maelstromScenario(program)
+  if (goPackage !== undefined) return (await entry('node')).goTestScenario(goPackage)
+  if (program !== undefined) return (await entry('node')).maelstromScenario(program)
   if (reference.test !== undefined) return (await loadTests(reference, field))[0].scenario
   if (file !== undefined) return scenarioIn(await loadModule(file, field), file, member, field)
   const { scenarioNamed } = await import('../../../scenarios/by-name.js')

@@ -14,12 +14,10 @@ import {
   wholeNumber,
 } from '../../runs/run/check-options.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
-import { hostsPrograms } from '../../runs/run/programs.js'
 import type { Given } from '../../runs/scenario/types.js'
 import { callingFile, plainPath } from '../campaign/home.js'
-import { DEFAULT_SEEDS } from '../campaign/job.js'
 import { Judge } from '../campaign/judge.js'
-import { type GivenJob, jobOf, type JudgeOptions } from '../campaign/options.js'
+import { type GivenJob, jobOf } from '../campaign/options.js'
 import { saveBackgroundWork } from '../campaign/threads/engine-settings.js'
 import { Thread } from '../campaign/threads/thread.js'
 import { warningsOf } from '../campaign/warnings.js'
@@ -31,6 +29,8 @@ import { OPTIONS_OF_RUNNERS } from './options.js'
 import { Owner, type Position } from './owners.js'
 import { TestFiles } from './test-files.js'
 import { startWatchdog } from './watchdog.js'
+import { hostingOf } from '../../runs/run/hosting.js'
+import { DEFAULT_SEEDS, type JudgeOptions } from '../campaign/declared-options.js'
 
 /** The seeds or the failure file that a test runs, after the environment variables were applied. */
 interface SeedSelection extends Pick<JudgeOptions, 'from' | 'seeds' | 'shard' | 'outages'> {
@@ -191,7 +191,9 @@ async function judge(
   const place: TestContext = { job, files, report, rerun }
   try {
     const subject =
-      IS_SANDBOXED && hostsPrograms(scenario.options(job.code.parameters)) && (await job.source.subject())
+      IS_SANDBOXED &&
+      hostingOf(scenario.options(job.code.parameters)).isIsolated &&
+      (await job.source.subject())
     if (subject && typeof job.code.strategy === 'string')
       return await outsideSandbox(subject, { ...options, file: testFile })
     if (replay !== undefined) return await replayFile(replay, place, options)

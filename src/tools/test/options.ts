@@ -1,5 +1,5 @@
 import { optional } from '../../runs/run/check-options.js'
-import { OPTIONS_OF_TESTS } from '../campaign/options.js'
+import { OPTIONS_OF_TESTS } from '../campaign/declared-options.js'
 
 /** The options that both `assertPasses` and `simTest` have. */
 export const OPTIONS_OF_RUNNERS = {

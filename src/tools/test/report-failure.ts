@@ -5,7 +5,6 @@ import { runReport } from 'seedbed/report'
 import { type Failure, replay } from 'seedbed/search'
 import { type Reason, reasonsOfRuns } from '../../runs/search/verdict.js'
 import { OuterState } from '../../runs/search/verify/outer-state.js'
-import { newFindings } from '../../services/campaign/findings/findings.js'
 import { judgeRun } from '../campaign/judge-run.js'
 import type { Judgement } from '../campaign/judge.js'
 import type { Kept } from '../campaign/kept.js'
@@ -15,6 +14,7 @@ import { quotedPath, replayCommand } from '../files/quoted.js'
 import { writeWhole } from '../files/write-whole.js'
 import { failureMessage, type Notes } from './failure-message.js'
 import type { TestFiles } from './test-files.js'
+import { newFindings } from '../campaign/findings.js'
 
 /** The test in which a failure was found. */
 export interface TestContext {

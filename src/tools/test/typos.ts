@@ -1,7 +1,7 @@
 /** Tells a typo from a bug that is worth a permanent line. */
 import { run } from 'seedbed'
 import { drawPlan, type Failure } from 'seedbed/search'
-import type { Code } from '../campaign/runs.js'
+import type { Code } from '../campaign/code.js'
 
 /** The errors with which JavaScript reports a misspelt name. */
 const MISSPELT =

@@ -1,11 +1,12 @@
 /** Searches for moves that violate a check: random walks from the present, and then the removal of all moves that are not needed. */
 import { type RandomStream, type Sim, story } from 'seedbed'
 import { RandomStreams, type World } from '../../../src/engine/kernel/index.js'
-import { simulate, subjectOf } from '../../../src/runs/run/simulate.js'
+import { simulate } from '../../../src/runs/run/simulate.js'
 import type { Film, Play } from './film.js'
 import { checkedMoves, make, type Move } from './moves.js'
 import { NO_PLAN, requestsOf, withLiveChecks } from './shoot.js'
 import { staged } from './staged.js'
+import { subjectOf } from '../../../src/runs/run/subject.js'
 
 const WALKS = 600
 const LONGEST_WALK = 40

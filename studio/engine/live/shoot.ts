@@ -2,12 +2,13 @@
 import { type Check, type Monitor, type Scenario, type Sim, story, variant } from 'seedbed'
 import { usualLatency } from '../../../src/runs/run/live-faults.js'
 import { drawPlan } from '../../../src/runs/run/plan.js'
-import { simulate, subjectOf } from '../../../src/runs/run/simulate.js'
+import { simulate } from '../../../src/runs/run/simulate.js'
 import { Camera } from './camera.js'
 import { completeCards, words } from './cards.js'
 import type { Broken, Caption, Film, Play } from './film.js'
 import { checkedMoves, make, PATIENCE } from './moves.js'
 import { type Staged, staged } from './staged.js'
+import { subjectOf } from '../../../src/runs/run/subject.js'
 
 /** The number of frames that a film has before and after the requested one. */
 const REACH = 300

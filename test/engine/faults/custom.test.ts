@@ -1,4 +1,3 @@
-import { connect } from 'node:net'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
@@ -8,7 +7,6 @@ import {
   type Env,
   type Fault,
   type FaultDefinition,
-  type HostEnv,
   nemesis,
   onlyFaults,
   run,
@@ -19,7 +17,6 @@ import {
 } from 'seedbed'
 import { holds, planFor } from 'seedbed/fast-check'
 import { describeFault } from 'seedbed/faults'
-import { client, programs } from 'seedbed/node'
 import {
   campaign,
   describePlan,
@@ -29,7 +26,6 @@ import {
   shrink,
   unreached,
 } from 'seedbed/search'
-import { defineServer, type Peer, ServerProcess } from 'seedbed/server'
 import { faultsOf } from '../../../src/tools/report/html/story-events.js'
 
 class Cache {
@@ -341,66 +337,5 @@ describe('a mistake in a definition', () => {
   ])('in causes is refused: %#', async (causes, message) => {
     const faultModel = { ...onlyFaults('crash'), ...(message.includes('mostDown') && { mostDown: 1 }) }
     await expect(alone({ kind: 'wrong', causes }, { faultModel })).rejects.toThrow(message)
-  })
-})
-
-describe('on a hosted node, a custom fault', () => {
-  const servers = programs({ n1: '../../services/hosting/node/programs/cached.cjs' })
-  type Cached = { exports: { evict(): Promise<boolean> } }
-
-  it('calls the exports of a program, with its simulated timers', async () => {
-    const clear = defineFault({ kind: 'clear', inject: ({ exports }: Cached) => exports.evict() })
-    const faults = [100, 200].map((ms) => at(ms).fault(clear, { node: 'n1' }))
-    const result = await traced({ servers, customFaults: [clear], faults })
-    expect(logOf(result).map((line) => line.replace(/\.\d+/, ''))).toEqual([
-      '120 n1 evicted 1',
-      '220 n1 evicted 0',
-    ])
-    expect([result.verdict, result.faults]).toEqual(['pass', { clear: { injected: 2, effective: 1 } }])
-  })
-
-  it('reports its error although the program ignores errors', async () => {
-    const { violations } = await alone(
-      { kind: 'wrong', inject: ({ exports }: { exports: { clear(): void } }) => exports.clear() },
-      { servers },
-    )
-    expect(violations[0].message).toContain('the fault "wrong" at n1 threw TypeError')
-  })
-
-  it('calls a method of a server, whose data leave at the end of that event', async () => {
-    class Broker extends ServerProcess {
-      readonly #peers: Peer[] = []
-      protected begin(): void {
-        this.listen(7000, (peer) => (this.#peers.push(peer), { received() {}, closed() {} }))
-      }
-      dropSubscribers(): number {
-        for (const peer of this.#peers) peer.write('dropped')
-        return this.#peers.splice(0).length
-      }
-    }
-    const broker = defineServer({ name: 'broker', options: {}, create: (env) => new Broker(env, 'broker') })
-    const subscribe = () =>
-      new Promise((resolve) => connect(7000, 'n1').on('data', (data) => resolve(String(data))))
-    const workload = { draw: () => [{ at: 10, input: 0 }], probe: () => 0 }
-    const { history, faults } = await alone(
-      { kind: 'drop', inject: (server: Broker) => server.dropSubscribers() },
-      {
-        servers: programs({ n1: broker() }),
-        clients: { count: 1, process: client(subscribe), workload },
-        defaultChecks: false,
-      },
-    )
-    expect([history[0].output, faults.drop.effective]).toEqual(['dropped', 1])
-    expect(history[0].completed).toBeLessThan(115)
-  })
-
-  it('counts as effective if it ends the process', async () => {
-    const inject = (_: unknown, __: unknown, env: Env) => (env as HostEnv).exit('out of memory')
-    const result = await alone({ kind: 'no-memory', inject }, { servers })
-    expect([...result.trace!].find(({ kind }) => kind === 'exit')).toMatchObject({
-      at: 100,
-      payload: 'out of memory',
-    })
-    expect([result.verdict, result.faults['no-memory'].effective]).toEqual(['pass', 1])
   })
 })

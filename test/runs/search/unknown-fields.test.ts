@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest'
 import { always, callers, type Check, ensure, type Env, invariant, run, scenario, typed } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
-import { programs } from 'seedbed/node'
 
 class Member {
   isLeader = true
@@ -52,15 +51,6 @@ it('a check that also reads other fields gets a warning', async () => {
 
 it.each(['broken', 'rare'])('the field %s, which processes get only sometimes, is known', async (field) => {
   expect(await judged(ensure('c', ({ n1 }) => !n1[field]))).toMatchObject({ verdict: 'pass', warnings: [] })
-})
-
-it('the exports of a program count as its fields', async () => {
-  const desk = programs({ desk: '../../services/hosting/node/programs/ticket-desk.js' })
-  const checks = [ensure('c', (all) => !(all.desk.exports.minutes > 5))]
-  const { reasons } = await judgeCampaign(scenario({ name: 'desk', servers: desk, duration: 100, checks }), {
-    seeds: 1,
-  })
-  expect(reasons[0].message).toMatch(/"exports.minutes" .*servers have: exports.seconds/)
 })
 
 it('checks for servers do not get clients, or say that they have', async () => {

@@ -17,7 +17,6 @@ import {
 } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { faultKinds } from 'seedbed/faults'
-import { programs } from 'seedbed/node'
 import { decisiveLines } from 'seedbed/report'
 import { mutants, raftKv } from 'seedbed/scenarios'
 import { campaign, describePlan, drawPlan, parseFailure, recordFailure, replay, shrink } from 'seedbed/search'
@@ -112,20 +111,6 @@ describe('time', () => {
     const request = sim.request('c1', 1)
     await sim.nextTimer('c1')
     expect([sim.now, request.outcome]).toEqual([1010, 'info'])
-  })
-
-  it('goes on to the timers of a program, and shows its exports', async () => {
-    const desk = scenario({
-      name: 'desk',
-      servers: programs({ desk: '../../services/hosting/node/programs/ticket-desk.js' }),
-      duration: 1,
-      checks: [],
-    })
-    const { violations } = await play(async (sim: Sim) => {
-      await sim.nextTimer('desk')
-      await sim.until(() => false, { within: 0 })
-    }, desk)
-    expect(violations[0].message).toContain('desk is up · exports.seconds 1')
   })
 })
 

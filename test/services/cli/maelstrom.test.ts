@@ -13,7 +13,8 @@ import { DEFAULTS, type Given } from '../../../src/services/hosting/maelstrom/pa
 import { maelstromScenario } from '../../../src/services/hosting/maelstrom/scenario.js'
 import { runnable, settingsOf } from '../../../src/services/hosting/maelstrom/settings.js'
 
-const program = (name: string): string => join(root, `test/services/hosting/node/programs/maelstrom-${name}.cjs`)
+const program = (name: string): string =>
+  join(root, `test/services/hosting/node/programs/maelstrom-${name}.cjs`)
 
 /** Returns a history of one client, with an operation every 10 ms. */
 const historyOf = (...all: (readonly [Asked, unknown])[]): Operation<Asked>[] =>

@@ -8,10 +8,10 @@ import { standardOutages } from '../../../src/services/runs/incidents/standard.j
 import { fullSurveyOf } from '../../../src/services/runs/incidents/survey-run.js'
 import type { Survey } from '../../../src/services/runs/incidents/survey.js'
 import { drawPlan } from '../../../src/runs/run/plan.js'
-import { subjectOf } from '../../../src/runs/run/simulate.js'
 import { fitted, strategyNamed } from '../../../src/runs/run/strategies/portfolio.js'
 import { memberOf } from '../../../src/runs/run/strategies/strategy.js'
 import { scenarioText } from '../../../src/services/init/scenario-text.js'
+import { subjectOf } from '../../../src/runs/run/subject.js'
 
 const file = '../hosting/node/programs/load-app.cjs'
 const withLoad = inProductionWith({ crowds: true, quietTimes: true })

@@ -6,7 +6,7 @@ import { campaign } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
 import { standardOutages } from '../../../src/services/runs/incidents/standard.js'
 import { surveyOf } from '../../../src/services/runs/incidents/survey-run.js'
-import { subjectOf } from '../../../src/runs/run/simulate.js'
+import { subjectOf } from '../../../src/runs/run/subject.js'
 
 const folder = '../hosting/node/programs'
 

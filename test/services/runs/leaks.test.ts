@@ -6,7 +6,7 @@ import { postgres } from 'seedbed/postgres'
 import { describe, expect, it } from 'vitest'
 import { standardOutages } from '../../../src/services/runs/incidents/standard.js'
 import { surveyOf } from '../../../src/services/runs/incidents/survey-run.js'
-import { subjectOf } from '../../../src/runs/run/simulate.js'
+import { subjectOf } from '../../../src/runs/run/subject.js'
 
 /** Returns what `no-leaks` says after the store has reset connections again and again. */
 async function leakOf(LEAK: string): Promise<string | undefined> {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { HttpStream } from '../../../src/services/runs/smoke/http-stream.js'
 import { reasonOf } from '../../../src/services/runs/smoke/reasons.js'
-import { addTraffic, type Traffic } from '../../../src/services/runs/smoke/traffic.js'
-import { trafficLines } from '../../../src/services/cli/run/traffic-output.js'
+import { type Traffic, addTraffic } from '../../../src/runs/run/traffic.js'
+import { trafficLines } from '../../../src/tools/cli/run/warning-lines.js'
 
 const old: Traffic = { answers: [], unreached: [] }
 const having = (body: string, times = 1): Traffic => ({

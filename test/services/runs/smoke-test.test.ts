@@ -42,9 +42,7 @@ const smoked = async (of: Scenario) => (await campaign(of, { seeds: 0 })).smokeT
 
 describe('the smoke test', () => {
   it('ends with a refused call that a program has survived, because it may be the cause', async () => {
-    const { message } = await smoked(
-      system({ app: '../hosting/node/programs/broken/without-processes.cjs' }),
-    )
+    const { message } = await smoked(system({ app: '../hosting/node/programs/broken/without-processes.cjs' }))
     expect(message!.split('\n').at(-1)).toBe(
       'app runs without a call that is not simulated: execSync of node:child_process (without-processes.cjs:4)',
     )

@@ -14,17 +14,14 @@ export interface Bounds extends NamedNodes {
   readonly duration: number
   /** The faults that were planned before the run. */
   readonly planned: readonly Fault[]
-  /** Whether ordinary programs run on the nodes. Each of their starts loads all their modules. */
-  readonly hostsPrograms: boolean
+  /** The largest number of restarts that are drawn. */
+  readonly mostRestarts: number
   /** Default: servers exchange messages. */
   readonly usage?: Usage | undefined
 }
 
 /** The largest number of faults that are drawn during one run. */
 const MOST_FAULTS = 500
-
-/** The largest number of restarts of programs that are drawn during one run. */
-const MOST_RESTARTS_OF_PROGRAMS = 4
 
 /** Decides which faults may be added to a run: it applies the options of a nemesis and the fault model. */
 export class Scope {
@@ -48,7 +45,7 @@ export class Scope {
     private readonly options: NemesisOptions,
     private readonly bounds: Bounds,
   ) {
-    const { model, duration, planned, hostsPrograms } = bounds
+    const { model, duration, planned, mostRestarts } = bounds
     const { servers, clients, reach } = choose(options, bounds)
     const only = builtInKindsOf(options)
     this.targets = [...servers, ...clients]
@@ -59,7 +56,7 @@ export class Scope {
     this.needsClients = bounds.usage !== undefined && !serversTalk(bounds.usage, bounds.servers)
     const builtIn = planned.filter(({ fault }) => fault !== 'custom')
     this.faultsLeft = options.most === undefined ? MOST_FAULTS : options.most - builtIn.length
-    this.restartsLeft = hostsPrograms ? MOST_RESTARTS_OF_PROGRAMS : Infinity
+    this.restartsLeft = mostRestarts
     this.mostDown = Math.min(options.mostDown ?? Infinity, model.mostDown ?? Infinity)
     this.absences = planned.flatMap((fault) => absenceOf(fault, bounds.servers) ?? [])
   }

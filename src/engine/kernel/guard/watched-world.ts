@@ -20,6 +20,8 @@ export interface WorldGuard extends Batch {
   readonly suspected: boolean
   /** Whether an event has waited for a tick, or a stray promise has ended a node. Only a close watch does so, so the run may differ under a light one. */
   readonly hasDeferred: boolean
+  /** Whether it has reported the error of a promise that a handler neither returned nor awaited. Only a close watch does so. */
+  readonly hasStrayError: boolean
   /**
    * Whether promises settle after each event, even if its handler returned none. In a worker of a browser, this is how a close watch knows
    * which event started the code of a promise.

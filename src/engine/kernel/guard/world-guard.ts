@@ -31,6 +31,7 @@ import { startedSoFar } from './host.js'
 class CloseGuard implements WorldGuard, Watched {
   readonly suspected = false
   hasDeferred = false
+  hasStrayError = false
   readonly settlesEach: boolean
   private last: Site | null = null
   private outer: Watched | null = null
@@ -144,14 +145,18 @@ class CloseGuard implements WorldGuard, Watched {
     if (node.env?.host?.uncaught !== undefined && node === world.turn.node)
       return node.env.host.uncaught(error, 'unhandledRejection', promise)
     const stray = `a promise that ${node.id} started ${site.during}, and neither returned nor awaited,`
+    const report = (): void => {
+      this.hasStrayError = true
+      world.listener.uncaught?.(node, error, stray)
+    }
     if (!node.up || node.incarnation !== site.incarnation) {
       // A handler that was waiting may have been about to await this promise when its node crashed.
       if (error === CRASH_SIGNAL && !site.waits)
         this.nondeterministic(site, `${stray} met the crash of ${node.id}`)
-      else if (cameBeforeCrash(error, node, site)) world.listener.uncaught?.(node, error, stray)
+      else if (cameBeforeCrash(error, node, site)) report()
       return
     }
-    if (!(error instanceof DiskError)) world.listener.uncaught?.(node, error, stray)
+    if (!(error instanceof DiskError)) report()
     this.hasDeferred = true
     world.exit(node, reasonOf(error))
   }
@@ -177,6 +182,7 @@ function cameBeforeCrash(error: unknown, node: SimNode, { incarnation }: Site): 
 class LightGuard implements WorldGuard, WatchedLightly {
   suspected = false
   readonly hasDeferred = false
+  readonly hasStrayError = false
   readonly settlesEach = false
   private spinning = false
   /** The count of the host's resources at the beginning of the batch, and this count with the ignored ones. */

@@ -1,7 +1,7 @@
 import type { Usage } from '../../../engine/faults/usage.js'
-import type { Survey } from '../../../services/runs/incidents/survey.js'
 import type { Plan } from '../plan.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
+import type { Subject } from '../subject.js'
 
 /** An earlier run that a strategy learns from. @public */
 export interface Lesson {
@@ -22,8 +22,8 @@ export interface StrategySite {
   draw(seed: number, evenly?: boolean): Plan
   /** The runs that the strategy requested with `learnsFrom`, in the order of seeds. */
   readonly lessons: readonly Lesson[]
-  /** Set if the strategy needs it, and the servers are programs. @internal */
-  readonly survey?: Survey | undefined
+  /** The observations that `prepare` has returned. @internal */
+  readonly observed?: unknown
   /** Set if the strategy needs it. @internal */
   readonly usage?: Usage | undefined
 }
@@ -44,8 +44,8 @@ export interface Strategy {
    * Default: true for every seed that does not learn from others, if the strategy has `learnsFrom`.
    */
   teaches?(seed: number): boolean
-  /** Whether its plans depend on a run without faults; `full` if also on runs under load. @internal */
-  readonly needsSurvey?: boolean | 'full'
+  /** Makes the trial runs on which its plans depend. If it finds nothing to strike, it may name a strategy that plans instead. @internal */
+  prepare?(subject: Subject): Promise<{ readonly observed?: unknown; readonly instead?: Strategy }>
   /** Whether its faults aim at the links that a trial run has used. @internal */
   readonly needsUsage?: boolean
   plan(seed: number, site: StrategySite): Plan

@@ -15,10 +15,10 @@ import {
 import { checkScenario } from '../../scenario/scenario.js'
 import { chosen, type Strategy } from '../../run/strategies/index.js'
 import { Runner } from '../../run/run.js'
-import { subjectOf } from '../../run/simulate.js'
 import type { Signal } from '../campaign.js'
 import { type ConsistencyLevel, consistencyLevels } from './levels.js'
 import { type Answered, measureRun, type Reach, type RunMeasures } from './measure-run.js'
+import { subjectOf } from '../../run/subject.js'
 
 /** The cost of an operation without faults. @public */
 export interface Cost {

@@ -2,9 +2,9 @@ import { kindOf } from '../../../engine/faults/fault.js'
 import type { Fault, FaultKind } from '../../../engine/faults/index.js'
 import { withoutTooManyDown, withSurvivors } from '../../../engine/faults/most-down.js'
 import type { Plan } from '../../run/index.js'
-import { hostsPrograms } from '../../run/programs.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../scenario/index.js'
 import { quorumOf } from '../../scenario/node-ids.js'
+import { hostingOf } from '../../run/hosting.js'
 
 /** The number of faults, delays and losses that a similar plan may have in addition to the stored ones. */
 const MOST_ADDED = 4
@@ -36,7 +36,7 @@ export class Claims {
     this.mixes = nemesis?.mixes === true
     this.drawn = this.mixes ? samples.flatMap(({ faults }) => faults) : []
     this.equals =
-      this.mixes && nemesis?.choosesNodes !== true && !hostsPrograms(parts) ? serverIds(parts) : []
+      this.mixes && nemesis?.choosesNodes !== true && !hostingOf(parts).isIsolated ? serverIds(parts) : []
     this.duration = Math.max(parts.duration, stored.duration ?? 0)
     const mostDrawn = nemesis?.open?.length ? Infinity : Math.max(...samples.map(sizeOf))
     this.mostItems = Math.max(sizeOf(stored), Math.min(sizeOf(stored) + MOST_ADDED, mostDrawn))

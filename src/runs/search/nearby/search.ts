@@ -5,9 +5,8 @@ import { InputError, schemaError } from '../../../engine/input/index.js'
 import { keepingTraps } from '../../../engine/kernel/guard/guard.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import { planSchema } from '../../run/plan.js'
-import { hostsPrograms } from '../../run/programs.js'
 import { Runner } from '../../run/run.js'
-import { simulate, type Subject, subjectOf } from '../../run/simulate.js'
+import { simulate } from '../../run/simulate.js'
 import { portfolio, strategies } from '../../run/strategies/index.js'
 import { CHECKS_OF_ALL_RUNS } from '../../run/violations.js'
 import type { Mutant, Scenario, ScenarioOptions } from '../../scenario/index.js'
@@ -17,6 +16,8 @@ import { DEFAULT_WORK, MOST_WORK, workOf } from '../work.js'
 import { Happenings } from './happenings.js'
 import { SimilarPlans, type Tried } from './similar-plans.js'
 import { progressIn } from './situation.js'
+import { type Subject, subjectOf } from '../../run/subject.js'
+import { hostingOf } from '../../run/hosting.js'
 
 /** The result of a deep search without a failure. With it, later searches are short. @internal */
 export interface Fix {
@@ -97,7 +98,7 @@ export function searchNearby(
 
 class Search {
   private readonly parts: ScenarioOptions
-  private readonly hasPrograms: boolean
+  private readonly isCostly: boolean
   private readonly hasCheck: boolean
   private runs = 0
   private work = 0
@@ -111,7 +112,7 @@ class Search {
     private readonly options: NearbyOptions,
   ) {
     this.parts = subject().parts
-    this.hasPrograms = hostsPrograms(this.parts)
+    this.isCostly = hostingOf(this.parts).isCostly
     this.hasCheck = [...this.parts.checks.map(({ name }) => name), ...CHECKS_OF_ALL_RUNS].includes(
       failure.violation.check,
     )
@@ -145,7 +146,7 @@ class Search {
 
   /** A test searches again if the situation has not occurred. */
   private get mostWork(): number {
-    if (this.options.isDeep) return this.hasPrograms ? DEFAULT_WORK / 2 : DEFAULT_WORK
+    if (this.options.isDeep) return this.isCostly ? DEFAULT_WORK / 2 : DEFAULT_WORK
     return this.best?.missing === undefined || this.confirming > 0 ? QUICK_WORK : 3 * QUICK_WORK
   }
 
@@ -160,7 +161,7 @@ class Search {
     let tried: Tried | undefined
     const known = strategies.find((one) => one.name === name && one.member === undefined)
     // An incomplete fix may need another kind of fault, so the portfolio takes turns with the strategy of the failure.
-    const runners = [...(known ? [{ ...known, needsUsage: !this.hasPrograms }] : []), portfolio].map(
+    const runners = [...(known ? [{ ...known, needsUsage: !this.isCostly }] : []), portfolio].map(
       (one) => new Runner(this.subject, one, true),
     )
     for (let seeds = 0, ofSeeds = 0; !this.isOver;) {
@@ -172,7 +173,7 @@ class Search {
       const result = await runners[seeds % runners.length].run(FRESH + Math.floor(seeds++ / runners.length), {
         quiet: true,
       })
-      await this.judge(result, this.options.isDeep === true && !this.hasPrograms)
+      await this.judge(result, this.options.isDeep === true && !this.isCostly)
       ofSeeds += this.work - before
     }
   }
@@ -213,7 +214,7 @@ class Search {
   /** @param countsAll - whether any violation counts. In a similar plan, other checks may need parts that shrinking has removed */
   private async judge(result: RunResult, countsAll: boolean): Promise<void> {
     const { confirms, onRun } = this.options
-    const work = workOf(result, this.hasPrograms)
+    const work = workOf(result, this.isCostly)
     this.work += work
     this.runs++
     onRun?.(this.runs, Math.min(1, this.work / this.mostWork))

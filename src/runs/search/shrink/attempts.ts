@@ -1,12 +1,12 @@
 import { configure, type Mutant, type Parameters, type Scenario } from '../../scenario/index.js'
 import type { Violation } from '../../../checks/check/index.js'
 import type { RunResult } from '../../run/index.js'
-import { hostsPrograms } from '../../run/programs.js'
 import { workOf } from '../work.js'
 import { type Attempt, type Candidate, type Findings, Judge } from './judge.js'
 import { type KeyedAttempt, type Others, OtherThreads } from './other-threads.js'
 import { sameViolation, stillFails } from './same-violation.js'
 import { lazily } from './upcoming.js'
+import { hostingOf } from '../../run/hosting.js'
 
 /** The factors of two hashes with 32 bits each. */
 const PRIMES = [0x9e3779b1, 0x85ebca6b] as const
@@ -71,8 +71,8 @@ export class Attempts {
    * is much faster. But it misses failures that occur only in the fair phase that another check requests.
    */
   screening = false
-  /** Whether ordinary programs run on the nodes. A run may then take seconds. */
-  readonly hasPrograms: boolean
+  /** Whether a run may take seconds, as those of programs do. */
+  readonly isCostly: boolean
   /** The latest runs of programs that failed, with their traces, by the key of their candidate. */
   private readonly traces = new Map<string, RunResult>()
   private readonly whole: Judge
@@ -96,13 +96,13 @@ export class Attempts {
   constructor(private readonly options: AttemptsOptions) {
     const { scenario, violation, mutant, parameters, others } = options
     const parts = scenario.options(configure(scenario, parameters))
-    this.hasPrograms = hostsPrograms(parts)
+    this.isCostly = hostingOf(parts).isCostly
     this.isSame = stillFails(violation)
     this.whole = new Judge(scenario, mutant)
     this.screen = new Judge(scenario, mutant, violation.check)
     this.correct = mutant === undefined ? null : new Judge(scenario, undefined)
     // Programs get few runs, of which many fail. Most runs of other threads would be wasted.
-    this.threads = others === undefined || this.hasPrograms ? undefined : new OtherThreads(others)
+    this.threads = others === undefined || this.isCostly ? undefined : new OtherThreads(others)
   }
 
   /** Limits the next passes to this share of the remaining budget. The rest is for later passes. */
@@ -223,7 +223,7 @@ export class Attempts {
     const { scenario, violation } = this.options
     const { checks } = scenario.options(configure(scenario, candidate.parameters))
     this.screening = false
-    if (this.hasPrograms || checks.every(({ name }) => name === violation.check)) return
+    if (this.isCostly || checks.every(({ name }) => name === violation.check)) return
     this.screening = Boolean(await this.judged(this.screen, candidate, textKey(JSON.stringify(candidate))))
   }
 
@@ -272,11 +272,11 @@ export class Attempts {
   }
 
   private async runHere(judge: Judge, attempt: Attempt): Promise<Judged> {
-    const trace = this.hasPrograms && judge === this.whole
+    const trace = this.isCostly && judge === this.whole
     // The original plan must fit the scenario.
     const result = await (this.runs === 0 ? judge.run(attempt, trace) : judge.runIfValid(attempt, trace))
     if (result === undefined) return { violation: null }
-    return { violation: this.violationIn(result, judge), result, work: workOf(result, this.hasPrograms) }
+    return { violation: this.violationIn(result, judge), result, work: workOf(result, this.isCostly) }
   }
 
   /** Returns the same violation. For the correct protocol, anything but a pass counts. */

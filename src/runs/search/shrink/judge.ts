@@ -2,9 +2,10 @@ import type { Violation } from '../../../checks/check/index.js'
 import type { FaultKind } from '../../../engine/faults/index.js'
 import { InputError } from '../../../engine/input/index.js'
 import type { Plan, RunResult } from '../../run/index.js'
-import { simulate, subjectOf } from '../../run/simulate.js'
+import { simulate } from '../../run/simulate.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
 import type { Player } from './walk/tape.js'
+import { subjectOf } from '../../run/subject.js'
 
 /** A run that may fail like the one that is being shrunk: all data that determines it, except the code. */
 export interface Candidate {

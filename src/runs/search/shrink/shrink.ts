@@ -177,7 +177,7 @@ export async function shrinkTraced(
       ? fewerLinesWithDelays(reduction, attempts)
       : (runs !== undefined && runs < FEWEST_RUNS_OF_WALK ? reduceFully : reduce)(reduction, attempts)
   // Programs change built-in objects, so each of their runs installs its own traps.
-  const ending = await (attempts.hasPrograms ? reducing() : keepingTraps(reducing))
+  const ending = await (attempts.isCostly ? reducing() : keepingTraps(reducing))
   return record(ending.stopped ? reduction.smallest : reduction, ending)
 }
 
@@ -219,7 +219,7 @@ function hasDensePlan({ plan, duration }: Reduction): boolean {
 /** Shrinks in rounds. If they leave a large plan whose runs are cheap, a walk makes it small, and further rounds tidy the result. */
 async function reduce(reduction: Reduction, attempts: Attempts): Promise<Ending> {
   const mayWalk = (): boolean =>
-    !attempts.hasPrograms && attempts.workOfFailure <= MOST_WORK_FOR_WALK && !attempts.stopped
+    !attempts.isCostly && attempts.workOfFailure <= MOST_WORK_FOR_WALK && !attempts.stopped
   const isDense = mayWalk() && hasDensePlan(reduction)
   const { plan: whole } = reduction
   if (isDense) await quickPass(reduction, attempts)
@@ -272,7 +272,7 @@ const IDLE_SHARE = 0.25
 async function reduceFully(reduction: Reduction, attempts: Attempts, reseeds = true): Promise<Ending> {
   for (let turn = 0; ; turn++) {
     const ending = await inRounds(reduction, attempts, reseeds)
-    if (ending.stopped || attempts.hasPrograms || isLong(reduction.plan)) return ending
+    if (ending.stopped || attempts.isCostly || isLong(reduction.plan)) return ending
     if (turn === 0 && ending.exhausted) attempts.renew(IDLE_SHARE)
     const { steps } = reduction
     const { refused } = attempts
@@ -309,7 +309,7 @@ async function inRounds(reduction: Reduction, attempts: Attempts, reseeds: boole
 async function round(reduction: Reduction, attempts: Attempts, reseeds: boolean): Promise<void> {
   attempts.grant(SHARE)
   await attempts.screenIfUseful(reduction.current)
-  if (attempts.hasPrograms) {
+  if (attempts.isCostly) {
     await bisectCrowd(reduction)
     await fewerSplits(reduction)
     await largePiecesOfPrograms(reduction)

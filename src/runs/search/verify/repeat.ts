@@ -1,14 +1,14 @@
 /** Tests that a pass repeats. A pass that depends on more than its seed says nothing about the next run of that seed. */
 import { findSavedCall } from '../../../engine/kernel/guard/saved-calls.js'
-import { hostsPrograms } from '../../run/programs.js'
 import { run } from '../../run/run.js'
 import { type RunSummary, summarize } from '../../run/run-result.js'
-import { subjectOf } from '../../run/simulate.js'
 import type { Scenario } from '../../scenario/index.js'
 import type { CampaignResult } from '../campaign-result.js'
 import { outlives, runAlone } from './confirm.js'
 import { OuterState, type Outliving } from './outer-state.js'
 import { runTwice, type VerifyOptions } from './verify-run.js'
+import { subjectOf } from '../../run/subject.js'
+import { hostingOf } from '../../run/hosting.js'
 
 /** The distance between two seeds that run again. It limits their cost to 2 %, and is a prime so that their strategies differ. */
 const DISTANCE = 53
@@ -61,8 +61,8 @@ export class Repetition {
   /** Returns the first run that does not repeat, as one that has not passed; undefined if all repeat. */
   async failure(): Promise<RunSummary | undefined> {
     const { scenario, options } = this
-    const hasPrograms = hostsPrograms(subjectOf(scenario, options).parts)
-    const outer = hasPrograms || options.isListed ? undefined : OuterState.of(scenario, options.parameters)
+    const { isIsolated } = hostingOf(subjectOf(scenario, options).parts)
+    const outer = isIsolated || options.isListed ? undefined : OuterState.of(scenario, options.parameters)
     const work = async (): Promise<RunSummary | undefined> =>
       (await this.differing()) ?? (outer?.reachesSaved ? this.calling() : undefined)
     // A test may collect values in its checks, and expects them once for each seed.

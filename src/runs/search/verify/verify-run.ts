@@ -10,12 +10,12 @@ import {
 } from '../../scenario/index.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import { checkScenario } from '../../scenario/scenario.js'
-import { hostsPrograms } from '../../run/programs.js'
 import { run, type RunOptions } from '../../run/run.js'
 import { differingField, type Divergence, divergenceOf } from './divergence.js'
 import { outlives } from './confirm.js'
 import { OuterState, type Outliving } from './outer-state.js'
 import { SharedState } from './contents.js'
+import { hostingOf } from '../../run/hosting.js'
 
 /** A random number that a process has drawn. */
 interface Draw {
@@ -131,7 +131,7 @@ export async function verifyRun(scenario: Scenario, options: VerifyOptions): Pro
   const isSuspected =
     differences.length > 0 ||
     (OuterState.of(scenario, options.parameters)?.reachesSaved === true &&
-      !hostsPrograms(scenario.options(result.parameters)))
+      !hostingOf(scenario.options(result.parameters)).isIsolated)
   const call = isSuspected ? await findSavedCall(() => run(scenario, { ...options, quiet: true })) : undefined
   const reasons = [
     ...result.violations.flatMap(({ check, message }) => (check === 'determinism' ? message : [])),

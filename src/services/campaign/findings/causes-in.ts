@@ -3,7 +3,8 @@ import { type Failure, serverIds } from 'seedbed/search'
 import { clusterOf } from '../../../engine/kernel/member-state.js'
 import { WITHOUT_SPLITS } from '../../../engine/kernel/splits.js'
 import { Wire } from '../../report/wire/wire.js'
-import { causesOfRun, groupOf, type RunCause } from './causes-of-run.js'
+import { causesOfRun, groupOf } from './causes-of-run.js'
+import type { RunCause } from '../../../tools/campaign/findings.js'
 
 /** Returns the causes of a failed run of a scenario with programs. The run needs a trace. */
 export async function causesIn(result: RunResult, scenario: Scenario, mutant?: Mutant): Promise<RunCause[]> {

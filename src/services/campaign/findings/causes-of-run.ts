@@ -10,21 +10,9 @@ import { neededFaults } from './needed-faults.js'
 import { ofError } from './thrown.js'
 import { stuckCalls } from './waits.js'
 import { answerText, fileOf, firstPlace, routeIn, serviceOf, type Symptom, withoutValues } from './wording.js'
+import type { RunCause } from '../../../tools/campaign/findings.js'
 
 export const [RECOVERS, ANSWERS] = ['recovers', 'answers-every-request']
-
-/** A cause of a failed run. It is plain data, which threads send and journals store. */
-export interface RunCause {
-  readonly id: string
-  /** Causes with the same group probably need the same repair. */
-  readonly group: string
-  /** The server whose faults it needs. It divides a group. */
-  readonly server?: string
-  /** The position of its violation among those of the run. */
-  readonly violation: number
-  /** The evidence with its line of code, which the id leaves out because lines move. */
-  readonly detail?: string
-}
 
 export const groupOf = (group: string, server: string | undefined): string => `${group} ${server ?? ''}`
 

@@ -1,35 +1,17 @@
 /** Groups the failed seeds and standard outages of a campaign of programs by their causes. */
-import type { Violation } from 'seedbed'
 import { type CampaignResult, type RunSummary, summarize } from 'seedbed/search'
 import { NO_LEAKS } from '../../runs/leaks.js'
-import { ANSWERS, groupOf, observedCauses, RECOVERS, type RunCause } from './causes-of-run.js'
-
-/** The violations of a failed run, and their causes. */
-export interface Explained {
-  readonly violations: readonly Violation[]
-  /** Absent if the run was repeated in a new thread. */
-  readonly causes?: readonly RunCause[]
-}
-
-export type FailedSeed = Explained & { readonly seed: number }
-
-export type FailedOutage = Explained & { readonly node: string; readonly outage: string }
-
-/** A distinct cause, with the runs that it has failed. */
-export interface Finding {
-  readonly group: string
-  /** The ways in which it has shown itself. Each is accepted on its own, because it may be another bug. */
-  readonly ids: Set<string>
-  readonly isAccepted: boolean
-  readonly seeds: Set<number>
-  /** Each as `db is cut off`. */
-  readonly outages: Set<string>
-  /** The evidence of its example, if that says more than the violation. */
-  readonly detail: string | undefined
-  /** The run that shows it: its first seed, or else its first outage. */
-  readonly example: FailedSeed | FailedOutage
-  readonly violation: Violation
-}
+import { ANSWERS, groupOf, observedCauses, RECOVERS } from './causes-of-run.js'
+import {
+  type RunCause,
+  type Accepted,
+  type Explained,
+  type FailedOutage,
+  type FailedSeed,
+  type Finding,
+  type Findings,
+  runsOf,
+} from '../../../tools/campaign/findings.js'
 
 /**
  * The checks whose failures are not the worst, in order. All others come first: wrong data and a dead program harm users at once. A service that never
@@ -45,8 +27,6 @@ export function isAccepted(run: Explained, accepted: readonly string[]): boolean
   const causes = accepted.length === 0 ? [] : causesOf(run)
   return causes.length > 0 && causes.every(({ id }) => accepted.includes(id))
 }
-
-export const runsOf = ({ seeds, outages }: Finding): number => seeds.size + outages.size
 
 /** Returns the distinct causes, the worst first. Among equally bad ones, the most frequent is first. */
 export function findingsOf(
@@ -78,25 +58,6 @@ export function findingsOf(
   return [...byGroup.values()].sort((a, b) => rankOf(a) - rankOf(b) || runsOf(b) - runsOf(a))
 }
 
-/** The causes of a campaign. */
-export interface Findings {
-  readonly all: readonly Finding[]
-  /** The number of seeds that have failed only by accepted causes. */
-  readonly acceptedRuns: number
-  /** The accepted ids that no run had. */
-  readonly unseen: readonly string[]
-  /** The file of accepted causes. */
-  readonly file: string
-  /** The number of ids that this command has added to it. */
-  readonly added?: number
-}
-
-/** The file of accepted causes, and its ids. */
-export interface Accepted {
-  readonly file: string
-  readonly ids: readonly string[]
-}
-
 /** Returns the causes of a campaign, and its result without the failures that are accepted. A smoke test cannot be accepted. */
 export function judged(
   whole: CampaignResult,
@@ -119,6 +80,3 @@ export function judged(
   const unseen = [...new Set(ids)].filter((id) => !all.some((one) => one.ids.has(id)))
   return { result, findings: { all, acceptedRuns: known.size, unseen, file } }
 }
-
-export const newFindings = (findings: Findings | undefined): Finding[] =>
-  findings?.all.filter(({ isAccepted }) => !isAccepted) ?? []

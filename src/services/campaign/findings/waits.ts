@@ -1,7 +1,7 @@
 /** Finds the calls that keep a program from answering. */
-import type { OpenCall } from '../../runs/wait-finder.js'
 import { routeOf } from '../../runs/smoke/traffic.js'
 import { fileOf, firstPlace, serviceOf } from './wording.js'
+import type { OpenCall } from '../../../checks/check/check.js'
 
 interface Wait {
   readonly node: string

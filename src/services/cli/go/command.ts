@@ -6,6 +6,7 @@ import { FAILURES } from '../../../tools/files/reference.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
 import { budget, pair, wholeNumber } from '../../../tools/cli/options.js'
 import type { GoTestArguments } from './test-packages.js'
+import { campaignOption } from '../../../tools/cli/campaign-options.js'
 
 const SEEDS = 20
 
@@ -144,11 +145,12 @@ export function goCommand(done: (exit: Exit) => void): Command {
     )
     .option('--spare <regexp>', 'further files without delays')
     .option('--delay-in <regexp>', 'further files with delays, such as those of a tester')
-    .option('--no-shrink', 'do not shrink failures')
-    .option(
-      '--shrink-for <time>',
-      'time limit for shrinking each failure, such as 30s (default: a limit of work)',
-      budget('--shrink-for'),
+    .addOption(campaignOption('shrink'))
+    .addOption(
+      campaignOption(
+        'shrinkFor',
+        'time limit for shrinking each failure, such as 30s (default: a limit of work)',
+      ),
     )
     .option('--out <folder>', 'the folder for failure files', FAILURES)
     .option('--junit <file>', 'write the result as JUnit XML')

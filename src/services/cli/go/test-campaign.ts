@@ -8,6 +8,7 @@ import type { Selected } from './select-tests.js'
 import { MOST_TRIES, type NeedsSpeed, SpeedExperiment } from './speed-experiment.js'
 import { Turns } from './turns.js'
 import type { GoTestTask, TestedSeed } from './worker-tasks.js'
+import type { ServiceTasks } from '../worker.js'
 
 /** The period of a program without periodic timers, ms. */
 const USUAL_PERIOD = 20
@@ -67,7 +68,7 @@ export function decisive({ runs }: Outcome): JudgedSeed | undefined {
 }
 
 export class TestCampaign {
-  private readonly threads: Threads
+  private readonly threads: Threads<ServiceTasks>
   private readonly turns: Turns
   /** The runs with seed 0. */
   private readonly trials = new Map<GoTest, Promise<TestedSeed | undefined>>()
@@ -80,7 +81,11 @@ export class TestCampaign {
     private readonly options: CampaignOptions,
     private readonly onProgress: (outcome: Outcome, shrinkingRuns?: number) => void,
   ) {
-    this.threads = startThreads(options.workers, (seed) => `run the test alone with --seed ${seed}`)
+    this.threads = startThreads(
+      options.workers,
+      (seed) => `run the test alone with --seed ${seed}`,
+      'cli/services-worker.js',
+    )
     this.turns = new Turns(options.workers)
   }
 

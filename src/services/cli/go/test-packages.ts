@@ -13,6 +13,7 @@ import { printResult, saveInterimResult } from '../../../tools/cli/supervised/kn
 import { selectTests } from './select-tests.js'
 import { type CampaignOptions, type GoTest, type Outcome, TestCampaign } from './test-campaign.js'
 import { packageLine, testJson, testsJunit, testText, verdictOf, worstOf } from './test-output.js'
+import { refuseIdleLimit } from '../../../tools/cli/campaign-options.js'
 
 /** The options of `seedbed go test`. Times are in ms. */
 export interface GoTestArguments
@@ -139,7 +140,7 @@ function campaignOptions(given: GoTestArguments, usualSeeds: number): CampaignOp
   const count = given.count === 1 ? undefined : given.count
   exclude(seed, '--seed, which runs one seed', { seeds: given.seeds, count, from: given.from, shard, budget })
   exclude(given.seeds, '--seeds', { count })
-  exclude(!given.shrink, '--no-shrink', { 'shrink-for': shrinkFor })
+  refuseIdleLimit(given)
   const seeds = seed === undefined ? (given.seeds ?? count ?? (budget === undefined ? usualSeeds : 1e9)) : 1
   const all = { from: seed ?? given.from ?? 0, seeds }
   const own = shard === undefined ? all : seedsOfShard(parseShard(shard, '--shard'), all)

@@ -19,7 +19,7 @@ import { ShownSearch } from '../races/progress.js'
 import { examinationOf } from '../../../tools/cli/run/examination.js'
 import { prepare } from '../../../tools/cli/run/prepare.js'
 import { smokeFailureLines, smokeJson } from '../../../tools/cli/run/smoke-test.js'
-import { trafficLines } from '../run/traffic-output.js'
+import { trafficLines } from '../../../tools/cli/run/warning-lines.js'
 
 const [WIDTH, MOST_NOTES] = [86, 5]
 

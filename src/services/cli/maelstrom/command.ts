@@ -4,6 +4,7 @@ import { InputError, shown } from '../../../engine/input/index.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
 import { type GivenToRun, runCommand, runScenario } from '../../../tools/cli/run/command.js'
 import { DEFAULTS, FAULTS, type Given } from '../../hosting/maelstrom/parameters.js'
+import { isSetting } from '../../../tools/cli/campaign-options.js'
 
 const help = `
 The program is a JavaScript or TypeScript file, the folder of a Go package, or a .wasm file. The services lin-kv, seq-kv,
@@ -36,9 +37,9 @@ const OPTIONS: Readonly<Record<Exclude<keyof Given, 'args' | 'workload'>, readon
   'max-requests': ['n', 'the most requests of a seed; they come in bursts at the given rate'],
 }
 
-/** The options that it shares with `seedbed run`. */
+/** The options that it shares with `seedbed run`, besides the settings of all campaigns. */
 const SHARED =
-  /^--(seed|from|workers|budget|out|report|junit|stats|history|export|trace|no-shrink|shrink-for|verify|json)$/
+  /^--(seed|from|workers|budget|out|report|junit|stats|history|export|trace|no-shrink|verify|json)$/
 
 const LOG = 'to see messages and the output of nodes, give --seed 0 --trace, or --report report.html'
 
@@ -77,7 +78,8 @@ export function maelstromCommand(done: (exit: Exit) => void): Command {
       ofRun.find(({ long }) => long === '--seeds')!.parseArg!,
     )
     .option('--no-bail', 'continue after the first seed that does not pass')
-  for (const option of ofRun) if (SHARED.test(option.long!)) command.addOption(option)
+  for (const option of ofRun)
+    if (SHARED.test(option.long!) || isSetting(option.long!)) command.addOption(option)
   for (const [name, advice] of Object.entries(REFUSED))
     command.addOption(new Option(name).hideHelp()).on(`option:${name.slice(2)}`, () => {
       throw new InputError(name, `seedbed does not have this option of Maelstrom; ${advice}`)

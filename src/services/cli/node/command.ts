@@ -1,8 +1,12 @@
 import { Command } from 'commander'
 import { entriesByWord } from '../../../../servers/by-word.js'
-import { MOST_WORKERS } from '../../../tools/campaign/threads/engine-settings.js'
 import { FAILURES } from '../../../tools/files/reference.js'
-import { junitOption, statsOption } from '../../../tools/cli/campaign-options.js'
+import {
+  junitOption,
+  statsOption,
+  campaignOption,
+  withSettings,
+} from '../../../tools/cli/campaign-options.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
 import { budget, NODE_SEEDS, pair, wholeNumber } from '../../../tools/cli/options.js'
 import type { NodeArguments } from './run-programs.js'
@@ -28,7 +32,7 @@ The scenario is written to <out>/<first program>.scenario.mjs. You can edit it a
 
 export function nodeCommand(done: (exit: Exit) => void): Command {
   const collect = (text: string, before: readonly string[] = []): string[] => [...before, text]
-  return new Command('node')
+  const command = new Command('node')
     .description('run ordinary Node or Go programs as the nodes of a simulation')
     .argument(
       '<programs...>',
@@ -67,22 +71,19 @@ export function nodeCommand(done: (exit: Exit) => void): Command {
     )
     .option('--seeds <n>', 'number of seeds', wholeNumber('--seeds', 1, 1e9), NODE_SEEDS)
     .option('--from <n>', 'the first seed', wholeNumber('--from', 0, 1e9), 0)
-    .option('--workers <n>', 'number of threads', wholeNumber('--workers', 1, MOST_WORKERS))
+    .addOption(campaignOption('workers'))
     .option('--out <dir>', 'the folder for the scenario and failure files', FAILURES)
     .option('--report <file>', 'write a report as one HTML file')
     .addOption(junitOption())
     .addOption(statsOption())
-    .option(
-      '--accepted <file>',
-      'the file with accepted causes (default: <first program>.accepted-causes.txt in this folder)',
+    .addOption(
+      campaignOption(
+        'accepted',
+        'the file with accepted causes (default: <first program>.accepted-causes.txt in this folder)',
+      ),
     )
     .option('--accept', 'add the causes of this campaign to that file')
-    .option('--no-shrink', 'do not shrink failures')
-    .option(
-      '--shrink-for <time>',
-      'time limit for shrinking failures, such as 30s or 5m (default: a fixed amount of work, the same on every machine)',
-      budget('--shrink-for'),
-    )
+  return withSettings(command)
     .option('--json', 'print one JSON object')
     .addHelpText('after', help)
     .action(async (programs: string[], options: NodeArguments) => {

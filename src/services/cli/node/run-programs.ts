@@ -11,6 +11,8 @@ import { print, printNote } from '../../../tools/cli/output/print.js'
 import { runMany } from '../../../tools/cli/run/many.js'
 import { prepare } from '../../../tools/cli/run/prepare.js'
 import { companionsIn } from './companions.js'
+import { type Settings, settingsIn } from '../../../tools/campaign/declared-options.js'
+import { refuseIdleLimit } from '../../../tools/cli/campaign-options.js'
 
 /** The time during which faults strike after the programs have started, s. */
 export const DURATION = 10
@@ -75,9 +77,8 @@ function parsed(body: string): unknown {
 
 /** Writes a scenario for these programs and runs it. */
 export async function runPrograms(given: readonly string[], options: NodeArguments): Promise<Exit> {
-  const { ask, out, seeds, from, workers, report, shrink, shrinkFor, json = false } = options
-  if (shrinkFor !== undefined && !shrink)
-    throw new InputError('--shrink-for', 'cannot be used with --no-shrink')
+  const { ask, out, seeds, from, workers, report, shrink, json = false } = options
+  refuseIdleLimit(options)
   const files = named(given)
   const expected = expectedBy(options)
   const headers = options.header && Object.fromEntries(options.header.map(headerIn))
@@ -114,7 +115,7 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
     ...(options.accept && { accept: true }),
     ...(options.accepted !== undefined && { accepted: options.accepted }),
     ...(report !== undefined && { report }),
-    ...(shrinkFor !== undefined && { shrinkFor }),
+    ...settingsIn(options),
   }
   const job = await prepare(resolve(file), settings)
   return runMany(job, {
@@ -197,7 +198,7 @@ export interface ProgramCall {
 export type Files = Readonly<Record<string, ProgramCall>>
 
 /** The options of `seedbed node`. */
-export interface NodeArguments {
+export interface NodeArguments extends Settings {
   readonly env?: Readonly<Record<string, string>>
   readonly ask?: readonly string[]
   readonly header?: readonly string[]
@@ -214,7 +215,6 @@ export interface NodeArguments {
   readonly junit?: string
   readonly stats?: boolean
   readonly shrink: boolean
-  readonly shrinkFor?: number
   readonly accept?: boolean
   readonly accepted?: string
   readonly json?: boolean

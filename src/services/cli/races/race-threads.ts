@@ -8,12 +8,13 @@ import { startThreads, type Threads } from '../../../tools/cli/threads/pool.js'
 import { overdueAfter } from '../../../tools/cli/threads/watch.js'
 import { stepOf } from './progress.js'
 import type { BatchTask, ConfirmTask, RacesSubject } from './worker-tasks.js'
+import type { ServiceTasks } from '../worker.js'
 
 const WHERE = '`--workers 1` shows its position'
 
 /** Runs the simulations of a search in worker threads. */
 export class RaceThreads implements Runners {
-  private readonly threads: Threads
+  private readonly threads: Threads<ServiceTasks>
   private readonly aborted = new Int32Array(new SharedArrayBuffer(4))
   private readonly patience = overdueAfter()
 
@@ -21,7 +22,7 @@ export class RaceThreads implements Runners {
     readonly size: number,
     private readonly subject: RacesSubject,
   ) {
-    this.threads = startThreads(size, () => WHERE)
+    this.threads = startThreads(size, () => WHERE, 'cli/services-worker.js')
   }
 
   async search(batch: number, watch: Watch): Promise<Searched> {

@@ -5,7 +5,12 @@ import type { RacesOptions, RacesResult, RaceFinding } from 'seedbed/races'
 import { parseShard } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import { defaultWorkers } from '../../../tools/campaign/executor.js'
-import { acceptedFileOf, addAccepted, checkAcceptedFile, readAccepted } from '../../../tools/files/accepted.js'
+import {
+  acceptedFileOf,
+  addAccepted,
+  checkAcceptedFile,
+  readAccepted,
+} from '../../../tools/files/accepted.js'
 import { refused } from '../../../tools/files/bad-input.js'
 import { quotedPath } from '../../../tools/files/quoted.js'
 import { parseRunnable, FAILURES } from '../../../tools/files/reference.js'

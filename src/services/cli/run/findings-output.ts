@@ -1,5 +1,4 @@
 import { BY_SPLIT } from '../../campaign/findings/causes-in.js'
-import { type Finding, type Findings, newFindings, runsOf } from '../../campaign/findings/findings.js'
 import type { Kept } from '../../../tools/campaign/kept.js'
 import { INDENT, traceWidth } from '../../../tools/campaign/story-layout.js'
 import { replayCommand } from '../../../tools/files/quoted.js'
@@ -9,9 +8,8 @@ import { label } from '../../../tools/cli/output/layout.js'
 import { colour } from '../../../tools/cli/output/print.js'
 import { count } from '../../../tools/cli/output/table.js'
 import { sizeText } from '../../../tools/cli/shrink/shrunk-line.js'
-
-/** Returns the stored example of a cause. */
-type ExampleOf = (finding: Finding) => Kept | undefined
+import { type Finding, type Findings, runsOf, newFindings } from '../../../tools/campaign/findings.js'
+import type { ExampleOf } from '../../../tools/cli/extension.js'
 
 /** The most causes that are printed, and the most seeds, outages and ids for each. */
 const MOST = { causes: 20, seeds: 10, outages: 2, ids: 5 }

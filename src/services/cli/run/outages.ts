@@ -1,8 +1,8 @@
-import type { KeptOutage } from '../../campaign/outages.js'
 import { replayCommand } from '../../../tools/files/quoted.js'
 import { label } from '../../../tools/cli/output/layout.js'
 import { colour } from '../../../tools/cli/output/print.js'
 import { table } from '../../../tools/cli/output/table.js'
+import type { KeptOutage } from '../../../tools/campaign/findings.js'
 
 const UNCOUNTED =
   "  These outages do not count for the verdict, because they are undecided or not among the scenario's faults:"

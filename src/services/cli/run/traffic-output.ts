@@ -1,8 +1,5 @@
 import type { RouteAnswers, Traffic } from 'seedbed/search'
-import { trafficWarnings } from '../../../tools/campaign/warnings.js'
 import { visible } from '../../../tools/report/text/safe-text.js'
-import { label } from '../../../tools/cli/output/layout.js'
-import { colour } from '../../../tools/cli/output/print.js'
 import { count, table } from '../../../tools/cli/output/table.js'
 
 const MOST_ROWS = 12
@@ -11,15 +8,7 @@ const LONGEST = 36
 const MOST_STATUSES = 4
 const MOST_REASONS = 5
 
-/**
- * Returns a table of the answers by route and status, one of the reasons of server errors, and warnings about the traffic. Each part begins with an empty line.
- *
- * @param others - further warnings
- */
-export function trafficLines(traffic: Traffic | undefined, others: readonly string[] = []): string[] {
-  return [...answerLines(traffic), ...warningLines(traffic, others)]
-}
-
+/** Returns a table of the answers by route and status, and one of the reasons of server errors. Each begins with an empty line. */
 export function answerLines(traffic: Traffic | undefined): string[] {
   const { answers = [], reasons = [] } = traffic ?? {}
   const rows = answers.slice(0, MOST_ROWS).map(rowOf)
@@ -29,13 +18,6 @@ export function answerLines(traffic: Traffic | undefined): string[] {
     ...(more > 0 ? [`  and ${more} more ${more === 1 ? 'route' : 'routes'}; --json lists all`] : []),
     ...reasonLines(reasons),
   ]
-}
-
-export function warningLines(traffic: Traffic | undefined, others: readonly string[] = []): string[] {
-  const lines = [...trafficWarnings(traffic), ...others].map(
-    (text) => `${label('warning')}${colour.yellow(text)}`,
-  )
-  return lines.length === 0 ? [] : ['', ...lines]
 }
 
 function reasonLines(reasons: NonNullable<Traffic['reasons']>): string[] {

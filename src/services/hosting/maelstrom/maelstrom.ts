@@ -1,13 +1,7 @@
 import { type Check, recovers } from '../../../checks/check/index.js'
 import { InputError, refuseUnknownFields, shown, unknownWord } from '../../../engine/input/index.js'
 import { MaelstromNode } from './node.js'
-import {
-  type ClientEnv,
-  type HostEnv,
-  hosting,
-  type NodeId,
-  type ProcessFactory,
-} from '../../../engine/kernel/index.js'
+import type { ClientEnv, HostEnv, NodeId, ProcessFactory } from '../../../engine/kernel/index.js'
 import { readFileSync } from 'node:fs'
 import { type FaultModel, onlyFaults } from '../../../engine/faults/index.js'
 import { callers, type Clients, type Servers, services } from '../../../runs/scenario/index.js'
@@ -20,6 +14,7 @@ import { type Asked, MaelstromClient, type Workload } from './client.js'
 import { type Body } from './messages.js'
 import { servicesByName } from './services.js'
 import { hasBegun, workloads } from './workloads.js'
+import { hosting } from '../../plug-in.js'
 
 /** The workload of the clients, by Maelstrom's names. @public */
 export type MaelstromWorkload = keyof typeof workloads

@@ -1,10 +1,11 @@
 import type { Makes } from '../../../runs/scenario/types.js'
 import { InputError } from '../../../engine/input/index.js'
-import { hosting, type ClientEnv, type HostEnv, type ProcessFactory } from '../../../engine/kernel/index.js'
+import type { ClientEnv, HostEnv, ProcessFactory } from '../../../engine/kernel/index.js'
 import { callersFolder, located } from '../../../tools/system/callers-folder.js'
 import { Program } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
 import { refuseSecondCopy } from '../node/stand-ins/index.js'
+import { hosting } from '../../plug-in.js'
 
 /** Options of `client`. @public */
 export interface ClientOptions {

@@ -5,7 +5,7 @@ import type { Check, CheckResult } from '../../../checks/check/index.js'
 import { smokeTest } from '../../runs/smoke/expectations.js'
 import { GO_TEST } from '../../../engine/faults/kinds/settings.js'
 import { InputError, shown } from '../../../engine/input/index.js'
-import { type HostEnv, hosting } from '../../../engine/kernel/index.js'
+import type { HostEnv } from '../../../engine/kernel/index.js'
 import { scenario, type Scenario, type ScenarioOptions, services } from '../../../runs/scenario/index.js'
 import { withNeighbours } from '../machine/addresses.js'
 import { Program, type Running } from '../machine/program.js'
@@ -17,6 +17,7 @@ import { projectOfGo, stampOf } from '../go/sources.js'
 import { TEST_DEFAULTS, type TestParameters } from '../go/tests/parameters.js'
 import { Go } from '../go/toolchain.js'
 import { TestRun } from '../go/tests/test-run.js'
+import { hosting } from '../../plug-in.js'
 
 /**
  * Returns the scenario that runs one test of the package in this folder.

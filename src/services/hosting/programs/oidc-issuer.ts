@@ -8,11 +8,12 @@ import {
   verify,
 } from 'node:crypto'
 import { InputError, isObject, refuseUnknownFields, shown } from '../../../engine/input/index.js'
-import { hosting, type HostEnv, type ProcessFactory } from '../../../engine/kernel/index.js'
+import type { HostEnv, ProcessFactory } from '../../../engine/kernel/index.js'
 import { Program } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
 import { inverse, toBytes } from '../node/stand-ins/algorithms.js'
 import { serve, type StubRequest, type StubResponse } from './stub.js'
+import { hosting } from '../../plug-in.js'
 
 type Claims = Readonly<Record<string, unknown>>
 

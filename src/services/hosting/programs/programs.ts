@@ -1,6 +1,6 @@
 import type { Makes } from '../../../runs/scenario/types.js'
 import { InputError, refuseUnknownFields } from '../../../engine/input/index.js'
-import { hosting, type HostEnv, type ProcessFactory } from '../../../engine/kernel/index.js'
+import type { HostEnv, ProcessFactory } from '../../../engine/kernel/index.js'
 import { services, type Servers } from '../../../runs/scenario/index.js'
 import { callersFolder } from '../../../tools/system/callers-folder.js'
 import { withNeighbours } from '../machine/addresses.js'
@@ -10,6 +10,7 @@ import { checkForward, optionsOfPrograms as known, prepared } from './options.js
 import { Program } from '../machine/program.js'
 import { refuseSecondCopy } from '../node/stand-ins/index.js'
 import { type SetUpStep, setUpOf, stepsOf } from './set-up.js'
+import { hosting } from '../../plug-in.js'
 
 /**
  * A program: its file, an object with its file and options, a program with several machines or versions, or another process, such as the result of `stub`.

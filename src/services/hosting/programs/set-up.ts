@@ -1,10 +1,11 @@
 import { InputError, refuseUnknownFields, shown } from '../../../engine/input/index.js'
-import { hosting, type HostEnv, type NodeId } from '../../../engine/kernel/index.js'
+import type { HostEnv, NodeId } from '../../../engine/kernel/index.js'
 import type { SetUp, SetUpStep as Step } from '../../../runs/scenario/set-up.js'
 import { type ProgramOptions } from '../machine/options.js'
 import { optionsOfPrograms, prepared } from './options.js'
 import { Program } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
+import { hosting } from '../../plug-in.js'
 
 /** A program that runs once before all runs, such as a migration: its file, or an object with its file and options. @public */
 export type SetUpStep =

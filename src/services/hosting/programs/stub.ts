@@ -1,9 +1,10 @@
 import http from 'node:http'
 import type { RunView } from '../../../checks/check/index.js'
 import { InputError, refuseUnknownFields, shown } from '../../../engine/input/index.js'
-import { hosting, type HostEnv, type ProcessFactory } from '../../../engine/kernel/index.js'
+import type { HostEnv, ProcessFactory } from '../../../engine/kernel/index.js'
 import { Program } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
+import { hosting } from '../../plug-in.js'
 
 /** A request that a stub has received. @public */
 export interface StubRequest {

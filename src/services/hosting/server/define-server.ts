@@ -1,10 +1,11 @@
 import { InputError, isObject, refuseUnknownFields, shown } from '../../../engine/input/index.js'
-import { hosting, type HostEnv, type Process, type ProcessFactory } from '../../../engine/kernel/index.js'
+import type { HostEnv, Process, ProcessFactory } from '../../../engine/kernel/index.js'
 import { type MessageFormat, withFormat } from '../../../engine/trace/message-format.js'
 import { amongNeighbours } from '../machine/addresses.js'
 import { callersFolder, located } from '../../../tools/system/callers-folder.js'
 import { checkedOptions, type ServerOption, type ServerOptions } from './option.js'
 import type { DataTables, ServerData } from './server-data.js'
+import { hosting } from '../../plug-in.js'
 
 /**
  * Everything that scenarios, the command and reports know about a kind of server.

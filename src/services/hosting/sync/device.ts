@@ -6,12 +6,12 @@ import {
   createProcess,
   DiskError,
   type HostEnv,
-  hosting,
   type ProcessFactory,
   RemoteError,
 } from '../../../engine/kernel/index.js'
 import { Program, type Running } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
+import { hosting } from '../../plug-in.js'
 
 export type Operation = { readonly f: 'change'; readonly value: string } | { readonly f: 'read' }
 

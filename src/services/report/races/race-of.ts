@@ -1,24 +1,24 @@
 import type { Violation } from '../../../checks/check/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import { nearest } from '../../../tools/report/html/page.js'
 import { namedOperations } from '../../../tools/report/operations.js'
-import { plain } from '../../../tools/report/values.js'
+import { plain, nearest } from '../../../tools/report/values.js'
 import { Wire } from '../wire/wire.js'
-import { type Race, raceIn } from './anomaly.js'
+import { raceIn } from './anomaly.js'
 import { Requests } from './requests.js'
 import { ERROR, type Unit, Units } from './units.js'
+import type { RaceStep, ShownRace } from '../../../tools/report/trace-reader.js'
+import type { Trace } from '../../../engine/trace/index.js'
 
 /** Returns the race between two requests that explains the violation of a run with a trace, if there is one. */
-export function raceOf({ trace, history, violations }: RunResult): Race | undefined {
-  if (trace === null)
-    throw new RangeError('the race of a run needs its trace: run(scenario, { seed, trace: true })')
+export function raceOf({ history, violations }: RunResult, trace: Trace): ShownRace | undefined {
   const [violation] = violations
   if (violation === undefined) return undefined
   const units = Units.in(trace, () => new Requests(trace, new Wire(trace)))
   if (units.length < 2 || isOtherError(violation, units)) return undefined
   const operations = namedOperations(history, violation).map(({ input }) => plain(input, LONGEST))
   const names = new Set(identifiersIn([violation.message.slice(0, LONGEST), ...operations].join(' ')))
-  return raceIn(units, (text) => identifiersIn(text).some((name) => names.has(name)), violation.message)
+  const race = raceIn(units, (text) => identifiersIn(text).some((name) => names.has(name)), violation.message)
+  return race && { ...race, steps: stepsOfRace(race.units) }
 }
 
 /** The number of characters of a violation or an operation that are searched for names. */
@@ -37,21 +37,11 @@ function isOtherError({ check, message }: Violation, units: readonly Unit[]): bo
   return !errors.some((error) => message.includes(error))
 }
 
-/** A statement of a race, as a report shows it. */
-interface RaceStep {
-  readonly at: number
-  readonly sql: string
-  /** Its result and how long it waited for a lock, or an empty text. */
-  readonly outcome: string
-  /** Which of the two requests it belongs to. */
-  readonly side: number
-}
-
 /** The largest number of statements to show. */
 const MOST = 24
 
 /** Returns the statements of both requests nearest to the second one, in the order in which the database answered. */
-export function stepsOfRace(units: readonly Unit[]): readonly RaceStep[] {
+function stepsOfRace(units: readonly Unit[]): readonly RaceStep[] {
   const { statements: changes } = units[1]
   const [first, last] = [changes[0].n, changes.at(-1)!.n]
   const all = units.flatMap(({ statements }, side) => statements.map((statement) => ({ statement, side })))

@@ -1,7 +1,12 @@
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import type { Requests } from './requests.js'
 import { brief } from '../../../tools/report/values.js'
-import { type Access, footprintOf, type NotedStatement, sqlOf } from '../../hosting/server/checks/sql/footprint.js'
+import {
+  type Access,
+  footprintOf,
+  type NotedStatement,
+  sqlOf,
+} from '../../hosting/server/checks/sql/footprint.js'
 
 /** A statement, in the order in which the database answered. */
 export interface Statement {

@@ -7,6 +7,7 @@ import type { Dependency, Survey } from './survey.js'
 import type { Plan } from '../../../runs/run/plan.js'
 import { swarm } from '../../../runs/run/strategies/scheduled.js'
 import type { Strategy } from '../../../runs/run/strategies/strategy.js'
+import { fullSurveyOf, surveyOf } from './survey-run.js'
 
 interface Kind {
   /** Returns the servers that it can strike, each with a dependant if it needs one. */
@@ -116,9 +117,11 @@ export const incidentsBy = (
   kindsOf?: (parts: ScenarioOptions) => readonly Kind[],
 ): Strategy => ({
   name: 'incidents',
-  needsSurvey: kindsOf === undefined ? true : 'full',
+  prepare: async (subject) => ({
+    observed: await (kindsOf === undefined ? surveyOf : fullSurveyOf)(subject),
+  }),
   plan(seed, site) {
-    const { parts, survey } = site
+    const [{ parts }, survey] = [site, site.observed as Survey | undefined]
     const kinds = (kindsOf?.(parts) ?? KINDS).filter(
       ({ targets }) => survey !== undefined && targets(survey).length > 0,
     )

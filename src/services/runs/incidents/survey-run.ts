@@ -2,12 +2,14 @@ import type { Fault } from '../../../engine/faults/index.js'
 import { isHosting } from '../../../engine/kernel/index.js'
 import { onceForSubject } from '../../../runs/run/once-for-subject.js'
 import { drawPlan, type Plan } from '../../../runs/run/plan.js'
-import { simulate, type Subject, subjectOf } from '../../../runs/run/simulate.js'
+import { simulate } from '../../../runs/run/simulate.js'
 import { burst, interlude } from './crowd.js'
 import { SECOND, usualStart } from './incidents.js'
 import { canBeCrowded, SLOW, slowness, WAVES } from './load.js'
 import { namedKindsOf } from './named.js'
 import { type Dependency, IDLE, type Survey } from './survey.js'
+import { type Subject, subjectOf } from '../../../runs/run/subject.js'
+import { observedIn } from '../observed.js'
 
 /** Runs the operations of seed 0 without faults and checks. Returns undefined if the servers are no programs. */
 export const surveyOf = onceForSubject(async (subject): Promise<Survey | undefined> => {
@@ -28,7 +30,7 @@ export const fullSurveyOf = onceForSubject(async (subject): Promise<Survey | und
 
 async function observe(subject: Subject, plan: Plan): Promise<Survey> {
   const unchecked = { ...subject, parts: { ...subject.parts, checks: [], sometimes: [], story: undefined } }
-  return (await simulate(unchecked, plan, 0, { quiet: true, surveys: true })).survey!
+  return observedIn(await simulate(unchecked, plan, 0, { quiet: true, observes: 'survey' })).survey!
 }
 
 /** The time in which a pool opens its connections to a slow server, ms. */

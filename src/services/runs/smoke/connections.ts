@@ -2,8 +2,9 @@ import { PROGRAM_RECORD, type ProgramRecord } from './expectations.js'
 import { type SimNode, toMillis, type World } from '../../../engine/kernel/index.js'
 import { type CallCounter, http2Format } from '../../../engine/trace/message-format.js'
 import { HttpStream } from './http-stream.js'
-import { READ, ReasonCounts, reasonOf } from './reasons.js'
-import { AnswerCounts, routeOf, type Traffic } from './traffic.js'
+import { READ, reasonOf } from './reasons.js'
+import { routeOf } from './traffic.js'
+import { type Traffic, AnswerCounts, ReasonCounts } from '../../../runs/run/traffic.js'
 
 /** A message of a simulated TCP connection. */
 interface Segment {

@@ -1,21 +1,7 @@
-/** The answers of one server with one status from 500 on, and one body. */
-export interface Reason {
-  readonly server: string
-  readonly status: number
-  readonly body: string
-  readonly times: number
-}
-
 /** The number of bytes of a body that are read. Error pages begin with a long head. */
 export const READ = 4096
 /** The longest text of a reason, in characters. */
 const LONGEST = 200
-/** The largest number of reasons that a run counts, and of the most frequent ones that a result keeps. */
-const COUNTED = 1000
-const KEPT = 50
-
-/** Matches a word with a digit, such as an id or a part of a time. */
-const VALUE = /((?<![\w-])(?=[\w-]*\d)[\w-]+|\*)/
 
 /** Returns the beginning of a body as one line. Of an HTML page it returns the visible text, and of a stack trace the message. */
 export function reasonOf(bytes: string): string {
@@ -52,31 +38,4 @@ function textOfPage(page: string): string {
     .replace(/<br>/gi, '\n')
     .replace(/<[^<>]*>/g, ' ')
     .replace(/&#?\w+;/g, (entity) => ENTITIES[entity] ?? entity)
-}
-
-/** Counts the bodies of server errors. Bodies that differ only in words with digits count as one, with `*` for the words that differ. */
-export class ReasonCounts {
-  private readonly byKey = new Map<string, Reason>()
-
-  constructor(reasons: readonly Reason[] = []) {
-    for (const reason of reasons) this.add(reason)
-  }
-
-  add(reason: Reason): void {
-    const parts = reason.body.split(VALUE)
-    const key = JSON.stringify([reason.server, reason.status, parts.filter((_, i) => i % 2 === 0)])
-    const known = this.byKey.get(key)
-    if (known === undefined) {
-      if (this.byKey.size < COUNTED) this.byKey.set(key, reason)
-      return
-    }
-    const merged = known.body.split(VALUE).map((part, i) => (part === parts[i] ? part : '*'))
-    this.byKey.set(key, { ...known, body: merged.join(''), times: known.times + reason.times })
-  }
-
-  /** Returns the field of a `Traffic`. */
-  field(): { readonly reasons?: readonly Reason[] } {
-    const reasons = [...this.byKey.keys()].sort().map((key) => this.byKey.get(key)!)
-    return reasons.length === 0 ? {} : { reasons: reasons.sort((a, b) => b.times - a.times).slice(0, KEPT) }
-  }
 }

@@ -1,7 +1,8 @@
 import { statusOf } from '../../../checks/check/confirmed.js'
 import { showValue } from '../../../checks/check/values.js'
 import type { Operation } from '../../../checks/history/index.js'
-import { OTHER_ROUTES, type RouteAnswers, statusesText, type Traffic } from './traffic.js'
+import { statusesText } from './traffic.js'
+import { type Traffic, type RouteAnswers, OTHER_ROUTES } from '../../../runs/run/traffic.js'
 
 /** A reason why the smoke test does not pass. */
 export interface Problem {

@@ -1,4 +1,4 @@
-import { LimitError, toMillis, type World } from '../../../engine/kernel/index.js'
+import { toMillis, type World } from '../../../engine/kernel/index.js'
 import type { ClientDriver } from '../../../runs/run/client-driver.js'
 import { operationsByClient, type Plan, type PlannedOperation } from '../../../runs/run/plan.js'
 import type { SmokeTest } from './smoke-test.js'
@@ -38,7 +38,8 @@ export async function runUntilSettled(
     }
   } catch (error) {
     // The limits of the scenario are meant for its own duration. The test is judged by what has happened so far.
-    if (!(error instanceof LimitError)) throw error
+    // The world may belong to the CommonJS copy of the library, which has its own class.
+    if ((error as Error).name !== 'LimitError') throw error
   }
 }
 

@@ -2,56 +2,34 @@ import { expectationsOf } from './expectations.js'
 import { isHosting } from '../../../engine/kernel/index.js'
 import { drawPlan, fieldsOf, planOf } from '../../../runs/run/plan.js'
 import { run } from '../../../runs/run/run.js'
-import type { RunResult } from '../../../runs/run/run-result.js'
-import { subjectOf } from '../../../runs/run/simulate.js'
+import type { RunResult, SmokeResult } from '../../../runs/run/run-result.js'
 import { Requests, statusesOf } from './requests.js'
-import type { Traffic } from './traffic.js'
-import type { Mutant, Parameters, Scenario } from '../../../runs/scenario/index.js'
+import type { Mutant, Scenario } from '../../../runs/scenario/index.js'
+import type { Subject } from '../../../runs/run/subject.js'
+import { observedIn } from '../observed.js'
 
-/** The result of the run without faults with which a campaign of programs begins. @public */
-export interface SmokeResult {
-  /** `skipped` if the scenario has `smokeTest({ skip: true })`. */
-  readonly verdict: 'pass' | 'fail' | 'undecided' | 'skipped'
-  /** The reason why it did not pass, in several lines, with the last output of programs. */
-  readonly message?: string
-  /** Whether the programs do so little that no seed was run. */
-  readonly endsCampaign: boolean
-  /** Sentences about parts of the system that the campaign tests little or not at all. */
-  readonly warnings: readonly string[]
-  /** The servers that have answered only before the first request of a client. @internal */
-  readonly usedOnlyAtStart?: readonly string[]
-  readonly traffic?: Traffic
-  /** The run with its last events, if it did not pass. `failureOf` makes its failure file. */
-  readonly run?: RunResult
-}
-
-/**
- * Runs the requests of seed 0 without faults, and judges whether the programs start and answer. Returns undefined for a scenario without
- * programs.
- *
- * @throws InputError for an invalid parameter
- * @internal
- */
-export async function runSmokeTest(
-  scenario: Scenario,
-  options: { readonly parameters?: Parameters; readonly mutant?: Mutant } = {},
-): Promise<SmokeResult | undefined> {
-  const { parts, parameters, mutant } = subjectOf(scenario, options)
+/** Runs the requests of seed 0 without faults, and judges whether the programs start and answer. */
+export async function runSmokeTest({
+  scenario,
+  parts,
+  parameters,
+  mutant,
+}: Subject): Promise<SmokeResult | undefined> {
   // The workload of a story may need what the story prepares.
   if (!isHosting(parts.servers.process) || parts.story !== undefined) return undefined
   if (expectationsOf(parts.checks).skip) return { verdict: 'skipped', endsCampaign: false, warnings: [] }
   const plan = planOf({ ...fieldsOf(drawPlan({ ...parts, faults: [] }, 0)), smoke: true, splits: [] })
   const kept = { trace: true, traceAround: [Infinity], quiet: true, ...(mutant && { mutant }) }
   const result = await run(scenario, { seed: 0, parameters, plan, ...kept })
-  const { verdict, violations, undecided, smoke, traffic } = result
-  const found = { verdict, ...smoke!, traffic: traffic! }
+  const { verdict, violations, undecided, traffic } = result
+  const found = { verdict, ...observedIn(result).smoke!, traffic: traffic! }
   if (verdict === 'pass') return found
   return { ...found, message: violations[0]?.message ?? undecided.join('\n'), run: result }
 }
 
 /**
  * Returns whether the programs of a run seem to have done nothing: `wholly` if no request succeeded, `partly` if a route had no success or a
- * server had no request. Faults may be the reason. @internal
+ * server had no request. Faults may be the reason.
  */
 export function looksEmpty(
   scenario: Scenario,
@@ -70,8 +48,6 @@ export function looksEmpty(
 /**
  * Returns whether programs without clients have done their work in a run with written faults. Such a program is often a test that expects these
  * faults, so the rules of the smoke test judge the plan of the run.
- *
- * @internal
  */
 export async function worksAsScripted(
   { scenario, mutant }: { readonly scenario: Scenario; readonly mutant?: Mutant | undefined },

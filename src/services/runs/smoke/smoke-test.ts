@@ -3,11 +3,11 @@ import { expectationsOf, SMOKE_TEST, type SmokeTestOptions } from './expectation
 import type { HistoryRecorder } from '../../../checks/history/index.js'
 import { type SimNode, toMillis, type World } from '../../../engine/kernel/index.js'
 import { type Connections, isPassive, recordOf } from './connections.js'
-import type { Traffic } from './traffic.js'
 import { clusterOf } from '../../../engine/kernel/member-state.js'
 import type { ScenarioOptions } from '../../../runs/scenario/index.js'
 import { Obstacles } from './obstacles.js'
 import { listed, type Problem, Requests, statusesOf } from './requests.js'
+import type { Traffic } from '../../../runs/run/traffic.js'
 
 /** The findings of the smoke test in addition to its verdict. */
 export interface SmokeFindings {

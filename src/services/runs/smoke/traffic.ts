@@ -1,40 +1,4 @@
-import { ReasonCounts } from './reasons.js'
-
-/** The answers of one server to the HTTP requests of one route. @public */
-export interface RouteAnswers {
-  readonly server: string
-  /** The method and the path without its query. Parts of the path that contain a digit are replaced: `GET /v1/orders/:id`. */
-  readonly route: string
-  /** Whether clients or other servers sent the requests. */
-  readonly from: 'clients' | 'servers'
-  /** The number of answers by status. `none` counts the requests without an answer. */
-  readonly statuses: Readonly<Record<string, number>>
-}
-
-/** The requests and answers of a run or a campaign of programs. @public */
-export interface Traffic {
-  readonly answers: readonly RouteAnswers[]
-  /**
-   * The bodies of HTTP/1 answers with a status from 500 on, the most frequent first: at most 50, each of at most 200 characters. `*` stands for a word
-   * with a digit that differs between the answers. Absent if there are none.
-   */
-  readonly reasons?: readonly {
-    readonly server: string
-    readonly status: number
-    readonly body: string
-    readonly times: number
-  }[]
-  /** The servers that no request reached. A program without a port is listed if it never connected to another node. */
-  readonly unreached: readonly string[]
-  /** The number of runs in which the last answer of every client was a status from 500 on, and the client accepted it. Absent if 0. */
-  readonly endedInErrors?: number
-}
-
-/** The largest number of routes of one server that are counted separately. */
-const MOST_ROUTES = 25
-
-/** The route under which all further routes of a server are counted. */
-export const OTHER_ROUTES = 'other routes'
+import type { RouteAnswers } from '../../../runs/run/traffic.js'
 
 /** Returns the route of a request line, such as `GET /orders/7?all HTTP/1.1`. */
 export function routeOf(line: string): string {
@@ -46,43 +10,6 @@ export function routeOf(line: string): string {
 
 /** Parts of a path that are no identifiers although they contain a digit. */
 const NAME = /^(v\d+(\.\d+|(alpha|beta)\d)?|oauth2|2fa|s3|i18n)$/
-
-/** Counts answers by server, route and status. */
-export class AnswerCounts {
-  private readonly bySource = new Map<string, Map<string, RouteAnswers>>()
-
-  add({ server, route, from, statuses }: RouteAnswers): void {
-    const source = `${from} ${server}`
-    const routes = this.bySource.get(source) ?? new Map<string, RouteAnswers>()
-    this.bySource.set(source, routes)
-    const counted = routes.has(route) || routes.size < MOST_ROUTES ? route : OTHER_ROUTES
-    const sums = { ...routes.get(counted)?.statuses }
-    for (const [status, times] of Object.entries(statuses)) sums[status] = (sums[status] ?? 0) + times
-    routes.set(counted, { server, route: counted, from, statuses: sums })
-  }
-
-  /** Returns the counts, those of clients first, sorted by server and route. */
-  list(): RouteAnswers[] {
-    const sorted = <T>(map: ReadonlyMap<string, T>): T[] => [...map.keys()].sort().map((key) => map.get(key)!)
-    return sorted(this.bySource).flatMap(sorted)
-  }
-}
-
-/** Adds the traffic of a run to that of earlier runs. */
-export function addTraffic(sum: Traffic | undefined, more: Traffic): Traffic {
-  if (sum === undefined) return more
-  const counts = new AnswerCounts()
-  for (const answers of [...sum.answers, ...more.answers]) counts.add(answers)
-  const unreached = sum.unreached.filter((id) => more.unreached.includes(id))
-  const endedInErrors = (sum.endedInErrors ?? 0) + (more.endedInErrors ?? 0)
-  const reasons = new ReasonCounts([...(sum.reasons ?? []), ...(more.reasons ?? [])])
-  return {
-    answers: counts.list(),
-    ...reasons.field(),
-    unreached,
-    ...(endedInErrors > 0 && { endedInErrors }),
-  }
-}
 
 /** Formats the answers of a route: `200 ×14, 503 ×2, none ×1`. */
 export function statusesText({ statuses }: RouteAnswers): string {

@@ -8,7 +8,6 @@ import { RandomStreams } from 'seedbed/kernel'
 import { type RealNode, startNode } from 'seedbed/real'
 import { clientIds, drawPlan, serverIds } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { hostsPrograms } from '../../../runs/run/programs.js'
 import { errorText } from '../../files/error-text.js'
 import { quoted, quotedPath } from '../../files/quoted.js'
 import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
@@ -17,6 +16,7 @@ import { exclude } from '../options.js'
 import { print, printNote } from '../output/print.js'
 import { loadParts, type Source } from './parts.js'
 import { freePorts, ServerProcess } from './server-process.js'
+import { hostingOf } from '../../../runs/run/hosting.js'
 
 export interface RealArguments extends Source {
   readonly seed: number
@@ -37,7 +37,7 @@ export async function runWorkload(name: string, options: RealArguments): Promise
   if (options.only !== undefined && options.lab === undefined) throw new InputError('--only', 'needs --lab')
   assertWritableFile(options.history, '--history')
   const parts = await loadParts(name, options)
-  if (hostsPrograms(parts) || parts.clients === undefined)
+  if (hostingOf(parts).isIsolated || parts.clients === undefined)
     throw new InputError(
       'scenario',
       `${name} has ${parts.clients ? 'programs' : 'no clients'}; expected servers and clients that use Env`,

@@ -1,7 +1,7 @@
 import inspector from 'node:inspector'
 import type { TraceEvent } from 'seedbed/trace'
 import { InputError, shown } from '../../../engine/input/index.js'
-import type { OnStep } from '../../../runs/run/inspection.js'
+import type { OnStep } from '../../../runs/run/simulation-options.js'
 
 /** Programs get other versions of these. */
 const { open, url } = inspector

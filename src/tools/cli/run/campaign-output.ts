@@ -23,14 +23,14 @@ import { label } from '../output/layout.js'
 import { colour, jsonText } from '../output/print.js'
 import { amount, count, table, wrapped } from '../output/table.js'
 import { depthLines } from './depth-output.js'
-import { findingLines, findingsJson, findingsVerdict } from '../../../services/cli/run/findings-output.js'
 import { causeLines, causesJson, kindLines, kindsJson } from './kinds-output.js'
-import { outageLines } from '../../../services/cli/run/outages.js'
 import type { Job } from './prepare.js'
 import { reasonLines, smokeFailureLines, smokeJson } from './smoke-test.js'
 import { checkWarnings } from '../../campaign/warnings.js'
-import { answerLines, warningLines, trafficLines } from '../../../services/cli/run/traffic-output.js'
 import { withRelativePaths } from '../../files/relative-paths.js'
+import { trafficLines, warningLines } from './warning-lines.js'
+import { extension } from '../extension.js'
+import type { KeptOutage } from '../../campaign/findings.js'
 
 /** A judgement with the results of the command's further work. */
 export interface Shown extends Judgement {
@@ -122,7 +122,7 @@ export function campaignJson(job: Job, shown: Shown): string {
       return { seed, check, kind, message, at, node, place, stack, ...keptJson(kept(seed, digest)) }
     }),
     kinds: kindsJson(result),
-    ...(shown.findings && findingsJson(shown.findings, exampleOf)),
+    ...(shown.findings && extension()?.findingsJson(shown.findings, exampleOf)),
     ...(causes && { causes: causesJson(causes) }),
     ...(open.length > 0 && {
       reasons: open.map(({ seed, digest, undecided: [reason] }) => ({
@@ -163,6 +163,8 @@ export function campaignText(job: Job, shown: Shown): string {
   return lines.filter((line, i) => line !== '' || lines[i - 1]).join('\n')
 }
 
+const outageLines = (outages: readonly KeptOutage[]): string[] => extension()?.outageLines(outages) ?? []
+
 function statisticLines(job: Job, { result, outages, verdict, addition }: Shown): string[] {
   const states = Object.entries(result.reached)
   return [
@@ -171,7 +173,7 @@ function statisticLines(job: Job, { result, outages, verdict, addition }: Shown)
     ...(result.thrown.length > 0 ? ['', thrownTable(result.thrown)] : []),
     ...(states.length > 0 ? ['', table(['state reached', 'in runs'], states)] : []),
     ...strategyLines(result),
-    ...answerLines(result.traffic),
+    ...(extension()?.answerLines(result.traffic) ?? []),
     '',
     ...operationsLines(result.operations, result.traffic),
     `${label('digests')}${result.digests}`,
@@ -188,7 +190,9 @@ function violationsOf(job: Job, shown: Shown): string[] {
     failures: result.failures.filter(({ digest }) => digest !== smoke?.run?.digest),
   }
   return [
-    ...(findings ? findingLines(findings, found.exampleOf, worst) : kindLines(job, ofSeeds, found, worst)),
+    ...(findings
+      ? extension()!.findingLines(findings, found.exampleOf, worst)
+      : kindLines(job, ofSeeds, found, worst)),
     ...causeLines(result, shown.causes, found),
     ...(worst === undefined ? firstFailure(ofSeeds) : ['', ...keptLines(worst)]),
     ...(smoke === undefined ? [] : ['', ...smokeFailureLines(smoke)]),
@@ -302,7 +306,7 @@ function verdictLine(job: Job, shown: Shown): string {
   const parts = [
     `${count(passed)} of ${count(runs)} runs passed`,
     ...(failed > 0 ? [`${count(failed)} failed`] : []),
-    ...findingsVerdict(shown.findings),
+    ...(extension()?.findingsVerdict(shown.findings) ?? []),
     ...(undecided > 0 ? [`${count(undecided)} undecided`] : []),
     ...(missing > 0 ? [`${missing} ${missing === 1 ? 'state' : 'states'} never reached`] : []),
     ...(idle > 0 ? [`${idle} ${idle === 1 ? 'check' : 'checks'} had nothing to judge`] : []),

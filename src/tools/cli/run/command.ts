@@ -1,15 +1,23 @@
 import { Command } from 'commander'
 import type { Shard } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { DEFAULT_SEEDS, hasOutages } from '../../campaign/job.js'
-import { MOST_WORKERS, optimiseLater, saveBackgroundWork } from '../../campaign/threads/engine-settings.js'
+import { hasOutages } from '../../campaign/job.js'
+import { optimiseLater, saveBackgroundWork } from '../../campaign/threads/engine-settings.js'
 import { type Reference, FAILURES } from '../../files/reference.js'
-import { junitOption, statsOption } from '../campaign-options.js'
+import {
+  junitOption,
+  statsOption,
+  campaignOption,
+  refuseIdleLimit,
+  settingsByFlag,
+  withSettings,
+} from '../campaign-options.js'
 import type { Exit } from '../exit-code.js'
 import { budget, exclude, exportFile, pair, wholeNumber } from '../options.js'
 import { QUEUE_VARIABLE, queueAddress } from '../queue/address.js'
 import type { Seeds } from './many.js'
 import type { RunArguments } from './prepare.js'
+import { DEFAULT_SEEDS } from '../../campaign/declared-options.js'
 
 /** The default number of events to list. Most runs have fewer. */
 const LISTED = 1000
@@ -41,17 +49,13 @@ Each failure is written to a file as soon as it is found. \`seedbed replay <file
 each kind is also shrunk, into a second file. A campaign of programs lists each distinct cause once, the worst first.`
 
 export function runCommand(done: (exit: Exit) => void): Command {
-  return new Command('run')
+  const command = new Command('run')
     .description('run a scenario with one or many seeds')
     .argument('<scenario>', 'the name of a scenario, or the path of a .ts or .js file that exports one')
     .option('--seed <n>', 'run only this seed', wholeNumber('--seed', 0, LARGEST_SEED))
-    .option(
-      '--seeds <n>',
-      `number of seeds, or auto: a fixed amount of work (default: auto; ${DEFAULT_SEEDS} with --shard; as many as --budget allows)`,
-      (text) => (text === 'auto' ? text : wholeNumber('--seeds', 1, 1e9)(text)),
-    )
-    .option('--from <n>', 'the first seed (default: 0)', wholeNumber('--from', 0, LARGEST_SEED - 1e9))
-    .option('--workers <n>', 'number of threads', wholeNumber('--workers', 1, MOST_WORKERS))
+    .addOption(campaignOption('seeds'))
+    .addOption(campaignOption('from').argParser(wholeNumber('--from', 0, LARGEST_SEED - 1e9)))
+    .addOption(campaignOption('workers'))
     .option('--strategy <name>', 'strategy that generates faults and message order', 'portfolio')
     .option('--shard <i/n>', 'run only one of n parts of the seeds and outages, such as 2/5')
     .option('--budget <time>', 'time limit, such as 30s or 5m', budget('--budget'))
@@ -90,18 +94,10 @@ export function runCommand(done: (exit: Exit) => void): Command {
       `list the last n events of one run as text (default: ${LISTED})`,
       wholeNumber('--trace', 1, 10_000_000),
     )
-    .option('--no-outages', 'skip the standard outages, which campaigns of programs run before seed 0')
-    .option('--no-shrink', 'do not shrink failures')
-    .option(
-      '--shrink-for <time>',
-      'time limit for shrinking failures, such as 30s or 5m (default: a fixed amount of work, the same on every machine)',
-      budget('--shrink-for'),
-    )
+    .addOption(campaignOption('outages'))
+  return withSettings(command)
     .option('--causes', 'repeat the runs to group the failures by the code that probably causes them')
-    .option(
-      '--accepted <file>',
-      'the file with accepted causes of failures of programs (default: <name>.accepted-causes.txt beside the scenario)',
-    )
+    .addOption(campaignOption('accepted'))
     .option('--accept', 'add the causes of this campaign to that file')
     .option('--bail', 'stop after the first seed that does not pass')
     .option('--verify', 'run each seed twice and report differences')
@@ -189,7 +185,7 @@ function refuseConflicts(options: RunArguments): void {
   if (trace !== undefined && seed === undefined)
     throw new InputError('--trace', 'it lists the events of one run; give --seed as well')
   exclude(options.json, '--json, which prints one object', { trace })
-  const { report, history, metrics, traces, shrinkFor } = options
+  const { report, history, metrics, traces } = options
   const outputs = {
     report,
     junit: options.junit,
@@ -200,9 +196,9 @@ function refuseConflicts(options: RunArguments): void {
     export: options.export,
     trace,
   }
-  exclude(verify, '--verify', { ...ofCampaigns, ...outputs, 'shrink-for': shrinkFor })
+  exclude(verify, '--verify', { ...ofCampaigns, ...outputs, ...settingsByFlag(options) })
   exclude(bail, '--bail, which stops at the first failure', { causes, accept })
-  exclude(!options.shrink, '--no-shrink', { 'shrink-for': shrinkFor })
+  refuseIdleLimit(options)
 }
 
 async function readShard(text: string): Promise<Shard> {

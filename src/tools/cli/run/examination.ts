@@ -7,6 +7,7 @@ import { filesIn } from '../files/keep-failures.js'
 import { announceFailure } from '../supervised/known.js'
 import { watched, watchThisThread } from '../threads/watch.js'
 import type { Job } from './prepare.js'
+import { settingsIn } from '../../campaign/declared-options.js'
 
 class CommandSource extends ModuleSource {
   /** The thread of the command can load modules itself. */
@@ -22,7 +23,7 @@ export function examinationOf(
   listener: Listener = {},
   workers = 1,
 ): Examination {
-  const { scenario, mutant, subject, accepted, shrinkFor } = job
+  const { scenario, mutant, subject, accepted } = job
   const code = {
     scenario,
     parameters: subject.parameters,
@@ -31,7 +32,7 @@ export function examinationOf(
   }
   const source = new CommandSource(subject)
   return {
-    ...{ code, source, accepted, shrinkFor, signal },
+    ...{ ...settingsIn(job), code, source, accepted, signal },
     executor: new ThisMachine(code, source, workers, (work, isHere) => watched(subject, work, isHere)),
     isListed: subject.reference.name !== undefined,
     files: filesIn(job.out, subject.reference),

@@ -1,12 +1,10 @@
 import { run, type RunResult } from 'seedbed'
 import { summarize } from 'seedbed/search'
-import { hostsPrograms } from '../../../runs/run/programs.js'
 import { describeSkipped } from '../../../runs/scenario/index.js'
 import { reasonsOfRuns } from '../../../runs/search/verdict.js'
 import { judgeRun, type JudgedRun } from '../../campaign/judge-run.js'
 import type { Kept } from '../../campaign/kept.js'
 import { traceWidth } from '../../campaign/story-layout.js'
-import { sampled } from '../../../services/campaign/costly-package.js'
 import { cannotRun } from '../../files/bad-input.js'
 import { Exit } from '../exit-code.js'
 import { keptJson } from '../files/keep-failures.js'
@@ -32,8 +30,9 @@ import { printCostly, watchThisThread } from '../threads/watch.js'
 import { examinationOf } from './examination.js'
 import type { Job } from './prepare.js'
 import { reasonLines } from './smoke-test.js'
-import { trafficLines, warningLines } from '../../../services/cli/run/traffic-output.js'
 import { writeJunit } from './write-junit.js'
+import { trafficLines, warningLines } from './warning-lines.js'
+import { hooksOf } from '../../campaign/hooks.js'
 
 /** Runs one seed and prints all details. */
 export async function runOne(job: Job, seed: number): Promise<Exit> {
@@ -55,7 +54,7 @@ export async function runOne(job: Job, seed: number): Promise<Exit> {
     run(scenario, options)
       .catch(cannotRun(seed))
       .finally(() => watch(null))
-  const [found, costly] = hostsPrograms(scenario.options(parameters)) ? await sampled(runIt) : [await runIt()]
+  const [found, costly] = (await hooksOf({ scenario, parameters })?.sampled(runIt)) ?? [await runIt()]
   if (found.verdict !== 'fail') printCostly(costly, seed)
   if (job.trace !== undefined) await printTrace(found, job.trace)
   const wallMs = Math.round(performance.now() - begun)

@@ -2,14 +2,15 @@ import { resolve } from 'node:path'
 import type { Mutant, Scenario } from 'seedbed'
 import { strategyNamed } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { hostsPrograms } from '../../../runs/run/programs.js'
-import type { Accepted } from '../../../services/campaign/findings/findings.js'
 import { acceptedFileOf, checkAcceptedFile, readAcceptedCauses } from '../../files/accepted.js'
 import { parseRunnable, type Reference, FAILURES } from '../../files/reference.js'
 import { assertWritableFile, assertWritableFolder } from '../../files/write-whole.js'
 import { loadMutant } from '../../load/mutant.js'
 import { loadScenario, settings } from '../../load/scenario.js'
 import type { Subject } from '../../load/subject.js'
+import { hostingOf } from '../../../runs/run/hosting.js'
+import type { Accepted } from '../../campaign/findings.js'
+import { type Settings, settingsIn } from '../../campaign/declared-options.js'
 
 /** The files of one run for tools that watch live systems. */
 export interface ObservationFiles {
@@ -67,7 +68,7 @@ function junitFile(
 }
 
 /** A run or a campaign whose input has been checked. */
-export interface Job {
+export interface Job extends Settings {
   readonly hasPrograms: boolean
   readonly scenario: Scenario
   readonly subject: Subject
@@ -90,8 +91,6 @@ export interface Job {
   readonly exports: readonly string[]
   /** Whether to shrink the first failure of each kind. */
   readonly shrink: boolean
-  /** The time limit for shrinking, ms. Default: a limit of work. */
-  readonly shrinkFor: number | undefined
   /** Whether to stop after the first seed that does not pass. */
   readonly bail: boolean
   readonly json: boolean
@@ -141,7 +140,6 @@ export async function prepare(named: string | Reference, options: RunArguments):
     trace,
     set = {},
     shrink,
-    shrinkFor,
     bail = false,
     json = false,
   } = options
@@ -157,7 +155,7 @@ export async function prepare(named: string | Reference, options: RunArguments):
     throw new InputError('--around', 'it selects what the report shows; give --report as well')
   if (report !== undefined) assertWritableFile(report, '--report')
   if (history !== undefined) assertWritableFile(history, '--history')
-  const hasPrograms = hostsPrograms(scenario.options(parameters))
+  const hasPrograms = hostingOf(scenario.options(parameters)).isCostly
   const observations = observationFiles({ metrics, traces })
   return {
     scenario,
@@ -174,7 +172,7 @@ export async function prepare(named: string | Reference, options: RunArguments):
     exports: exportFiles(options),
     ...(trace !== undefined && { trace }),
     shrink: shrink && options.accept !== true,
-    shrinkFor,
+    ...settingsIn(options),
     bail,
     json,
     ...acceptedOf(reference, hasPrograms, options),
@@ -182,7 +180,7 @@ export async function prepare(named: string | Reference, options: RunArguments):
 }
 
 /** The options of `seedbed run`. */
-export interface RunArguments {
+export interface RunArguments extends Settings {
   readonly seed?: number
   readonly seeds?: number | 'auto'
   readonly from?: number
@@ -213,8 +211,6 @@ export interface RunArguments {
   readonly outages?: boolean
   /** False with `--no-shrink`. */
   readonly shrink: boolean
-  /** ms */
-  readonly shrinkFor?: number
   readonly bail?: boolean
   readonly accept?: boolean
   readonly accepted?: string

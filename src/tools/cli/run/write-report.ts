@@ -1,7 +1,6 @@
 import { run, type RunResult } from 'seedbed'
 import { campaignReport, runReport, type RunReportOptions } from 'seedbed/report'
 import type { RunSummary } from 'seedbed/search'
-import { runsOf } from '../../../services/campaign/findings/findings.js'
 import type { Judgement } from '../../campaign/judge.js'
 import type { Kept } from '../../campaign/kept.js'
 import { type Played, type RunInput, withStates } from '../../campaign/with-states.js'
@@ -9,9 +8,10 @@ import { quoted, quotedPath } from '../../files/quoted.js'
 import { writeReference } from '../../files/reference.js'
 import { writeWhole } from '../../files/write-whole.js'
 import { attemptLater } from '../files/unwritten.js'
-import { commandFor } from '../../../services/cli/maelstrom/command-line.js'
 import { studioFor } from '../studio/studio-page.js'
 import type { Job } from './prepare.js'
+import { runsOf } from '../../campaign/findings.js'
+import { extension } from '../extension.js'
 
 /** Returns the command that writes the report of one run again, from its failure file if there is one. */
 export function reportCommand(job: Job, seed: number, kept: Kept | undefined): string {
@@ -20,7 +20,7 @@ export function reportCommand(job: Job, seed: number, kept: Kept | undefined): s
   if (file !== undefined) return `npx seedbed replay ${quotedPath(file)} ${report}`
   const { reference, parameters, mutant, strategy } = job.subject
   if (reference.program !== undefined)
-    return commandFor(
+    return extension()!.commandFor(
       writeReference({ file: reference.program }, process.cwd()),
       parameters,
       `--seed ${seed} ${report}`,

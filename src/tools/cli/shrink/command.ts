@@ -2,6 +2,7 @@ import { Command, Option } from 'commander'
 import type { Exit } from '../exit-code.js'
 import { budget, wholeNumber } from '../options.js'
 import type { ShrinkArguments } from './shrink-file.js'
+import { campaignOption } from '../campaign-options.js'
 
 const help = `
 Examples:
@@ -28,7 +29,7 @@ export function shrinkCommand(done: (exit: Exit) => void): Command {
       'maximum number of runs (default: 3000, and without --shrink-for fewer if runs are long)',
       wholeNumber('--runs', 1, 1e9),
     )
-    .option('--shrink-for <time>', 'time limit, such as 30s or 5m (default: none)', budget('--shrink-for'))
+    .addOption(campaignOption('shrinkFor', 'time limit, such as 30s or 5m (default: none)'))
     .addOption(new Option('--budget <time>').argParser(budget('--budget')).conflicts('shrinkFor').hideHelp())
     .option('--json', 'print one JSON object')
     .addHelpText('after', help)

@@ -2,18 +2,20 @@ import type { Signal } from 'seedbed/search'
 import { macrotask } from '../../../engine/kernel/macrotask.js'
 import { Slots } from '../../campaign/threads/slots.js'
 import { type AskOptions, Thread } from '../../campaign/threads/thread.js'
-import type { Tasks } from '../worker.js'
+import type * as ofScenarios from './tasks.js'
 
-type NewsOf<Name extends keyof Tasks> =
-  Parameters<Tasks[Name]> extends [unknown, (news: infer News) => void, Signal] ? News : never
+type Task = (...given: never[]) => unknown
 
-export interface Threads {
+type NewsOf<One extends Task> =
+  Parameters<One> extends [unknown, (news: infer News) => void, Signal] ? News : never
+
+export interface Threads<Tasks extends Record<keyof Tasks, Task> = typeof ofScenarios> {
   readonly size: number
-  /** Does a task of `worker.ts` in a free thread. @throws InputError */
-  ask<Name extends keyof Tasks>(
+  /** Does a task in a free thread. @throws InputError */
+  ask<Name extends keyof Tasks & string>(
     name: Name,
-    task: Parameters<Tasks[Name]>[0],
-    options?: AskOptions<NewsOf<Name>>,
+    task: Parameters<Tasks[Name]>[0] & object,
+    options?: AskOptions<NewsOf<Tasks[Name]>>,
   ): Promise<Awaited<ReturnType<Tasks[Name]>>>
   destroy(): Promise<void>
 }
@@ -22,9 +24,14 @@ export interface Threads {
  * Starts worker threads. If an event blocks one of them, its task fails.
  *
  * @param where - says how the user finds the position of a blocked thread
+ * @param file - the built module that serves the tasks
  */
-export function startThreads(size: number, where?: (seed: number) => string): Threads {
-  const threads = Array.from({ length: size }, () => new Thread('cli/worker.js', where))
+export function startThreads<Tasks extends Record<keyof Tasks, Task> = typeof ofScenarios>(
+  size: number,
+  where?: (seed: number) => string,
+  file = 'cli/worker.js',
+): Threads<Tasks> {
+  const threads = Array.from({ length: size }, () => new Thread(file, where))
   const slots = new Slots([...threads])
   return {
     size,
@@ -37,7 +44,7 @@ export function startThreads(size: number, where?: (seed: number) => string): Th
 export const thisThread: Threads = {
   size: 1,
   async ask(name, task, { onNews = () => undefined, signal = { aborted: false } } = {}): Promise<never> {
-    const { tasks } = await import('../worker.js')
+    const tasks = await import('./tasks.js')
     // Let signals and timers be handled between tasks. A run with synchronous handlers never yields the thread.
     await macrotask()
     return (tasks[name] as (...given: unknown[]) => Promise<never>)(task, onNews, signal)

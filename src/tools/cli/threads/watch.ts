@@ -1,9 +1,9 @@
 import type { RunSeeds } from '../../campaign/executor.js'
-import type { CostlyPackage } from '../../../services/campaign/costly-package.js'
 import type { Subject } from '../../load/subject.js'
-import { commandFor } from '../../../services/cli/maelstrom/command-line.js'
 import { wholeNumber } from '../options.js'
 import { overdue, supervision } from '../supervised/supervision.js'
+import type { CostlyPackage } from '../../campaign/hooks.js'
+import { extension } from '../extension.js'
 
 const DEFAULT = 30_000
 const DAY = 86_400_000
@@ -54,7 +54,7 @@ export function watched({ reference, parameters }: Subject, runSeeds: RunSeeds, 
     const watching = watch(scenario, (seed) =>
       program === undefined
         ? `seedbed run ${scenario} --seed ${seed}`
-        : commandFor(program, parameters, `--seed ${seed}`),
+        : extension()!.commandFor(program, parameters, `--seed ${seed}`),
     )
     let ended = 0
     watching(seeds[0])

@@ -2,10 +2,10 @@ import type { Violation } from '../../../checks/check/index.js'
 import { Excerpt, type Trace } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { momentsOf } from '../html/focus.js'
-import { Wire } from '../../../services/report/wire/wire.js'
 import { Folding, type Limits } from './fold.js'
 import { type Past, pastOf } from './past.js'
 import { type Step, Steps } from './steps.js'
+import { wireOf, type Wire } from '../trace-reader.js'
 
 /** The steps that explain the violation of a run, and what is needed to describe them. */
 export interface Explanation {
@@ -33,7 +33,7 @@ const MOST_READ = 100_000
 export function stepsOf(result: RunResult): Pick<Explanation, 'trace' | 'wire' | 'run'> {
   const whole = wholeOf(result)
   const trace = whole.length > MOST_READ ? Excerpt.of(whole, momentsOf(result)) : whole
-  const wire = new Wire(trace)
+  const wire = wireOf(trace)
   return { trace, wire, run: new Steps(trace, wire, Boolean(result.plan.splits?.length)) }
 }
 

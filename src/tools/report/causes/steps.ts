@@ -1,9 +1,9 @@
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import type { Snapshot } from '../../../engine/trace/process-log.js'
 import { isOfConnection, messageContent, messageName, sentIn } from '../messages.js'
-import type { Wire } from '../../../services/report/wire/wire.js'
 import { type Change, changesOf } from './changes.js'
 import { LogEntries, type LogEntry } from './log-entries.js'
+import type { Wire } from '../trace-reader.js'
 
 /** A message between two steps. For a program, it is a whole request or answer, and not a segment. */
 export interface Message {

@@ -185,15 +185,3 @@ export function counted(count: number, thing: string): string {
 
 /** The script of a page with the picture of a run. The build compiles it from `src/tools/report/picture/main.ts`. */
 export const script = PICTURE_SCRIPT
-
-/** Returns the items nearest to a time, in their order. */
-export function nearest<Thing>(
-  things: readonly Thing[],
-  most: number,
-  distance: (thing: Thing) => number,
-): readonly Thing[] {
-  if (things.length <= most) return things
-  const distances = things.map(distance)
-  const farthest = Float64Array.from(distances).sort()[most - 1]
-  return things.filter((_, i) => distances[i] <= farthest).slice(0, most)
-}

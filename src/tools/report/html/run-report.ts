@@ -6,7 +6,6 @@ import {
   escape,
   faultsTable,
   grouped,
-  nearest,
   page,
   script,
   tile,
@@ -17,6 +16,7 @@ import { raceCard } from './race-card.js'
 import { leadsTo, stepsCard } from './steps-card.js'
 import { storyOf } from './story.js'
 import type { Story } from './story-data.js'
+import { nearest } from '../values.js'
 
 /** Returns the picture of one run, and its plan. The script of the page draws the picture. */
 export function runSection(result: RunResult, { command, around, studio }: RunReportOptions = {}): string {

@@ -1,7 +1,6 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import { brief } from '../values.js'
-import type { Race } from '../../../services/report/races/anomaly.js'
-import { raceOf, stepsOfRace } from '../../../services/report/races/race-of.js'
+import { raceOf, type ShownRace } from '../trace-reader.js'
 
 /** The width of the column with the time. */
 const TIME = 12
@@ -19,14 +18,14 @@ export function raceLines(result: RunResult, { width = 160 }: { readonly width?:
   return race === undefined ? [] : [race.text, ...sideBySide(race, width)]
 }
 
-function sideBySide({ units }: Race, width: number): string[] {
+function sideBySide({ units, steps }: ShownRace, width: number): string[] {
   const column = Math.floor((width - TIME - GAP) / 2)
   const line = (time: string, side: number, text: string): string =>
     `${time.padEnd(TIME)}${' '.repeat(side * (column + GAP))}${brief(text, column)}`
   const titles = units.map(({ title }) => brief(title, column).padEnd(column)).join(' '.repeat(GAP))
   return [
     `${' '.repeat(TIME)}${titles.trimEnd()}`,
-    ...stepsOfRace(units).flatMap(({ at, sql, outcome, side }) => [
+    ...steps.flatMap(({ at, sql, outcome, side }) => [
       line(`${at.toFixed(1).padStart(8)} ms`, side, sql),
       ...(outcome === '' ? [] : [line('', side, `→ ${outcome}`)]),
     ]),

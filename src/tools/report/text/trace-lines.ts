@@ -3,9 +3,9 @@ import { describeEffect, describeFault, type Fault } from '../../../engine/fault
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { brief } from '../values.js'
 import { isOfConnection, messageContent, messageName, sentIn, withoutMarkup } from '../messages.js'
-import { Wire } from '../../../services/report/wire/wire.js'
 import { keepingError, logSummary, logText } from './log-text.js'
 import { timesUpTo } from './times.js'
+import { wireOf, type Wire } from '../trace-reader.js'
 
 /** The layout of the lines in one list. */
 interface Layout {
@@ -209,7 +209,7 @@ export interface TraceLinesOptions {
 export function traceLines(trace: Trace | null, options: TraceLinesOptions = {}): string[] {
   if (trace === null)
     throw new RangeError('the events of a run need its trace: run(scenario, { seed, trace: true })')
-  const wire = new Wire(trace)
+  const wire = wireOf(trace)
   return lastLines(trace, options, (event) => eventText(event, trace, wire))
 }
 

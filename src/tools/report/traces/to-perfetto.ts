@@ -5,8 +5,8 @@ import { messageName } from '../messages.js'
 import { eventText, messageText } from '../text/trace-lines.js'
 import { brief, wellFormed } from '../values.js'
 import { wholeTrace } from '../../../engine/trace/whole-trace.js'
-import { Wire } from '../../../services/report/wire/wire.js'
 import { operationSpans } from './operation-spans.js'
+import { wireOf } from '../trace-reader.js'
 
 /** An event in Chrome's trace format. @public */
 export interface PerfettoEvent {
@@ -114,7 +114,7 @@ const NOTES = new Set<TraceEvent['kind']>(['note', 'log', 'drop', 'crash', 'exit
 
 /** Adds messages, and notes with everything else that takes no time. */
 function addMoments(trace: Trace, tracks: Tracks): void {
-  const wire = new Wire(trace)
+  const wire = wireOf(trace)
   /** The messages that each event sent or received. */
   const messages = new Map<number, Pick<PerfettoEvent, 'ph' | 'id' | 'bp'>[]>()
   const connect = (event: number, end: Pick<PerfettoEvent, 'ph' | 'id' | 'bp'>): void =>

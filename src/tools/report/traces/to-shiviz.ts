@@ -3,7 +3,7 @@ import type { TraceEvent } from '../../../engine/trace/index.js'
 import { eventText, messageText } from '../text/trace-lines.js'
 import { brief, wellFormed } from '../values.js'
 import { wholeTrace } from '../../../engine/trace/whole-trace.js'
-import { Wire } from '../../../services/report/wire/wire.js'
+import { wireOf } from '../trace-reader.js'
 
 /** Matches a line of the log. ShiViz requires the groups `host`, `clock` and `event`. */
 const PARSER = String.raw`(?<host>\S+) (?<clock>\{\S*\}) (?<event>.*)`
@@ -54,7 +54,7 @@ export function toShiViz(result: RunResult, { last = 2_000 }: ShiVizOptions = {}
 
 function linesOf(result: RunResult): Line[] {
   const trace = wholeTrace(result)
-  const wire = new Wire(trace)
+  const wire = wireOf(trace)
   const sent = new Map<number, string>()
   for (const event of trace) {
     const { kind, node, cause, payload } = event

@@ -2,9 +2,9 @@ import { at, callQuorum, nemesis, run, scenario, workloadOf } from 'seedbed'
 import { cutsOf } from 'seedbed/network'
 import { campaign, seedRunner } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
-import { subjectOf } from '../../../../src/runs/run/simulate.js'
 import { usageOf } from '../../../../src/runs/run/usage-run.js'
 import { furtherSeeds } from '../../../../src/runs/search/work.js'
+import { subjectOf } from '../../../../src/runs/run/subject.js'
 
 /** Clients write to a majority of three stores, which send each other nothing. */
 const stores = (more: object = {}) =>

@@ -8,7 +8,6 @@ import { judgeCampaign } from 'seedbed/campaign'
 import { holds, planFor } from 'seedbed/fast-check'
 import { campaign, type RunSummary, verifyRun } from 'seedbed/search'
 import { assertPasses } from 'seedbed/test'
-import { standIn } from '../../../../src/services/hosting/node/stand-ins/index.js'
 
 /** A server that sends itself one message. */
 const sending = (body: (env: Env) => unknown, checks: Check[] = []): Scenario =>
@@ -21,9 +20,6 @@ const sending = (body: (env: Env) => unknown, checks: Check[] = []): Scenario =>
     duration: 100,
     checks,
   })
-
-// This replaces the clocks and sources of randomness for good, as an earlier test of programs in the same process does.
-standIn()
 
 const { random } = Math
 const { now } = Date

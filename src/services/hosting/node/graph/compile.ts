@@ -5,7 +5,15 @@ import { withReports } from './branches.js'
 import { Cache, hashOf } from './cache.js'
 import { inSource, type Moved } from './layout.js'
 import { IMPORT, withImportVariable } from './lexer.js'
-import { inserted, isCounted, isOfPackage, originalColumn, type Shifts, shiftsOf, stepsIn } from '../../../../tools/system/loops.js'
+import {
+  inserted,
+  isCounted,
+  isOfPackage,
+  originalColumn,
+  type Shifts,
+  shiftsOf,
+  stepsIn,
+} from '../../../../tools/system/loops.js'
 import { nestBuildOf } from './nest-plugins.js'
 import { isTypeScript, packageOf, sourceOf } from './packages.js'
 import { fromEngine } from './syntax-errors.js'

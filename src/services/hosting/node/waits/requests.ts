@@ -1,5 +1,9 @@
 import { isCutOff, readHttp, startsHttp } from '../../../../engine/trace/http-format.js'
-import { type DecodedMessage, http2Format, type MessageFormat } from '../../../../engine/trace/message-format.js'
+import {
+  type DecodedMessage,
+  http2Format,
+  type MessageFormat,
+} from '../../../../engine/trace/message-format.js'
 import type { Cause } from './owners.js'
 import { type Piece, UNKNOWN } from './recorded-line.js'
 

@@ -1,5 +1,5 @@
 import { InputError, refuseUnknownFields, shown } from '../../../../engine/input/index.js'
-import { hosting, type HostEnv, type ProcessFactory } from '../../../../engine/kernel/index.js'
+import type { HostEnv, ProcessFactory } from '../../../../engine/kernel/index.js'
 import type { Servers } from '../../../../runs/scenario/index.js'
 import type { Makes } from '../../../../runs/scenario/types.js'
 import { isGo } from '../../go/load.js'
@@ -8,6 +8,7 @@ import type { ProgramOptions } from '../../machine/options.js'
 import { checkForward, optionsOfPrograms, prepared } from '../options.js'
 import { type ProgramFile, programs } from '../programs.js'
 import { Member } from './member.js'
+import { hosting } from '../../../plug-in.js'
 
 interface Peer {
   /** Its host name: n1, n2, … */

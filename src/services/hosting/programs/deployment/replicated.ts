@@ -1,11 +1,12 @@
 import { InputError, refuseUnknownFields, shown, unknownWord } from '../../../../engine/input/index.js'
-import { hosting, type HostEnv, type NodeId, type ProcessFactory } from '../../../../engine/kernel/index.js'
+import type { HostEnv, NodeId, ProcessFactory } from '../../../../engine/kernel/index.js'
 import { type ProgramOptions } from '../../machine/options.js'
 import { optionsOfPrograms, prepared } from '../options.js'
 import { Program, type Running } from '../../machine/program.js'
 import { inNode } from '../../node/runtime.js'
 import { Balancer } from './balancer.js'
 import { Rollout, STRATEGIES, type Deployed, type Release } from './rollout.js'
+import { hosting } from '../../../plug-in.js'
 
 /** A version of a program. @public */
 export interface ProgramVersion extends ProgramOptions {

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { builtPath, root } from '../../../scripts/entries.mjs'
-import { pathsBelow } from '../../host.js'
+import { builtPath, root } from '../scripts/entries.mjs'
+import { pathsBelow } from './host.js'
 
 const HISTORIES = [
   'atMostOnceAnswered',
@@ -34,14 +34,14 @@ const tests: Readonly<
     ['runs/run/monitors', 'ends the run where it is violated', 'invariant'],
     ['runs/run/record-invariant', 'ends the run where it is violated', 'recordInvariant'],
     ['runs/run/default-checks', 'is that it recovers', 'recovers'],
-    ['runs/search/smoke-test', 'ends a campaign with', 'smokeTest'],
   ],
+  runs: [['services/runs/smoke-test', 'ends a campaign with', 'smokeTest']],
   programs: [
-    ['hosting/programs/services', 'that ends after each start is in a restart loop', 'staysUp'],
-    ['hosting/programs/services', 'that does not answer a request is reported', 'answersEveryRequest'],
-    ['hosting/programs/deployment', 'fails with a kept seed', 'answersWithoutErrors'],
+    ['services/hosting/programs/services', 'that ends after each start is in a restart loop', 'staysUp'],
+    ['services/hosting/programs/services', 'that does not answer a request is reported', 'answersEveryRequest'],
+    ['services/hosting/programs/deployment', 'fails with a kept seed', 'answersWithoutErrors'],
   ],
-  server: [['hosting/server/checks', 'reports a confirmed key that the server lacks', 'keepsConfirmed']],
+  server: [['services/hosting/server/checks', 'reports a confirmed key that the server lacks', 'keepsConfirmed']],
   postgres: [
     [
       'postgres/test/rules',

@@ -234,7 +234,7 @@ describe('as in turmoil', () => {
     parameters: { syncs: true },
     build: ({ syncs }) => ({
       servers: programs(
-        { desk: '../../services/hosting/node/programs/ticket-desk.js' },
+        { desk: '../hosting/node/programs/ticket-desk.js' },
         { env: { SYNCS: syncs ? '1' : '' } },
       ),
       clients: callers(

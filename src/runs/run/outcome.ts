@@ -1,0 +1,37 @@
+import type { Fault } from '../../engine/faults/index.js'
+import { fieldsOf, type Installed, type Plan, planOf } from './plan.js'
+import type { RunResult } from './run-result.js'
+import { afterStory, type StoryEnd } from './story/plan-times.js'
+import type { Subject } from './subject.js'
+
+/** The result of a simulation, without the fields that identify the run. */
+export interface Outcome extends Omit<RunResult, 'scenario' | 'seed' | 'parameters' | 'plan'>, Installed {
+  /** The faults that were drawn during the run. */
+  readonly added?: readonly Fault[]
+  readonly storyEnd?: StoryEnd | undefined
+  readonly hasRealServers?: boolean
+}
+
+/** Returns the result of a run. Its plan has everything that was decided during the run. */
+export function resultOf(subject: Subject, plan: Plan, seed: number, outcome: Outcome): RunResult {
+  const { scenario, parameters, mutant } = subject
+  const { software, nodeDefaults, added = [], storyEnd, hasRealServers: _, ...rest } = outcome
+  const whole = completed(plan, added, {
+    ...(software && { software }),
+    ...(nodeDefaults && { nodeDefaults }),
+  })
+  return {
+    scenario: scenario.name,
+    seed,
+    parameters,
+    ...(mutant && { mutant: mutant.name }),
+    ...rest,
+    plan: storyEnd ? afterStory(whole, storyEnd, subject.parts) : whole,
+  }
+}
+
+function completed(plan: Plan, added: readonly Fault[], used: Installed): Plan {
+  const { live, ...fields } = fieldsOf(plan)
+  if (live === undefined && Object.keys(used).length === 0) return plan
+  return planOf({ ...fields, faults: [...fields.faults, ...added], ...used })
+}

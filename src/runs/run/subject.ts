@@ -1,0 +1,38 @@
+import { InputError } from '../../engine/input/index.js'
+import {
+  configure,
+  type Mutant,
+  mutated,
+  type Parameters,
+  type Scenario,
+  type ScenarioOptions,
+} from '../scenario/index.js'
+
+/** The subject of a run: a scenario with its parameters, its parts, and perhaps a mutant. */
+export interface Subject {
+  readonly scenario: Scenario
+  readonly parameters: Parameters
+  readonly mutant?: Mutant
+  readonly parts: ScenarioOptions
+}
+
+/** Creates the subject of a run. @throws InputError for an invalid parameter, or a mutant of another protocol */
+export function subjectOf(
+  scenario: Scenario,
+  options: { readonly parameters?: Parameters; readonly mutant?: Mutant },
+): Subject {
+  const { mutant } = options
+  const parameters = configure(scenario, options.parameters ?? {})
+  const parts = scenario.options(parameters)
+  if (mutant === undefined) return { scenario, parameters, parts }
+  return { scenario, parameters, mutant, parts: withMutant(parts, mutant, scenario.name) }
+}
+
+function withMutant(parts: ScenarioOptions, mutant: Mutant, scenario: string): ScenarioOptions {
+  try {
+    return mutated(parts, mutant)
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error
+    throw new InputError(`mutant "${mutant.name}" in "${scenario}"`, error.message)
+  }
+}

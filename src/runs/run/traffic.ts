@@ -1,0 +1,116 @@
+/** The counts of HTTP answers in the results of runs, and their sums in campaigns. */
+
+/** The answers of one server to the HTTP requests of one route. @public */
+export interface RouteAnswers {
+  readonly server: string
+  /** The method and the path without its query. Parts of the path that contain a digit are replaced: `GET /v1/orders/:id`. */
+  readonly route: string
+  /** Whether clients or other servers sent the requests. */
+  readonly from: 'clients' | 'servers'
+  /** The number of answers by status. `none` counts the requests without an answer. */
+  readonly statuses: Readonly<Record<string, number>>
+}
+
+/** The requests and answers of a run or a campaign of programs. @public */
+export interface Traffic {
+  readonly answers: readonly RouteAnswers[]
+  /**
+   * The bodies of HTTP/1 answers with a status from 500 on, the most frequent first: at most 50, each of at most 200 characters. `*` stands for a word
+   * with a digit that differs between the answers. Absent if there are none.
+   */
+  readonly reasons?: readonly {
+    readonly server: string
+    readonly status: number
+    readonly body: string
+    readonly times: number
+  }[]
+  /** The servers that no request reached. A program without a port is listed if it never connected to another node. */
+  readonly unreached: readonly string[]
+  /** The number of runs in which the last answer of every client was a status from 500 on, and the client accepted it. Absent if 0. */
+  readonly endedInErrors?: number
+}
+
+/** The largest number of routes of one server that are counted separately. */
+const MOST_ROUTES = 25
+
+/** The route under which all further routes of a server are counted. */
+export const OTHER_ROUTES = 'other routes'
+
+/** Counts answers by server, route and status. */
+export class AnswerCounts {
+  private readonly bySource = new Map<string, Map<string, RouteAnswers>>()
+
+  add({ server, route, from, statuses }: RouteAnswers): void {
+    const source = `${from} ${server}`
+    const routes = this.bySource.get(source) ?? new Map<string, RouteAnswers>()
+    this.bySource.set(source, routes)
+    const counted = routes.has(route) || routes.size < MOST_ROUTES ? route : OTHER_ROUTES
+    const sums = { ...routes.get(counted)?.statuses }
+    for (const [status, times] of Object.entries(statuses)) sums[status] = (sums[status] ?? 0) + times
+    routes.set(counted, { server, route: counted, from, statuses: sums })
+  }
+
+  /** Returns the counts, those of clients first, sorted by server and route. */
+  list(): RouteAnswers[] {
+    const sorted = <T>(map: ReadonlyMap<string, T>): T[] => [...map.keys()].sort().map((key) => map.get(key)!)
+    return sorted(this.bySource).flatMap(sorted)
+  }
+}
+
+/** Adds the traffic of a run to that of earlier runs. */
+export function addTraffic(sum: Traffic | undefined, more: Traffic): Traffic {
+  if (sum === undefined) return more
+  const counts = new AnswerCounts()
+  for (const answers of [...sum.answers, ...more.answers]) counts.add(answers)
+  const unreached = sum.unreached.filter((id) => more.unreached.includes(id))
+  const endedInErrors = (sum.endedInErrors ?? 0) + (more.endedInErrors ?? 0)
+  const reasons = new ReasonCounts([...(sum.reasons ?? []), ...(more.reasons ?? [])])
+  return {
+    answers: counts.list(),
+    ...reasons.field(),
+    unreached,
+    ...(endedInErrors > 0 && { endedInErrors }),
+  }
+}
+
+/** The answers of one server with one status from 500 on, and one body. */
+export interface Reason {
+  readonly server: string
+  readonly status: number
+  readonly body: string
+  readonly times: number
+}
+
+/** The largest number of reasons that a run counts, and of the most frequent ones that a result keeps. */
+const COUNTED = 1000
+const KEPT = 50
+
+/** Matches a word with a digit, such as an id or a part of a time. */
+const VALUE = /((?<![\w-])(?=[\w-]*\d)[\w-]+|\*)/
+
+/** Counts the bodies of server errors. Bodies that differ only in words with digits count as one, with `*` for the words that differ. */
+export class ReasonCounts {
+  private readonly byKey = new Map<string, Reason>()
+
+  constructor(reasons: readonly Reason[] = []) {
+    for (const reason of reasons) this.add(reason)
+  }
+
+  add(reason: Reason): void {
+    const parts = reason.body.split(VALUE)
+    const key = JSON.stringify([reason.server, reason.status, parts.filter((_, i) => i % 2 === 0)])
+    const known = this.byKey.get(key)
+    if (known === undefined) {
+      if (this.byKey.size < COUNTED) this.byKey.set(key, reason)
+      return
+    }
+    const merged = known.body.split(VALUE).map((part, i) => (part === parts[i] ? part : '*'))
+    this.byKey.set(key, { ...known, body: merged.join(''), times: known.times + reason.times })
+  }
+
+  /** Returns the field of a `Traffic`. */
+  field(): { readonly reasons?: readonly Reason[] } {
+    const reasons = [...this.byKey.keys()].sort().map((key) => this.byKey.get(key)!)
+    return reasons.length === 0 ? {} : { reasons: reasons.sort((a, b) => b.times - a.times).slice(0, KEPT) }
+  }
+}

@@ -1,0 +1,30 @@
+/** The run without faults with which a campaign of programs begins. Scenarios without programs have none. */
+import { hostingOf } from '../run/hosting.js'
+import type { RunResult, SmokeResult } from '../run/run-result.js'
+import { subjectOf } from '../run/subject.js'
+import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
+
+/** Runs the smoke test. @throws InputError for an invalid parameter @internal */
+export async function runSmokeTest(
+  scenario: Scenario,
+  options: { readonly parameters?: Parameters; readonly mutant?: Mutant } = {},
+): Promise<SmokeResult | undefined> {
+  const subject = subjectOf(scenario, options)
+  return hostingOf(subject.parts).smokeTest?.run(subject)
+}
+
+/** Returns whether the programs of a run seem to have done nothing. @internal */
+export function looksEmpty(scenario: Scenario, result: RunResult): 'wholly' | 'partly' | undefined {
+  return (
+    result.traffic && hostingOf(scenario.options(result.parameters)).smokeTest?.looksEmpty(scenario, result)
+  )
+}
+
+/** Returns whether programs without clients have done their work in a run with written faults. @internal */
+export async function worksAsScripted(
+  code: { readonly scenario: Scenario; readonly mutant?: Mutant | undefined },
+  result: RunResult,
+): Promise<boolean> {
+  const { smokeTest } = hostingOf(code.scenario.options(result.parameters))
+  return smokeTest?.worksAsScripted(code, result) ?? false
+}

@@ -1,0 +1,62 @@
+/** Plugs services into the core. Each process of a program carries this object, and the core finds it with `hostingOf`. */
+import { hosting as mark, type ProcessFactory } from '../engine/kernel/index.js'
+import type { Hosting } from '../runs/run/hosting.js'
+import type { CampaignHooks } from '../tools/campaign/hooks.js'
+import type { TraceReader } from '../tools/report/trace-reader.js'
+import { sampled, sampledIfSlow } from './campaign/costly-package.js'
+import { findingsOf, isAccepted, judged } from './campaign/findings/findings.js'
+import { countsOutages, keepOutages } from './campaign/outages.js'
+import { raceOf } from './report/races/race-of.js'
+import { Wire } from './report/wire/wire.js'
+import { databasesOf } from './runs/databases.js'
+import { formatsOf } from './runs/formats.js'
+import { offerFor } from './runs/incidents/named.js'
+import { standardOutages } from './runs/incidents/standard.js'
+import { everyKind, incidentsBy } from './runs/incidents/strategy.js'
+import { fullSurveyOf } from './runs/incidents/survey-run.js'
+import { judgesLeaks, noLeaks } from './runs/leaks.js'
+import { explain } from './runs/observed.js'
+import { drawsIncidents, portfolioOf } from './runs/portfolio.js'
+import { watchPrograms } from './runs/program-watch.js'
+import { beginningOf } from './runs/set-up.js'
+import { looksEmpty, runSmokeTest, worksAsScripted } from './runs/smoke/smoke-run.js'
+
+const reader: TraceReader = { wireOf: (trace) => new Wire(trace), raceOf }
+
+const forTools: CampaignHooks = {
+  ...{ countsOutages, keepOutages, isAccepted, findingsOf, judged, sampled, sampledIfSlow },
+  // Campaigns without a failure do not load the code that finds causes.
+  causesIn: async (...given) => (await import('./campaign/findings/causes-in.js')).causesIn(...given),
+  showsOthers: async (...given) => (await import('./campaign/findings/causes-in.js')).showsOthers(...given),
+}
+
+const plugIn: Hosting = {
+  isCostly: true,
+  isIsolated: true,
+  hasLongIncidents: true,
+  // Each start of a program loads all its modules.
+  mostRestarts: 4,
+
+  defaultChecks: (options) => (judgesLeaks(options) ? [noLeaks()] : []),
+  setUp: beginningOf,
+  watch: watchPrograms,
+  inspect: (trace, { servers }) => void Object.assign(trace, { formats: formatsOf(servers), reader }),
+  explain,
+
+  portfolio: portfolioOf,
+  incidents: incidentsBy((seed) => seed, everyKind),
+  smokeTest: { run: runSmokeTest, looksEmpty, worksAsScripted },
+  async outages(subject) {
+    const survey = await fullSurveyOf(subject)
+    return survey === undefined ? [] : [...standardOutages(subject.parts, survey)]
+  },
+  conclude(parts, strategies) {
+    const hasTargets = parts.servers.count > 1 || strategies.includes('incidents')
+    const offer = hasTargets && parts.clients && drawsIncidents(parts) && offerFor(parts)
+    return { databases: databasesOf(parts), ...(offer && { offer }) }
+  },
+  forTools,
+}
+
+/** Marks a factory whose processes host ordinary programs. */
+export const hosting = (factory: ProcessFactory): ProcessFactory => mark(factory, plugIn)

@@ -1,0 +1,66 @@
+/** The default strategies for programs. */
+import { clusterOf } from '../../engine/kernel/member-state.js'
+import { openNemeses } from '../../runs/run/live-faults.js'
+import { pos, type Strategy, swarm } from '../../runs/run/strategies/index.js'
+import { dense, inTurn, learner, reactive, sparse, storm } from '../../runs/run/strategies/portfolio.js'
+import type { ScenarioOptions } from '../../runs/scenario/index.js'
+import { hasTargets, incidentsBy, namedKinds } from './incidents/strategy.js'
+import type { Survey } from './incidents/survey.js'
+
+/** The default for programs. TCP hides most of what `rounds` does. */
+const portfolioWithoutIncidents = inTurn('portfolio', [...sparse, ...dense])
+
+/** The default for a cluster with a view. Its seeds cost much, so those that react to the view come early. */
+const portfolioOfClusters = inTurn('portfolio', [
+  ...[swarm, swarm, swarm, reactive, reactive, storm, reactive, pos, reactive, learner],
+  ...dense,
+])
+
+/** The seeds among each twenty that have an incident. The seeds from which others learn are not among them. */
+const WITH_INCIDENT = [3, 5, 7, 11, 13, 15, 17, 18]
+
+/** The seeds for the kinds that a fault model names. Their usual strategies have other seeds too. */
+const WITH_NAMED_INCIDENT = [8, 16, 19]
+
+function withIncidents(
+  table: readonly Strategy[],
+  seeds: readonly number[],
+  kindsOf?: typeof namedKinds,
+): Strategy[] {
+  const incident = incidentsBy(
+    (seed) => Math.floor(seed / 20) * seeds.length + seeds.indexOf(seed % 20),
+    kindsOf,
+  )
+  const ifAnyTarget: Strategy = {
+    ...incident,
+    async prepare(subject) {
+      const { observed } = await incident.prepare!(subject)
+      return observed && hasTargets(observed as Survey)
+        ? { observed }
+        : { instead: portfolioWithoutIncidents }
+    },
+  }
+  return table.map((usual, i) => (seeds.includes(i) ? ifAnyTarget : usual))
+}
+
+const ofPrograms = withIncidents([...sparse, ...dense], WITH_INCIDENT)
+
+/** The defaults for programs that depend on servers. */
+const portfolioOfPrograms = inTurn('portfolio', ofPrograms)
+const portfolioWithNamedKinds = inTurn(
+  'portfolio',
+  withIncidents(ofPrograms, WITH_NAMED_INCIDENT, namedKinds),
+)
+
+/** Returns whether the default strategy draws incidents. A scenario that selects its faults does not claim to survive others. */
+export function drawsIncidents(parts: ScenarioOptions): boolean {
+  const { faults, faultModel } = parts
+  const isPlain = typeof faults === 'function' && faults.isPlain === true
+  return isPlain && faultModel?.hasIncidents === true && openNemeses(parts).length > 0
+}
+
+export function portfolioOf(parts: ScenarioOptions): Strategy {
+  if (drawsIncidents(parts))
+    return parts.clients && namedKinds(parts).length > 0 ? portfolioWithNamedKinds : portfolioOfPrograms
+  return clusterOf(parts.servers.process)?.hasView ? portfolioOfClusters : portfolioWithoutIncidents
+}

@@ -1,0 +1,41 @@
+import { isHosting } from '../../engine/kernel/index.js'
+import type { ProgramWatch, WatchSite } from '../../runs/run/hosting.js'
+import { watchSurvey } from './incidents/survey.js'
+import { Connections, recordOf } from './smoke/connections.js'
+import { expectationsOf } from './smoke/expectations.js'
+import { endsInErrors } from './smoke/requests.js'
+import { runUntilSettled } from './smoke/rounds.js'
+import { SmokeTest } from './smoke/smoke-test.js'
+import { type Waiting, watchWaiting } from './waiting.js'
+import type { Observed } from './observed.js'
+
+const looked: ProgramWatch['looked'] = (node, { processes }, events) =>
+  processes.lookedUp(node.id, events, recordOf(node)?.unknownHosts)
+
+/** Watches the connections of programs. The plan may add a smoke test, and the options a survey. */
+export function watchPrograms({ world, parts, plan, history, options }: WatchSite): ProgramWatch {
+  if (!isHosting(parts.servers.process)) return { looked, beforeChecks() {}, end: () => ({}) }
+  const connections = new Connections(world)
+  const findWaiting = watchWaiting(world, connections, parts, options.observes === 'lines')
+  const survey = options.observes === 'survey' ? watchSurvey(world, connections, history, parts) : undefined
+  const smokeTest = plan.smoke === true ? new SmokeTest(world, connections, history, parts) : undefined
+  let waiting: Waiting
+  return {
+    looked,
+    sent: (from, to, message) => connections.sent(from, to, message),
+    noted: (node, kind, data) => smokeTest?.noted(node, kind, data),
+    judge: smokeTest && {
+      // The checks of the scenario judge the seeds. They must not end the smoke test before it has its verdict.
+      checks: parts.checks.filter(({ watchesSmokeTest }) => watchesSmokeTest),
+      settle: ({ monitors, drivers }) => runUntilSettled(world, smokeTest, monitors, plan, drivers),
+    },
+    beforeChecks: () => void (waiting = findWaiting()),
+    end({ monitors }, recovery) {
+      const findings = smokeTest?.judge(monitors, parts.duration)
+      const traffic = connections.traffic(expectationsOf(parts.checks).optional)
+      const hasEndedInErrors = recovery !== undefined && endsInErrors(history.operations())
+      const observed: Observed = { smoke: findings, survey: survey?.(), waiting }
+      return { traffic: hasEndedInErrors ? { ...traffic, endedInErrors: 1 } : traffic, observed }
+    },
+  }
+}

@@ -1,0 +1,35 @@
+/** The interface through which services add commands and output. `src/services/cli/extension.ts` implements it. */
+import type { Command } from 'commander'
+import type { Parameters } from 'seedbed'
+import type { Traffic } from 'seedbed/search'
+import type { Finding, Findings, KeptOutage } from '../campaign/findings.js'
+import type { Kept } from '../campaign/kept.js'
+import type { Exit } from './exit-code.js'
+
+/** Returns the stored example of a cause. */
+export type ExampleOf = (finding: Finding) => Kept | undefined
+
+export interface Extension {
+  /** Returns its commands, by their group in the help. */
+  commands(done: (exit: Exit) => void): Readonly<Record<'services' | 'courses', readonly Command[]>>
+  /** Rewrites arguments that the parser would not understand. */
+  rewrite(args: readonly string[]): readonly string[]
+  /** Returns the command that runs a program for Maelstrom, with further options. */
+  commandFor(program: string, parameters: Parameters, more: string): string
+
+  /** These describe the parts of a result that only programs have. */
+  answerLines(traffic: Traffic | undefined): string[]
+  outageLines(outages: readonly KeptOutage[]): string[]
+  findingLines(findings: Findings, exampleOf: ExampleOf, full: Kept | undefined): string[]
+  findingsJson(findings: Findings, exampleOf: ExampleOf): object
+  findingsVerdict(findings: Findings | undefined): string[]
+}
+
+let installed: Extension | undefined
+
+export function extend(given: Extension): void {
+  installed = given
+}
+
+/** Returns the extension. A build without services has none. */
+export const extension = (): Extension | undefined => installed

@@ -1,0 +1,57 @@
+/** The part of `Hosting` that reports use. A trace of programs carries it. */
+import type { Trace, TraceEvent } from '../../engine/trace/index.js'
+import type { RunResult } from '../../runs/run/index.js'
+
+export interface TraceReader {
+  wireOf(trace: Trace): Wire
+  raceOf(result: RunResult, trace: Trace): ShownRace | undefined
+}
+
+/** The data of TCP connections, read as messages of HTTP, databases and message brokers. */
+export interface Wire {
+  /** Returns the messages that arrive or are lost in an event, if it belongs to a connection. */
+  textOf(event: TraceEvent): string | undefined
+  /** Describes the data of an event in which a program receives only the first part of a write. */
+  splitIn(event: TraceEvent): string | undefined
+  /** Returns the cause of an event. For an answer, it is the arrival of its request. */
+  causeOf(event: TraceEvent): number | undefined
+  /** Returns the event in which the data of an arrival or a loss was first sent. */
+  firstSendingOf(event: TraceEvent): number | undefined
+}
+
+/** Two database transactions that disturbed each other. */
+export interface ShownRace {
+  /** The name of the anomaly, and what happened. */
+  readonly text: string
+  readonly units: readonly { readonly title: string; readonly client: string }[]
+  readonly steps: readonly RaceStep[]
+}
+
+/** A statement of a race, as a report shows it. */
+export interface RaceStep {
+  readonly at: number
+  readonly sql: string
+  /** Its result and how long it waited for a lock, or an empty text. */
+  readonly outcome: string
+  /** Which of the two requests it belongs to. */
+  readonly side: number
+}
+
+const WITHOUT_CONNECTIONS: Wire = {
+  textOf: () => undefined,
+  splitIn: () => undefined,
+  causeOf: ({ cause }) => cause,
+  firstSendingOf: ({ cause }) => cause,
+}
+
+const readerOf = ({ reader }: Trace): TraceReader | undefined => reader as TraceReader | undefined
+
+export const wireOf = (trace: Trace): Wire => readerOf(trace)?.wireOf(trace) ?? WITHOUT_CONNECTIONS
+
+/** Returns the race between two requests that explains the violation of a run, if there is one. @throws RangeError if the run has no trace */
+export function raceOf(result: RunResult): ShownRace | undefined {
+  const { trace } = result
+  if (trace === null)
+    throw new RangeError('the race of a run needs its trace: run(scenario, { seed, trace: true })')
+  return readerOf(trace)?.raceOf(result, trace)
+}

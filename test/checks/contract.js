@@ -1,0 +1,238 @@
+/** Gives each function of the user that judges each malformed answer, and a true violation. None of them may pass. */
+import { describe, expect, it } from 'vitest'
+import { callers, run, scenario, services, story, typed } from 'seedbed'
+import * as check from 'seedbed/check'
+import * as explore from 'seedbed/explore'
+import * as lab from 'seedbed/lab'
+
+const shop = (env) => ({
+  start: () => env.note('opened', 1),
+  serve() {
+    const id = env.disk.read('booked').length
+    env.disk.append('booked', { id, copy: id })
+    env.disk.append('sent', { id, copy: -1 })
+    env.note('booked', { id })
+    env.disk.flush()
+    return 7
+  },
+})
+const parts = {
+  name: 'shop',
+  servers: services({ shop }),
+  clients: callers('shop', {
+    count: 1,
+    requests: 2,
+    request: ({ n }) => (n % 2 === 0 ? { f: 'write', value: 7 } : { f: 'read' }),
+  }),
+  duration: 100,
+}
+
+/** A state or an answer that a check needs and never gets fails a campaign. */
+async function verdictOf(given) {
+  const { verdict, reached } = await run(given, { seed: 1 })
+  const isIdle = given.options({}).sometimes.some(({ name }) => !reached.includes(name))
+  return verdict === 'pass' && isIdle ? 'idle' : verdict
+}
+export const checked = (make) => (judge) => verdictOf(scenario({ ...parts, checks: [make(judge)] }))
+export const reached = (make) => (judge) =>
+  verdictOf(scenario({ ...parts, checks: [], sometimes: [make(judge)] }))
+const told = (script) => (judge) => verdictOf(story(scenario({ ...parts, checks: [] }), script(judge)))
+const byHook = (name, way) =>
+  Object.fromEntries(
+    ['changed', 'wrote', 'noted', 'sent', 'received', 'end'].map((hook) => [`${name}, ${hook}`, way(hook)]),
+  )
+
+const operation = (id, input, output) => ({
+  id,
+  process: 0,
+  input,
+  output,
+  outcome: 'ok',
+  invoked: id,
+  completed: id,
+})
+const history = [operation(0, { f: 'write', value: 7 }), operation(1, { f: 'read' }, 7)]
+const modelWith = (step) => ({ name: 'own', init: () => 7, step })
+const judgedBy = (checker) => (step) => (checker(history, modelWith(step)).verdict === 'ok' ? 'pass' : 'fail')
+
+const flips = (property) => ({
+  name: 'flips',
+  properties: [{ name: 'own', ...property }],
+  initial: () => [0],
+  successors: (n, visit) => visit('flip', 1 - n),
+  key: (n) => n,
+})
+const worldWith = (property, more) =>
+  explore.worldModel({
+    name: 'idle',
+    servers: { count: 1, process: class {} },
+    properties: [property],
+    ...more,
+  })
+class Asker {
+  constructor(env) {
+    this.env = env
+  }
+  invoke() {
+    this.env.ok(7)
+  }
+}
+const graded = async (test) => (await lab.judge({ name: 'own', points: 1, rule: '', test }, shop)).verdict
+export const within = { within: 100 }
+
+const DATA = ['an empty list', 'a list of booleans', 'a misspelt verdict', 'NaN']
+
+/** The forms of answers, each with a right answer, a violation, and the mistakes that are right answers in this form. */
+const forms = {
+  condition: { right: () => true, violation: () => false },
+  forbidden: { right: () => false, violation: () => true, allows: ['false for a violation'] },
+  finding: { right: () => undefined, violation: () => 'it is wrong' },
+  transition: { right: () => undefined, violation: () => ({ wrong: 'it is wrong' }) },
+  script: { right: async () => {}, violation: async () => false, allows: [...DATA, 'no return'] },
+  key: { right: ({ id }) => id, violation: () => 'the same' },
+  link: {
+    right: ({ id }) => id,
+    violation: ({ copy }) => copy,
+    allows: [...DATA, 'a sentence after ||', 'false for a violation'],
+  },
+  list: { right: () => ['a'], violation: () => [] },
+  view: { right: ({ id }) => ({ output: id }), violation: () => ({ output: 1 }) },
+  step: {
+    right: (state, _, output) => ((output ?? state) === state ? state : undefined),
+    violation: () => undefined,
+  },
+}
+
+const mistakes = {
+  'a promise':
+    ({ violation }) =>
+    async (...given) =>
+      violation(...given),
+  'a rejected promise': () => () => Promise.reject(new Error('it is wrong')),
+  'a function':
+    ({ violation }) =>
+    () =>
+      violation,
+  'a generator': ({ violation }) =>
+    function* () {
+      yield violation()
+    },
+  'an error that is not thrown': () => () => new Error('it is wrong'),
+  'no return': () => (given) => {
+    // eslint-disable-next-line no-unused-expressions -- this is the mistake
+    given === 'right'
+  },
+  'an empty list': () => () => [],
+  'a list of booleans': () => () => [true, false],
+  'a misspelt verdict': () => () => ({ verdict: 'failed' }),
+  NaN: () => () => NaN,
+  'a sentence after ||': () => (given) => given === 'right' || 'oversold',
+  'false for a violation': () => (given) => {
+    if (given !== 'right') return false
+  },
+  'no function': () => true,
+  'a true violation': ({ violation }) => violation,
+}
+
+const { always, ensure, eventually, invariant, leadsTo, never } = check
+const ofTyped = typed()
+
+/** Each way by its exported name, and then by the form of its answer or by its parts. */
+export const ways = {
+  condition: {
+    ensure: checked((judge) => ensure('own', judge)),
+    always: checked((judge) => always('own', judge)),
+    eventually: checked((judge) => eventually('own', judge, within)),
+    'leadsTo, when': checked((judge) => leadsTo('own', judge, () => true, within)),
+    'leadsTo, then': checked((judge) => leadsTo('own', () => true, judge, within)),
+    'typed, always': checked((judge) => ofTyped.always('own', judge)),
+    'typed, eventually': checked((judge) => ofTyped.eventually('own', judge, within)),
+    ...byHook('sometimes', (hook) => reached((judge) => check.sometimes('own', () => ({ [hook]: judge })))),
+    'story, until': told((judge) => (sim) => sim.until(judge, within)),
+    lesson: told(
+      (judge) => (sim) =>
+        lab
+          .lesson({ title: '', scenario: scenario({ ...parts, checks: [] }) }, (_, say) =>
+            say('So it is.', judge),
+          )
+          .play(sim),
+    ),
+    'explore, always': (holds) => explore.explore(flips({ kind: 'always', holds })).verdict,
+    'explore, sometimes': (holds) => explore.explore(flips({ kind: 'sometimes', holds })).verdict,
+    exploring: (holds) => explore.exploring(flips({ holds })).next().value.verdict,
+    walk: (holds) => (explore.walk(flips({ holds }), { seed: 1, walks: 1 }).counterexample ? 'fail' : 'pass'),
+    worldModel: (holds) => explore.explore(worldWith({ name: 'own', holds })).verdict,
+    judge: (judge) =>
+      graded((server) =>
+        scenario({ ...parts, servers: services({ shop: server }), checks: [always('own', judge)] }),
+      ),
+  },
+  forbidden: {
+    never: checked((judge) => never('own', judge)),
+    'typed, never': checked((judge) => ofTyped.never('own', judge)),
+  },
+  finding: {
+    invariant: checked((judge) => invariant('own', () => judge)),
+    'typed, invariant': checked((judge) => ofTyped.invariant('own', () => judge)),
+    recordInvariant: checked((judge) => check.recordInvariant('own', () => judge)),
+    ...byHook('an object', (hook) =>
+      checked((judge) => ({ name: 'own', monitor: () => ({ [hook]: judge }) })),
+    ),
+    eachAnswer: checked((judge) => check.eachAnswer('own', judge)),
+  },
+  transition: {
+    'monitor, on': checked((opened) =>
+      check.monitor('own', { start: 'a', states: { a: { on: { opened } } } }),
+    ),
+    'monitor, after': checked((after) => check.monitor('own', { start: 'a', states: { a: { after } } })),
+  },
+  script: {
+    story: told((judge) => judge),
+    conversation: (judge) => graded(lab.conversation(judge)),
+  },
+  key: {
+    recordedOnce: checked((key) => check.recordedOnce('booked', key)),
+    atMostOnce: checked((key) => check.atMostOnce('booked', key)),
+    atMostOnceAnswered: checked((key) => check.atMostOnceAnswered('own', key)),
+  },
+  link: {
+    leadsToRecord: checked((key) => check.leadsToRecord('booked', 'sent', { key, ...within })),
+  },
+  view: {
+    uniqueIds: checked((view) => check.uniqueIds({ view })),
+  },
+  step: {
+    linearizable: checked((step) => check.linearizable(modelWith(step))),
+    checkLinearizability: judgedBy(check.checkLinearizability),
+    checkSequentialConsistency: judgedBy(check.checkSequentialConsistency),
+    linearizableWorld: (step) =>
+      explore.explore(
+        worldWith(explore.linearizableWorld(modelWith(step)), {
+          clients: { process: Asker, operations: [history.map(({ input }) => input)] },
+        }),
+      ).verdict,
+  },
+}
+
+/** Returns the verdict, or the name of the error with which the judge was refused. */
+async function outcomeOf(way, judge) {
+  try {
+    return await way(judge)
+  } catch (error) {
+    return error.name
+  }
+}
+
+export function contractSuite(ways) {
+  describe.each(Object.entries(ways))('an answer of the form %s', (name, ofForm) => {
+    const form = forms[name]
+    it.each(Object.entries(ofForm))('%s', async (_, way) => {
+      expect(await outcomeOf(way, form.right), 'a right answer').toBe('pass')
+      const passing = []
+      for (const [mistake, make] of Object.entries(mistakes))
+        if (!form.allows?.includes(mistake) && (await outcomeOf(way, make(form))) === 'pass')
+          passing.push(mistake)
+      expect(passing).toEqual([])
+    })
+  })
+}
