@@ -1,4 +1,4 @@
-import type { FaultRecord } from './kinds/kind.js'
+import type { FaultRecord, Harm } from './kinds/kind.js'
 import { clockFaults, type ClockFault } from './kinds/clocks.js'
 import { custom, type CustomFault } from './kinds/custom.js'
 import { diskFaults, type DiskFault } from './kinds/disks.js'
@@ -52,10 +52,28 @@ const records = {
   operate,
   setting,
   custom,
-} satisfies { readonly [K in FaultKind]: FaultRecord<Extract<Fault, { readonly fault: K }>> }
+} satisfies { readonly [K in FaultKind]: FaultRecord<Extract<Fault, { readonly fault: K }>, Fault> }
 
 /** Returns the record of a kind: its fields, text, random values and effect. */
 export const recordOf = (kind: FaultKind): FaultRecord<Fault> => records[kind] as FaultRecord<Fault>
+
+type WithField<F, Field> = F extends unknown ? (Field extends keyof F ? F : never) : never
+
+/** Returns whether faults of a kind may have this field. */
+export const hasField = (kind: FaultKind, field: string): boolean => field in records[kind].fields
+
+/** Returns whether a kind may end the process of its node. */
+export function endsProcess(kind: FaultKind): boolean {
+  const { stopsNode, strike } = recordOf(kind)
+  return stopsNode !== undefined && strike?.role !== 'suspends node'
+}
+
+/** Returns what a fault does to messages; undefined if it neither loses nor delays them. */
+export const harmOf = (fault: Fault): Harm | undefined => recordOf(fault.fault).harm?.(fault)
+
+/** Returns whether a fault can strike right after an effect of its node, such as a send or a write. */
+export const canFollowEffects = (fault: Fault): fault is WithField<Fault, 'afterEffects'> =>
+  hasField(fault.fault, 'afterEffects')
 
 /** @public */
 export type FaultFamily = keyof typeof faultFamilies

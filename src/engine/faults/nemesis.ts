@@ -3,7 +3,7 @@ import type { RandomStream } from '../kernel/index.js'
 import { drawCustomFaults, withNodeIds } from './custom/custom-fault.js'
 import { definitionOf, type FaultDefinition, isDefinition } from './custom/definition.js'
 import { choose, drawFault, drawFaultOn, type Targets } from './draw-fault.js'
-import { recordOf, type Fault, type FaultFamily, type FaultKind } from './fault.js'
+import { hasField, recordOf, type Fault, type FaultFamily, type FaultKind } from './fault.js'
 import { kindsNamed, validateMostDown, type FaultModel } from './fault-model.js'
 import { tooManyDown, withSurvivors } from './most-down.js'
 import type { NamedNodes } from './named-nodes.js'
@@ -246,13 +246,10 @@ function drawExpendable(random: RandomStream, among: Targets, all: Targets): Tar
   }
 }
 
-/** The faults after which a node restarts. */
-const restarting: readonly FaultKind[] = ['crash', 'exit', 'stop', 'new-address']
-
 /** Ends the fault of a node that restarts when it has restarted. A crash that waits for an effect keeps its own end. */
 export function restarted(fault: Fault, restartAfter: number): Fault {
-  if (!restarting.includes(fault.fault)) return fault
-  if (fault.fault === 'crash' && fault.afterEffects !== undefined) return { ...fault, restartAfter }
+  if (!hasField(fault.fault, 'restartAfter')) return fault
+  if ('afterEffects' in fault && fault.afterEffects !== undefined) return { ...fault, restartAfter }
   const { until: _, ...rest } = fault
   return { ...rest, restartAfter } as Fault
 }

@@ -35,6 +35,8 @@ export const clockFaults: FaultRecords<ClockFault> = {
     describe: ({ node, by }) => `put the clock of ${node} off by ${inMs(by)}`,
     draw: (random, { span, node }) => [{ ...span, fault: 'clock-offset', node, by: drawShift(random) }],
     inject: change,
+    strike: { role: 'degrades node' },
+    amounts: ['by'],
   },
   'clock-drift': {
     fields: { ...onNode, rate: positive },
@@ -43,12 +45,15 @@ export const clockFaults: FaultRecords<ClockFault> = {
       { ...span, fault: 'clock-drift', node, rate: rounded(0.7 + 0.6 * amount) },
     ],
     inject: change,
+    strike: { role: 'degrades node' },
+    amounts: ['rate'],
   },
   'clock-jump': {
     fields: { ...onNode, by: ms },
     describe: ({ node, by }) => `let the clock of ${node} jump by ${inMs(by)}`,
     draw: (random, { span, node }) => [{ at: span.at, fault: 'clock-jump', node, by: drawShift(random) }],
     inject: change,
+    amounts: ['by'],
   },
   'clock-strobe': {
     fields: { ...onNode, by: ms, every: positive },
@@ -77,12 +82,17 @@ export const clockFaults: FaultRecords<ClockFault> = {
         clock.shift(-shifted)
       }
     },
+    simpler: ({ node, at, until, by }) => [
+      { fault: 'clock-jump', node, at, ...(until !== undefined && { until }), by },
+    ],
+    amounts: ['by', 'every'],
   },
   'clock-freeze': {
     fields: onNode,
     describe: ({ node }) => `freeze the clock of ${node}`,
     draw: (_random, { span, node }) => [{ ...span, fault: 'clock-freeze', node }],
     inject: change,
+    strike: { role: 'degrades node' },
   },
 }
 

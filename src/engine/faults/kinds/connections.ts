@@ -1,7 +1,7 @@
 /** Faults of single connections, as proxies, NAT gateways and overloaded servers cause them. */
 import * as v from 'valibot'
 import type { ConnectionFaults, HostHooks, Process, SimNode } from '../../kernel/index.js'
-import { type FaultRecords, nodeId, onNode, type OnNode, whole } from './kind.js'
+import { type FaultRecords, nodeId, onNode, type OnNode, whole, without } from './kind.js'
 import type { Site } from './site.js'
 
 const WAYS = ['close', 'reset', 'silence'] as const
@@ -99,6 +99,14 @@ export const connectionFaults: FaultRecords<ConnectionFault> = {
       }
       const end = impose(world.nodeNamed(node), 'cut-answers', client, cuts)
       return end
+    },
+    *simpler(fault) {
+      for (const field of ['times', 'nth'] as const) {
+        const value = fault[field] ?? 1
+        if (value > 1) yield without(fault, field)
+        for (const fewer of new Set([Math.ceil(value / 2), value - 1]))
+          if (fewer > 1) yield { ...fault, [field]: fewer }
+      }
     },
     isNew: true,
   },

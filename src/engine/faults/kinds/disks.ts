@@ -43,6 +43,7 @@ const damagedWrite = <K extends 'torn-write' | 'partial-write'>(
     { ...span, fault: 'crash', node, afterEffects: random.int(1, 12) },
   ],
   inject: damaging(({ disks }, { node }, touch) => impose(disks.get(node)!, { kind }, touch)),
+  strike: { role: 'degrades node' },
 })
 
 export const diskFaults: FaultRecords<DiskFault> = {
@@ -102,6 +103,8 @@ export const diskFaults: FaultRecords<DiskFault> = {
         hasten(site, slow)
       }
     },
+    strike: { role: 'degrades node' },
+    amounts: ['by'],
   },
   'lying-flush': {
     fields: onNode,

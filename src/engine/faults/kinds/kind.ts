@@ -1,5 +1,6 @@
 import * as v from 'valibot'
 import type { RandomStream } from '../../kernel/index.js'
+import type { Latency, Trouble } from '../../network/index.js'
 import type { Inject } from './site.js'
 
 /** The beginning and end of a fault, ms of virtual time. Without `until` it lasts as long as faults strike. */
@@ -26,9 +27,53 @@ export interface Drawn<Shape = string> {
   readonly shapes: readonly Shape[]
 }
 
-/** Everything that seedbed knows about one kind of fault. */
-export interface FaultRecord<F> {
-  /** The fields of the fault, except `fault`. */
+/** A fault without its times. */
+export type Untimed<F> = F extends unknown ? Omit<F, 'at' | 'until'> : never
+
+/** The links from any node in `from` to any node in `to`. */
+export interface Ends {
+  readonly from: readonly string[]
+  readonly to: readonly string[]
+}
+
+/** The way in which generators strike links with a kind. */
+export interface LinkStrike<F> {
+  /** `blocks links`: no message passes while the fault lasts. `degrades links`: messages still pass, but later or less reliably. */
+  readonly role: 'blocks links' | 'degrades links'
+  /** Returns a fault of these links. `drawDelay` returns a latency that the protocol will notice. */
+  readonly make: (ends: Ends, random: RandomStream, drawDelay: () => Latency) => Untimed<F>
+}
+
+/** The way in which generators strike a node with a kind. */
+export interface NodeStrike<F> {
+  /**
+   * `suspends node`: it does nothing while the fault lasts, and keeps its process. `interrupts node`: it loses its process or its connections.
+   * `degrades node`: it keeps running, with a worse disk, clock or processor.
+   */
+  readonly role: 'suspends node' | 'interrupts node' | 'degrades node'
+  /** Returns a fault of this node. Default: the faults of `draw`. */
+  readonly make?: (node: string, random: RandomStream) => Untimed<F>
+}
+
+/** The effect of a fault on the messages of its links. */
+export interface Harm {
+  readonly messages: 'lost' | 'late'
+  /** Returns the longest delay of a message, ms. Default: the length of the fault. */
+  readonly longestDelay?: () => number
+  /** The trouble on its links, if random numbers decide which messages are lost or how late they are. */
+  readonly byChance?: Trouble | undefined
+}
+
+/**
+ * Everything that seedbed knows about one kind of fault.
+ *
+ * @typeParam Simpler - the faults that may replace it
+ */
+export interface FaultRecord<F, Simpler = F> {
+  /**
+   * The fields of the fault, except `fault`. Some names mean the same in all kinds: `node`, `from`, `to`, `groups` and `rule` contain its nodes,
+   * and `restartAfter`, `afterEffects` and `underWay` work as in `crash` and `clog`.
+   */
   readonly fields: v.ObjectEntries
   /** Describes the effect and the targets in a few words, without the times. */
   readonly describe: (fault: F) => string
@@ -40,6 +85,14 @@ export interface FaultRecord<F> {
   readonly stopsNode?: 'until its end' | 'for good'
   /** Whether the node does not recover when the faults end. Default: false. */
   readonly losesNode?: true
+  /** How generators use the kind during a run. They choose among all allowed kinds of a role. Default: they do not choose it. */
+  readonly strike?: LinkStrike<F> | NodeStrike<F>
+  /** Returns what a fault of links does to messages. The shrinker merges and widens such faults. Default: it neither loses nor delays them. */
+  readonly harm?: (fault: F) => Harm | undefined
+  /** Returns the faults that the shrinker tries in its place, the simplest first. It always tries no end, fewer links and round `amounts`. */
+  readonly simpler?: (fault: F) => Iterable<Simpler>
+  /** The numeric fields that the shrinker rounds. It first tries 1 for a field with the schema `rate`. Default: none. */
+  readonly amounts?: readonly (keyof F & string)[]
   /** The probability of this kind, compared to others of its family. Default: 1. */
   readonly weight?: number
   /**
@@ -51,7 +104,7 @@ export interface FaultRecord<F> {
 
 /** One record for each kind of a family. */
 export type FaultRecords<F extends { readonly fault: string }> = {
-  readonly [K in F['fault']]: FaultRecord<Extract<F, { readonly fault: K }>>
+  readonly [K in F['fault']]: FaultRecord<Extract<F, { readonly fault: K }>, F>
 }
 
 // Fields
@@ -105,3 +158,20 @@ export function logUniform(random: RandomStream, low: number, high: number): num
 
 /** Rounds to three decimals, because people read plans. */
 export const rounded = (value: number): number => Math.round(value * 1000) / 1000
+
+// Simpler faults
+
+/** Returns the number with fewer significant digits, the fewest first; none for a number with a single digit. */
+export function* rounderNumbers(value: number): Iterable<number> {
+  for (let digits = 1; digits <= 4; digits++) {
+    const rounder = Number(value.toPrecision(digits))
+    if (rounder === value) return
+    yield rounder
+  }
+}
+
+/** Returns a copy of a fault without one of its optional fields. */
+export function without<F extends object, K extends keyof F>(fault: F, field: K): Omit<F, K> & F {
+  const { [field]: _, ...rest } = fault
+  return rest as Omit<F, K> & F
+}

@@ -1,20 +1,17 @@
 import * as v from 'valibot'
-import { toMicros, twinOf, type RandomStream } from '../../kernel/index.js'
+import { toMicros, toMillis, twinOf } from '../../kernel/index.js'
 import {
-  exponential,
-  lognormal,
-  pareto,
-  uniform,
+  samplerOf,
   type Condition,
   type Cut,
-  type Latency,
   type PacketRule,
+  type Latency,
   type Trouble,
 } from '../../network/index.js'
+import { longestOf } from '../../network/sampler.js'
 import {
   inMs,
   logUniform,
-  ms,
   nodeId,
   nodeIds,
   onNode,
@@ -22,15 +19,16 @@ import {
   positive,
   rate,
   rounded,
-  short,
   span,
   time,
   whole,
   type FaultRecord,
   type FaultRecords,
+  type Harm,
   type OnNode,
   type Span,
 } from './kind.js'
+import { describeLatency, drawLatency, latency, simplerLatencies } from './latencies.js'
 import type { Site, Touch } from './site.js'
 
 /** A fault of the links from any node in `from` to any node in `to`. Default for both: all nodes. */
@@ -62,23 +60,6 @@ export type ByzantineFault =
   | (OnNode & { readonly fault: 'replay'; readonly rate: number })
   | (OnNode & { readonly fault: 'equivocate'; readonly rate: number })
 
-const latency = v.variant(
-  'model',
-  [
-    v.strictObject({ model: v.literal('constant'), ms: time }),
-    v.strictObject({ model: v.literal('uniform'), low: time, high: time }),
-    v.strictObject({ model: v.literal('normal'), mean: ms, deviation: positive }),
-    v.strictObject({ model: v.literal('exponential'), mean: positive, least: time }),
-    v.strictObject({ model: v.literal('lognormal'), median: positive, sigma: positive }),
-    v.strictObject({ model: v.literal('pareto'), least: positive, shape: positive }),
-    v.strictObject({
-      model: v.literal('empirical'),
-      samples: v.pipe(v.array(time), v.nonEmpty('at least one sample')),
-    }),
-  ],
-  'a latency: constant, uniform, normal, exponential, lognormal, pareto or empirical',
-)
-
 const rule = v.strictObject({
   from: v.optional(nodeId),
   to: v.optional(nodeId),
@@ -105,17 +86,28 @@ const withRate = <K extends 'loss' | 'duplicate' | 'corrupt'>(
     { ...span, fault: kind, ...direction, rate: rounded(0.01 + 0.6 * amount * amount) },
   ],
   inject: (site, fault, touch) => imposeBetween(site, fault, { kind, rate: fault.rate }, touch),
+  amounts: ['rate'],
 })
 
 export const linkFaults: FaultRecords<LinkFault> = {
   latency: {
     fields: { ...links, extra: latency },
-    describe: (fault) => `${delay(fault.extra)} more latency${where(fault)}`,
+    describe: (fault) => `${describeLatency(fault.extra)} more latency${where(fault)}`,
     draw: (random, { span, direction }) => [
       { ...span, fault: 'latency', ...direction, extra: drawLatency(random) },
     ],
     inject: (site, fault, touch) =>
       imposeBetween(site, fault, { kind: 'latency', extra: fault.extra }, touch),
+    strike: {
+      role: 'degrades links',
+      make: (ends, _random, drawDelay) => ({ fault: 'latency', ...ends, extra: drawDelay() }),
+    },
+    harm: ({ extra }) => ({
+      messages: 'late',
+      longestDelay: () => toMillis(longestOf(samplerOf(extra))),
+      byChance: extra.model === 'constant' ? undefined : { kind: 'latency', extra },
+    }),
+    simpler: (fault) => simplerLatencies(fault.extra).map((extra) => ({ ...fault, extra })),
   },
   loss: {
     ...withRate('loss', 'lose'),
@@ -123,6 +115,10 @@ export const linkFaults: FaultRecords<LinkFault> = {
     describe: (fault) => `lose ${percent(fault.rate)} of ${messages(fault)}${where(fault)}`,
     inject: (site, fault, touch) =>
       imposeBetween(site, fault, { kind: 'loss', rate: fault.rate, type: fault.type }, touch),
+    harm: ({ rate, type }) => ({
+      messages: 'lost',
+      byChance: rate < 1 ? { kind: 'loss', rate, type } : undefined,
+    }),
   },
   duplicate: withRate('duplicate', 'duplicate'),
   reorder: {
@@ -145,6 +141,12 @@ export const linkFaults: FaultRecords<LinkFault> = {
         { kind: 'reorder', rate: fault.rate, by: fault.by, type: fault.type },
         touch,
       ),
+    harm: ({ rate, by, type }) => ({
+      messages: 'late',
+      longestDelay: () => by,
+      byChance: { kind: 'reorder', rate, by, type },
+    }),
+    amounts: ['rate', 'by'],
   },
   bandwidth: {
     fields: { ...links, bytesPerSecond: positive },
@@ -159,6 +161,7 @@ export const linkFaults: FaultRecords<LinkFault> = {
     ],
     inject: (site, fault, touch) =>
       imposeBetween(site, fault, { kind: 'bandwidth', bytesPerSecond: fault.bytesPerSecond }, touch),
+    amounts: ['bytesPerSecond'],
   },
   clog: {
     fields: { ...links, underWay: v.optional(v.boolean('true or false')) },
@@ -166,6 +169,8 @@ export const linkFaults: FaultRecords<LinkFault> = {
     draw: (_random, { span, direction }) => [{ ...span, fault: 'clog', ...direction }],
     inject: (site, fault, touch) =>
       fault.underWay ? holdUnderWay(site, fault, touch) : imposeBetween(site, fault, { kind: 'clog' }, touch),
+    strike: { role: 'blocks links', make: (ends) => ({ fault: 'clog', ...ends }) },
+    harm: () => ({ messages: 'late' }),
   },
   corrupt: withRate('corrupt', 'corrupt'),
   rule: {
@@ -184,6 +189,7 @@ export const linkFaults: FaultRecords<LinkFault> = {
       },
     ],
     inject: (site, fault, touch) => imposeBetween(site, {}, { kind: 'rule', rule: fault.rule }, touch),
+    harm: (fault) => harmOfRule(fault.rule),
   },
 }
 
@@ -198,6 +204,7 @@ const byzantine = <K extends ByzantineFault['fault']>(
   ],
   inject: (site, fault, touch) =>
     imposeBetween(site, { from: [fault.node] }, { kind, rate: fault.rate }, touch),
+  amounts: ['rate'],
 })
 
 export const byzantineFaults: FaultRecords<ByzantineFault> = {
@@ -255,37 +262,14 @@ function holdUnderWay(
   })
 }
 
-function drawLatency(random: RandomStream): Latency {
-  const typical = Math.round(logUniform(random, 2, 400))
-  const shape = random.int(0, 3)
-  return [
-    uniform(0, 2 * typical),
-    exponential(typical),
-    lognormal(typical, 1),
-    pareto(Math.max(1, typical / 2), 1.5),
-  ][shape]
-}
-
 function where({ from, to }: OnLinks): string {
   return `${from === undefined ? '' : ` from ${from.join(' ')}`}${to === undefined ? '' : ` to ${to.join(' ')}`}`
 }
 
-function delay(latency: Latency): string {
-  switch (latency.model) {
-    case 'constant':
-      return inMs(latency.ms)
-    case 'uniform':
-      return `${short(latency.low)} to ${inMs(latency.high)}`
-    case 'empirical':
-      return 'measured'
-    case 'normal':
-    case 'exponential':
-      return `${latency.model}, ${inMs(latency.mean)}`
-    case 'lognormal':
-      return `${latency.model}, ${inMs(latency.median)}`
-    case 'pareto':
-      return `${latency.model}, at least ${inMs(latency.least)}`
-  }
+function harmOfRule({ action, ms = 0 }: PacketRule): Harm | undefined {
+  if (action === 'deliver') return undefined
+  if (action === 'delay') return { messages: 'late', longestDelay: () => ms }
+  return { messages: action === 'drop' ? 'lost' : 'late' }
 }
 
 function describeRule({ from, to, type, nth, action, ms: by }: PacketRule): string {

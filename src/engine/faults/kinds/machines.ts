@@ -67,6 +67,7 @@ export const machineFaults: FaultRecords<MachineFault> = {
       return killProcess(site, node, 'the fault "exit"', fault.restartAfter)
     },
     stopsNode: 'until its end',
+    strike: { role: 'interrupts node' },
     isNew: true,
   },
   stop: {
@@ -105,6 +106,7 @@ export const machineFaults: FaultRecords<MachineFault> = {
       if (host?.resetConnections)
         world.actInBackground(node, () => (touch.touched += host.resetConnections!()))
     },
+    strike: { role: 'interrupts node' },
     isNew: true,
   },
   'refuse-connections': condition('refuse-connections', (node) => `let ${node} refuse new connections`),

@@ -9,6 +9,7 @@ import {
   rounded,
   time,
   whole,
+  without,
   type FaultRecord,
   type FaultRecords,
   type OnNode,
@@ -68,6 +69,13 @@ export const nodeFaults: FaultRecords<NodeFault> = {
       }
     },
     stopsNode: 'until its end',
+    *simpler(fault) {
+      const { afterEffects } = fault
+      if (afterEffects === undefined) return
+      yield without(fault, 'afterEffects')
+      for (const fewer of [1, Math.ceil(afterEffects / 2), afterEffects - 1])
+        if (fewer > 0 && fewer < afterEffects) yield { ...fault, afterEffects: fewer }
+    },
     // Only crashes lose state.
     weight: 3,
   },
@@ -92,6 +100,7 @@ export const nodeFaults: FaultRecords<NodeFault> = {
     inject: ({ world }, { node }, touch) =>
       world.lifecycle.pause(world.nodeNamed(node), () => touch.touched++),
     stopsNode: 'until its end',
+    strike: { role: 'suspends node', make: (node) => ({ fault: 'pause', node }) },
   },
   slow: {
     fields: { ...onNode, by: time },
@@ -109,6 +118,8 @@ export const nodeFaults: FaultRecords<NodeFault> = {
         hasten(site, node)
       }
     },
+    strike: { role: 'degrades node' },
+    amounts: ['by'],
   },
   flap: {
     fields: { ...onNode, up: positive, down: positive },
@@ -138,6 +149,8 @@ export const nodeFaults: FaultRecords<NodeFault> = {
       }
     },
     stopsNode: 'until its end',
+    simpler: ({ node, at, down }) => [{ fault: 'crash', node, at, until: at + down }],
+    amounts: ['up', 'down'],
   },
 }
 

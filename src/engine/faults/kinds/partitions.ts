@@ -1,7 +1,7 @@
 import * as v from 'valibot'
 import type { RandomStream } from '../../kernel/index.js'
 import { cutsOf } from '../../network/index.js'
-import { inMs, nodeIds, positive, span, type Drawn, type FaultRecord, type Span } from './kind.js'
+import { inMs, nodeIds, positive, span, without, type Drawn, type FaultRecord, type Span } from './kind.js'
 import { impose, imposeBetween } from './links.js'
 import { every, type Site, type Touch } from './site.js'
 
@@ -69,6 +69,30 @@ export const partition: FaultRecord<PartitionFault> = {
       heal?.()
     }
   },
+  harm: () => ({ messages: 'lost' }),
+  simpler: simplerPartitions,
+  amounts: ['flap'],
+}
+
+function* simplerPartitions(fault: PartitionFault): Iterable<PartitionFault> {
+  const { groups } = fault
+  if (fault.flap !== undefined) yield { ...without(fault, 'flap'), shape: 'custom' }
+  if (fault.oneWay !== undefined) yield { ...without(fault, 'oneWay'), shape: 'custom' }
+  if (groups.length > 2)
+    for (let i = 0; i < groups.length; i++)
+      yield { ...fault, shape: 'custom', groups: groups.filter((_, other) => other !== i) }
+  for (const [i, group] of groups.entries()) {
+    if (group.length === 1) continue
+    for (const id of group)
+      yield {
+        ...fault,
+        shape: 'custom',
+        groups: groups.with(
+          i,
+          group.filter((other) => other !== id),
+        ),
+      }
+  }
 }
 
 /** Cuts the links of a partition, and returns a function that heals them. Two groups need no list of all pairs of their nodes. */

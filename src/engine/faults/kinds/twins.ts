@@ -40,7 +40,18 @@ export const twins: FaultRecord<TwinsFault> = {
       if (!end()) world.killProcess(twin, 'the end of the fault "twins"')
     }
   },
+  simpler: simplerTwins,
   isNew: true,
+}
+
+/** Lets all nodes communicate with both instances, or one node more. */
+function* simplerTwins(fault: TwinsFault): Iterable<TwinsFault> {
+  const { groups } = fault
+  if (groups.flat().length > 1) yield { ...fault, groups: [[], []] }
+  for (const id of new Set(groups.flat())) {
+    const [first, second] = groups.map((group) => group.filter((other) => other !== id))
+    yield { ...fault, groups: [first, second] }
+  }
 }
 
 /** Draws faults that follow each other. In each of them, the other servers form other groups. */

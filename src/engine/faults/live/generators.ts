@@ -3,7 +3,7 @@ import { amnesia, anyReactions, leaderOutages, interruptions, silences, takeover
 import { badNetwork, linkPeriods, nodePeriods, partitionPeriods } from './periods.js'
 import { bareQuorums, jitter, weakTypes } from './round-trips.js'
 import type { Generator } from './run-context.js'
-import { machineFaults, strikes } from './strikes.js'
+import { byRole, heldUnderWay, strikes } from './strikes.js'
 
 const [storm, noise] = [badNetwork(1), badNetwork(0.5)]
 const restarts = nodePeriods([
@@ -11,11 +11,10 @@ const restarts = nodePeriods([
   strikes.restart,
   strikes.crash,
   strikes.interrupt,
-  strikes.pause,
-  strikes.exit,
-  strikes.reset,
+  ...byRole.suspendNode,
+  ...byRole.interruptNode,
 ])
-const machines = nodePeriods(machineFaults)
+const machines = nodePeriods(byRole.degradeNode)
 
 /** Starts each generator with its probability, so that runs have different combinations. */
 function mixOf(...parts: readonly (readonly [probability: number, generator: Generator])[]): Generator {
@@ -43,7 +42,7 @@ const singleMessages: Generator = (context) => {
   const { scope } = context
   const choices = [
     ...(scope.allows('loss') || scope.allows('reorder') ? [lateAndLost] : []),
-    ...(scope.allows('clog') ? [mixOf([1, bareQuorums], [0.3, jitter])] : []),
+    ...(scope.allows(heldUnderWay.kind) ? [mixOf([1, bareQuorums], [0.3, jitter])] : []),
   ]
   oneOf(...(choices.length > 0 ? choices : [linkPeriods]))(context)
 }

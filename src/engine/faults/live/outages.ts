@@ -1,21 +1,32 @@
 import type { NodeId } from '../../kernel/index.js'
+import { constant } from '../../network/index.js'
+import { linkKindsThat } from './roles.js'
 import type { RunContext, Generator } from './run-context.js'
-import { allowed, cut, strikes } from './strikes.js'
+import { allowed, byRole, cut, strikes } from './strikes.js'
+
+const blocking = linkKindsThat('blocks links')
 
 /** Draws the length of an outage that begins now: a large part of the remaining time, or all of it. */
 function longTime({ random, scope, now }: RunContext): number {
   return (scope.end - now) * random.between(0.3, 1.1)
 }
 
-/** Cuts a client off from the servers, or holds its messages back. */
+/** Cuts a client off from the servers, or blocks its messages. */
 function cutOff(context: RunContext, client: NodeId): void {
   const { random, scope } = context
   const servers = scope.servers.filter((id) => scope.allowsLink(client, id))
-  const isClog = scope.allows('clog') && (!scope.allows('partition') || random.chance(0.25))
+  const kinds = blocking.filter(({ kind }) => scope.allows(kind))
+  const isCut = kinds.length === 0 || (scope.allows('partition') && !random.chance(0.25))
   const ms = longTime(context)
   if (servers.length === 0) return
-  if (isClog) context.strike({ fault: 'clog', from: [client], to: servers }, ms, 0)
-  else for (const effect of cut([client], servers)) context.strike(effect, ms, 0)
+  if (isCut) return cut([client], servers).forEach((effect) => context.strike(effect, ms, 0))
+  // Existing seeds draw no number for a single kind.
+  const { make } = kinds.length === 1 ? kinds[0] : random.pick(kinds)
+  context.strike(
+    make({ from: [client], to: servers }, random, () => constant(Math.ceil(ms))),
+    ms,
+    0,
+  )
 }
 
 /** Cuts some clients off just when an answer is on its way, for long enough to exhaust their retries and sessions. */
@@ -35,8 +46,9 @@ export const clientOutages: Generator = (context) => {
 /** Keeps a node away for so long that the others move far ahead. */
 export const serverOutage: Generator = (context) => {
   const { random, scope } = context
-  const { isolate, mute, deafen, clog, crash, pause } = strikes
-  const among = allowed(context, [isolate, mute, mute, deafen, clog, crash, pause])
+  const { isolate, mute, deafen, crash } = strikes
+  const { blockLinks, suspendNode } = byRole
+  const among = allowed(context, [isolate, mute, mute, deafen, ...blockLinks, crash, ...suspendNode])
   if (among.length === 0) return
   context.repeat((scope.end - context.now) * early(context), () => {
     random.pick(among).apply(context, { node: random.pick(scope.targets), length: longTime(context) })

@@ -1,6 +1,7 @@
 import type { NodeId } from '../../kernel/index.js'
-import { constant, exponential } from '../../network/index.js'
+import { constant, exponential, type Latency } from '../../network/index.js'
 import { logUniform, rounded } from '../kinds/kind.js'
+import { type LinkKind, linkKindsThat } from './roles.js'
 import { around, type Effect, someOf, type RunContext, type Generator } from './run-context.js'
 import { allowed, cut, type Strike, strikes } from './strikes.js'
 
@@ -47,26 +48,27 @@ function repeatPeriods(
   })
 }
 
-/** Each directed link is whole, cut, clogged or slow in turn, independently of the others. */
+/** A cut of links in one direction. */
+const oneWayCut: LinkKind = { kind: 'partition', make: ({ from, to }) => cut(from, to, true)[0] }
+
+const linkKinds = [oneWayCut, oneWayCut, ...linkKindsThat('blocks links'), ...linkKindsThat('degrades links')]
+
+/** Each directed link is whole, cut, blocked or degraded in turn, independently of the others. */
 export const linkPeriods: Generator = (context) => {
   const { random, scope } = context
-  const all = ['partition', 'partition', 'clog', 'latency'] as const
   const kinds = someOf(
     random,
-    all.filter((kind) => scope.allows(kind)),
+    linkKinds.filter(({ kind }) => scope.allows(kind)),
   )
   if (kinds.length === 0) return
   const [length, share] = [logUniform(random, 0.5, 4), random.between(0.2, 0.6)]
-  const effectsOn = (from: NodeId[], to: NodeId[]): Effect[] => {
-    const kind = random.pick(kinds)
-    if (kind === 'partition') return cut(from, to, true)
-    if (kind === 'clog') return [{ fault: kind, from, to }]
+  const drawDelay = (): Latency => {
     const late = Math.ceil(context.timeout * logUniform(random, 0.5, 4))
-    return [{ fault: kind, from, to, extra: random.pick([constant, exponential])(late) }]
+    return random.pick([constant, exponential])(late)
   }
   onFirstUse(context, (from, to) =>
     repeatPeriods(context, length, share, (ms) =>
-      effectsOn([from], [to]).forEach((one) => context.strike(one, ms)),
+      context.strike(random.pick(kinds).make({ from: [from], to: [to] }, random, drawDelay), ms),
     ),
   )
 }

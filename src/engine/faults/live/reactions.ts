@@ -1,7 +1,7 @@
 import { logUniform } from '../kinds/kind.js'
 import type { Moment } from './moments.js'
 import type { RunContext, Generator } from './run-context.js'
-import { allowed, type Strike, strikes } from './strikes.js'
+import { allowed, byRole, type Strike, strikes } from './strikes.js'
 
 /** Strikes the node of a moment. */
 type Reaction = (moment: Moment) => void
@@ -78,8 +78,9 @@ function reactions(pattern: Pattern): Generator {
   }
 }
 
-const { isolate, split, mute, deafen, clog, late, straggle, fade, forget, crash, restart, pause } = strikes
-const { interrupt, interruptReceivers, abandon, exit, reset } = strikes
+const { isolate, split, mute, deafen, straggle, fade, forget, crash, restart } = strikes
+const { interrupt, interruptReceivers, abandon } = strikes
+const { blockLinks, degradeLinks, suspendNode, interruptNode } = byRole
 
 /** A node that answers a message with a new broadcast has usually won an election, or reached a decision. Only some others learn of it. */
 export const takeovers = reactions({
@@ -111,17 +112,16 @@ export const anyReactions = reactions({
     mute,
     mute,
     deafen,
-    clog,
-    late,
+    ...blockLinks,
+    ...degradeLinks,
     straggle,
     forget,
     crash,
     restart,
     restart,
     interrupt,
-    pause,
-    exit,
-    reset,
+    ...suspendNode,
+    ...interruptNode,
   ],
   isUniform: false,
   readsFields: true,
@@ -151,9 +151,22 @@ function atLeaders(all: readonly Strike[], lengths: Lengths): Generator {
 
 /** The leader is away for so long that another takes its place. */
 export const leaderOutages = atLeaders(
-  [isolate, isolate, isolate, split, mute, mute, fade, fade, clog, late, crash, pause],
+  [
+    isolate,
+    isolate,
+    isolate,
+    split,
+    mute,
+    mute,
+    fade,
+    fade,
+    ...blockLinks,
+    ...degradeLinks,
+    crash,
+    ...suspendNode,
+  ],
   LONG,
 )
 
 /** The leader is silent for so short a time that only some nodes give up on it. */
-export const silences = atLeaders([mute, mute, mute, clog, pause], [0.6, 1.2])
+export const silences = atLeaders([mute, mute, mute, ...blockLinks, ...suspendNode], [0.6, 1.2])

@@ -4,6 +4,7 @@ import { labelOf } from '../../kernel/label.js'
 import { logUniform, rounded } from '../kinds/kind.js'
 import { onAllLinks } from './periods.js'
 import type { Generator, RunContext } from './run-context.js'
+import { heldUnderWay } from './strikes.js'
 
 /** The largest number of types of messages that are considered in one run. */
 const MOST_TYPES = 24
@@ -70,6 +71,6 @@ export const bareQuorums: Generator = (context) => {
     const spare = (all.length - Number(!scope.servers.includes(sender))) >> 1
     const late = random.chance(unfinished) ? random.int(spare + 1, all.length) : spare
     for (const to of random.shuffle(all).slice(0, late))
-      context.strike({ fault: 'clog', from: [sender], to: [to], underWay: true }, longest * random.next(), 0)
+      context.strike(heldUnderWay.on(sender, to), longest * random.next(), 0)
   })
 }

@@ -1,9 +1,8 @@
 import type { NodeId, RandomStream } from '../../kernel/index.js'
 import type { Fault } from '../fault.js'
+import type { Untimed } from '../kinds/kind.js'
 import type { Moment } from './moments.js'
 import type { Scope } from './scope.js'
-
-type Untimed<F> = F extends Fault ? Omit<F, 'at' | 'until'> : never
 
 /** A fault without its times. */
 export type Effect = Untimed<Fault>

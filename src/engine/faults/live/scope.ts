@@ -1,6 +1,6 @@
 import type { NodeId } from '../../kernel/index.js'
 import { choose } from '../draw-fault.js'
-import { endOf, type Fault, type FaultKind, recordOf } from '../fault.js'
+import { endOf, endsProcess, type Fault, type FaultKind } from '../fault.js'
 import type { FaultModel } from '../fault-model.js'
 import { absenceOf, type Absence } from '../most-down.js'
 import type { NamedNodes } from '../named-nodes.js'
@@ -94,7 +94,7 @@ export class Scope {
     if (this.isExhausted || !this.allows(drawn.fault) || drawn.at >= this.end) return undefined
     const { restartAfter } = this.options
     const fault = restartAfter === undefined ? drawn : restarted(drawn, restartAfter)
-    const restarts = recordOf(fault.fault).stopsNode !== undefined && fault.fault !== 'pause'
+    const restarts = endsProcess(fault.fault)
     if (restarts && this.restartsLeft === 0) return undefined
     const absence = absenceOf(fault, this.bounds.servers)
     if (absence !== undefined && !this.hasRoomFor(absence)) return undefined

@@ -1,7 +1,8 @@
-import type { NodeId } from '../../kernel/index.js'
+import type { NodeId, RandomStream } from '../../kernel/index.js'
 import { constant } from '../../network/index.js'
-import { drawFault } from '../draw-fault.js'
 import type { FaultKind } from '../fault.js'
+import type { Ends } from '../kinds/kind.js'
+import { type LinkKind, linkKindsThat, type NodeKind, nodeKindsThat } from './roles.js'
 import { type Effect, someOf, type RunContext } from './run-context.js'
 
 /** The node that is struck, and the time for which it is. */
@@ -48,23 +49,28 @@ type Way = 'out' | 'in'
 function onLinks(
   kind: FaultKind,
   way: Way,
-  effects: (ends: { from: NodeId[]; to: NodeId[] }, length: number) => readonly Effect[],
+  effects: (ends: Ends, length: number, random: RandomStream) => readonly Effect[],
 ): Strike {
   return strikeOf([kind], (context, { node, length }) => {
     const others = context.scope.othersOf(node)
     const peers = context.random.chance(0.6) ? others : someOf(context.random, others)
     if (peers.length === 0) return []
-    return effects(way === 'out' ? { from: [node], to: peers } : { from: peers, to: [node] }, length)
+    return effects(
+      way === 'out' ? { from: [node], to: peers } : { from: peers, to: [node] },
+      length,
+      context.random,
+    )
   })
 }
 
 const oneWay = (way: Way): Strike => onLinks('partition', way, ({ from, to }) => cut(from, to, true))
 
-/** All messages are late by the same time, so that the receiver lives in the past. */
-const late = (way: Way): Strike =>
-  onLinks('latency', way, (ends, length) => [
-    { fault: 'latency', ...ends, extra: constant(Math.ceil(length)) },
-  ])
+/** A fault with a delay makes all messages late by the length of the strike, so that the receiver lives in the past. */
+const onLinksWith = ({ kind, make }: LinkKind, way: Way): Strike =>
+  onLinks(kind, way, (ends, length, random) => [make(ends, random, () => constant(Math.ceil(length)))])
+
+const onNodeWith = ({ kind, make }: NodeKind): Strike =>
+  strikeOf([kind], ({ random }, { node }) => make(node, random))
 
 /** Cuts a node and this many others off from the remaining servers. Clients may have to stay on its side. */
 function minority(friends: (context: RunContext, others: number) => number): Strike {
@@ -85,9 +91,15 @@ function minority(friends: (context: RunContext, others: number) => number): Str
 const isolate = minority(() => 0)
 const split = minority(({ random }, others) => random.int(1, Math.max(1, (others - 1) >> 1)))
 
+/** The fault that delays only the messages in transit on a link. */
+export const heldUnderWay = {
+  kind: 'clog',
+  on: (from: NodeId, to: NodeId): Effect => ({ fault: 'clog', from: [from], to: [to], underWay: true }),
+} as const
+
 /** The messages that a node has just sent arrive late, each peer's at another time. A leader in trouble usually learns of them last. */
 const straggle: Strike = {
-  kinds: ['clog', 'reorder'],
+  kinds: [heldUnderWay.kind, 'reorder'],
   isBrief: true,
   apply(context, { node, receivers = [], length, lag }) {
     const peers = [...new Set([...receivers, ...context.scope.othersOf(node)])].filter((id) =>
@@ -96,7 +108,7 @@ const straggle: Strike = {
     for (const peer of peers.slice(0, 4)) {
       const factor = peer === context.leader ? 4 : context.random.pick([0.5, 0.5, 0.5, 2])
       const ms = factor * length * context.random.between(0.1, 1)
-      context.strike({ fault: 'clog', from: [node], to: [peer], underWay: true }, ms, lag)
+      context.strike(heldUnderWay.on(node, peer), ms, lag)
     }
   },
 }
@@ -127,8 +139,6 @@ const interruptReceivers: Strike = {
   },
 }
 
-const pause = strikeOf(['pause'], (_stage, { node }) => [{ fault: 'pause', node }])
-
 /** Applies one strike, and after `wait` ms another. */
 function both(first: Strike, second: Strike, wait: (context: RunContext, target: Target) => number): Strike {
   return {
@@ -150,24 +160,19 @@ function mostly(strike: Strike): Strike {
   }
 }
 
-/** Draws a fault of a node as a nemesis does. */
-function asUsual(kind: FaultKind): Strike {
-  return strikeOf([kind], ({ random }, { node }) =>
-    drawFault(random, kind, { servers: [node], clients: [] }, { at: 0, until: 1 }, { shapes: [] }),
-  )
-}
+const lateAnswers = onLinks('latency', 'in', (ends, length) => [
+  { fault: 'latency', ...ends, extra: constant(Math.ceil(length)) },
+])
 
-/** The ways to strike a node and its links. */
+/** The ways to strike a node and its links that need particular kinds of faults. */
 export const strikes = {
   isolate,
   split,
   mute: oneWay('out'),
   deafen: oneWay('in'),
-  clog: onLinks('clog', 'out', (ends) => [{ fault: 'clog', ...ends }]),
-  late: late('out'),
   straggle,
   /** The node still receives old answers when the others have given up on it. */
-  fade: both(late('in'), oneWay('out'), ({ random }, { length }) => length * random.between(0.1, 0.5)),
+  fade: both(lateAnswers, oneWay('out'), ({ random }, { length }) => length * random.between(0.1, 0.5)),
   /** Its messages arrive when it no longer remembers them. */
   forget: both(straggle, mostly(restart), () => 0),
   crash,
@@ -176,15 +181,16 @@ export const strikes = {
   interruptReceivers,
   /** The node is cut off before it can repair what its receivers have half done. */
   abandon: both(interruptReceivers, isolate, ({ latency }) => 2 * latency),
-  pause,
-  exit: asUsual('exit'),
-  reset: asUsual('reset-connections'),
 } satisfies Record<string, Strike>
 
-/** Strikes at the disk and the clock of a node. */
-export const machineFaults: readonly Strike[] = (
-  ['torn-write', 'partial-write', 'disk-slow', 'slow', 'clock-offset', 'clock-drift', 'clock-freeze'] as const
-).map(asUsual)
+/** One strike for each kind whose record has the role. Those of links strike the messages that the node sends. */
+export const byRole = {
+  blockLinks: linkKindsThat('blocks links').map((one) => onLinksWith(one, 'out')),
+  degradeLinks: linkKindsThat('degrades links').map((one) => onLinksWith(one, 'out')),
+  suspendNode: nodeKindsThat('suspends node').map(onNodeWith),
+  interruptNode: nodeKindsThat('interrupts node').map(onNodeWith),
+  degradeNode: nodeKindsThat('degrades node').map(onNodeWith),
+} satisfies Record<string, readonly Strike[]>
 
 /** Returns the strikes whose faults are allowed. */
 export function allowed({ scope }: RunContext, among: readonly Strike[]): Strike[] {

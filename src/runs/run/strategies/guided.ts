@@ -1,3 +1,4 @@
+import { canFollowEffects } from '../../../engine/faults/fault.js'
 import type { Fault } from '../../../engine/faults/index.js'
 import { withoutTooManyDown, withSurvivors } from '../../../engine/faults/most-down.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../scenario/index.js'
@@ -106,12 +107,10 @@ const stretch = changeOne((fault, { random }) =>
 
 /** Lets a crash happen after another effect of its node. */
 const moveCrashPoint: FaultMutation = (faults, by) => {
-  const crashes = faults.filter(({ fault }) => fault === 'crash')
+  const crashes = faults.filter(canFollowEffects)
   if (crashes.length === 0) return move(faults, by)
   const chosen = by.random.pick(crashes)
-  return faults.map((fault) =>
-    fault === chosen && fault.fault === 'crash' ? { ...fault, afterEffects: by.random.int(1, 12) } : fault,
-  )
+  return faults.map((fault) => (fault === chosen ? { ...chosen, afterEffects: by.random.int(1, 12) } : fault))
 }
 
 const mutations: readonly FaultMutation[] = [

@@ -1,5 +1,6 @@
-import { kindOf } from '../../../engine/faults/fault.js'
-import type { Fault, FaultKind } from '../../../engine/faults/index.js'
+import { harmOf, hasField, kindOf } from '../../../engine/faults/fault.js'
+import type { Fault } from '../../../engine/faults/index.js'
+import type { Ends, Harm } from '../../../engine/faults/kinds/kind.js'
 import { withoutTooManyDown, withSurvivors } from '../../../engine/faults/most-down.js'
 import type { Plan } from '../../run/index.js'
 import { hostsPrograms } from '../../run/programs.js'
@@ -63,12 +64,22 @@ export class Claims {
     )
   }
 
-  /** Returns the longest time for which drawn faults of a kind strike a link such as `n1>n2`, ms; 0 if none does. */
-  timeOn(link: string, kind: Extract<FaultKind, 'loss' | 'clog'>): number {
+  /**
+   * Returns the longest time for which drawn faults lose or hold back the messages of a link such as `n1>n2`, ms; 0 if none does. Only faults
+   * with the fields `from` and `to` count, and no fault whose delay is independent of its length.
+   */
+  timeOn(link: string, messages: Harm['messages']): number {
     const [from, to] = link.split('>')
-    const strikes = (fault: Fault): boolean =>
-      fault.fault === kind && (fault.from?.includes(from) ?? true) && (fault.to?.includes(to) ?? true)
-    return this.drawn.some(strikes) ? this.longest.get(kind)! : 0
+    const strikes = (fault: Fault): boolean => {
+      const harm = hasField(fault.fault, 'from') ? harmOf(fault) : undefined
+      if (harm?.messages !== messages || harm.longestDelay !== undefined) return false
+      const ends = fault as Partial<Ends>
+      return (ends.from?.includes(from) ?? true) && (ends.to?.includes(to) ?? true)
+    }
+    return this.drawn.reduce(
+      (most, fault) => (strikes(fault) ? Math.max(most, this.longest.get(fault.fault)!) : most),
+      0,
+    )
   }
 
   private lengthOf({ at, until }: Fault, { duration = this.parts.duration }: Plan): number {

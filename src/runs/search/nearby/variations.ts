@@ -1,4 +1,5 @@
 /** The changes that lead from one plan to a similar one. */
+import { canFollowEffects } from '../../../engine/faults/fault.js'
 import type { Fault } from '../../../engine/faults/index.js'
 import { logUniform } from '../../../engine/faults/kinds/kind.js'
 import type { RandomStream } from '../../../engine/kernel/index.js'
@@ -91,11 +92,7 @@ const moveOperation: Variation = (plan, site) => {
 }
 
 const moveCrashPoint: Variation = (plan, site) => {
-  const fault = near(
-    plan.faults.filter((one) => one.fault === 'crash'),
-    ({ at }) => at,
-    site,
-  )
+  const fault = near(plan.faults.filter(canFollowEffects), ({ at }) => at, site)
   if (fault === undefined || (fault.afterEffects === undefined && !site.claims.mixes)) return undefined
   const afterEffects = Math.max(1, (fault.afterEffects ?? 2) + site.random.int(-2, 4))
   return { ...plan, faults: replaced<Fault>(plan.faults, fault, { ...fault, afterEffects }) }
@@ -132,7 +129,7 @@ const aimDecision: Variation = (plan, site) => {
 export function withDelays(plan: Timed, claims: Claims, lengthOf: (ms: number) => number): Timed {
   const delays = plan.delays?.map((one) => ({
     ...one,
-    ms: rounded(Math.min(lengthOf(one.ms), Math.max(one.ms, claims.timeOn(one.link, 'clog')))),
+    ms: rounded(Math.min(lengthOf(one.ms), Math.max(one.ms, claims.timeOn(one.link, 'late')))),
   }))
   return { ...plan, ...(delays && { delays }) }
 }
@@ -155,7 +152,7 @@ const addDecision: Variation = (plan, site) => {
   const sent = near(random.chance(0.5) ? wantedSendings(part, site) : sendingsIn(run), ({ at }) => at, site)
   if (sent === undefined) return undefined
   const [link, n] = [linkOf(sent), sent.n!]
-  const longest = claims.timeOn(link, part === 'losses' ? 'loss' : 'clog')
+  const longest = claims.timeOn(link, part === 'losses' ? 'lost' : 'late')
   if (longest === 0 || plan[part]?.some((one) => one.link === link && one.n === n)) return undefined
   const added = {
     link,

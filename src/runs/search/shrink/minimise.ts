@@ -66,12 +66,3 @@ export function* rounderTimes(time: number): Iterable<number> {
     for (const rounder of near) if (rounder > 0 && Math.abs(rounder - time) <= time / 2) yield rounder
   }
 }
-
-/** Returns the number with fewer significant digits, the fewest first; none for a number with a single digit. */
-export function* rounderNumbers(value: number): Iterable<number> {
-  for (let digits = 1; digits <= 4; digits++) {
-    const rounder = Number(value.toPrecision(digits))
-    if (rounder === value) return
-    yield rounder
-  }
-}

@@ -46,15 +46,15 @@ function renamedFault(fault: Fault, rename: Rename): Fault | undefined {
   if ('node' in fault) {
     const node = rename(fault.node)
     if (node === undefined) return undefined
-    if (fault.fault !== 'twins') return { ...fault, node }
+    if (!('groups' in fault)) return { ...fault, node }
     const [first, second] = fault.groups
     return { ...fault, node, groups: [all(first), all(second)] }
   }
-  if (fault.fault === 'partition') {
+  if ('groups' in fault) {
     const groups = fault.groups.map(all).filter((group) => group.length > 0)
     return groups.length < 2 ? undefined : { ...fault, groups }
   }
-  if (fault.fault === 'rule') {
+  if ('rule' in fault) {
     const { from, to } = fault.rule
     const ends = { from: from && rename(from), to: to && rename(to) }
     if ((from && ends.from === undefined) || (to && ends.to === undefined)) return undefined

@@ -1,8 +1,7 @@
 import { withSimplerFields } from '../../../../engine/faults/custom/custom-fault.js'
 import type { Fault, FaultDefinition } from '../../../../engine/faults/index.js'
-import { kindOf } from '../../../../engine/faults/fault.js'
-import type { Latency } from '../../../../engine/network/index.js'
-import { rounderNumbers } from '../minimise.js'
+import { kindOf, recordOf } from '../../../../engine/faults/fault.js'
+import { rate, rounderNumbers, without } from '../../../../engine/faults/kinds/kind.js'
 import type { Reduction } from '../reduction.js'
 
 /**
@@ -11,81 +10,10 @@ import type { Reduction } from '../reduction.js'
  */
 export function* simplerFaults(fault: Fault, customFaults: readonly FaultDefinition[] = []): Iterable<Fault> {
   if (fault.until !== undefined) yield without(fault, 'until')
-  switch (fault.fault) {
-    case 'partition':
-      yield* simplerPartitions(fault)
-      break
-    case 'custom':
-      yield* withSimplerFields(fault, customFaults)
-      break
-    case 'twins':
-      yield* simplerTwins(fault)
-      break
-    case 'crash':
-      if (fault.afterEffects !== undefined) {
-        yield without(fault, 'afterEffects')
-        for (const fewer of [1, Math.ceil(fault.afterEffects / 2), fault.afterEffects - 1])
-          if (fewer > 0 && fewer < fault.afterEffects) yield { ...fault, afterEffects: fewer }
-      }
-      break
-    case 'cut-answers':
-      for (const field of ['times', 'nth'] as const) {
-        const value = fault[field] ?? 1
-        if (value > 1) yield without(fault, field)
-        for (const fewer of new Set([Math.ceil(value / 2), value - 1]))
-          if (fewer > 1) yield { ...fault, [field]: fewer }
-      }
-      break
-    case 'flap': {
-      const { node, at, down } = fault
-      yield { fault: 'crash', node, at, until: at + down }
-      break
-    }
-    case 'clock-strobe': {
-      const { node, at, until, by } = fault
-      yield { fault: 'clock-jump', node, at, ...(until !== undefined && { until }), by }
-      break
-    }
-    case 'latency':
-      if (fault.extra.model !== 'constant')
-        yield { ...fault, extra: { model: 'constant', ms: usual(fault.extra) } }
-      else
-        for (const ms of rounderNumbers(fault.extra.ms)) yield { ...fault, extra: { model: 'constant', ms } }
-      break
-  }
+  if (fault.fault === 'custom') yield* withSimplerFields(fault, customFaults)
+  yield* recordOf(fault.fault).simpler?.(fault) ?? []
   yield* onFewerLinks(fault)
   yield* inRoundNumbers(fault)
-}
-
-function* simplerPartitions(fault: Extract<Fault, { fault: 'partition' }>): Iterable<Fault> {
-  const { groups } = fault
-  if (fault.flap !== undefined) yield { ...without(fault, 'flap'), shape: 'custom' }
-  if (fault.oneWay !== undefined) yield { ...without(fault, 'oneWay'), shape: 'custom' }
-  if (groups.length > 2)
-    for (let i = 0; i < groups.length; i++)
-      yield { ...fault, shape: 'custom', groups: groups.filter((_, other) => other !== i) }
-  for (const [i, group] of groups.entries()) {
-    if (group.length === 1) continue
-    for (const id of group)
-      yield {
-        ...fault,
-        shape: 'custom',
-        groups: groups.with(
-          i,
-          group.filter((other) => other !== id),
-        ),
-      }
-  }
-}
-
-/** Lets all nodes communicate with both instances, or one node more. */
-function* simplerTwins(fault: Extract<Fault, { fault: 'twins' }>): Iterable<Fault> {
-  const { groups } = fault
-  if (groups.flat().length > 1) yield { ...fault, groups: [[], []] }
-  for (const id of new Set(groups.flat())) {
-    const [first, second] = groups.map((group) => group.filter((other) => other !== id))
-    yield { ...fault, groups: [first, second] }
-  }
 }
 
 function* onFewerLinks(fault: Fault): Iterable<Fault> {
@@ -97,36 +25,13 @@ function* onFewerLinks(fault: Fault): Iterable<Fault> {
 }
 
 function* inRoundNumbers(fault: Fault): Iterable<Fault> {
-  if ('rate' in fault && fault.fault !== 'clock-drift' && fault.rate < 1) yield { ...fault, rate: 1 }
-  for (const field of ['rate', 'by', 'every', 'up', 'down', 'flap', 'bytesPerSecond']) {
-    const value = (fault as unknown as Record<string, unknown>)[field]
+  const { fields, amounts = [] } = recordOf(fault.fault)
+  for (const field of amounts) {
+    const value: unknown = fault[field]
     if (typeof value !== 'number') continue
+    if (fields[field] === rate && value < 1) yield { ...fault, [field]: 1 }
     for (const rounder of rounderNumbers(value)) yield { ...fault, [field]: rounder }
   }
-}
-
-/** Returns a typical latency of this model, ms. */
-function usual(latency: Latency): number {
-  switch (latency.model) {
-    case 'constant':
-      return latency.ms
-    case 'uniform':
-      return Math.ceil((latency.low + latency.high) / 2)
-    case 'normal':
-    case 'exponential':
-      return Math.ceil(latency.mean)
-    case 'lognormal':
-      return Math.ceil(latency.median)
-    case 'pareto':
-      return Math.ceil(latency.least)
-    case 'empirical':
-      return [...latency.samples].sort((a, b) => a - b)[latency.samples.length >> 1]
-  }
-}
-
-function without<F extends object, K extends keyof F>(fault: F, field: K): Omit<F, K> & F {
-  const { [field]: _, ...rest } = fault
-  return rest as Omit<F, K> & F
 }
 
 /** Replaces each fault by simpler ones, as long as the failure remains. */

@@ -1,10 +1,8 @@
 import { defaultFaultModel, type Fault } from '../../../../engine/faults/index.js'
-import { kindOf } from '../../../../engine/faults/fault.js'
+import { harmOf, kindOf } from '../../../../engine/faults/fault.js'
 import { tooManyDown } from '../../../../engine/faults/most-down.js'
-import { longestOf, samplerOf } from '../../../../engine/network/sampler.js'
-import { toMillis } from '../../../../engine/kernel/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../../scenario/index.js'
-import { harmOf, linksOf, nameOf } from './link-faults.js'
+import { linksOf, nameOf } from './link-faults.js'
 
 /**
  * The limits within which the faults of a plan may change. A scenario may spare some nodes, or rely on short pauses and delays. So a changed plan
@@ -30,7 +28,7 @@ export class Bounds {
     ]
     this.harms = new Set(faults.flatMap((fault) => this.harmsOf(fault)))
     for (const fault of faults) {
-      const key = harmOf(fault) ?? kindOf(fault)
+      const key = harmOf(fault)?.messages ?? kindOf(fault)
       this.longest.set(key, Math.max(this.longest.get(key) ?? 0, lengthOf(fault, duration)))
     }
     let mostDown = 0
@@ -43,20 +41,19 @@ export class Bounds {
       this.kinds.includes(fault.fault) &&
       this.harmsOf(fault).every((harm) => this.harms.has(harm)) &&
       // Times are rounded when a fault moves.
-      lengthOf(fault, duration) <= (this.longest.get(harmOf(fault) ?? kindOf(fault)) ?? 0) + 1
+      lengthOf(fault, duration) <= (this.longest.get(harmOf(fault)?.messages ?? kindOf(fault)) ?? 0) + 1
     return faults.every(fits) && tooManyDown(faults, this.mostDown, this.servers) === undefined
   }
 
   private harmsOf(fault: Fault): string[] {
-    return linksOf(fault, this.nodes).map((link) => `${harmOf(fault)} ${nameOf(link)}`)
+    return linksOf(fault, this.nodes).map((link) => `${harmOf(fault)?.messages} ${nameOf(link)}`)
   }
 }
 
 /** Returns for how long a fault may delay a message or trouble a node, ms. Messages may be lost for any time. */
 function lengthOf(fault: Fault, duration: number): number {
-  if (harmOf(fault) === 'lost') return 0
-  if (fault.fault === 'latency') return toMillis(longestOf(samplerOf(fault.extra)))
-  if (fault.fault === 'reorder') return fault.by
-  if (fault.fault === 'rule' && fault.rule.action === 'delay') return fault.rule.ms ?? 0
+  const harm = harmOf(fault)
+  if (harm?.messages === 'lost') return 0
+  if (harm?.longestDelay !== undefined) return harm.longestDelay()
   return fault.until === undefined ? Infinity : Math.min(fault.until, duration) - fault.at
 }

@@ -1,6 +1,7 @@
+import { harmOf } from '../../../../engine/faults/fault.js'
 import type { Fault } from '../../../../engine/faults/index.js'
 import { DROPPED, RandomStreams, toMillis } from '../../../../engine/kernel/index.js'
-import { constant, type Cut, Network, type Trouble } from '../../../../engine/network/index.js'
+import { constant, type Cut, Network } from '../../../../engine/network/index.js'
 import type { Plan } from '../../../run/index.js'
 import type { Trace } from '../../../../engine/trace/index.js'
 import type { Attempts } from '../attempts.js'
@@ -72,9 +73,9 @@ function batchesOf(trace: Trace, streams: RandomStreams, duration: number): Map<
   return batches
 }
 
-/** Adds a fault to a network, and returns a function that ends it. */
+/** Adds a fault that strikes by chance to a network, and returns a function that ends it. */
 function impose(network: Network, fault: Fault, nodes: readonly string[]): () => void {
-  const condition = { trouble: { ...fault, kind: fault.fault } as Trouble, touched: 0 }
+  const condition = { trouble: harmOf(fault)!.byChance!, touched: 0 }
   const links = linksOf(fault, nodes)
   for (const [from, to] of links) network.impose(from, to, condition)
   return () => links.forEach(([from, to]) => network.lift(from, to, condition))

@@ -1,38 +1,17 @@
+import { harmOf } from '../../../../engine/faults/fault.js'
 import type { Fault } from '../../../../engine/faults/index.js'
 import { type Cut, cutsOf } from '../../../../engine/network/index.js'
 
-/** The effect of a fault on messages. */
-export type Harm = 'lost' | 'late'
-
-/** Returns what a fault does to messages; undefined if it neither loses nor delays them. */
-export function harmOf(fault: Fault): Harm | undefined {
-  switch (fault.fault) {
-    case 'partition':
-    case 'loss':
-      return 'lost'
-    case 'clog':
-    case 'latency':
-    case 'reorder':
-      return 'late'
-    case 'rule':
-      if (fault.rule.action === 'deliver') return undefined
-      return fault.rule.action === 'drop' ? 'lost' : 'late'
-    default:
-      return undefined
-  }
-}
-
 /** Returns whether random numbers decide which messages a fault loses, or how late they are. */
 export function isByChance(fault: Fault): boolean {
-  if (fault.fault === 'latency') return fault.extra.model !== 'constant'
-  return fault.fault === 'reorder' || (fault.fault === 'loss' && fault.rate < 1)
+  return harmOf(fault)?.byChance !== undefined
 }
 
 /** Returns the links on which a fault loses or delays messages. */
 export function linksOf(fault: Fault, nodes: readonly string[]): readonly Cut[] {
   if (harmOf(fault) === undefined || 'node' in fault) return []
-  if (fault.fault === 'partition') return cutsOf(fault.groups, fault.oneWay)
-  if (fault.fault !== 'rule') return between(fault.from ?? nodes, fault.to ?? nodes)
+  if ('groups' in fault) return cutsOf(fault.groups, fault.oneWay)
+  if (!('rule' in fault)) return between(fault.from ?? nodes, fault.to ?? nodes)
   const { from, to } = fault.rule
   return between(from === undefined ? nodes : [from], to === undefined ? nodes : [to])
 }

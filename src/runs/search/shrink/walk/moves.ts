@@ -1,11 +1,13 @@
+import { harmOf, recordOf } from '../../../../engine/faults/fault.js'
 import type { Fault } from '../../../../engine/faults/index.js'
+import { linkKindsThat } from '../../../../engine/faults/live/roles.js'
 import type { RandomStream } from '../../../../engine/kernel/index.js'
 import { constant, type Cut } from '../../../../engine/network/index.js'
 import { isCommand } from '../companions.js'
 import type { Bounds } from './bounds.js'
 import { anyScale, fewer } from './chance.js'
 import { type Draft, endingAt, keeping, retimed } from './draft.js'
-import { cutOf, endsOf, harmOf, linksOf, nameOf, type Span } from './link-faults.js'
+import { cutOf, endsOf, linksOf, nameOf, type Span } from './link-faults.js'
 
 /** A random change of a draft. It returns undefined if the draft has nothing to which it applies. */
 export type Move = (draft: Draft, random: RandomStream, bounds: Bounds) => Draft | undefined
@@ -92,7 +94,9 @@ function covering(draft: Draft, wide: Fault, nodes: readonly string[]): Draft {
   return { ...draft, faults: [...draft.faults.filter((fault) => !isCovered(fault)), wide] }
 }
 
-/** Returns a fault on these links: mostly a cut, or else one that delays messages as the model does. */
+const blocking = linkKindsThat('blocks links')
+
+/** Returns a fault on these links: a cut, a copy of the model, or a fault that blocks them. */
 function onLinks(
   links: readonly Cut[],
   span: Span,
@@ -100,9 +104,13 @@ function onLinks(
   random: RandomStream,
   kinds: readonly string[],
 ): Fault {
-  if (harmOf(model) === 'lost' || random.chance(0.4)) return cutOf(links, span, kinds)
-  if (model.fault === 'latency' && random.chance(0.5)) return { ...model, ...span, ...endsOf(links) }
-  return { fault: 'clog', ...span, ...endsOf(links) }
+  if (harmOf(model)?.messages === 'lost' || random.chance(0.4)) return cutOf(links, span, kinds)
+  const ends = endsOf(links)
+  const degrades = recordOf(model.fault).strike?.role === 'degrades links'
+  if (degrades && random.chance(0.5)) return { ...model, ...span, ...ends } as Fault
+  const { kind, make } = blocking.find((one) => kinds.includes(one.kind)) ?? blocking[0]
+  const blocked = make(ends, random, () => constant(span.until - span.at))
+  return Object.assign({ fault: kind }, span, blocked)
 }
 
 const isOnLinks = (fault: Fault): boolean => harmOf(fault) !== undefined
@@ -142,9 +150,7 @@ const wider: Move = (draft, random, { nodes, kinds }) => {
 
 /** Replaces a fault that holds back the messages under way by a latency for the time before it. That needs no exact timing. */
 const lateInstead: Move = (draft, random, { nodes }) => {
-  const holds = draft.faults.filter(
-    (fault) => fault.fault === 'clog' && fault.underWay === true && fault.at > 0,
-  )
+  const holds = draft.faults.filter((fault) => 'underWay' in fault && fault.underWay === true && fault.at > 0)
   if (holds.length === 0) return undefined
   const hold = random.pick(holds)
   const { at, until } = spanOf(hold, draft)
