@@ -1,0 +1,160 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { constant, type Env, nemesis, onlyFaults, RandomStreams, run, scenario } from 'seedbed'
+import { type Fault, faultFamilies, type FaultKind, faultKinds, validateFaults } from 'seedbed/faults'
+import { root } from '../../../scripts/entries.mjs'
+import { drawFault } from '../../../src/engine/faults/draw-fault.js'
+import { endsProcess, harmOf, recordOf } from '../../../src/engine/faults/fault.js'
+import { linkKindsThat } from '../../../src/engine/faults/live/roles.js'
+import { simplerFaults } from '../../../src/runs/search/shrink/passes/simplify.js'
+import { Lab } from '../../lab.js'
+
+const servers = ['n1', 'n2', 'n3']
+const span = { at: 100, until: 300 }
+
+/** Returns faults of a kind, as a nemesis draws them. */
+function samplesOf(kind: FaultKind, count: number): Fault[] {
+  const random = new RandomStreams(1).get(kind)
+  return Array.from({ length: count }, () =>
+    drawFault(random, kind, { servers, clients: [] }, span, { shapes: ['halves', 'one-way', 'flapping'] }),
+  ).flatMap((faults) => faults.filter(({ fault }) => fault === kind))
+}
+
+/** Runs nodes that send to each other every 10 ms, with a latency of 1 ms. Returns what has become of their messages. */
+async function observed(fault: Fault) {
+  const sent = new Map<string, number>()
+  const arrived = new Map<string, number>()
+  let starts = 0
+  const node = (env: Env) => ({
+    start() {
+      starts++
+      env.setTimer('tick', 5)
+    },
+    timeout() {
+      for (const peer of env.peers) {
+        const id = `${env.id}>${peer} ${sent.size}`
+        sent.set(id, lab.world.now / 1_000)
+        env.send(peer, id)
+      }
+      if (env.now() < 400) env.setTimer('tick', 10)
+    },
+    receive: (id: string) => void (arrived.has(id) || arrived.set(id, lab.world.now / 1_000)),
+  })
+  const lab: Lab = new Lab({ n1: node, n2: node, n3: node })
+  await lab.faults(fault).run(1_000_000)
+  const isDuring = (ms: number) => ms > span.at + 1 && ms < span.until
+  return {
+    lost: [...sent.keys()].filter((id) => !arrived.has(id)).length,
+    late: [...arrived].filter(([id, ms]) => ms > sent.get(id)! + 1).length,
+    passed: [...arrived].filter(([id, ms]) => id.startsWith('n1>n2') && isDuring(ms)).length,
+    restarts: starts - servers.length,
+  }
+}
+
+describe('the record of a kind', () => {
+  it.each(faultKinds.filter((kind) => recordOf(kind).harm))(
+    '%s states the harm to messages',
+    async (kind) => {
+      expect([...faultFamilies.links, ...faultFamilies.partitions]).toContain(kind)
+      let harmed = 0
+      for (const fault of samplesOf(kind, 8)) {
+        const { lost, late } = await observed(fault)
+        const { messages } = harmOf(fault)!
+        expect(messages === 'lost' ? late : lost).toBe(0)
+        harmed += lost + late
+      }
+      expect(harmed).toBeGreaterThan(0)
+    },
+  )
+
+  it.each(['blocks links', 'degrades links'] as const)('that %s does so', async (role) => {
+    for (const { kind, make } of linkKindsThat(role)) {
+      const effect = make({ from: ['n1'], to: ['n2'] }, new RandomStreams(1).get(kind), () => constant(20))
+      const { passed, lost, late } = await observed({ ...effect, ...span })
+      expect(passed === 0, kind).toBe(role === 'blocks links')
+      expect(lost + late, kind).toBeGreaterThan(0)
+    }
+  })
+
+  const chosen = faultKinds.filter((kind) => recordOf(kind).strike)
+
+  it.each(chosen)('%s states whether the process ends', async (kind) => {
+    const { restarts } = await observed(samplesOf(kind, 1)[0])
+    expect(restarts > 0).toBe(endsProcess(kind))
+  })
+
+  it.each(chosen)('%s is enough for the generators to draw it', async (kind) => {
+    const process = (env: Env) => ({
+      start: () => env.setTimer('tick', 40),
+      receive: () => undefined,
+      timeout() {
+        for (const peer of env.peers) env.send(peer, 'tick')
+        env.setTimer('tick', 40)
+      },
+    })
+    const faults = nemesis()
+    const of = scenario({
+      name: 'ticks',
+      servers: { count: 3, process },
+      faults,
+      faultModel: onlyFaults(kind),
+      duration: 500,
+      checks: [],
+    })
+    const plan = { faults: [], operations: [], live: { generator: 'links' } } as const
+    const drawn = new Set<FaultKind>()
+    for (let seed = 0; seed < 100 && drawn.size === 0; seed++)
+      for (const { fault } of (await run(of, { seed, plan })).plan.faults) drawn.add(fault)
+    expect([...drawn]).toEqual([kind])
+  })
+
+  it.each(faultKinds)('%s leads only to valid simpler faults, and not to the same again', (kind) => {
+    for (const fault of samplesOf(kind, 8))
+      for (const simpler of simplerFaults(fault)) {
+        expect(simpler).not.toEqual(fault)
+        validateFaults([simpler], { nodes: servers, duration: Infinity })
+      }
+  })
+})
+
+/** The code that asks the records. */
+const ASKING = ['engine/faults/live', 'runs/search/shrink', 'runs/search/nearby', 'runs/run/strategies']
+
+/** The kinds that a file names because it needs exactly these. To offer a kind to generators or to the shrinker, extend its record instead. */
+const ON_PURPOSE: Record<string, readonly FaultKind[]> = {
+  // These build particular faults, or ask whether the fault model allows them.
+  'engine/faults/live/generators.ts': ['loss', 'reorder'],
+  'engine/faults/live/outages.ts': ['partition'],
+  'engine/faults/live/periods.ts': ['duplicate', 'latency', 'loss', 'partition', 'reorder'],
+  'engine/faults/live/round-trips.ts': ['duplicate', 'loss', 'reorder'],
+  'engine/faults/live/strikes.ts': ['clog', 'crash', 'latency', 'partition', 'reorder'],
+  'runs/run/strategies/incidents.ts': ['exit'],
+  'runs/run/strategies/live.ts': ['crash', 'partition'],
+  'runs/run/strategies/scheduled.ts': ['latency'],
+  'runs/search/nearby/follow-scenario.ts': ['partition'],
+  'runs/search/nearby/variations.ts': ['crash'],
+  'runs/search/shrink/walk/definite.ts': ['latency', 'loss', 'rule'],
+  'runs/search/shrink/walk/link-faults.ts': ['loss', 'partition'],
+  'runs/search/shrink/walk/moves.ts': ['latency'],
+  // A killed node needs the next command of the operator.
+  'runs/search/shrink/companions.ts': ['kill'],
+  // In these, the word is the name of an event, a wait or a random stream.
+  'runs/search/nearby/happenings.ts': ['latency'],
+  'runs/search/nearby/situation.ts': ['exit'],
+  'runs/search/shrink/describe-plan.ts': ['latency'],
+}
+
+it('generators, strategies and searches name only the kinds that they need on purpose', () => {
+  const files = ASKING.flatMap((folder) =>
+    readdirSync(`${root}/src/${folder}`, { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.endsWith('.ts'))
+      .map((name) => `${folder}/${name.replaceAll('\\', '/')}`),
+  )
+  const named = files.flatMap((file) => {
+    // Comments and tests for fields, such as `'rule' in fault`, name no kind.
+    const code = readFileSync(`${root}/src/${file}`, 'utf8').replace(/\/\*[^]*?\*\/|\/\/.*|'\w+' in /g, '')
+    const kinds = faultKinds.filter((kind) => code.includes(`'${kind}'`)).sort()
+    return kinds.length === 0 ? [] : [[file, kinds]]
+  })
+  expect(Object.fromEntries(named)).toEqual(ON_PURPOSE)
+})
