@@ -10,7 +10,7 @@ import { simplerFaults } from '../../../src/runs/search/shrink/passes/simplify.j
 import { Lab } from '../../lab.js'
 
 const servers = ['n1', 'n2', 'n3']
-const span = { at: 100, until: 300 }
+const span = { at: 100, until: 1_100 }
 
 /** Returns faults of a kind, as a nemesis draws them. */
 function samplesOf(kind: FaultKind, count: number): Fault[] {
@@ -36,7 +36,7 @@ async function observed(fault: Fault) {
         sent.set(id, lab.world.now / 1_000)
         env.send(peer, id)
       }
-      if (env.now() < 400) env.setTimer('tick', 10)
+      if (env.now() < span.until + 100) env.setTimer('tick', 10)
     },
     receive: (id: string) => void (arrived.has(id) || arrived.set(id, lab.world.now / 1_000)),
   })
