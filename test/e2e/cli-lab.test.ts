@@ -1,8 +1,7 @@
-// @module-tag long
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { folder, seedbed } from './command.js'
+import { folder, seedbed, warm } from './command.js'
 
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
@@ -11,12 +10,12 @@ const only = ['--only', 'one vote in a term']
 
 describe('lab', () => {
   it('creates the files of a lab once, and names the broken rule and the method', async () => {
-    const created = await seedbed(['lab', 'init', 'raft-elections', 'mine'], cwd)
+    const created = await warm(['lab', 'init', 'raft-elections', 'mine'], cwd)
     expect(created).toMatchObject({ code: 0, stderr: '' })
     expect(created.stdout).toContain('npx seedbed lab raft-elections mine/raft.ts --watch')
     expect(readFileSync(join(cwd, 'mine/README.md'), 'utf8')).toContain('(GUIDE.md)')
     expect(existsSync(join(cwd, 'mine/GUIDE.md'))).toBe(true)
-    const again = await seedbed(['lab', 'init', 'raft-elections', 'mine'], cwd)
+    const again = await warm(['lab', 'init', 'raft-elections', 'mine'], cwd)
     expect(again).toMatchObject({ code: 2, stderr: expect.stringContaining('exists already') })
     const { code, stdout } = await seedbed(['lab', 'raft-elections', 'mine', ...only], cwd)
     expect(code).toBe(1)
@@ -25,16 +24,22 @@ describe('lab', () => {
     expect(stdout).toMatch(/method +onRequestVote \(raft.ts:\d+\)/)
   })
 
-  it('names the rule about messages if a solution waits for one that the lab does not know', async () => {
-    const preVote = join(import.meta.dirname, '../tools/lab/fixtures/correct-pre-vote.ts')
-    const { code, stdout } = await seedbed(
-      ['lab', 'raft-elections', preVote, '--only', 'starts an election'],
-      cwd,
-    )
-    expect(code).toBe(1)
-    expect(stdout).toMatch(/rule +Keep the messages of the lab: requestVote, vote, appendEntries, appended\./)
-    expect(stdout).toMatch(/does\s+not\s+answer\s+preVote/)
-  })
+  it(
+    'names the rule about messages if a solution waits for one that the lab does not know',
+    { tags: 'long' },
+    async () => {
+      const preVote = join(import.meta.dirname, '../tools/lab/fixtures/correct-pre-vote.ts')
+      const { code, stdout } = await seedbed(
+        ['lab', 'raft-elections', preVote, '--only', 'starts an election'],
+        cwd,
+      )
+      expect(code).toBe(1)
+      expect(stdout).toMatch(
+        /rule +Keep the messages of the lab: requestVote, vote, appendEntries, appended\./,
+      )
+      expect(stdout).toMatch(/does\s+not\s+answer\s+preVote/)
+    },
+  )
 
   it('names the error of a loop that no handler awaits, after a long event', { tags: 'long' }, async () => {
     writeFileSync(

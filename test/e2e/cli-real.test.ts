@@ -1,4 +1,3 @@
-// @module-tag long
 // Follows docs/guides/real.md with the packed tarball.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -17,15 +16,19 @@ symlinkSync(join(inject('project'), 'node_modules'), join(cwd, 'node_modules'), 
 for (const [, file, code] of page.matchAll(/`(\w+\.mjs)`.*\n\n```javascript\n([^]*?)```/g))
   writeFileSync(join(cwd, file), code)
 
-it('a simulated scenario runs as real processes, and its history is linearizable', async () => {
-  const commands = [...page.matchAll(/^npx seedbed (.*)/gm)].map(([, words]) => words.split(' '))
-  expect(commands).toHaveLength(3)
-  for (const words of commands) {
-    const printed = await seedbed(words, cwd)
-    expect(printed).toMatchObject({ code: 0 })
-    if (words[0] === 'real') expect(printed.stdout).toMatch(/kills 1\n.*--model kv/)
-  }
-})
+it(
+  'a simulated scenario runs as real processes, and its history is linearizable',
+  { tags: 'long' },
+  async () => {
+    const commands = [...page.matchAll(/^npx seedbed (.*)/gm)].map(([, words]) => words.split(' '))
+    expect(commands).toHaveLength(3)
+    for (const words of commands) {
+      const printed = await seedbed(words, cwd)
+      expect(printed).toMatchObject({ code: 0 })
+      if (words[0] === 'real') expect(printed.stdout).toMatch(/kills 1\n.*--model kv/)
+    }
+  },
+)
 
 it('three terminals keep a value through kills', async () => {
   function terminal(n: number) {
@@ -58,7 +61,7 @@ it('three terminals keep a value through kills', async () => {
   expect(await first.ended).toEqual([0, null])
 })
 
-it('Ctrl-C leaves no server of a lab solution', async () => {
+it('Ctrl-C leaves no server of a lab solution', { tags: 'long' }, async () => {
   const words = ['real', join(root, 'labs/primary-backup/staff/store.ts'), '--lab', 'primary-backup']
   const { code, stdout } = await struckAt(/Clients send/, words, cwd, 'SIGINT')
   const pids = [...stdout.matchAll(/as process (\d+)/g)].map(([, pid]) => Number(pid))
@@ -66,7 +69,7 @@ it('Ctrl-C leaves no server of a lab solution', async () => {
   for (const pid of pids) expect(() => process.kill(pid, 0)).toThrow('ESRCH')
 })
 
-it('a scenario without clients is refused', async () => {
+it('a scenario without clients is refused', { tags: 'long' }, async () => {
   expect(await warm(['real', 'pings.ts'], cwd)).toMatchObject({
     code: 2,
     stderr: expect.stringContaining('has no clients'),

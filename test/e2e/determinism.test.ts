@@ -1,4 +1,3 @@
-// @module-tag long
 import { execFileSync } from 'node:child_process'
 import { describe, expect, inject, it } from 'vitest'
 
@@ -43,12 +42,16 @@ describe('a seed, in the packed library,', () => {
     expect(later).toEqual(expected)
   })
 
-  it('has the same digest by require, with other settings for garbage collection and optimization', () => {
-    const commonjs = `${load.commonjs} (${digests})().then((found) => console.log(JSON.stringify(found)))`
-    expect(printed('commonjs', commonjs, '--no-opt', '--max-old-space-size=64')).toEqual(expected)
-  })
+  it(
+    'has the same digest by require, with other settings for garbage collection and optimization',
+    { tags: 'long' },
+    () => {
+      const commonjs = `${load.commonjs} (${digests})().then((found) => console.log(JSON.stringify(found)))`
+      expect(printed('commonjs', commonjs, '--no-opt', '--max-old-space-size=64')).toEqual(expected)
+    },
+  )
 
-  it('has the same digest in a worker and in the main thread, at the same time', () => {
+  it('has the same digest in a worker and in the main thread, at the same time', { tags: 'long' }, () => {
     const all = `${load.commonjs} const all = async () => {
       const found = {}
       for (const name of ${JSON.stringify(['raft-kv', ...services])}) found[name] = await (${digests})(name)

@@ -1,17 +1,12 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { builtinModules, SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module'
-import { dirname, join, posix } from 'node:path'
+import { dirname, join } from 'node:path'
 import { describe, expect, inject, it } from 'vitest'
-import { bundledLibraries } from '../../scripts/bundled.mjs'
 import { entries, root } from '../../scripts/entries.mjs'
-import { linkFolder, pathsBelow } from '../host.js'
+import { installed, published, text } from './installed.js'
 
 const project = inject('project')
-const installed = join(project, 'node_modules/seedbed')
-const published = pathsBelow(installed)
-/** Returns the text of a file. Long strings in CommonJS continue on the next line, and are joined. */
-const text = (file: string) => readFileSync(join(installed, file), 'utf8').replaceAll('\\\n', '')
 /** The adapter for vitest works within vitest alone, which has no CommonJS: `sim-test.test.ts` tries it there. */
 const anywhere = entries().filter(({ specifier }) => specifier !== 'seedbed/vitest')
 const specifiers = anywhere.map(({ specifier }) => specifier)
@@ -45,17 +40,6 @@ const exported = (kind: 'module' | 'commonjs') =>
   ) as { names: Record<string, string[]>; shared: number; twice: string[] }
 
 describe('the packed library in an empty project', () => {
-  it('finds PGlite in a project below the folder that has seedbed', { tags: ['long'] }, () => {
-    const cwd = join(project, 'packages/shop')
-    mkdirSync(join(cwd, 'node_modules'), { recursive: true })
-    linkFolder(join(root, 'node_modules/@electric-sql'), join(cwd, 'node_modules/@electric-sql'))
-    const program = `require('seedbed/postgres').postgres({ server: false }); console.log('found')`
-    const start = (folder: string) =>
-      execFileSync(process.execPath, ['--eval', program], { cwd: folder, stdio: 'pipe' })
-    expect(() => start(project)).toThrow('requires a package that is not installed')
-    expect(String(start(cwd))).toBe('found\n')
-  })
-
   // An error thrown through one entry must be an instance of the class that another entry exports.
   it('exports the same names by import and by require, and each class once', () => {
     const byImport = exported('module')
@@ -127,20 +111,6 @@ describe('the packed library in an empty project', () => {
     expect(matched.filter((name) => !names.includes(name))).toEqual([])
   })
 
-  it('bundles only the libraries in THIRD-PARTY-NOTICES.md', () => {
-    // The bundler begins the code of each source with a comment that names it.
-    const bundled = published
-      .filter((file) => /^dist.*\.js$/.test(file))
-      .flatMap((file) => [...text(file).matchAll(/^\/\/ .*node_modules\/([^/]+)/gm)].map(([, name]) => name))
-    expect([...new Set(bundled)].sort()).toEqual([...bundledLibraries].sort())
-  })
-
-  it('has exact versions of the libraries that decide what happens in a run', () => {
-    const { dependencies } = JSON.parse(text('package.json')) as { dependencies: Record<string, string> }
-    for (const name of ['bson', 'luaparse', 'rfc6902', 'seedrandom', 'undici'])
-      expect(dependencies[name], name).toMatch(/^\d+\.\d+\.\d+$/)
-  })
-
   it('maps each class of a protocol to its line in the sources, for --causes', () => {
     const places = published
       .filter((file) => file.endsWith('.js.map'))
@@ -165,20 +135,6 @@ describe('the packed library in an empty project', () => {
     expect(files.filter((file) => text(file).includes(root.replace(/.$/, '')))).toEqual([])
   })
 
-  it('has every page and picture that its pages link to', () => {
-    const pages = published.filter((file) => file.endsWith('.md'))
-    expect(pages).toEqual(
-      expect.arrayContaining(['docs/guides/in-your-tests.md', 'protocols/raft/README.md']),
-    )
-    const broken = pages.flatMap((page) =>
-      [...text(page).matchAll(/\]\((?!\w+:|#)([^)\s#]+)|\bsrc="(?!\w+:)([^"]+)"/g)]
-        .map(([, link, source]) => posix.join(dirname(page), link ?? source).replace(/\/$/, ''))
-        .filter((target) => !published.includes(target))
-        .map((target) => `${page} → ${target}`),
-    )
-    expect(broken).toEqual([])
-  })
-
   it('takes at most 25 MB of a disk', () => {
     const sizes = published.map((file) => statSync(join(installed, file))).filter((stat) => stat.isFile())
     expect(sizes.reduce((sum, { size }) => sum + size, 0)).toBeLessThanOrEqual(25e6)
@@ -196,12 +152,12 @@ describe('the packed library in an empty project', () => {
     })
   })
 
-  it.runIf(existsSync(join(installed, 'dist/cli/main.js')))('starts the command by its name', () => {
+  it('starts the command by its name', () => {
     const output = execFileSync(`${join('node_modules/.bin/seedbed')} --help`, {
       cwd: project,
       shell: true,
       encoding: 'utf8',
     })
-    expect(output).toContain('seedbed')
+    expect(output).toContain('Usage: seedbed')
   })
 })

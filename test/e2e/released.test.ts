@@ -1,26 +1,13 @@
-// @module-tag long
-import { copyFileSync, cpSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeEach, describe, expect, it } from 'vitest'
-import { root } from '../../scripts/entries.mjs'
+import { afterAll, describe, expect, it } from 'vitest'
 import { folder, objects, warm } from './command.js'
-import { UserProject } from './user-project.js'
-
-const released = join(root, 'test/released')
-const read = (...path: string[]) => readFileSync(join(released, ...path), 'utf8')
+import { optionsSuite, released } from './released-files.js'
 
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-describe.each(['help', 'help-924e5bdf'])('released: the command in %s', (pages) => {
-  const commands = readdirSync(join(released, pages)).map((file) => file.replace(/\.txt$/, ''))
-
-  it.concurrent.each(commands)('%s still has every option', async (command) => {
-    const optionsOf = (help: string) => help.match(/^ {2}(?:-\w, )?--[\w-]+/gm) ?? []
-    const { stdout } = await warm(command === 'seedbed' ? ['--help'] : [...command.split('-'), '--help'], cwd)
-    expect(optionsOf(stdout)).toEqual(expect.arrayContaining(optionsOf(read(pages, `${command}.txt`))))
-  })
-})
+optionsSuite('core')
 
 describe('released: stored files (`sim-test.test.ts` runs a regression file)', () => {
   it.concurrent('a journal of format 1 opens, and its campaign continues', async () => {
@@ -45,34 +32,5 @@ describe('released: stored files (`sim-test.test.ts` runs a regression file)', (
     const args = ['run', 'raft-kv', '--from', '23', '--seeds', '1', '--resume', 'second', '--json']
     expect(objects(await warm(args, cwd))[0]).toMatchObject({ passed: 1, strategy: 'portfolio-2' })
     expect(readFileSync(join(cwd, 'second'), 'utf8')).toContain('"digest":"4c3ed389e72c6ee7"')
-  })
-})
-
-describe('released: a project of 924e5bdf', () => {
-  const project = new UserProject()
-  // Its program needs the compiler, which is an optional dependency.
-  symlinkSync(join(root, 'node_modules/@swc'), join(project.folder, 'node_modules/@swc'))
-  afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
-  beforeEach(() => cpSync(join(released, 'fixtures/project'), project.folder, { recursive: true }))
-  const seedbed = (args: string) => project.shell(`node_modules/.bin/seedbed ${args}`)
-  const acceptNothing = () => rmSync(join(project.folder, 'app.accepted-causes.txt'))
-  const failed = { code: 1, text: expect.stringContaining('time went backwards') }
-
-  it('its failure file replays', async () => {
-    expect(await seedbed('replay seedbed-failures/app-seed-0.json')).toMatchObject(failed)
-  })
-
-  it('its accepted cause still matches', async () => {
-    const campaign = 'run app.scenario.mjs --seeds 2 --workers 1 --no-shrink'
-    expect(await seedbed(campaign)).toMatchObject({ code: 0 })
-    acceptNothing()
-    expect(await seedbed(campaign)).toMatchObject(failed)
-  })
-
-  it('its regression file fails its test', async () => {
-    acceptNothing()
-    const shown = await project.shell('node check.mjs')
-    expect(shown).toMatchObject(failed)
-    expect(shown.text).toContain('check.mjs.seedbed.json')
   })
 })

@@ -1,8 +1,8 @@
-// @module-tag long
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
+import { lacksUnix } from '../host.js'
 import { UserProject, type Shown } from './user-project.js'
 
 const right = readFileSync(join(root, 'examples/register.ts'), 'utf8')
@@ -21,9 +21,11 @@ const project = new UserProject()
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
 
 const replayOf = ({ text }: Shown) => /^ +replay +(.*)$/m.exec(text)![1]
+/** As `replayOf`, without the start of npx. */
+const quickReplayOf = (shown: Shown) => replayOf(shown).replace('npx ', 'node_modules/.bin/')
 const fileOf = ({ text }: Shown) => /^ +file +(.*)$/m.exec(text)![1]
 
-describe('a project of a user: a bug,', () => {
+describe.skipIf(lacksUnix('a POSIX shell'))('a project of a user: a bug,', () => {
   let found: Shown
 
   beforeAll(async () => {
@@ -31,7 +33,10 @@ describe('a project of a user: a bug,', () => {
     project.write('register.ts', wrong)
     project.write('register.test.ts', test)
     found = await project.shell('node_modules/.bin/vitest run')
-  }, 120_000)
+    // A file that an earlier version wrote is read too.
+    project.write('released.test.ts', test)
+    project.write('released.test.ts.seedbed.json', released)
+  })
 
   it('is found by simTest, and described in full', () => {
     expect(found.code).toBe(1)
@@ -61,9 +66,6 @@ describe('a project of a user: a bug,', () => {
         { test: 'register', failure: { scenario: 'register', violation: { check: 'linearizable' } } },
       ],
     })
-    // A file that an earlier version wrote is read too.
-    project.write('released.test.ts', test)
-    project.write('released.test.ts.seedbed.json', released)
     const again = await project.shell('node_modules/.bin/vitest run', { SEEDBED_SEEDS: '1' })
     expect(again.code).toBe(1)
     expect(again.text).toMatch(/Tests +2 failed/)
@@ -78,7 +80,7 @@ describe('a project of a user: a bug,', () => {
     const slow = wrong.replace("name: 'register',", "$& network: { latency: { model: 'constant', ms: 25 } },")
     expect(slow).not.toBe(wrong)
     project.write('register.ts', slow)
-    const hidden = await project.shell(replayOf(found))
+    const hidden = await project.shell(quickReplayOf(found))
     expect([hidden.code, hidden.text]).toEqual([0, expect.stringContaining('--nearby')])
     const file = project.read(fileOf(found))
     const { code, text } = await project.shell('node_modules/.bin/vitest run register', { SEEDBED_SEED: '0' })
@@ -90,17 +92,21 @@ describe('a project of a user: a bug,', () => {
     project.write(fileOf(found), file)
   })
 
-  it('does not occur after the fix: the test and the replay pass', async () => {
+  it('does not occur after the fix: the test and the replay pass', { tags: 'long' }, async () => {
     project.write('register.ts', right)
-    const green = await project.shell('node_modules/.bin/vitest run', { SEEDBED_SEEDS: '2' })
-    expect(green.text).toMatch(/Tests +2 passed/)
+    const green = await project.shell('node_modules/.bin/vitest run register', { SEEDBED_SEEDS: '2' })
+    expect(green.text).toMatch(/Tests +1 passed/)
     expect(green.code).toBe(0)
     expect(green.text).toMatch(
       /survived: .* none of [\d,]+ similar plans violates this check. To test a fix deeply, once: /,
     )
-    const { code, text } = await project.shell(replayOf(found))
+    const { code, text } = await project.shell(quickReplayOf(found))
     expect(text).toContain('"linearizable" failed then; now all checks pass')
     expect(code).toBe(0)
+    expect(await project.shell('node_modules/.bin/seedbed replay released.test.ts.seedbed.json')).toEqual({
+      code: 0,
+      text: expect.stringContaining('now all checks pass'),
+    })
   })
 })
 
@@ -112,7 +118,7 @@ describe('if no module exports the scenario', () => {
       `import { describe } from 'vitest'
 import { simTest } from 'seedbed/vitest'
 ${inline}
-describe("the server's disk", () => simTest('keeps [v1.2] what it was (told)', keeping, { seeds: 60 }))
+describe("the server's disk", () => simTest('keeps [v1.2] what it was (told)', keeping, { seeds: 60, shrink: 0, report: false }))
 `,
     )
     const found = await project.shell('node_modules/.bin/vitest run inline.test.ts')
@@ -131,12 +137,12 @@ describe("the server's disk", () => simTest('keeps [v1.2] what it was (told)', k
     const write = "this.env.disk.append('value', value)"
     const mended = project.read('inline.test.ts').replace(write, `${write}\n    this.env.disk.flush()`)
     project.write('inline.test.ts', mended)
-    expect((await project.shell(replayOf(found))).code).toBe(0)
+    expect((await project.shell(quickReplayOf(found))).code).toBe(0)
   })
 })
 
 describe('the matchers and the plans of fast-check', () => {
-  it('are part of the package, and fail with the reason', async () => {
+  it('are part of the package, and fail with the reason', { tags: 'long' }, async () => {
     project.write('register.ts', right)
     project.write('wrong.ts', wrong)
     project.write(

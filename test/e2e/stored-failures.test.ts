@@ -1,10 +1,10 @@
-// @module-tag long
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { afterAll, describe, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
+import { lacksUnix } from '../host.js'
 import { attachDebugger } from './debugger.js'
 import { UserProject } from './user-project.js'
 
@@ -17,67 +17,73 @@ const IMPORTS =
   "import { beforeEach, describe, test } from 'vitest'\nimport { simTest } from 'seedbed/vitest'\nimport pay from './pay.js'\n"
 const FAILURE = 'seedbed-failures/*.min.json'
 
-it('adopts a failure of the command, replays it through its test, and reports a renamed test', async () => {
-  project.write('pay.ts', PAY)
-  const tests =
-    "test('other', () => process.exit(9))\ndescribe.each(['a', 'b'])('bank %s', () => simTest(pay))"
-  project.write('pay.test.ts', IMPORTS + tests)
-  await seedbed('run pay.ts --workers 1')
-  expect(await seedbed(`adopt ${FAILURE} --into pay.test.ts`)).toEqual({
-    code: 2,
-    text: expect.stringContaining('one of "bank a pay", "bank b pay"'),
+describe.skipIf(lacksUnix('a POSIX shell'))('stored failures', () => {
+  it('adopts a failure of the command, replays it through its test, and reports a renamed test', async () => {
+    project.write('pay.ts', PAY)
+    const tests =
+      "test('other', () => process.exit(9))\ndescribe.each(['a', 'b'])('bank %s', () => simTest(pay))"
+    project.write('pay.test.ts', IMPORTS + tests)
+    await seedbed('run pay.ts --workers 1')
+    expect(await seedbed(`adopt ${FAILURE} --into pay.test.ts`)).toEqual({
+      code: 2,
+      text: expect.stringContaining('one of "bank a pay", "bank b pay"'),
+    })
+    expect(existsSync(join(project.folder, 'pay.test.ts.seedbed.json'))).toBe(false)
+    await seedbed(`adopt ${FAILURE} --into pay.test.ts --test 'bank b pay'`)
+    const replayed = async (code: string) => {
+      project.write('pay.test.ts', IMPORTS + code)
+      return (await seedbed('replay pay.test.ts.seedbed.json')).text
+    }
+    expect(await replayed(tests)).toContain('reproduced: same digest')
+    expect(await replayed(tests.replace('bank', 'banks'))).toContain(
+      '"bank b pay" is not a test of pay.test.ts',
+    )
+    expect(await replayed(`beforeEach(() => {})\n${tests}`)).toContain('SEEDBED_NEARBY=1')
   })
-  expect(existsSync(join(project.folder, 'pay.test.ts.seedbed.json'))).toBe(false)
-  await seedbed(`adopt ${FAILURE} --into pay.test.ts --test 'bank b pay'`)
-  const replayed = async (code: string) => {
-    project.write('pay.test.ts', IMPORTS + code)
-    return (await seedbed('replay pay.test.ts.seedbed.json')).text
-  }
-  expect(await replayed(tests)).toContain('reproduced: same digest')
-  expect(await replayed(tests.replace('bank', 'banks'))).toContain(
-    '"bank b pay" is not a test of pay.test.ts',
-  )
-  expect(await replayed(`beforeEach(() => {})\n${tests}`)).toContain('SEEDBED_NEARBY=1')
-})
 
-it('--break stops before its step, and a breakpoint in the handler is hit once', async () => {
-  const { file, violation } = JSON.parse((await seedbed(`replay ${FAILURE} --json 2>/dev/null`)).text)
-  const args = [
-    '--inspect-port=0',
-    'node_modules/.bin/seedbed',
-    'replay',
-    file,
-    '--break',
-    `bank@${violation.at}`,
-  ]
-  const child = spawn(process.execPath, args, { cwd: project.folder, stdio: ['ignore', 'ignore', 'pipe'] })
-  const stops = attachDebugger(child, { urlRegex: 'pay\\.ts', lineNumber: 10 })
-  expect([await once(child, 'close'), stops]).toEqual([
-    [1, null],
-    ['beforeStep', 'serve'],
-  ])
-  expect((await seedbed(`replay ${FAILURE} --break 999`)).text).toContain(
-    `the nearest one is bank@${violation.at}`,
-  )
-})
+  it('--break stops before its step, and a breakpoint in the handler is hit once', async () => {
+    const { file, violation } = JSON.parse((await seedbed(`replay ${FAILURE} --json 2>/dev/null`)).text)
+    const args = [
+      '--inspect-port=0',
+      'node_modules/.bin/seedbed',
+      'replay',
+      file,
+      '--break',
+      `bank@${violation.at}`,
+    ]
+    const child = spawn(process.execPath, args, { cwd: project.folder, stdio: ['ignore', 'ignore', 'pipe'] })
+    const stops = attachDebugger(child, { urlRegex: 'pay\\.ts', lineNumber: 10 })
+    expect([await once(child, 'close'), stops]).toEqual([
+      [1, null],
+      ['beforeStep', 'serve'],
+    ])
+    expect((await seedbed(`replay ${FAILURE} --break 999`)).text).toContain(
+      `the nearest one is bank@${violation.at}`,
+    )
+  })
 
-it('processes that fail at once keep all their lines, also after a killed one has left its lock', async () => {
-  project.write(
-    'many.mjs',
-    `import test from 'node:test'
+  it(
+    'processes that fail at once keep all their lines, also after a killed one has left its lock',
+    { tags: 'long' },
+    async () => {
+      project.write(
+        'many.mjs',
+        `import test from 'node:test'
 import { ensure, scenario } from 'seedbed'
 import { assertPasses } from 'seedbed/test'
 const wrong = scenario({ name: 'wrong', servers: { count: 1, process: class {} }, duration: 1, checks: [ensure('never', () => false)] })
 for (let i = 0; i < 10; i++) test('wrong', () => assertPasses(wrong, { name: process.env.WHO + i, report: false }))`,
+      )
+      project.write('.many.mjs.seedbed.json.lock', '')
+      const ends = await Promise.all(['a', 'b'].map((WHO) => project.shell('node many.mjs', { WHO })))
+      expect(JSON.parse(project.read('many.mjs.seedbed.json')).regressions).toHaveLength(20)
+      expect(ends.map(({ text }) => text).join()).toMatch(/has failures of "[ab]0", which has not run/)
+      const replayed = await project.shell('WHO=a node_modules/.bin/seedbed replay many.mjs.seedbed.json')
+      expect([
+        replayed.code,
+        replayed.text.match(/reproduced/g)?.length,
+        replayed.text.match(/is not a test/g)?.length,
+      ]).toEqual([1, 10, 10])
+    },
   )
-  project.write('.many.mjs.seedbed.json.lock', '')
-  const ends = await Promise.all(['a', 'b'].map((WHO) => project.shell('node many.mjs', { WHO })))
-  expect(JSON.parse(project.read('many.mjs.seedbed.json')).regressions).toHaveLength(20)
-  expect(ends.map(({ text }) => text).join()).toMatch(/has failures of "[ab]0", which has not run/)
-  const replayed = await project.shell('WHO=a node_modules/.bin/seedbed replay many.mjs.seedbed.json')
-  expect([
-    replayed.code,
-    replayed.text.match(/reproduced/g)?.length,
-    replayed.text.match(/is not a test/g)?.length,
-  ]).toEqual([1, 10, 10])
 })

@@ -1,8 +1,9 @@
 import { exec } from 'node:child_process'
 import {
-  cpSync,
+  linkSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   realpathSync,
   symlinkSync,
@@ -12,11 +13,21 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { inject } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
+import { isWindows, linkFolder } from '../host.js'
 
 /** What a user's shell has shown, both streams, and the exit code. */
 export interface Shown {
   readonly code: number
   readonly text: string
+}
+
+/** Copies a folder with hard links, which is several times faster. Its files must not be changed. */
+function linkFiles(from: string, to: string): void {
+  mkdirSync(to, { recursive: true })
+  for (const entry of readdirSync(from, { withFileTypes: true })) {
+    const link = entry.isDirectory() ? linkFiles : linkSync
+    link(join(from, entry.name), join(to, entry.name))
+  }
 }
 
 /** An empty folder in which the packed tarball, vitest and fast-check are installed. */
@@ -26,18 +37,20 @@ export class UserProject {
   constructor() {
     const modules = join(this.folder, 'node_modules')
     const packed = join(inject('project'), 'node_modules/seedbed')
-    cpSync(packed, join(modules, 'seedbed'), { recursive: true })
+    linkFiles(packed, join(modules, 'seedbed'))
     const { dependencies } = JSON.parse(readFileSync(join(packed, 'package.json'), 'utf8')) as {
       dependencies: Record<string, string>
     }
     for (const name of ['vitest', ...Object.keys(dependencies)]) {
       mkdirSync(dirname(join(modules, name)), { recursive: true })
-      symlinkSync(join(root, 'node_modules', name), join(modules, name))
+      linkFolder(join(root, 'node_modules', name), join(modules, name))
     }
+    this.write('package.json', '{ "private": true, "type": "module" }\n')
+    // Tests that start these commands need a POSIX shell.
+    if (isWindows) return
     mkdirSync(join(modules, '.bin'))
     symlinkSync('../seedbed/dist/cli/main.js', join(modules, '.bin/seedbed'))
     symlinkSync('../vitest/vitest.mjs', join(modules, '.bin/vitest'))
-    this.write('package.json', '{ "private": true, "type": "module" }\n')
   }
 
   write(file: string, text: string): void {

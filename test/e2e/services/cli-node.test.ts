@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, inject, it, onTestFinished } from 'vitest'
-import { folder, objects, seedbed, warm } from './command.js'
+import { folder, objects, seedbed, warm } from '../command.js'
 
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
@@ -86,7 +86,7 @@ export default defineServer({
     expect(code).toBe(0)
     const written = readFileSync(join(cwd, 'own/shop.scenario.mjs'), 'utf8')
     for (const line of [
-      "import stockServer from '../servers/stock.ts'",
+      "import stockServer from '../../servers/stock.ts'",
       'stock: stockServer(),',
       "STOCK: 'http://stock:4000'",
     ])

@@ -7,8 +7,8 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { text as bodyOf } from 'node:stream/consumers'
 import { expect, inject, it, onTestFinished } from 'vitest'
-import { root } from '../../scripts/entries.mjs'
-import { seedbed, text } from './command.js'
+import { root } from '../../../scripts/entries.mjs'
+import { seedbed, text } from '../command.js'
 
 const SCENARIO = `
 import { scenario } from 'seedbed'

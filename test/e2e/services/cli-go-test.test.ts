@@ -1,17 +1,22 @@
 // @module-tag long
-import { cpSync, rmSync, symlinkSync } from 'node:fs'
+import { cpSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { parse } from 'shell-quote'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { bugs, plant } from '../../bench/go-test/bugs.mjs'
-import { COLD, folderOf, hasGo } from '../services/hosting/go/installed.js'
-import { UserProject } from './user-project.js'
+import { bugs, plant } from '../../../bench/go-test/bugs.mjs'
+import { COLD, folderOf, hasGo } from '../../services/hosting/go/installed.js'
+import { folder, seedbed, text as read, warm } from '../command.js'
 
-const project = new UserProject()
-afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
+const cwd = folder()
+afterAll(() => rmSync(cwd, { recursive: true, force: true }))
+const bank = join(cwd, 'bank')
 
-const seedbed = (args: string, folder = 'bank') =>
-  project.shell(`cd ${folder} && ../node_modules/.bin/seedbed ${args}`)
-const goTest = (args: string, folder?: string) => seedbed(`go test --workers 1 ${args}`, folder)
+/** Runs the words of a command line, and returns both streams as one text. */
+async function command(line: string, where = bank, run = warm) {
+  const { code, stdout, stderr } = await run(parse(line, {}) as string[], where)
+  return { code, text: stdout + stderr }
+}
+const goTest = (args: string, where?: string) => command(`go test --workers 1 ${args}`, where)
 
 /** Returns the object that `--json` has printed before any note about the build. */
 const objectIn = ({ text }: { text: string }) => JSON.parse(text.split('\n')[0])
@@ -21,8 +26,8 @@ describe.skipIf(!hasGo)('seedbed go test', { timeout: COLD }, () => {
   const partOf = (name: string) => all.text.split(/^(?=--- )/m).find((part) => part.includes(`: ${name}`))
 
   beforeAll(async () => {
-    cpSync(folderOf('tested'), join(project.folder, 'bank'), { recursive: true })
-    project.write('bank/go.mod', 'module example.com/bank\n\ngo 1.22\n')
+    cpSync(folderOf('tested'), bank, { recursive: true })
+    writeFileSync(join(bank, 'go.mod'), 'module example.com/bank\n\ngo 1.22\n')
     all = await goTest('./... -skip "MuchWork|Hurried|Owner|Collector" --steps 1 --junit tests.xml')
   }, COLD)
 
@@ -62,13 +67,17 @@ describe.skipIf(!hasGo)('seedbed go test', { timeout: COLD }, () => {
   })
 
   it('writes JUnit XML, in which a skipped or undecided test has not passed', () => {
-    const xml = project.read('bank/tests.xml')
+    const xml = read(bank, 'tests.xml')
     expect(xml).toContain('tests="10" failures="5" errors="1" skipped="1"')
     expect(xml).toMatch(/name="TestSkipped"><skipped message="account_test.go:\d+: not &lt;today&gt;"/)
   })
 
   it('prints a command that replays the failure', async () => {
-    const { code, text } = await seedbed(/Replay: npx seedbed (.*)/.exec(partOf('TestRace')!)![1])
+    const { code, text } = await command(
+      /Replay: npx seedbed (.*)/.exec(partOf('TestRace')!)![1],
+      bank,
+      seedbed,
+    )
     expect(text).toContain('reproduced: same digest, same violation')
     expect(text).toMatch(/a goroutine is delayed by \d+ ms/)
     expect(code).toBe(1)
@@ -76,7 +85,7 @@ describe.skipIf(!hasGo)('seedbed go test', { timeout: COLD }, () => {
 
   it('has the same failures with two workers, and in shards', async () => {
     const others = async (more: string) =>
-      objectIn(await seedbed(`go test -run TestRace --seeds 8 --no-bail --no-shrink --json ${more}`)).tests[0]
+      objectIn(await command(`go test -run TestRace --seeds 8 --no-bail --no-shrink --json ${more}`)).tests[0]
         .others
     const halves = [
       ...(await others('--workers 1 --shard 1/2')),
@@ -104,9 +113,9 @@ describe.skipIf(!hasGo)('seedbed go test', { timeout: COLD }, () => {
   })
 
   it('runs parallel tests together, in a package that is named through a link', async () => {
-    const link = join(project.folder, 'link')
-    symlinkSync(join(project.folder, 'bank'), link, 'junction')
-    const { tests } = objectIn(await goTest(`"${link}/..." -run "Owner|Options" --seeds 1 --json`, 'link'))
+    const link = join(cwd, 'link')
+    symlinkSync(bank, link, 'junction')
+    const { tests } = objectIn(await goTest(`"${link}/..." -run "Owner|Options" --seeds 1 --json`, link))
     const pass = { verdict: 'pass' }
     const together = ['TestOwnerOne', 'TestOwnerTwo']
     expect(tests).toMatchObject([pass, pass, pass, { test: 'ParallelTests', verdict: 'fail', together }])
@@ -141,16 +150,19 @@ describe.skipIf(!hasGo)('seedbed go test', { timeout: COLD }, () => {
 
   it('does not take the replay of moved lines for a repair', async () => {
     const replay = /Replay: npx seedbed (.*)/.exec(partOf('TestRace')!)![1]
-    project.write('bank/account.go', `\n${project.read('bank/account.go')}`)
+    writeFileSync(join(bank, 'account.go'), `\n${read(bank, 'account.go')}`)
     const advice = "search again: npx seedbed go test ./ -run '^TestRace$' --seeds 100"
-    expect((await seedbed(replay)).text).toContain(`the bug may still be there; ${advice}`)
-    expect(await seedbed(`${replay} --nearby`)).toEqual({ code: 2, text: expect.stringContaining(advice) })
+    expect((await command(replay)).text).toContain(`the bug may still be there; ${advice}`)
+    expect(await command(`${replay} --nearby`)).toEqual({ code: 2, text: expect.stringContaining(advice) })
   })
 
   it('finds a bug in the Raft of the example, and passes a test that it does not affect', async () => {
     const bug = bugs.find(({ name }) => name === 'reply-before-save')!
-    plant(bug, join(project.folder, 'lab'))
-    const found = await goTest(`./raft -run '${bug.test}|TestElections' --seeds 4 --no-shrink --json`, 'lab')
+    plant(bug, join(cwd, 'lab'))
+    const found = await goTest(
+      `./raft -run '${bug.test}|TestElections' --seeds 4 --no-shrink --json`,
+      join(cwd, 'lab'),
+    )
     expect(objectIn(found).tests.map(({ verdict }: { verdict: string }) => verdict)).toEqual(['pass', 'fail'])
   })
 })

@@ -2,8 +2,8 @@
 import { cpSync, existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { root } from '../../scripts/entries.mjs'
-import { folder, objects, warm } from './command.js'
+import { root } from '../../../scripts/entries.mjs'
+import { folder, objects, warm } from '../command.js'
 
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))

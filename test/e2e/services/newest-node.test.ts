@@ -3,9 +3,9 @@ import { execFile } from 'node:child_process'
 import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { root } from '../../scripts/entries.mjs'
-import { hasBetterSqlite } from '../services/hosting/node/better-sqlite3.js'
-import { folder } from './command.js'
+import { root } from '../../../scripts/entries.mjs'
+import { hasBetterSqlite } from '../../services/hosting/node/better-sqlite3.js'
+import { folder } from '../command.js'
 
 const other = process.env.SEEDBED_NEWEST_NODE
 if (!other)

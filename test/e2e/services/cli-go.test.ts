@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { UserProject } from './user-project.js'
+import { UserProject } from '../user-project.js'
 
 const hasGo = spawnSync(process.env.SEEDBED_GO || 'go', ['version'], { timeout: 60_000 }).status === 0
 if (!hasGo)

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, inject, it, onTestFinished } from 'vitest'
-import { root } from '../../scripts/entries.mjs'
-import { seedbed, text } from './command.js'
+import { root } from '../../../scripts/entries.mjs'
+import { seedbed, text } from '../command.js'
 
 const [PASSWORD, COOKIE, KEY] = ['Wombat "42" & co', 'c00c1e-0f-the-browser', 'sk_9fQ2xL7pW4zR8tY1']
 const SCENARIO = `
