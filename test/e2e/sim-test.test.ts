@@ -152,7 +152,7 @@ import { test } from 'vitest'
 import { holds, planFor } from 'seedbed/fast-check'
 import register from './wrong.js'
 
-test('a property', () => fc.assert(fc.asyncProperty(planFor(register), holds), { seed: 1, numRuns: 50 }))
+test('a property', () => fc.assert(fc.asyncProperty(planFor(register), holds), { seed: 1, numRuns: 50 }), 600_000)
 `,
     )
     project.write(
