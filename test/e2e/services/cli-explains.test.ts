@@ -6,7 +6,7 @@ import { folder, objects, seedbed, text, warm } from '../command.js'
 
 const cwd = folder()
 for (const name of ['counted.ts', 'counted-app.cjs'])
-  copyFileSync(join(import.meta.dirname, '../fixtures', name), join(cwd, name))
+  copyFileSync(join(import.meta.dirname, 'fixtures', name), join(cwd, name))
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
 describe('a failure of programs', () => {
