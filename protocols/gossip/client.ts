@@ -1,11 +1,5 @@
-import {
-  adaptable,
-  CallTimeoutError,
-  RemoteError,
-  type ClientEnv,
-  type ClientFactory,
-  type ClientProcess,
-} from 'seedbed'
+import { adaptable, type ClientEnv, type ClientFactory, type ClientProcess } from 'seedbed'
+import { unanswered } from '../common/unanswered.js'
 
 /** Options of `gossipClient`. @public */
 export interface GossipClientOptions {
@@ -33,7 +27,7 @@ export class GossipClient implements ClientProcess {
     try {
       env.ok(await env.call(servers[this.turn % servers.length], request, { timeout }))
     } catch (error) {
-      if (!(error instanceof CallTimeoutError || error instanceof RemoteError)) throw error
+      if (!unanswered(error)) throw error
       this.turn++
       env.info('no answer')
     }

@@ -1,5 +1,6 @@
 import { adaptable, type ClientEnv, type ClientFactory, type ClientProcess, type NodeId } from 'seedbed'
-import { type ReadReply, type SagaOutcome, type SagaStep, type Start, unanswered } from './messages.js'
+import { untilAnswered } from '../common/unanswered.js'
+import type { ReadReply, SagaOutcome, SagaStep, Start } from './messages.js'
 
 /** An operation of a client: run a saga, or read the state of a participant. @public */
 export type SagaInput = { readonly steps: readonly SagaStep[] } | { readonly read: NodeId }
@@ -40,16 +41,9 @@ export class SagaClient implements ClientProcess<any, SagaInput> {
     this.env.ok(reply.state)
   }
 
-  private async ask<R>(to: NodeId, request: unknown): Promise<R | undefined> {
+  private ask<R>(to: NodeId, request: unknown): Promise<R | undefined> {
     const { callTimeout: timeout, attempts } = this.options
-    for (let attempt = 1; attempt <= attempts; attempt++) {
-      try {
-        return await this.env.call<R>(to, request, { timeout })
-      } catch (error) {
-        if (!unanswered(error)) throw error
-      }
-    }
-    return undefined
+    return untilAnswered(attempts, () => this.env.call<R>(to, request, { timeout }))
   }
 }
 

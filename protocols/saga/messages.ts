@@ -1,4 +1,4 @@
-import { CallTimeoutError, type NodeId, RemoteError } from 'seedbed'
+import type { NodeId } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
 
 /**
@@ -67,7 +67,4 @@ export type OrchestratedMessage<A = Json> = Start<A> | StepRequest<A> | Read
 /** All requests in choreographed sagas. @internal */
 export type ChoreographedMessage<A = Json> = Start<A> | SagaEvent<A> | Read
 
-/** Returns whether the outcome of a request is unknown. @internal */
-export function unanswered(error: unknown): boolean {
-  return error instanceof CallTimeoutError || error instanceof RemoteError
-}
+export { unanswered } from '../common/unanswered.js'

@@ -1,5 +1,6 @@
 import { adaptable, type ClientEnv, type ClientProcess, type ClientFactory } from 'seedbed'
-import { type Branch, type Outcome, type TccMessage, unanswered } from './messages.js'
+import { untilAnswered } from '../common/unanswered.js'
+import type { Branch, Outcome, TccMessage } from './messages.js'
 
 /** Options of `tccClient`, ms. @public */
 export interface TccClientOptions {
@@ -20,21 +21,14 @@ export class TccClient implements ClientProcess<TccMessage, readonly Branch[]> {
     const { env } = this
     const { callTimeout: timeout, attempts } = this.options
     const [coordinator] = env.nodes('server')
-    for (let attempt = 1; attempt <= attempts; attempt++) {
+    const answer = await untilAnswered(attempts, async (attempt) => {
       const transaction = this.nameOf(id, attempt)
-      try {
-        const outcome = await env.call<Outcome>(
-          coordinator,
-          { type: 'begin', transaction, branches },
-          { timeout },
-        )
-        env.note('answered', { transaction, outcome })
-        return env.ok(outcome)
-      } catch (error) {
-        if (!unanswered(error)) throw error
-      }
-    }
-    env.info('no answer')
+      const begin = { type: 'begin', transaction, branches } as const
+      return { transaction, outcome: await env.call<Outcome>(coordinator, begin, { timeout }) }
+    })
+    if (answer === undefined) return env.info('no answer')
+    env.note('answered', answer)
+    env.ok(answer.outcome)
   }
 
   /** Returns the ID of a transaction, which is the same for all attempts. */

@@ -1,4 +1,4 @@
-import { CallTimeoutError, type NodeId, RemoteError } from 'seedbed'
+import type { NodeId } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
 
 /** The part of a transaction at one participant. @public */
@@ -37,10 +37,7 @@ export type Outcome = 'confirmed' | 'cancelled'
 /** All requests in TCC. @internal */
 export type TccMessage<W = Json> = Begin<W> | BranchRequest<W>
 
-/** Returns whether the outcome of a request is unknown. @internal */
-export function unanswered(error: unknown): boolean {
-  return error instanceof CallTimeoutError || error instanceof RemoteError
-}
+export { unanswered } from '../common/unanswered.js'
 
 /** @internal */
 export type Decision = 'confirm' | 'cancel'
