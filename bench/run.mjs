@@ -57,10 +57,6 @@ const benchmarks = {
     built: true,
     external: true,
   },
-  'like-newman': {
-    file: 'bench/like-newman.ts',
-    does: 'compares the requests of Postman collections with newman',
-  },
   programs: {
     file: 'bench/programs.mjs',
     does: 'compares digests of programs across processes and versions of Node',

@@ -1,5 +1,5 @@
 // @module-tag long
-/** The expected requests are those of newman 6, unless a test says otherwise. `npm run bench -- like-newman` compares whole collections. */
+/** The expected requests are those of newman 6, unless a test says otherwise. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { Reply } from './fake-service.js'
 import { partsOf, written } from './written.js'
