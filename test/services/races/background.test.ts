@@ -1,4 +1,6 @@
 // @module-tag long
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { scenario } from 'seedbed'
@@ -7,6 +9,7 @@ import { postgres } from 'seedbed/postgres'
 import { describeRaces, findRaces, racesOf } from 'seedbed/races'
 import { redis } from 'seedbed/redis'
 import { replay } from 'seedbed/search'
+import { folderWith } from '../requests/fake-service.js'
 
 const fileOf = (name: string) => fileURLToPath(new URL(`programs/${name}`, import.meta.url))
 
@@ -26,9 +29,18 @@ function serviceWith(job: string, isFixed = false) {
   return scenario({ name: 'jobs', servers: programs(nodes, { env }), duration: 1_000, checks: [] })
 }
 
+/** Returns a file without the actions on an order that are not raced. The search would wait for work after each of them. */
+function requestsFor(only: string): string {
+  const unused = ['note', 'pay'].filter((action) => action !== only)
+  const requests = readFileSync(fileOf('jobs.http'), 'utf8')
+    .split('###')
+    .filter((request) => !unused.some((action) => request.includes(`/${action}`)))
+  return join(folderWith({ 'jobs.http': requests.join('###') }), 'jobs.http')
+}
+
 const search = (job: string, only: string, isFixed = false) =>
   findRaces(serviceWith(job, isFixed), {
-    requests: fileOf('jobs.http'),
+    requests: requestsFor(only),
     url: 'http://app:3000',
     interrupt: false,
     only: [only],

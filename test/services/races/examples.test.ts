@@ -3,6 +3,7 @@ import { findRaces, racesOf } from 'seedbed/races'
 import { replay } from 'seedbed/search'
 import { describe, expect, test } from 'vitest'
 import { installations } from '../../../servers/postgres/installed/installation.js'
+import { untilFound } from './until-found.js'
 
 const hasServer = [...installations.all()].length > 0
 if (!hasServer)
@@ -23,13 +24,14 @@ describe.skipIf(!hasServer)('examples/races without their checks', () => {
     async (name, id, line) => {
       const scenario = (await import(`../../../examples/races/${name}.scenario.ts`)).default
       const options = { folder: 'examples/races', interrupt: name === 'wallet' }
-      const { verdict, findings } = await findRaces(scenario, options)
+      // The poller of the outbox makes a whole search slow. servers/postgres/test/races.test.ts tests its fix.
+      const isSlow = name === 'outbox'
+      const { verdict, findings } = await findRaces(scenario, { ...options, ...(isSlow && untilFound()) })
       expect([verdict, findings.map((one) => one.id)]).toEqual(['fail', [id]])
       const [{ steps, failure }] = findings
       expect(steps.find(({ isDecisive }) => isDecisive)!.place[0]).toBe(line)
       expect(await replay(failure!, racesOf(scenario))).toMatchObject({ reproduced: true, sameDigest: true })
-      // Its poller makes a whole search slow. servers/postgres/test/races.test.ts tests its fix.
-      if (name === 'outbox') return
+      if (isSlow) return
       const fixed = await findRaces(scenario, { ...options, parameters: { safe: true } })
       expect([fixed.verdict, fixed.findings]).toEqual(['pass', []])
     },

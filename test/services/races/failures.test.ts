@@ -91,6 +91,11 @@ describe('a value of the other request in an answer', { timeout: 600_000 }, () =
 })
 
 describe('a second connection', { timeout: 600_000 }, () => {
+  /** By store and path: two tests look at the same search. */
+  const searches: Record<string, Promise<RacesResult>> = {}
+  const searched = (store: string, path: string): Promise<RacesResult> =>
+    (searches[store + path] ??= find([`POST ${path}`], { parameters: { store } }))
+
   it.each([
     ['postgres', '/nested', 4, 0],
     ['mysql', '/nested', 4, 0],
@@ -98,13 +103,13 @@ describe('a second connection', { timeout: 600_000 }, () => {
     ['postgres', '/unreleased', 4, 0],
     ['postgres', '/taken-early', 4, 0],
   ])('exhausts the pool of %s in %s', async (store, path, size, status) => {
-    const { findings } = await find([`POST ${path}`], { parameters: { store } })
+    const { findings } = await searched(store, path)
     expect(findings).toMatchObject([{ id: `pool in db: POST ${path} many times`, pool: { size } }])
     expect(findings[0].outcome.answers[0]?.status).toBe(status)
   })
 
   it('has a failure that replays, and passes with two pools', async () => {
-    const failure = (await find(['POST /nested'])).findings[0].failure!
+    const failure = (await searched('postgres', '/nested')).findings[0].failure!
     expect(await replay(failure, racesOf(system))).toMatchObject({ reproduced: true, sameDigest: true })
     const fixed = JSON.parse(JSON.stringify(failure).replaceAll('/nested', '/two-pools')) as typeof failure
     expect((await replay(fixed, racesOf(system))).result.verdict).toBe('pass')

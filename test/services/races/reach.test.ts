@@ -7,12 +7,13 @@ import { mongodb } from 'seedbed/mongodb'
 import { mysql } from 'seedbed/mysql'
 import { programs } from 'seedbed/node'
 import { postgres } from 'seedbed/postgres'
-import { describeRaces, findRaces, type RacesResult, racesOf } from 'seedbed/races'
+import { describeRaces, findRaces, type RacesOptions, type RacesResult, racesOf } from 'seedbed/races'
 import { replay } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
 import { folderWith } from '../requests/fake-service.js'
+import { untilFound } from './until-found.js'
 
-async function find(name: string, db: ProcessFactory, env = {}, only?: string[]) {
+async function find(name: string, db: ProcessFactory, env = {}, options: RacesOptions = {}) {
   const servers = programs(
     { api: `./programs/${name}.cjs`, db, ...(name === 'hurdles' && { mail: mailbox() }) },
     { env: { PAGE: 'https://shop.example', ...env } },
@@ -24,7 +25,7 @@ async function find(name: string, db: ProcessFactory, env = {}, only?: string[])
     folder,
     interrupt: false,
     pairs: 0,
-    only,
+    ...options,
   })
   if (process.env.SHOW) console.log(describeRaces(result), result.counts)
   return { ...result, service }
@@ -37,7 +38,7 @@ const editsOf = ({ findings }: RacesResult): string => findings.flatMap(({ edits
 
 describe('a shop that needs an Origin, a confirmed address, a role and a row', { timeout: 600_000 }, () => {
   it('races all routes, and states the edits of its finding, which replays', async () => {
-    const result = await find('guarded', postgres())
+    const result = await find('guarded', postgres(), {}, untilFound(7))
     expect(failed(result)).toEqual([])
     const finding = result.findings.find(({ id }) => id === 'data in db/goods: POST /orders twice')!
     expect(finding.edits).toEqual(
@@ -56,26 +57,30 @@ describe('a shop that needs an Origin, a confirmed address, a role and a row', {
   })
 
   it('races as many with meaningless names', async () => {
-    const result = await find('guarded', postgres(), { NAMES: 'none' })
+    const result = await find('guarded', postgres(), { NAMES: 'none' }, untilFound(7))
     expect(failed(result)).toEqual([])
     expect(result.routes).toHaveLength(7)
     expect(result.findings).not.toEqual([])
   })
 
   it('reaches them with MySQL', async () => {
-    expect(unreached(await find('guarded', mysql(), { NAMES: 'none', STORE: 'mysql' }, ['nothing']))).toEqual(
-      [],
-    )
+    const result = await find('guarded', mysql(), { NAMES: 'none', STORE: 'mysql' }, { only: ['nothing'] })
+    expect(unreached(result)).toEqual([])
   })
 
   it('logs in with a seeded account whose password is in the code', async () => {
-    const result = await find('guarded', postgres(), { SEEDED: '' }, ['POST /orders'])
+    const result = await find(
+      'guarded',
+      postgres(),
+      { SEEDED: '' },
+      { only: ['POST /orders'], ...untilFound() },
+    )
     expect(unreached(result)).toEqual([])
     expect(editsOf(result)).toMatch(/^added a row to db\/depots: .*$/)
   })
 
   it('replaces the password of a seeded account if it is unknown', async () => {
-    const result = await find('guarded', postgres(), { SEEDED: 'unknown', NAMES: 'none' })
+    const result = await find('guarded', postgres(), { SEEDED: 'unknown', NAMES: 'none' }, untilFound(6))
     expect(failed(result)).toEqual([])
     expect(editsOf(result)).toContain('replaced the password of boss@shop.example')
   })
@@ -95,7 +100,7 @@ it.each(['time', 'memory'])(
   'gets past a mailed code, limits in another language, a state, a second kind of user, and a rate limit by %s',
   { timeout: 600_000 },
   async (LIMIT) => {
-    const result = await find('hurdles', postgres(), { LIMIT }, ['kembali'])
+    const result = await find('hurdles', postgres(), { LIMIT }, { only: ['kembali'], ...untilFound() })
     expect(unreached(result)).toEqual([])
     expect(result.routes).toHaveLength(11)
     const refund = result.findings.find(({ id }) => id === 'data in db/nota: POST /nota/{id}/kembali twice')!

@@ -7,6 +7,7 @@ import { programs } from 'seedbed/node'
 import { findRaces, type RacesOptions, type RacesResult } from 'seedbed/races'
 import { redis } from 'seedbed/redis'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { untilFound } from './until-found.js'
 
 /** Meaningless names for all routes, fields, types and tables. No word of a library contains these patterns. */
 const NAMES: readonly (readonly [RegExp, string])[] = [
@@ -68,6 +69,9 @@ function search(
 
 const reached = ({ routes }: RacesResult): number => routes.filter(({ state }) => state !== 'failed').length
 
+/** The other stacks get the same requests as Express, and serve them with the same logic. So the rest of their search is the same too. */
+const SEARCHED_WHOLE = ['express.cjs', 'trpc.mjs', 'graphql.cjs']
+
 describe.each([
   ['express.cjs', 'POST /v2/orders'],
   ['fastify.cjs', 'POST /v2/orders'],
@@ -78,7 +82,10 @@ describe.each([
   ['graphql.cjs', 'mutation createOrder'],
 ])('%s without a document', { timeout: 600_000 }, (file, racy) => {
   test('has all its routes reached, and its race found', async () => {
-    const result = await search(file, [], { only: [racy] })
+    const result = await search(file, [], {
+      only: [racy],
+      ...(!SEARCHED_WHOLE.includes(file) && untilFound()),
+    })
     expect(result.routes.filter(({ state }) => state === 'failed')).toEqual([])
     expect(result.routes).toHaveLength(7)
     expect(result.findings.map(({ id }) => id)).toEqual([expect.stringContaining(`: ${racy} twice`)])
