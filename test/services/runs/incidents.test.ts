@@ -57,7 +57,13 @@ describe('incidents', { timeout: 600_000 }, () => {
     const failure = JSON.parse(JSON.stringify(failureOf(result, flawed.name)))
     expect(JSON.stringify(failure.situation.steps)).toContain(`has the fault ${result.plan.faults[0].fault}`)
     expect(await replay(failure, flawed)).toMatchObject({ reproduced: true, sameDigest: true })
-    expect((await shrink(failure, flawed))!.failure.plan.duration).toBeLessThan(130_000)
+    // Each run simulates minutes, so shrinking ends as soon as the plan is short enough.
+    const [signal, enough] = [{ aborted: false }, 130_000]
+    const shrunk = await shrink(failure, flawed, {
+      signal,
+      onRun: ({ smallest }) => void (signal.aborted = (smallest?.plan.duration ?? Infinity) < enough),
+    })
+    expect(shrunk!.failure.plan.duration).toBeLessThan(enough)
   })
 
   it('leave the seeds of a scenario with `only` or a model of its own', async () => {
