@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { gzipSync } from 'node:zlib'
-import type { Browser, Page } from 'playwright-core'
+import type { BrowserContext, Page } from 'playwright-core'
 import { root } from '../../scripts/entries.mjs'
 
 export { installed, startBrowser } from '../../test/chromium.js'
@@ -10,8 +10,9 @@ export { installed, startBrowser } from '../../test/chromium.js'
 export const studio = `file://${root}dist/studio/studio.html`
 
 /** Opens a page, and records its errors and every request to another server. */
-export async function open(browser: Browser, address: string, size = { width: 1280, height: 900 }) {
-  const page = await browser.newPage({ viewport: size })
+export async function open(context: BrowserContext, address: string, size = { width: 1280, height: 900 }) {
+  const page = await context.newPage()
+  await page.setViewportSize(size)
   const problems: string[] = []
   page.on('pageerror', ({ message }) => problems.push(message))
   page.on('request', (request) => {
@@ -28,7 +29,8 @@ export async function idle(page: Page): Promise<string> {
   const isIdle = () =>
     document.getElementById('stop')!.hidden &&
     !/^(loading|running|searching)/.test(document.getElementById('status')!.textContent)
-  await page.waitForFunction(isIdle, null, { timeout: 200_000 })
+  // By default, Playwright asks in every animation frame, and Chromium draws each of these frames.
+  await page.waitForFunction(isIdle, null, { polling: 100, timeout: 200_000 })
   return page.locator('#status').innerText()
 }
 

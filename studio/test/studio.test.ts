@@ -2,8 +2,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { deflateRawSync } from 'node:zlib'
 import axe from 'axe-core'
-import type { Browser, Page } from 'playwright-core'
+import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { run, type Mutant } from 'seedbed'
 import { runReport } from 'seedbed/report'
@@ -14,6 +15,8 @@ import { writeStudioFolder } from '../../scripts/studio.mjs'
 import { idle, installed, open, serve, startBrowser, studio } from './browser.js'
 
 let browser: Browser
+/** The pages share a context, because a new one costs seconds. The studio stores nothing in it. */
+let context: BrowserContext
 
 /** One scenario of each of ten families, with short runs. */
 const scenarios = [
@@ -23,6 +26,10 @@ const scenarios = [
 
 const SEEDS = 1
 const EXPLORE = '#/explore'
+/** A link to a short run, for tests that replace the first run. `EXPLORE` begins with a long one. */
+const SHORT_RUN = `#${deflateRawSync(
+  JSON.stringify({ format: 3, subject: { scenario: 'two-phase-commit-blocked', seed: 0 }, changes: [] }),
+).toString('base64url')}`
 
 /** Sends requests to the engine of the page, as the page does. */
 async function answers<Answer>(page: Page, requests: readonly Request[]): Promise<Answer[]> {
@@ -64,11 +71,12 @@ async function change(page: Page, message: RegExp, entry: string): Promise<void>
 describe.skipIf(installed === undefined)('the studio in a browser', () => {
   beforeAll(async () => {
     browser = await startBrowser()
+    context = await browser.newContext()
   })
   afterAll(() => browser?.close())
 
   it('runs ten families with the digests of Node', async () => {
-    const { page, problems } = await open(browser, studio + EXPLORE)
+    const { page, problems } = await open(context, studio + SHORT_RUN)
     const subjects = scenarios.flatMap((scenario) =>
       Array.from({ length: SEEDS }, (_, seed) => ({ scenario, seed })),
     )
@@ -86,7 +94,7 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
   })
 
   it('finds a failure, and shows in three clicks which message decides it; a link shows the same', async () => {
-    const { page, problems } = await open(browser, studio + EXPLORE)
+    const { page, problems } = await open(context, studio + EXPLORE)
     await page.click('#search')
     expect(await idle(page)).toMatch(/^Seed 22 fails: linearizable/)
     expect(await page.locator('#original .chain .band').getAttribute('d')).toMatch(/^M/)
@@ -100,7 +108,7 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
     )
     const text = await changed.innerText()
 
-    const shared = await open(browser, page.url(), { width: 390, height: 844 })
+    const shared = await open(context, page.url(), { width: 390, height: 844 })
     expect(await shared.page.locator('#changed').innerText()).toContain(text.split('\n')[1])
     expect(await shared.page.locator('.chip').innerText()).toBe(await page.locator('.chip').innerText())
     const wide = await shared.page.evaluate(() => document.documentElement.scrollWidth)
@@ -117,7 +125,7 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
     const scenario = (await scenarioNamed('two-phase-commit'))!
     const mutant = (await mutantNamed('majority-suffices')) as Mutant
     const result = await run(scenario, { seed: 1, mutant, trace: true })
-    const { page, problems } = await open(browser, studio + EXPLORE)
+    const { page, problems } = await open(context, studio + SHORT_RUN)
     const give = async (text: string) => {
       await page.setInputFiles('#file', {
         name: 'f.json',
@@ -146,7 +154,7 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
     const folder = mkdtempSync(join(tmpdir(), 'seedbed-studio-'))
     await writeStudioFolder(folder)
     const site = await serve(folder)
-    const { page, problems } = await open(browser, site.address + EXPLORE)
+    const { page, problems } = await open(context, site.address + EXPLORE)
     expect(site.sent()).toBeLessThan(300_000)
 
     await page.click('#edit')
@@ -155,7 +163,7 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
     await page.click('#run')
     await idle(page)
     await page.locator('#original > h2', { hasText: /^stale-reads, seed 22/ }).waitFor()
-    const linked = await open(browser, page.url())
+    const linked = await open(context, page.url())
     expect(await linked.page.locator('#original').innerText()).toBe('')
     expect(await linked.page.locator('.cm-content').innerText()).toContain('class StaleReads')
     await linked.page.click('#confirm button')
@@ -181,7 +189,7 @@ export default scenario({
   name: 'nasty', servers: services({ a: Talker, b: Talker }), duration: 50,
   checks: [invariant('text', () => ({ process }) => (process?.got ? nasty : undefined))],
 })`
-    const { page, problems } = await open(browser, studio + EXPLORE)
+    const { page, problems } = await open(context, studio + SHORT_RUN)
     await page.click('#edit')
     await page.locator('.cm-content').fill(code)
     await page.click('#run')
@@ -195,7 +203,7 @@ export default scenario({
   })
 
   it('is used with the keyboard alone, and passes axe', async () => {
-    const { page, problems } = await open(browser, studio + EXPLORE)
+    const { page, problems } = await open(context, studio + EXPLORE)
     const press = async (selector: string, key = 'Enter') => {
       for (let i = 0; i < 80; i++) {
         await page.keyboard.press('Tab')
@@ -203,6 +211,9 @@ export default scenario({
       }
       await page.keyboard.press(key)
     }
+    // The search begins with the seed that fails.
+    await press('#seed', '2')
+    await page.keyboard.press('2')
     await press('#search')
     await idle(page)
     await press('.space-time', '-')
