@@ -3,7 +3,7 @@ import { entries, root } from './scripts/entries.mjs'
 import { mnemonistAlias } from './scripts/mnemonist.mjs'
 import { pictureScript } from './scripts/picture-script.js'
 import { raceProgram } from './scripts/race-program.js'
-import { BlockedFilesReporter } from './test/blocked-files-reporter.js'
+import { BlockedFilesReporter, RecordingReporter } from './test/reporters.js'
 import { Sequencer } from './test/sequencer.js'
 
 // Public names mean the sources here; exact matches only, so that a name missing from package.json fails.
@@ -37,17 +37,18 @@ const embeddedScripts = {
   },
 }
 
-/** `npm test` leaves out the tests with this tag, and `npm run test:long` runs them. */
+/** `npm test` leaves out the tests with this tag: see scripts/test-parts.mjs. */
 const tags = [{ name: 'long' }]
 
-const setupFiles = ['test/plain-exports.ts']
+const cpuTime = 'test/cpu-time.ts'
+const setupFiles = [cpuTime, 'test/plain-exports.ts']
 
 /** A busy machine is no reason to fail: no test is timed. */
 const patience = { testTimeout: 600_000, hookTimeout: 600_000 }
 
 export default defineConfig({
   test: {
-    reporters: ['default', new BlockedFilesReporter()],
+    reporters: ['default', new BlockedFilesReporter(), new RecordingReporter()],
     sequence: { sequencer: Sequencer },
     // By default one core stays idle, which is half of a small machine.
     maxWorkers: '100%',
@@ -90,6 +91,7 @@ export default defineConfig({
         test: {
           name: 'e2e',
           tags,
+          setupFiles: [cpuTime],
           include: ['test/e2e/**/*.test.ts'],
           globalSetup: ['test/e2e/packed.ts'],
           // The files share a process, and with it the one in which `warm` runs the command.

@@ -1,7 +1,7 @@
 // Builds dist/ when a source is newer than the last build. It prints nothing on stdout, so that it can run
 // before commands whose output is read by programs (`npm pack --json`).
 //   --force  always builds and reports the time on stderr
-//   --js     builds only the ES modules, without the studio. That is enough to run scenarios
+//   --js     builds only the ES modules, at their full size and without the studio. That is enough to run scenarios
 import { spawnSync } from 'node:child_process'
 import {
   existsSync,
@@ -19,7 +19,8 @@ import { fileURLToPath } from 'node:url'
 process.chdir(fileURLToPath(new URL('..', import.meta.url)))
 
 const force = process.argv.includes('--force')
-const contents = process.argv.includes('--js') ? 'js' : 'js and types'
+const isForPackage = !process.argv.includes('--js')
+const contents = isForPackage ? 'js and types' : 'js'
 const stamp = 'build/built'
 const inputs = [
   ...['src', 'servers', 'protocols', 'scenarios', 'studio', 'scripts', 'tsup.config.ts'],
@@ -71,9 +72,9 @@ if (force || !fresh) {
     process.exit(status ?? 1)
   }
   try {
-    const { reduceSize } = await import('./reduce-size.mjs')
-    await reduceSize(out)
-    if (contents === 'js and types') {
+    if (isForPackage) {
+      const { reduceSize } = await import('./reduce-size.mjs')
+      await reduceSize(out)
       const { writeStudioFile } = await import('./studio.mjs')
       await writeStudioFile(`${out}/studio/studio.html`)
       // Import the compiler only when declarations are built, because it loads slowly.
@@ -87,7 +88,7 @@ if (force || !fresh) {
   remove(stamp)
   remove('dist')
   renameSync(out, 'dist')
-  await storeOverview()
+  if (isForPackage) await storeOverview()
   mkdirSync('build', { recursive: true })
   writeFileSync(stamp, `${contents}\n`)
   // A source that was edited during the build must count as newer than the build.

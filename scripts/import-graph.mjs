@@ -5,6 +5,8 @@ import { entries } from './entries.mjs'
 
 /** @typedef {Map<string, string[]>} Edges */
 
+export const CODE = /\.[cm]?[jt]sx?$/
+
 const IMPORT = /^(?![ \t]*(?:\*|\/\/)).*?\b(?:from|import|require)[\s(]*['"]((?:\.|seedbed)[^'"\n]*)['"]/gm
 
 /**

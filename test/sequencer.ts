@@ -1,37 +1,32 @@
-import { existsSync, readFileSync } from 'node:fs'
-import { dirname, relative, resolve } from 'node:path'
-import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { root } from '../scripts/entries.mjs'
+import { posix } from 'node:path'
+import { BaseSequencer, type TestSpecification, type Vitest } from 'vitest/node'
+import { type Part, testsIn } from '../scripts/test-parts.mjs'
+import { expectedSeconds } from '../scripts/test-records.mjs'
 
-/** Files that run for long. If they began last, they would end on one core, with the other one idle. */
-const SLOW =
-  /\/(studio|verdicts|tutorials|leaks|incidents|races|races\/(reach|stacks|examples|background))\.test\.ts$/
-
-const isAllLong = (file: string): boolean => /^\/\/ @module-tag long$/m.test(readFileSync(file, 'utf8'))
-
-/** Returns whether a file names the tag, or imports a helper of tests that does. */
-function mayHaveLongTests(file: string): boolean {
-  const text = readFileSync(file, 'utf8')
-  const imported = Array.from(text.matchAll(/ from '(\.[^']*)\.js'/g), ([, path]) =>
-    resolve(dirname(file), `${path}.ts`),
-  )
-  return (
-    /@module-tag long|'long'/.test(text) ||
-    imported.some(
-      (one) =>
-        /^(?!src)(.*[\\/])?test[\\/]/.test(relative(root, one)) && existsSync(one) && mayHaveLongTests(one),
-    )
-  )
+/** Returns the part of the tests that `--mode` selects. In other modes, all tests run. */
+export function partOf({ vite }: Vitest): Part | undefined {
+  const { mode } = vite.config
+  return mode === 'short' || mode === 'long' ? mode : undefined
 }
 
-/** Begins with the slow files. Leaves out files without a test of the selected length, which vitest would load only to skip them. */
+export const pathOf = ({ moduleId, project }: Pick<TestSpecification, 'moduleId' | 'project'>): string =>
+  posix.relative(project.config.root, moduleId)
+
+/** Selects the tests of a part, and begins with the longest files. If one of them began last, it would end with the other cores idle. */
 export class Sequencer extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const filter = this.ctx.config.tagsFilter?.join()
-    const isNeeded = ({ moduleId }: TestSpecification): boolean =>
-      filter === 'long' ? mayHaveLongTests(moduleId) : filter !== 'not long' || !isAllLong(moduleId)
-    const sorted = await super.sort(files.filter(isNeeded))
-    const isSlow = ({ moduleId }: TestSpecification): boolean => SLOW.test(moduleId)
-    return [...sorted.filter(isSlow), ...sorted.filter((file) => !isSlow(file))]
+  override sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const part = partOf(this.ctx)
+    const selected = files.filter((file) => {
+      const tests = part === undefined ? 'all' : testsIn(part, pathOf(file))
+      if (tests === 'long' || tests === 'not long') Object.assign(file, { testTagsFilter: [tests] })
+      return tests !== 'none'
+    })
+    const seconds = expectedSeconds(part)
+    // A worker ends when the next file belongs to another project, so each project stays together. The last one, `unit`, has the most short files.
+    return Promise.resolve(
+      selected.sort(
+        (a, b) => a.project.name.localeCompare(b.project.name) || seconds(pathOf(b)) - seconds(pathOf(a)),
+      ),
+    )
   }
 }

@@ -1,4 +1,3 @@
-// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { checkLinearizability } from '../../../../src/checks/check/index.js'
 import { type Checker, compareCheckers, modelRows } from '../judges/compare.js'

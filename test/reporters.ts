@@ -1,0 +1,68 @@
+import { relative } from 'node:path'
+import type { Reporter, TestCase, TestModule, TestSpecification, Vitest } from 'vitest/node'
+import { testsIn } from '../scripts/test-parts.mjs'
+import { type FileRecord, writeRun } from '../scripts/test-records.mjs'
+import { partOf, pathOf } from './sequencer.js'
+
+/** The time after which a file counts as blocked, ms. The longest file takes about a minute. */
+const LIMIT = 300_000
+
+/** Names test files that do not end. The time limit of vitest cannot end a test that blocks its thread, and its output would not show which one it is. */
+export class BlockedFilesReporter implements Reporter {
+  private readonly timers = new Map<string, NodeJS.Timeout>()
+
+  onTestModuleQueued({ moduleId }: TestModule): void {
+    const report = () => console.error(`still running after ${LIMIT / 1000} s: ${relative('', moduleId)}`)
+    this.timers.set(moduleId, setTimeout(report, LIMIT).unref())
+  }
+
+  onTestModuleEnd({ moduleId }: TestModule): void {
+    clearTimeout(this.timers.get(moduleId))
+  }
+}
+
+/** Records each run in build/test-runs/, and ends `npm test` with a line about the tests that it left out. */
+export class RecordingReporter implements Reporter {
+  private vitest!: Vitest
+  private files: string[] = []
+
+  onInit(vitest: Vitest): void {
+    this.vitest = vitest
+  }
+
+  onTestRunStart(files: readonly TestSpecification[]): void {
+    this.files = files.map(pathOf)
+  }
+
+  onTestRunEnd(modules: readonly TestModule[]): void {
+    const records = modules.map((module) => this.recordOf(module))
+    writeRun(this.vitest.vite.config.mode, records)
+    if (partOf(this.vitest) !== 'short') return
+    const files = this.files.filter((file) => testsIn('short', file) === 'none').length
+    const tests = records.reduce((sum, { leftOut }) => sum + leftOut, 0)
+    this.vitest.logger.log(
+      `Left out: ${files} of ${this.files.length} files (services, further protocols, long tests), and ${tests} long tests in the others. \`npm run test:long\` runs them.`,
+    )
+  }
+
+  private recordOf(module: TestModule): FileRecord {
+    const file = pathOf(module)
+    const part = partOf(this.vitest)
+    const selection = part === undefined ? 'all' : testsIn(part, file)
+    const isSelected = ({ tags }: TestCase): boolean =>
+      selection === 'all' || tags.includes('long') === (selection === 'long')
+    const isSkipped = (test: TestCase): boolean => test.result().state === 'skipped'
+    const all = [...module.children.allTests()]
+    const selected = all.filter(isSelected)
+    // A suite that makes its tests from missing data has none.
+    const empty = [...module.children.allSuites()].filter(({ children }) => children.size === 0)
+    return {
+      file,
+      // If all tests are skipped, no hook runs.
+      seconds: module.meta().cpuSeconds ?? 0,
+      ran: selected.filter((test) => !isSkipped(test)).map(({ fullName }) => fullName),
+      skipped: [...selected.filter(isSkipped), ...empty].map(({ fullName }) => fullName),
+      leftOut: all.length - selected.length,
+    }
+  }
+}
