@@ -19,7 +19,11 @@ const SET_UP_OF_VITEST = /^test\/(cpu-time|plain-exports|reporters|sequencer)\.t
 
 /** Stands for the build and the tarball, without the servers: the package loads a server only when it is asked for. */
 const PACKAGE = 'dist'
-const BUILT = /^(src\/|(protocols|scenarios|studio|labs)\/(?!(.*\/)?test\/|.*\.(md|jsonl)$))/
+const BUILT =
+  /^(src\/|labs\/|examples\/stale-reads\.ts$|(protocols|scenarios|studio)\/(?!(.*\/)?test\/|.*\.(md|jsonl)$))/
+
+/** The code of the package. A path from the root in it means a file of the user's project. */
+const PUBLISHED = /^(src\/|(servers|protocols|scenarios)\/(?!.*\/test\/))/
 
 /** Uses that no import or path shows: the users, and the files that they use. @type {[RegExp, RegExp][]} */
 const UNNAMED = [
@@ -33,7 +37,8 @@ const UNNAMED = [
 ]
 
 /** Matches code that loads all servers: `seedbed init`, and loops over the entries of the package. */
-const USES_ALL_SERVERS = /['`]init['` ]|seedbed init|\/init\/|\bentries\(\)\s*\.|\bentriesByWord\b|\/released\b/
+const USES_ALL_SERVERS =
+  /['`]init['` ]|seedbed init|\/init\/|\bentries\(\)\s*\.|\bentriesByWord\b|\/released\b/
 
 /** Returns the files of the project. Those whose text is not searched have an empty text. @returns {Texts} */
 export function projectTexts(folder = '') {
@@ -49,7 +54,8 @@ export function projectTexts(folder = '') {
 }
 
 /** Returns the folders above a file, the nearest first. @param {string} file @returns {string[]} */
-const foldersOf = (file) => (file.includes('/') ? [posix.dirname(file), ...foldersOf(posix.dirname(file))] : [])
+const foldersOf = (file) =>
+  file.includes('/') ? [posix.dirname(file), ...foldersOf(posix.dirname(file))] : []
 
 /** Removes comments, imports and the links of pages. @param {string} text */
 const withoutMentions = (text) => text.replaceAll(/^\s*(\/\/|\/?\*).*|\bfrom '.*'$|\]\([^)\s]*\)/gm, '')
@@ -61,11 +67,10 @@ function pathsIn(file, text) {
   // A single word is a path only in a file that knows a folder.
   const words = Array.from(plain.matchAll(/['`]([\w-]+)\/?['`]/g), ([, word]) => word)
   const beside = /import\.meta|__dirname/.test(text) ? [...paths, ...words] : paths
-  const fromRoot = /\broot\b/.test(text) && /join\(root, |root \+ /.test(text) ? [...paths, ...words] : paths
-  // The sources name files of the user's project, which are not ours.
+  const fromRoot = /join\(root, |root \+ /.test(text) ? [...paths, ...words] : paths
   const all = [
     ...beside.map((path) => posix.join(posix.dirname(file), path)),
-    ...(/^(src|servers(?!.*\/test\/))\//.test(file) ? [] : fromRoot),
+    ...(PUBLISHED.test(file) ? [] : fromRoot),
   ]
   return new Set(all.map((path) => path.replace(/\/$/, '')))
 }
@@ -157,12 +162,14 @@ export function affectedTests(changed, present) {
   const distances = new Map(changed.map((file) => [file, 0]))
   // The loop also visits the files that it adds, the nearest first.
   for (const [file, distance] of distances) {
+    if (distance > 0 && TEST.test(file)) continue
     const direct = [file, ...foldersOf(file)].flatMap((path) => [...(users.get(path) ?? [])])
     // Nothing imports a thread, a fixture or a stored failure. An entry has its importers outside.
     const isLoose =
       !isImported(file) &&
       !TEST.test(file) &&
-      (distance === 0 || (file.startsWith('src/') && !file.endsWith('/index.ts')))
+      (distance === 0 ||
+        (/^(src|servers)\//.test(file) && PUBLISHED.test(file) && !file.endsWith('/index.ts')))
     for (const user of isLoose ? [...direct, ...neighboursOf(file, files)] : direct)
       if (!distances.has(user)) distances.set(user, distance + 1)
   }

@@ -1,5 +1,5 @@
 import { Converter } from 'typedoc'
-import { builtPath } from './entries.mjs'
+import { entries } from './entries.mjs'
 
 /**
  * A plugin of TypeDoc that names each module after its public entry: `check` instead of `src/checks/check`, and `index` for the root.
@@ -8,7 +8,8 @@ import { builtPath } from './entries.mjs'
  */
 export function load(app) {
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
+    const names = new Map(entries().map(({ source, name }) => [source.replace(/(\/index)?\.ts$/, ''), name]))
     for (const entry of project.children ?? [])
-      entry.name = builtPath(`${entry.name}/index`).replace(/\/index$/, '')
+      entry.name = (names.get(entry.name) ?? entry.name).replace(/\/index$/, '')
   })
 }

@@ -64,7 +64,9 @@ const counted = (/** @type {string[]} */ files) =>
 
 if (list)
   for (const file of [...selected, ...leftOut])
-    console.log(`${leftOut.includes(file) ? 'left out' : 'run     '}${secondsOf(file).toFixed(1).padStart(7)}  ${file}`)
+    console.log(
+      `${leftOut.includes(file) ? 'left out' : 'run     '}${secondsOf(file).toFixed(1).padStart(7)}  ${file}`,
+    )
 if (unknown.length > 0) console.log(`These changes count as affecting all tests: ${unknown.join(', ')}`)
 if (list) end(`would run ${counted(selected)}, and leave out ${leftOut.length}.`, 0)
 

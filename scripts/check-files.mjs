@@ -37,34 +37,34 @@ export async function checkFiles(changed, texts) {
   // Deleted files stay in the graph, so that their importers are found.
   const all = [...code, ...texts.keys()].filter((file) => CODE.test(file))
   const graph = importGraph(new Map(all.map((file) => [file, texts.get(file) ?? ''])))
-const importersOf = (/** @type {string[]} */ files) =>
-  [...new Set(files.flatMap((file) => graph.importers.get(file) ?? []))].filter(
-    (file) => !code.includes(file),
-  )
-const linted = [...code, ...importersOf(code).slice(0, MOST_IMPORTERS)]
-const results = await Promise.all([
-check('format', 'oxfmt/bin/oxfmt --check --no-error-on-unmatched-pattern', changed),
-// The linter computes the types anyway, so it reports their errors in less time than an incremental tsc.
-check(
-  'lint and types',
-  `${LINT} --type-check`,
-  linted.filter((file) => !UNTYPED.test(file)),
-),
-check(
-  'lint of test programs',
-  LINT,
-  code.filter((file) => UNTYPED.test(file)),
-),
-// It parses only the files that it is given, so it needs all files of a cycle.
-check(
-  'import rules',
-  'dependency-cruiser/bin/dependency-cruise.mjs --config dependency-cruiser.config.mjs --do-not-follow .',
-  [
-    ...code,
-    ...code.flatMap((file) => onCyclesWith(file, graph)),
-    ...importersOf(code.filter((file) => !existsSync(file))),
-  ],
-),
-])
-return results.every(Boolean)
+  const importersOf = (/** @type {string[]} */ files) =>
+    [...new Set(files.flatMap((file) => graph.importers.get(file) ?? []))].filter(
+      (file) => !code.includes(file),
+    )
+  const linted = [...code, ...importersOf(code).slice(0, MOST_IMPORTERS)]
+  const results = await Promise.all([
+    check('format', 'oxfmt/bin/oxfmt --check --no-error-on-unmatched-pattern', changed),
+    // The linter computes the types anyway, so it reports their errors in less time than an incremental tsc.
+    check(
+      'lint and types',
+      `${LINT} --type-check`,
+      linted.filter((file) => !UNTYPED.test(file)),
+    ),
+    check(
+      'lint of test programs',
+      LINT,
+      code.filter((file) => UNTYPED.test(file)),
+    ),
+    // It parses only the files that it is given, so it needs all files of a cycle.
+    check(
+      'import rules',
+      'dependency-cruiser/bin/dependency-cruise.mjs --config dependency-cruiser.config.mjs --do-not-follow .',
+      [
+        ...code,
+        ...code.flatMap((file) => onCyclesWith(file, graph)),
+        ...importersOf(code.filter((file) => !existsSync(file))),
+      ],
+    ),
+  ])
+  return results.every(Boolean)
 }

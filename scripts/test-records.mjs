@@ -41,7 +41,10 @@ export function readTimes() {
 
 /** @param {ReturnType<typeof readTimes>} times */
 export function writeTimes(times) {
-  const rows = Array.from(times, ([file, { short, long }]) => `${file} ${short.toFixed(1)} ${long.toFixed(1)}`)
+  const rows = Array.from(
+    times,
+    ([file, { short, long }]) => `${file} ${short.toFixed(1)} ${long.toFixed(1)}`,
+  )
   const head =
     '# The CPU seconds of each file in `npm test` and in `npm run test:long`. After these commands, `npm run test:times` writes this table.'
   writeFileSync(TABLE, `${[head, ...rows.sort()].join('\n')}\n`)

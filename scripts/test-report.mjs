@@ -40,6 +40,8 @@ if (process.argv.includes('--store-times')) {
   )
   complain(
     'These files have long tests, but `npm run test:long` did not load them (see scripts/test-parts.mjs):',
-    short.flatMap(({ file, leftOut }) => (leftOut > 0 && !long.some((one) => one.file === file) ? [file] : [])),
+    short.flatMap(({ file, leftOut }) =>
+      leftOut > 0 && !long.some((one) => one.file === file) ? [file] : [],
+    ),
   )
 }

@@ -14,7 +14,10 @@ const TICKS_PER_SECOND = 100
 /** Returns the parent of a process, and its ticks with those of its ended children: see proc(5). */
 function statusOf(id: string): { id: number; parent: number; ticks: number }[] {
   try {
-    const fields = readFileSync(`/proc/${id}/stat`, 'utf8').replace(/^.*\) /s, '').split(' ').map(Number)
+    const fields = readFileSync(`/proc/${id}/stat`, 'utf8')
+      .replace(/^.*\) /s, '')
+      .split(' ')
+      .map(Number)
     return [{ id: Number(id), parent: fields[1], ticks: fields[11] + fields[12] + fields[13] + fields[14] }]
   } catch {
     // The process has just ended.

@@ -1,0 +1,125 @@
+// Tests how `npm test`, `npm run check:changed` and the report of CI select tests.
+import { describe, expect, it } from 'vitest'
+import { affectedTests, withinBudget } from '../scripts/affected-tests.mjs'
+import { testsIn } from '../scripts/test-parts.mjs'
+import { expectedSeconds, readTimes, unlistedSkips } from '../scripts/test-records.mjs'
+
+describe('the parts of the tests', () => {
+  const tagged = "it('a', { tags: 'long' })"
+
+  it.each([
+    ['test/engine/a.test.ts', '', 'not long', 'none'],
+    ['test/a.test.ts', tagged, 'not long', 'long'],
+    ['protocols/raft/test/a.test.ts', "import { suite } from '../../../test/suite.js'", 'not long', 'long'],
+    ['test/e2e/services/a.test.ts', ['// @module-tag', 'long'].join(' '), 'none', 'all'],
+    ['test/services/a.test.ts', tagged, 'none', 'all'],
+    ['protocols/paxos-commit/test/a.test.ts', '', 'none', 'all'],
+  ])('divide %s', (file, text, ...expected) => {
+    const read = (one: string): string => ({ [file]: text, 'test/suite.ts': tagged })[one] ?? ''
+    expect([testsIn('short', file, read), testsIn('long', file, read)]).toEqual(expected)
+  })
+})
+
+describe('a change affects', () => {
+  const project = new Map(
+    Object.entries({
+      'src/engine/one/low.ts': '',
+      'src/engine/one/high.ts': "import './low.js'\nimport './gone.js'",
+      'src/engine/one/thread.ts': "import '../two/part.js'",
+      'src/engine/two/part.ts': '',
+      'servers/by-word.ts': "store: 'seedbed/store',\nqueue: 'seedbed/queue',",
+      'servers/store/index.ts': "import './keys.js'",
+      'servers/store/keys.ts': '',
+      'servers/queue/index.ts': '',
+      'servers/queue/test/command.test.ts': "spawn(join(root, 'dist/cli/main.js'))",
+      'protocols/vote/failures.jsonl': '',
+      'protocols/vote/test/family.test.ts': '',
+      'docs/page.md': 'Run `examples/till/till.ts`, and read [more](docs/other.md).',
+      'docs/other.md': '',
+      'examples/till/till.ts': '',
+      'examples/till/schema.sql': '',
+      'test/engine/one/high.test.ts': "import '../../../src/engine/one/high.js'",
+      'test/runs/a/starts.test.ts': 'new URL(`../b/programs/${name}.cjs`, import.meta.url)',
+      'test/runs/b/programs/echo.cjs': '',
+      'test/runs/b/other.test.ts': '// See examples/till/till.ts.',
+      'test/e2e/page.test.ts': 'read(`${root}docs/page.md`)',
+      'test/e2e/store.test.ts': "seedbed(['node', '--with', 'store'])",
+    }),
+  )
+  const names = (changed: string): string[] =>
+    affectedTests([changed], project)
+      .tests.map(({ file }) => /(\w+)\.test/.exec(file)![1])
+      .sort()
+  const throughPackage = ['command', 'high', 'page', 'store']
+
+  it.each([
+    ['importers and the users of the package', 'src/engine/one/low.ts', throughPackage],
+    ['the importers of a deleted file', 'src/engine/one/gone.ts', throughPackage],
+    ['the module of a thread that imports it', 'src/engine/two/part.ts', throughPackage],
+    ['only the tests that name its server', 'servers/store/keys.ts', ['store']],
+    ['the tests beside its data', 'protocols/vote/failures.jsonl', ['family']],
+    ['the tests that compute its path', 'test/runs/b/programs/echo.cjs', ['other', 'starts']],
+    ['the readers of a page that runs its example', 'examples/till/schema.sql', ['page']],
+    ['no reader of a page that only links to it', 'docs/other.md', []],
+    ['only itself if it is a test', 'test/e2e/page.test.ts', ['page']],
+  ])('%s', (_title, changed, expected) => expect(names(changed)).toEqual(expected))
+
+  it.each(['package.json', 'new/kind.txt', 'scripts/pack.mjs', 'test/sequencer.ts'])(
+    'all tests if it is in %s',
+    (changed) => {
+      expect(names(changed)).toHaveLength(7)
+      expect(affectedTests([changed], project).unknown).toEqual([changed])
+    },
+  )
+
+  it('the tests of its own module first', () => {
+    const { tests } = affectedTests(['src/engine/one/low.ts'], project)
+    expect(tests.filter(({ distance }) => distance === 0)).toEqual([
+      { file: 'test/engine/one/high.test.ts', distance: 0 },
+    ])
+  })
+})
+
+it('a budget takes the tests of the module, then near and cheap ones, and returns all others', () => {
+  const times = new Map(
+    Object.entries({ own: 50, near: 20, far: 15, huge: 90 }).map(([file, long]) => [
+      file,
+      { short: 0, long },
+    ]),
+  )
+  const tests = Object.entries({ huge: 1, far: 4, near: 1, own: 0, unlisted: 2 }).map(([file, distance]) => ({
+    file,
+    distance,
+  }))
+  const secondsOf = expectedSeconds(undefined, times)
+  expect(withinBudget(tests, secondsOf, 80)).toEqual({
+    selected: ['own', 'unlisted', 'near'],
+    leftOut: ['far', 'huge'],
+  })
+  expect(withinBudget(tests, secondsOf, Infinity).leftOut).toEqual([])
+})
+
+describe('a skip', () => {
+  const record = (ran: string[], skipped: string[]) => ({
+    file: 'a.ts',
+    seconds: 0,
+    leftOut: 0,
+    ran,
+    skipped,
+  })
+
+  it('is reported unless a pattern matches it or another run has run it', () => {
+    const records = [record([], ['b > c (1)', 'b > d', 'e', 'empty']), record(['b > d', 'empty > f'], [])]
+    expect(unlistedSkips(records, '')).toEqual(['a.ts > b > c (1)', 'a.ts > e'])
+    expect(unlistedSkips(records, '# a comment\n\n* > c (1) # a reason')).toEqual(['a.ts > e'])
+  })
+
+  it('cannot be listed without a reason', () => {
+    expect(() => unlistedSkips([], 'a.ts > e')).toThrow('found "a.ts > e"; expected "PATTERN # REASON"')
+  })
+})
+
+it('the committed lists can be read', () => {
+  expect(unlistedSkips([])).toEqual([])
+  expect(readTimes().size).toBeGreaterThan(100)
+})
