@@ -1,9 +1,12 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { transformSync } from 'esbuild'
 import { root } from './entries.mjs'
 
+/** A copy of the core alone has no services, and needs no program. */
+const hasServices = existsSync(`${root}src/services`)
+
 const textOf = (file: string): string =>
-  readFileSync(`${root}src/services/${file}`, 'utf8').replaceAll('\r\n', '\n')
+  hasServices ? readFileSync(`${root}src/services/${file}`, 'utf8').replaceAll('\r\n', '\n') : ''
 
 const included = [
   'requests/json.ts',

@@ -41,7 +41,7 @@ export class RecordingReporter implements Reporter {
     const files = this.files.filter((file) => testsIn('short', file) === 'none').length
     const tests = records.reduce((sum, { leftOut }) => sum + leftOut, 0)
     this.vitest.logger.log(
-      `Left out: ${files} of ${this.files.length} files (services, further protocols, long tests), and ${tests} long tests in the others. \`npm run test:long\` runs them.`,
+      `Left out: ${files} of ${this.files.length} files (services, further protocols, long tests), and the tests with the tag "long" in the others (${tests}). \`npm run test:long\` runs them.`,
     )
   }
 

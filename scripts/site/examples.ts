@@ -97,9 +97,10 @@ function parsedOf(args: string[]) {
   }
 }
 
+const available = browserModules()
+
 function ofModule(code: string, member?: string): Example[] {
   const imported = [...code.matchAll(/^(?:import|\} from) .*?'([^']+)'$/gm)].map(([, name]) => name)
-  const available = browserModules()
   if (imported.length === 0 || !imported.every((name) => available.includes(name))) return []
   if (member !== undefined) return [example(`${code}\nexport default ${member}\n`)]
   if (!/^export (default|const \w+ =) (scenario|variant)\(/m.test(code)) return ofProgram(code)
