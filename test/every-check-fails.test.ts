@@ -38,10 +38,16 @@ const tests: Readonly<
   runs: [['services/runs/smoke-test', 'ends a campaign with', 'smokeTest']],
   programs: [
     ['services/hosting/programs/services', 'that ends after each start is in a restart loop', 'staysUp'],
-    ['services/hosting/programs/services', 'that does not answer a request is reported', 'answersEveryRequest'],
+    [
+      'services/hosting/programs/services',
+      'that does not answer a request is reported',
+      'answersEveryRequest',
+    ],
     ['services/hosting/programs/deployment', 'fails with a kept seed', 'answersWithoutErrors'],
   ],
-  server: [['services/hosting/server/checks', 'reports a confirmed key that the server lacks', 'keepsConfirmed']],
+  server: [
+    ['services/hosting/server/checks', 'reports a confirmed key that the server lacks', 'keepsConfirmed'],
+  ],
   postgres: [
     [
       'postgres/test/rules',

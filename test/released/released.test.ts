@@ -27,11 +27,21 @@ describe('released: failure files, format 1', () => {
   })
 })
 
+/** The checks that seed 1 of a program violates. The other programs pass. */
+const VIOLATED: Record<string, string[]> = {
+  'not-voted-means-abort-patient.ts': ['deciders-agree'],
+  'not-voted-means-abort.ts': ['deciders-agree'],
+  'one-fence-a-transaction.ts': ['confirmed-only-if-tried'],
+  'one-record-a-saga.ts': ['conservation', 'steps-at-most-once'],
+  'two-seats-of-one-flight.ts': ['confirmed-only-if-tried'],
+}
+
 describe('released: programs', () => {
-  it.each(files('programs'))('%s compiles, and a run of it is judged', async (file) => {
+  it.each(files('programs'))('%s compiles, and a run of it has its verdict', async (file) => {
     const { default: scenario } = (await import(here(`programs/${file}`).href)) as { default: Scenario }
     const { verdict, violations } = await run(scenario, { seed: 1 })
-    expect(['pass', 'fail']).toContain(verdict)
+    expect(verdict).toBe(file in VIOLATED ? 'fail' : 'pass')
+    expect(violations.map(({ check }) => check)).toEqual(VIOLATED[file] ?? [])
     for (const { message } of violations) expect(message).not.toMatch(/ threw|TypeError/)
   })
 })

@@ -1,4 +1,3 @@
-// @module-tag long
 import { readFileSync } from 'node:fs'
 import { run, type Mutant } from 'seedbed'
 import { MultiPaxos, multiPaxos } from 'seedbed/protocols/multi-paxos'

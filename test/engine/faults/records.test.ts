@@ -128,7 +128,6 @@ const ON_PURPOSE: Record<string, readonly FaultKind[]> = {
   'engine/faults/live/periods.ts': ['duplicate', 'latency', 'loss', 'partition', 'reorder'],
   'engine/faults/live/round-trips.ts': ['duplicate', 'loss', 'reorder'],
   'engine/faults/live/strikes.ts': ['clog', 'crash', 'latency', 'partition', 'reorder'],
-  'runs/run/strategies/incidents.ts': ['exit'],
   'runs/run/strategies/live.ts': ['crash', 'partition'],
   'runs/run/strategies/scheduled.ts': ['latency'],
   'runs/search/nearby/follow-scenario.ts': ['partition'],

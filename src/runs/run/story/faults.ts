@@ -5,7 +5,7 @@ import {
   outsideModel,
   type Written,
 } from '../../../engine/faults/index.js'
-import { recordOf } from '../../../engine/faults/fault.js'
+import { recordOf, endsProcess } from '../../../engine/faults/fault.js'
 import { validateFault } from '../../../engine/faults/validate.js'
 import { InputError } from '../../../engine/input/index.js'
 import { type Micros, type SimNode, toMillis } from '../../../engine/kernel/index.js'
@@ -107,8 +107,7 @@ export class StoryFaults {
   }
 
   private act(fault: Fault, action: () => void): void {
-    const isNewProcess =
-      'node' in fault && fault.fault !== 'pause' && recordOf(fault.fault).stopsNode !== undefined
+    const isNewProcess = 'node' in fault && endsProcess(fault.fault)
     const node = isNewProcess && this.nodes.find(({ id }) => id === fault.node)
     if (node) node.isOutdated = true
     this.site.world.actFirst(() => {
