@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { always, run, scenario, services, type Env } from 'seedbed'
 import { raceLines } from 'seedbed/report'
+import { hosting } from '../../../src/services/plug-in.js'
 
 /** Statements of two connections, in the order in which the database answers. */
 type Schedule = readonly (readonly [connection: 1 | 2, sql: string])[]
@@ -21,7 +22,12 @@ async function raceOf(schedule: Schedule, thrown?: string): Promise<string | und
     },
   })
   const fails = always('fails', ({ notes }) => !notes.some(({ kind }) => kind === 'over'))
-  const talk = scenario({ name: 'talk', servers: services({ db }), duration: 10, checks: [fails] })
+  const talk = scenario({
+    name: 'talk',
+    servers: services({ db: hosting(db) }),
+    duration: 10,
+    checks: [fails],
+  })
   const [first] = raceLines(await run(talk, { seed: 1, trace: true }))
   return first
 }

@@ -51,7 +51,7 @@ const planOf = (of: Scenario, name: string, survey = SURVEY): Plan =>
 /** Returns the incident of each seed, or else the name of its strategy. */
 function seedsOf(of: Scenario, name = 'portfolio'): (Plan | string)[] {
   const parts = of.options({})
-  const site = { parts, survey: SURVEY, lessons: [], draw: (seed: number) => drawPlan(parts, seed) }
+  const site = { parts, observed: SURVEY, lessons: [], draw: (seed: number) => drawPlan(parts, seed) }
   return Array.from({ length: 100 }, (_, seed) => {
     const member = memberOf(fitted(strategyNamed(name), parts), seed)
     return member.name === 'incidents' ? member.plan(seed, site) : member.name

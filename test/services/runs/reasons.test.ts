@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { HttpStream } from '../../../src/services/runs/smoke/http-stream.js'
 import { reasonOf } from '../../../src/services/runs/smoke/reasons.js'
 import { type Traffic, addTraffic } from '../../../src/runs/run/traffic.js'
-import { trafficLines } from '../../../src/tools/cli/run/warning-lines.js'
+import { answerLines } from '../../../src/services/cli/run/traffic-output.js'
 
 const old: Traffic = { answers: [], unreached: [] }
 const having = (body: string, times = 1): Traffic => ({
@@ -61,7 +61,7 @@ describe('the reasons of server errors', () => {
 
   it('are printed with their counts, and without control characters', () => {
     const rare = ['a', 'b', 'c', 'd'].map((body) => having(body))
-    const text = trafficLines(sum([having('\u001B[2Jgone', 1200), having('', 2), ...rare])).join('\n')
+    const text = answerLines(sum([having('\u001B[2Jgone', 1200), having('', 2), ...rare])).join('\n')
     expect(text).toContain('500 ×1,200  \\u001b[2Jgone')
     expect(text).toContain('(no body)')
     expect(text).toContain('and 1 more reason in --json')

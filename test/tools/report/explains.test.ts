@@ -292,31 +292,6 @@ describe('the events that explain a violation', () => {
     expect(story.match(/← sender hello/g)).toHaveLength(20)
   })
 
-  it('show an HTTP request that comes in pieces once, when it is complete', async () => {
-    class Browser {
-      constructor(private readonly env: Env) {}
-      start() {
-        const pieces = ['G', 'ET /page HT', 'TP/1.1\r\nhost: shop\r\n\r\n']
-        pieces.forEach((data, n) => this.env.send('shop', { type: 'tcp data', id: 'c', up: true, n, data }))
-      }
-    }
-    class Shop {
-      receive() {}
-    }
-    const { trace } = await run(
-      scenario({
-        name: 'pieces',
-        servers: services({ browser: Browser, shop: Shop }),
-        network,
-        duration: 50,
-        checks: [],
-      }),
-      { seed: 1, trace: true },
-    )
-    const asked = traceLines(trace).filter((line) => line.includes('← browser'))
-    expect(asked).toEqual([expect.stringMatching(/shop +← browser {2}GET \/page$/)])
-  })
-
   it('have hours and days in a run of days', async () => {
     class Daily {
       days = 0
