@@ -1,4 +1,4 @@
-// Runs the probes of a server against the real server, and writes its answers. CONTRIBUTING.md describes the comparison.
+// Runs the probes of a server against the real server, and writes its answers. src/services/README.md describes the comparison.
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs'

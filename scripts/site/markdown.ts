@@ -58,7 +58,7 @@ export async function studioLinks(): Promise<(parser: unknown) => void> {
   const links = await linksToStudio()
   const linkOf = (example: Example): Link => {
     const link = links.get(nameOf(example))
-    if (link === undefined) throw new Error(`"${nameOf(example)}" has no recorded run: see CONTRIBUTING.md`)
+    if (link === undefined) throw new Error(`"${nameOf(example)}" has no recorded run: see test/README.md`)
     return link
   }
   const afterBlock = (examples: readonly Example[]): string => {

@@ -1,6 +1,7 @@
 import type { ErrorOrigin } from '../../engine/input/index.js'
 import type { Operation } from '../history/index.js'
 import { Origin } from './origin.js'
+import type { OpenCall } from './open-call.js'
 
 /** A node, as checks see it. Checks may read its process, but must not change it. @public */
 export interface NodeView<P = any> {
@@ -325,16 +326,4 @@ export function ofRun<T>(make: (run: RunView) => T): (run: RunView) => T {
     made.set(run, known)
     return known
   }
-}
-
-/** A call for whose answer a program waits. */
-export interface OpenCall {
-  readonly node: string
-  readonly server: string
-  /** ms */
-  readonly since: number
-  readonly request: string
-  /** The `file:line` that has sent it. */
-  readonly place: string | undefined
-  readonly needsLock: boolean
 }

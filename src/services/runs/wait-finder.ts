@@ -1,6 +1,6 @@
 import type { Belonging } from '../../engine/kernel/host-env.js'
 import type { MessageFormat } from '../../engine/trace/message-format.js'
-import type { OpenCall } from '../../checks/check/check.js'
+import type { OpenCall } from '../../checks/check/open-call.js'
 
 /** The parts of a run in which a finder looks for unanswered requests. */
 export interface WaitSite {

@@ -12,7 +12,7 @@ import {
   type Scenario,
 } from 'seedbed'
 import { leadsToRecord } from 'seedbed/check'
-import { decisiveLines, traceLines } from 'seedbed/report'
+import { decisiveLines } from 'seedbed/report'
 
 const network = { latency: constant(5) }
 

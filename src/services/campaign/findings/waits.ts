@@ -1,7 +1,7 @@
 /** Finds the calls that keep a program from answering. */
 import { routeOf } from '../../runs/smoke/traffic.js'
 import { fileOf, firstPlace, serviceOf } from './wording.js'
-import type { OpenCall } from '../../../checks/check/check.js'
+import type { OpenCall } from '../../../checks/check/open-call.js'
 
 interface Wait {
   readonly node: string

@@ -1,7 +1,7 @@
 import type { Waits } from '../../../runs/wait-finder.js'
 import { callersOf, placeOf, withoutValues } from './places.js'
 import type { Request } from './requests.js'
-import type { OpenCall } from '../../../../checks/check/check.js'
+import type { OpenCall } from '../../../../checks/check/open-call.js'
 
 /** An open connection of a program to another node, and its requests. */
 export interface Client {

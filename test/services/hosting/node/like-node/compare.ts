@@ -55,7 +55,7 @@ function recorded(name: string): string[] {
   const file = pathOf(`recorded/${name}.txt`)
   const [digest, ...lines] = existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : []
   if (digest === digestOf(name)) return lines
-  throw new Error(`${name} has changed since its output was recorded: see "like-node" in CONTRIBUTING.md`)
+  throw new Error(`${name} has changed since its output was recorded: see "like-node" in test/README.md`)
 }
 
 /** Returns a digest of a program and of what it requires. */
