@@ -18,7 +18,6 @@ import { judgesLeaks, noLeaks } from './runs/leaks.js'
 import { explain } from './runs/observed.js'
 import { drawsIncidents, portfolioOf } from './runs/portfolio.js'
 import { watchPrograms } from './runs/program-watch.js'
-import { beginningOf } from './runs/set-up.js'
 import { looksEmpty, runSmokeTest, worksAsScripted } from './runs/smoke/smoke-run.js'
 
 const reader: TraceReader = { wireOf: (trace) => new Wire(trace), raceOf }
@@ -38,7 +37,6 @@ const plugIn: Hosting = {
   mostRestarts: 4,
 
   defaultChecks: (options) => (judgesLeaks(options) ? [noLeaks()] : []),
-  setUp: beginningOf,
   watch: watchPrograms,
   inspect: (trace, { servers }) => void Object.assign(trace, { formats: formatsOf(servers), reader }),
   explain,

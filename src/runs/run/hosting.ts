@@ -9,7 +9,6 @@ import { plugInOf } from '../../engine/kernel/process.js'
 import type { Trace } from '../../engine/trace/index.js'
 import type { AddsChecks } from '../scenario/default-checks.js'
 import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
-import type { Beginning } from '../scenario/set-up.js'
 import type { RunSite } from './fair-phase.js'
 import type { Outcome } from './outcome.js'
 import type { Plan } from './plan.js'
@@ -31,8 +30,6 @@ interface Traits {
 }
 
 export interface Hosting extends Traits, AddsChecks {
-  /** Returns the state after the set-up steps. @throws InputError when a step fails */
-  setUp(subject: Subject, plan: Plan): Promise<Beginning>
   /** Begins to watch a run whose world has not started. */
   watch(site: WatchSite): ProgramWatch
   /** Adds to a trace what reports need to read the messages of programs. */

@@ -44,7 +44,7 @@ export async function simulate(
   const plan = options.adapt ? given : fromEndOfStory(given, parts)
 
   // 1. Set-up steps, such as migrations. All runs begin with their result, so they run only once.
-  const beginning = parts.servers.setUp && (await hosting.setUp?.(subject, plan))
+  const beginning = await parts.servers.setUp?.run(subject, plan)
 
   // 2. Baselines. Some checks compare the run with another one, such as the same requests without faults.
   const baseline = (other: Plan, adapt: Adapt): Promise<RunResult> =>

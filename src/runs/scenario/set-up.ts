@@ -33,6 +33,8 @@ export interface SetUp {
   readonly idle: ProcessFactory
   /** Returns the date at which the steps begin, for runs that begin at these dates. */
   startBefore(dates: readonly string[]): string
+  /** Returns the state after the steps, for the subject and the plan of a run. @throws InputError when a step fails */
+  run(subject: object, plan: object): Promise<Beginning>
 }
 
 /** The state of the set-up steps, for a server. @public */

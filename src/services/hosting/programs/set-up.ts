@@ -6,6 +6,7 @@ import { optionsOfPrograms, prepared } from './options.js'
 import { Program } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
 import { hosting } from '../../plug-in.js'
+import { beginningOf } from '../../runs/set-up.js'
 
 /** A program that runs once before all runs, such as a migration: its file, or an object with its file and options. @public */
 export type SetUpStep =
@@ -56,5 +57,5 @@ export function setUpOf(steps: readonly Step[], stopped: readonly NodeId[]): Set
   const idle = hosting((env: HostEnv) => new Program(env, inNode({ main() {}, restartAfter: Infinity })))
   const startBefore = (dates: readonly string[]): string =>
     new Date(Math.min(...dates.map((date) => Date.parse(date))) - EARLIER).toISOString()
-  return { steps, stopped, idle, startBefore }
+  return { steps, stopped, idle, startBefore, run: beginningOf }
 }
