@@ -1,9 +1,9 @@
-// What runs of the tests have recorded in build/test-runs/, and the table of CPU times in test/cpu-seconds.txt.
+// Reads and writes the records of test runs in build/test-runs/, and the table of CPU times in test/cpu-seconds.txt.
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { root } from './entries.mjs'
 
 /**
- * What one run of vitest did with one file. The lists have the full names of tests.
+ * The record of one test file in one run of vitest. The lists have the full names of tests.
  *
  * @typedef {object} FileRecord
  * @property {string} file Its path from the root.
