@@ -86,7 +86,7 @@ export default defineServer({
     expect(code).toBe(0)
     const written = readFileSync(join(cwd, 'own/shop.scenario.mjs'), 'utf8')
     for (const line of [
-      "import stockServer from '../../servers/stock.ts'",
+      "import stockServer from '../servers/stock.ts'",
       'stock: stockServer(),',
       "STOCK: 'http://stock:4000'",
     ])

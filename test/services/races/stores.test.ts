@@ -68,7 +68,7 @@ const services: Readonly<Record<string, Service>> = {
 }
 
 function racesOf({ file, env, servers }: Service, isFixed: boolean): Promise<RacesResult> {
-  const path = fileURLToPath(new URL(`../../hosting/node/programs/stores/${file}`, import.meta.url))
+  const path = fileURLToPath(new URL(`../hosting/node/programs/stores/${file}`, import.meta.url))
   const api = { file: `${path}.cjs`, env: { ...env, FIXED: String(isFixed) } }
   const system = scenario({
     name: file,

@@ -25,7 +25,7 @@ it.each(folders)(
     const page = text(folder, 'README.md')
     const headings = Array.from(page.matchAll(/^## (.*)$/gm), ([, heading]) => heading)
     expect(headings.filter((heading) => SECTIONS.includes(heading))).toEqual(SECTIONS)
-    const exported = Object.values((await import(`../../../servers/${folder}/index.ts`)) as object)
+    const exported = Object.values((await import(`../../../../servers/${folder}/index.ts`)) as object)
     const servers = exported.filter((one): one is Server<object> => 'definition' in Object(one))
     expect(servers).not.toEqual([])
     for (const { definition } of servers) {
