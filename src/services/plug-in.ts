@@ -14,7 +14,6 @@ import { offerFor } from './runs/incidents/named.js'
 import { standardOutages } from './runs/incidents/standard.js'
 import { everyKind, incidentsBy } from './runs/incidents/strategy.js'
 import { fullSurveyOf } from './runs/incidents/survey-run.js'
-import { judgesLeaks, noLeaks } from './runs/leaks.js'
 import { explain } from './runs/observed.js'
 import { drawsIncidents, portfolioOf } from './runs/portfolio.js'
 import { watchPrograms } from './runs/program-watch.js'
@@ -36,7 +35,6 @@ const plugIn: Hosting = {
   // Each start of a program loads all its modules.
   mostRestarts: 4,
 
-  defaultChecks: (options) => (judgesLeaks(options) ? [noLeaks()] : []),
   watch: watchPrograms,
   inspect: (trace, { servers }) => void Object.assign(trace, { formats: formatsOf(servers), reader }),
   explain,

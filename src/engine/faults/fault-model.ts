@@ -19,6 +19,8 @@ export interface FaultModel {
   readonly isRecovering?: (process: any) => boolean
   /** Whether some seeds have an incident in place of the faults of a nemesis. Copies of a model lack it. @internal */
   readonly hasIncidents?: boolean
+  /** Returns the default checks that a scenario with this model does not have yet. This layer cannot name their types. @internal */
+  defaultChecks?(options: object): readonly object[]
   /** The further kinds of incidents that it takes or declines. Copies of a model lack them. @internal */
   readonly namedIncidents?: { readonly [Name in IncidentName]?: boolean }
 }

@@ -7,7 +7,6 @@ import type { HistoryRecorder } from '../../checks/history/index.js'
 import type { SimNode, World, WorldListener } from '../../engine/kernel/index.js'
 import { plugInOf } from '../../engine/kernel/process.js'
 import type { Trace } from '../../engine/trace/index.js'
-import type { AddsChecks } from '../scenario/default-checks.js'
 import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
 import type { RunSite } from './fair-phase.js'
 import type { Outcome } from './outcome.js'
@@ -29,7 +28,7 @@ interface Traits {
   readonly mostRestarts: number
 }
 
-export interface Hosting extends Traits, AddsChecks {
+export interface Hosting extends Traits {
   /** Begins to watch a run whose world has not started. */
   watch(site: WatchSite): ProgramWatch
   /** Adds to a trace what reports need to read the messages of programs. */

@@ -3,7 +3,6 @@ import { recoversWithin } from '../../checks/check/recovers.js'
 import { GOROUTINE_DELAYS } from '../../engine/faults/kinds/settings.js'
 import { changed } from './conformance.js'
 import type { ScenarioOptions } from './options.js'
-import { plugInOf } from '../../engine/kernel/process.js'
 
 /** The longest time for recovery if a scenario has no limit of its own, ms. Protocols that recover at all need much less. */
 const DEFAULT_RECOVERY_MS = 30_000
@@ -45,18 +44,8 @@ export function withDefaultChecks(options: ScenarioOptions): ScenarioOptions {
   const added = statesOf(options).map((state) => changed(state, { isDefault: true }))
   const states = [...listed, ...added]
   if (options.defaultChecks === false) return { ...options, sometimes: states }
-  const plugIn = plugInOf([options.servers.process, options.clients?.process]) as AddsChecks | undefined
-  return {
-    ...options,
-    checks: [...checksOf(options), ...(plugIn?.defaultChecks(options) ?? [])],
-    sometimes: states,
-  }
-}
-
-/** The part of `Hosting` that scenarios use. */
-export interface AddsChecks {
-  /** Returns the default checks of programs that the scenario does not have yet. */
-  defaultChecks(options: ScenarioOptions): readonly Check[]
+  const ofModel = (options.faultModel?.defaultChecks?.(options) ?? []) as readonly Check[]
+  return { ...options, checks: [...checksOf(options), ...ofModel], sometimes: states }
 }
 
 function checksOf({ clients, checks }: ScenarioOptions): readonly Check[] {

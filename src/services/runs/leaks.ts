@@ -69,7 +69,7 @@ const censusOf = ({ role, process }: NodeView): Census | undefined =>
   role === 'server' ? (process as { readonly census?: Census } | null)?.census : undefined
 
 /** Returns the default check of programs in production. It judges only runs in which faults are repeated without a restart. */
-export const noLeaks = (): Check => ({
+const noLeaks = (): Check => ({
   name: NO_LEAKS,
   monitor(run) {
     const programs = new Map<string, Watched>()
@@ -112,8 +112,9 @@ export const noLeaks = (): Check => ({
   },
 })
 
-export const judgesLeaks = ({ faultModel, clients, checks }: ScenarioOptions): boolean =>
-  faultModel?.hasIncidents === true && clients !== undefined && !checks.some(({ name }) => name === NO_LEAKS)
+/** Returns the check for leaks, unless the scenario has it already or has no clients. */
+export const leakChecks = ({ clients, checks }: ScenarioOptions): Check[] =>
+  clients === undefined || checks.some(({ name }) => name === NO_LEAKS) ? [] : [noLeaks()]
 
 /** A resource that a program loses. The `details` of a violation list them as `lost`. */
 export interface Leak {

@@ -3,11 +3,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { type Check, ensure, type Env, nemesis, run, scenario, type Sim, story } from 'seedbed'
+import { type Check, ensure, type Env, nemesis, run, scenario, type Sim, story, callers } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { inProduction, programs, visitors } from 'seedbed/node'
 import { campaign, recordFailure, shrink } from 'seedbed/search'
 import { standIn } from '../../../src/services/hosting/node/stand-ins/index.js'
+import { createProcess } from '../../../src/engine/kernel/index.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'seedbed-shrink-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -56,6 +57,19 @@ it('a story goes on to the timers of a program, and shows its exports', async ()
   })
   const { violations } = await run(told, { seed: 1, trace: true })
   expect(violations[0].message).toContain('desk is up · exports.seconds 1')
+})
+
+it('programs in production get the check for leaks, also behind a function of the user', () => {
+  const { process, ...servers } = programs({ desk: '../hosting/node/programs/ticket-desk.js' })
+  const wrapped = scenario({
+    name: 'wrapped',
+    servers: { ...servers, process: (env: Env) => createProcess(process, env) },
+    clients: callers('desk', { count: 1, request: () => 1 }),
+    faultModel: inProduction,
+    duration: 100,
+    checks: [],
+  })
+  expect(wrapped.options({}).checks.map(({ name }) => name)).toEqual(['recovers', 'no-leaks'])
 })
 
 // This replaces the clocks and sources of randomness for good, as an earlier test of programs in the same process does.

@@ -1,6 +1,7 @@
 import { onlyFaults, type FaultModel } from '../../../engine/faults/index.js'
 import type { IncidentName } from '../../../engine/faults/fault-model.js'
 import { InputError, refuseUnknownFields, shown } from '../../../engine/input/index.js'
+import { leakChecks } from '../../runs/leaks.js'
 
 /**
  * The faults that programs meet in production: lost machines and processes, broken connections, failed lookups of names, corrected clocks and slow disks. Use it
@@ -57,6 +58,10 @@ export function inProductionWith(incidents: {
       ...(['clock-jump', 'disk-slow'] as const),
     ),
     // A model that is derived from this one keeps its own faults, because it does not get these properties.
-    { hasIncidents: { value: true }, namedIncidents: { value: { ...incidents } } },
+    {
+      hasIncidents: { value: true },
+      namedIncidents: { value: { ...incidents } },
+      defaultChecks: { value: leakChecks },
+    },
   )
 }
